@@ -7,7 +7,7 @@ use crate::error::{Problem, ScenarioErrors};
 use crate::lesson::Lesson;
 use crate::scenario::Scenario;
 use crate::text::read_text;
-use crate::topics::{Entry, Index};
+use crate::topics::{Entry, Index, Suggestion};
 use orrery_sim::suggest::closest;
 
 /// The names and texts of the scenarios in a folder.
@@ -413,6 +413,8 @@ pub(crate) fn is_builtin(name: &str, text: &str) -> bool {
 #[derive(Clone, Debug)]
 pub struct Catalogue {
     entries: Vec<(Cow<'static, str>, Cow<'static, str>)>,
+    /// A user's protocols, which run by their names.
+    protocols: Vec<&'static str>,
 }
 
 impl Default for Catalogue {
@@ -425,12 +427,12 @@ impl Catalogue {
     /// The scenarios that come with Orrery.
     pub fn builtin() -> Self {
         let entries = COMPILED_IN.iter().map(|(name, text)| ((*name).into(), (*text).into()));
-        Self { entries: entries.collect() }
+        Self { entries: entries.collect(), protocols: Vec::new() }
     }
 
     /// No scenarios, for a program without the built-in protocols.
     pub const fn empty() -> Self {
-        Self { entries: Vec::new() }
+        Self { entries: Vec::new(), protocols: Vec::new() }
     }
 
     /// Adds a scenario. It replaces an earlier one with the same name.
@@ -448,6 +450,18 @@ impl Catalogue {
         self
     }
 
+    /// Lets the name of a user's protocol stand for a plain run of it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_protocol(mut self, name: &'static str) -> Self {
+        self.protocols.push(name);
+        self
+    }
+
+    pub(crate) fn protocols(&self) -> impl Iterator<Item = &'static str> {
+        self.protocols.iter().copied()
+    }
+
     /// All scenarios in the recommended reading order, except those that cannot be parsed. For these,
     /// [`Catalogue::load`] returns the errors.
     pub fn list(&self) -> impl Iterator<Item = Scenario> + '_ {
@@ -461,8 +475,12 @@ impl Catalogue {
 
     /// The names and texts of all scenarios.
     fn texts(&self) -> impl Iterator<Item = (&str, &str)> {
-        let listed = self.entries.iter().map(|(name, text)| (name.as_ref(), text.as_ref()));
-        listed.chain(FOR_PROGRAMS.iter().copied())
+        self.listed().chain(FOR_PROGRAMS.iter().copied())
+    }
+
+    /// The names and texts of the scenarios that run as they are.
+    pub(crate) fn listed(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.entries.iter().map(|(name, text)| (name.as_ref(), text.as_ref()))
     }
 
     /// The names of all scenarios that run as they are.
@@ -476,7 +494,7 @@ impl Catalogue {
         Scenario::from_text(name, text).ok()
     }
 
-    /// The scenario of that name, or in the file at that path.
+    /// The scenario of that name, the one in the file at that path, or the base of a protocol such as `raft`.
     ///
     /// # Errors
     /// Returns an error if there is no such scenario or file, or if the file cannot be read or is invalid.
@@ -488,7 +506,8 @@ impl Catalogue {
         let has_extension =
             path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("toml"));
         if !has_extension && !path.is_file() {
-            return Err(ScenarioErrors::nowhere(name_or_path, self.unknown(name_or_path)));
+            let unknown = || ScenarioErrors::nowhere(name_or_path, self.unknown(name_or_path));
+            return self.base(name_or_path).ok_or_else(unknown);
         }
         match read_text(path) {
             Ok(text) => Scenario::from_text(name_or_path, &text),
@@ -501,7 +520,7 @@ impl Catalogue {
     }
 
     /// Suggests what the search finds for `name`, or for the family of which it is a misspelling.
-    fn search_suggestion(&self, name: &str) -> Option<String> {
+    fn search_suggestion(&self, name: &str) -> Option<Suggestion> {
         let entry =
             |it: Scenario| Entry::scenario(it.name(), it.title(), it.about(), it.protocol());
         let index: Index = self.list().map(entry).collect();
@@ -520,10 +539,15 @@ impl Catalogue {
                 "it is a lesson: `orrery lesson {name}`\nits scenario is `{scenario}`"
             ));
         }
+        // The first letter tells a slip from another short name, such as `pbft`.
+        let bases = self.base_names();
+        if closest(name, &bases).is_some_and(|near| near.get(..1) == name.get(..1)) {
+            return problem.suggest(name, &bases, "protocols");
+        }
         if !name.contains('/')
-            && let Some(help) = self.search_suggestion(name)
+            && let Some(Suggestion { help, best }) = self.search_suggestion(name)
         {
-            return problem.help(help);
+            return problem.help(help).fix(name, &best);
         }
         let names: Vec<&str> = self.texts().map(|(name, _)| name).collect();
         // The family is often left out or wrong: compare the last part too.
@@ -534,10 +558,9 @@ impl Catalogue {
             let place = lasts.iter().position(|last| *last == near)?;
             Some(names[place].to_string())
         });
-        let help = match near {
-            Some(near) => format!("did you mean `{near}`?"),
-            None => String::from("`orrery list` shows all; a file of your own ends in `.toml`"),
-        };
-        problem.help(help)
+        match near {
+            Some(near) => problem.help(format!("did you mean `{near}`?")).fix(name, &near),
+            None => problem.help("`orrery list` shows all; a file of your own ends in `.toml`"),
+        }
     }
 }

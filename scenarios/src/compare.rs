@@ -162,6 +162,8 @@ fn merged(document: &Tree, entry: &Tree) -> Tree {
             _ => put(whole, field),
         }
     }
+    // The short keys of an entry replace the scenario's values, which is no conflict.
+    crate::experiment::short::expand(&mut merged, &mut Problems::default());
     merged
 }
 

@@ -5,6 +5,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use miette::{Diagnostic, LabeledSpan, NamedSource, SourceCode, SourceSpan};
+use orrery_sim::suggest::did_you_mean;
 
 /// The name under which command line arguments are shown.
 const COMMAND_LINE: &str = "command line";
@@ -20,8 +21,8 @@ const LINE_MAX: usize = 500;
 pub(crate) enum Source {
     /// The scenario's file.
     Scenario,
-    /// A plan file: its name and its text.
-    PlanFile(Arc<(String, Arc<str>)>),
+    /// A plan file or a base: its name and its text.
+    OtherFile(Arc<(String, Arc<str>)>),
     /// A command line argument as typed.
     Argument(Arc<str>),
 }
@@ -44,11 +45,15 @@ impl Place {
         Self { source: Source::Argument(Arc::clone(argument)), span }
     }
 
+    pub(crate) const fn is_argument(&self) -> bool {
+        matches!(self.source, Source::Argument(_))
+    }
+
     /// For sorting: the scenario first, then its plan file, then the command line.
     const fn rank(&self) -> (u8, usize) {
         let source = match self.source {
             Source::Scenario => 0,
-            Source::PlanFile(_) => 1,
+            Source::OtherFile(_) => 1,
             Source::Argument(_) => 2,
         };
         (source, self.span.start)
@@ -62,20 +67,51 @@ pub(crate) struct Problem {
     pub help: Option<String>,
     pub label: Option<String>,
     pub place: Option<Place>,
+    pub fix: Option<Box<Fix>>,
+}
+
+/// A replacement that corrects an error.
+#[derive(Clone, Debug)]
+pub(crate) struct Fix {
+    wrong: String,
+    right: String,
+}
+
+impl Fix {
+    /// The line of `text` with the correction, if the bytes `span` contain what is wrong.
+    fn line(&self, text: &str, span: &Range<usize>) -> Option<String> {
+        let start = span.start + text.get(span.clone())?.find(&self.wrong)?;
+        let before = text[..start].rsplit('\n').next()?;
+        let after = text[start + self.wrong.len()..].split('\n').next()?;
+        Some(format!("{before}{}{after}", self.right).trim().into())
+    }
 }
 
 impl Problem {
     pub(crate) fn at(place: &Place, message: impl Into<String>) -> Self {
         let place = Some(place.clone());
-        Self { message: message.into(), help: None, label: None, place }
+        Self { message: message.into(), help: None, label: None, place, fix: None }
     }
 
     pub(crate) fn nowhere(message: impl Into<String>) -> Self {
-        Self { message: message.into(), help: None, label: None, place: None }
+        Self { message: message.into(), help: None, label: None, place: None, fix: None }
     }
 
     pub(crate) fn help(self, help: impl Into<String>) -> Self {
         Self { help: Some(help.into()), ..self }
+    }
+
+    /// Says that `right` belongs in place of `wrong`, so that the whole corrected line or command can be shown.
+    pub(crate) fn fix(self, wrong: &str, right: &str) -> Self {
+        Self { fix: Some(Box::new(Fix { wrong: wrong.into(), right: right.into() })), ..self }
+    }
+
+    /// Proposes the one of `known` that `word` means, or else lists some of these `things`.
+    pub(crate) fn suggest<S: AsRef<str>>(self, word: &str, known: &[S], things: &str) -> Self {
+        match crate::usual::meant(word, known) {
+            Some(right) => self.help(format!("did you mean `{right}`?")).fix(word, right),
+            None => self.help(did_you_mean(word, known, things)),
+        }
     }
 
     pub(crate) fn label(self, label: impl Into<String>) -> Self {
@@ -124,22 +160,37 @@ pub struct ScenarioError {
     label: Option<String>,
     source: Option<NamedSource<Arc<str>>>,
     span: Range<usize>,
+    /// The right argument of the command line.
+    corrected: Option<String>,
 }
 
 impl ScenarioError {
     fn new(name: &str, text: &Arc<str>, problem: Problem) -> Self {
-        let Problem { message, help, label, place } = problem;
+        let Problem { message, mut help, label, place, fix } = problem;
         let Some(place) = place else {
-            return Self { message, help, label, source: None, span: 0..0 };
+            let corrected = fix.map(|fix| fix.right);
+            return Self { message, help, label, source: None, span: 0..0, corrected };
         };
+        let is_argument = place.is_argument();
         let source = match place.source {
             Source::Scenario => NamedSource::new(name, Arc::clone(text)).with_language("toml"),
-            Source::PlanFile(file) => {
+            Source::OtherFile(file) => {
                 NamedSource::new(&file.0, Arc::clone(&file.1)).with_language("toml")
             }
             Source::Argument(argument) => NamedSource::new(COMMAND_LINE, argument),
         };
-        Self { message, help, label, source: Some(source), span: place.span }
+        let mut corrected = fix.and_then(|fix| fix.line(source.inner(), &place.span));
+        if !is_argument && let Some(line) = corrected.take().filter(|line| line.len() < LINE_MAX) {
+            let advice = help.map(|help| help + "\n").unwrap_or_default();
+            help = Some(format!("{advice}write: {line}"));
+        }
+        Self { message, help, label, source: Some(source), span: place.span, corrected }
+    }
+
+    /// What belongs in place of the [argument](Self::argument), or else of the scenario's name.
+    #[doc(hidden)]
+    pub fn corrected_argument(&self) -> Option<&str> {
+        self.corrected.as_deref()
     }
 
     /// The description of the error.
@@ -244,6 +295,12 @@ impl ScenarioErrors {
         let span = toml::de::DeTable::parse(text).err()?.span()?;
         let problem = crate::tree::typographic(text, &span, &Place::in_file)?;
         Some(Problems(vec![problem]).into_errors(name, &shown.into()))
+    }
+
+    /// The name of the scenario.
+    #[doc(hidden)]
+    pub fn name(&self) -> &str {
+        &self.name
     }
 
     /// The first errors. There is at least one. If some were left out, the last one says so.

@@ -9,16 +9,19 @@ use orrery_harness::subject::Subject;
 
 use crate::compare::{COMPARE, PROTOCOL};
 use crate::error::{Place, Problem, Problems};
+use crate::experiment::{FaultKind, RANDOM_FAULTS, short};
 use crate::read::parameter_names;
 use crate::schema::paths_to;
 use crate::tree::{Entry, Table, Tree, Value, parse_value};
-use orrery_sim::suggest::{closest, did_you_mean, quoted_list};
+use orrery_sim::suggest::{did_you_mean, quoted_list};
 
 /// The command line option. It precedes the key in the places of errors.
 const OPTION: &str = "--set ";
+/// What precedes the kind of a fault in a key. It keeps `--crash` apart from a variable of that name.
+const FAULTS: &str = "faults.";
 /// Keys of a document that `--set` can reach although they are neither knobs nor parameters.
-const TOP_LEVEL: [&str; 7] =
-    ["nodes", "seed", "stop_at", "event_budget", "title", "tie", "topology"];
+const TOP_LEVEL: [&str; 8] =
+    ["nodes", "seed", "stop_at", "event_budget", "title", "tie", "topology", RANDOM_FAULTS];
 
 /// A new value for a knob, for a parameter of the protocol, or, with dots, for a path in the document.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -51,18 +54,59 @@ impl fmt::Display for Override {
 }
 
 impl Override {
-    fn argument(&self) -> Arc<str> {
-        format!("{OPTION}{self}").into()
+    /// The option that is short for it, such as `crash`.
+    #[doc(hidden)]
+    pub fn option(&self) -> Option<&str> {
+        match self.key.as_str() {
+            RANDOM_FAULTS if self.value == "true" => Some("random-faults"),
+            key if key == "nodes" || short::path_of(key).is_some() => Some(key),
+            _ => self.fault().map(FaultKind::word),
+        }
+    }
+
+    /// Whether it adds faults to the run.
+    #[doc(hidden)]
+    pub fn gives_faults(&self) -> bool {
+        let keys = ["loss", "link.loss", "link.duplicate", RANDOM_FAULTS];
+        self.fault().is_some()
+            || keys.contains(&self.key.as_str())
+            || self.key.starts_with("swarm.")
+    }
+
+    pub(crate) fn fault(&self) -> Option<FaultKind> {
+        let word = self.key.strip_prefix(FAULTS)?;
+        FaultKind::ALL.into_iter().find(|kind| kind.word() == word)
+    }
+
+    /// Whether its key is a variable of `document`. A variable `latency` that is a number takes no duration.
+    pub(crate) fn sets_knob_of(&self, document: &Tree) -> bool {
+        let Some(knob) = document.at("knobs").and_then(|knobs| knobs.at(&self.key)) else {
+            return false;
+        };
+        let is_duration =
+            self.value.split("..").all(|part| part.parse::<orrery_sim::Duration>().is_ok());
+        !(self.key == "latency" && knob.is_number() && is_duration)
+    }
+
+    /// The override as errors quote it.
+    #[doc(hidden)]
+    pub fn argument(&self) -> Arc<str> {
+        match self.option() {
+            Some(option) => format!("--{option} {}", self.value).into(),
+            None => format!("{OPTION}{self}").into(),
+        }
     }
 
     pub(crate) fn key_place(&self) -> Place {
-        Place::in_argument(&self.argument(), OPTION.len()..OPTION.len() + self.key.len())
+        let argument = self.argument();
+        let start = if self.option().is_some() { 0 } else { OPTION.len() };
+        Place::in_argument(&argument, start..argument.len() - self.value.len() - 1)
     }
 
     /// Parses the value of the override.
     pub(crate) fn tree(&self, problems: &mut Problems) -> Tree {
         let argument = self.argument();
-        let start = OPTION.len() + self.key.len() + 1;
+        let start = argument.len() - self.value.len();
         let place = |span: Range<usize>| {
             Place::in_argument(&argument, start + span.start..start + span.end)
         };
@@ -91,7 +135,7 @@ impl Override {
 
     /// Whether it selects an entry of a comparison. This happens [before](crate::compare::choose) other overrides are
     /// applied.
-    fn chooses(&self) -> bool {
+    pub(crate) fn chooses(&self) -> bool {
         [COMPARE, PROTOCOL].contains(&self.key.as_str())
     }
 
@@ -106,6 +150,9 @@ impl Override {
             return;
         }
         let value = self.tree(problems);
+        if let Some(kind) = self.fault() {
+            return short::add_fault(document, kind, value);
+        }
         if self.key.contains('.') {
             let path: Vec<&str> = self.key.split('.').collect();
             return self.put(document, &path, value, problems);
@@ -116,7 +163,12 @@ impl Override {
         let underscored = self.key.replace('-', "_");
         let is_exact = knobs.contains(&self.key) || parameters.contains(&self.key);
         let key = if is_exact { &self.key } else { &underscored }.as_str();
-        if knobs.iter().any(|knob| knob == key) {
+        if let Some(path) = short::path_of(key)
+            && !self.sets_knob_of(document)
+            && !parameters.contains(&self.key)
+        {
+            short::set(document, path, value);
+        } else if knobs.iter().any(|knob| knob == key) {
             self.put(document, &["knobs", key], value, problems);
         } else if parameters.iter().any(|name| name == key) {
             self.put(document, &["parameters", key], value, problems);
@@ -129,24 +181,30 @@ impl Override {
 
     fn unknown(&self, document: &Tree, knobs: &[String], parameters: &[String]) -> Problem {
         let message = format!("there is neither a variable nor a parameter `{}`", self.key);
-        let all: Vec<&str> =
-            knobs.iter().chain(parameters).map(String::as_str).chain(TOP_LEVEL).collect();
-        let deeper = Some(paths_in_lists(document, &self.key)).filter(|paths| !paths.is_empty());
-        let deeper = deeper.unwrap_or_else(|| paths_to(&self.key));
-        let hint = match (deeper.is_empty(), closest(&self.key, &all)) {
-            (false, _) => format!("it belongs inside a table: write {}\n", quoted_list(&deeper)),
-            (true, Some(near)) => format!("did you mean `{near}`?\n"),
-            (true, None) => String::new(),
-        };
-        let some = |names: &[String]| {
-            if names.is_empty() { String::from("none") } else { quoted_list(names) }
-        };
-        let help = format!(
-            "{hint}the variables are: {}\nthe parameters are: {}\na key with dots is a path in the file, as in `link.loss=5%`",
-            some(knobs),
-            some(parameters),
-        );
-        Problem::at(&self.key_place(), message).help(help)
+        let problem = Problem::at(&self.key_place(), message);
+        let mut deeper = paths_in_lists(document, &self.key);
+        if deeper.is_empty() {
+            deeper = paths_to(&self.key);
+        }
+        if FaultKind::ALL.iter().any(|kind| kind.word() == self.key) {
+            deeper = vec![format!("{FAULTS}{}", self.key)];
+        }
+        if let Some(first) = deeper.first() {
+            let listed = quoted_list(&deeper[..deeper.len().min(5)]);
+            return problem
+                .help(format!("it belongs inside a table: write {listed}"))
+                .fix(&self.key, first);
+        }
+        let own: Vec<&str> = knobs.iter().chain(parameters).map(String::as_str).collect();
+        let all = [&own[..], &TOP_LEVEL, &short::KEYS.map(|(key, _)| key)].concat();
+        let problem = problem.suggest(&self.key, &all, "keys");
+        if problem.fix.is_some() {
+            return problem;
+        }
+        let listed = did_you_mean(&self.key, &own, "variables and parameters");
+        problem.help(format!(
+            "{listed}\n`orrery schema` describes all parameters, and paths such as `link.loss`"
+        ))
     }
 
     /// Puts `value` at `path` below `tree`, and creates missing tables.
@@ -246,7 +304,6 @@ pub(crate) fn check_bugs(bugs: &[String], subject: &dyn Subject, problems: &mut 
         let argument: Arc<str> = format!("--bug {bug}").into();
         let place = Place::in_argument(&argument, 6..argument.len());
         let message = format!("`{}` has no planted bug `{bug}`", subject.name());
-        let hint = did_you_mean(bug, &known, "bugs of this protocol");
-        problems.push(Problem::at(&place, message).help(hint));
+        problems.push(Problem::at(&place, message).suggest(bug, &known, "bugs of this protocol"));
     }
 }

@@ -10,6 +10,8 @@ use crate::catalogue::is_builtin;
 use crate::command;
 use crate::compare;
 use crate::error::{Place, Problem, Problems, ScenarioErrors};
+use crate::experiment;
+use crate::expression::sole_knob;
 use crate::knobs::Knobs;
 use crate::overrides::{Override, check_bugs};
 use crate::plan_file::PlanFile;
@@ -19,7 +21,6 @@ use crate::read::{self, Header};
 use crate::text::plain as plain_text;
 use crate::token::Token;
 use crate::tree::{Tree, Value, parse_document};
-use orrery_sim::suggest::did_you_mean;
 
 /// A parsed document, before seed, overrides and bugs are applied.
 #[derive(Clone, Debug)]
@@ -30,6 +31,7 @@ pub struct Scenario {
     header: Header,
     plan_file: Option<PlanFile>,
     saved: Option<Arc<SavedFailure>>,
+    is_as_released: bool,
 }
 
 impl Scenario {
@@ -43,21 +45,34 @@ impl Scenario {
         let text: Arc<str> = plain_text(text).into();
         let mut document = parse_document(&text, &Place::in_file, &mut problems);
         let saved = crate::saved::take(&mut document, &text, &mut problems).map(Arc::new);
+        experiment::short::expand(&mut document, &mut problems);
         if !problems.is_empty() {
             return Err(problems.into_errors(name, &text));
         }
         compare::check(&document, &mut problems);
         let first = compare::choose(&document, &[], &mut problems);
-        let header = read::header(&plain(&first), &mut problems);
+        let mut header = read::header(&plain(&first), &mut problems);
+        if document.at("title").is_none() {
+            header.title = name.into();
+        }
         if problems.is_empty() {
-            return Ok(Self { name: name.into(), text, document, header, plan_file: None, saved });
+            return Ok(Self {
+                name: name.into(),
+                text,
+                document,
+                header,
+                plan_file: None,
+                saved,
+                is_as_released: false,
+            });
         }
         // The file must be corrected anyway, so all other errors are reported too.
         let mut all = Problems::default();
         compare::check(&document, &mut all);
-        prepare(&first, &mut all).inspect(|ready| {
-            read::case(ready, None, None, &mut all);
-        });
+        if let Some(mut ready) = prepare(&first, &mut all) {
+            experiment::complete(&mut ready, None, &mut all);
+            read::case(&ready, None, None, &mut all);
+        }
         Err(all.into_errors(name, &text))
     }
 
@@ -65,6 +80,27 @@ impl Scenario {
     #[must_use]
     pub fn with_plan(self, plan_file: PlanFile) -> Self {
         Self { plan_file: Some(plan_file), ..self }
+    }
+
+    /// The scenario as releases up to 0.1.5 read it, for their recordings. It keeps its goals with any plan or size, and an
+    /// override of `nodes` changes no variable.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn into_released(self) -> Self {
+        Self { is_as_released: true, ..self }
+    }
+
+    pub(crate) const fn is_as_released(&self) -> bool {
+        self.is_as_released
+    }
+
+    /// Whether it takes what it leaves out from its protocol's base. A file with `format` does not.
+    pub fn starts_from_base(&self) -> bool {
+        experiment::starts_from_base(&self.document)
+    }
+
+    pub(crate) const fn document(&self) -> &Tree {
+        &self.document
     }
 
     /// The plan file whose items it has.
@@ -181,22 +217,12 @@ impl Scenario {
         bugs: &[String],
     ) -> Result<Case, ScenarioErrors> {
         let mut problems = Problems::default();
-        let mut document = compare::choose(&self.document, overrides, &mut problems);
+        let (document, subject) = self.changed(registry, overrides, bugs, &mut problems);
         let of_test = self.saved_failure().filter(|saved| saved.is_of_test());
-        let subject = match of_test {
-            Some(_) => property_test::owner(&document, self.title(), registry, &mut problems),
-            None => subject(&plain(&document), registry, &mut problems),
-        };
-        let known = subject.map(read::parameter_names).unwrap_or_default();
-        if known.iter().any(|name| name == command::COMMAND) {
-            crate::folders::resolve(&mut document, &self.name, self.saved.is_some());
-            command::move_to_parameters(&mut document, &self.name, overrides, &known);
+        let mut ready = prepare(&document, &mut problems);
+        if let Some(ready) = &mut ready {
+            experiment::complete(ready, subject, &mut problems);
         }
-        for change in overrides {
-            change.apply(&mut document, subject, &mut problems);
-        }
-        self.select_notes(&mut document, overrides, bugs, &mut problems);
-        let ready = prepare(&document, &mut problems);
         let plan_file = self.plan_file.as_ref();
         if let Some(file) = plan_file {
             file.check_scenario(&self.name, &mut problems);
@@ -214,6 +240,9 @@ impl Scenario {
             return Err(problems.into_errors(&self.name, &self.text));
         };
         case.scenario.clone_from(&self.name);
+        if document.at("title").is_none() {
+            case.title.clone_from(&self.name);
+        }
         case.seed = seed.unwrap_or(case.seed);
         let more = bugs.iter().filter(|bug| !case.bugs.contains(bug)).cloned().collect::<Vec<_>>();
         case.bugs.extend(more);
@@ -227,6 +256,53 @@ impl Scenario {
         } else {
             Err(problems.into_errors(&self.name, &self.text))
         }
+    }
+
+    /// The document with the overrides, and its protocol.
+    pub(crate) fn changed<'r>(
+        &self,
+        registry: &'r Registry,
+        overrides: &[Override],
+        bugs: &[String],
+        problems: &mut Problems,
+    ) -> (Tree, Option<&'r dyn Subject>) {
+        let mut document = compare::choose(&self.document, overrides, problems);
+        let subject = if self.saved_failure().is_some_and(SavedFailure::is_of_test) {
+            property_test::owner(&document, self.title(), registry, problems)
+        } else {
+            rename_protocol(&mut document, registry);
+            subject(&plain(&document), registry, problems)
+        };
+        let known = subject.map(read::parameter_names).unwrap_or_default();
+        if known.iter().any(|name| name == command::COMMAND) {
+            crate::folders::resolve(&mut document, &self.name, self.saved.is_some());
+            command::move_to_parameters(&mut document, &self.name, overrides, &known);
+        }
+        let size = document.at("nodes").and_then(Tree::as_text).and_then(sole_knob);
+        let size = size.map(|knob| format!("knobs.{knob}"));
+        for change in overrides {
+            change.apply(&mut document, subject, problems);
+        }
+        // With `nodes = "$servers"`, all that counts the servers must follow an override of `nodes`.
+        if let Some(knob) = size
+            && let Some(nodes) = document.at("nodes").filter(|it| it.as_count().is_some())
+            && !self.is_as_released
+        {
+            document.set(&knob, nodes.clone());
+        }
+        self.select_notes(&mut document, overrides, bugs, problems);
+        self.leave_script(&mut document, overrides, subject);
+        (document, subject)
+    }
+}
+
+/// Replaces a usual name such as `2pc` by that of its protocol.
+fn rename_protocol(document: &mut Tree, registry: &Registry) {
+    if let Some(tree) = document.at_mut(compare::PROTOCOL)
+        && let Some(word) = tree.as_text().filter(|word| registry.get(word).is_none())
+        && let Some(name) = experiment::protocol_named(word).filter(|it| registry.get(it).is_some())
+    {
+        *tree = tree.made(&name.into());
     }
 }
 
@@ -257,12 +333,12 @@ fn subject<'r>(
     }
     let known: Vec<&str> = registry.all().map(|subject| subject.name()).collect();
     let problem = Problem::at(&place, format!("there is no protocol `{name}`"));
-    problems.push(problem.help(match name {
+    problems.push(match name {
         "linux" => {
-            "it needs Linux on x86-64, and a build of Orrery with the feature `linux`".into()
+            problem.help("it needs Linux on x86-64, and a build of Orrery with the feature `linux`")
         }
-        _ => did_you_mean(name, &known, "protocols"),
-    }));
+        _ => problem.suggest(name, &known, "protocols"),
+    });
     None
 }
 

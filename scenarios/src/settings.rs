@@ -97,6 +97,12 @@ impl Scenario {
         let changed = self.settings(overrides).into_iter().filter(|setting| setting.current > 0);
         let words: Vec<_> =
             changed.map(|it| format!("{}: {}", it.label, it.chosen().label)).collect();
+        if crate::catalogue::is_builtin(self.name(), self.text())
+            && words.is_empty()
+            && self.is_off_script(overrides)
+        {
+            return format!("{} with your changes", self.name());
+        }
         if words.is_empty() {
             return self.title().into();
         }

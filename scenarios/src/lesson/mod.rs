@@ -229,7 +229,8 @@ impl Lesson {
             let lesson = Self::load(name).ok()?;
             Some(Entry::lesson(name, &lesson.title, &lesson.idea))
         };
-        let found = Self::names().filter_map(entry).collect::<Index>().suggestion(name);
+        let found =
+            Self::names().filter_map(entry).collect::<Index>().suggestion(name).map(|it| it.help);
         let names: Vec<&str> = Self::names().collect();
         let help = found.unwrap_or_else(|| match orrery_sim::suggest::closest(name, &names) {
             Some(near) => format!("did you mean `{near}`?"),
@@ -248,7 +249,7 @@ impl Lesson {
         let file = Arc::new((name.to_string(), Arc::clone(&text)));
         // Items of a solution are checked with the scenario, so their places must refer to this file.
         let place =
-            |span: Range<usize>| Place { source: Source::PlanFile(Arc::clone(&file)), span };
+            |span: Range<usize>| Place { source: Source::OtherFile(Arc::clone(&file)), span };
         let document = parse_document(&text, &place, &mut problems);
         let read = problems.is_empty().then(|| read::lesson(&document, &mut problems)).flatten();
         match read.filter(|_| problems.is_empty()) {

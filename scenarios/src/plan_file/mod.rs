@@ -90,7 +90,7 @@ impl PlanFile {
         let text: Arc<str> = plain(text).into();
         let file = Arc::new((name.to_string(), Arc::clone(&text)));
         let place =
-            |span: Range<usize>| Place { source: Source::PlanFile(Arc::clone(&file)), span };
+            |span: Range<usize>| Place { source: Source::OtherFile(Arc::clone(&file)), span };
         let document = parse_document(&text, &place, &mut problems);
         let head = problems.is_empty().then(|| Head::read(&document, &mut problems)).flatten();
         match head.filter(|_| problems.is_empty()) {

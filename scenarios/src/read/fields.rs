@@ -7,11 +7,13 @@ use std::str::FromStr;
 use orrery_sim::{ClientId, Duration, DurationRange, NodeId, Probability, SimTime};
 
 use crate::compat::Rejection;
-use crate::error::Problems;
+use crate::error::{Problem, Problems};
+use crate::experiment::{FaultKind, short};
 use crate::quantity::{Quantity, Ratio};
 use crate::schema::paths_to;
 use crate::tree::{Entry, Table, Tree, Value};
-use orrery_sim::suggest::{did_you_mean, quoted_list};
+use crate::usual::{meant, synonym};
+use orrery_sim::suggest::quoted_list;
 
 /// The name of the outermost table in messages.
 pub(crate) const SCENARIO: &str = "a scenario";
@@ -40,7 +42,9 @@ impl<'t> Fields<'t> {
     }
 
     pub(crate) fn entry(&mut self, key: &'static str) -> Option<&'t Entry> {
-        self.asked.push(key);
+        if !self.asked.contains(&key) {
+            self.asked.push(key);
+        }
         self.table.get(key)
     }
 
@@ -53,20 +57,44 @@ impl<'t> Fields<'t> {
     pub(crate) fn finish_with(self, parameters: impl Fn() -> Vec<String>, problems: &mut Problems) {
         for entry in &self.table.0 {
             if !self.asked.contains(&entry.key.as_str()) {
-                let message = format!("{} has no key `{}`", self.what, entry.key);
-                let mut deeper = if self.what == SCENARIO { paths_to(&entry.key) } else { vec![] };
-                if parameters().contains(&entry.key) {
-                    deeper.push(format!("parameters.{}", entry.key));
-                }
-                let help = if deeper.is_empty() {
-                    did_you_mean(&entry.key, &self.asked, "keys")
-                } else {
-                    format!("it belongs inside a table: write {}", quoted_list(&deeper))
-                };
-                let problem = crate::error::Problem::at(&entry.key_place, message);
-                problems.push(problem.help(help));
+                problems.push(self.unknown(entry, &parameters()));
             }
         }
+    }
+
+    fn unknown(&self, entry: &Entry, parameters: &[String]) -> Problem {
+        let key = entry.key.as_str();
+        let problem = Problem::at(&entry.key_place, format!("{} has no key `{key}`", self.what));
+        let faults = FaultKind::ALL.map(FaultKind::word);
+        if self.what != SCENARIO {
+            if faults.contains(&key)
+                || short::path_of(key).is_some() && meant(key, &self.asked).is_none()
+            {
+                return problem
+                    .help("it is a key of the scenario: move it above the first [table]");
+            }
+            return problem.suggest(key, &self.asked, "keys");
+        }
+        let has_tables = one_or_more(&entry.value).iter().any(|it| it.as_table().is_some());
+        let is_plan = matches!(&entry.value.value, Value::List(items) if items.iter().all(super::plan::is_item));
+        if synonym(key, &["plan"]).is_some() && is_plan {
+            return problem.suggest(key, &["plan"], "keys");
+        }
+        let mut deeper = paths_to(key);
+        if parameters.contains(&entry.key) && !has_tables {
+            deeper.insert(0, format!("parameters.{key}"));
+        } else if synonym(key, &["plan"]).is_some()
+            || (has_tables && synonym(key, &faults).is_some())
+        {
+            return problem.help(FaultKind::help(&FaultKind::ALL));
+        } else if has_tables && let Some(right @ ("nodes" | "duration")) = synonym(key, &self.asked)
+        {
+            return problem.help(format!("write `{right} = ..` above the first [table]"));
+        } else if synonym(key, &self.asked).is_some() || deeper.is_empty() {
+            return problem.suggest(key, &self.asked, "keys");
+        }
+        let help = format!("it belongs inside a table: write {}", quoted_list(&deeper));
+        problem.help(help).fix(key, &deeper[0])
     }
 }
 
@@ -152,7 +180,7 @@ where
 }
 
 /// The problem of a value that a protocol or a parser has rejected with `message`.
-pub(crate) fn explained(tree: &Tree, message: &str) -> crate::error::Problem {
+pub(crate) fn explained(tree: &Tree, message: &str) -> Problem {
     Rejection::of(message).problem(|wrong| tree.problem(wrong))
 }
 
@@ -176,7 +204,37 @@ pub(crate) fn span(tree: &Tree, problems: &mut Problems) -> Option<DurationRange
 
 /// A time of the run, written as the duration since its start.
 pub(crate) fn time(tree: &Tree, problems: &mut Problems) -> Option<SimTime> {
+    if let Some(problem) = misspelt_durations(tree, "s") {
+        problems.push(problem);
+        return None;
+    }
     duration(tree, problems).map(|duration| SimTime::ZERO.saturating_add(duration))
+}
+
+/// The error for a spelling such as `30`, `2m` or `10-50ms`. A number without any unit gets `unit`.
+pub(super) fn misspelt_durations(tree: &Tree, unit: &str) -> Option<Problem> {
+    let written = tree.as_argument()?;
+    let numbers = written.trim_end_matches(char::is_alphabetic);
+    let unit = match &written[numbers.len()..] {
+        "" => unit,
+        "m" | "mins" | "minute" | "minutes" => "min",
+        "sec" | "secs" | "second" | "seconds" => "s",
+        other => other,
+    };
+    let with_unit = |part: &str| {
+        let spellings = [part.to_string(), format!("{part}{unit}")];
+        spellings.into_iter().find(|it| it.parse::<Duration>().is_ok())
+    };
+    let parts: Option<Vec<String>> =
+        numbers.replace("..", "-").split(['-', ',']).map(with_unit).collect();
+    let right = parts?.join("..");
+    if right == written {
+        return None;
+    }
+    let needs_quotes = tree.is_number() && !tree.place.is_argument();
+    let right = if needs_quotes { format!("\"{right}\"") } else { right };
+    let problem = tree.problem(format!("`{written}` is not a duration"));
+    Some(problem.help("a duration has a unit, as in `150ms` or `2s`").fix(&written, &right))
 }
 
 /// A duration that may be negative, in nanoseconds.
@@ -217,7 +275,15 @@ pub(crate) fn probability(tree: &Tree, problems: &mut Problems) -> Option<Probab
             return None;
         }
     };
-    written.parse().map_err(|error: String| problems.push(explained(tree, &error))).ok()
+    let report = |error: String| {
+        let mut problem = explained(tree, &error);
+        if tree.as_count().is_some_and(|percent| percent <= 100) {
+            let quote = if tree.place.is_argument() { "" } else { "\"" };
+            problem = problem.fix(&written, &format!("{quote}{written}%{quote}"));
+        }
+        problems.push(problem);
+    };
+    written.parse().map_err(report).ok()
 }
 
 /// A positive number without unit, in millionths, as a string or as a number, read digit by digit.
@@ -293,7 +359,7 @@ pub(crate) fn is_in_run(
     id: NodeId,
     nodes: Option<u32>,
     problems: &mut Problems,
-    problem: impl FnOnce(String) -> crate::error::Problem,
+    problem: impl FnOnce(String) -> Problem,
 ) -> bool {
     let Some(nodes) = nodes else { return true };
     let is_there = (1..=nodes).contains(&id.0);
@@ -301,7 +367,9 @@ pub(crate) fn is_in_run(
         let help = format!(
             "the scenario has {nodes} nodes, n1 to n{nodes}: name one of them, or raise `nodes`"
         );
-        problems.push(problem(format!("there is no {id}")).help(help));
+        let nearest = NodeId(id.0.min(nodes).max(1)).to_string();
+        problems
+            .push(problem(format!("there is no {id}")).help(help).fix(&id.to_string(), &nearest));
     }
     is_there
 }

@@ -25,12 +25,19 @@ const LAWS: [&str; 8] = [
 /// Distributions that are nested deeper are refused, so that no file can exhaust the stack.
 const DEPTH_MAX: u32 = 8;
 
-/// Reads a table with one distribution, such as `{ uniform = "1ms..10ms" }`. A plain duration is constant.
+/// Reads a table with one distribution, such as `{ uniform = "1ms..10ms" }`. A plain duration is constant, and a range uniform.
 pub(super) fn law(tree: &Tree, problems: &mut Problems) -> Option<Law> {
     law_at(tree, 0, problems)
 }
 
 fn law_at(tree: &Tree, depth: u32, problems: &mut Problems) -> Option<Law> {
+    if let Some(problem) = super::fields::misspelt_durations(tree, "ms") {
+        problems.push(problem);
+        return None;
+    }
+    if tree.as_text().is_some_and(|text| text.contains("..")) {
+        return duration_range(tree, problems).map(Law::Uniform);
+    }
     if tree.as_text().is_some() {
         return duration(tree, problems).map(Law::Constant);
     }
@@ -41,8 +48,7 @@ fn law_at(tree: &Tree, depth: u32, problems: &mut Problems) -> Option<Law> {
     }
     let entries = tree.as_table().map(|table| table.0.as_slice()).unwrap_or_default();
     let [entry] = entries else {
-        let help = "write one of `{ constant = \"5ms\" }`, `{ uniform = \"1ms..10ms\" }`, \
-            `{ exponential = \"5ms\" }`, or another distribution: `normal`, `log-normal`, `pareto`, `empirical`, `shifted`";
+        let help = "write `\"5ms\"`, `\"1ms..10ms\"`, or a distribution such as `{ exponential = \"5ms\" }`";
         let found =
             if tree.as_table().is_some() { "not exactly one distribution" } else { tree.kind() };
         problems.push(

@@ -32,6 +32,7 @@ use orrery_sim::{Predicate, TiePolicy, Vocabulary, vocabulary};
 
 use crate::command::{CHECKER, CLIENT, COMMAND, COMMANDS};
 use crate::error::{Problem, Problems};
+use crate::experiment::{FaultKind, RANDOM_FAULTS, short};
 use crate::plan_file::PlanFile;
 use crate::tree::{Tree, Value};
 use orrery_sim::suggest::did_you_mean;
@@ -40,7 +41,7 @@ use names::Named;
 use parts::Parts;
 use settings::{NUMBERS, SETTINGS};
 
-pub(crate) use fields::{Fields, SCENARIO, boolean, list, text, whole};
+pub(crate) use fields::{Fields, SCENARIO, boolean, list, one_or_more, scaled, text, whole};
 pub(crate) use parameters::parameter_names;
 pub(crate) use play::free_play;
 pub(crate) use predicate::in_words_of;
@@ -50,7 +51,7 @@ pub(crate) const EVENT_BUDGET: u64 = 5_000_000;
 /// The key by which a scenario says that only its own seed must have the expected verdict.
 pub(crate) const ONE_SEED: &str = "one_seed";
 /// More nodes than this are a mistake.
-const NODES_MAX: u32 = 100_000;
+pub(crate) const NODES_MAX: u32 = 100_000;
 
 /// The part of a scenario that identifies it.
 #[derive(Clone, Debug, Default)]
@@ -175,13 +176,9 @@ pub(crate) fn header(document: &Tree, problems: &mut Problems) -> Header {
         return Header::default();
     };
     let is_known = |tree: &Tree| matches!(tree.value, Value::Integer(1));
-    match fields.get("format") {
-        Some(tree) if !is_known(tree) => {
-            let message = format!("this version of Orrery reads format 1, not {}", tree.shown());
-            problems.push(tree.problem(message).help("write `format = 1`"));
-        }
-        Some(_) => {}
-        None => problems.push(missing("format", "write `format = 1` at the top of the file")),
+    if let Some(tree) = fields.get("format").filter(|tree| !is_known(tree)) {
+        let message = format!("this version of Orrery reads format 1, not {}", tree.shown());
+        problems.push(tree.problem(message).help("write `format = 1`"));
     }
     let mut line = |key, help: Option<&str>| {
         let Some(tree) = fields.get(key) else {
@@ -192,7 +189,7 @@ pub(crate) fn header(document: &Tree, problems: &mut Problems) -> Header {
         };
         text(tree, problems).unwrap_or_default().trim().to_string()
     };
-    let title = line("title", Some("say in a line what happens: `title = \"A leader crashes\"`"));
+    let title = line("title", None);
     let about = line("about", None);
     let protocol = line("protocol", Some("name the protocol: `protocol = \"raft\"`"));
     let seed = fields.get("seed").and_then(|tree| whole(tree, 0, problems));
@@ -224,6 +221,12 @@ pub(crate) fn case(
 ) -> Option<Case> {
     let header = header(document, problems);
     let mut fields = Fields::of(document, SCENARIO, problems)?;
+    // These have been expanded. They come first among the keys that an error lists.
+    let expanded =
+        short::KEYS.map(|(key, _)| key).into_iter().chain(FaultKind::ALL.map(FaultKind::word));
+    for key in expanded.chain([RANDOM_FAULTS]) {
+        fields.get(key);
+    }
     for key in
         ["format", "title", "about", "protocol", "seed", ONE_SEED, "knobs", SETTINGS, NUMBERS]
     {

@@ -8,7 +8,6 @@ use super::fields::explained;
 use crate::compat::Rejection;
 use crate::error::{Problem, Problems};
 use crate::tree::{Entry, Table, Tree, Value};
-use orrery_sim::suggest::did_you_mean;
 
 /// The parameters with all defaults filled in, if they are valid.
 pub(super) fn parameters(
@@ -61,7 +60,7 @@ fn one_by_one(table: &Table, subject: &dyn Subject, nodes: u32) -> Vec<Problem> 
         table.0.iter().partition(|entry| names.is_empty() || names.contains(&entry.key));
     let unknown = unknown.into_iter().map(|entry| {
         let message = format!("`{}` has no parameter `{}`", subject.name(), entry.key);
-        Problem::at(&entry.key_place, message).help(did_you_mean(&entry.key, &names, "parameters"))
+        Problem::at(&entry.key_place, message).suggest(&entry.key, &names, "parameters")
     });
     let mut found: Vec<Problem> = unknown.collect();
     let error = |entries: &[&Entry]| {

@@ -8,7 +8,7 @@ use orrery_sim::predicate::EventKind;
 
 use crate::error::{Problem, Problems};
 use crate::tree::{Entry, Table, Tree};
-use orrery_sim::suggest::{did_you_mean, quoted_list};
+use crate::usual::meant;
 
 use super::Surroundings;
 use super::actions::{WORDS, action, crash_inside_problem};
@@ -37,12 +37,13 @@ fn item(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Opti
         problems.push(tree.problem(message).help("write `{ at = \"2s\", crash = \"n1\" }`"));
         return None;
     };
-    unknown_keys(table, problems);
+    let corrected = unknown_keys(table, problems);
     let name = table.get("name").and_then(|entry| text(&entry.value, problems));
     let within = table.get("within").and_then(|entry| duration(&entry.value, problems));
     let triggers = entries(table, &TRIGGERS);
     let trigger = match triggers.as_slice() {
         [entry] => trigger(entry, around, problems),
+        [] if TRIGGERS.iter().any(|key| corrected.contains(key)) => None,
         [] => {
             let help = "say when it happens: `at = \"2s\"`, `after = \"ITEM + 1s\"`, \
                 `when = \"note Elected\"` or `behind = 120`";
@@ -62,8 +63,9 @@ fn item(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Opti
     let actions = entries(table, &WORDS);
     let action = match actions.as_slice() {
         [entry] => action(entry, around, problems).map(|action| (action, *entry)),
+        [] if WORDS.iter().any(|key| corrected.contains(key)) => None,
         [] => {
-            let help = format!("the actions are {}", quoted_list(&WORDS));
+            let help = "write one such as `crash = \"n1\"`, `restart = \"n1\"`, `cut = \"halves\"` or `heal = \"all\"`";
             problems.push(tree.problem("this item has no action").help(help));
             None
         }
@@ -115,19 +117,23 @@ fn two(first: &Entry, second: &Entry, rule: &str, help: &str) -> Problem {
     Problem::at(&second.key_place, message).help(help)
 }
 
-fn unknown_keys(table: &Table, problems: &mut Problems) {
-    let known: Vec<&str> = ["name", "within", "place"]
-        .into_iter()
-        .chain(TRIGGERS)
-        .chain(WORDS.iter().copied())
-        .collect();
-    for entry in &table.0 {
-        if !known.contains(&entry.key.as_str()) {
-            let message = format!("an item of the plan has no key `{}`", entry.key);
-            let hint = did_you_mean(&entry.key, &known, "keys");
-            problems.push(Problem::at(&entry.key_place, message).help(hint));
-        }
+/// Whether `tree` is a table with a trigger and an action.
+pub(super) fn is_item(tree: &Tree) -> bool {
+    let has = |keys: &[&str]| tree.as_table().is_some_and(|table| !entries(table, keys).is_empty());
+    has(&TRIGGERS) && has(&WORDS)
+}
+
+/// Reports the keys that no item has. Returns those that were meant by them.
+fn unknown_keys(table: &Table, problems: &mut Problems) -> Vec<&'static str> {
+    let known = [&TRIGGERS[..3], &WORDS, &TRIGGERS[3..], &["name", "within", "place"]].concat();
+    let mut corrected = vec![];
+    for entry in table.0.iter().filter(|entry| !known.contains(&entry.key.as_str())) {
+        let message = format!("an item of the plan has no key `{}`", entry.key);
+        problems.push(Problem::at(&entry.key_place, message).suggest(&entry.key, &known, "keys"));
+        let right = meant(&entry.key, &known);
+        corrected.extend(known.iter().find(|key| Some(**key) == right));
     }
+    corrected
 }
 
 fn trigger(entry: &Entry, around: &Surroundings<'_>, problems: &mut Problems) -> Option<Trigger> {

@@ -9,6 +9,8 @@ use orrery_harness::history::{self, MODELS};
 use orrery_harness::subject::{Registry, Subject};
 use orrery_sim::ledger::{Drawn, Family};
 
+use crate::experiment::{FaultKind, protocol_named};
+
 /// The schema of a scenario file for the protocols of `registry`.
 pub fn schema(registry: &Registry) -> Json {
     let declared = registry.all().flat_map(|subject| subject.models());
@@ -18,16 +20,22 @@ pub fn schema(registry: &Registry) -> Json {
     for subject in registry.all() {
         cases.push(protocol_case(subject.as_ref(), &mut definitions));
     }
-    let protocols: Vec<&str> = registry.all().map(|subject| subject.name()).collect();
+    let mut protocols: Vec<&str> = registry.all().map(|subject| subject.name()).collect();
+    for usual in ["2pc", "gossip"] {
+        if protocol_named(usual).is_some_and(|name| protocols.contains(&name)) {
+            protocols.push(usual);
+        }
+    }
+    let mut properties = map(properties(&protocols));
+    properties.extend(short_keys());
     json!({
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": "Orrery scenario",
         "description": "What happens to a distributed system, and what is judged. Any string may mention a variable of `knobs`: \"$outage * 2\".",
         "type": "object",
         "additionalProperties": false,
-        "required": ["format", "title", "stop_at"],
         "anyOf": [{ "required": ["protocol"] }, { "required": ["compare"] }],
-        "properties": properties(&protocols),
+        "properties": properties,
         "allOf": cases,
         "$defs": definitions,
     })
@@ -90,7 +98,7 @@ pub(crate) fn paths_to(key: &str) -> Vec<String> {
 
 fn properties(protocols: &[&str]) -> Json {
     json!({
-        "format": { "const": 1, "description": "The version of this format." },
+        "format": { "const": 1, "description": "The version of this format. Without it, the file starts from the base of its protocol." },
         "title": text("What happens, in one line."),
         "about": text("What to watch for."),
         "protocol": { "enum": protocols, "description": "The protocol that the nodes run." },
@@ -98,7 +106,7 @@ fn properties(protocols: &[&str]) -> Json {
         "commands": { "type": "array", "items": { "type": "string" }, "description": "One command for each node of the protocol `linux`." },
         "client": text("The program that carries out the requests of the protocol `linux`."),
         "checker": { "type": ["string", "array"], "items": { "type": "string" }, "description": "A program that judges each run of the protocol `process` or `linux`." },
-        "nodes": whole("How many nodes: n1 to nN. Required unless the parameters list parts."),
+        "nodes": whole("How many nodes: n1 to nN. A file with `format` needs it, unless the parameters list parts."),
         "seed": whole("The default seed. It determines all random values."),
         "one_seed": flag("Whether only the run of `seed` must have the expected verdict."),
         "stop_at": described("duration", "The end of the run, in simulated time."),
@@ -144,6 +152,27 @@ fn properties(protocols: &[&str]) -> Json {
         "plan": list(reference("item"), "The faults and requests of the run."),
         "compare": compared(protocols),
     })
+}
+
+/// The keys that have the names of options.
+fn short_keys() -> Map<String, Json> {
+    let mut keys = map(json!({
+        "duration": described("duration", "Short for `stop_at`."),
+        "latency": described("law", "Short for `link.latency`."),
+        "loss": described("probability", "Short for `link.loss`."),
+        "clients": { "anyOf": [reference("clients"), whole("Short for `clients.count`.")] },
+        "random_faults": flag("Whether the seed draws the protocol's usual faults."),
+    }));
+    for kind in FaultKind::ALL {
+        let fault = json!({
+            "type": ["string", "boolean", "array"],
+            "items": { "type": ["string", "boolean"] },
+            "description": format!("As the option `--{}`: who, then `@` and a time or a span.", kind.word()),
+            "examples": [kind.example()],
+        });
+        keys.insert(kind.word().into(), fault);
+    }
+    keys
 }
 
 fn notes() -> Json {
@@ -305,7 +334,7 @@ fn basic_definitions() -> Map<String, Json> {
 
 fn client_definitions() -> Map<String, Json> {
     map(json!({
-        "clients": table("The clients.", &["count"], json!({
+        "clients": table("The clients.", &[], json!({
             "count": { "anyOf": [whole("How many: c1 to cN."), { "type": "string", "pattern": "^[0-9]+n$", "description": "The number of clients for each node." }] },
             "mix": {
                 "anyOf": [{ "type": "object" }, { "const": crate::property_test::MIX_OF_TEST }],

@@ -3,6 +3,7 @@
 //! The table is in this crate, because a token is made and resolved without a registry.
 
 use crate::compare;
+use crate::experiment::{protocol_named, starts_from_base};
 use crate::tree::{Tree, Value};
 
 /// A change after which a seed can give another run.
@@ -159,6 +160,9 @@ fn has_gained_final_read(document: &Tree) -> bool {
 
 fn affecting(changes: &[Change], document: &Tree) -> Vec<Change> {
     let protocol = compare::protocol_of(document).0.unwrap_or_default();
+    // A released file can mean its user's own protocol by a name such as `gossip`.
+    let usual = if starts_from_base(document) { protocol_named(protocol) } else { None };
+    let protocol = usual.unwrap_or(protocol);
     let affects = |change: &&Change| match change.scope {
         Scope::Protocols(protocols) => protocols.contains(&protocol),
         Scope::Scenarios(is_of_kind) => is_of_kind(document),

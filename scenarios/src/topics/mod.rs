@@ -7,6 +7,7 @@ use serde::Serialize;
 
 use crate::catalogue::Catalogue;
 use crate::lesson::Lesson;
+use crate::usual::normal;
 
 use table::{MORE, OTHER, TOPICS};
 
@@ -144,10 +145,10 @@ impl Index {
     }
 
     /// The question for a user who has typed `query` in place of a name. `None` if the search finds nothing.
-    pub(crate) fn suggestion(&self, query: &str) -> Option<String> {
+    pub(crate) fn suggestion(&self, query: &str) -> Option<Suggestion> {
         let found = self.search(query);
         let names: Vec<&str> = found.iter().map(|entry| entry.name.as_str()).collect();
-        Some(match names[..] {
+        let help = match names[..] {
             [] => return None,
             [only] => format!("did you mean `{only}`?"),
             [first, second] => format!("did you mean `{first}` or `{second}`?"),
@@ -155,8 +156,24 @@ impl Index {
                 "did you mean `{first}`, `{second}` or `{third}`?\n`orrery list {}` shows all",
                 crate::shell_word(query)
             ),
-        })
+        };
+        Some(Suggestion { help, best: names[0].into() })
     }
+}
+
+pub(crate) struct Suggestion {
+    pub help: String,
+    /// The name of the best match.
+    pub best: String,
+}
+
+/// The scenarios that the title of a topic or a usual name means. `word` is [normal].
+pub(crate) fn members_of<'c>(word: &str, catalogue: &'c Catalogue) -> Vec<&'c str> {
+    let topics = TOPICS.iter().map(|topic| (topic.title, topic.members));
+    let rows = topics.chain(table::USUAL_NAMES.iter().copied());
+    let meant = rows.filter(|(names, _)| names.split(", ").any(|name| normal(name) == word));
+    let patterns = meant.flat_map(|(_, members)| members.split_whitespace());
+    patterns.flat_map(|pattern| catalogue.names().filter(|name| is_among(name, pattern))).collect()
 }
 
 impl FromIterator<Entry> for Index {

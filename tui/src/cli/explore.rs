@@ -11,10 +11,10 @@ use orrery_harness::text::shell_path;
 use orrery_harness::{Case, CaseError, Report, Subject, Verdict};
 use serde::Serialize;
 
-use super::args::Explore;
+use super::args::{Explore, Which};
 use super::counterexample::{self, COMMAND_ROWS};
 use super::output::{Output, Tone, bar};
-use super::resolve::{Resolved, resolve};
+use super::resolve::{Resolved, is_query, resolve};
 use super::saved::{default_path, save};
 use super::{Cli, CliError, Exit, environment, plans};
 use crate::ui::text::grouped;
@@ -49,7 +49,7 @@ pub(super) fn explore(
     if !arguments.verbose {
         output.fit_screen();
     }
-    let resolved = resolve(cli, &arguments.which)?.repeatable()?.announced();
+    let resolved = resolve(cli, &which(cli, arguments)?)?.repeatable()?.announced();
     if let Some(text) = &arguments.find {
         return super::question::explore(cli, resolved, text, arguments, output);
     }
@@ -96,6 +96,27 @@ pub(super) fn explore(
         Output::aside(&format!("note: {error}"));
     }
     Ok(Exit::of(exploration.verdict, exploration.verdict == Verdict::Pass))
+}
+
+/// The run to explore. The usual nodes of a protocol have too many states, so its name stands for three.
+fn which(cli: &Cli, arguments: &Explore) -> Result<Which, CliError> {
+    let mut which = arguments.which.clone();
+    let overrides = which.shorthands.and(&which.set);
+    let mut options = overrides.iter().filter_map(|change| change.option());
+    if arguments.from.is_none()
+        && let Some(fault) =
+            options.find(|it| super::guess::BOUNDS.iter().any(|bound| bound.0 == *it))
+    {
+        return Err(CliError::Input(format!(
+            "`explore` tries faults at every moment, so it takes no `--{fault}`\n{}",
+            super::guess::with_bounds()
+        )));
+    }
+    let is_base = is_query(cli, &which.what) && cli.catalogue.base(&which.what).is_some();
+    if is_base && arguments.from.is_none() && overrides.iter().all(|change| change.key != "nodes") {
+        which.shorthands.conditions.nodes.get_or_insert_with(|| "3".into());
+    }
+    Ok(which)
 }
 
 fn options<'a>(

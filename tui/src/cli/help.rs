@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use clap::{Arg, Command, CommandFactory as _};
 
-use super::args::{Arguments, MAELSTROM, PROGRAM};
+use super::args::{Arguments, CONDITIONS, MAELSTROM, PROGRAM};
 
 /// The headings, each with its commands.
 const GROUPS: [(&str, &[&str]); 6] = [
@@ -23,7 +23,7 @@ const FIRST: [&str; 7] = ["list", "lesson", "run", "tui", "web", "sweep", "hunt"
 type Examples = [(&'static str, &'static str); 3];
 
 const BUILTIN_EXAMPLES: Examples = [
-    ("run raft/leader-crash", "run a scenario"),
+    ("run raft --crash leader", "run a protocol with a fault"),
     ("tui raft/figure-8 --bug R1", "step through a run that fails"),
     ("hunt raft --bug R13", "search for a bug, and print a counterexample"),
 ];
@@ -52,19 +52,17 @@ pub(super) fn command(is_builtin: bool) -> Command {
     let command = Arguments::command().mut_subcommands(|command| {
         let name = command.get_name();
         let is_hidden = !is_builtin && NEED_BUILTIN.contains(&name);
-        // In other commands, `--nodes` may mean something else.
-        let starts_tests = is_builtin && ["run", "sweep", "hunt", "tui"].contains(&name);
+        let is_real = name == "serve";
         let is_useless = |option: &Arg| match option.get_help_heading() {
             // `maelstrom test` lies one level deeper, and shows them.
             Some(MAELSTROM) => true,
+            Some(CONDITIONS) => is_real && option.get_id() != "nodes",
             Some(PROGRAM) => !is_builtin,
             _ => false,
         };
-        command.hide(is_hidden).mut_args(|option| match option.get_id().as_str() {
-            "node_names" if starts_tests => option.alias("nodes").hide(true),
-            _ if is_useless(&option) => option.hide(true),
-            _ => option,
-        })
+        command
+            .hide(is_hidden)
+            .mut_args(|option| if is_useless(&option) { option.hide(true) } else { option })
     });
     let header = command.get_styles().get_header();
     let options = format!("\n{header}Options:{header:#}\n{{options}}{{after-help}}");

@@ -43,8 +43,10 @@ pub(super) fn fragment(cli: &Cli, which: &Which, at: Option<Place>) -> Result<St
     };
     // The link carries the texts of files, so its token names no plan file.
     let unplanned = Scenario::from_text(scenario.name(), scenario.text())?;
-    let is_known = Catalogue::builtin()
+    let catalogue = Catalogue::builtin();
+    let is_known = catalogue
         .get(scenario.name())
+        .or_else(|| catalogue.base(scenario.name()))
         .is_some_and(|known| known.text() == scenario.text());
     let fields = [
         ("run", Some(Token::of(&unplanned, case.seed, &overrides, &bugs).to_string())),

@@ -74,8 +74,11 @@ fn as_in_maelstrom(option: Arg) -> Arg {
             .default_value("lin-kv")
             .value_parser(WORKLOADS),
         "command" => option.required(true).long("bin").alias(None).alias("command"),
-        "node_names" => option.long("nodes"),
-        "bugs" => option.hide(true),
+        "nodes" => {
+            option.value_name("n1,n2,..").help("The names of the nodes, in place of their number")
+        }
+        "latency" => option.value_name("MS").help("The mean latency between nodes"),
+        "node_names" | "bugs" => option.hide(true),
         _ => option,
     }
 }
@@ -102,7 +105,8 @@ impl Test {
     fn which(&self) -> Which {
         let mut which = self.run.which.clone();
         which.what.insert_str(0, "maelstrom/");
-        which.shorthands.node_names.get_or_insert_with(|| String::from(NODES));
+        let names = which.shorthands.conditions.nodes.take().unwrap_or_else(|| NODES.into());
+        which.shorthands.node_names.get_or_insert(names);
         if let Some(command) =
             which.shorthands.command.as_mut().filter(|_| !self.arguments.is_empty())
         {

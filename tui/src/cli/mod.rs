@@ -10,9 +10,11 @@ mod clocks;
 mod compare;
 mod counterexample;
 mod environment;
+mod experiment;
 mod explore;
 mod export;
 mod fingerprint;
+mod guess;
 mod help;
 mod history_picture;
 mod hunt;
@@ -211,6 +213,7 @@ impl Cli {
     #[must_use]
     pub fn with(mut self, subject: Arc<dyn Subject>) -> Self {
         self.added.push(subject.name());
+        self.catalogue = self.catalogue.with_protocol(subject.name());
         self.registry = self.registry.with(subject);
         self
     }
@@ -233,9 +236,9 @@ impl Cli {
         let arguments = matches.and_then(|matches| Arguments::from_arg_matches(&matches));
         let result = match arguments {
             Ok(arguments) => self.execute(arguments, &mut output),
-            Err(error) => usage(self.command(), &error, &mut output),
+            Err(error) => usage(&self, &error, &mut output),
         };
-        finish(result, &mut output).into()
+        finish(&self, result, &mut output).into()
     }
 
     fn command(&self) -> clap::Command {
@@ -316,7 +319,7 @@ impl Cli {
 }
 
 /// Reports the error, if there is one.
-fn finish(result: Result<Exit, CliError>, output: &mut Output) -> Exit {
+fn finish(cli: &Cli, result: Result<Exit, CliError>, output: &mut Output) -> Exit {
     let flushed = output.flush();
     match result.and_then(|exit| flushed.map(|()| exit).map_err(CliError::from)) {
         Ok(exit) => exit,
@@ -326,6 +329,9 @@ fn finish(result: Result<Exit, CliError>, output: &mut Output) -> Exit {
         }
         Err(CliError::Scenario(errors)) => {
             Output::report(&errors);
+            if let Some(proposal) = guess::after_errors(cli, &errors) {
+                Output::aside(&proposal);
+            }
             Exit::Usage
         }
         Err(CliError::Internal(message)) => {
@@ -336,18 +342,20 @@ fn finish(result: Result<Exit, CliError>, output: &mut Output) -> Exit {
 }
 
 /// Clap's own message: help and version are no errors.
-fn usage(
-    command: clap::Command,
-    error: &clap::Error,
-    output: &mut Output,
-) -> Result<Exit, CliError> {
+fn usage(cli: &Cli, error: &clap::Error, output: &mut Output) -> Result<Exit, CliError> {
     if !error.use_stderr() {
         output.message(&error.render())?;
         return Ok(Exit::AsExpected);
     }
+    // Clap's own tip and usage could point elsewhere.
+    if let Some(proposal) = guess::after_usage_error(cli) {
+        let message = error.to_string();
+        Output::aside(&format!("{}\n{proposal}", message.lines().next().unwrap_or_default()));
+        return Ok(Exit::Usage);
+    }
     // The message repeats what was typed. So it is created again from arguments that are safe for a terminal.
     let typed = std::env::args_os().map(|word| shown(&word.to_string_lossy()).into_owned());
-    match command.try_get_matches_from(typed) {
+    match cli.command().try_get_matches_from(typed) {
         Err(error) => Output::refuse(&error.render()),
         Ok(_) => Output::aside(&error.to_string()),
     }

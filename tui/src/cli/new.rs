@@ -6,22 +6,18 @@ use std::path::{Path, PathBuf};
 use orrery_harness::text::{shell_path, shell_word};
 use orrery_scenarios::{git_address, local_sources, starter_protocol_from};
 
-use super::args::{New, NewWhat};
+use super::args::{New, NewScenario, NewWhat};
 use super::environment::THEN;
 use super::output::Output;
 use super::{Cli, CliError, Exit, environment};
 
-#[cfg_attr(
-    not(feature = "course"),
-    expect(unused_variables, reason = "only assignments need `cli`")
-)]
 pub(super) fn new(cli: &Cli, arguments: &New, output: &mut Output) -> Result<Exit, CliError> {
     let command = environment::command();
     match &arguments.what {
-        NewWhat::Scenario { name } => {
-            let name = name.strip_suffix(".toml").unwrap_or(name);
+        NewWhat::Scenario(arguments) => {
+            let name = arguments.name.strip_suffix(".toml").unwrap_or(&arguments.name);
             let path = PathBuf::from(format!("{name}.toml"));
-            write(&path, &orrery_scenarios::starter_scenario(name), output)?;
+            write(&path, &scenario(cli, name, arguments)?, output)?;
             let path = if path.is_absolute() { path } else { Path::new(".").join(path) };
             output.line(format!("run it:  {command} run {}", shell_path(path)))?;
         }
@@ -61,6 +57,21 @@ pub(super) fn new(cli: &Cli, arguments: &New, output: &mut Output) -> Result<Exi
         }
     }
     Ok(Exit::AsExpected)
+}
+
+/// The file of an experiment. Without a protocol or an option, it is a commented example of a script.
+fn scenario(cli: &Cli, name: &str, arguments: &NewScenario) -> Result<String, CliError> {
+    let NewScenario { protocol, seed, set, bugs, conditions, .. } = arguments;
+    let overrides = [&conditions.overrides()[..], set].concat();
+    let start = match protocol {
+        Some(protocol) => protocol,
+        None if super::resolve::is_protocol_or_topic(cli, name) => name,
+        None if overrides.is_empty() && bugs.is_empty() && seed.is_none() => {
+            return Ok(orrery_scenarios::starter_scenario(name));
+        }
+        None => cli.added.first().copied().unwrap_or("raft"),
+    };
+    Ok(super::resolve::load(cli, start)?.file_with(&cli.registry, *seed, &overrides, bugs)?)
 }
 
 #[cfg(feature = "builtin")]

@@ -122,6 +122,11 @@ impl Output {
         self.screen = terminal::screen_size();
     }
 
+    /// From now on, fits the output to `page` if it has no screen. Returns the size that it fits.
+    pub(super) fn fit_page(&mut self, page: (usize, usize)) -> (usize, usize) {
+        *self.screen.get_or_insert(page)
+    }
+
     /// The columns and rows that the output should fit. `None` if it should be complete, with whole lines.
     pub(super) const fn screen(&self) -> Option<(usize, usize)> {
         self.screen
@@ -223,7 +228,12 @@ impl Output {
 
     /// Writes an error to standard error.
     pub(super) fn complain(message: &str) {
-        Self::aside(&format!("orrery: {message}"));
+        let text = format!("orrery: {message}");
+        let Some((width, _)) = terminal::screen_size() else { return Self::aside(&text) };
+        // An indented line is a command to paste, or a part of a picture.
+        let fitted =
+            |line: &str| if line.starts_with(' ') { line.into() } else { wrap(line, width, 2) };
+        Self::aside(&text.lines().map(fitted).collect::<Vec<_>>().join("\n"));
     }
 
     /// Writes to standard error what is not part of the command's output.
@@ -235,10 +245,15 @@ impl Output {
     /// Shows the errors in a scenario on standard error, with its lines.
     pub(super) fn report(errors: &orrery_scenarios::ScenarioErrors) {
         let theme = miette::GraphicalTheme::unicode_nocolor();
-        let handler = miette::GraphicalReportHandler::new_themed(theme).with_width(100);
+        let (width, height) = terminal::screen_size().unwrap_or((80, 24));
+        let width = width.max(40);
+        let handler = miette::GraphicalReportHandler::new_themed(theme)
+            .with_width(width)
+            .with_break_words(false);
         let mut text = String::new();
-        if handler.render_report(&mut text, errors).is_err() {
-            text = errors.to_string();
+        if handler.render_report(&mut text, errors).is_err() || text.lines().count() + 3 > height {
+            // Without the drawings, the first error stays on the screen.
+            text = wrap(&errors.plain(), width, 8);
         }
         let brush = Brush::of(&io::stderr());
         let painted = text.lines().map(|line| match line.trim_start().chars().next() {
@@ -251,7 +266,7 @@ impl Output {
     }
 }
 
-fn wrap(text: &str, width: usize, indent: usize) -> String {
+pub(super) fn wrap(text: &str, width: usize, indent: usize) -> String {
     let rows = text.lines().flat_map(|line| Line::of(theme::Tone::Plain, line).wrap(width, indent));
     let plain = |row: Line| row.pieces().iter().map(|(_, text)| &**text).collect::<String>();
     rows.map(|row| plain(row).trim_end().to_string()).collect::<Vec<_>>().join("\n")

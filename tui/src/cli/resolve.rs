@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use orrery_harness::host::Hosting;
 use orrery_harness::recording::{self, RecordedSession, RecordingHeader, Source};
-use orrery_harness::text::shell_path;
+use orrery_harness::text::{shell_path, shell_word};
 use orrery_harness::{Case, Registry, Subject};
 use orrery_scenarios::{Override, PlanFile, Scenario, Token};
 
@@ -73,6 +73,31 @@ impl Resolved {
         0..if self.scenario.is_about_one_seed() { 0 } else { 100 }
     }
 
+    /// The arguments of `orrery run` for the run of `seed`, as a person would type them.
+    pub(super) fn arguments(&self, seed: u64) -> String {
+        let mut words = vec![shell_path(self.scenario.name())];
+        if seed != self.scenario.default_seed() {
+            words.push(format!("--seed {seed}"));
+        }
+        words.extend(self.overrides.iter().map(|change| match change.option() {
+            Some(option) if change.value == "true" => format!("--{option}"),
+            Some(option) if !change.value.starts_with('-') => {
+                format!("--{option} {}", environment::value(&change.value))
+            }
+            _ => format!("--set {}", shell_word(&change.to_string())),
+        }));
+        words.extend(self.bugs.iter().map(|bug| format!("--bug {}", shell_word(bug))));
+        words.extend(
+            self.scenario.plan_file().map(|plan| format!("--plan {}", shell_path(plan.name()))),
+        );
+        words.join(" ")
+    }
+
+    /// What its runs do not check, with the lines that would.
+    pub(super) fn unchecked(&self, is_idle: bool) -> Vec<String> {
+        self.scenario.unchecked(&self.case, &self.overrides, &*self.subject, is_idle)
+    }
+
     /// The token that reproduces the run of `seed`.
     pub(super) fn token(&self, seed: u64) -> String {
         Token::of(&self.scenario, seed, &self.overrides, &self.bugs).to_string()
@@ -89,6 +114,20 @@ pub(super) fn is_query(cli: &Cli, text: &str) -> bool {
     let path = Path::new(text);
     let is_file = path.extension().is_some() || path.exists() && !path.is_dir();
     !is_token(text) && !is_file && cli.catalogue.get(text).is_none()
+}
+
+/// Whether a text is the name of a protocol or a topic, and of no scenario or file.
+pub(super) fn is_protocol_or_topic(cli: &Cli, text: &str) -> bool {
+    is_query(cli, text)
+        && (cli.catalogue.base(text).is_some() || cli.catalogue.introduction(text).is_some())
+}
+
+/// Splits `raft/election@2`, as screens name a run.
+fn name_and_seed(text: &str) -> (&str, Option<u64>) {
+    match text.rsplit_once('@').map(|(name, seed)| (name, seed.parse())) {
+        Some((name, Ok(seed))) if !Path::new(text).exists() => (name, Some(seed)),
+        _ => (text, None),
+    }
 }
 
 /// Whether a text is the path of a recording, or of an empty file that was meant to become one.
@@ -123,9 +162,10 @@ pub(super) fn resolve(cli: &Cli, which: &Which) -> Result<Resolved, CliError> {
         return complete(cli, scenario, None, vec![], vec![]);
     }
     if !is_token(&which.what) {
-        let scenario = with_plan(load(cli, &which.what)?, which)?;
+        let (name, seed) = name_and_seed(&which.what);
+        let scenario = with_plan(load(cli, name)?, which)?;
         let (overrides, bugs) = (which.shorthands.and(&which.set), which.bugs.clone());
-        return complete(cli, scenario, which.seed, overrides, bugs);
+        return complete(cli, scenario, which.seed.or(seed), overrides, bugs);
     }
     let token: Token = which.what.parse().map_err(|error| CliError::Input(format!("{error}")))?;
     let (scenario, seed, mut overrides, mut bugs) =
@@ -155,6 +195,13 @@ pub(super) fn resolve(cli: &Cli, which: &Which) -> Result<Resolved, CliError> {
 /// The scenario with this name. If a file's name looks like an option, its folder is added, so that tokens can be
 /// pasted.
 pub(super) fn load(cli: &Cli, name: &str) -> Result<Scenario, CliError> {
+    if is_query(cli, name)
+        && cli.catalogue.base(name).is_none()
+        && let Some(first) = cli.catalogue.introduction(name)
+    {
+        Output::aside(&format!("note: `{name}` runs its introductory scenario, {first}"));
+        return Ok(cli.catalogue.load(first)?);
+    }
     let is_option = name.starts_with('-');
     Ok(if is_option { cli.catalogue.load(&format!("./{name}")) } else { cli.catalogue.load(name) }?)
 }
@@ -201,6 +248,9 @@ fn recorded_scenario(
     text: &str,
 ) -> Result<(Scenario, Vec<Override>), CliError> {
     let mut scenario = Scenario::from_text(&header.scenario, text)?;
+    if (0..=5).any(|patch| header.engine.starts_with(&format!("0.1.{patch}+"))) {
+        scenario = scenario.into_released();
+    }
     if let Some((name, text)) = &header.plan {
         scenario = scenario.with_plan(PlanFile::from_text(name, text)?);
     }

@@ -7,16 +7,19 @@ use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use orrery_check::formats;
+use orrery_harness::progress::Progress;
 use orrery_harness::properties::PropertyResult;
 use orrery_harness::recording::{self, Recorder};
 use orrery_harness::session::{Row, RowKind};
 use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
 use orrery_harness::story::Highlights;
+use orrery_harness::subject::Summarised;
 use orrery_harness::text::shell_path;
 use orrery_harness::{Report, RunOptions, Verdict};
 use serde::Serialize;
 
 use super::args::{Run, Tui};
+use super::experiment::Story;
 use super::output::Output;
 use super::resolve::{Resolved, TURNS, resolve};
 use super::settings::Baseline;
@@ -31,6 +34,8 @@ struct Json<'a> {
     #[serde(flatten)]
     report: &'a Report,
     properties: &'a [PropertyResult],
+    #[serde(skip_serializing_if = "Option::is_none")]
+    progress: Option<Progress>,
     stats: std::collections::BTreeMap<&'a str, f64>,
     wall_ns: u64,
     /// Whether the run cannot be reproduced from its seed.
@@ -89,6 +94,7 @@ pub(super) fn execute(
     // In real time, the verdict does not wait for the recording.
     let mut later = recording.take_if(|_| real_time);
     let mut story = None;
+    let mut progress = None;
     let (report, properties) = match &recording {
         Some(path) => record(resolved, path)?,
         // Describing would slow down a run in real time.
@@ -96,6 +102,12 @@ pub(super) fn execute(
             let (report, properties, moments) = run_with_moments(resolved, output)?;
             story = Some(moments);
             (report, properties)
+        }
+        None if arguments.json && !real_time => {
+            let run =
+                resolved.subject.run_summarised(&resolved.case, 0, &|_, _| false, &mut drop)?;
+            progress = run.progress;
+            (run.report, run.properties)
         }
         None => resolved.subject.run_with_properties(&resolved.case, &RunOptions::default())?,
     };
@@ -117,6 +129,7 @@ pub(super) fn execute(
             .json(&Json {
                 report: &report,
                 properties: &properties,
+                progress,
                 stats,
                 wall_ns,
                 real_time,
@@ -128,9 +141,17 @@ pub(super) fn execute(
         let history = arguments.history.as_deref().zip(entries);
         let baseline = output.screen().and_then(|_| Baseline::of(cli, resolved));
         let baseline = baseline.as_ref();
-        Telling { resolved, report: &report, properties: &properties, moments, baseline, run }
-            .print(output)
-            .and_then(|()| tell_files(resolved, recording.as_deref(), history, output))
+        Telling {
+            resolved,
+            report: &report,
+            properties: &properties,
+            moments,
+            baseline,
+            run,
+            is_verbose: arguments.verbose,
+        }
+        .print(output)
+        .and_then(|()| tell_files(resolved, recording.as_deref(), history, output))
     } else {
         output.line(report.verdict.to_string()).map_err(CliError::from)
     };
@@ -222,20 +243,24 @@ fn run_with_moments(
     resolved: &Resolved,
     output: &Output,
 ) -> Result<(Report, Vec<PropertyResult>, Moments), CliError> {
-    let highlights = RefCell::new(Highlights::default());
+    let highlights = RefCell::new(Highlights::of_case(&resolved.case));
     let wants = |event, mark: &_| highlights.borrow().wants(event, mark);
     let is_traced = resolved.subject.traces_programs();
+    let mut story = Story::default();
     let mut hear = |row| {
+        story.add(&row);
         if !(is_traced && is_routine(&row)) {
             highlights.borrow_mut().add(&row);
         }
     };
-    let (report, properties, told) =
-        resolved.subject.run_illustrated(&resolved.case, LONGEST_STORY, &wants, &mut hear)?;
+    let Summarised { report, properties, illustration: told, progress, .. } =
+        resolved.subject.run_summarised(&resolved.case, LONGEST_STORY, &wants, &mut hear)?;
     let mut moments = Moments {
         header: told.header,
         figure: vec![],
         highlights: Highlights::default(),
+        story,
+        progress,
         groups: resolved.subject.groups(&resolved.case),
     };
     if has_story(&report) {

@@ -2,6 +2,7 @@
 
 use std::io;
 
+use orrery_harness::progress::{Progress, Status};
 use orrery_harness::properties::{PropertyKind, PropertyResult, PropertyStatus};
 use orrery_harness::report::Failure;
 use orrery_harness::session::Header;
@@ -16,6 +17,12 @@ use crate::ui::text::grouped;
 
 /// What is being told.
 pub(super) fn heading(header: &Header, output: &mut Output) -> io::Result<()> {
+    title(header, output)?;
+    output.prose(&format!("  {}", one_line(&header.title)), 2)
+}
+
+/// The first line of the heading.
+pub(super) fn title(header: &Header, output: &mut Output) -> io::Result<()> {
     let bugs = if header.bugs.is_empty() {
         String::new()
     } else {
@@ -29,8 +36,7 @@ pub(super) fn heading(header: &Header, output: &mut Output) -> io::Result<()> {
     let name = output.paint(Tone::Strong, &header.scenario);
     let (seed, nodes, plural) =
         (header.seed, header.nodes, if header.nodes == 1 { "" } else { "s" });
-    output.line(format!("{name}  seed {seed}, {nodes} node{plural}{clients}{bugs}"))?;
-    output.prose(&format!("  {}", one_line(&header.title)), 2)
+    output.line(format!("{name}  seed {seed}, {nodes} node{plural}{clients}{bugs}"))
 }
 
 /// The column at which the text after a label begins.
@@ -48,6 +54,8 @@ pub(super) struct Moments {
     /// The figure after the last event.
     pub(super) figure: Vec<String>,
     pub(super) highlights: Highlights,
+    pub(super) story: super::experiment::Story,
+    pub(super) progress: Option<Progress>,
     pub(super) groups: Groups,
 }
 
@@ -82,6 +90,32 @@ pub(super) fn verdict(report: &Report, output: &mut Output) -> io::Result<()> {
     output.line(format!("{word}{rule}"))?;
     let mut facts = report.violation.iter().flat_map(Failure::plain_facts);
     facts.try_for_each(|fact| output.prose(&format!("  - {fact}"), 4))
+}
+
+/// Whether the run has made progress, and if not, who waits for what.
+pub(super) fn progress(moments: &Moments, output: &mut Output) -> io::Result<()> {
+    let Some(progress) = &moments.progress else { return Ok(()) };
+    let text = moments.groups.with_names(&progress.sentences().join(". ")).into_owned();
+    if progress.status == Status::Blocked {
+        output.labelled(Tone::Doubtful, "progress: blocked.", &text, INDENT)
+    } else {
+        output.prose(&format!("  progress: {text}"), INDENT)
+    }
+}
+
+/// Prints what was not checked. The further lines of a remark are to be copied, so they stay whole.
+pub(super) fn unchecked(remarks: &[String], output: &mut Output) -> io::Result<()> {
+    for remark in remarks {
+        let mut lines = remark.lines();
+        output.labelled(
+            Tone::Doubtful,
+            "not checked:",
+            lines.next().unwrap_or_default(),
+            INDENT,
+        )?;
+        lines.try_for_each(|line| output.line(format!("{:INDENT$}{line}", "")))?;
+    }
+    Ok(())
 }
 
 /// The counts and the results of the checks.

@@ -17,7 +17,7 @@ use super::summary::{self, Moments};
 use super::{CliError, environment, history_picture, parts};
 
 /// The rows of a screen that the command and the next prompt take.
-const PROMPTS: usize = 2;
+pub(super) const PROMPTS: usize = 2;
 /// The largest number of lines of a drawing.
 const PICTURE: usize = 28;
 /// The scenario that the README begins with, and the run to look at next.
@@ -39,11 +39,21 @@ pub(super) struct Telling<'a> {
     pub baseline: Option<&'a Baseline>,
     /// What the debugger opens: a token or a recording.
     pub run: String,
+    pub is_verbose: bool,
 }
 
 impl Telling<'_> {
     pub(super) fn print(&self, output: &mut Output) -> Result<(), CliError> {
+        let Resolved { scenario, case, .. } = self.resolved;
+        let is_experiment = scenario.starts_from_base()
+            && scenario.settings(&[]).is_empty()
+            && !scenario.has_numbers()
+            && case.expect == Verdict::Pass
+            && !self.resolved.is_real_time();
         match self.report.verdict {
+            Verdict::Pass | Verdict::Unknown if is_experiment && !self.is_verbose => {
+                self.experiment(output)?
+            }
             Verdict::Pass => self.fitted_pass(output)?,
             Verdict::Fail if output.screen().is_some() => self.failure_on_screen(output)?,
             Verdict::Fail => {
@@ -58,6 +68,7 @@ impl Telling<'_> {
             }
             Verdict::Unknown | Verdict::Error => {
                 summary::verdict(self.report, output)?;
+                self.remarks(output)?;
                 summary::events(self.moments, output)?;
                 summary::figure(self.moments, output)?;
                 self.details(output)?;
@@ -94,6 +105,7 @@ impl Telling<'_> {
         parts::table(report, resolved, output)?;
         output.line("")?;
         summary::verdict(report, output)?;
+        self.remarks(output)?;
         self.results(output)?;
         if output.screen().is_some() {
             output.line("  more:     --verbose shows all checks, the nodes and the digest")?;
@@ -109,6 +121,29 @@ impl Telling<'_> {
             output.line(format!("  {label} {next}"))?;
         }
         self.expectation(output)
+    }
+
+    /// What stands beside the verdict: the progress, and what the run has not checked.
+    pub(super) fn remarks(&self, output: &mut Output) -> io::Result<()> {
+        let Self { resolved, report, moments, .. } = self;
+        // A script that goes as it was written tells its progress itself.
+        let is_scripted = resolved.scenario.is_script()
+            && resolved.overrides.is_empty()
+            && resolved.scenario.plan_file().is_none();
+        if is_scripted {
+            return Ok(());
+        }
+        summary::progress(moments, output)?;
+        let mut remarks = resolved.unchecked(report.messages == 0);
+        for family in ["crash", "partition", "clock", "clock-jump"] {
+            let tally = report.ledger.get(family);
+            if resolved.case.swarm.is_none() && tally.is_some_and(|it| it.applied < it.planned) {
+                remarks.push(format!(
+                    "a {family} never happened, because its role or its moment never came"
+                ));
+            }
+        }
+        summary::unchecked(&remarks, output)
     }
 
     fn counterexample(&self) -> Result<Counterexample, CliError> {
@@ -159,13 +194,17 @@ impl Telling<'_> {
     }
 
     fn heading(&self, output: &mut Output) -> io::Result<()> {
+        summary::heading(&self.header(), output)
+    }
+
+    pub(super) fn header(&self) -> Header {
         // The node that runs services for programs is not one of those that the user asked for.
         let nodes = self.moments.header.nodes.min(self.resolved.case.nodes);
         let mut header = Header { nodes, ..self.moments.header.clone() };
         if header.title == self.resolved.scenario.title() {
             header.title = self.resolved.scenario.title_with(&self.resolved.overrides);
         }
-        summary::heading(&header, output)
+        header
     }
 
     /// The checks, the settings with their effect, and how to reproduce the run.

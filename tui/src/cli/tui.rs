@@ -19,7 +19,7 @@ use crate::{terminal, ui};
 use super::args::{Class, Tui, Which};
 use super::kept::Kept;
 use super::output::Output;
-use super::resolve::{is_query, is_recording, resolve, unknown_protocol};
+use super::resolve::{is_protocol_or_topic, is_query, is_recording, resolve, unknown_protocol};
 use super::{Cli, CliError, Exit, environment, lesson, list, plans};
 
 /// The largest number of plan files for one scenario and seed in a folder.
@@ -79,6 +79,13 @@ pub(super) fn tui(cli: &Cli, arguments: &Tui, output: &mut Output) -> Result<Exi
         None => ui::pick_with(picker(cli)?, &options, (&mut open_entry, files), &prepare),
         Some(what) if is_progress(Path::new(what)) => {
             ui::follow(Path::new(what), &options, files, open_entry)
+        }
+        Some(what)
+            if arguments.beside.is_empty()
+                && is_protocol_or_topic(cli, what)
+                && let Some(picker) = topic(cli, what)? =>
+        {
+            ui::present_before(open(what)?, picker, &options, (&mut open_entry, files), &prepare)
         }
         Some(what)
             if arguments.beside.is_empty()

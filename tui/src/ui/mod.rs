@@ -57,7 +57,7 @@ pub(crate) use state::free_play::played_overrides;
 #[cfg(not(target_family = "wasm"))]
 pub use terminal::in_terminal::{follow, pick, run, run_beside, take_lesson};
 #[cfg(feature = "cli")]
-pub(crate) use terminal::in_terminal::{pick_with, present};
+pub(crate) use terminal::in_terminal::{pick_with, present, present_before};
 
 /// The functions with which the debugger accesses files. By default, it has none.
 #[derive(Clone, Default)]

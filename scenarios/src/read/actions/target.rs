@@ -4,9 +4,10 @@ use orrery_sim::NodeId;
 use orrery_sim::plan::Target;
 use orrery_sim::vocabulary::meant;
 
-use crate::error::Problems;
+use crate::error::{Problem, Problems};
 use crate::tree::Tree;
-use orrery_sim::suggest::{closest, quoted_list};
+use crate::usual;
+use orrery_sim::suggest::quoted_list;
 
 use super::super::Surroundings;
 use super::super::fields::{is_in_run, one_or_more, text};
@@ -63,25 +64,35 @@ pub(super) fn target(
     let roles = around.vocabulary().map(|vocabulary| vocabulary.roles);
     let role = match roles {
         Some(roles) => meant(written, roles),
-        None => Some(written).filter(|_| is_word),
+        None => is_word.then_some(written),
     };
-    if role.is_none() {
-        let near = roles.and_then(|roles| closest(written, roles));
-        let help = match roles {
-            Some(_) if near.is_some() => format!("did you mean `{}`?", near.unwrap_or_default()),
-            Some([]) => String::from("write a node (`n1`), or the node of an item (`crash.node`)"),
-            Some(roles) => format!(
-                "write a node (`n1`), the node of an item (`crash.node`), or a role: {}",
-                quoted_list(roles)
-            ),
-            None => String::from(
-                "write a node (`n1`), a role (`leader`), or the node of an item (`crash.node`)",
-            ),
-        };
-        let help = around.parts.hint(written).filter(|_| near.is_none()).unwrap_or(help);
-        problems.push(tree.problem(format!("`{written}` is not a node")).help(help));
+    if let Some(role) = role {
+        return Some(Target::Role(role.into()));
     }
-    role.map(|role| Target::Role(role.into()))
+    let base = around.subject.and_then(|subject| subject.definition()?.base());
+    let aliases = base.map_or(&[][..], |base| base.aliases);
+    if let Some((_, meaning)) = aliases.iter().find(|it| it.0.eq_ignore_ascii_case(written)) {
+        return target(&tree.made(&(*meaning).into()), around, problems);
+    }
+    let mut known = roles.unwrap_or(&["leader"]).to_vec();
+    known.extend(aliases.iter().map(|(alias, _)| alias));
+    problems.push(no_node(tree, written, &known, around));
+    None
+}
+
+fn no_node(tree: &Tree, written: &str, roles: &[&str], around: &Surroundings<'_>) -> Problem {
+    let problem = tree.problem(format!("`{written}` is not a node"));
+    if usual::meant(written, roles).is_some() {
+        return problem.suggest(written, roles, "roles");
+    }
+    if let Some(hint) = around.parts.hint(written) {
+        return problem.help(hint);
+    }
+    let help = match &roles[..roles.len().min(4)] {
+        [] => String::from("this protocol has no roles: write a node, such as `n1`"),
+        first => format!("write a node such as `n1`, or a role such as {}", quoted_list(first)),
+    };
+    problem.help(help).fix(written, "n1")
 }
 
 pub(super) fn targets(

@@ -181,11 +181,11 @@ pub(in crate::cli) struct Explore {
 #[derive(Debug, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "they are switches of a command line")]
 pub(in crate::cli) struct Sweep {
-    /// A scenario's name, a path to a .toml file, or a pattern for many scenarios such as 'raft/*'
-    #[arg(value_name = "SCENARIO|FILE|PATTERN")]
+    /// A protocol, which gets random faults unless some are given; a scenario's name, a path to a .toml file, or a pattern for many scenarios such as 'raft/*'
+    #[arg(value_name = "NAME|FILE|PATTERN")]
     pub what: String,
     /// The seeds from A up to, but not including, B
-    #[arg(long, value_name = "A..B")]
+    #[arg(long, value_name = "A..B", default_value = "0..100")]
     pub seeds: Seeds,
     /// Set a variable, a parameter of the protocol, or a key of the file such as link.loss (repeatable)
     #[arg(long = "set", value_name = "KEY=VALUE")]

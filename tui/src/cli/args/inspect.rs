@@ -78,7 +78,7 @@ fn place(text: &str) -> Result<Place, String> {
 
 #[derive(Debug, Default, Args)]
 pub(in crate::cli) struct Tui {
-    /// A scenario's name, a topic, the token of a run, or a path to a scenario, a plan file, a recording or the progress file of a sweep
+    /// A protocol, a scenario's name, a topic, the token of a run, or a path to a scenario, a plan file, a recording or the progress file of a sweep
     /// [default: a list to choose from]
     #[arg(value_name = "SCENARIO|FILE|TOKEN")]
     pub what: Option<String>,

@@ -2,6 +2,7 @@
 
 #[cfg(feature = "builtin")]
 mod bench;
+mod conditions;
 mod find;
 mod inspect;
 mod maintain;
@@ -16,6 +17,7 @@ use orrery_scenarios::Override;
 
 #[cfg(feature = "builtin")]
 pub(super) use bench::{Bench, Measured};
+pub(super) use conditions::{CONDITIONS, Conditions};
 pub(super) use find::{Check, ExpectedFinding, Explore, Hunt, Merge, Shrink, Sweep, System};
 pub(super) use inspect::{Class, Export, Inevitable, Link, Tui, Why};
 pub(super) use maintain::{Bugs, Verify};
@@ -25,7 +27,7 @@ pub(super) use shorthands::as_text;
 pub(super) use shorthands::{MAELSTROM, PROGRAM, Shorthands};
 #[cfg(feature = "builtin")]
 pub(super) use start::Language;
-pub(super) use start::{Lesson, List, New, NewWhat};
+pub(super) use start::{Lesson, List, New, NewScenario, NewWhat};
 pub(super) use values::{Seeds, ShardChoice};
 
 /// A deterministic simulator and teaching lab for distributed systems.
@@ -47,7 +49,7 @@ pub(super) enum Command {
     List(List),
     /// Write a commented scenario, lesson, assignment, protocol, node or server to start from
     New(New),
-    /// Run a scenario once and report what happened
+    /// Run a protocol or a scenario once and report what happened
     Run(Run),
     /// Take the commands of Maelstrom and Gossip Glomers as they are typed
     #[cfg(feature = "builtin")]
@@ -55,7 +57,7 @@ pub(super) enum Command {
     Maelstrom(super::maelstrom::Command),
     /// Reproduce a run from its token, or from its recording to compare every event
     Replay(Replay),
-    /// Run a scenario under many seeds, on all cores
+    /// Run a protocol or a scenario under many seeds, on all cores
     Sweep(Sweep),
     /// Combine the shards of a sweep into one report, or the logs of a real cluster into a recording
     Merge(Merge),
@@ -129,8 +131,8 @@ pub(super) enum SchemaOf {
 /// The choice of a run.
 #[derive(Clone, Debug, Default, Args)]
 pub(super) struct Which {
-    /// A scenario's name, a path to a scenario or plan file, or the token of a run
-    #[arg(value_name = "SCENARIO|FILE|TOKEN")]
+    /// A protocol such as raft, a scenario's name, a path to a scenario or plan file, or the token of a run
+    #[arg(value_name = "NAME|FILE|TOKEN")]
     pub what: String,
     /// The seed of all random values [default: the scenario's]
     #[arg(long)]

@@ -3,6 +3,8 @@
 use clap::Args;
 use orrery_scenarios::Override;
 
+use super::Conditions;
+
 pub(in crate::cli) const PROGRAM: &str = "Nodes in any language";
 pub(in crate::cli) const MAELSTROM: &str = "Maelstrom's settings, for the scenarios maelstrom/*";
 
@@ -11,6 +13,8 @@ macro_rules! shorthands {
     ($($field:ident $value:literal $help:literal)*) => {
         #[derive(Clone, Debug, Default, Args)]
         pub(in crate::cli) struct Shorthands {
+            #[command(flatten)]
+            pub conditions: Conditions,
             /// Also check each call of a handler against the protocol's conformance rules
             #[arg(long)]
             conformance: bool,
@@ -43,7 +47,6 @@ shorthands! {
     time_limit "SECONDS" "How long clients make requests"
     rate "N" "The requests per second of all clients together"
     concurrency "N" "The number of clients; 2n is two for each node"
-    latency "MS" "The mean latency between nodes"
     latency_dist "NAME" "The distribution of the latency: constant, uniform or exponential"
     nemesis "A,B,.." "The faults that come and go: partition, kill, pause"
     nemesis_interval "SECONDS" "The mean time between two actions of the nemesis"
@@ -67,14 +70,19 @@ impl Shorthands {
         ];
         // As in Maelstrom, a number of nodes overrides their names.
         let mut settings = self.clone();
+        settings.node_names = self.conditions.node_names().cloned().or(settings.node_names);
         settings.node_names.take_if(|_| self.node_count.is_some());
         if let Some(names) = &settings.node_names {
             settings.node_count = Some(names.split_terminator(',').count().to_string());
         }
-        let all = switches.into_iter().chain(settings.settings());
-        let given =
-            all.filter_map(|(key, value)| Some(Override { key: key.into(), value: value? }));
-        given.chain(set.iter().cloned()).collect()
+        let mut all = [&switches[..], &settings.settings()].concat();
+        // Released tokens and progress files have the latency at this place.
+        let place = all.iter().position(|(key, _)| *key == "latency_dist").unwrap_or(0);
+        all.insert(place, ("latency", settings.conditions.latency.take()));
+        let given = all
+            .into_iter()
+            .filter_map(|(key, value)| Some(Override { key: key.into(), value: value? }));
+        given.chain(settings.conditions.overrides()).chain(set.iter().cloned()).collect()
     }
 }
 

@@ -1,6 +1,9 @@
 //! The options of the commands with which one starts: `list`, `new` and `lesson`.
 
 use clap::{Args, Subcommand};
+use orrery_scenarios::Override;
+
+use super::Conditions;
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct List {
@@ -24,10 +27,7 @@ pub(in crate::cli) struct New {
 #[derive(Debug, Subcommand)]
 pub(in crate::cli) enum NewWhat {
     /// Write a scenario file that runs without changes
-    Scenario {
-        /// The name; the file is NAME.toml
-        name: String,
-    },
+    Scenario(Box<NewScenario>),
     /// Write a lesson on a scenario, with every kind of step
     Lesson {
         /// The name; the file is NAME.toml
@@ -62,6 +62,26 @@ pub(in crate::cli) enum NewWhat {
         #[arg(long)]
         redis: bool,
     },
+}
+
+#[derive(Debug, Args)]
+pub(in crate::cli) struct NewScenario {
+    /// The name; the file is NAME.toml. The name of a protocol also chooses it
+    pub name: String,
+    /// The protocol or the built-in scenario to start from [default: NAME if that is one, otherwise raft]
+    #[arg(long, value_name = "NAME")]
+    pub protocol: Option<String>,
+    /// The seed of all random values
+    #[arg(long)]
+    pub seed: Option<u64>,
+    /// Set a parameter of the protocol, or a key of the file such as link.duplicate (repeatable)
+    #[arg(long = "set", value_name = "KEY=VALUE")]
+    pub set: Vec<Override>,
+    /// Switch a planted bug on (repeatable)
+    #[arg(long = "bug", value_name = "ID")]
+    pub bugs: Vec<String>,
+    #[command(flatten)]
+    pub conditions: Conditions,
 }
 
 /// The languages that have a library for nodes.

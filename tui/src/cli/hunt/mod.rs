@@ -114,7 +114,11 @@ fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
     let which = &arguments.which;
     let is_scenario =
         cli.catalogue.get(&which.what).is_some() || std::path::Path::new(&which.what).is_file();
-    let protocol = cli.registry.get(&which.what.to_lowercase()).filter(|_| !is_scenario);
+    let name = cli
+        .catalogue
+        .base(&which.what)
+        .map_or_else(|| which.what.to_lowercase(), |base| base.protocol().into());
+    let protocol = if is_scenario { None } else { cli.registry.get(&name) };
     let mut ground = if let Some(subject) = protocol {
         let (name, set) = (subject.name(), which.shorthands.and(&which.set));
         if which.plan.is_some() {

@@ -22,13 +22,11 @@ pub(in crate::cli) enum Command {
 }
 
 #[derive(Debug, Args)]
+#[command(mut_arg("nodes", |nodes| nodes.requires("what")))]
 pub(in crate::cli) struct Serve {
     /// `raft`, or a scenario whose nodes, clients and checks the cluster gets [default: that of the folder]
     #[arg(value_name = "PROTOCOL|SCENARIO|FILE")]
     pub what: Option<String>,
-    /// The number of nodes [default: the scenario's]
-    #[arg(long, value_name = "N", requires = "what")]
-    pub nodes: Option<u32>,
     /// Where the nodes keep their files. A cluster that is there continues
     #[arg(long, default_value = FOLDER)]
     pub folder: PathBuf,

@@ -79,7 +79,14 @@ impl Cluster {
 
     /// The cluster that the arguments describe. It is written to its folder, unless it is there.
     pub(super) fn of_arguments(cli: &Cli, arguments: &Serve) -> Result<Self, CliError> {
-        let Serve { what, folder, nodes, node, .. } = arguments;
+        let Serve { what, folder, node, .. } = arguments;
+        let mut shorthands = arguments.shorthands.clone();
+        let nodes = shorthands.conditions.nodes.take();
+        if shorthands.conditions.overrides().iter().any(Override::gives_faults) {
+            return Err(invalid(
+                "a real cluster has no simulated faults: kill a node's process, or use `run`",
+            ));
+        }
         let Some(what) = what else { return Self::continued(cli, arguments) };
         let of_protocol = cli.catalogue.get(&format!("{}/cluster", what.to_lowercase()));
         if of_protocol.is_none() && cli.registry.get(what).is_some() {
@@ -87,7 +94,7 @@ impl Cluster {
         }
         let scenario = of_protocol.map_or_else(|| resolve::load(cli, what), Ok)?;
         let nodes = nodes.map(|nodes| format!("nodes={nodes}"));
-        let set = arguments.shorthands.and(&arguments.set);
+        let set = shorthands.and(&arguments.set);
         let description = Description {
             scenario: scenario.name().into(),
             overrides: nodes.into_iter().chain(set.iter().map(ToString::to_string)).collect(),

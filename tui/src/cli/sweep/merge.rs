@@ -14,6 +14,12 @@ pub(crate) fn merge(arguments: &Merge, output: &mut Output) -> Result<Exit, CliE
     }
     let (header, merged) =
         engine::merge_results(&arguments.files, arguments.out.as_deref(), arguments.failures)?;
-    report::print(&header, &merged, None, (arguments.json, arguments.quiet), output)?;
+    report::print(
+        &header,
+        &merged,
+        &report::Details::default(),
+        (arguments.json, arguments.quiet),
+        output,
+    )?;
     Ok(exit(&merged))
 }

@@ -11,12 +11,12 @@ use indicatif::ProgressBar;
 use orrery_harness::counterexample::Counterexample;
 use orrery_harness::sweep::{self as engine, ProgressError, Shard, SweepOptions, SweepResults};
 use orrery_harness::{Case, RunOptions, Verdict};
-use orrery_scenarios::{Scenario, Token};
+use orrery_scenarios::{Override, Scenario, Token};
 
 use super::args::{ShardChoice, Sweep, Which};
 use super::output::{Output, bar};
 use super::plot::Plot;
-use super::resolve::{Resolved, is_token, resolve};
+use super::resolve::{Resolved, is_protocol_or_topic, is_token, resolve};
 use super::{Cli, CliError, Exit, environment, fingerprint};
 use crate::ui::text::grouped;
 
@@ -32,7 +32,7 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
     if many::is_pattern(&arguments.what) {
         return many::sweep(cli, arguments, output);
     }
-    let mut resolved = resolve(cli, &which(arguments))?.announced();
+    let mut resolved = resolve(cli, &with_faults(cli, which(arguments)))?.announced();
     let plotted = arguments.plot.statistics([&resolved], false)?.pop();
     // A scenario that names statistics reports only those.
     let named = &mut resolved.case.checks.statistics;
@@ -75,11 +75,16 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
     results.report.wall_ns = u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX);
     require_saved_rule(&resolved, &mut results)?;
     let found = if is_silent { None } else { counterexample(&resolved, &results)? };
-    // On a screen, a failure takes the place of the statistics.
-    if found.is_some() && !arguments.verbose && arguments.failures.is_none() {
+    // On a screen, the statistics would push the verdict or the failure away.
+    if (found.is_some() || results.report.as_expected)
+        && !arguments.verbose
+        && arguments.failures.is_none()
+    {
         output.fit_screen();
     }
-    report::print(&header, &results, found.as_ref(), (arguments.json, arguments.quiet), output)?;
+    let is_idle = results.report.stats.get("messages").is_some_and(|sent| sent.max < 1.0);
+    let details = report::Details { found: found.as_ref(), resolved: Some(&resolved), is_idle };
+    report::print(&header, &results, &details, (arguments.json, arguments.quiet), output)?;
     let report = &results.report;
     if let Some(statistic) = &plotted {
         let plots = Plot::distributions(statistic, &[(&report.scenario, &results.distribution)]);
@@ -102,6 +107,23 @@ fn which(arguments: &Sweep) -> Which {
         bugs: arguments.bugs.clone(),
         ..Which::default()
     }
+}
+
+/// The name of a protocol or a topic gets random faults, unless some are given.
+fn with_faults(cli: &Cli, mut which: Which) -> Which {
+    if !is_protocol_or_topic(cli, &which.what) || which.set.iter().any(Override::gives_faults) {
+        return which;
+    }
+    let catalogue = &cli.catalogue;
+    if catalogue.base(&which.what).is_none()
+        && let Some(chaos) = catalogue.chaos(&which.what)
+    {
+        Output::aside(&format!("note: `{}` has its random faults in {chaos}", which.what));
+        which.what = chaos.into();
+    } else {
+        which.shorthands.conditions.random_faults = true;
+    }
+    which
 }
 
 /// Repeats the shortest failing run. `None` if there is none, or if it does not fail again.

@@ -6,20 +6,32 @@ use orrery_harness::Verdict;
 use orrery_harness::counterexample::Counterexample;
 use orrery_harness::properties::{PropertyKind, PropertyStatus};
 use orrery_harness::sweep::{
-    FailedSeed, FailureGroup, PropertyOfRuns, SweepHeader, SweepReport, SweepResults,
+    FailedSeed, FailureGroup, ProgressOfRuns, PropertyOfRuns, SweepHeader, SweepReport,
+    SweepResults,
 };
 use orrery_scenarios::significant;
 
 use crate::cli::output::{Output, Tone};
+use crate::cli::resolve::Resolved;
 use crate::cli::summary::{counted, counts, wrapped};
 use crate::cli::{CliError, counterexample, environment};
 use crate::ui::text::grouped;
 
-/// Prints the report: as JSON, as one word, or in full. `found` is the counterexample of its [`shortest`] failure.
+/// What only the command knows that has made the runs.
+#[derive(Default)]
+pub(super) struct Details<'a> {
+    /// The counterexample of the [`shortest`] failure.
+    pub found: Option<&'a Counterexample>,
+    pub resolved: Option<&'a Resolved>,
+    /// Whether no node has sent a message in any run.
+    pub is_idle: bool,
+}
+
+/// Prints the report: as JSON, as one word, or in full.
 pub(super) fn print(
     header: &SweepHeader,
     results: &SweepResults,
-    found: Option<&Counterexample>,
+    &Details { found, resolved, is_idle }: &Details<'_>,
     (is_json, is_quiet): (bool, bool),
     output: &mut Output,
 ) -> Result<(), CliError> {
@@ -38,10 +50,18 @@ pub(super) fn print(
         failed_runs(results, shortest, output)?;
     } else {
         verdicts(results, output)?;
-        statistics(header, report, output)?;
-        output.line("")?;
-        properties(results, output)?;
-        rates(report, output)?;
+        if let Some(resolved) = resolved {
+            crate::cli::summary::unchecked(&resolved.unchecked(is_idle), output)?;
+        }
+        if output.screen().is_some() {
+            brief(results, output)?;
+        } else {
+            statistics(header, report, output)?;
+            output.line("")?;
+            properties(results, output)?;
+            rates(report, output)?;
+        }
+        progress(results, resolved, output)?;
         if let (Some(found), Some(shortest)) = (found, shortest(results)) {
             // `merge` cannot repeat a run, and must print the same report.
             output.flush()?;
@@ -52,6 +72,42 @@ pub(super) fn print(
         }
     }
     Ok(())
+}
+
+/// What a screen shows of a sweep that is as expected.
+fn brief(results: &SweepResults, output: &mut Output) -> io::Result<()> {
+    let all = results.properties.iter().map(|sum| sum.result.clone()).collect::<Vec<_>>();
+    wrapped("  held      ", &crate::cli::experiment::held(&all), output)?;
+    let faults = results.report.ledger.iter().filter(|(_, family)| family.runs_effective > 0);
+    wrapped("  faults    ", &faults.map(|(name, _)| name.clone()).collect::<Vec<_>>(), output)?;
+    output.line("  more      --verbose shows statistics, faults and probes")
+}
+
+/// How often runs made no progress. A screen also gets the command for such a run.
+fn progress(
+    results: &SweepResults,
+    resolved: Option<&Resolved>,
+    output: &mut Output,
+) -> io::Result<()> {
+    let ProgressOfRuns { steady, resumed, blocked, first_blocked, .. } = results.progress;
+    let runs = steady + resumed + blocked;
+    if runs == 0 {
+        return Ok(());
+    }
+    let first = first_blocked.map(|seed| format!(" (first: seed {seed})")).unwrap_or_default();
+    let mut parts =
+        vec![format!("{} of {} ended blocked{first}", grouped(blocked), counted(runs, "run"))];
+    if resumed > 0 {
+        parts.push(format!("{} stalled and recovered", grouped(resumed)));
+    }
+    if let (Some(seed), Some(resolved), Some(_)) = (first_blocked, resolved, output.screen()) {
+        output.line(format!(
+            "  see why   {} run {}",
+            environment::command(),
+            resolved.arguments(seed)
+        ))?;
+    }
+    wrapped("  progress  ", &parts, output)
 }
 
 /// The run that fails after the fewest events.
@@ -141,8 +197,8 @@ pub(super) fn verdicts(results: &SweepResults, output: &mut Output) -> Result<()
         if let (PropertyStatus::NotChecked, Some(reason)) = (result.status, &result.reason)
             && !is_a_problem
         {
-            let label = output.paint(Tone::Doubtful, "not checked in any run:");
-            output.line(format!("  {label} {}: {reason}", result.name))?;
+            let text = format!("{}: {reason}", result.name);
+            output.labelled(Tone::Doubtful, "not checked in any run:", &text, 4)?;
         }
     }
     groups(results, output)?;

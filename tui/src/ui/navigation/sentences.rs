@@ -12,7 +12,7 @@ use crate::ui::state::model::Model;
 impl Model {
     /// Whether the scenario has notes.
     pub(in crate::ui) fn is_narrated(&self) -> bool {
-        self.session().case().is_some_and(|case| !case.narration.is_empty())
+        self.session().has_sentences()
     }
 
     /// Whether the story has a sentence for an event.

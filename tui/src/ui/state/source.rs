@@ -52,6 +52,9 @@ impl Model {
         registry: Registry,
     ) {
         let root = self.branches.here().id();
+        if scenario.is_script() {
+            self.session_mut().mark_as_script();
+        }
         let source = Source { scenario, overrides, bugs, registry, root, before: None };
         if let Some(session) = source.free_play(self.session()) {
             self.branches.replace(session);

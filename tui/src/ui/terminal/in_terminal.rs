@@ -15,6 +15,7 @@ use crate::ui::lesson::LessonApp;
 use crate::ui::menus::picker::{Picker, PickerEntry};
 use crate::ui::render::theme::ThemeName;
 use crate::ui::state::model::{Model, Settings};
+use crate::ui::state::update::Command;
 use crate::ui::{Files, Options, UiError, at_start, choose_with};
 
 impl Options {
@@ -134,6 +135,32 @@ pub(crate) fn pick_with(
     on_screen(options, move |screen, theme| {
         picker.settings = Settings { theme, ..options.settings(true) };
         choose_with(&mut picker, options, screen, with, prepare)?;
+        Ok(picker.settings.theme)
+    })
+}
+
+/// Like [`pick_with`], but it begins with a run. Closing that leads to the list.
+pub(crate) fn present_before(
+    session: Box<dyn Session>,
+    mut picker: Picker,
+    options: &Options,
+    with: (&mut crate::ui::Open<'_>, Files),
+    prepare: &dyn Fn(&mut Model),
+) -> Result<(), UiError> {
+    let mut model = Model::new(session, options.settings(true)).with_files(with.1.clone());
+    prepare(&mut model);
+    let mut model = at_start(model, options)?;
+    if model.status.is_none() {
+        model.say("Esc lists the lessons and scenarios of this topic");
+    }
+    on_screen(options, move |screen, theme| {
+        model.settings.theme = theme;
+        let driven = drive(&mut model, screen);
+        model.keep();
+        picker.settings = Settings { theme: model.settings.theme, ..options.settings(true) };
+        if driven? != Command::Leave {
+            choose_with(&mut picker, options, screen, with, prepare)?;
+        }
         Ok(picker.settings.theme)
     })
 }

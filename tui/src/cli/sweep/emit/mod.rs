@@ -37,7 +37,9 @@ pub(super) fn emit(
 ) -> Result<Exit, CliError> {
     let mut token = Token::of(&resolved.scenario, 0, &resolved.overrides, &resolved.bugs);
     let name = name(resolved);
-    let file = cli.catalogue.get(&token.scenario).is_none().then(|| {
+    let is_named = cli.catalogue.get(&token.scenario).is_some()
+        || crate::cli::resolve::is_protocol_or_topic(cli, &token.scenario);
+    let file = (!is_named).then(|| {
         let file = file_name(&token.scenario);
         // In the folder of the job.
         token.scenario = format!("{name}/{file}");

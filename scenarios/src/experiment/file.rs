@@ -1,0 +1,94 @@
+//! Writes an experiment as a file.
+
+use orrery_harness::Registry;
+use serde_json::Value as Json;
+
+use super::base::usual;
+use super::{FaultKind, RANDOM_FAULTS, starts_from_base};
+use crate::error::{Problems, ScenarioErrors};
+use crate::overrides::Override;
+use crate::scenario::Scenario;
+use crate::tree::Tree;
+use crate::write;
+
+impl Scenario {
+    /// The text of a file whose run is that of this scenario with a seed, overrides and bugs.
+    ///
+    /// # Errors
+    /// As [`Scenario::case`].
+    #[doc(hidden)]
+    pub fn file_with(
+        &self,
+        registry: &Registry,
+        seed: Option<u64>,
+        overrides: &[Override],
+        bugs: &[String],
+    ) -> Result<String, ScenarioErrors> {
+        let case = self.case(registry, seed, overrides, bugs)?;
+        let (mut document, subject) =
+            self.changed(registry, overrides, bugs, &mut Problems::default());
+        document.set("seed", document.made(&case.seed.into()));
+        if !case.bugs.is_empty() {
+            document.set("bugs", document.made(&case.bugs.into()));
+        }
+        if !starts_from_base(&document) {
+            // A late fault may have moved the end.
+            let end = case.stop_at.since(orrery_sim::SimTime::ZERO).to_string();
+            document.set("stop_at", document.made(&end.into()));
+            return Ok(lines(&document).join("\n") + "\n");
+        }
+        let mut all = lines(&document);
+        let mut others =
+            if document.at(RANDOM_FAULTS).is_some() { vec![] } else { lines(&usual(subject)) };
+        others
+            .extend(FaultKind::ALL.map(|kind| format!("{} = \"{}\"", kind.word(), kind.example())));
+        others.retain(|line| {
+            line.split([' ', '.'])
+                .next()
+                .is_some_and(|key| key != "parameters" && document.at(key).is_none())
+        });
+        all.push(
+            "\n# The protocol's base supplies the rest. These lines can change it, or add faults."
+                .into(),
+        );
+        all.extend(
+            others
+                .iter()
+                .map(|line| format!("# {}", line.replace("\"$nodes\"", &case.nodes.to_string()))),
+        );
+        all.push("\n# The protocol's parameters:".into());
+        for (key, value) in case.parameters.as_object().into_iter().flatten() {
+            all.push(match value {
+                Json::Null => format!("# parameters.{key} is not set"),
+                _ => format!("# parameters.{key} = {}", write::json(value)),
+            });
+        }
+        Ok(all.join("\n") + "\n")
+    }
+}
+
+/// A line for each key of a document.
+fn lines(document: &Tree) -> Vec<String> {
+    let mut lines = vec![];
+    for entry in document.as_table().iter().flat_map(|table| &table.0) {
+        let key = &entry.key;
+        let is_fault = FaultKind::ALL.iter().any(|kind| kind.word() == key);
+        match entry.value.to_json() {
+            Json::Array(items) if is_fault && items.len() == 1 => {
+                lines.push(format!("{key} = {}", write::json(&items[0])));
+            }
+            Json::Array(items) if items.iter().any(Json::is_object) => {
+                let items: Vec<String> = items.iter().map(write::json).collect();
+                lines.push(format!("{key} = [\n  {},\n]", items.join(",\n  ")));
+            }
+            // Unlike a table in braces, dotted keys leave room for more.
+            Json::Object(values) if key == "parameters" => {
+                lines.extend(
+                    values.iter().map(|(name, it)| format!("{key}.{name} = {}", write::json(it))),
+                );
+            }
+            value => lines.push(format!("{key} = {}", write::json(&value))),
+        }
+    }
+    lines
+}

@@ -1,0 +1,36 @@
+//! A person's own experiment: the name of a protocol or a short file, with options such as `--crash leader@2s`.
+//!
+//! Each module rewrites the document before it is read, so the reader knows only the full format.
+
+mod base;
+mod fault;
+mod file;
+mod names;
+mod plan;
+mod remarks;
+mod script;
+pub(crate) mod short;
+
+use orrery_harness::Subject;
+
+use crate::error::Problems;
+use crate::tree::Tree;
+
+pub(crate) use base::starts_from_base;
+pub(crate) use fault::Kind as FaultKind;
+pub(crate) use names::protocol_named;
+
+/// The key that asks for the protocol's usual random faults.
+pub(crate) const RANDOM_FAULTS: &str = "random_faults";
+
+/// Adds the protocol's base to a document without knobs, and turns its short faults into items of its plan.
+pub(crate) fn complete(
+    document: &mut Tree,
+    subject: Option<&dyn Subject>,
+    problems: &mut Problems,
+) {
+    short::copy_misnamed(document);
+    let faults = fault::read_all(document, problems);
+    base::inherit(document, subject, fault::last_time(&faults), problems);
+    plan::add(document, &faults, subject, problems);
+}

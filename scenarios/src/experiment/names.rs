@@ -1,0 +1,93 @@
+//! What the name of a protocol or a topic stands for.
+
+use crate::catalogue::Catalogue;
+use crate::scenario::Scenario;
+use crate::topics::{Entry, Kind, members_of};
+use crate::usual::{normal, synonym};
+use crate::write::quoted;
+
+/// The names that run a base, each with its protocol and its title. Tokens depend on all three.
+const BASES: [(&str, &str, &str); 7] = [
+    ("raft", "raft", "Raft"),
+    ("paxos", "paxos", "Paxos"),
+    ("multi-paxos", "multi-paxos", "Multi-Paxos"),
+    ("gossip", "epidemic-database", "Gossip"),
+    ("swim", "swim", "SWIM"),
+    ("2pc", "commit", "Two-phase commit between banks"),
+    ("two-phase-commit", "two-phase-commit", "Two-phase commit of one transaction"),
+];
+
+fn base_named(word: &str) -> Option<(&'static str, &'static str, &'static str)> {
+    let names = BASES.map(|(name, ..)| name);
+    let name = synonym(word, &names)?;
+    BASES.into_iter().find(|base| base.0 == name)
+}
+
+/// The protocol that a word such as `2pc` means.
+pub(crate) fn protocol_named(word: &str) -> Option<&'static str> {
+    base_named(word).map(|(_, protocol, _)| protocol)
+}
+
+impl Catalogue {
+    /// The scenario that has nothing but the base of the protocol with this name.
+    #[doc(hidden)]
+    pub fn base(&self, word: &str) -> Option<Scenario> {
+        let (name, protocol, title) = match self.protocols().find(|it| normal(it) == normal(word)) {
+            Some(own) => (own, own, own),
+            None => base_named(word).filter(|base| self.of_protocol(base.1).next().is_some())?,
+        };
+        let text = format!("title = {}\nprotocol = {}\n", quoted(title), quoted(protocol));
+        Scenario::from_text(name, &text).ok()
+    }
+
+    /// The names that run a base.
+    pub(crate) fn base_names(&self) -> Vec<&str> {
+        let builtin = BASES.iter().map(|base| base.0).filter(|name| self.base(name).is_some());
+        builtin.chain(self.protocols()).collect()
+    }
+
+    /// The name of the first story about a protocol, a family or a topic.
+    #[doc(hidden)]
+    pub fn introduction(&self, word: &str) -> Option<&str> {
+        let all = self.about(word);
+        let story = all.iter().find(|name| Entry::scenario(name, "", "", "").kind == Kind::Story);
+        story.or(all.first()).copied()
+    }
+
+    /// The name of the scenario that has the usual random faults of a protocol, a family or a topic.
+    #[doc(hidden)]
+    pub fn chaos(&self, word: &str) -> Option<&str> {
+        chaos_among(&self.about(word))
+    }
+
+    pub(crate) fn chaos_of_protocol(&self, protocol: &str) -> Option<&str> {
+        chaos_among(&self.of_protocol(protocol).collect::<Vec<_>>())
+    }
+
+    /// The scenarios of a protocol, or else those of a family or a topic.
+    fn about(&self, word: &str) -> Vec<&str> {
+        let word = normal(word);
+        let mut all: Vec<&str> = self.of_protocol(&word).collect();
+        if all.is_empty() {
+            all.extend(
+                self.names().filter(|name| name.split_once('/').is_some_and(|it| it.0 == word)),
+            );
+            all.extend(members_of(&word, self));
+        }
+        all
+    }
+
+    /// The names of a protocol's scenarios. It searches their texts, because parsing all of them takes long.
+    fn of_protocol(&self, protocol: &str) -> impl Iterator<Item = &str> + use<'_> {
+        let wanted = quoted(protocol);
+        let is_of_it = move |text: &str| {
+            text.lines().find_map(|line| line.strip_prefix("protocol = ")) == Some(&wanted)
+        };
+        self.listed().filter(move |(_, text)| is_of_it(text)).map(|(name, _)| name)
+    }
+}
+
+fn chaos_among<'c>(names: &[&'c str]) -> Option<&'c str> {
+    let ending = |end| names.iter().copied().find(|name| name.ends_with(end));
+    ending("/chaos").or_else(|| ending("chaos"))
+}

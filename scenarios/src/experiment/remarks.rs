@@ -1,0 +1,83 @@
+//! What a pass must not hide: the checks that a scenario lacks, each with the line that adds it.
+
+use orrery_harness::{Case, Subject};
+use orrery_sim::plan::Action;
+use serde_json::json;
+
+use super::base::{base_of, chaos, usual};
+use crate::catalogue::is_builtin;
+use crate::overrides::Override;
+use crate::scenario::Scenario;
+use crate::tree::Tree;
+use crate::write;
+
+impl Scenario {
+    /// What was not checked in the runs of `case`, and how to change that. `is_idle` says that no node has sent a message.
+    #[doc(hidden)]
+    pub fn unchecked(
+        &self,
+        case: &Case,
+        overrides: &[Override],
+        subject: &dyn Subject,
+        is_idle: bool,
+    ) -> Vec<String> {
+        let mut remarks = vec![];
+        if self.drops_goals(overrides) {
+            remarks.push(String::from("the scenario's goals, because this run leaves its script"));
+        }
+        let is_builtin = is_builtin(self.name(), self.text());
+        if self.saved_failure().is_some() || (is_builtin && !self.is_off_script(overrides)) {
+            return remarks;
+        }
+        let mut items = case.plan.items.iter().chain(&case.interventions);
+        let has_requests = (case.clients.count > 0 && case.clients.workload.is_some())
+            || items.any(|item| matches!(item.action, Action::Request { .. }));
+        if is_idle && !has_requests {
+            remarks.push(idle(case, subject));
+        }
+        let has_checker = ["workload", "checker"].iter().any(|key| !case.parameters[key].is_null());
+        if has_requests
+            && case.checks.judged().next().is_none()
+            && self.document().at("check.history").is_none()
+            && !has_checker
+            && let Some(check) = usual_history(case, subject)
+        {
+            let remedy = match self.document().at("check") {
+                _ if is_builtin => format!("Add --set 'check.history={check}'"),
+                Some(_) => format!("Add to the table `check`:\nhistory = {check}"),
+                None => format!("Add at the top of the file:\ncheck.history = {check}"),
+            };
+            remarks.push(format!("the clients' history. {remedy}"));
+        }
+        remarks
+    }
+}
+
+fn idle(case: &Case, subject: &dyn Subject) -> String {
+    let fact = "nothing happened: no client made a request, and no node sent a message";
+    if case.clients.workload.is_some() {
+        return format!("{fact}. Add --clients 2");
+    }
+    let example = chaos(subject).unwrap_or_else(|| usual(Some(subject)));
+    let Some(mix) = example.at("clients.mix") else { return fact.into() };
+    let keys = example.at("clients.keys").and_then(Tree::as_count).map(|keys| keys.min(2));
+    let clients = json!({ "count": 2, "keys": keys, "mix": mix.to_json() });
+    format!("{fact}. Write at the top of the file:\nclients = {}", write::json(&clients))
+}
+
+/// The value of `check.history` that fits the protocol. `None` if only its invariants can judge its responses.
+fn usual_history(case: &Case, subject: &dyn Subject) -> Option<String> {
+    let linearizable = |model: &str| write::json(&json!({ "linearizable": model }));
+    if let Some(base) = base_of(Some(subject)) {
+        return base.history.map(linearizable);
+    }
+    if let Some(model) = subject.models().first() {
+        return Some(linearizable(model));
+    }
+    if let Some(example) = chaos(subject) {
+        return Some(write::json(&example.at("check.history")?.to_json()));
+    }
+    let mix = &case.clients.workload.as_ref()?.mix;
+    let has_any = |kinds: [&str; 2]| mix.keys().any(|kind| kinds.contains(&&*kind.to_lowercase()));
+    (has_any(["get", "read"]) && has_any(["put", "write"])).then(|| linearizable("kv"))
+}

@@ -1,0 +1,94 @@
+//! The keys that have the names of the command line's options, such as `loss` for `link.loss`.
+
+use orrery_sim::Duration;
+use serde_json::json;
+
+use super::FaultKind;
+use crate::error::Problems;
+use crate::tree::{Tree, Value};
+use crate::usual::synonym;
+
+/// Each short key with its path in the document.
+pub(crate) const KEYS: [(&str, &str); 4] = [
+    ("duration", "stop_at"),
+    ("latency", "link.latency"),
+    ("loss", "link.loss"),
+    ("clients", "clients.count"),
+];
+
+pub(crate) fn path_of(key: &str) -> Option<&'static str> {
+    KEYS.iter().find(|(short, _)| *short == key).map(|(_, path)| *path)
+}
+
+/// Moves the short keys of a file to their paths.
+pub(crate) fn expand(document: &mut Tree, problems: &mut Problems) {
+    for (key, path) in KEYS {
+        let is_full = |tree: &Tree| matches!(tree.value, Value::Table(_) | Value::List(_));
+        if key == "clients" && document.at(key).is_some_and(is_full) {
+            continue;
+        }
+        let Some(value) = document.remove(key) else { continue };
+        if document.at(path).is_some() {
+            let message = format!("`{key}` and `{path}` set the same value");
+            problems.push(value.problem(message).help("leave one of them out"));
+        }
+        document.set(path, value);
+    }
+}
+
+/// Copies the value of a key such as `network` to the key that it means. The reader refuses the first, and reports the errors
+/// in the second at the same time.
+pub(super) fn copy_misnamed(document: &mut Tree) {
+    const TABLES: [&str; 4] = ["link", "clients", "parameters", "check"];
+    const VALUES: [&str; 8] =
+        ["nodes", "stop_at", "latency", "loss", "partition", "crash", "restart", "clock"];
+    let mut copies = vec![];
+    for entry in document.as_table().iter().flat_map(|table| &table.0) {
+        let known: &[&str] = match entry.value.value {
+            Value::Table(_) => &TABLES,
+            Value::List(_) => continue,
+            _ => &VALUES,
+        };
+        let path = synonym(&entry.key, known)
+            .map(|key| if key == "clients" { key } else { path_of(key).unwrap_or(key) });
+        if let Some(path) = path.filter(|path| document.at(path).is_none()) {
+            copies.push((path, entry.value.clone()));
+        }
+    }
+    for (path, value) in copies {
+        document.set(path, value);
+    }
+}
+
+/// Applies an override of the short key for `path`.
+pub(crate) fn set(document: &mut Tree, path: &str, value: Tree) {
+    if path == "link.latency" {
+        document.remove("geography");
+    }
+    if let ("stop_at", Some(end)) = (path, value.as_duration()) {
+        // A workload of Maelstrom ends with its final reads, which follow its time limit.
+        if document.at("parameters.workload").is_some() && document.at("knobs.time_limit").is_some()
+        {
+            let seconds = end.as_nanos().div_ceil(1_000_000_000);
+            return document.set("knobs.time_limit", value.made(&json!(seconds)));
+        }
+        fit_swarm(document, end);
+    }
+    document.set(path, value);
+}
+
+/// Gives a swarm its default times, if its own do not fit into a run with this end.
+pub(super) fn fit_swarm(document: &mut Tree, end: Duration) {
+    if document.at("swarm.until").and_then(Tree::as_duration).is_some_and(|until| until >= end) {
+        document.remove("swarm.from");
+        document.remove("swarm.until");
+    }
+}
+
+/// Adds a fault to those of its kind.
+pub(crate) fn add_fault(document: &mut Tree, kind: FaultKind, fault: Tree) {
+    let mut all = document.items(kind.word()).to_vec();
+    let place = fault.place.clone();
+    all.push(fault);
+    document.set(kind.word(), Tree::new(place, Value::List(all)));
+}
