@@ -30,6 +30,13 @@ impl SearchBounds {
         let ExploreOptions { timers, operations, faults, depth, .. } = *options;
         Self { timers, operations, faults, depth }
     }
+
+    /// `options` with these bounds.
+    #[doc(hidden)]
+    pub const fn applied_to<'a>(self, options: &ExploreOptions<'a>) -> ExploreOptions<'a> {
+        let Self { timers, operations, faults, depth } = self;
+        ExploreOptions { depth, faults, timers, operations, ..*options }
+    }
 }
 
 impl fmt::Display for SearchBounds {

@@ -31,6 +31,7 @@ mod confirm;
 mod draws;
 mod election;
 mod ends;
+mod excluded;
 pub(crate) mod focus;
 mod goals;
 mod judge;
@@ -78,9 +79,13 @@ pub use case::{
     Counterexample, Exploration, ExploreOptions, Finding, Found, explore, explore_properties,
     explore_steps, explore_steps_with, explore_with,
 };
+#[doc(hidden)]
+pub use excluded::{Exclusion, exclusion};
 pub use judge::{Broken, Possible};
 pub use resources::Resources;
 pub use results::Explored;
+#[doc(hidden)]
+pub use rising::explore_rising_from;
 pub use rising::{Attempt, explore_rising};
 pub use state::NodesState;
 pub use symmetry::NotAlike;

@@ -55,6 +55,22 @@ pub fn explore_rising(
     options: &ExploreOptions<'_>,
     resources: &Resources,
 ) -> Result<Explored, CaseError> {
+    let least =
+        ExploreOptions { timers: Some(0), operations: 1, faults: Faults::default(), ..*options };
+    explore_rising_from(definition, case, &least, resources)
+}
+
+/// Like [`explore_rising`], with at least the timers, operations and faults of `options` in each search.
+///
+/// # Errors
+/// As there.
+#[doc(hidden)]
+pub fn explore_rising_from(
+    definition: &dyn Definition,
+    case: &Case,
+    options: &ExploreOptions<'_>,
+    resources: &Resources,
+) -> Result<Explored, CaseError> {
     let budget = resources.budget.unwrap_or_else(|| default_budget(definition, case));
     let search = Search::new(definition, case, options, resources);
     let mut rising = Rising { search, budget, spent: 0, attempts: Vec::new() };
@@ -125,19 +141,16 @@ impl Rising<'_> {
     fn run(&mut self) -> Result<Explored, CaseError> {
         // A protocol that ends by itself may need many timers to get there. Bounds that rise together with the faults would not
         // reach that number.
-        let bounds = SearchBounds {
-            timers: None,
-            operations: 1,
-            faults: Faults::default(),
-            depth: self.search.options.depth,
-        };
-        let unlimited = self.attempt(bounds, self.budget / 16)?;
+        let bounds = SearchBounds::of(&self.search.options);
+        let unlimited = self.attempt(SearchBounds { timers: None, ..bounds }, self.budget / 16)?;
         if unlimited.exploration.verdict == Verdict::Fail {
             return Ok(unlimited);
         }
-        let largest = self.raise_from(SearchBounds { timers: Some(0), ..bounds })?;
+        let largest = self.raise_from(bounds)?;
         let adds_to_unlimited = largest.is_complete
-            && largest.bounds.is_some_and(|it| it.faults != bounds.faults || it.operations > 1);
+            && largest
+                .bounds
+                .is_some_and(|it| it.faults != bounds.faults || it.operations > bounds.operations);
         let prefers_unlimited = match largest.exploration.verdict {
             Verdict::Fail => false,
             Verdict::Pass if adds_to_unlimited => false,
@@ -156,10 +169,7 @@ impl Rising<'_> {
         if start.elected.is_none() || start.operations.list.is_empty() {
             return Ok(None);
         }
-        let depth = self.search.options.depth;
-        let bounds =
-            SearchBounds { timers: Some(0), operations: 1, faults: Faults::default(), depth };
-        let explored = self.raise_from(bounds)?;
+        let explored = self.raise_from(SearchBounds::of(&self.search.options))?;
         Ok((explored.is_complete || explored.exploration.verdict == Verdict::Fail)
             .then_some(explored))
     }
@@ -191,8 +201,9 @@ impl Rising<'_> {
         if !largest.is_complete || largest.exploration.verdict == Verdict::Fail {
             return Ok(largest);
         }
-        let faults = allowed_faults(self.search.definition, self.search.case)?;
-        let operations = self.search.start(ROUNDS)?.operations.list.len();
+        let mut faults = allowed_faults(self.search.definition, self.search.case)?;
+        faults.crashes = faults.crashes.max(bounds.faults.crashes);
+        let operations = self.search.start(ROUNDS)?.operations.list.len().max(bounds.operations);
         let mut exhausted = Vec::new();
         let mut tried = Vec::new();
         let mut incomplete = None;
@@ -209,7 +220,7 @@ impl Rising<'_> {
             if exhausted.contains(&dimension)
                 || tried.contains(&raised)
                 || raised.faults.exceeds(faults)
-                || raised.operations > operations.max(1)
+                || raised.operations > operations
             {
                 continue;
             }

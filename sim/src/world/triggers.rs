@@ -1,7 +1,7 @@
 //! Describes events for predicates, and evaluates the triggers of the plan.
 
 use crate::faults::plan::{Action, EngineAction, Trigger};
-use crate::faults::predicate::{EventFacts, EventKind, Former, Predicate, Scope};
+use crate::faults::predicate::{EventFacts, EventKind, Former, Predicate, Scope, column_name};
 use crate::nodes::client::HistoryKind;
 use crate::nodes::context::Effect;
 use crate::nodes::node::{Node, Protocol};
@@ -33,6 +33,18 @@ impl<N: Node> Scope for World<N> {
     }
     fn fields(&self, node: NodeId, is_read: &dyn Fn(&str) -> bool) -> Option<Value> {
         self.node(node).map(|node| Value::of_fields(node, is_read))
+    }
+    fn columns(&self, node: NodeId) -> Vec<(String, String)> {
+        let Some(sketch) = self.last_state(node).and_then(Node::sketch) else { return vec![] };
+        sketch
+            .columns
+            .into_iter()
+            .map(|(heading, cell)| (column_name(&heading), cell.text))
+            .collect()
+    }
+    fn skips_field(&self, node: NodeId, name: &str) -> bool {
+        let skipped = self.last_state(node).map(|node| Value::of_declared_fields(node, &|_| false));
+        skipped.is_some_and(|fields| fields.field(name) == Some(&Value::Null))
     }
     fn node_with_role(&self, role: &str) -> Option<NodeId> {
         self.with_role(role)

@@ -2,8 +2,8 @@
 
 use orrery_harness::counterexample::Counterexample;
 use orrery_harness::explore::{
-    Exploration, ExploreOptions, Explored, Faults, Order, Progress, Resources, explore_rising,
-    explore_steps_with, explore_with,
+    Exploration, ExploreOptions, Explored, Faults, Order, Progress, Resources, SearchBounds,
+    explore_rising, explore_rising_from, explore_steps_with, explore_with,
 };
 use orrery_harness::properties::{PropertyResult, PropertyStatus};
 use orrery_harness::shrink::{Deadline, ShrinkOptions, TIME_LIMIT, shrink_until};
@@ -54,7 +54,7 @@ pub(super) fn explore(
         return super::question::explore(cli, resolved, text, arguments, output);
     }
     let started = std::time::Instant::now();
-    let explored = search(&resolved, arguments)?;
+    let explored = search(&resolved, arguments, None)?;
     let exploration = &explored.exploration;
     let wall_ns = u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX);
     let run = exploration.counterexample.as_ref().and_then(|path| path.run.as_ref().ok());
@@ -119,7 +119,7 @@ fn which(cli: &Cli, arguments: &Explore) -> Result<Which, CliError> {
     Ok(which)
 }
 
-fn options<'a>(
+pub(super) fn options<'a>(
     case: &Case,
     arguments: &Explore,
     progress: &'a dyn Fn(Progress),
@@ -147,21 +147,33 @@ fn options<'a>(
     }
 }
 
-fn has_bounds(arguments: &Explore) -> bool {
+pub(super) fn has_bounds(arguments: &Explore) -> bool {
     let Explore { depth, states, drops, duplicates, crashes, timers, operations, .. } = *arguments;
     operations.is_some()
         || [depth, states, drops, duplicates, crashes, timers].iter().any(Option::is_some)
 }
 
-/// Searches, and shows the progress meanwhile.
-pub(super) fn search(resolved: &Resolved, arguments: &Explore) -> Result<Explored, CaseError> {
+pub(super) fn resources(arguments: &Explore) -> Resources {
+    let mut resources = Resources::default();
+    resources.jobs = arguments.jobs;
+    resources.budget = arguments.budget;
+    resources.memory = arguments.memory.map(|megabytes| u64::from(megabytes) << 20);
+    resources
+}
+
+/// Searches, and shows the progress meanwhile. Rising bounds start at `least`.
+pub(super) fn search(
+    resolved: &Resolved,
+    arguments: &Explore,
+    least: Option<SearchBounds>,
+) -> Result<Explored, CaseError> {
     let style = "{spinner} {human_pos} steps  {per_sec}  {msg}";
     let bar = bar(u64::MAX, style, arguments.json || arguments.quiet);
     let progress = |Progress { states, transitions, depth }| {
         bar.set_position(transitions);
         bar.set_message(format!("{} states, {depth} steps deep", grouped(states)));
     };
-    let explored = search_with(resolved, arguments, &progress);
+    let explored = search_with(resolved, arguments, least, &progress);
     bar.finish_and_clear();
     explored
 }
@@ -169,6 +181,7 @@ pub(super) fn search(resolved: &Resolved, arguments: &Explore) -> Result<Explore
 fn search_with(
     resolved: &Resolved,
     arguments: &Explore,
+    least: Option<SearchBounds>,
     progress: &dyn Fn(Progress),
 ) -> Result<Explored, CaseError> {
     let Resolved { subject, case, .. } = resolved;
@@ -176,16 +189,18 @@ fn search_with(
     let Some(definition) = subject.definition() else {
         return subject.explore(case, options).map(Explored::from);
     };
-    let mut resources = Resources::default();
-    resources.jobs = arguments.jobs;
-    resources.budget = arguments.budget;
-    resources.memory = arguments.memory.map(|megabytes| u64::from(megabytes) << 20);
+    let resources = resources(arguments);
     // Given bounds are part of a question, and runs go beyond them.
     if arguments.find.is_some() && has_bounds(arguments) {
         return explore_steps_with(&*definition, case, options, &resources);
     }
     let explore = if has_bounds(arguments) { explore_with } else { explore_rising };
-    let mut explored = explore(&*definition, case, options, &resources)?;
+    let mut explored = match least {
+        Some(least) => {
+            explore_rising_from(&*definition, case, &least.applied_to(options), &resources)?
+        }
+        None => explore(&*definition, case, options, &resources)?,
+    };
     let seeds = if options.from.is_none() { resolved.other_seeds() } else { 0..0 };
     explored.compare_with_runs(&*definition, case, seeds)?;
     Ok(explored)

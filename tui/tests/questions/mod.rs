@@ -1,5 +1,7 @@
 //! `check.never`, `--find`, and the states that a scenario can give.
 
+mod bounds;
+mod columns;
 mod symmetry;
 
 use std::path::PathBuf;
@@ -18,6 +20,14 @@ impl Folder {
             program().current_dir(&self.0).args(shlex::split(line).unwrap()).output().unwrap();
         let text = out(&output) + &err(&output);
         assert!(output.status.code() == Some(code) && has(&text, part), "{line}\n{text}");
+    }
+
+    /// Explores a scenario for each question, and requires the exit code and a part of the answer.
+    #[track_caller]
+    fn ask(&self, scenario: &str, questions: &[(&str, i32, &str)]) {
+        for (question, code, part) in questions {
+            self.run(&format!("explore {scenario} --jobs 1 --find '{question}'"), *code, part);
+        }
     }
 }
 
@@ -54,7 +64,7 @@ fn an_exploration_answers_yes_no_or_not_found() {
         ("send Vote #2", "--timers 0 --json", 1, "\"yes\""),
         ("send Vote #3", "--timers 0", 0, "no,"),
         ("crash uncertain then restart", "--timers 0 --crashes 1", 1, "B  `restart`"),
-        ("not up(n3)", "--timers 0", 0, "no,"),
+        ("not up(n3)", "--timers 0", 3, "Add --crashes 1."),
         ("up(n3)", "--timers 0", 1, "yes"),
         ("deliver VoteReq", "--timers 0 --from 12", 0, "no,"),
         ("drop Vote", "--timers 0 --drops 1", 3, "does not show `drop`"),
@@ -81,7 +91,7 @@ fn a_hunt_adds_faults_and_never_says_no() {
 fn a_typing_error_gives_neither_a_pass_nor_a_no() {
     let folder = Folder(scratch("mistyped"));
     for (question, code, part) in [
-        ("n1.aceptor = null", 2, "its fields are proposer, acceptor"),
+        ("n1.aceptor = null", 2, "its fields are acceptor, "),
         ("any(acceptor.promise != null)", 2, "its fields are promised, accepted"),
         ("n1.acceptor.accepted.valeu = 1", 3, "its fields are ballot, value"),
         ("note Began where round = 1", 3, "its fields are ballot"),

@@ -5,6 +5,7 @@ use orrery::prelude::*;
 use orrery_harness::Verdict;
 use orrery_harness::explore::ExploreOptions;
 use orrery_harness::never::Never;
+use orrery_sim::figure::Sketch;
 
 /// It counts its timers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -39,6 +40,12 @@ impl Node for Ticker {
         self.ticks += 1;
         ctx.set_timer((), ms(100));
     }
+
+    fn sketch(&self) -> Option<Sketch> {
+        let sketch = Sketch::new().column("ticks", "hidden by the field");
+        let sketch = sketch.column("own ticks", format!("{} of {}", self.ticks, self.me));
+        Some(if self.ticks > 10 { sketch.column("late", self.ticks) } else { sketch })
+    }
 }
 
 #[test]
@@ -53,6 +60,7 @@ fn symmetry_keeps_the_nodes_that_a_rule_tells_apart() {
         "n4.ticks = 12",
         "any(me = 3 and ticks = 12)",
         "any(id > 2 and ticks = 12)",
+        "n3.late = 12",
         "timer on n3 #2",
     ] {
         let found = explore(text, true).counterexample.expect(text);
@@ -62,6 +70,15 @@ fn symmetry_keeps_the_nodes_that_a_rule_tells_apart() {
     let [full, reduced] = [false, true].map(|has_symmetry| explore(impossible, has_symmetry));
     assert!(reduced.verdict != Verdict::Fail && reduced.bound.is_none());
     assert!(reduced.states < full.states);
+}
+
+#[test]
+fn the_text_of_a_cell_may_tell_any_nodes_apart() {
+    let (subject, case) = orrery::sweep::<Ticker>(()).nodes(3).faults(faults::all()).built();
+    let case = Never::parse("any(own_ticks = '12 of n3')", None, 3, 0).unwrap().alone_in(&case);
+    let options = ExploreOptions { timers: Some(2), ..ExploreOptions::default() };
+    assert_eq!(subject.explore(&case, &options).unwrap().verdict, Verdict::Fail);
+    assert!(subject.explore(&case, &ExploreOptions { has_symmetry: true, ..options }).is_err());
 }
 
 #[test]

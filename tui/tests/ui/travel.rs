@@ -161,6 +161,9 @@ fn a_question_is_about_what_can_follow_the_cursor() {
         ("30ms", "deliver VoteReq", "no, within these bounds"),
         ("30ms", "n1.role = 'committed'", "yes: it is true now"),
         ("30ms", "n1.stat = 1", "its fields are"),
+        ("30ms", "crash n2", "no node may crash"),
+        ("30ms", "n1.last_record = 'commit'", "yes: it is true now"),
+        ("30ms", "n1.last_record = 'comit'", "not found"),
         ("30ms", "drop", "not found"),
         ("0", "become aborted", "yes, at event"),
     ] {

@@ -4,14 +4,18 @@ use serde::Serialize;
 
 use orrery_sim::erased::AnyNode;
 use orrery_sim::predicate::{
-    Comparison, EventKind, EventPattern, Expr, Literal, Members, Path, Root, Step,
+    Comparison, EventKind, EventPattern, Expr, Literal, Members, Path, Root, Step, ballot_text,
+    column_name, is_number, nearest_names,
 };
 use orrery_sim::suggest::closest;
 use orrery_sim::world::facts;
-use orrery_sim::{Predicate, SimTime, Value, World};
+use orrery_sim::{Node, Predicate, SimTime, Value, World};
 
+use super::problem::{Problem, near};
 use super::{expressions, paths};
 use crate::run::panics;
+
+const STATE: &str = "the nodes' state";
 
 /// A field that a predicate reads.
 pub(super) struct Field {
@@ -20,6 +24,8 @@ pub(super) struct Field {
     steps: Vec<Step>,
     /// If present, the evidence is about this constant, with which the field is compared.
     constant: Option<Literal>,
+    /// Whether it is a bare word after a comparison, and so may be a text without quotes.
+    may_be_text: bool,
 }
 
 /// What values have shown about a field. A later variant outweighs an earlier one.
@@ -28,10 +34,21 @@ pub(super) enum Evidence {
     /// Nothing: its event has not happened, or it lies behind a null.
     Unseen,
     /// A value lacks it, but another variant of that value may have it.
-    Absent(#[serde(skip)] String),
+    Absent(#[serde(skip)] Problem),
+    /// The type of a node lacks it, but its figure may get such a column later.
+    Unshown(#[serde(skip)] Problem),
     /// The type of a value lacks it.
-    Wrong(#[serde(skip)] String),
+    Wrong(#[serde(skip)] Problem),
     Found,
+}
+
+impl Evidence {
+    pub(super) const fn problem(&self) -> Option<&Problem> {
+        match self {
+            Self::Absent(problem) | Self::Unshown(problem) | Self::Wrong(problem) => Some(problem),
+            Self::Unseen | Self::Found => None,
+        }
+    }
 }
 
 impl Field {
@@ -59,15 +76,16 @@ impl Field {
             event: if path.root == Root::Payload { predicate.event.clone() } else { None },
             steps: path.steps.clone(),
             constant: constant.cloned(),
+            may_be_text: may_be_text(path, predicate),
         };
         uses.into_iter().map(field).collect()
     }
 
-    /// What the last event and its node show.
-    pub(super) fn evidence(&self, world: &World<AnyNode>) -> Evidence {
+    /// What the last event and its node show, beyond what is `known`.
+    pub(super) fn evidence(&self, world: &World<AnyNode>, known: &Evidence) -> Evidence {
         let Some(event) = &self.event else {
             let node = world.last().handled_by.and_then(|id| world.node(id));
-            return node.map_or(Evidence::Unseen, |node| self.in_state(node));
+            return node.map_or(Evidence::Unseen, |node| self.in_state(node, known));
         };
         let mut all = vec![];
         facts(world, &mut |fact| {
@@ -78,7 +96,7 @@ impl Field {
             let Some(payload) = fact.payload else {
                 let word = fact.kind.word();
                 let problem = format!("`{word}` has no fields: write `node.FIELD` for its node");
-                return all.push(Evidence::Wrong(problem));
+                return all.push(Evidence::Wrong(Problem::new(problem)));
             };
             let has_one_variant = event.name.is_some()
                 && !matches!(event.kind, EventKind::Write | EventKind::Complete);
@@ -87,17 +105,110 @@ impl Field {
         all.into_iter().max().unwrap_or(Evidence::Unseen)
     }
 
-    fn in_state(&self, node: &AnyNode) -> Evidence {
+    fn in_state(&self, node: &AnyNode, known: &Evidence) -> Evidence {
         let is_read =
             |name: &str| matches!(self.steps.first(), Some(Step::Field(first)) if first == name);
         let mut state = Value::of_declared_fields(node, &is_read);
+        if let Some((name, cell)) = self.cell(node, &state) {
+            return self.in_cell(&name, &cell);
+        }
         if !names(&state).into_iter().any(is_read) {
+            // The whole state is costly, and only serves to tell the problem once.
+            let has_one_form = matches!(state, Value::Struct(..));
+            if has_one_form && (self.constant.is_some() || matches!(known, Evidence::Unshown(_))) {
+                return Evidence::Unseen;
+            }
             state = Value::of_declared_fields(node, &|_| true);
+            if let ([step @ Step::Field(name)], None) = (&self.steps[..], &self.constant)
+                && state.kind() != Some(name)
+                && let Some(columns) = columns(node)
+            {
+                let columns: Vec<&str> = columns.iter().map(|(name, _)| name.as_str()).collect();
+                let problem = self.lack(STATE, step, &state, &columns);
+                return if has_one_form {
+                    Evidence::Unshown(problem)
+                } else {
+                    Evidence::Absent(problem)
+                };
+            }
         }
         if state == Value::Null {
-            return Evidence::Absent("the nodes show no state".into());
+            return Evidence::Absent(Problem::new("the nodes show no state"));
         }
-        self.in_value(&state, "the nodes' state".into(), false)
+        self.in_value(&state, STATE.into(), false)
+    }
+
+    /// The column that a predicate reads in place of the field, and the node's text there.
+    fn cell(&self, node: &AnyNode, state: &Value) -> Option<(String, String)> {
+        let [Step::Field(name)] = &self.steps[..] else { return None };
+        match (state.field(name), &self.constant) {
+            (None, _)
+            | (Some(Value::List(_) | Value::Map(_) | Value::Struct(..)), Some(Literal::Text(_))) => {
+                columns(node)?.into_iter().find(|(column, _)| column == name)
+            }
+            _ => None,
+        }
+    }
+
+    fn in_cell(&self, name: &str, cell: &str) -> Evidence {
+        let can_equal = match self.constant {
+            Some(Literal::Int(_) | Literal::Id(..)) => is_number(cell),
+            Some(Literal::Bool(_)) => matches!(cell, "true" | "false" | "yes" | "no"),
+            _ => true,
+        };
+        if can_equal {
+            Evidence::Found
+        } else if matches!(cell, "" | "-") {
+            Evidence::Unseen
+        } else {
+            Evidence::Absent(Problem::new(format!("`{name}` is a text, such as {cell:?}")))
+        }
+    }
+
+    /// Whether a text is compared with a column. A cell may name or order nodes in any way.
+    pub(super) fn reads_text_of_column(&self, started: &World<AnyNode>) -> bool {
+        let (None, [Step::Field(name)], Some(Literal::Text(_))) =
+            (&self.event, &self.steps[..], &self.constant)
+        else {
+            return false;
+        };
+        started.up().any(|(_, node)| {
+            let state = Value::of_declared_fields(node, &|field| field == name);
+            self.cell(node, &state).is_some()
+                || (state.field(name).is_none() && columns(node).is_some())
+        })
+    }
+
+    /// Whether the name is a slip for one that `node` has. A longer or shorter name may be a column that appears later.
+    fn is_slip(&self, node: &AnyNode) -> bool {
+        let [Step::Field(name)] = &self.steps[..] else { return false };
+        let state = Value::of_declared_fields(node, &|_| true);
+        let columns = columns(node).unwrap_or_default();
+        let known = columns.iter().map(|(column, _)| column.as_str()).chain(names(&state));
+        name.len() > 3
+            && closest(name, known).is_some_and(|near| {
+                near.get(..1) == name.get(..1) && !near.starts_with(name) && !name.starts_with(near)
+            })
+    }
+
+    fn lack(&self, owner: &str, step: &Step, value: &Value, columns: &[&str]) -> Problem {
+        let mut known = columns.to_vec();
+        known.extend(names(value).into_iter().filter(|name| !columns.contains(name)));
+        let Step::Field(name) = step else {
+            return Problem::new(format!("{owner} is no list or map: {}", listed("", &known)));
+        };
+        let holds_it = |outer: &&str| value.field(outer).is_some_and(|it| it.field(name).is_some());
+        let meant = if self.may_be_text && matches!(name.as_str(), "none" | "nil" | "nothing") {
+            Some("null".into())
+        } else if let Some(outer) = names(value).into_iter().find(holds_it) {
+            Some(format!("{outer}.{name}"))
+        } else if let Some(near) = near(name, &known) {
+            Some(near.into())
+        } else {
+            self.may_be_text.then(|| format!("{name:?}"))
+        };
+        Problem::new(format!("{owner} has no field `{name}`: {}", listed(name, &known)))
+            .replacing(name, meant)
     }
 
     fn in_value(&self, mut value: &Value, mut owner: String, has_one_variant: bool) -> Evidence {
@@ -118,8 +229,8 @@ impl Field {
                     pairs.last().map(|(_, item)| item)
                 }
                 _ if self.constant.is_some() => None,
-                _ if is_certain => return Evidence::Wrong(lack(&owner, step, value)),
-                _ => return Evidence::Absent(lack(&owner, step, value)),
+                _ if is_certain => return Evidence::Wrong(self.lack(&owner, step, value, &[])),
+                _ => return Evidence::Absent(self.lack(&owner, step, value, &[])),
             };
             let Some(next) = next else { return Evidence::Unseen };
             value = next;
@@ -131,6 +242,16 @@ impl Field {
             .as_ref()
             .map_or(Evidence::Found, |constant| comparable(&owner, value, constant))
     }
+}
+
+fn may_be_text(path: &Path, predicate: &Predicate) -> bool {
+    let ends_with_it = |expr: &Expr| match expr {
+        Expr::Compare(_, _, right) => matches!(&**right, Expr::Path(it) if it == path),
+        _ => false,
+    };
+    matches!(path.root, Root::Payload | Root::Each)
+        && path.steps.len() == 1
+        && expressions(predicate).into_iter().any(ends_with_it)
 }
 
 /// Whether the language itself gives the path a value.
@@ -146,20 +267,32 @@ fn is_built_in(path: &Path, predicate: &Predicate) -> bool {
 
 /// Whether a field with this value could ever equal `constant`.
 fn comparable(owner: &str, value: &Value, constant: &Literal) -> Evidence {
-    let wrong = |problem: &str| Evidence::Wrong(format!("{owner} {problem}"));
+    let problem = |text: &str| Problem::new(format!("{owner} {text}"));
+    let wrong = |text: &str| Evidence::Wrong(problem(text));
     match (value, constant) {
         (_, Literal::Null) => Evidence::Found,
         (Value::Null, _) => Evidence::Unseen,
-        (Value::Struct(..), _) => wrong(&format!("is no single value: {}", listed(value))),
+        (Value::Struct(..), _) if let Some(ballot) = ballot_text(value) => match constant {
+            Literal::Text(text) if ballot_text(&Value::of(text)).is_some() => Evidence::Found,
+            _ => wrong(&format!(
+                "is no single value: write {ballot:?} or a field; {}",
+                listed("", &names(value))
+            )),
+        },
+        (Value::Struct(..), _) => {
+            wrong(&format!("is no single value: {}", listed("", &names(value))))
+        }
         (Value::List(_) | Value::Map(_), _) => {
             wrong("is a collection: use `len`, `in` or an index")
         }
-        (Value::Int(_) | Value::Id(..) | Value::Bool(_), Literal::Text(_)) => {
-            wrong("is no text: leave out the quotes")
+        (Value::Int(_) | Value::Id(..) | Value::Bool(_), Literal::Text(text)) => {
+            let problem = problem("is no text: leave out the quotes");
+            Evidence::Wrong(problem.replacing(format!("{text:?}"), Some(text.clone())))
         }
         (Value::Text(_), Literal::Int(_) | Literal::Id(..)) => wrong("is a text: add quotes"),
         (Value::Variant(name, _), Literal::Text(text)) if name != text => {
-            let problem = format!("{owner} was never \"{text}\": did you mean \"{name}\"?");
+            let problem = problem(&format!("was never {text:?}: did you mean {name:?}?"))
+                .replacing(format!("{text:?}"), Some(format!("{name:?}")));
             if name.eq_ignore_ascii_case(text) {
                 Evidence::Wrong(problem)
             } else if closest(text, [*name]).is_some() {
@@ -172,7 +305,7 @@ fn comparable(owner: &str, value: &Value, constant: &Literal) -> Evidence {
     }
 }
 
-fn content(value: &Value) -> &Value {
+pub(super) fn content(value: &Value) -> &Value {
     if let Value::Variant(_, inner) = value { content(inner) } else { value }
 }
 
@@ -189,41 +322,46 @@ fn names(value: &Value) -> Vec<&str> {
     }
 }
 
-fn listed(value: &Value) -> String {
-    let names = names(value);
+/// The name and the text of each of a node's cells; `None` if it has no sketch.
+pub(super) fn columns(node: &AnyNode) -> Option<Vec<(String, String)>> {
+    let columns = panics::catch(|| node.sketch()).ok()??.columns.into_iter();
+    Some(columns.map(|(heading, cell)| (column_name(&heading), cell.text)).collect())
+}
+
+fn listed(word: &str, names: &[&str]) -> String {
     if names.is_empty() {
         "it has no fields".into()
     } else {
-        format!("its fields are {}", names.join(", "))
+        format!("its fields are {}", nearest_names(word, names))
     }
 }
 
-fn lack(owner: &str, step: &Step, value: &Value) -> String {
-    match step {
-        Step::Field(name) => format!("{owner} has no field `{name}`: {}", listed(value)),
-        Step::Index(_) => format!("{owner} is no list or map: {}", listed(value)),
-    }
-}
-
-/// Refuses a field of the state that the nodes cannot have, as they show once they have started.
-pub(super) fn validate(fields: &[Field], world: &World<AnyNode>) -> Result<(), String> {
-    let fields: Vec<&Field> = fields.iter().filter(|field| field.event.is_none()).collect();
-    if fields.is_empty() {
-        return Ok(());
+/// A copy of `world` whose nodes have started, if one of `fields` belongs to their state.
+pub(super) fn started(fields: &[Field], world: &World<AnyNode>) -> Option<World<AnyNode>> {
+    if fields.iter().all(|field| field.event.is_some()) {
+        return None;
     }
     let mut started = world.clone();
     while started.up().count() < world.node_count() as usize {
         // The run itself reports a start that fails.
         let has_stepped = panics::catch(|| matches!(started.step(SimTime::ZERO), Ok(Some(_))));
         if has_stepped != Ok(true) || started.events() > 2 * u64::from(world.node_count()) {
-            return Ok(());
+            return None;
         }
     }
-    for field in fields {
-        if let Some(Evidence::Wrong(problem)) =
-            started.up().map(|(_, node)| field.in_state(node)).max()
-        {
-            return Err(problem);
+    Some(started)
+}
+
+/// Refuses a field of the state that the nodes cannot have, as they show once they have started.
+pub(super) fn validate(fields: &[Field], started: &World<AnyNode>) -> Result<(), String> {
+    let nodes = || started.up().map(|(_, node)| node);
+    for field in fields.iter().filter(|field| field.event.is_none()) {
+        match nodes().map(|node| field.in_state(node, &Evidence::Unseen)).max() {
+            Some(Evidence::Wrong(problem)) => return Err(problem.text),
+            Some(Evidence::Unshown(problem)) if nodes().any(|node| field.is_slip(node)) => {
+                return Err(problem.text);
+            }
+            _ => {}
         }
     }
     Ok(())

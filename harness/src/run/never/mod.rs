@@ -3,9 +3,14 @@
 //! A rule becomes an ordinary monitor, so every search checks it. The question whether something can happen is a search for a run
 //! that violates only such a rule.
 
+mod expected;
 mod fields;
+mod given;
+mod mistakes;
 mod monitor;
+mod problem;
 mod symmetry;
+mod values;
 
 use serde::{Deserialize, Serialize};
 
@@ -20,7 +25,11 @@ use crate::run::report::{Report, Verdict};
 use crate::run::runner::Runner;
 use crate::run::state_checks::Joined;
 
+pub(crate) use given::words_in;
+#[doc(hidden)]
+pub use mistakes::{Mistake, operation_answered};
 use monitor::NeverMonitor;
+pub(crate) use monitor::why_unexplorable;
 
 /// The most events of a run that looks for mistyped fields.
 const SAMPLE_EVENTS: u64 = 20_000;
@@ -110,6 +119,11 @@ impl Never {
         (monitors.names()[place] == self.name()).then_some(reason)
     }
 
+    /// Its predicates, in order.
+    pub(crate) fn steps(&self) -> Vec<Predicate> {
+        Motif::parse(&self.text).map(|motif| motif.steps().to_vec()).unwrap_or_default()
+    }
+
     pub(super) fn reads_events(&self) -> bool {
         Motif::parse(&self.text)
             .is_ok_and(|motif| motif.steps().iter().any(|step| step.event.is_some()))
@@ -126,10 +140,16 @@ pub(super) fn add(
     let mut monitors: Vec<Box<dyn Monitor<AnyNode>>> = vec![];
     for rule in case.checks.never() {
         let error = |problem| CaseError(format!("{problem} (in `{}`)", rule.text));
-        let monitor = NeverMonitor::new(&rule, case.nodes).map_err(error)?;
+        let mut monitor = NeverMonitor::new(&rule, case.nodes).map_err(error)?;
         // A program or a new version may show a field only later.
-        if !runs_programs && case.new_version().is_none() {
-            fields::validate(monitor.fields(), world).map_err(error)?;
+        if !runs_programs
+            && case.new_version().is_none()
+            && let Some(started) = fields::started(monitor.fields(), world)
+        {
+            fields::validate(monitor.fields(), &started).map_err(error)?;
+            if monitor.fields().iter().any(|field| field.reads_text_of_column(&started)) {
+                monitor.distinguish_all(case.nodes);
+            }
         }
         monitors.push(Box::new(monitor));
     }
@@ -137,7 +157,7 @@ pub(super) fn add(
 }
 
 /// The condition of a predicate with all its parts.
-fn expressions(predicate: &Predicate) -> Vec<&Expr> {
+pub(crate) fn expressions(predicate: &Predicate) -> Vec<&Expr> {
     let mut all: Vec<&Expr> = predicate.condition.iter().collect();
     let mut next = 0;
     while let Some(&expr) = all.get(next) {
@@ -156,7 +176,7 @@ fn expressions(predicate: &Predicate) -> Vec<&Expr> {
     all
 }
 
-fn paths(predicate: &Predicate) -> impl Iterator<Item = &Path> {
+pub(crate) fn paths(predicate: &Predicate) -> impl Iterator<Item = &Path> {
     expressions(predicate).into_iter().filter_map(|expr| match expr {
         Expr::Path(path) | Expr::Len(path) | Expr::In(_, Members::Of(path)) => Some(path),
         _ => None,

@@ -53,7 +53,8 @@ impl NeverMonitor {
     pub(super) fn new(never: &Never, nodes: u32) -> Result<Self, String> {
         let motif = Motif::parse(&never.text).map_err(|error| error.message)?;
         let steps = || motif.steps().iter();
-        let doubts = steps().map(|step| doubt(step).as_deref().map(constant).transpose());
+        let doubts =
+            steps().map(|step| why_unexplorable(step).as_deref().map(constant).transpose());
         let absent = steps().flat_map(Predicate::nodes).map(|(id, _)| id).find(|id| id.0 > nodes);
         let rule = Rule {
             name: constant(&never.name())?,
@@ -78,14 +79,19 @@ impl NeverMonitor {
         &self.rule.fields
     }
 
+    /// Keeps an exploration from exchanging any nodes.
+    pub(super) fn distinguish_all(&mut self, nodes: u32) {
+        self.distinguished = NodeId::all(nodes).collect();
+    }
+
     fn look_for_fields(&mut self, world: &World<AnyNode>) {
         for (field, known) in self.rule.fields.iter().zip(&mut self.evidence) {
             if *known == Evidence::Found {
                 continue;
             }
-            let new = field.evidence(world);
+            let new = field.evidence(world, known);
             if let Evidence::Wrong(problem) = &new {
-                world.doubt_stage(constant(problem).unwrap_or("a field does not exist"));
+                world.doubt_stage(constant(&problem.text).unwrap_or("a field does not exist"));
             }
             if new > *known {
                 *known = new;
@@ -176,10 +182,7 @@ impl Monitor<AnyNode> for NeverMonitor {
         if let Some(node) = self.rule.absent {
             return Some(format!("the run has no {node}"));
         }
-        self.evidence.iter().find_map(|evidence| match evidence {
-            Evidence::Absent(problem) | Evidence::Wrong(problem) => Some(problem.clone()),
-            Evidence::Unseen | Evidence::Found => None,
-        })
+        self.evidence.iter().find_map(Evidence::problem).map(|problem| problem.text.clone())
     }
 
     fn checks_steps_only(&self) -> bool {
@@ -188,7 +191,7 @@ impl Monitor<AnyNode> for NeverMonitor {
 }
 
 /// Why explored states cannot show whether `predicate` matches.
-fn doubt(predicate: &Predicate) -> Option<String> {
+pub(crate) fn why_unexplorable(predicate: &Predicate) -> Option<String> {
     use EventKind::{
         Become, Complete, Crash, Deliver, Fail, Invoke, Note, Restart, Send, Sync, Timer,
     };

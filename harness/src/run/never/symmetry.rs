@@ -63,6 +63,8 @@ fn number(value: &Literal) -> Option<i128> {
     match value {
         Literal::Int(number) => Some(*number),
         Literal::Id(_, number) => Some((*number).into()),
+        // The node of a ballot.
+        Literal::Text(text) => text.split_once(".n")?.1.parse().ok(),
         _ => None,
     }
 }

@@ -5,7 +5,7 @@ use std::ops::Range;
 use super::expr::{Comparison, Expr, Fold, Literal, Members, NodeField, Path, Root, Sign, Step};
 use super::lex::{Quoted, Token, is_word, too_large};
 use super::parse::{Parsed, Parser, as_id};
-use super::{NameUse, PredicateError, Who};
+use super::{NameUse, PredicateError, Who, nearest_names};
 use crate::support::suggest::closest;
 
 /// The functions that are not a [`Fold`].
@@ -163,6 +163,13 @@ impl Parser<'_> {
         let is_negative = self.take("-");
         let literal = match self.peek().clone() {
             Token::Int(number) => self.integer(number, is_negative)?,
+            Token::End
+            | Token::Word("and" | "or")
+            | Token::Symbol(")" | "]" | "," | "#" | "&&" | "||")
+                if is_negative =>
+            {
+                return Ok(Literal::Null);
+            }
             _ if is_negative => return Err(self.expected("a number after `-`")),
             Token::Duration(duration) => Literal::Duration(duration),
             Token::Text(text) => Literal::Text(text),
@@ -300,8 +307,9 @@ fn no_function(word: &str, span: Range<usize>) -> PredicateError {
     let error = PredicateError::new(format!("no function `{word}`"), span);
     match closest(word, functions.clone()) {
         Some(meant) => error.help(format!("did you mean `{meant}`?")),
-        None => {
-            error.help(format!("the functions are {}", functions.collect::<Vec<_>>().join(", ")))
-        }
+        None => error.help(format!(
+            "the functions are {}",
+            nearest_names(word, &functions.collect::<Vec<_>>())
+        )),
     }
 }

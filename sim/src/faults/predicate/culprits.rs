@@ -167,7 +167,8 @@ impl Search<'_> {
             }
             None => {
                 let value = value_at(self.evaluation.state(node), &path.steps);
-                Culprit::Field(node, field_name(path), value.cloned())
+                let cell = || Some(Value::Text(self.evaluation.cell(node, path)?.into()));
+                Culprit::Field(node, field_name(path), value.cloned().or_else(cell))
             }
         };
         self.found.push(culprit);

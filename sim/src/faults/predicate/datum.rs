@@ -3,6 +3,7 @@
 use std::cmp::Ordering;
 
 use super::expr::{Comparison, Literal, Step};
+use super::shown::{ballot_order, cell_equals, cell_order, meaning};
 use crate::support::id::NodeId;
 use crate::support::value::Value;
 use crate::time::Duration;
@@ -19,6 +20,8 @@ pub(super) enum Datum<'v> {
     Duration(i128),
     Text(&'v str),
     Tree(&'v Value),
+    /// The text in a column of the figure.
+    Cell(&'v str),
 }
 
 impl<'v> Datum<'v> {
@@ -58,6 +61,7 @@ impl<'v> Datum<'v> {
                 text.parse().ok().map(|duration: Duration| i128::from(duration.as_nanos()))
             }
             Self::Tree(Value::Variant(_, inner)) => Self::of_value(inner).number(as_duration),
+            Self::Cell(cell) => meaning(cell).number(as_duration),
             Self::Missing | Self::Null | Self::Bool(_) | Self::Text(_) | Self::Tree(_) => None,
         }
     }
@@ -70,7 +74,10 @@ impl<'v> Datum<'v> {
         match (self, other) {
             (Self::Null, Self::Null) => true,
             (Self::Bool(left), Self::Bool(right)) => left == right,
-            (Self::Text(left), Self::Text(right)) => left == right,
+            (Self::Text(left), Self::Text(right)) => {
+                left == right || ballot_order(self, other) == Some(Ordering::Equal)
+            }
+            (Self::Cell(cell), value) | (value, Self::Cell(cell)) => cell_equals(cell, value),
             (Self::Tree(left), Self::Tree(right)) => left == right,
             (Self::Tree(Value::Variant(name, inner)), scalar)
             | (scalar, Self::Tree(Value::Variant(name, inner))) => {
@@ -83,17 +90,30 @@ impl<'v> Datum<'v> {
 
     /// The order of two values, if their kinds have one.
     pub(super) fn compared(self, other: Self) -> Option<Ordering> {
-        if let (Self::Text(left), Self::Text(right)) = (self, other) {
-            return Some(left.cmp(right));
+        match (self, other) {
+            (Self::Cell(cell), _) => cell_order(cell, other),
+            (_, Self::Cell(cell)) => cell_order(cell, self).map(Ordering::reverse),
+            (Self::Text(left), Self::Text(right)) => {
+                Some(ballot_order(self, other).unwrap_or_else(|| left.cmp(right)))
+            }
+            (Self::Tree(_), Self::Text(_)) | (Self::Text(_), Self::Tree(_)) => {
+                ballot_order(self, other)
+            }
+            _ => {
+                let as_duration = self.is_duration() || other.is_duration();
+                Some(self.number(as_duration)?.cmp(&other.number(as_duration)?))
+            }
         }
-        let as_duration = self.is_duration() || other.is_duration();
-        Some(self.number(as_duration)?.cmp(&other.number(as_duration)?))
     }
 
     pub(super) fn contains(self, other: Self) -> bool {
         match (self, other) {
-            (Self::Text(text), Self::Text(part)) => text.contains(part),
-            (Self::Tree(tree), Self::Text(part)) => tree.to_string().contains(part),
+            (Self::Text(text) | Self::Cell(text), Self::Text(part) | Self::Cell(part)) => {
+                text.contains(part)
+            }
+            (Self::Tree(tree), Self::Text(part) | Self::Cell(part)) => {
+                tree.to_string().contains(part)
+            }
             _ => false,
         }
     }

@@ -3,8 +3,9 @@
 use std::cell::OnceCell;
 
 use super::datum::{Datum, compare, has_member, number_of, walk, walk_output};
-use super::expr::{Expr, Fold, Members, NodeField, Path, Root, Sign};
+use super::expr::{Comparison, Expr, Fold, Members, NodeField, Path, Root, Sign, Step};
 use super::pattern::{EventKind, EventPattern, Who};
+use super::shown::{items, meaning};
 use super::{LEADER, Predicate};
 use crate::support::id::{ClientId, NodeId};
 use crate::support::value::Value;
@@ -27,6 +28,15 @@ pub trait Scope {
     /// be long, and a condition is evaluated after every event.
     fn fields(&self, node: NodeId, _is_read: &dyn Fn(&str) -> bool) -> Option<Value> {
         self.state(node)
+    }
+    /// The name and the text of each of the node's cells in the figure. Called at most once per node and evaluation, and
+    /// only if its state does not answer. For a crash, they are those before it.
+    fn columns(&self, _node: NodeId) -> Vec<(String, String)> {
+        Vec::new()
+    }
+    /// Whether the node has a field `name` that its tree leaves out at present. No column replaces such a field.
+    fn skips_field(&self, _node: NodeId, _name: &str) -> bool {
+        false
     }
     /// The live node with this role and the highest term, the lowest id on a tie.
     fn node_with_role(&self, role: &str) -> Option<NodeId>;
@@ -215,6 +225,9 @@ pub(super) fn is_in_run(node: NodeId, scope: &dyn Scope) -> bool {
     (1..=scope.node_count()).contains(&node.0)
 }
 
+/// The names and texts of the cells of one node.
+type Columns = Vec<(String, String)>;
+
 /// One evaluation. It builds each tree at most once, when it is first read.
 pub(super) struct Evaluation<'e> {
     condition: &'e Expr,
@@ -222,6 +235,7 @@ pub(super) struct Evaluation<'e> {
     facts: Option<&'e EventFacts<'e>>,
     payload: OnceCell<Option<Value>>,
     states: OnceCell<Vec<OnceCell<Option<Value>>>>,
+    columns: OnceCell<Vec<OnceCell<Columns>>>,
 }
 
 impl<'e> Evaluation<'e> {
@@ -230,7 +244,14 @@ impl<'e> Evaluation<'e> {
         scope: &'e dyn Scope,
         facts: Option<&'e EventFacts<'e>>,
     ) -> Self {
-        Self { condition, scope, facts, payload: OnceCell::new(), states: OnceCell::new() }
+        Self {
+            condition,
+            scope,
+            facts,
+            payload: OnceCell::new(),
+            states: OnceCell::new(),
+            columns: OnceCell::new(),
+        }
     }
 
     /// Whether `expr` is true. Inside a fold, `each` is the current node.
@@ -240,9 +261,17 @@ impl<'e> Evaluation<'e> {
             Expr::And(all) => all.iter().all(|expr| self.is_true(expr, each)),
             Expr::Or(all) => all.iter().any(|expr| self.is_true(expr, each)),
             Expr::Compare(left, comparison, right) => {
-                compare(self.datum(left, each), *comparison, self.datum(right, each))
+                let mut one = self.datum(left, each);
+                let mut other = self.datum(right, each);
+                match (one, other) {
+                    _ if *comparison == Comparison::Contains => {}
+                    (Datum::Tree(_), Datum::Text(_)) => one = self.as_shown(one, left, each),
+                    (Datum::Text(_), Datum::Tree(_)) => other = self.as_shown(other, right, each),
+                    _ => {}
+                }
+                compare(one, *comparison, other)
             }
-            Expr::In(value, members) => self.is_member(self.datum(value, each), members, each),
+            Expr::In(value, members) => self.is_member(value, members, each),
             Expr::Fold(Fold::Any, inner) => self.live().any(|node| self.is_true(inner, Some(node))),
             Expr::Fold(Fold::All, inner) => {
                 self.live().next().is_some()
@@ -252,7 +281,10 @@ impl<'e> Evaluation<'e> {
             | Expr::Literal(_)
             | Expr::Path(_)
             | Expr::Len(_)
-            | Expr::Sum(..) => matches!(self.datum(expr, each), Datum::Bool(true)),
+            | Expr::Sum(..) => match self.datum(expr, each) {
+                Datum::Cell(cell) => matches!(meaning(cell), Datum::Bool(true)),
+                other => matches!(other, Datum::Bool(true)),
+            },
         }
     }
 
@@ -263,6 +295,7 @@ impl<'e> Evaluation<'e> {
             Expr::Len(path) => match self.follow(path, each) {
                 Datum::Text(text) => number_of(Some(text.chars().count())),
                 Datum::Tree(tree) => number_of(tree.len()),
+                Datum::Cell(cell) => number_of(Some(items(cell).count())),
                 _ => Datum::Missing,
             },
             Expr::Sum(first, rest) => self.sum(first, rest, each),
@@ -300,14 +333,19 @@ impl<'e> Evaluation<'e> {
         if is_duration { Datum::Duration(total) } else { Datum::Number(total) }
     }
 
-    fn is_member(&self, value: Datum<'_>, members: &Members, each: Option<NodeId>) -> bool {
+    fn is_member(&self, expr: &Expr, members: &Members, each: Option<NodeId>) -> bool {
+        let value = self.datum(expr, each);
         if matches!(value, Datum::Missing) {
             return false;
         }
         match members {
-            Members::Listed(all) => all.iter().any(|one| value.equals(Datum::of_literal(one))),
+            Members::Listed(all) => all.iter().map(Datum::of_literal).any(|one| match one {
+                Datum::Text(_) => self.as_shown(value, expr, each).equals(one),
+                _ => value.equals(one),
+            }),
             Members::Of(path) => match self.follow(path, each) {
                 Datum::Tree(tree) => has_member(tree, value),
+                Datum::Cell(cell) => items(cell).any(|item| Datum::Cell(item).equals(value)),
                 _ => false,
             },
         }
@@ -332,11 +370,7 @@ impl<'e> Evaluation<'e> {
                 let client = self.facts.and_then(|facts| facts.client);
                 return client.map_or(Datum::Missing, |client| Datum::Number(client.0.into()));
             }
-            Root::Each => each,
-            Root::Node(who) => who.node(self.facts, self.scope),
-            Root::From => self.facts.and_then(|facts| facts.from),
-            Root::To => self.facts.and_then(|facts| facts.to),
-            Root::At => self.facts.and_then(|facts| facts.node),
+            root => self.node(root, each),
         };
         let Some(node) = node.filter(|node| is_in_run(*node, self.scope)) else {
             return Datum::Missing;
@@ -346,8 +380,47 @@ impl<'e> Evaluation<'e> {
             Some(NodeField::Up) => Datum::Bool(self.scope.is_up(node)),
             Some(NodeField::Id) => Datum::of_node(Some(node)),
             None if path.steps.is_empty() => Datum::of_node(Some(node)),
-            None => walk(self.state(node), &path.steps),
+            None => match walk(self.state(node), &path.steps) {
+                Datum::Missing => self.cell(node, path).map_or(Datum::Missing, Datum::Cell),
+                field => field,
+            },
         }
+    }
+
+    fn node(&self, root: &Root, each: Option<NodeId>) -> Option<NodeId> {
+        match root {
+            Root::Each => each,
+            Root::Node(who) => who.node(self.facts, self.scope),
+            Root::From => self.facts?.from,
+            Root::To => self.facts?.to,
+            Root::At => self.facts?.node,
+            Root::Payload | Root::Time | Root::Name | Root::Client => None,
+        }
+    }
+
+    /// The `value` of `expr`, for a comparison with a text. No collection equals a text, so its column takes its place.
+    fn as_shown<'s>(&'s self, value: Datum<'s>, expr: &Expr, each: Option<NodeId>) -> Datum<'s> {
+        if let Datum::Tree(Value::List(_) | Value::Map(_) | Value::Struct(..)) = value
+            && let Expr::Path(path) = expr
+            && let Some(node) = self.node(&path.root, each)
+            && let Some(cell) = self.cell(node, path)
+        {
+            return Datum::Cell(cell);
+        }
+        value
+    }
+
+    /// The text of `node` in the column that `path` names.
+    pub(super) fn cell(&self, node: NodeId, path: &Path) -> Option<&str> {
+        let [Step::Field(name)] = &path.steps[..] else { return None };
+        if matches!(self.state(node)?, Value::Struct(..)) && self.scope.skips_field(node, name) {
+            return None;
+        }
+        let count = self.scope.node_count();
+        let all =
+            self.columns.get_or_init(|| NodeId::all(count).map(|_| OnceCell::new()).collect());
+        let columns = all.get(node.index())?.get_or_init(|| self.scope.columns(node));
+        columns.iter().find(|(column, _)| column == name).map(|(_, text)| text.as_str())
     }
 
     fn payload(&self) -> Option<&Value> {

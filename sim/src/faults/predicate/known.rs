@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::{Predicate, PredicateError, Who};
+use super::{Predicate, PredicateError, Who, nearest_names};
 use crate::faults::vocabulary::{Vocabulary, meant};
 use crate::support::suggest::closest;
 
@@ -54,6 +54,6 @@ fn unknown(name: &str, span: &Range<usize>, what: &str, names: &[&str]) -> Predi
     match closest(name, names.iter().copied()) {
         Some(near) => error.help(format!("did you mean `{near}`?")),
         None if names.is_empty() => error.help(format!("it has no {what}s")),
-        None => error.help(format!("its {what}s are {}", names.join(", "))),
+        None => error.help(format!("its {what}s are {}", nearest_names(name, names))),
     }
 }

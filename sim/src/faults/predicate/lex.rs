@@ -100,10 +100,15 @@ fn token(rest: &str, at: usize) -> Result<(Token<'_>, usize), PredicateError> {
     })
 }
 
-/// An integer or, with a unit, a duration.
+/// An integer, a duration, or a ballot such as `1.n2`, which is a text.
 fn number(rest: &str, at: usize) -> Result<(Token<'_>, usize), PredicateError> {
     let digits = |text: &str| text.len() - text.trim_start_matches(is_digit).len();
     let mut len = digits(rest);
+    let node = rest[len..].strip_prefix(".n").map_or(0, digits);
+    if node > 0 {
+        len += ".n".len() + node;
+        return Ok((Token::Text(rest[..len].to_string()), len));
+    }
     let fraction = rest[len..].strip_prefix('.').map_or(0, digits);
     if 0 < fraction {
         len += 1 + fraction;

@@ -25,7 +25,7 @@
 //!            | len(path) | count(condition) | any(condition) | all(condition) | max(sum) | min(sum)
 //!            | up(node) | role(node) | node(who)
 //! path       = root { .FIELD | [literal] }
-//! literal    = 3 | -3 | "text" | 'text' | true | false | null | n3 | t2 | 150ms | 1.5s
+//! literal    = 3 | -3 | "text" | 'text' | true | false | null | - | n3 | t2 | 1.n3 | 150ms | 1.5s
 //! ```
 //!
 //! `||`, `&&` and `!` are other spellings of `or`, `and` and `not`. `~` tests whether a text, or the printed form of a
@@ -50,6 +50,10 @@
 //! step into it, if the value is that variant. `[3]` is a position in a list, `[-1]` the last one, and `[n3]` or
 //! `["x"]` a key of a map.
 //!
+//! A name that a node's state lacks is a column of its [sketch](crate::Node::sketch), with `_` between the words. A cell
+//! equals its text, and also the number, id or truth value that it shows; `-` is `null`. A collection or struct that is
+//! compared with a text stands for the column of its name, if there is one. `1.n3` is a ballot: a round and a node.
+//!
 //! # Values
 //!
 //! Ids compare by their number, with ids and integers, whatever their letter. Durations compare by their nanoseconds,
@@ -66,10 +70,12 @@ mod expr;
 mod known;
 mod lex;
 mod narrow;
+mod nearest;
 mod parse;
 mod path;
 mod pattern;
 mod print;
+mod shown;
 
 use std::ops::Range;
 use std::str::FromStr;
@@ -83,7 +89,11 @@ use crate::support::id::NodeId;
 pub use culprits::Culprit;
 pub use eval::{EventFacts, Former, Occurrences, Scope};
 pub use expr::{Comparison, Expr, Fold, Literal, Members, Path, Root, Sign, Step};
+#[doc(hidden)]
+pub use nearest::nearest_names;
 pub use pattern::{EventKind, EventPattern, Who};
+#[doc(hidden)]
+pub use shown::{ballot_text, column_name, is_number};
 
 /// The role whose name selects one node: the live one with that role and the highest term.
 pub const LEADER: &str = "leader";

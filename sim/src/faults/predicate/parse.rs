@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::lex::{Token, tokens, too_large};
 use super::pattern::{EventKind, EventPattern, Who};
-use super::{FieldUse, LEADER, NameUse, Predicate, PredicateError};
+use super::{FieldUse, LEADER, NameUse, Predicate, PredicateError, nearest_names};
 use crate::support::id::{ClientId, NodeId};
 use crate::support::suggest::closest;
 
@@ -206,7 +206,7 @@ impl<'t> Parser<'t> {
         let kinds: Vec<_> = EventKind::all().map(EventKind::word).collect();
         Err(match closest(word, kinds.iter().copied()) {
             Some(kind) => error.help(format!("did you mean `{kind}`?")),
-            None => error.help(format!("the kinds are {}", kinds.join(", "))),
+            None => error.help(format!("the kinds are {}", nearest_names(word, &kinds))),
         })
     }
 

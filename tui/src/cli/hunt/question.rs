@@ -2,17 +2,16 @@
 
 use std::time::Duration;
 
-use orrery_harness::case::Swarm;
+use orrery_harness::motif::Motif;
 use orrery_harness::shrink::{Deadline, TIME_LIMIT};
-use orrery_harness::{Case, RunOptions, Subject};
-use orrery_sim::ledger::Family;
-use orrery_sim::{Probability, SimTime};
 
 use super::{Ground, report, search};
 use crate::cli::args::Hunt;
 use crate::cli::output::Output;
 use crate::cli::question::{self, Answer, Example};
 use crate::cli::{Cli, CliError, Exit};
+
+pub(super) use question::with_faults;
 
 /// So many worlds show which nodes and clients a question may name.
 const WORLDS: u64 = 16;
@@ -31,12 +30,15 @@ pub(super) fn hunt(
     if let Some((case, _)) = &mut ground.plain {
         *case = rule.alone_in(case);
     }
+    if cases.iter().all(|case| case.clients.count == 0) && needs_clients(rule.text()) {
+        let answer =
+            Answer::unsought(rule, vec!["This scenario has no clients. Add --clients 1.".into()]);
+        return answer.print(arguments.json, arguments.quiet, output);
+    }
     // The search may still meet the field, but nobody should wait for its end to learn of a typing error.
-    if let Some(definition) = ground.subject.definition()
-        && let Some(case) = cases.iter().max_by_key(|case| case.nodes)
-        && let Some(problem) = rule.unknown_field(&*definition, case)
-    {
-        Output::aside(&format!("note: in a first run, {problem}"));
+    let samples = if ground.subject.runs_programs() { &cases[..1] } else { &cases[..] };
+    if let Some(mistake) = question::mistakes(rule, &*ground.subject, samples)?.first() {
+        question::warn(mistake);
     }
     let (coverage, found) = search(cli, &ground, arguments, elapsed)?;
     let deadline = Deadline::after(TIME_LIMIT);
@@ -51,25 +53,8 @@ pub(super) fn hunt(
     answer.print(arguments.json, arguments.quiet, output)
 }
 
-/// Gives a scenario without a swarm the faults that `explore` would choose: those that the protocol claims to tolerate. A hunt has
-/// only the faults of its scenario, but a question is about the protocol. A program claims none.
-pub(super) fn with_faults(subject: &dyn Subject, case: Case) -> Case {
-    if case.swarm.is_some() || case.only_interventions || subject.runs_programs() {
-        return case;
-    }
-    let Some(Ok(definition)) = subject.definition().map(|it| it.with(&case.parameters)) else {
-        return case;
-    };
-    let mut swarm = Swarm::new(SimTime::ZERO, SimTime::from_nanos(case.stop_at.as_nanos() / 2));
-    for family in definition.fault_model(case.nodes).families {
-        if matches!(family, Family::Crash | Family::Partition) {
-            swarm.counts.insert(family, 3);
-        } else if matches!(family, Family::Loss | Family::Duplication) {
-            swarm.shares.insert(family, Probability::ratio(1, 10));
-        }
-    }
-    let faulty = Case { swarm: Some(swarm), ..case.clone() };
-    // A plan or a link can contradict a swarm.
-    let start = Case { event_budget: 0, ..faulty.clone() };
-    if subject.run(&start, &RunOptions::default()).is_ok() { faulty } else { case }
+fn needs_clients(question: &str) -> bool {
+    Motif::parse(question).is_ok_and(|motif| {
+        motif.steps().iter().filter_map(|step| step.event.as_ref()).any(|it| it.kind.is_of_client())
+    })
 }

@@ -1,6 +1,9 @@
 //! `--find`: asks `explore` or `hunt` whether something can happen, and prints the answer.
 
+mod correction;
 mod explore;
+mod faults;
+mod reading;
 
 use std::path::Path;
 
@@ -8,7 +11,6 @@ use orrery_harness::counterexample::Counterexample;
 use orrery_harness::explore::SearchBounds;
 use orrery_harness::never::Never;
 use orrery_harness::text::shell_path;
-use orrery_harness::{Case, Subject};
 use serde::Serialize;
 
 use super::counterexample::{self, COMMAND_ROWS};
@@ -17,19 +19,11 @@ use super::saved::{default_path, save};
 use super::{Cli, CliError, Exit, environment};
 
 pub(super) use explore::explore;
+pub(super) use faults::with_faults;
+pub(super) use reading::{mistakes, parse, warn};
 
-/// The rule that `text` never happens in these cases.
-pub(super) fn parse(text: &str, subject: &dyn Subject, cases: &[Case]) -> Result<Never, CliError> {
-    let nodes = cases.iter().map(|case| case.nodes).max().unwrap_or(0);
-    let clients = cases.iter().map(|case| case.clients.count).max().unwrap_or(0);
-    let groups = cases.first().map(|case| subject.groups(case)).unwrap_or_default();
-    Never::parse(&groups.with_ids(text), subject.vocabulary().as_ref(), nodes, clients).map_err(
-        |error| {
-            let help = error.help.map(|help| format!(": {help}")).unwrap_or_default();
-            CliError::Input(format!("in `--find`, {}{help}", error.message))
-        },
-    )
-}
+/// The extent of an answer that has needed no search.
+const NOTHING: &str = "nothing";
 
 /// A run that a search has found.
 pub(super) struct Example {
@@ -75,7 +69,12 @@ struct Json<'a> {
     file: Option<&'a str>,
 }
 
-impl Answer<'_> {
+impl<'a> Answer<'a> {
+    /// "Not found", without a search. The first remark says why.
+    pub(super) fn unsought(rule: &'a Never, remarks: Vec<String>) -> Self {
+        Self { rule, example: None, excluded: None, extent: NOTHING.into(), remarks }
+    }
+
     /// The exit codes are those of the rule that it never happens.
     pub(super) fn print(
         mut self,
@@ -125,15 +124,27 @@ impl Answer<'_> {
     }
 
     fn tell(&self, is_yes: bool, output: &mut Output) -> Result<(), CliError> {
+        let mut remarks = self.remarks.iter();
         if let Some(bounds) = self.excluded {
             output.folded(&format!("no, within these bounds: {bounds}"), 2)?;
             output.line(format!("  It happens in none of {}.", self.extent))?;
         } else if !is_yes {
             let word = output.paint(Tone::Doubtful, "not found");
-            output.folded(&format!("{word}  in {}", self.extent), 2)?;
+            if self.extent == NOTHING
+                && let Some(reason) = remarks.next()
+            {
+                output.folded(&format!("{word}  {reason}"), 2)?;
+            } else {
+                output.folded(&format!("{word}  in {}", self.extent), 2)?;
+            }
         }
-        for remark in &self.remarks {
-            output.folded(&format!("  {remark}"), 2)?;
+        for remark in remarks {
+            // A folded question could not be copied.
+            if remark.starts_with(reading::TRY) {
+                output.line(format!("  {remark}"))?;
+            } else {
+                output.folded(&format!("  {remark}"), 2)?;
+            }
         }
         let Some(Example { found, file }) = &self.example else { return Ok(()) };
         let event = found.report().events;

@@ -3,7 +3,9 @@
 //! With any number of timers, most searches never end. So their number rises, and a "no" names the last that was explored fully.
 
 use orrery_harness::Case;
-use orrery_harness::explore::{Exploration, ExploreOptions, Faults, Finding};
+use orrery_harness::explore::{
+    Exclusion, Exploration, ExploreOptions, Faults, Finding, Resources, exclusion,
+};
 use orrery_harness::never::Never;
 use orrery_harness::session::{Session, SessionError};
 
@@ -76,10 +78,14 @@ impl Model {
         if has_happened(&*asked, &rule) {
             return Ok(Next::Say("yes: it is true now".into()));
         }
+        let options = &match self.including(&rule, options) {
+            Ok(options) => options,
+            Err(reason) => return Ok(Next::Say(format!("not found: {reason}"))),
+        };
         let timers = Some(self.sought.timers);
         let mut explored = asked.explore(&ExploreOptions { timers, ..*options })?;
         let Some(found) = explored.counterexample.take() else {
-            return Ok(self.without_example(&rule, &explored, options.faults, is_largest));
+            return Ok(self.without_example(&rule, &explored, options, is_largest));
         };
         let (run, report) =
             found.run.map_err(|error| SessionError(format!("not found: {error}")))?;
@@ -101,11 +107,51 @@ impl Model {
         )))
     }
 
+    /// `options` with the operations that `rule` names, or why no search with their faults can find it.
+    fn including<'o>(
+        &self,
+        rule: &Never,
+        options: &ExploreOptions<'o>,
+    ) -> Result<ExploreOptions<'o>, String> {
+        let mut options =
+            ExploreOptions { from: Some(self.cursor()), timers: Some(TIMERS), ..*options };
+        let Some(first) = self.exclusion(rule, &options) else { return Ok(options) };
+        if let Some(bounds) = first.bounds {
+            options.operations = bounds.operations;
+        }
+        match self.exclusion(rule, &options).filter(|it| it.is_certain) {
+            None => Ok(options),
+            Some(Exclusion { reason, bounds: Some(bounds), .. })
+                if bounds.faults.crashes == 1 && options.faults.crashes == 0 =>
+            {
+                Err(format!("{reason}; ask again, and choose a crash"))
+            }
+            Some(exclusion) => Err(exclusion.reason),
+        }
+    }
+
+    fn exclusion(&self, rule: &Never, options: &ExploreOptions<'_>) -> Option<Exclusion> {
+        let case = rule.alone_in(self.session().case()?);
+        exclusion(rule, self.session().rerun()?.definition(), &case, options)
+    }
+
+    /// Why a complete search with these options does not mean "no".
+    fn doubt(&self, rule: &Never, options: &ExploreOptions<'_>) -> Option<String> {
+        let runner = self.session().rerun()?;
+        let definition = runner.definition();
+        let case = self.session().case()?;
+        let mut mistakes = rule.mistakes(definition, std::slice::from_ref(case)).into_iter();
+        match mistakes.find(|it| it.remains(definition, case, options, &Resources::default())) {
+            Some(mistake) => Some(mistake.problem),
+            None => self.exclusion(rule, options).map(|exclusion| exclusion.reason),
+        }
+    }
+
     fn without_example(
         &mut self,
         rule: &Never,
         explored: &Exploration,
-        faults: Faults,
+        options: &ExploreOptions<'_>,
         is_largest: bool,
     ) -> Next {
         let has_held =
@@ -120,13 +166,12 @@ impl Model {
                 return Next::MoreTimers;
             }
         } else {
-            let doubt = explored.doubt.as_deref().unwrap_or("the states do not decide it");
+            let doubt = self.doubt(rule, options).or_else(|| explored.doubt.clone());
+            let doubt = doubt.as_deref().unwrap_or("the states do not decide it");
             return Next::Say(format!("not found: {doubt}"));
         }
-        let run = self.session().rerun().zip(self.session().case());
-        if let Some(problem) =
-            run.and_then(|(runner, case)| rule.unknown_field(runner.definition(), case))
-        {
+        let timers = Some(self.sought.timers.saturating_sub(1));
+        if let Some(problem) = self.doubt(rule, &ExploreOptions { timers, ..*options }) {
             return Next::Say(format!("not found: {problem}"));
         }
         let Some(timers) = self.sought.timers.checked_sub(1) else {
@@ -136,9 +181,13 @@ impl Model {
             ));
         };
         let plural = if timers == 1 { "" } else { "s" };
-        let faults = if faults == Faults::default() { "no faults" } else { "that fault" };
+        let faults = if options.faults == Faults::default() { "no faults" } else { "that fault" };
+        let operations = match options.operations {
+            1 => String::from("1 operation"),
+            count => format!("{count} operations"),
+        };
         Next::Say(format!(
-            "no, within these bounds: {timers} timer{plural}, {faults}, at most 1 operation"
+            "no, within these bounds: {timers} timer{plural}, {faults}, at most {operations}"
         ))
     }
 

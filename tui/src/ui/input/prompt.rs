@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use orrery_harness::motif::Motif;
 use orrery_harness::scan;
 use orrery_sim::plan::{Action as Intervention, Target};
-use orrery_sim::predicate::{EventKind, PredicateError};
+use orrery_sim::predicate::{EventKind, PredicateError, column_name};
 use orrery_sim::{ClientId, NodeId};
 use serde_json::Value as Json;
 
@@ -157,7 +157,19 @@ impl Model {
     fn known(&self) -> Known<'_> {
         let header = self.session().header();
         let states = self.session().view().nodes.iter().map(|node| &node.state);
-        let fields: BTreeSet<&'static str> = states.flat_map(scan::fields).collect();
+        let mut fields: BTreeSet<String> =
+            states.flat_map(scan::fields).map(String::from).collect();
+        // Without fields, any name is accepted. The default sketch shows paths and the epoch, which are no columns for a predicate.
+        if !fields.is_empty() {
+            for node in self.session().figure().nodes {
+                let headings = node.sketch.columns.iter().map(|(heading, _)| heading);
+                fields.extend(
+                    headings
+                        .filter(|it| !it.contains('.') && *it != "epoch")
+                        .map(|it| column_name(it)),
+                );
+            }
+        }
         Known { words: self.watches.words(), nodes: header.nodes, clients: header.clients, fields }
     }
 

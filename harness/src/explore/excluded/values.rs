@@ -1,0 +1,22 @@
+//! Seeks a value of a question that no ordinary run has shown.
+
+use crate::explore::{ExploreOptions, Resources, explore_steps_with};
+use crate::run::case::Case;
+use crate::run::definition::Definition;
+use crate::run::never::Mistake;
+
+impl Mistake {
+    /// Whether a search with these options does not show the name or value either.
+    pub fn remains(
+        &self,
+        definition: &dyn Definition,
+        case: &Case,
+        options: &ExploreOptions<'_>,
+        resources: &Resources,
+    ) -> bool {
+        let Some(rule) = &self.unless else { return true };
+        let explored = explore_steps_with(definition, &rule.alone_in(case), options, resources);
+        let found = explored.ok().and_then(|explored| explored.exploration.counterexample);
+        found.is_none_or(|found| found.rule != rule.name())
+    }
+}

@@ -1,0 +1,21 @@
+//! Chooses the few names that an error lists.
+
+use crate::support::suggest::closest;
+
+/// The most names in an error.
+const MOST: usize = 5;
+
+/// Lists at most five of `names`: those that resemble `word`, and then the first of the others.
+pub fn nearest_names(word: &str, names: &[&str]) -> String {
+    if names.len() <= MOST {
+        return names.join(", ");
+    }
+    let word = word.to_lowercase();
+    let mut names = names.to_vec();
+    names.sort_by_cached_key(|name| {
+        let name = name.to_lowercase();
+        let overlaps = name.contains(&word) || word.contains(&name);
+        !overlaps && closest(&word, [&name]).is_none()
+    });
+    format!("{} and {} more", names[..MOST].join(", "), names.len() - MOST)
+}
