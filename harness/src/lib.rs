@@ -128,6 +128,8 @@ pub use run::{
 };
 #[doc(hidden)]
 pub use support::content::digest_of_bytes;
+#[doc(hidden)]
+pub use support::names::constant as intern;
 pub use support::text;
 #[doc(hidden)]
 pub use support::traceback;

@@ -77,17 +77,33 @@ pub(crate) struct Fix {
     right: String,
 }
 
-impl Fix {
-    /// The line of `text` with the correction, if the bytes `span` contain what is wrong.
-    fn line(&self, text: &str, span: &Range<usize>) -> Option<String> {
-        let start = span.start + text.get(span.clone())?.find(&self.wrong)?;
-        let before = text[..start].rsplit('\n').next()?;
-        let after = text[start + self.wrong.len()..].split('\n').next()?;
-        Some(format!("{before}{}{after}", self.right).trim().into())
-    }
-}
-
 impl Problem {
+    /// The bytes of `text` that its fix replaces, and the replacement.
+    fn edit(&self, text: &str) -> Option<(Range<usize>, &str)> {
+        let fix = self.fix.as_ref()?;
+        let span = &self.place.as_ref()?.span;
+        let start = span.start + text.get(span.clone())?.find(&fix.wrong)?;
+        Some((start..start + fix.wrong.len(), &fix.right))
+    }
+
+    /// Its line of `text`, with the fixes of `all` problems in that line.
+    fn corrected_line(&self, text: &str, all: &[Self]) -> Option<String> {
+        let (own, _) = self.edit(text)?;
+        let mut done = text[..own.start].rfind('\n').map_or(0, |newline| newline + 1);
+        let end = text[own.end..].find('\n').map_or(text.len(), |rest| own.end + rest);
+        let source = &self.place.as_ref()?.source;
+        let beside =
+            all.iter().filter(|it| it.place.as_ref().is_some_and(|place| place.source == *source));
+        let mut line = String::new();
+        for (wrong, right) in beside.filter_map(|it| it.edit(text)) {
+            if wrong.start >= done && wrong.end <= end {
+                line.extend([&text[done..wrong.start], right]);
+                done = wrong.end;
+            }
+        }
+        Some((line + &text[done..end]).trim().into())
+    }
+
     pub(crate) fn at(place: &Place, message: impl Into<String>) -> Self {
         let place = Some(place.clone());
         Self { message: message.into(), help: None, label: None, place, fix: None }
@@ -147,7 +163,8 @@ impl Problems {
             let more = Problem::nowhere("there are more errors");
             problems.push(more.help("fix these first, and run the command again"));
         }
-        let errors = problems.into_iter().map(|problem| ScenarioError::new(name, text, problem));
+        let errors =
+            problems.iter().map(|problem| ScenarioError::new(name, text, problem, &problems));
         ScenarioErrors { name: name.into(), errors: errors.collect() }
     }
 }
@@ -165,8 +182,8 @@ pub struct ScenarioError {
 }
 
 impl ScenarioError {
-    fn new(name: &str, text: &Arc<str>, problem: Problem) -> Self {
-        let Problem { message, mut help, label, place, fix } = problem;
+    fn new(name: &str, text: &Arc<str>, problem: &Problem, all: &[Problem]) -> Self {
+        let Problem { message, mut help, label, place, fix } = problem.clone();
         let Some(place) = place else {
             let corrected = fix.map(|fix| fix.right);
             return Self { message, help, label, source: None, span: 0..0, corrected };
@@ -179,7 +196,7 @@ impl ScenarioError {
             }
             Source::Argument(argument) => NamedSource::new(COMMAND_LINE, argument),
         };
-        let mut corrected = fix.and_then(|fix| fix.line(source.inner(), &place.span));
+        let mut corrected = problem.corrected_line(source.inner(), all);
         if !is_argument && let Some(line) = corrected.take().filter(|line| line.len() < LINE_MAX) {
             let advice = help.map(|help| help + "\n").unwrap_or_default();
             help = Some(format!("{advice}write: {line}"));
@@ -279,7 +296,8 @@ pub struct ScenarioErrors {
 impl ScenarioErrors {
     /// A single error without a place in a file.
     pub(crate) fn nowhere(name: &str, problem: Problem) -> Self {
-        let error = ScenarioError::new(name, &Arc::from(""), Problem { place: None, ..problem });
+        let error =
+            ScenarioError::new(name, &Arc::from(""), &Problem { place: None, ..problem }, &[]);
         Self { name: name.into(), errors: vec![error] }
     }
 

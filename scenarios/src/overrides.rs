@@ -13,6 +13,7 @@ use crate::experiment::{FaultKind, RANDOM_FAULTS, short};
 use crate::read::parameter_names;
 use crate::schema::paths_to;
 use crate::tree::{Entry, Table, Tree, Value, parse_value};
+use crate::usual::{mentions, path_meant};
 use orrery_sim::suggest::{did_you_mean, quoted_list};
 
 /// The command line option. It precedes the key in the places of errors.
@@ -74,8 +75,10 @@ impl Override {
     }
 
     pub(crate) fn fault(&self) -> Option<FaultKind> {
-        let word = self.key.strip_prefix(FAULTS)?;
-        FaultKind::ALL.into_iter().find(|kind| kind.word() == word)
+        let Some(word) = self.key.strip_prefix(FAULTS) else {
+            return FaultKind::of_links(&self.key, &self.value);
+        };
+        FaultKind::OF_NODES.into_iter().find(|kind| kind.word() == word)
     }
 
     /// Whether its key is a variable of `document`. A variable `latency` that is a number takes no duration.
@@ -167,7 +170,7 @@ impl Override {
             && !self.sets_knob_of(document)
             && !parameters.contains(&self.key)
         {
-            short::set(document, path, value);
+            short::set(document, path, value, subject);
         } else if knobs.iter().any(|knob| knob == key) {
             self.put(document, &["knobs", key], value, problems);
         } else if parameters.iter().any(|name| name == key) {
@@ -186,7 +189,10 @@ impl Override {
         if deeper.is_empty() {
             deeper = paths_to(&self.key);
         }
-        if FaultKind::ALL.iter().any(|kind| kind.word() == self.key) {
+        if deeper.is_empty() {
+            deeper.extend(path_meant(&self.key).map(String::from));
+        }
+        if FaultKind::OF_NODES.iter().any(|kind| kind.word() == self.key) {
             deeper = vec![format!("{FAULTS}{}", self.key)];
         }
         if let Some(first) = deeper.first() {
@@ -304,6 +310,16 @@ pub(crate) fn check_bugs(bugs: &[String], subject: &dyn Subject, problems: &mut 
         let argument: Arc<str> = format!("--bug {bug}").into();
         let place = Place::in_argument(&argument, 6..argument.len());
         let message = format!("`{}` has no planted bug `{bug}`", subject.name());
-        problems.push(Problem::at(&place, message).suggest(bug, &known, "bugs of this protocol"));
+        let problem = Problem::at(&place, message);
+        let about: Vec<_> =
+            subject.bugs().iter().filter(|it| mentions(it.summary, bug)).take(5).collect();
+        problems.push(match about.first() {
+            Some(first) => {
+                let lines: Vec<String> =
+                    about.iter().map(|it| format!("{}: {}", it.id, it.summary)).collect();
+                problem.help(lines.join("\n")).fix(bug, first.id)
+            }
+            None => problem.suggest(bug, &known, "bugs of this protocol"),
+        });
     }
 }

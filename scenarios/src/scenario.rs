@@ -82,7 +82,7 @@ impl Scenario {
         Self { plan_file: Some(plan_file), ..self }
     }
 
-    /// The scenario as releases up to 0.1.5 read it, for their recordings. It keeps its goals with any plan or size, and an
+    /// The scenario as releases up to 0.1.5 read it, for their recordings and for hunts. It keeps its goals with any plan or size, and an
     /// override of `nodes` changes no variable.
     #[doc(hidden)]
     #[must_use]

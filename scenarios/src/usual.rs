@@ -26,10 +26,15 @@ const ROWS: &[&str] = &[
     "latency delay lag jitter rtt",
     "loss drop drops drop-rate loss-rate packet-loss message-loss lossy",
     "duplicate dup duplicates duplication",
+    "reorder reordering out-of-order",
     "partition cut partitions split netsplit isolate disconnect",
     "heal repair reconnect",
     "crash crashes kill fail failure down stop",
     "restart restarts recover reboot revive",
+    "pause freeze suspend hang stall gc-pause",
+    "wipe wipe-disk amnesia lose-disk disk-loss",
+    "sync fsync persist persistence disk disk-latency disk-delay sync-latency fsync-latency slow-disk",
+    "majority quorum",
     "clock skew drift clock-skew clock-drift",
     "random-faults random chaos faults nemesis fuzz",
     "plan fault faults event events failures schedule steps timeline",
@@ -45,6 +50,7 @@ const ROWS: &[&str] = &[
     "halves half split",
     // Protocols.
     "2pc commit twopc two-phase 2-phase-commit tpc",
+    "3pc three-phase-commit",
     "gossip epidemic-database",
     "multi-paxos multipaxos",
     "paxos synod basic-paxos",
@@ -59,13 +65,40 @@ pub(crate) fn normal(word: &str) -> String {
 pub fn synonym<'k, S: AsRef<str>>(word: &str, known: &'k [S]) -> Option<&'k str> {
     let word = normal(word);
     let find = |wanted: &str| known.iter().map(AsRef::as_ref).find(|it| normal(it) == wanted);
-    let rows = ROWS.iter().filter(|row| row.split(' ').any(|usual| usual == word));
-    find(&word).or_else(|| rows.flat_map(|row| row.split(' ')).find_map(find))
+    find(&word).or_else(|| synonyms(&word).find_map(find))
+}
+
+/// The words of each row that has `word`.
+fn synonyms(word: &str) -> impl Iterator<Item = &'static str> {
+    let word = normal(word);
+    let rows = ROWS.iter().filter(move |row| row.split(' ').any(|usual| usual == word));
+    rows.flat_map(|row| row.split(' '))
+}
+
+/// The path of the setting of links or disks that `word` means.
+pub fn path_meant(word: &str) -> Option<&'static str> {
+    let paths = ["disk.sync", "link.duplicate", "link.reorder"];
+    paths
+        .into_iter()
+        .find(|path| path.split_once('.').is_some_and(|(_, key)| synonym(word, &[key]).is_some()))
 }
 
 /// The one of `known` that a person means by `word`, which may be a synonym or a typing error.
 pub fn meant<'k, S: AsRef<str>>(word: &str, known: &'k [S]) -> Option<&'k str> {
     synonym(word, known).or_else(|| closest(word, known))
+}
+
+/// Whether a sentence has each word of a phrase such as `no-fsync`, or a synonym. Short words do not count.
+pub(crate) fn mentions(sentence: &str, phrase: &str) -> bool {
+    let sentence = sentence.to_lowercase();
+    let phrase = normal(phrase);
+    let mut words = phrase.split('-').filter(|word| word.len() > 3).peekable();
+    words.peek().is_some()
+        && words.all(|word| {
+            let singular = word.trim_end_matches('s');
+            sentence.contains(singular)
+                || synonyms(word).any(|it| it.len() > 3 && sentence.contains(it))
+        })
 }
 
 #[cfg(test)]

@@ -21,9 +21,9 @@ fn write_plan(folder: &Path, name: &str, scenario: &str, rest: &str) {
 #[test]
 fn a_topic_leads_to_its_scenarios_and_a_typo_to_the_nearest_name() {
     for (arguments, wanted) in [
-        (["run", "raft"], "`raft/play`"),
-        (["why", "rafy"], "`raft/play`"),
-        (["hunt", "2pc"], "`commit/"),
+        (["why", "rafy"], "`raft`"),
+        (["run", "clokcs"], "`clocks/"),
+        (["hunt", "pbft"], "`byzantine/pbft`"),
         (["lesson", "paxos"], "`paxos/"),
         (["run", "raft/elction"], "`raft/election`"),
     ] {

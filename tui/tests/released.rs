@@ -68,6 +68,7 @@ fn sweep_files_are_gone_on_with_and_merged() {
     let swept = printed(&["sweep", "ping/lossy", "--seeds", "0..40"]);
     let unrecorded =
         "  held      One Answer Each\n  requests  Greet: completed 2,528, unanswered 28\n";
+    let (swept, _) = swept.split_once("  progress  ").unwrap();
     assert_eq!(merged, swept.replace(unrecorded, ""));
 
     let copy = Path::new(env!("CARGO_TARGET_TMPDIR")).join("released.sweep");

@@ -51,7 +51,7 @@ fn run(file: &str, scenario: &str) -> String {
 #[test]
 fn a_scenario_names_nodes() {
     let told = run("named.toml", SCENARIO);
-    assert!(told.contains("crash worker2") && told.contains("\npass"), "{told}");
+    assert!(told.contains("worker2 crashes") && told.contains("\npass"), "{told}");
 }
 
 #[test]

@@ -14,7 +14,7 @@ static NAMES: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
 ///
 /// # Errors
 /// If there are too many names.
-pub(crate) fn constant(name: &str) -> Result<&'static str, String> {
+pub fn constant(name: &str) -> Result<&'static str, String> {
     let mut names = NAMES.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some(known) = names.get(name) {
         return Ok(known);

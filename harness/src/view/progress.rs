@@ -91,6 +91,7 @@ impl Progress {
             None => return None,
         };
         let obstacles = if status == Status::Blocked { obstacles(runner) } else { vec![] };
+        let obstacles = obstacles.iter().map(Obstacle::to_string).collect();
         let Responses { completed, refused, .. } = responses;
         Some(Self { status, completed, refused, achieved, longest_gap, waiting, obstacles })
     }
@@ -144,7 +145,7 @@ impl Waiting {
         Some(Self { nodes: vec![], clients, what: what.into(), since: *since.values().max()? })
     }
 
-    fn sentence(&self) -> String {
+    pub(super) fn sentence(&self) -> String {
         let who = listed(&self.nodes) + &listed_as(&self.clients, "clients");
         let have = if self.nodes.len() + self.clients.len() == 1 { "has" } else { "have" };
         format!("{who} {have} waited for {} since {}", self.what, seconds(self.since))
@@ -169,12 +170,14 @@ fn lacks_quorum(runner: &Runner) -> bool {
         && !has_core(runner, &live::view(runner.world()))
 }
 
-fn obstacles(runner: &Runner) -> Vec<String> {
+/// The faults that last, and the nodes that the protocol lacks.
+pub(super) fn obstacles(runner: &Runner) -> Vec<Obstacle> {
     let mut obstacles = lasting_faults(&live::view(runner.world()));
     if lacks_quorum(runner) {
-        obstacles.push(Obstacle::too_few(runner));
+        let needs = runner.definition().base().and_then(|base| base.needs);
+        obstacles.push(Obstacle::TooFew(needs.map(String::from)));
     }
-    obstacles.iter().map(Obstacle::to_string).collect()
+    obstacles
 }
 
 /// What the clients' history says about progress.

@@ -11,6 +11,7 @@ use crate::run::runner::Runner;
 use crate::view::live;
 use crate::view::network::Cuts;
 use crate::view::play::FreePlay;
+use crate::view::progress::{self, Progress, Waiting};
 use crate::view::session::{NodeView, Session, WorldView};
 
 /// The most nodes or groups that a sentence names.
@@ -114,6 +115,8 @@ pub enum Obstacle {
     GaveUp(ClientId),
     /// These directed links are cut, and all nodes can still reach each other over others.
     CutLinks(Vec<(NodeId, NodeId)>),
+    /// Nodes or clients have waited long when the run ends.
+    Blocked(Waiting),
 }
 
 impl Stall {
@@ -147,7 +150,7 @@ impl Stall {
         // Nothing says which groups a goal needs.
         let has_quorums = runner.world().groups().is_empty();
         let cause = if has_quorums && !faults.is_empty() && !has_core(runner, &view) {
-            Some(Obstacle::too_few(runner))
+            Some(Obstacle::TooFew(None))
         } else {
             unserved_client(&view, runner)
         };
@@ -156,6 +159,17 @@ impl Stall {
             stall.obstacles.push(cause);
         }
         Some(stall)
+    }
+
+    /// The stall of a run that has passed without any goal, and ends blocked.
+    pub(super) fn without_goals(report: &Report, runner: &Runner) -> Option<Self> {
+        if report.verdict != Verdict::Pass || !report.goals.is_empty() {
+            return None;
+        }
+        let first = Progress::of(runner)?.waiting.into_iter().next()?;
+        let mut obstacles = progress::obstacles(runner);
+        obstacles.push(Obstacle::Blocked(first));
+        Some(Self { obstacles, is_checked: !report.invariants.is_empty() })
     }
 
     /// The stall at one moment of free play: too few nodes can work together, or a client has used half of its patience.
@@ -174,7 +188,12 @@ impl Stall {
     const fn lacks_progress(&self) -> bool {
         matches!(
             self.obstacles.as_slice().last(),
-            Some(Obstacle::TooFew(_) | Obstacle::Waiting(..) | Obstacle::GaveUp(_))
+            Some(
+                Obstacle::TooFew(_)
+                    | Obstacle::Waiting(..)
+                    | Obstacle::GaveUp(_)
+                    | Obstacle::Blocked(_)
+            )
         )
     }
 
@@ -194,12 +213,6 @@ impl Stall {
             self.obstacles.iter().map(|obstacle| format!("{obstacle}.")).collect();
         let end = if self.lacks_progress() { "" } else { " The story went differently." };
         sentences.join(" ") + end
-    }
-}
-
-impl Obstacle {
-    pub(super) fn too_few(runner: &Runner) -> Self {
-        Self::TooFew(runner.definition().base().and_then(|base| base.needs).map(String::from))
     }
 }
 
@@ -233,6 +246,7 @@ impl fmt::Display for Obstacle {
                 _ => f.write_str("Several links are cut"),
             },
             Self::GaveUp(client) => write!(f, "{client} has given up without a response"),
+            Self::Blocked(waiting) => f.write_str(&waiting.sentence()),
             Self::Held(1) => f.write_str("1 message is held"),
             Self::Held(count) => write!(f, "{count} messages are held"),
             Self::TooFew(Some(needs)) => f.write_str(needs.trim_end_matches('.')),

@@ -61,6 +61,17 @@ pub(super) fn inherit(
     }
 }
 
+/// Gives a file without clients `count` of the base's clients, and checks their history.
+pub(super) fn add_clients(document: &mut Tree, count: Tree, subject: Option<&dyn Subject>) {
+    let mut base = usual(subject);
+    leave_out_conflicts(&mut base, &plain(document), subject);
+    if let Some(clients) = base.remove("clients") {
+        document.set("clients", clients);
+    }
+    document.set("clients.count", count);
+    check_history(document, subject);
+}
+
 /// The document of the protocol's base.
 pub(super) fn usual(subject: Option<&dyn Subject>) -> Tree {
     parse("the protocol's base", base_of(subject).map_or(PLAIN, |base| base.scenario))
@@ -82,7 +93,7 @@ fn parse(name: &str, text: &str) -> Tree {
 fn random(document: &Tree, subject: &dyn Subject) -> Option<Tree> {
     base_of(Some(subject))?;
     let mut base = chaos(subject)?;
-    let mut keys = INHERITED.into_iter().chain(FaultKind::ALL.map(FaultKind::word));
+    let mut keys = INHERITED.into_iter().chain(FaultKind::all().map(FaultKind::word));
     let is_changed = keys.any(|key| key != "nodes" && document.at(key).is_some())
         || ["plan", "links", "geography", "topology", "clocks"]
             .iter()

@@ -12,10 +12,27 @@ pub(crate) enum Kind {
     Clock,
     Crash,
     Restart,
+    Pause,
+    Wipe,
+    Loss,
+    Latency,
 }
 
 impl Kind {
-    pub(crate) const ALL: [Self; 4] = [Self::Partition, Self::Clock, Self::Crash, Self::Restart];
+    /// The faults that name nodes.
+    pub(crate) const OF_NODES: [Self; 6] =
+        [Self::Partition, Self::Clock, Self::Crash, Self::Restart, Self::Pause, Self::Wipe];
+    /// The settings of all links. They are faults only with a time, as in `50%@2s..5s`.
+    const OF_LINKS: [Self; 2] = [Self::Loss, Self::Latency];
+
+    pub(super) fn all() -> impl Iterator<Item = Self> {
+        Self::OF_NODES.into_iter().chain(Self::OF_LINKS)
+    }
+
+    /// The fault of links that a key with this value is, if any.
+    pub(crate) fn of_links(key: &str, value: &str) -> Option<Self> {
+        Self::OF_LINKS.into_iter().find(|kind| kind.word() == key && value.contains('@'))
+    }
 
     /// Its key in files, and its option.
     pub(crate) const fn word(self) -> &'static str {
@@ -24,6 +41,10 @@ impl Kind {
             Self::Clock => "clock",
             Self::Crash => "crash",
             Self::Restart => "restart",
+            Self::Pause => "pause",
+            Self::Wipe => "wipe",
+            Self::Loss => "loss",
+            Self::Latency => "latency",
         }
     }
 
@@ -31,9 +52,16 @@ impl Kind {
         match self {
             Self::Partition => "n1,n2@2s..5s",
             Self::Clock => "n2:+10%@2s",
-            Self::Crash => "n1@2s..4s",
-            Self::Restart => "n1@4s",
+            Self::Crash | Self::Pause => "n1@2s..4s",
+            Self::Restart | Self::Wipe => "n1@4s",
+            Self::Loss => "50%@2s..5s",
+            Self::Latency => "300ms@2s..5s",
         }
+    }
+
+    /// Whether a duration can stand before the `@`.
+    const fn takes_duration(self) -> bool {
+        matches!(self, Self::Clock | Self::Latency)
     }
 
     /// How to write faults in a file.
@@ -52,6 +80,8 @@ pub(super) struct When {
     /// `None` for a moment at which the protocol is at work.
     pub from: Option<Duration>,
     pub until: Option<Duration>,
+    /// How long after its crash a node restarts, as in `+1s`.
+    pub delay: Option<Duration>,
 }
 
 pub(super) struct Fault {
@@ -65,7 +95,7 @@ pub(super) struct Fault {
 
 pub(super) fn read_all(document: &Tree, problems: &mut Problems) -> Vec<Fault> {
     let mut faults = vec![];
-    for kind in Kind::ALL {
+    for kind in Kind::all() {
         for tree in document.items(kind.word()) {
             let text = match (&tree.value, tree.as_argument()) {
                 (Value::Boolean(false), _) => continue,
@@ -93,7 +123,9 @@ pub(super) fn read_all(document: &Tree, problems: &mut Problems) -> Vec<Fault> {
 /// The last time that any of the faults names.
 pub(super) fn last_time(faults: &[Fault]) -> Duration {
     let times = faults.iter().filter_map(|fault| fault.when.until.or(fault.when.from));
-    times.max().unwrap_or(Duration::ZERO)
+    let last = times.max().unwrap_or(Duration::ZERO);
+    let delay = faults.iter().filter_map(|fault| fault.when.delay).max().unwrap_or(Duration::ZERO);
+    Duration::from_nanos(last.as_nanos().saturating_add(delay.as_nanos()))
 }
 
 /// Splits `n1@2s,n2@3s` into its faults.
@@ -111,6 +143,10 @@ fn parts(mut text: &str) -> Vec<&str> {
 }
 
 fn parse(kind: Kind, text: &str) -> Option<(&str, When)> {
+    if let (Kind::Restart, Some((who, delay))) = (kind, text.split_once('+')) {
+        let when = When { delay: Some(delay.parse().ok()?), ..When::default() };
+        return Some((who.trim_end_matches('@'), when));
+    }
     let (who, when) = match (text.split_once('@'), when(text)) {
         (Some((who, time)), _) => (who.trim(), when(time)?),
         // A single duration says how far a clock jumps.
@@ -118,7 +154,7 @@ fn parse(kind: Kind, text: &str) -> Option<(&str, When)> {
         (None, _) => (text, When::default()),
     };
     let has_time = words(who).any(|word| times(word, word.contains("..")).is_some());
-    (kind == Kind::Clock || !has_time).then_some((who, when))
+    (kind.takes_duration() || !has_time).then_some((who, when))
 }
 
 /// `2s`, `2s..` or `2s..5s`.
@@ -126,10 +162,10 @@ fn when(text: &str) -> Option<When> {
     let (from, until) = text.split_once("..").unwrap_or((text, ""));
     let from: Duration = from.parse().ok()?;
     if until.trim().is_empty() {
-        return Some(When { from: Some(from), until: None });
+        return Some(When { from: Some(from), ..When::default() });
     }
     let until: Duration = until.parse().ok()?;
-    (from < until).then_some(When { from: Some(from), until: Some(until) })
+    (from < until).then_some(When { from: Some(from), until: Some(until), delay: None })
 }
 
 fn words(text: &str) -> impl Iterator<Item = &str> {
@@ -163,7 +199,7 @@ fn repaired(kind: Kind, text: &str) -> String {
     let mut all: Vec<Duration> = vec![];
     for word in words(before) {
         match times(word, word.contains("..")) {
-            Some(found) if kind != Kind::Clock => all.extend(found),
+            Some(found) if !kind.takes_duration() => all.extend(found),
             _ if ["at", "from", "to", "until"].contains(&word) => {}
             _ => who.push(word),
         }

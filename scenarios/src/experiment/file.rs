@@ -40,8 +40,9 @@ impl Scenario {
         let mut all = lines(&document);
         let mut others =
             if document.at(RANDOM_FAULTS).is_some() { vec![] } else { lines(&usual(subject)) };
-        others
-            .extend(FaultKind::ALL.map(|kind| format!("{} = \"{}\"", kind.word(), kind.example())));
+        others.extend(
+            FaultKind::OF_NODES.map(|kind| format!("{} = \"{}\"", kind.word(), kind.example())),
+        );
         others.retain(|line| {
             line.split([' ', '.'])
                 .next()
@@ -72,7 +73,7 @@ fn lines(document: &Tree) -> Vec<String> {
     let mut lines = vec![];
     for entry in document.as_table().iter().flat_map(|table| &table.0) {
         let key = &entry.key;
-        let is_fault = FaultKind::ALL.iter().any(|kind| kind.word() == key);
+        let is_fault = FaultKind::all().any(|kind| kind.word() == key);
         match entry.value.to_json() {
             Json::Array(items) if is_fault && items.len() == 1 => {
                 lines.push(format!("{key} = {}", write::json(&items[0])));

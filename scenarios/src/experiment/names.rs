@@ -7,7 +7,7 @@ use crate::usual::{normal, synonym};
 use crate::write::quoted;
 
 /// The names that run a base, each with its protocol and its title. Tokens depend on all three.
-const BASES: [(&str, &str, &str); 7] = [
+const BASES: [(&str, &str, &str); 8] = [
     ("raft", "raft", "Raft"),
     ("paxos", "paxos", "Paxos"),
     ("multi-paxos", "multi-paxos", "Multi-Paxos"),
@@ -15,7 +15,10 @@ const BASES: [(&str, &str, &str); 7] = [
     ("swim", "swim", "SWIM"),
     ("2pc", "commit", "Two-phase commit between banks"),
     ("two-phase-commit", "two-phase-commit", "Two-phase commit of one transaction"),
+    (THREE_PHASE, "commit", "Three-phase commit between banks"),
 ];
+/// This name stands for a protocol with a parameter.
+const THREE_PHASE: &str = "3pc";
 
 fn base_named(word: &str) -> Option<(&'static str, &'static str, &'static str)> {
     let names = BASES.map(|(name, ..)| name);
@@ -25,7 +28,7 @@ fn base_named(word: &str) -> Option<(&'static str, &'static str, &'static str)> 
 
 /// The protocol that a word such as `2pc` means.
 pub(crate) fn protocol_named(word: &str) -> Option<&'static str> {
-    base_named(word).map(|(_, protocol, _)| protocol)
+    base_named(word).filter(|base| base.0 != THREE_PHASE).map(|(_, protocol, _)| protocol)
 }
 
 impl Catalogue {
@@ -36,7 +39,10 @@ impl Catalogue {
             Some(own) => (own, own, own),
             None => base_named(word).filter(|base| self.of_protocol(base.1).next().is_some())?,
         };
-        let text = format!("title = {}\nprotocol = {}\n", quoted(title), quoted(protocol));
+        let mut text = format!("title = {}\nprotocol = {}\n", quoted(title), quoted(protocol));
+        if name == THREE_PHASE && protocol != name {
+            text.push_str("parameters.variant = \"three-phase\"\n");
+        }
         Scenario::from_text(name, &text).ok()
     }
 

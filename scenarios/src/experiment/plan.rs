@@ -60,6 +60,12 @@ pub(super) fn add(
             Kind::Clock => planner.clock(fault),
             Kind::Restart if fault.when.until.is_none() => planner.restart(fault),
             Kind::Crash | Kind::Restart => planner.crash(fault),
+            Kind::Pause => planner.pause(fault),
+            Kind::Wipe => planner.wipe(fault),
+            Kind::Loss | Kind::Latency => {
+                planner.disturb(fault);
+                Ok(())
+            }
         };
         if let Err(problem) = planned {
             problems.push(*problem);
@@ -104,7 +110,7 @@ fn at_work(document: &Tree, base: Option<&Base>, end: Duration) -> Json {
 impl Planner {
     /// Adds an item with which a fault begins, and returns its name.
     fn begin(&mut self, fault: &Fault, action: &str, value: Json) -> String {
-        let When { from, until } = fault.when;
+        let When { from, until, .. } = fault.when;
         let name = format!("{}_item_{}", fault.kind.word(), self.items.len() + 1);
         let mut item = from.map_or_else(|| self.at_work.clone(), at);
         item["name"] = json!(name);
@@ -122,8 +128,36 @@ impl Planner {
         self.items.push(fault.tree.made(&item));
     }
 
-    fn after_outage(&self, item: &str) -> Json {
-        json!({ "after": format!("{item} + {}", self.outage) })
+    /// Adds the item that ends the fault of `item`. A fault with only a beginning lasts.
+    fn end(&mut self, fault: &Fault, item: &str, action: &str, value: Json) {
+        match fault.when {
+            When { until: Some(until), .. } => self.push(fault, at(until), action, value),
+            When { from: None, .. } => self.push(fault, after(item, self.outage), action, value),
+            When { from: Some(_), .. } => {}
+        }
+    }
+
+    fn pause(&mut self, fault: &Fault) -> Planned<()> {
+        for target in self.targets(fault, &fault.who)? {
+            let item = self.begin(fault, "pause", json!(target));
+            self.end(fault, &item, "resume", node_of(&item));
+        }
+        Ok(())
+    }
+
+    fn wipe(&mut self, fault: &Fault) -> Planned<()> {
+        for target in self.targets(fault, &fault.who)? {
+            let item = self.begin(fault, "wipe", json!(target));
+            let trigger = fault.when.until.map_or_else(|| after(&item, Duration::ZERO), at);
+            self.push(fault, trigger, "restart", node_of(&item));
+        }
+        Ok(())
+    }
+
+    fn disturb(&mut self, fault: &Fault) {
+        let key = if fault.kind == Kind::Loss { "loss" } else { "delay" };
+        let item = self.begin(fault, "disturb", json!({ key: fault.who }));
+        self.end(fault, &item, "heal", json!(item));
     }
 
     fn partition(&mut self, fault: &Fault) -> Planned<()> {
@@ -135,12 +169,7 @@ impl Planner {
             _ => json!({ "groups": self.sides(fault)? }),
         };
         let item = self.begin(fault, "cut", cut);
-        let end = match fault.when {
-            When { until: Some(until), .. } => at(until),
-            When { from: None, .. } => self.after_outage(&item),
-            When { from: Some(_), .. } => return Ok(()),
-        };
-        self.push(fault, end, "heal", json!(item));
+        self.end(fault, &item, "heal", json!(item));
         Ok(())
     }
 
@@ -163,11 +192,12 @@ impl Planner {
     }
 
     fn crash(&mut self, fault: &Fault) -> Planned<()> {
+        let time = fault.when.from.or_else(|| self.at_work["at"].as_str()?.parse().ok());
         for target in self.targets(fault, &fault.who)? {
             let item = self.begin(fault, "crash", json!(target));
             match fault.when.until {
                 Some(until) => self.push(fault, at(until), "restart", node_of(&item)),
-                None => self.crashes.push(Crash { target, item, time: fault.when.from }),
+                None => self.crashes.push(Crash { target, item, time }),
             }
         }
         Ok(())
@@ -182,14 +212,30 @@ impl Planner {
             (is_of_all || targets.contains(&crash.target)) && (time.is_none() || crash.time <= time)
         };
         let ended: Vec<Crash> = self.crashes.extract_if(.., is_ended).collect();
+        if let Some(time) = time
+            && fault.who.is_empty()
+            && ended.is_empty()
+            && !self.crashes.is_empty()
+        {
+            let problem = fault.tree.problem(format!("no node has crashed yet at {time}"));
+            let help = format!("write a later time, or `+{time}` for that long after each crash");
+            let text = fault.tree.as_text().unwrap_or_default();
+            return Err(problem.help(help).fix(text, &format!("+{time}")).into());
+        }
+        let delay = fault.when.delay;
         for crash in ended {
             targets.retain(|target| !is_of_all && *target != crash.target);
-            let trigger = time.map_or_else(|| self.after_outage(&crash.item), at);
+            let trigger = time.map_or_else(|| after(&crash.item, delay.unwrap_or(self.outage)), at);
             self.push(fault, trigger, "restart", node_of(&crash.item));
         }
         for target in targets {
             let item = self.begin(fault, "crash", json!(target));
-            self.push(fault, json!({ "after": item }), "restart", node_of(&item));
+            self.push(
+                fault,
+                after(&item, delay.unwrap_or(Duration::ZERO)),
+                "restart",
+                node_of(&item),
+            );
         }
         Ok(())
     }
@@ -273,6 +319,10 @@ impl Planner {
 
 fn at(time: Duration) -> Json {
     json!({ "at": time.to_string() })
+}
+
+fn after(item: &str, delay: Duration) -> Json {
+    json!({ "after": format!("{item} + {delay}") })
 }
 
 fn node_of(item: &str) -> Json {

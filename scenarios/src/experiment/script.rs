@@ -16,14 +16,15 @@ impl Scenario {
     /// Whether it is a built-in story, whose goals only say how that story goes.
     #[doc(hidden)]
     pub fn is_script(&self) -> bool {
-        self.has_own_story() && self.document().at("swarm").is_none()
+        // A scenario that expects a failure may need its goals for it.
+        self.has_own_story()
+            && self.document().at("swarm").is_none()
+            && self.document().at("expect.verdict").is_none_or(|it| it.as_text() == Some("pass"))
     }
 
-    /// A scenario that expects a failure may need its goals for it. The goals in a user's file are always checks.
+    /// The goals in a user's file are always checks.
     fn has_own_story(&self) -> bool {
-        !self.is_as_released()
-            && self.document().at("expect.verdict").is_none_or(|it| it.as_text() == Some("pass"))
-            && is_builtin(self.name(), self.text())
+        !self.is_as_released() && is_builtin(self.name(), self.text())
     }
 
     /// Whether it has goals, and a run with these overrides leaves them out.

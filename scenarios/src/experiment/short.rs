@@ -1,9 +1,11 @@
 //! The keys that have the names of the command line's options, such as `loss` for `link.loss`.
 
+use orrery_harness::Subject;
 use orrery_sim::Duration;
 use serde_json::json;
 
 use super::FaultKind;
+use super::base::{add_clients, starts_from_base};
 use crate::error::Problems;
 use crate::tree::{Tree, Value};
 use crate::usual::synonym;
@@ -27,6 +29,10 @@ pub(crate) fn expand(document: &mut Tree, problems: &mut Problems) {
         if key == "clients" && document.at(key).is_some_and(is_full) {
             continue;
         }
+        let mut texts = document.items(key).iter().filter_map(Tree::as_text);
+        if texts.any(|text| FaultKind::of_links(key, text).is_some()) {
+            continue;
+        }
         let Some(value) = document.remove(key) else { continue };
         if document.at(path).is_some() {
             let message = format!("`{key}` and `{path}` set the same value");
@@ -47,6 +53,7 @@ pub(super) fn copy_misnamed(document: &mut Tree) {
         let known: &[&str] = match entry.value.value {
             Value::Table(_) => &TABLES,
             Value::List(_) => continue,
+            _ if VALUES.contains(&entry.key.as_str()) => continue,
             _ => &VALUES,
         };
         let path = synonym(&entry.key, known)
@@ -61,7 +68,10 @@ pub(super) fn copy_misnamed(document: &mut Tree) {
 }
 
 /// Applies an override of the short key for `path`.
-pub(crate) fn set(document: &mut Tree, path: &str, value: Tree) {
+pub(crate) fn set(document: &mut Tree, path: &str, value: Tree, subject: Option<&dyn Subject>) {
+    if path == "clients.count" && document.at("clients").is_none() && !starts_from_base(document) {
+        return add_clients(document, value, subject);
+    }
     if path == "link.latency" {
         document.remove("geography");
     }

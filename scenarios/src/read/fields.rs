@@ -12,7 +12,7 @@ use crate::experiment::{FaultKind, short};
 use crate::quantity::{Quantity, Ratio};
 use crate::schema::paths_to;
 use crate::tree::{Entry, Table, Tree, Value};
-use crate::usual::{meant, synonym};
+use crate::usual::{meant, path_meant, synonym};
 use orrery_sim::suggest::quoted_list;
 
 /// The name of the outermost table in messages.
@@ -65,7 +65,7 @@ impl<'t> Fields<'t> {
     fn unknown(&self, entry: &Entry, parameters: &[String]) -> Problem {
         let key = entry.key.as_str();
         let problem = Problem::at(&entry.key_place, format!("{} has no key `{key}`", self.what));
-        let faults = FaultKind::ALL.map(FaultKind::word);
+        let faults = FaultKind::OF_NODES.map(FaultKind::word);
         if self.what != SCENARIO {
             if faults.contains(&key)
                 || short::path_of(key).is_some() && meant(key, &self.asked).is_none()
@@ -81,12 +81,22 @@ impl<'t> Fields<'t> {
             return problem.suggest(key, &["plan"], "keys");
         }
         let mut deeper = paths_to(key);
-        if parameters.contains(&entry.key) && !has_tables {
+        if deeper.is_empty() {
+            deeper.extend(path_meant(key).map(String::from));
+        }
+        // A parameter such as `acceptors` lists nodes. With a number, the user means how many there are.
+        let is_count =
+            entry.value.as_count().is_some() && synonym(key, &["nodes", "clients"]).is_some();
+        if parameters.contains(&entry.key) && !has_tables && !is_count {
             deeper.insert(0, format!("parameters.{key}"));
         } else if synonym(key, &["plan"]).is_some()
             || (has_tables && synonym(key, &faults).is_some())
         {
-            return problem.help(FaultKind::help(&FaultKind::ALL));
+            return problem.help(FaultKind::help(&[
+                FaultKind::Partition,
+                FaultKind::Crash,
+                FaultKind::Clock,
+            ]));
         } else if has_tables && let Some(right @ ("nodes" | "duration")) = synonym(key, &self.asked)
         {
             return problem.help(format!("write `{right} = ..` above the first [table]"));
@@ -116,7 +126,11 @@ pub(crate) fn needed<'t>(
 /// Reports that `tree` is not `wanted`.
 pub(crate) fn mismatch(tree: &Tree, wanted: &str, example: &str, problems: &mut Problems) {
     let message = format!("this is {}, not {wanted}", tree.kind());
-    problems.push(tree.problem(message).help(format!("write {wanted}, as in `{example}`")));
+    let problem = tree.problem(message).help(format!("write {wanted}, as in `{example}`"));
+    // As in `--reorder`, which switches on what needs an amount.
+    let is_switch = matches!(tree.value, Value::Boolean(true)) && !example.contains("..");
+    let example = if tree.place.is_argument() { example.trim_matches('"') } else { example };
+    problems.push(if is_switch { problem.fix("true", example) } else { problem });
 }
 
 pub(crate) fn text<'t>(tree: &'t Tree, problems: &mut Problems) -> Option<&'t str> {

@@ -223,7 +223,7 @@ pub(crate) fn case(
     let mut fields = Fields::of(document, SCENARIO, problems)?;
     // These have been expanded. They come first among the keys that an error lists.
     let expanded =
-        short::KEYS.map(|(key, _)| key).into_iter().chain(FaultKind::ALL.map(FaultKind::word));
+        short::KEYS.map(|(key, _)| key).into_iter().chain(FaultKind::OF_NODES.map(FaultKind::word));
     for key in expanded.chain([RANDOM_FAULTS]) {
         fields.get(key);
     }

@@ -156,14 +156,20 @@ fn properties(protocols: &[&str]) -> Json {
 
 /// The keys that have the names of options.
 fn short_keys() -> Map<String, Json> {
+    let timed = json!({
+        "type": ["string", "array"],
+        "items": { "type": "string" },
+        "pattern": "@",
+        "description": "A fault of all links: how much, then `@` and a time or a span.",
+    });
     let mut keys = map(json!({
         "duration": described("duration", "Short for `stop_at`."),
-        "latency": described("law", "Short for `link.latency`."),
-        "loss": described("probability", "Short for `link.loss`."),
+        "latency": { "anyOf": [described("law", "Short for `link.latency`."), timed] },
+        "loss": { "anyOf": [described("probability", "Short for `link.loss`."), timed] },
         "clients": { "anyOf": [reference("clients"), whole("Short for `clients.count`.")] },
         "random_faults": flag("Whether the seed draws the protocol's usual faults."),
     }));
-    for kind in FaultKind::ALL {
+    for kind in FaultKind::OF_NODES {
         let fault = json!({
             "type": ["string", "boolean", "array"],
             "items": { "type": ["string", "boolean"] },

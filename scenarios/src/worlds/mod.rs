@@ -271,7 +271,12 @@ impl Worlds {
 
     /// The user's overrides come last, so they hold in every world.
     fn case(&self, scenario: &Scenario, drawn: &[Override]) -> Result<Case, ScenarioErrors> {
-        scenario.case(&self.registry, None, &[drawn, &self.overrides].concat(), &self.bugs)
+        let overrides = [drawn, &self.overrides].concat();
+        if self.overrides.iter().any(|change| change.option().is_some()) {
+            return scenario.case(&self.registry, None, &overrides, &self.bugs);
+        }
+        // The sizes that a hunt draws itself leave no script, so its seeds keep their worlds and their goals.
+        scenario.clone().into_released().case(&self.registry, None, &overrides, &self.bugs)
     }
 }
 

@@ -140,9 +140,13 @@ fn a_crash_silences_the_notes_that_it_makes_false() {
 }
 
 #[test]
-fn general_notes_go_on_after_a_crash() {
-    let story = story(&with_crash(&case("raft/election", None), NodeId(1), 5));
-    assert!(story.contains("a majority: it leads term"), "{story}");
+fn the_base_or_else_the_general_notes_go_on_after_a_crash() {
+    for (name, sentence) in
+        [("raft/election", "wins a majority"), ("replication/view-change", "asks for view")]
+    {
+        let story = story(&with_crash(&case(name, None), NodeId(1), 5));
+        assert!(story.contains(sentence), "{story}");
+    }
 }
 
 #[test]

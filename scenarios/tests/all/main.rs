@@ -7,6 +7,7 @@ mod catalogue;
 mod conformance;
 mod crashes;
 mod damage;
+mod experiments;
 mod explore;
 mod format;
 mod golden;

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use orrery_harness::{Case, RunOptions, Verdict};
 use orrery_scenarios::{PlanFile, Scenario, ScenarioErrors, registry};
 use orrery_sim::Predicate;
-use orrery_sim::plan::{Action, DiskFault};
+use orrery_sim::plan::{Action, ActionKind, DiskFault};
 use serde_json::Value as Json;
 
 const REFERENCE: &str = include_str!("../../../docs/reference/scenarios.md");
@@ -135,13 +135,9 @@ fn every_row_of_actions_makes_such_an_item() {
             words.push(word);
         }
     }
-    // The reader accepts no other words.
-    let errors = case_of(&format!("{}plan = [{{ at = \"1s\" }}]\n", head()));
-    let errors = errors.expect_err("it has no action").plain();
-    let help = errors.lines().last().unwrap_or_default();
-    let known = code(help);
-    assert!(!known.is_empty());
-    for word in known {
+    // The jump of a wall clock is written as `clock`.
+    let kinds = ActionKind::ALL.iter().filter(|kind| **kind != ActionKind::ClockJump);
+    for word in kinds.map(|kind| kind.word()).chain(["mend", "sync", "upgrade", "rollback"]) {
         assert!(words.contains(&word), "`{word}` is not in the table");
     }
 }

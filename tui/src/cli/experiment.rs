@@ -36,12 +36,13 @@ struct Moment {
 }
 
 impl Story {
-    pub(super) fn add(&mut self, row: &Row) {
+    /// Adds the sentence of an event. A protocol without a base has none about its leaders, so it gets a plain one.
+    pub(super) fn add(&mut self, row: &Row, has_base: bool) {
         let new_leader = if row.new_role.as_deref() == Some("leader") { row.node } else { None };
         let text = match (row.narration.first(), new_leader) {
             (Some(sentence), _) => one_line(sentence),
-            (None, Some(node)) => format!("{node} is now leader"),
-            (None, None) => return,
+            (None, Some(node)) if !has_base => format!("{node} is now leader"),
+            (None, _) => return,
         };
         let together = match (&row.kind, row.node) {
             (RowKind::Fault { word: word @ ("crash" | "restart"), .. }, Some(node)) => {
@@ -61,7 +62,7 @@ impl Story {
         self.0.push(Moment { time: row.time, text, is_major, together });
     }
 
-    /// Its lines, within so many rows. Minor sentences go first, and then those in the middle.
+    /// Its lines, within so many rows. The last minor sentences go first, and then those in the middle.
     fn lines(&self, rows: usize, wrap: impl Fn(&str) -> String) -> Vec<String> {
         let line =
             |it: &Moment| (it.is_major, wrap(&format!("{:>7}  {}", seconds(it.time), it.text)));
@@ -72,9 +73,9 @@ impl Story {
         }
         let mut minor = kept.iter().filter(|(is_major, _)| !is_major).count();
         while height >= rows && kept.len() > FEWEST {
-            let first_minor = if minor > 0 { kept.iter().position(|it| !it.0) } else { None };
+            let last_minor = if minor > 0 { kept.iter().rposition(|it| !it.0) } else { None };
             minor = minor.saturating_sub(1);
-            height -= kept.remove(first_minor.unwrap_or(kept.len() / 2)).1.lines().count();
+            height -= kept.remove(last_minor.unwrap_or(kept.len() / 2)).1.lines().count();
         }
         let note = format!(
             "{:STORY_INDENT$}({} more sentences are left out)",

@@ -2,8 +2,8 @@
 
 use clap::error::{ContextKind, ErrorKind};
 use clap::{Arg, Command, FromArgMatches as _};
-use orrery_scenarios::usual::{meant, synonym};
-use orrery_scenarios::{Override, Scenario, ScenarioErrors};
+use orrery_scenarios::usual::{meant, path_meant, synonym};
+use orrery_scenarios::{Override, Scenario, ScenarioError, ScenarioErrors};
 use orrery_sim::{Duration, NodeId};
 
 use super::args::Shorthands;
@@ -13,11 +13,13 @@ use super::{Cli, environment};
 /// The most mistakes that are corrected in one command.
 const MISTAKES: usize = 8;
 /// The options for faults, each with the bound of `explore` that allows such faults at any moment.
-pub(super) const BOUNDS: [(&str, Option<&str>); 4] = [
+pub(super) const BOUNDS: [(&str, Option<&str>); 6] = [
     ("crash", Some("--crashes")),
     ("restart", Some("--crashes")),
     ("partition", Some("--drops")),
     ("clock", None),
+    ("pause", None),
+    ("wipe", None),
 ];
 
 /// The words after the name of the program, with `--option=value` as two.
@@ -40,19 +42,19 @@ fn proposal(words: &[String]) -> String {
     format!("  try:  {} {}", environment::command(), words.join(" "))
 }
 
-/// The line that proposes a command for one that clap has refused, or that lists the settings in place of an unknown option.
+/// The lines that propose a command for one that clap has refused, and say what could not be corrected.
 pub(super) fn after_usage_error(cli: &Cli) -> Option<String> {
     let mut guess = Guess::new(cli);
-    match guess.correct() {
-        Some(()) => Some(proposal(&guess.words)),
-        None => guess.advice,
-    }
+    let proposed = guess.correct().map(|()| proposal(&guess.words));
+    let remarks = guess.remarks.iter().map(|it| super::output::wrap(&format!("  {it}"), 80, 2));
+    let lines: Vec<String> = remarks.chain(proposed).collect();
+    (!lines.is_empty()).then(|| lines.join("\n"))
 }
 
 /// The line that proposes a command for one with wrong values.
 pub(super) fn after_errors(cli: &Cli, errors: &ScenarioErrors) -> Option<String> {
     let mut guess = Guess::new(cli);
-    guess.correct_values(errors)?;
+    guess.compare_values().or_else(|| guess.correct_values(errors))?;
     guess.correct()?;
     Some(proposal(&guess.words))
 }
@@ -87,13 +89,13 @@ struct Guess<'a> {
     cli: &'a Cli,
     command: Command,
     words: Vec<String>,
-    /// What to say if there is no correction.
-    advice: Option<String>,
+    /// What the proposal leaves out or adds, or why there is none.
+    remarks: Vec<String>,
 }
 
 impl<'a> Guess<'a> {
     fn new(cli: &'a Cli) -> Self {
-        Self { cli, command: cli.command().no_binary_name(true), words: typed(), advice: None }
+        Self { cli, command: cli.command().no_binary_name(true), words: typed(), remarks: vec![] }
     }
 
     /// Corrects one mistake after the other. `None` if one remains: a proposal must run.
@@ -102,7 +104,15 @@ impl<'a> Guess<'a> {
             match self.command.try_get_matches_from_mut(&self.words) {
                 Err(error) => self.correct_usage(&error)?,
                 Ok(matches) => match self.errors(&matches) {
-                    Some(errors) => self.correct_values(&errors)?,
+                    Some(errors) => {
+                        if self.compare_values().or_else(|| self.correct_values(&errors)).is_none()
+                        {
+                            let error = errors.errors().first()?;
+                            let typed = error.argument().unwrap_or(errors.name());
+                            self.remarks.push(format!("With `{typed}`, {}", explained(error)));
+                            return None;
+                        }
+                    }
                     None => return Some(()),
                 },
             }
@@ -134,6 +144,19 @@ impl<'a> Guess<'a> {
 
     fn is_scenario(&self, word: &str) -> bool {
         is_protocol_or_topic(self.cli, word) || !super::resolve::is_query(self.cli, word)
+    }
+
+    /// Turns a list of values, as in `--nodes 3,5,7`, into a comparison.
+    fn compare_values(&mut self) -> Option<()> {
+        let index = self.words.windows(2).position(|pair| {
+            ["--nodes", "--clients", "--loss", "--latency"].contains(&pair[0].as_str())
+                && pair[1].contains(',')
+                && pair[1].starts_with(|first: char| first.is_ascii_digit())
+        })?;
+        self.words[0] = "compare".into();
+        self.words[index + 1] = format!("{}={}", &self.words[index][2..], self.words[index + 1]);
+        self.words[index] = "--vary".into();
+        Some(())
     }
 
     fn correct_values(&mut self, errors: &ScenarioErrors) -> Option<()> {
@@ -265,8 +288,10 @@ impl<'a> Guess<'a> {
             *value = format!("{value} {time}");
         } else if let Some(right) = synonym(&name, &known) {
             self.rename(index, right);
+        } else if let Some(path) = path_meant(&name) {
+            self.set(index, path, false)?;
         } else if let Some((fault, who)) = name.split_once('-')
-            && let Some(fault) = synonym(fault, &["crash", "restart", "partition"])
+            && let Some(fault) = synonym(fault, &["crash", "restart", "partition", "pause"])
         {
             // As in `--kill-leader 2s` and `--crash-at 2s`.
             let value = take_option(&mut self.words, index);
@@ -274,7 +299,11 @@ impl<'a> Guess<'a> {
                 if ["at", "node", "nodes"].contains(&who) { None } else { Some(who.to_string()) };
             let parts: Vec<String> = who.into_iter().chain(value).collect();
             self.words.splice(index..index, [format!("--{fault}"), parts.join("@")]);
-        } else if self.change_command(index, &name).is_none() {
+        } else if self
+            .change_command(index, &name)
+            .or_else(|| self.switch_off(index, &name))
+            .is_none()
+        {
             match meant(&name, &known) {
                 Some(right) => self.rename(index, right),
                 None => self.set(index, &name, false)?,
@@ -321,13 +350,35 @@ impl<'a> Guess<'a> {
         Some(())
     }
 
-    /// Turns an option into `--set`, if the scenario has such a setting. Unless it `is_exact`, a similar one counts too.
+    fn scenario(&self) -> Option<Scenario> {
+        self.load(self.words.iter().skip(1).find(|word| self.is_scenario(word))?).ok()
+    }
+
+    /// Turns an option that switches something off, such as `--no-fsync`, into its parameter or into a planted bug.
+    fn switch_off(&mut self, index: usize, name: &str) -> Option<()> {
+        let rule =
+            ["no-", "skip-", "disable-", "without-"].iter().find_map(|it| name.strip_prefix(it))?;
+        let scenario = self.scenario()?;
+        let off = [Override { key: rule.replace('-', "_"), value: "false".into() }];
+        if scenario.case(&self.cli.registry, None, &off, &[]).is_ok() {
+            self.words.splice(index..=index, ["--set".into(), off[0].to_string()]);
+            return Some(());
+        }
+        let errors = scenario.case(&self.cli.registry, None, &[], &[rule.into()]).err()?;
+        let error = errors.errors().first()?;
+        self.words.splice(index..=index, error.corrected_argument()?.split(' ').map(String::from));
+        self.remarks.extend(error.help()?.lines().map(|bug| format!("planted bug {bug}")));
+        Some(())
+    }
+
+    /// Turns an option into `--set`, if the scenario has such a setting. Unless it `is_exact`, a similar one counts too, and
+    /// an option without any is left out.
     fn set(&mut self, index: usize, name: &str, is_exact: bool) -> Option<()> {
-        let what = self.words.iter().skip(1).find(|word| self.is_scenario(word))?;
-        let scenario = self.load(what).ok()?;
+        let scenario = self.scenario()?;
         let mut words = self.words.clone();
         let value = take_option(&mut words, index).unwrap_or_else(|| "true".into());
-        let change = Override { key: name.replace('-', "_"), value };
+        let table = if is_fault(&self.words[index]) { "faults." } else { "" };
+        let change = Override { key: format!("{table}{}", name.replace('-', "_")), value };
         let registry = &self.cli.registry;
         if let Err(errors) = scenario.case(registry, None, std::slice::from_ref(&change), &[]) {
             let error = &errors.errors()[0];
@@ -335,18 +386,22 @@ impl<'a> Guess<'a> {
                 return None;
             }
             if error.corrected_argument().is_none() {
-                let help = error.help().unwrap_or_default().replace('\n', "; ");
-                let text = format!(
-                    "  `-h` shows the options. With `--set {change}`, {}: {help}",
-                    error.message()
-                );
-                self.advice = Some(super::output::wrap(&text, 80, 2));
-                return None;
+                self.remarks.push(format!("`--{name}` is left out below: {}", explained(error)));
+                self.words = words;
+                return Some(());
             }
         }
         words.splice(index..index, ["--set".into(), change.to_string()]);
         self.words = words;
         Some(())
+    }
+}
+
+/// The message of an error with the first line of its help.
+fn explained(error: &ScenarioError) -> String {
+    match error.help().and_then(|help| help.lines().next()) {
+        Some(help) => format!("{}; {help}", error.message()),
+        None => error.message().into(),
     }
 }
 

@@ -246,9 +246,10 @@ fn run_with_moments(
     let highlights = RefCell::new(Highlights::of_case(&resolved.case));
     let wants = |event, mark: &_| highlights.borrow().wants(event, mark);
     let is_traced = resolved.subject.traces_programs();
+    let has_base = resolved.subject.definition().is_some_and(|it| it.base().is_some());
     let mut story = Story::default();
     let mut hear = |row| {
-        story.add(&row);
+        story.add(&row, has_base);
         if !(is_traced && is_routine(&row)) {
             highlights.borrow_mut().add(&row);
         }

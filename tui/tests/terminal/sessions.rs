@@ -55,8 +55,10 @@ fn it_reads_the_terminal_if_its_input_is_an_ended_pipe() {
 }
 
 #[test]
-fn a_topic_opens_its_list() {
-    let mut terminal = Terminal::open(&["tui", "gossip"]);
+fn a_protocol_opens_its_run_and_one_key_its_list() {
+    let mut terminal = Terminal::open(&["tui", "gossip", "--duration", "2s"]);
+    terminal.wait_for("Esc lists the lessons");
+    terminal.press("\u{1b}");
     terminal.wait_for("Esc returns to the topics");
     terminal.wait_for("gossip/play");
     terminal.press("\u{3}");

@@ -45,7 +45,7 @@ fn a_write_takes_four_presses_and_shows_its_value() {
     keys(model, "[[");
     assert_shows(model, &[merged]);
     keys(model, "[");
-    assert_shows(model, &["c1 writes x=1"]);
+    assert_shows(model, &["to write x=1"]);
 }
 
 #[test]
@@ -72,10 +72,10 @@ fn the_words_for_the_network_come_from_its_links() {
     ];
     let model = &mut planned("paxos/play", &items);
     for words in [
-        ["network is connected, but", "The link between n1 and n2 is cut"],
-        ["network is partitioned", "into 3 groups"],
-        ["repair", "network is connected, but"],
-        ["repair", "network is fully connected"],
+        ["The link between", "n1 and n2 is cut"],
+        ["A partition", "into 3 groups"],
+        ["Some links are repaired", "n1 and n2 is cut"],
+        ["The partition", "heals"],
     ] {
         keys(model, "]");
         assert_shows(model, &words);
@@ -98,7 +98,7 @@ fn no_progress_needs_a_missing_quorum_or_a_waiting_client() {
         "{ at = '1ms', crash = 'n3' }",
     ];
     for (mut model, word) in [
-        (planned("raft/election", &crashes[..2]), "missed"),
+        (planned("raft/election", &crashes[..2]), "safe"),
         (planned("raft/election", &crashes), "stalled"),
         (opened("store/last-write", &["last_write_wins=false"], &[]), "missed"),
         (opened("dynamo/sloppy-quorum", &["sloppy=false"], &[]), "missed"),

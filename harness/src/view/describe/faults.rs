@@ -33,6 +33,10 @@ pub(super) fn sentence<N: Node>(action: &ActionOutcome, world: &World<N>) -> Opt
             Some(rest) => format!("Some links are repaired. {rest}"),
             None => String::from("The partition heals"),
         },
+        (ActionKind::Disturb, _) => {
+            format!("A fault hits {}: {}", world.last_disturbed()?, action.detail)
+        }
+        (ActionKind::Heal, _) => String::from("A fault ends"),
         _ => return None,
     })
 }

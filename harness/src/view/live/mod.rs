@@ -389,7 +389,8 @@ impl Session for LiveSession {
                 if let Some(verdict) = &self.replay_verdict {
                     verdict.apply(&mut self.report, &mut self.properties);
                 }
-                self.stall = Stall::at_end(&self.report, &ahead.runner);
+                self.stall = Stall::at_end(&self.report, &ahead.runner)
+                    .or_else(|| Stall::without_goals(&self.report, &ahead.runner));
                 self.ahead = None;
                 self.trail.mark_violation(&self.report, true);
                 return false;

@@ -113,7 +113,10 @@ x.toml:1:1: the scenario has no `protocol`
     assert!(nameless.contains("has neither a name nor a protocol"), "{nameless}");
     // An error in an entry has its own place in the file.
     let inside = errors("[[compare]]\nprotocol = \"raft\"\nlink = { los = 0.1 }\n", &[]);
-    assert_eq!(inside, "x.toml:7:10: `link` has no key `los`\n  help: did you mean `loss`?");
+    assert_eq!(
+        inside,
+        "x.toml:7:10: `link` has no key `los`\n  help: did you mean `loss`?\n        write: link = { loss = 0.1 }"
+    );
     let unknown = errors("protocol = \"raft\"\n[[compare]]\nname = \"one\"\n", &["compare=two"]);
     assert_eq!(
         unknown,

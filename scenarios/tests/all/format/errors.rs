@@ -1,12 +1,12 @@
 //! Each error has a line and column, and says what is wrong and how to correct it.
 
-use crate::format::paper::{case_of, errors, registry, scenario, without_actions};
+use crate::format::paper::{case_of, errors, registry, scenario};
 use orrery_scenarios::Scenario;
 
 /// Asserts that the errors of `rest` are exactly `expected`.
 #[track_caller]
 fn check(rest: &str, expected: &str) {
-    let found = without_actions(&errors(rest));
+    let found = errors(rest);
     assert_eq!(found.trim_end(), expected.trim(), "\n{found}");
 }
 
@@ -14,11 +14,11 @@ fn check(rest: &str, expected: &str) {
 fn unknown_keys_are_told_with_the_key_that_was_meant() {
     check(
         "knbs = { a = 1 }",
-        "x.toml:6:1: a scenario has no key `knbs`\n  help: did you mean `knobs`?",
+        "x.toml:6:1: a scenario has no key `knbs`\n  help: did you mean `knobs`?\n        write: knobs = { a = 1 }",
     );
     check(
         "link = { latency = \"1ms\", los = 0.1 }",
-        "x.toml:6:27: `link` has no key `los`\n  help: did you mean `loss`?",
+        "x.toml:6:27: `link` has no key `los`\n  help: did you mean `loss`?\n        write: link = { latency = \"1ms\", loss = 0.1 }",
     );
 }
 
@@ -40,14 +40,15 @@ x.toml:7:34: `-5ms` is negative
   help: a duration starts at `0s`
 x.toml:7:50: there is no operation `pt`
   help: there are put, get and cas
-x.toml:9:3: this item has no action
-  help: the actions are ..
 x.toml:9:16: an item of the plan has no key `crahs`
   help: did you mean `crash`?
-x.toml:10:10: `2` has no known unit
-  help: write a number and h, min, s, ms, us or ns, as in `150ms`
+        write: { at = \"2s\", crash = \"n1\" },
+x.toml:10:10: `2` is not a duration
+  help: a duration has a unit, as in `150ms` or `2s`
+        write: { at = \"2s\", crash = \"n5\" },
 x.toml:10:23: there is no n9
-  help: the scenario has 5 nodes, n1 to n5: name one of them, or raise `nodes`",
+  help: the scenario has 5 nodes, n1 to n5: name one of them, or raise `nodes`
+        write: { at = \"2s\", crash = \"n5\" },",
     );
 }
 
@@ -181,7 +182,8 @@ fn parameters_are_judged_one_by_one() {
 x.toml:6:35: `300ms..150ms` runs backwards
   help: write `150ms..300ms`
 x.toml:6:51: `raft` has no parameter `hartbeat`
-  help: did you mean `heartbeat`?",
+  help: did you mean `heartbeat`?
+        write: parameters = { election_timeout = \"300ms..150ms\", heartbeat = \"1s\" }",
     );
 }
 
@@ -205,9 +207,7 @@ fn overrides_are_errors_of_the_command_line() {
         |set: &[&str]| case_of(&scenario("knobs = { servers = 5 }"), set).unwrap_err().plain();
     assert_eq!(
         plain(&["servrs=7"]),
-        "--set servrs=7: there is neither a variable nor a parameter `servrs`\n  help: did you mean `servers`?\n        \
-         the variables are: `servers`\n        the parameters are: `election_timeout`, `heartbeat`\n        \
-         a key with dots is a path in the file, as in `link.loss=5%`\n"
+        "--set servrs=7: there is neither a variable nor a parameter `servrs`\n  help: did you mean `servers`?\n"
     );
     assert_eq!(
         plain(&["link.loss=often"]),
@@ -235,8 +235,6 @@ fn syntax_and_head_are_judged_first() {
     assert_eq!(
         errors.plain(),
         "\
-x.toml:1:1: the scenario has no `title`
-  help: say in a line what happens: `title = \"A leader crashes\"`
 x.toml:1:1: the scenario has no `stop_at`
   help: say when the run ends: `stop_at = \"10s\"`
 x.toml:1:10: this version of Orrery reads format 1, not `2`
@@ -281,16 +279,17 @@ fn a_no_break_space_is_named_where_it_is_the_cause() {
 }
 
 #[test]
-fn a_missing_title_is_the_only_error_of_a_scenario_with_parts() {
-    let text = include_str!("../../../catalogue/service/cache.toml").replacen("title =", "#", 1);
+fn a_wrong_title_is_the_only_error_of_a_scenario_with_parts() {
+    let text =
+        include_str!("../../../catalogue/service/cache.toml").replacen("title =", "title = 1 #", 1);
     let errors = Scenario::from_text("a.toml", &text).unwrap_err();
-    assert_eq!(errors.to_string(), "the scenario has no `title`");
+    assert_eq!(errors.to_string(), "this is a whole number, not a string");
 }
 
 #[test]
 fn a_key_of_a_table_is_told_with_its_table() {
-    let errors = errors("latency = \"5ms\"");
-    assert!(errors.contains("it belongs inside a table: write `link.latency`"), "{errors}");
+    let errors = errors("reorder = \"5ms\"");
+    assert!(errors.contains("it belongs inside a table: write `link.reorder`"), "{errors}");
     let set = ["crashes=3"].map(|text| text.parse().unwrap());
     let scenario = Scenario::from_text("a.toml", &scenario("")).unwrap();
     let errors = scenario.case(&registry(), None, &set, &[]).unwrap_err().plain();

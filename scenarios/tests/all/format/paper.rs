@@ -114,16 +114,6 @@ pub(crate) fn scenario(rest: &str) -> String {
     format!("format = 1\ntitle = \"t\"\nprotocol = \"raft\"\nnodes = 5\nstop_at = \"6s\"\n{rest}\n")
 }
 
-/// Errors without the list of all actions, which grows.
-pub(crate) fn without_actions(errors: &str) -> String {
-    const LIST: &str = "the actions are ";
-    let shorten = |line: &str| match line.split_once(LIST) {
-        Some((before, _)) => format!("{before}{LIST}.."),
-        None => line.into(),
-    };
-    errors.lines().map(shorten).collect::<Vec<_>>().join("\n")
-}
-
 /// The errors of [`scenario`], as plain text.
 pub(crate) fn errors(rest: &str) -> String {
     case_of(&scenario(rest), &[]).map(|_| ()).expect_err(rest).plain()

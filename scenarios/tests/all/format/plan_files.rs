@@ -1,6 +1,6 @@
 //! Plan files next to their scenarios, and the tokens that contain them.
 
-use crate::format::paper::{registry, scenario, without_actions};
+use crate::format::paper::{registry, scenario};
 use orrery_harness::Case;
 use orrery_scenarios::{Catalogue, PlanFile, Scenario, ScenarioErrors, Token};
 use orrery_sim::plan::{Action, Trigger};
@@ -20,7 +20,6 @@ fn case(inline: &str, file: &str) -> Result<Case, ScenarioErrors> {
 #[track_caller]
 fn check(inline: &str, file: &str, expected: &str) {
     let found = case(inline, file).map(|_| ()).expect_err(file).plain();
-    let found = without_actions(&found);
     assert_eq!(found.trim_end(), expected.trim(), "\n{found}");
 }
 
@@ -69,14 +68,14 @@ fn errors_stand_at_their_place_in_the_plan_file() {
         "\
 forks/a.toml:2:12: this plan belongs to `raft/y`, not to `raft/x`
   help: run `raft/y` with it, or write `scenario = \"raft/x\"`
-forks/a.toml:3:1: this item has no action
-  help: the actions are ..
 forks/a.toml:5:1: an item of the plan has no key `crahs`
   help: did you mean `crash`?
+        write: crash = \"n9\"
 forks/a.toml:7:8: another item is named `crash` already
   help: give each item a name of its own
 forks/a.toml:9:9: there is no n9
-  help: the scenario has 5 nodes, n1 to n5: name one of them, or raise `nodes`",
+  help: the scenario has 5 nodes, n1 to n5: name one of them, or raise `nodes`
+        write: crash = \"n5\"",
     );
     check(
         "",

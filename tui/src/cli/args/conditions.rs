@@ -19,7 +19,7 @@ pub(in crate::cli) struct Conditions {
     /// How long a message travels, such as 50ms or 10ms..80ms. Maelstrom's workloads take a mean in milliseconds
     #[arg(long, value_name = "TIME", help_heading = CONDITIONS)]
     pub latency: Option<String>,
-    /// The share of messages that are lost, such as 10%
+    /// The share of messages that are lost, such as 10% or 50%@2s..5s
     #[arg(long, value_name = "SHARE", help_heading = CONDITIONS)]
     loss: Option<String>,
     /// Split the network: 2s..5s, leader@2s, n1,n2/n3@2s..5s (repeatable)
@@ -28,9 +28,15 @@ pub(in crate::cli) struct Conditions {
     /// Crash nodes: leader, n1,n2@2s, 40%@2s..5s. Without a time, a fault hits while the protocol is at work (repeatable)
     #[arg(long, value_name = "WHO@WHEN", num_args = 0..=1, default_missing_value = "true", help_heading = CONDITIONS)]
     crash: Vec<String>,
-    /// Restart what has crashed, or reboot a running node: 5s, n1@5s (repeatable)
+    /// Restart what has crashed, or reboot a running node: 5s, n1@5s, +1s after each crash (repeatable)
     #[arg(long, value_name = "WHO@WHEN", num_args = 0..=1, default_missing_value = "true", help_heading = CONDITIONS)]
     restart: Vec<String>,
+    /// Stop nodes for a while, with their memory intact: leader@2s..4s (repeatable)
+    #[arg(long, value_name = "WHO@WHEN", num_args = 0..=1, default_missing_value = "true", help_heading = CONDITIONS)]
+    pause: Vec<String>,
+    /// Restart nodes with empty disks: n1@2s (repeatable)
+    #[arg(long, value_name = "WHO@WHEN", num_args = 0..=1, default_missing_value = "true", help_heading = CONDITIONS)]
+    wipe: Vec<String>,
     /// Let a clock jump, drift or stop: n2:+500ms, leader:-10%@2s, n1:stop@2s..5s (repeatable)
     #[arg(long, value_name = "WHO:HOW@WHEN", num_args = 0..=1, default_missing_value = "true", help_heading = CONDITIONS)]
     clock: Vec<String>,
@@ -44,7 +50,9 @@ impl Conditions {
     pub(super) fn node_names(&self) -> Option<&String> {
         let is_name =
             |text: &str| text.strip_prefix('n').is_some_and(|it| it.parse::<u32>().is_ok());
-        self.nodes.as_ref().filter(|text| text.contains(',') || is_name(text))
+        self.nodes
+            .as_ref()
+            .filter(|text| text.split(',').next().is_some_and(|first| is_name(first.trim())))
     }
 
     pub(in crate::cli) fn overrides(&self) -> Vec<Override> {
@@ -60,6 +68,8 @@ impl Conditions {
             ("faults.partition", &self.partition),
             ("faults.crash", &self.crash),
             ("faults.restart", &self.restart),
+            ("faults.pause", &self.pause),
+            ("faults.wipe", &self.wipe),
             ("faults.clock", &self.clock),
             ("random_faults", random.as_slice()),
         ] {

@@ -26,7 +26,7 @@ pub struct Known<'a> {
     /// How many clients there are.
     pub clients: u32,
     /// The names of the fields of nodes' states, and of the figure's columns.
-    pub fields: BTreeSet<String>,
+    pub fields: BTreeSet<&'static str>,
 }
 
 /// What the predicate expects next.
@@ -144,12 +144,12 @@ fn all(tokens: &[&str], known: &Known<'_>) -> Vec<Offer> {
         Next::Who(_) => nodes(known),
         Next::Field => {
             let builtin = [("role", "what it is"), ("up", "whether it runs"), ("id", "its number")];
-            let fields = known.fields.iter().map(|name| offer(name, ""));
+            let fields = known.fields.iter().map(|name| offer(*name, ""));
             builtin.map(|(name, about)| offer(name, about)).into_iter().chain(fields).collect()
         }
         Next::Operand if is_in_fold(tokens) => {
             let builtin = [("role", "what it is"), ("self", "the node itself")];
-            let fields = known.fields.iter().map(|name| offer(name, "of each live node"));
+            let fields = known.fields.iter().map(|name| offer(*name, "of each live node"));
             builtin.map(|(name, about)| offer(name, about)).into_iter().chain(fields).collect()
         }
         Next::Operand => match event_of(tokens) {
@@ -360,7 +360,7 @@ mod tests {
     /// The completions of `text`, and the text with the first of them applied.
     fn after(text: &str) -> (Vec<String>, String) {
         let words = words();
-        let fields = BTreeSet::from(["current_term", "log"].map(String::from));
+        let fields = BTreeSet::from(["current_term", "log"]);
         let known = Known { words: &words, nodes: 3, clients: 2, fields };
         let (at, offers) = offers(text, &known);
         let first = offers.first().map_or("", |offer| &offer.text);
@@ -393,8 +393,7 @@ mod tests {
     #[test]
     fn words_that_the_run_does_not_know_are_told() {
         let words = words();
-        let known =
-            Known { words: &words, nodes: 3, clients: 2, fields: BTreeSet::from(["log".into()]) };
+        let known = Known { words: &words, nodes: 3, clients: 2, fields: BTreeSet::from(["log"]) };
         let doubt = |text: &str| doubt(&Motif::parse(text).unwrap(), &known);
         assert_eq!(doubt("deliver AppendEntries where term > 2"), None);
         assert_eq!(doubt("len(n1.log) > 2"), None);

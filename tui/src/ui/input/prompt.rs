@@ -157,8 +157,7 @@ impl Model {
     fn known(&self) -> Known<'_> {
         let header = self.session().header();
         let states = self.session().view().nodes.iter().map(|node| &node.state);
-        let mut fields: BTreeSet<String> =
-            states.flat_map(scan::fields).map(String::from).collect();
+        let mut fields: BTreeSet<&'static str> = states.flat_map(scan::fields).collect();
         // Without fields, any name is accepted. The default sketch shows paths and the epoch, which are no columns for a predicate.
         if !fields.is_empty() {
             for node in self.session().figure().nodes {
@@ -166,7 +165,7 @@ impl Model {
                 fields.extend(
                     headings
                         .filter(|it| !it.contains('.') && *it != "epoch")
-                        .map(|it| column_name(it)),
+                        .filter_map(|it| orrery_harness::intern(&column_name(it)).ok()),
                 );
             }
         }

@@ -1,0 +1,240 @@
+//! A protocol's name or a short file, with the options of the command line.
+
+mod drawn;
+
+use orrery_harness::progress::{Progress, Status};
+use orrery_harness::{Case, RunOptions, Verdict};
+use orrery_scenarios::{Catalogue, Override, Scenario, Token, registry};
+use orrery_sim::Predicate;
+
+use crate::support::{case, case_of, case_with, load, run};
+
+/// Each name with the scenario that has its random faults.
+const BASES: [(&str, &str); 7] = [
+    ("raft", "raft/chaos"),
+    ("paxos", "paxos/synod-chaos"),
+    ("multi-paxos", "paxos/chaos"),
+    ("gossip", "gossip/database-chaos"),
+    ("swim", "swim/chaos"),
+    ("2pc", "commit/chaos"),
+    ("two-phase-commit", "two-phase-commit/chaos"),
+];
+
+fn overrides(settings: &[&str]) -> Vec<Override> {
+    settings.iter().map(|text| text.parse().unwrap()).collect()
+}
+
+/// The sentences of a run, each with its event.
+fn story(case: &Case) -> Vec<(u64, String)> {
+    let mut told = vec![];
+    let subject = registry().get(&case.protocol).unwrap().clone();
+    let mut hear =
+        |row: orrery_harness::session::Row| told.push((row.number, row.narration.concat()));
+    subject.tell(case, &|_, mark| mark.is_narrated(), &mut hear).unwrap();
+    told
+}
+
+fn progress(name: &str, settings: &[&str]) -> Progress {
+    let case = case(name, settings);
+    let subject = registry().get(&case.protocol).unwrap().clone();
+    let (report, _, progress) = subject.run_with_progress(&case, &RunOptions::default()).unwrap();
+    assert_eq!(report.verdict, Verdict::Pass, "{name} {settings:?}: {:?}", report.violation);
+    progress.unwrap()
+}
+
+/// A token names a base, and does not contain it. So a new digest here needs a revision of its protocol.
+#[test]
+fn the_runs_of_the_bases_stay_the_same() {
+    let digests = BASES.map(|(name, _)| {
+        run(&case(name, &["faults.crash=true", "faults.partition=true"])).digest[..8].to_string()
+    });
+    assert_eq!(
+        digests,
+        ["6fcc9456", "38dd0960", "9a9e309b", "90523e12", "a1a1d1dd", "4977107f", "48214a00"]
+    );
+}
+
+#[test]
+fn the_sentences_of_a_base_use_the_names_of_its_protocol() {
+    let registry = registry();
+    let bases = registry.all().filter_map(|it| Some((it, it.definition()?.base()?)));
+    let bases: Vec<_> = bases.collect();
+    assert_eq!(bases.len(), BASES.len());
+    for (subject, base) in bases {
+        for when in base.sentences.iter().map(|it| it.when).chain(base.at_work) {
+            let predicate =
+                Predicate::parse(when).unwrap().in_words_of(&subject.vocabulary().unwrap());
+            assert!(predicate.expect(when).event.is_some(), "{when}");
+        }
+        for id in base.sentences.iter().flat_map(|it| it.false_with) {
+            assert!(subject.bugs().iter().any(|bug| bug.id == *id), "{id}");
+        }
+    }
+}
+
+/// So the sweep of a name finds each planted bug at the same seed and event.
+#[test]
+fn random_faults_are_those_of_the_chaos_scenario() {
+    let essence = |case: Case| {
+        let [scenario, title, token] = Default::default();
+        format!("{:#?}", Case { scenario, title, token, seed: 0, event_budget: 0, ..case })
+    };
+    for (name, chaos) in BASES {
+        assert_eq!(essence(case(name, &["random_faults=true"])), essence(case(chaos, &[])));
+    }
+}
+
+#[test]
+fn a_short_file_checks_the_history_and_a_released_one_says_that_it_does_not() {
+    let short = "protocol = 'raft'\nduration = '4s'\npartition = 'leader@1s'\nclients = { count = 4, mix = { put = 1, get = 9 } }\n";
+    let verdict = |text: &str| run(&case_of(text).unwrap()).verdict;
+    assert_eq!(verdict(short), Verdict::Pass);
+    assert_eq!(verdict(&format!("{short}bugs = ['R18']")), Verdict::Fail);
+
+    let remarks = |text: &str| {
+        let scenario = Scenario::from_text("x.toml", text).unwrap();
+        scenario.unchecked(&case_of(text).unwrap(), &[], &**registry().get("raft").unwrap(), false)
+    };
+    let whole = format!("format = 1\nnodes = 3\n{short}");
+    let line = remarks(&whole)[0].lines().last().unwrap().to_string();
+    assert_eq!(case_of(&whole).unwrap().checks.linearizable, None);
+    let mended = format!("{line}\n{whole}");
+    assert!(case_of(&mended).unwrap().checks.linearizable.is_some());
+    assert!(remarks(&mended).is_empty() && remarks(short).is_empty());
+}
+
+#[test]
+fn a_blocked_run_passes_and_says_who_waits() {
+    for (name, blocking, harmless, wait) in [
+        ("raft", "majority", "minority", "n1 and n2 have waited for a leader since"),
+        ("paxos", "n1,n2", "n1", "c1 and c2 have waited for a response since"),
+        (
+            "2pc",
+            "coordinator",
+            "n1@1s..1100ms",
+            "n2 and n3 have waited for the decision of n1 since 0.15s",
+        ),
+        (
+            "two-phase-commit",
+            "coordinator",
+            "participant",
+            "n2 and n3 have waited for the decision",
+        ),
+    ] {
+        let with = |who| progress(name, &["duration=3s", &format!("faults.crash={who}")]);
+        let blocked = with(blocking);
+        assert!(blocked.sentences().iter().any(|it| it.starts_with(wait)), "{blocked:?}");
+        assert_ne!(with(harmless).status, Status::Blocked, "{name}");
+    }
+    assert_eq!(
+        progress("raft", &["duration=4s", "faults.crash=all@1s..3s"]).status,
+        Status::Resumed
+    );
+    for name in ["gossip", "swim"] {
+        let with = |fault| progress(name, &["nodes=4", "duration=8s", fault]).status;
+        assert_eq!(with("faults.partition=1s"), Status::Blocked, "{name}");
+        assert_eq!(with("faults.partition=1s..2s"), Status::Steady, "{name}");
+    }
+}
+
+#[test]
+fn gossip_need_not_converge_without_timely_messages() {
+    for fault in ["loss=100%", "loss=97%", "latency=40s", "faults.clock=all:stop@1s"] {
+        progress("gossip", &["nodes=4", fault]);
+    }
+    // With fair links, sites that compare only the sizes of their databases still fail.
+    let settings = [
+        "nodes=4",
+        "loss=10%",
+        "distribute=none",
+        "clients.keys=1",
+        "comparison=recent",
+        "recent=1ms",
+    ];
+    let report = run(&case_with("gossip", None, &settings, &["G8"]));
+    assert_eq!(report.violation.unwrap().rule, "Convergence");
+}
+
+#[test]
+fn faults_hit_whom_they_name() {
+    for (faults, sentences) in [
+        (&["faults.partition=2/3@1s..1200ms"][..], &["separates n1 and n2 from", "heals"][..]),
+        (&["faults.partition=n1/n2..n3@1s"], &["into 3 groups"]),
+        (&["faults.crash=40%@1s"], &["n4 crashes", "n5 crashes"]),
+        (
+            &["faults.crash=n1@1s,n2@1100ms", "faults.restart=n2"],
+            &["n1 crashes", "n2 crashes", "n2 restarts"],
+        ),
+        (&["faults.restart=n3@1s"], &["n3 crashes", "n3 restarts"]),
+        (&["faults.clock=n2:0.5x@1s..1500ms"], &["n2 runs 50% slow", "n2 runs at the right speed"]),
+        (&["faults.clock=n2-1s"], &["n2 jumps by -1s"]),
+    ] {
+        let told = story(&case("raft", &[&["clients=0", "duration=2s"], faults].concat()));
+        let is_fault = |text: &&String| {
+            ["partition", "crashes", "restarts", "clock"].iter().any(|it| text.contains(it))
+        };
+        let told: Vec<&String> = told.iter().map(|(_, text)| text).filter(is_fault).collect();
+        assert_eq!(told.len(), sentences.len(), "{faults:?}: {told:?}");
+        assert!(told.iter().zip(sentences).all(|(text, part)| text.contains(part)), "{told:?}");
+    }
+}
+
+#[test]
+fn tokens_and_written_files_repeat_the_run() {
+    let settings = [
+        "nodes=4",
+        "loss=5%",
+        "latency=2ms..4ms",
+        "faults.crash=n2@1s..3s",
+        "faults.partition=true",
+    ];
+    for name in ["paxos", "2pc", "raft/election"] {
+        let original = case_with(name, Some(9), &settings, &[]);
+        let digest = run(&original).digest;
+        let token: Token = original.token.parse().unwrap();
+        let (scenario, seed, set, _) = token.resolve(&Catalogue::builtin()).unwrap();
+        assert_eq!(run(&scenario.case(&registry(), Some(seed), &set, &[]).unwrap()).digest, digest);
+        let file = scenario.file_with(&registry(), Some(seed), &set, &[]).unwrap();
+        assert_eq!(run(&case_of(&file).unwrap()).digest, digest, "{file}");
+    }
+}
+
+#[test]
+fn only_a_built_in_script_loses_its_goals() {
+    for change in ["nodes=7", "faults.crash=n1", "latency=300ms"] {
+        let left = case("paxos/first-decree", &[change]);
+        assert!(left.checks.goals.is_empty() && left.narration.is_empty(), "{change}");
+        let own = Scenario::from_text("mine.toml", load("paxos/first-decree").text()).unwrap();
+        let own = own.case(&registry(), None, &overrides(&[change]), &[]).unwrap();
+        assert_eq!((own.checks.goals.len(), own.narration.len()), (3, 0), "{change}");
+    }
+    assert!(case("raft/small", &["clients=1"]).checks.linearizable.is_some());
+    let offered = case("raft/election", &["servers=7"]);
+    assert!(!offered.checks.goals.is_empty() && !offered.narration.is_empty());
+    assert!(!case("raft/chaos", &["nodes=3"]).checks.goals.is_empty());
+}
+
+#[test]
+fn every_protocol_and_topic_has_a_run() {
+    let catalogue = Catalogue::builtin();
+    let registry = registry();
+    let protocols = registry.all().filter(|it| !it.runs_programs()).map(|it| it.name());
+    for name in protocols.chain(["Clocks", "peer-to-peer", "3pc", "vector clock"]) {
+        assert!(catalogue.introduction(name).is_some(), "{name}");
+    }
+    assert_eq!(catalogue.chaos("3pc"), Some("commit/three-phase-chaos"));
+}
+
+#[test]
+fn a_guessed_file_runs_with_the_lines_that_its_errors_propose() {
+    let guessed = "name = 'x'\nprotocol = 'raft'\nservers = 7\ntime = '3s'\npre_vote = true\ncrash = 'master@1s'\n\
+                   partition = 'n7:1s-2s'\n[network]\nlatency = '10-50ms'\nloss = 5\n";
+    let scenario = Scenario::from_text("x.toml", guessed).unwrap();
+    let mut lines: Vec<&str> = guessed.lines().collect();
+    let errors = scenario.case(&registry(), None, &[], &[]).unwrap_err();
+    for error in errors.errors() {
+        let proposed = error.help().unwrap().rsplit_once("write: ").expect(error.message()).1;
+        lines[error.line_and_column().unwrap().0 - 1] = proposed;
+    }
+    assert_eq!(case_of(&lines.join("\n")).unwrap().nodes, 7);
+}

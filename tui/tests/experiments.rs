@@ -1,0 +1,125 @@
+//! A protocol's name with options, and the corrections of guessed commands.
+
+use std::path::Path;
+use std::process::Output;
+
+use crate::support::{err, has, out, program, scratch};
+
+fn orrery(folder: &Path, arguments: &str) -> Output {
+    program().current_dir(folder).args(shlex::split(arguments).unwrap()).output().unwrap()
+}
+
+#[test]
+fn the_experiments_of_the_readme_pass_and_fit_the_screen() {
+    let folder = scratch("readme-experiments");
+    let readme = include_str!("../../README.md");
+    for name in ["raft", "paxos", "gossip", "2pc"] {
+        let line =
+            readme.lines().find(|it| it.starts_with(&format!("orrery run {name} -"))).expect(name);
+        let text = out(&orrery(&folder, &line["orrery".len()..]));
+        assert!(text.contains("\npass  ") && text.contains("\n  progress: "), "{text}");
+        assert!(!text.contains("left out"), "{text}");
+        assert!(text.lines().count() <= 22 && text.lines().all(|it| it.len() <= 80), "{text}");
+    }
+}
+
+#[test]
+fn a_wrong_guess_gets_the_whole_command() {
+    let folder = scratch("guesses");
+    for (guess, right) in [
+        ("raft -n 5 --kill master", "run raft --nodes 5 --crash leader"),
+        ("simulate rfat --time 30 --partition 2s-5s", "run raft --duration 30s --partition 2s..5s"),
+        (
+            "run raft --pre-vote --heartbeet=10ms",
+            "run raft --set pre_vote=true --set heartbeat=10ms",
+        ),
+        ("run 2pc --crash 2 --at 1s --seeds 5", "sweep 2pc --crash n2@1s --seeds 0..5"),
+        ("run swim --drop 10 --latency 5-9ms", "run swim --loss 10% --latency 5ms..9ms"),
+        ("run raft --crash n1@5s --restart 1s", "run raft --crash n1@5s --restart +1s"),
+        ("run swim --nodes 4,8", "compare swim --vary nodes=4,8"),
+        ("run raft --disable-no-op --fsync 5ms", "run raft --set no_op=false --set disk.sync=5ms"),
+        ("explore paxos --crash", "explore paxos --crashes 1"),
+        ("export paxos --format mermaid", "export mermaid paxos"),
+        ("new scenario paxos mine", "new scenario mine --protocol paxos"),
+    ] {
+        let output = orrery(&folder, guess);
+        let message = err(&output).replace('\'', "");
+        assert_eq!(output.status.code(), Some(2), "{guess}");
+        assert!(message.trim_end().ends_with(right), "{guess}: {message}");
+    }
+    let message = err(&orrery(&folder, "run gossip --colour red"));
+    assert!(has(&message, "`--colour` is left out") && has(&message, "`distribute`"), "{message}");
+    let message = err(&orrery(&folder, "run raft --no-fsync"));
+    assert!(has(&message, "planted bug R") && has(&message, "run raft --bug R"), "{message}");
+}
+
+#[test]
+fn each_fault_begins_and_ends_at_its_time() {
+    let folder = scratch("timed-faults");
+    for (option, first, second) in [
+        ("--pause n1@1s..2s", "n1 is paused", "n1 resumes"),
+        ("--wipe n1@1s..2s", "n1 loses its disk", "n1 restarts"),
+        ("--crash n1@1s --restart +1s", "n1 crashes", "n1 restarts"),
+        ("--loss 10%@1s..2s", "A fault hits all messages: 10% lost", "A fault ends"),
+        ("--latency 9ms@1s..2s", "A fault hits all messages: delayed", "A fault ends"),
+    ] {
+        let text = out(&orrery(&folder, &format!("run swim --duration 3s {option}")));
+        assert!(text.contains(&format!("1.00s  {first}")), "{text}");
+        assert!(text.contains(&format!("2.00s  {second}")), "{text}");
+    }
+}
+
+#[test]
+fn a_sweep_draws_faults_unless_some_are_given_and_counts_blocked_runs() {
+    let folder = scratch("swept-names");
+    let random = out(&orrery(&folder, "sweep two-phase-commit --seeds 0..30"));
+    assert!(
+        random.contains("faults    partition") && random.contains("0 of 30 runs ended blocked"),
+        "{random}"
+    );
+    let given = out(&orrery(&folder, "sweep 2pc --seeds 0..5 --crash coordinator"));
+    assert!(given.starts_with("as expected") && !given.contains("faults    partition"), "{given}");
+    assert!(given.ends_with("5 of 5 runs ended blocked (first: seed 0)\n"), "{given}");
+}
+
+#[test]
+fn a_new_file_and_a_recording_hold_the_options() {
+    let folder = scratch("kept-options");
+    let options = "2pc --nodes 4 --duration 2s --crash --clock n2:2x --seed 5";
+    let story = |arguments: &str| {
+        let text = out(&orrery(&folder, arguments));
+        text.lines().skip(1).take_while(|it| !it.contains("step it")).collect::<Vec<_>>().join("\n")
+    };
+    let typed = story(&format!("run {options} --record r.orrery"));
+    assert!(typed.contains("The clock of n2 runs 100% fast"), "{typed}");
+    assert!(orrery(&folder, "replay r.orrery").status.success());
+    assert!(orrery(&folder, &format!("new scenario {options}")).status.success());
+    assert_eq!(story("run 2pc.toml"), typed);
+}
+
+#[test]
+fn the_report_says_what_did_not_happen() {
+    let folder = scratch("nothing-happened");
+    let idle = "format = 1\nprotocol = 'paxos'\nnodes = 3\nstop_at = '100ms'\n";
+    std::fs::write(folder.join("a.toml"), idle).unwrap();
+    let text = out(&orrery(&folder, "run a.toml"));
+    let line = text.lines().skip_while(|it| !it.contains("nothing happened")).nth(1).expect(&text);
+    std::fs::write(folder.join("a.toml"), format!("{line}\n{idle}")).unwrap();
+    let text = out(&orrery(&folder, "run a.toml"));
+    assert!(text.contains("is chosen") && !text.contains("not checked"), "{text}");
+
+    let text = out(&orrery(&folder, "run raft --duration 2s --crash candidate@1s"));
+    assert!(text.contains("a crash never happened"), "{text}");
+    assert!(err(&orrery(&folder, "run ping")).contains("introductory scenario, ping/hello"));
+}
+
+#[test]
+fn after_an_intervention_the_base_tells_the_run() {
+    let folder = scratch("intervened");
+    let plan = "format = 1\nplan = [{ at = '105ms', crash = 'n1' }]\n";
+    std::fs::write(folder.join("p.toml"), plan).unwrap();
+    let output = orrery(&folder, "run paxos/first-decree --plan p.toml");
+    let text = out(&output);
+    assert!(output.status.success() && text.contains("n3 learns that blue is chosen"), "{text}");
+    assert!(text.contains("not checked: the scenario's goals"), "{text}");
+}
