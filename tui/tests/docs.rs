@@ -163,7 +163,8 @@ fn the_pictures_are_current_small_and_used() {
     for (mark, file) in pages().iter().flat_map(|page| pictures(page)) {
         let (picture, name) = (printed(&mark) + "\n", file.display());
         assert!(picture.starts_with("<svg "), "{mark} prints no picture");
-        assert!(picture.len() < 64_000, "{name} is too large: choose fewer events");
+        let limit = if mark.contains("export animation") { 320_000 } else { 64_000 };
+        assert!(picture.len() < limit, "{name} is too large: choose fewer events");
         if must_update() {
             std::fs::write(&file, &picture).unwrap();
         }

@@ -44,9 +44,27 @@ impl Row {
         }
     }
 
+    /// What the title of a fault says in brackets, such as the length of a clock's jump.
+    #[doc(hidden)]
+    pub fn fault_detail(&self) -> Option<&str> {
+        self.title.split_once(" (")?.1.strip_suffix(')')
+    }
+
+    /// The rate that a fault gives to a clock, in parts per billion.
+    #[doc(hidden)]
+    pub fn clock_rate(&self) -> Option<i64> {
+        self.fault_detail()?.split_once(" ppb")?.0.parse().ok()
+    }
+
     /// The title of the event in which a timer fires.
     pub(crate) fn timer_title(timer: &str) -> String {
         format!("{TIMER}{timer}")
+    }
+
+    /// The timer that fires in it.
+    #[doc(hidden)]
+    pub fn timer(&self) -> Option<&str> {
+        self.title.strip_prefix(TIMER).filter(|_| self.kind == RowKind::Timer)
     }
 
     /// Whether it is the output of a program in real time, which reaches the engine as a timer.

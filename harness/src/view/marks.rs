@@ -44,6 +44,21 @@ pub enum MarkKind {
     Panic,
 }
 
+/// How much news an event brings.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum News {
+    /// It repeats an earlier one, or is a sync.
+    Routine,
+    /// It is none of the others.
+    Ordinary,
+    /// Its node reports a note.
+    Note,
+    /// An operation of a client ends.
+    EndOfOperation,
+}
+
 /// The word of an action, such as `crash`, in one byte.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FaultWord(u8);

@@ -8,6 +8,7 @@ mod network;
 pub mod play;
 pub mod progress;
 pub mod recording;
+mod safety;
 pub mod scan;
 pub mod session;
 pub mod standing;

@@ -18,8 +18,9 @@ use crate::run::properties::PropertyResult;
 use crate::run::report::Report;
 use crate::run::runner::Runner;
 use crate::view::figure::{Curve, Figure};
-use crate::view::marks::Mark;
+use crate::view::marks::{Mark, News};
 use crate::view::play::FreePlay;
+use crate::view::safety;
 use crate::view::scan::Scanner;
 use crate::view::standing::Stall;
 
@@ -61,6 +62,12 @@ pub trait Session {
     #[doc(hidden)]
     fn has_sentences(&self) -> bool {
         self.case().is_some_and(|case| !case.narration.is_empty())
+    }
+
+    /// How much news an event brings.
+    #[doc(hidden)]
+    fn news(&self, _event: u64) -> News {
+        News::Ordinary
     }
 
     /// The same case in free play, before its first event; `None` if it cannot be repeated. Its notes are told at every
@@ -109,6 +116,30 @@ pub trait Session {
 
     /// The kind of each of a node's [timers](NodeView::timers), by which an intervention fires it. Empty if they are unknown.
     fn timer_kinds(&self, _node: NodeId) -> &[&'static str] {
+        &[]
+    }
+
+    /// The event that has set each of a node's [timers](NodeView::timers). Empty if they are unknown.
+    #[doc(hidden)]
+    fn timer_causes(&self, _node: NodeId) -> &[u64] {
+        &[]
+    }
+
+    /// How much too fast a node's clock runs at the cursor, in parts per billion.
+    #[doc(hidden)]
+    fn clock_rate(&self, _node: NodeId) -> i64 {
+        0
+    }
+
+    /// The results of the invariants and of the checks of the history, up to the cursor. An incomplete run is checked for this.
+    #[doc(hidden)]
+    fn safety(&self) -> Vec<PropertyResult> {
+        safety::at(self.cursor(), self.properties(), self.report().violation.as_ref())
+    }
+
+    /// The events of the printed counterexample, in order. Empty if there is no violation, or if the run is too long to trace at once.
+    #[doc(hidden)]
+    fn counterexample(&self) -> &[u64] {
         &[]
     }
 

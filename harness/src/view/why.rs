@@ -84,6 +84,17 @@ pub fn grounds(session: &dyn Session, event: u64) -> BTreeMap<u64, &str> {
     grounds
 }
 
+/// The facts of the run's failure without their citations, each with the last event that it cites.
+#[doc(hidden)]
+pub fn facts(session: &dyn Session) -> Vec<(String, Option<u64>)> {
+    let facts = session.report().violation.iter().flat_map(|failure| failure.plain_facts());
+    let split = |fact: &String| {
+        let cited = Citations::events(fact, &|micros| handled_at(session, micros));
+        (Citations::split(fact).0, cited.into_iter().max())
+    };
+    facts.map(split).collect()
+}
+
 /// The events in this microsecond in which a node takes part, each with that node.
 fn handled_at(session: &dyn Session, micros: u64) -> Vec<(u64, NodeId)> {
     let marks = session.marks();

@@ -48,6 +48,10 @@ pub(super) fn sketch(server: &Server) -> Sketch {
             let stage = stage(index, commit_index.0, last_applied.0);
             Some(Slot::new(text, Tone::Series(entry.term.0), stage))
         })
+        .stretches(log.base_index().0 + 1, |index| {
+            let term = log.get(Index(index))?.term.0;
+            Some(Slot::new(term, Tone::Series(term), stage(index, commit_index.0, last_applied.0)))
+        })
         .curve("committed", Combine::Highest, commit_index.0)
         .curve("leaders", Combine::Sum, server.is_leader())
 }

@@ -216,6 +216,8 @@ pub struct Sketch {
     pub box_legend: Option<&'static str>,
     /// More text for boxes of its first strip, by their numbers.
     pub details: BTreeMap<u64, String>,
+    /// The boxes that its first strip leaves out, as stretches of equal ones. The newest comes first.
+    pub stretches: Vec<(Range<u64>, Slot)>,
     /// The states of its links to other nodes.
     pub links: Vec<(NodeId, Cell)>,
     /// Its side of a partition, counted from 1. The figure sets it, because a node cannot know it.
@@ -255,6 +257,29 @@ impl Sketch {
         let first = numbers.start.max(numbers.end.saturating_sub(MOST as u64));
         let slots = (first..numbers.end).map(slot).collect();
         self.strips.push(Strip { name: name.to_string(), first, slots });
+        self
+    }
+
+    /// Summarizes the boxes from the number `first` on that the first [strip](Self::strip) leaves out. Call it after `strip`.
+    ///
+    /// The ends of stretches are found by bisection, so equal boxes must be neighbours, as the terms of a log are.
+    pub fn stretches(mut self, first: u64, slot: impl Fn(u64) -> Option<Slot>) -> Self {
+        let mut end = self.strips.first().map_or(first, |strip| strip.first);
+        while end > first && self.stretches.len() < MOST {
+            let last = slot(end - 1);
+            let mut low = first;
+            let mut start = end - 1;
+            while low < start {
+                let middle = low.midpoint(start);
+                if slot(middle) == last {
+                    start = middle;
+                } else {
+                    low = middle + 1;
+                }
+            }
+            self.stretches.extend(last.map(|last| (start..end, last)));
+            end = start;
+        }
         self
     }
 

@@ -174,6 +174,11 @@ impl<T: Clone + Ord> Timers<T> {
             .iter()
             .filter_map(|a| a.deadline.map(|deadline| (a.timer.clone(), deadline, a.due)))
     }
+
+    /// The events that have set the armed timers, in the same order.
+    pub(crate) fn causes(&self) -> impl Iterator<Item = u64> {
+        self.armed.iter().filter(|armed| armed.deadline.is_some()).map(|armed| armed.set_by)
+    }
 }
 
 #[cfg(test)]

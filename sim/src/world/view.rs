@@ -162,6 +162,12 @@ impl<N: Node> World<N> {
         self.nodes[id.index()].timers.armed().map(|(timer, _, due)| (timer, due))
     }
 
+    /// The number of the event that has set each of a node's [timers](Self::timers).
+    pub fn timer_causes(&self, id: NodeId) -> impl Iterator<Item = u64> {
+        self.stage_access.note_unsupported("armed timers");
+        self.nodes[id.index()].timers.causes()
+    }
+
     /// Whether a sync in the foreground holds back what a node does next.
     pub(crate) fn is_blocked_by_sync(&self, id: NodeId) -> bool {
         self.read_slot(id).blocking_sync.is_some()

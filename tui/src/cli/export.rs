@@ -7,7 +7,9 @@ use std::sync::LazyLock;
 use clap::builder::PossibleValue;
 use orrery_harness::Session;
 
-use crate::export::{ExportError, Format, export as file_of, press_all, screenshot, sequence};
+use crate::export::{
+    ExportError, Format, animation, export as file_of, press_all, screenshot, sequence,
+};
 use crate::ui::Place;
 use crate::ui::model::{Model, Settings};
 
@@ -22,12 +24,17 @@ pub(super) enum Kind {
     Format(Format),
     Sequence,
     Screenshot,
+    Animation,
 }
 
 impl clap::ValueEnum for Kind {
     fn value_variants<'a>() -> &'a [Self] {
         static ALL: LazyLock<Vec<Kind>> = LazyLock::new(|| {
-            [&Format::ALL.map(Kind::Format)[..], &[Kind::Sequence, Kind::Screenshot]].concat()
+            [
+                &Format::ALL.map(Kind::Format)[..],
+                &[Kind::Sequence, Kind::Screenshot, Kind::Animation],
+            ]
+            .concat()
         });
         &ALL
     }
@@ -36,6 +43,7 @@ impl clap::ValueEnum for Kind {
         let (name, summary) = match self {
             Self::Format(format) => format.name_and_summary(),
             Self::Sequence => ("sequence", "A sequence diagram as SVG, as wide as a page"),
+            Self::Animation => ("animation", "The story view while it plays, as an animated SVG"),
             Self::Screenshot => {
                 ("screenshot", "The debugger's screen after the last event, as SVG")
             }
@@ -58,7 +66,8 @@ pub(super) fn export(cli: &Cli, arguments: &Export, output: &mut Output) -> Resu
         let problem = "this is a Rust test already: `cargo test` saves its failures, and `ORRERY_SEED=7 cargo test` runs one seed";
         return Err(CliError::Input(problem.into()));
     }
-    if matches!(arguments.format, Kind::Format(Format::Screen) | Kind::Screenshot) {
+    if matches!(arguments.format, Kind::Format(Format::Screen) | Kind::Screenshot | Kind::Animation)
+    {
         super::tui::name_scenario(cli, &mut model);
         model.follow_narration();
     }
@@ -109,6 +118,7 @@ fn file(
     Ok(match arguments.format {
         Kind::Format(format) => file_of(&mut model, format, Some(range))?,
         Kind::Sequence => sequence::export(model.session_mut(), range, &arguments.hide)?,
+        Kind::Animation => animation::export(&mut model, range).map_err(CliError::Input)?,
         Kind::Screenshot => screenshot::export(&mut model),
     })
 }

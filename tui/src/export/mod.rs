@@ -3,6 +3,8 @@
 //! Everything is created from a [`Session`], so live runs, forks and recordings can be exported in the same way. The
 //! documentation of each format says what it leaves out. Everything else is either written completely or refused.
 
+#[cfg(feature = "cli")]
+pub(crate) mod animation;
 mod asciicast;
 mod changes;
 mod dot;

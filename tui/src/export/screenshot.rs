@@ -1,6 +1,6 @@
 //! The debugger's screen as SVG, in the colours of a dark terminal.
 
-use ratatui::buffer::{Cell, CellWidth as _};
+use ratatui::buffer::{Buffer, Cell, CellWidth as _};
 use ratatui::style::{Color, Modifier};
 
 use super::escaped;
@@ -36,10 +36,15 @@ const NAMED: [(Color, u32); 16] = [
 
 /// The screen at the cursor.
 pub(crate) fn export(model: &mut Model) -> String {
-    let buffer = painted(model, SIZE);
+    let [grounds, texts] = layers(&painted(model, SIZE));
+    file(SIZE, &format!("{}\n{}", grounds.join("\n"), texts.join("\n")))
+}
+
+/// The elements of a screen: its backgrounds, and the texts above them.
+pub(super) fn layers(buffer: &Buffer) -> [Vec<String>; 2] {
     let (mut grounds, mut texts) = (Vec::new(), Vec::new());
-    for line in 0..SIZE.1 {
-        let cells: Vec<(u16, &Cell)> = written(&buffer, line).collect();
+    for line in 0..buffer.area.height {
+        let cells: Vec<(u16, &Cell)> = written(buffer, line).collect();
         let y = MARGIN + line * LINE;
         for run in cells.chunk_by(|one, other| colours(one.1).1 == colours(other.1).1) {
             let ((x, width), (_, ground)) = (extent(run), colours(run[0].1));
@@ -53,13 +58,17 @@ pub(crate) fn export(model: &mut Model) -> String {
             cells.chunk_by(|one, other| joins(one.1, other.1)).filter_map(|run| text(run, y)),
         );
     }
-    let (width, height) = (SIZE.0 * COLUMN + 2 * MARGIN, SIZE.1 * LINE + 2 * MARGIN);
+    [grounds, texts]
+}
+
+/// The file for a screen of this size.
+pub(super) fn file((columns, lines): (u16, u16), elements: &str) -> String {
+    let width = columns * COLUMN + 2 * MARGIN;
+    let height = lines * LINE + 2 * MARGIN;
     format!(
         "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 {width} {height}' width='{width}' height='{height}' xml:space='preserve'>\n\
          <style>text{{font-family:Menlo,'DejaVu Sans Mono',Consolas,monospace;font-size:15px;white-space:pre}}</style>\n\
-         <rect width='100%' height='100%' rx='8' fill='#{GROUND:06x}'/>\n{}\n{}\n</svg>\n",
-        grounds.join("\n"),
-        texts.join("\n")
+         <rect width='100%' height='100%' rx='8' fill='#{GROUND:06x}'/>\n{elements}\n</svg>\n"
     )
 }
 

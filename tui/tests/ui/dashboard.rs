@@ -209,6 +209,6 @@ fn a_failure_opens_on_its_violation_and_comes_back() {
     assert_eq!(opened, [458, 555].map(|seed| format!("raft/chaos@{seed}+bug=R2~23e562e6")));
     let frames = console.1;
     assert!(frames.iter().any(|frame| frame.contains("opening raft/chaos@458")));
-    assert!(frames.iter().any(|frame| frame.contains("event 48/")), "{}", frames.join("\n"));
+    assert!(frames.iter().any(|frame| frame.contains("✗ Violated: ")), "{}", frames.join("\n"));
     assert!(frames.last().unwrap().contains("the scenario is another by now"));
 }

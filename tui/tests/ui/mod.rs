@@ -14,6 +14,7 @@ mod runs;
 mod screens;
 mod shortcuts;
 mod stories;
+mod story_lanes;
 mod story_view;
 mod support;
 mod travel;

@@ -14,14 +14,15 @@ use super::support::screens::{draw, keys, screen};
 
 const SIZE: (u16, u16) = (80, 24);
 
-fn story(name: &str, bugs: &[&str]) -> Model {
+pub(super) fn story(name: &str, bugs: &[&str]) -> Model {
     let mut model = opened(name, &[], bugs);
     model.choose_first_view(None);
     model
 }
 
+/// A text without its blanks, and without the lanes beside it.
 fn letters(text: &str) -> String {
-    text.split_whitespace().collect()
+    text.chars().filter(|sign| !sign.is_whitespace() && !"│┊╳‖".contains(*sign)).collect()
 }
 
 /// Presses Enter through the first `events` of a scenario. Returns the number of presses, and those without a new, whole sentence.
@@ -35,12 +36,12 @@ fn read_through(name: &str, events: u64) -> (usize, Vec<String>) {
     let mut defects = vec![];
     let mut presses = 0;
     let mut last = String::new();
-    while model.landmark(true).is_some_and(|event| event <= events) {
+    while let Some(event) = model.landmark(true).filter(|event| *event <= events) {
         let before = model.cursor();
         keys(model, "<Enter>");
         assert!(model.cursor() > before, "{name}");
         presses += 1;
-        let sentence = model.told(model.cursor()).unwrap_or_default();
+        let sentence = model.told(event).unwrap_or_default();
         let is_shown = letters(&screen(model, SIZE)).contains(&letters(&format!("»{sentence}")));
         if sentence.is_empty() || sentence == last || !is_shown {
             defects.push(format!("{name} #{}: {sentence}", model.cursor()));
@@ -74,18 +75,19 @@ fn each_press_of_enter_brings_a_new_sentence_in_every_narrated_scenario() {
 }
 
 #[test]
-fn a_story_opens_first_but_a_failure_opens_the_debugger() {
+fn a_story_opens_first_but_an_event_opens_the_debugger() {
     let model = &mut story("raft/figure-8", &[]);
     assert_shows(model, &["Figure 8:", "n5  follower", "Enter next", "Tab debugger", "q quit"]);
     keys(model, "<Tab>");
     assert_shows(model, &["Space-time", "P story", "q quit"]);
     keys(model, "P");
     assert!(model.is_projecting());
-    for (name, start) in [("raft/figure-8", Some(Place::Violation)), ("election/bully-chaos", None)]
+    for (start, is_story) in
+        [(None, true), (Some(Place::Violation), true), (Some(Place::Event(9)), false)]
     {
-        let mut model = opened(name, &[], &[]);
+        let mut model = opened("election/bully-chaos", &[], &[]);
         model.choose_first_view(start);
-        assert!(!model.is_projecting());
+        assert_eq!(model.is_projecting(), is_story);
     }
 }
 

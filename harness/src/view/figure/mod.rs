@@ -7,7 +7,9 @@ pub mod circle;
 mod crowd;
 mod curves;
 pub(super) mod derived;
+mod folded;
 mod grid;
+mod strips;
 mod table;
 mod unrolled;
 
@@ -68,6 +70,25 @@ pub struct Layout<'a> {
     pub focus: Option<NodeId>,
     /// The chart beside the figure.
     pub chart: Option<Chart<'a>>,
+}
+
+/// What a figure must show, if it has no room for everything.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Emphasis {
+    /// The nodes that keep their rows.
+    pub nodes: Vec<NodeId>,
+    /// The headings of the columns that get their room first.
+    pub columns: Vec<String>,
+    /// The headings of the columns that stand last, in this order.
+    pub last_columns: &'static [&'static str],
+    /// The numbers of the boxes that are not folded.
+    pub boxes: Vec<u64>,
+    /// Whether the figure may spend lines on the wall of a partition and on the first difference of logs.
+    pub has_captions: bool,
+    /// The words on that wall.
+    pub wall: String,
 }
 
 impl Layout<'_> {
@@ -188,6 +209,12 @@ impl Figure {
 
     /// Like [`grid`](Self::grid). If not all nodes have a row, the `wanted` ones do.
     pub fn grid_with(&self, layout: &Layout<'_>, wanted: &[NodeId]) -> Grid {
+        self.emphasized(layout, &Emphasis { nodes: wanted.to_vec(), ..Emphasis::default() })
+    }
+
+    /// Like [`grid`](Self::grid), with the `wanted` parts.
+    #[doc(hidden)]
+    pub fn emphasized(&self, layout: &Layout<'_>, wanted: &Emphasis) -> Grid {
         let mut grid = self.rows(layout, wanted);
         let spare = |grid: &Grid| layout.width.saturating_sub(grid.width() + GAP);
         let reserved = self.chart_width(layout);
@@ -203,7 +230,7 @@ impl Figure {
                 grid.put_below(1, circle);
             } else if layout.width < table::NARROW
                 && RING <= self.nodes.len()
-                && let Some(line) = unrolled::grid(self, layout, wanted)
+                && let Some(line) = unrolled::grid(self, layout, &wanted.nodes)
             {
                 return line;
             } else if circle.is_ring
@@ -239,16 +266,18 @@ impl Figure {
 
     /// The crowd and the table, without ring, graph and chart.
     pub fn nodes_grid(&self, layout: &Layout<'_>) -> Grid {
-        self.rows(layout, &[])
+        self.rows(layout, &Emphasis::default())
     }
 
-    fn rows(&self, layout: &Layout<'_>, wanted: &[NodeId]) -> Grid {
+    fn rows(&self, layout: &Layout<'_>, wanted: &Emphasis) -> Grid {
         if !self.is_crowd() {
             return table::grid(self, layout, wanted);
         }
         if self.fits_table(layout) {
             let mut grid = table::grid(self, layout, wanted);
-            let free = layout.height.saturating_sub(grid.height());
+            // The walls already show the sides, so dots would add nothing.
+            let free =
+                if wanted.has_captions { 0 } else { layout.height.saturating_sub(grid.height()) };
             grid.put_below(0, crowd::summary(self, layout, free));
             return grid;
         }

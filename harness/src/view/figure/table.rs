@@ -1,16 +1,17 @@
 //! The forms with one row per node: columns, strips and the matrix.
 
 use std::collections::BTreeMap;
-use std::ops::Range;
 use std::rc::Rc;
 
 use unicode_width::UnicodeWidthStr;
 
 use orrery_sim::NodeId;
-use orrery_sim::figure::{Cell, Slot, Stage, Strip, Tone};
+use orrery_sim::figure::{Cell, Slot, Stage, Tone};
 
-use super::grid::{Grid, Shape, Span, clipped};
-use super::{Figure, Layout, NodeFigure};
+use super::folded::Logs;
+use super::grid::{Grid, Span, clipped};
+use super::strips::{border, boxed};
+use super::{Emphasis, Figure, Layout, NodeFigure};
 
 /// The fewest lines that are worth a table.
 pub(super) const LOWEST: usize = 5;
@@ -19,26 +20,25 @@ const GAP: usize = 2;
 /// The widest cell of a column.
 const CELL: usize = 40;
 /// The widest content of a box, and the widest cell of the matrix.
-const BOX: usize = 10;
+pub(super) const BOX: usize = 10;
 /// The columns that the first strip or the matrix keeps, however many other columns there are.
 const RESERVED: usize = 36;
 /// The same for a strip with details, which fill any room.
 const RESERVED_WITH_DETAILS: usize = 24;
-/// The number of boxes that the details of later ones may not push out of a strip.
-const KEPT: usize = 8;
-/// The fewest columns that are worth a clipped detail.
-const CLIPPED: usize = 6;
 /// A table with fewer columns than this is narrow.
 pub(super) const NARROW: usize = 90;
 
 /// The visible rows.
-struct Table<'a> {
-    rows: &'a [Rc<NodeFigure>],
+pub(super) struct Table<'a> {
+    pub(super) rows: &'a [Rc<NodeFigure>],
     /// The nodes of the whole figure.
     all: &'a [Rc<NodeFigure>],
     /// The fewest columns of a name, so that the tables of all groups begin alike.
     name_width: usize,
-    layout: &'a Layout<'a>,
+    pub(super) layout: &'a Layout<'a>,
+    pub(super) emphasis: &'a Emphasis,
+    /// Whether the rows are sorted by their sides of a partition, with walls between them.
+    has_walls: bool,
 }
 
 /// A part that shows as much as its width allows.
@@ -48,23 +48,26 @@ enum Wide<'a> {
     Matrix(&'a str),
 }
 
-/// The boxes of all nodes that have one number.
-struct BoxColumn {
-    number: u64,
-    /// The width between their borders.
-    inner: usize,
-    has_details: bool,
-}
-
-pub(super) fn grid(figure: &Figure, layout: &Layout<'_>, wanted: &[NodeId]) -> Grid {
+pub(super) fn grid(figure: &Figure, layout: &Layout<'_>, emphasis: &Emphasis) -> Grid {
     // Each group has other fields, and so a table of its own.
     let groups = figure.nodes.chunk_by(|one, other| one.sketch.group == other.sketch.group);
     let name_width =
         figure.nodes.iter().filter_map(|node| node.sketch.name.as_ref()).map(String::len).max();
     let mut grid = Grid::default();
     for nodes in groups {
+        let mut rows = visible(nodes, layout, &emphasis.nodes);
+        let sides = distinct(rows.iter().map(|node| node.sketch.side)).len();
+        let has_walls = emphasis.has_captions
+            && name_width.is_none()
+            && sides > 1
+            && rows.len() + sides <= layout.height;
+        if has_walls {
+            rows.sort_by_key(|node| node.sketch.side);
+        }
         let table = Table {
-            rows: &visible(nodes, layout, wanted),
+            rows: &rows,
+            emphasis,
+            has_walls,
             all: &figure.nodes,
             name_width: name_width.unwrap_or(0),
             layout,
@@ -86,30 +89,21 @@ pub(super) fn grid(figure: &Figure, layout: &Layout<'_>, wanted: &[NodeId]) -> G
 fn laid_out(table: &Table<'_>, nodes: usize) -> Grid {
     let layout = table.layout;
     let wides = table.wides();
-    let most = if table.box_legend().is_some() { RESERVED_WITH_DETAILS } else { RESERVED };
+    let is_short = table.box_legend().is_some() || table.emphasis.has_captions && table.has_logs();
+    let most = if is_short { RESERVED_WITH_DETAILS } else { RESERVED };
     let reserved =
         wides.first().map_or(0, |wide| GAP + table.wide(*wide, most.min(layout.width / 2)).width());
-    // On a narrow screen, the columns move together to make room for the sides of a partition.
-    let gap = if table.has_sides() && layout.width < NARROW { 1 } else { GAP };
-    let mut band = table.names();
-    let mut left_out = vec![];
-    for (heading, column) in table.columns() {
-        if band.width() + gap + column.width() + reserved <= layout.width {
-            band.put_beside(gap, column);
-        } else {
-            left_out.push(heading);
-        }
-    }
+    let (mut band, left_out) = table.fitting_columns(layout.width.saturating_sub(reserved));
     let mut grid = Grid::default();
     for (place, wide) in wides.iter().enumerate() {
         let spare = |band: &Grid| layout.width.saturating_sub(band.width() + GAP);
         if 0 < place && spare(&band) < table.wide(*wide, RESERVED).width() {
-            grid.put_below(1, std::mem::replace(&mut band, table.names()));
+            grid.put_below(1, table.with_walls(std::mem::replace(&mut band, table.names())));
         }
         let share = (spare(&band) / (wides.len() - place)).max(RESERVED).min(spare(&band));
         band.put_beside(GAP, table.wide(*wide, share));
     }
-    grid.put_below(1, band);
+    grid.put_below(1, table.with_walls(band));
     grid.put_below(0, table.legend(nodes, &left_out));
     grid
 }
@@ -173,6 +167,61 @@ impl Table<'_> {
         grid
     }
 
+    /// The names with the columns that fit into `width`, and the headings of the others.
+    fn fitting_columns(&self, width: usize) -> (Grid, Vec<&str>) {
+        let mut band = self.names();
+        let mut columns = self.columns();
+        columns.sort_by_key(|(heading, _)| {
+            self.emphasis.last_columns.iter().position(|it| it == heading)
+        });
+        let needed: usize = columns.iter().map(|(_, column)| GAP + column.width()).sum();
+        // On a narrow screen, the columns move together to make room for sides, clocks and timers.
+        let is_tight =
+            self.has_sides() || self.emphasis.has_captions && band.width() + needed > width;
+        let gap = if is_tight && self.layout.width < NARROW { 1 } else { GAP };
+
+        let wanted = &self.emphasis.columns;
+        let mut ranked: Vec<_> = columns.iter().collect();
+        ranked.sort_by_key(|(heading, _)| {
+            wanted.iter().position(|it| it == heading).unwrap_or(wanted.len())
+        });
+        let mut used = band.width();
+        let mut left_out = vec![];
+        for (heading, column) in ranked {
+            if used + gap + column.width() <= width {
+                used += gap + column.width();
+            } else {
+                left_out.push(*heading);
+            }
+        }
+        for (heading, column) in columns {
+            if !left_out.contains(&heading) {
+                band.put_beside(gap, column);
+            }
+        }
+        (band, left_out)
+    }
+
+    fn with_walls(&self, mut band: Grid) -> Grid {
+        if !self.has_walls {
+            return band;
+        }
+        let words = format!(" {} ", self.emphasis.wall);
+        let brick = if self.layout.is_ascii { "X" } else { "╳" };
+        let half = brick.repeat((band.width().saturating_sub(words.width()) / 2).max(2));
+        let wall = clipped(&format!("{half}{words}{half}"), self.layout.width);
+        for place in (1..self.rows.len()).rev() {
+            if self.rows[place].sketch.side != self.rows[place - 1].sketch.side {
+                band.lines.insert(place + 1, vec![Span::new(0, Tone::Warning, &wall)]);
+            }
+        }
+        band
+    }
+
+    fn has_logs(&self) -> bool {
+        matches!(self.wides().first(), Some(Wide::Strip(name)) if Logs::of(self, name).is_some())
+    }
+
     /// The side, the role, the declared columns, and one column for each label of edges.
     fn columns(&self) -> Vec<(&str, Grid)> {
         let mut columns = vec![];
@@ -216,7 +265,7 @@ impl Table<'_> {
     }
 
     /// Assigns a span to its node and part. It is marked if its `content` differs in the other figure.
-    fn placed<T: PartialEq>(
+    pub(super) fn placed<T: PartialEq>(
         &self,
         span: Span,
         node: &NodeFigure,
@@ -243,75 +292,8 @@ impl Table<'_> {
         }
     }
 
-    /// The last boxes of the strips with this name.
-    fn strips(&self, name: &str, width: usize) -> Grid {
-        let strips = || self.rows.iter().filter_map(|node| strip(node, name));
-        let end = strips().map(end_of).max().unwrap_or(0);
-        let start = strips().map(|strip| strip.first).min().unwrap_or(0);
-        let heading = Span::heading(0, clipped(name, width / 2));
-        let mut x = heading.end().max(end.to_string().len() + 2) + 1;
-        let shown = self.boxes(name, start..end, width.saturating_sub(x));
-        let first = end - shown.len() as u64;
-        let mut grid = Grid::default();
-        grid.put(0, heading);
-        for (node, y) in self.rows.iter().zip(1..) {
-            // The last box that is compacted or has no room.
-            let hidden =
-                strip(node, name).map_or(0, |shown| shown.first.max(first.min(end_of(shown))));
-            if 1 < hidden {
-                grid.put(y, Span::new(0, Tone::Faint, format!("..{}", hidden - 1)));
-            }
-        }
-        for BoxColumn { number, inner, has_details } in shown.into_iter().rev() {
-            grid.put(0, Span::new(x + 1, Tone::Faint, number.to_string()));
-            for (node, y) in self.rows.iter().zip(1..) {
-                let Some(filled) = shown_slot(node, name, number, has_details) else { continue };
-                let content = |node: &NodeFigure| slot(node, name, number).cloned();
-                grid.put(y, self.placed(boxed(x, &filled, inner), node, name, content));
-            }
-            x += inner + 2;
-        }
-        grid
-    }
-
-    /// The boxes that fit into `width`, the last one first. The last ones get their details first.
-    fn boxes(&self, name: &str, numbers: Range<u64>, width: usize) -> Vec<BoxColumn> {
-        let sized = |number: u64, has_details| {
-            let slots =
-                self.rows.iter().filter_map(|node| shown_slot(node, name, number, has_details));
-            let widest = slots.map(|slot| slot.cell.text.width()).max().unwrap_or(0);
-            let most = if has_details { 2 * BOX } else { BOX };
-            let inner = widest.clamp(1, most).max(number.to_string().len() - 1);
-            BoxColumn { number, inner, has_details }
-        };
-        let mut boxes: Vec<_> =
-            numbers.rev().take(width / 3).map(|number| sized(number, false)).collect();
-        let needed: usize = boxes.iter().take(KEPT).map(|column| column.inner + 2).sum();
-        // Even a narrow strip has room for the details of its last boxes.
-        let mut spare = width.saturating_sub(needed).max(width / 3);
-        for column in &mut boxes {
-            let wanted = sized(column.number, true).inner - column.inner;
-            let has_any = self.rows.iter().any(|node| detail(node, name, column.number).is_some());
-            if !has_any {
-                continue;
-            }
-            if spare < wanted.min(CLIPPED) {
-                break;
-            }
-            column.has_details = true;
-            column.inner += wanted.min(spare);
-            spare = spare.saturating_sub(wanted);
-        }
-        let mut used = 0;
-        boxes.retain(|column| {
-            used += column.inner + 2;
-            used <= width
-        });
-        boxes
-    }
-
     fn has_sides(&self) -> bool {
-        self.rows.iter().any(|node| node.sketch.side.is_some())
+        !self.has_walls && self.rows.iter().any(|node| node.sketch.side.is_some())
     }
 
     fn box_legend(&self) -> Option<&'static str> {
@@ -397,46 +379,6 @@ impl Table<'_> {
         }
         grid
     }
-}
-
-const fn border(stage: Stage) -> (char, char, &'static str) {
-    match stage {
-        Stage::Accepted => ('(', ')', "accepted"),
-        Stage::Committed => ('<', '>', "committed"),
-        Stage::Applied => ('[', ']', "committed and applied"),
-    }
-}
-
-fn boxed(x: usize, slot: &Slot, inner: usize) -> Span {
-    let (open, close, _) = border(slot.stage);
-    let text = clipped(&slot.cell.text, inner);
-    let text = format!("{open}{text}{}{close}", " ".repeat(inner.saturating_sub(text.width())));
-    Span { shape: Shape::Slot(slot.stage), ..Span::new(x, slot.cell.tone, text) }
-}
-
-fn strip<'a>(node: &'a NodeFigure, name: &str) -> Option<&'a Strip> {
-    node.sketch.strips.iter().find(|strip| strip.name == name)
-}
-
-fn end_of(strip: &Strip) -> u64 {
-    strip.first.saturating_add(strip.slots.len() as u64)
-}
-
-fn slot<'a>(node: &'a NodeFigure, name: &str, number: u64) -> Option<&'a Slot> {
-    let strip = strip(node, name)?;
-    strip.slots.get(number.checked_sub(strip.first)? as usize)?.as_ref()
-}
-
-fn detail<'a>(node: &'a NodeFigure, name: &str, number: u64) -> Option<&'a String> {
-    if node.sketch.strips.first()?.name == name { node.sketch.details.get(&number) } else { None }
-}
-
-fn shown_slot(node: &NodeFigure, name: &str, number: u64, has_details: bool) -> Option<Slot> {
-    let mut slot = slot(node, name, number)?.clone();
-    if has_details && let Some(detail) = detail(node, name, number) {
-        slot.cell.text = format!("{} {detail}", slot.cell.text);
-    }
-    Some(slot)
 }
 
 fn beliefs(node: &NodeFigure) -> &[(NodeId, Cell)] {

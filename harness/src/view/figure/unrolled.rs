@@ -4,7 +4,7 @@ use orrery_sim::NodeId;
 use orrery_sim::figure::{Cell, Tone};
 
 use super::grid::{Grid, Span, clipped};
-use super::{Figure, Layout, NodeFigure, crowd, table};
+use super::{Emphasis, Figure, Layout, NodeFigure, crowd, table};
 
 /// The columns for the headings of the lines.
 const LEFT: usize = 6;
@@ -45,6 +45,7 @@ pub(super) fn grid(figure: &Figure, layout: &Layout<'_>, wanted: &[NodeId]) -> O
     let used = grid.height().max(top + HOPS + 1) + 1;
     let height = layout.height.saturating_sub(used);
     if height >= table::LOWEST {
+        let wanted = Emphasis { nodes: wanted, ..Emphasis::default() };
         let rows = table::grid(figure, &Layout { height, ..*layout }, &wanted);
         grid.put_below(used - grid.height(), rows);
     }

@@ -12,9 +12,10 @@ mod rows;
 mod scene;
 mod trail;
 mod traveller;
+mod verdict;
 mod view;
 
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -34,8 +35,9 @@ use crate::run::replay_verdict::ReplayVerdict;
 use crate::run::report::Report;
 use crate::run::runner::Runner;
 use crate::view::figure::{Curve, Figure, Sampler};
-use crate::view::marks::Mark;
+use crate::view::marks::{Mark, News};
 use crate::view::play::FreePlay;
+use crate::view::safety::Interim;
 use crate::view::scan::{Scanner, Walker};
 use crate::view::session::{Header, Row, Session, SessionError, WorldView};
 use crate::view::standing::Stall;
@@ -68,6 +70,9 @@ pub struct LiveSession {
     /// The lack of progress at the end of the run.
     stall: Option<Stall>,
     properties: Vec<PropertyResult>,
+    /// The last check of a run that has no `properties` yet.
+    interim: RefCell<Option<Interim>>,
+    counterexample: OnceCell<Vec<u64>>,
     pub(crate) replay_verdict: Option<ReplayVerdict>,
     /// The first pass over the run, up to the last event made so far; `None` once it has reached the end.
     ahead: Option<Traveller>,
@@ -98,13 +103,15 @@ impl LiveSession {
     /// If the case cannot be run.
     pub fn new(definition: Arc<dyn Definition>, case: &Case) -> Result<Self, CaseError> {
         let runner = Runner::new(&*definition, case, &RunOptions::default())?;
-        Ok(Self::of(definition, case, runner))
+        Ok(Self::before(definition, case, Traveller::of(runner)))
     }
 
     /// Shows a run of `case` that has not begun.
     #[doc(hidden)]
     pub fn of(definition: Arc<dyn Definition>, case: &Case, runner: Runner) -> Self {
-        Self::before(definition, case, Traveller::of(runner))
+        // The case alone may give another run than this runner, so it cannot be traced.
+        let counterexample = OnceCell::from(vec![]);
+        Self { counterexample, ..Self::before(definition, case, Traveller::of(runner)) }
     }
 
     fn before(definition: Arc<dyn Definition>, case: &Case, first: Traveller) -> Self {
@@ -134,6 +141,8 @@ impl LiveSession {
             stall: None,
             report: first.runner.so_far(),
             properties: vec![],
+            interim: RefCell::default(),
+            counterexample: OnceCell::new(),
             replay_verdict: None,
             ahead: Some(first.clone()),
             current: first,
@@ -332,6 +341,29 @@ impl Session for LiveSession {
         self.scene.extras.timer_kinds.get(node.index()).map_or(&[], Vec::as_slice)
     }
 
+    fn timer_causes(&self, node: NodeId) -> &[u64] {
+        self.scene.extras.timer_causes.get(node.index()).map_or(&[], Vec::as_slice)
+    }
+
+    fn clock_rate(&self, node: NodeId) -> i64 {
+        self.scene.extras.clock_rates.get(node.index()).copied().unwrap_or(0)
+    }
+
+    fn news(&self, event: u64) -> News {
+        self.trail.news(event).unwrap_or(News::Ordinary)
+    }
+
+    fn safety(&self) -> Vec<PropertyResult> {
+        self.safety_at_cursor()
+    }
+
+    fn counterexample(&self) -> &[u64] {
+        if !self.is_complete() {
+            return &[];
+        }
+        self.counterexample.get_or_init(|| self.trace_failure().unwrap_or_default())
+    }
+
     fn had_no_effect(&self) -> bool {
         self.scene.extras.had_no_effect
     }
@@ -398,7 +430,7 @@ impl Session for LiveSession {
             let first = ahead.runner.world().node(NodeId(1));
             self.is_replayed |= first.is_some_and(Node::copies_by_replay);
             let step = ahead.runner.world().last();
-            self.trail.push(ahead.mark(&told), self.routine.includes(step));
+            self.trail.push(ahead.mark(&told), self.routine.news(step));
             if self.play.is_some() {
                 self.trail.trim();
                 self.case.stop_at = self.case.stop_at.max(step.time);

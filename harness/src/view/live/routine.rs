@@ -9,6 +9,8 @@ use orrery_sim::erased::AnyProtocol;
 use orrery_sim::step::{Event, Outcome, Step};
 use orrery_sim::{Digest, Kind, NodeId};
 
+use crate::view::marks::News;
+
 /// The most links and timers to remember.
 const REMEMBERED: usize = 16_384;
 
@@ -19,8 +21,20 @@ pub(super) struct Routine {
 }
 
 impl Routine {
-    /// Whether a traced step brings no news. It must see each step once, in order. After a fault, everything is new.
-    pub(super) fn includes(&mut self, step: &Step<AnyProtocol>) -> bool {
+    /// The news of a traced step. It must see each step once, in order. After a fault, everything is new.
+    pub(super) fn news(&mut self, step: &Step<AnyProtocol>) -> News {
+        if self.includes(step) {
+            News::Routine
+        } else if !step.ended.is_empty() {
+            News::EndOfOperation
+        } else if !step.notes.is_empty() {
+            News::Note
+        } else {
+            News::Ordinary
+        }
+    }
+
+    fn includes(&mut self, step: &Step<AnyProtocol>) -> bool {
         let is_write = |outcome: &_| matches!(outcome, Outcome::Done(Effect::Write(_)));
         self.repeats(step).unwrap_or(false)
             && step.notes.is_empty()

@@ -36,6 +36,10 @@ pub(super) struct Scene {
 pub(super) struct Extras {
     pub(super) remarks: Vec<String>,
     pub(super) timer_kinds: Vec<Vec<&'static str>>,
+    pub(super) timer_causes: Vec<Vec<u64>>,
+    pub(super) clock_rates: Vec<i64>,
+    /// The invariants that only the rest of the run can decide. Empty until somebody asks for them.
+    pub(super) undecided: OnceCell<Vec<String>>,
     pub(super) had_no_effect: bool,
 }
 
@@ -44,9 +48,13 @@ impl Extras {
         let world = run.runner.world();
         let kinds =
             |id| world.timers(id).map(|(timer, _)| AnyProtocol::kind(&timer).name).collect();
+        let nodes = || NodeId::all(world.node_count());
         Self {
             remarks: panics::catch(|| run.runner.remarks()).unwrap_or_default(),
-            timer_kinds: NodeId::all(world.node_count()).map(kinds).collect(),
+            timer_kinds: nodes().map(kinds).collect(),
+            timer_causes: nodes().map(|id| world.timer_causes(id).collect()).collect(),
+            clock_rates: nodes().map(|id| world.clock_state(id).ppb()).collect(),
+            undecided: OnceCell::new(),
             had_no_effect: matches!(&world.last().event, Event::Deed(done) if !done.changed),
         }
     }

@@ -3,19 +3,19 @@
 use orrery_sim::Sequence;
 
 use crate::run::report::Report;
-use crate::view::marks::Mark;
+use crate::view::marks::{Mark, News};
 
 /// The number of events that free play keeps at least.
 const KEPT: usize = 50_000;
 /// The number of events that it forgets at a time.
 const BATCH: usize = 10_000;
 
-/// The marks of the events after `oldest`, and whether each is routine.
+/// The marks of the events after `oldest`, and the news of each.
 #[derive(Clone, Default)]
 pub(super) struct Trail {
     pub(super) oldest: u64,
     pub(super) marks: Sequence<Mark>,
-    routine: Sequence<bool>,
+    news: Sequence<News>,
 }
 
 impl Trail {
@@ -27,21 +27,25 @@ impl Trail {
         self.marks.get(self.place(event)?)
     }
 
+    pub(super) fn news(&self, event: u64) -> Option<News> {
+        self.news.get(self.place(event)?).copied()
+    }
+
     pub(super) fn is_routine(&self, event: u64) -> bool {
-        self.place(event).and_then(|place| self.routine.get(place)) == Some(&true)
+        self.news(event) == Some(News::Routine)
             && self.mark(event).is_some_and(|mark| !mark.is_landmark() && !mark.loses())
     }
 
-    pub(super) fn push(&mut self, mark: Mark, is_routine: bool) {
+    pub(super) fn push(&mut self, mark: Mark, news: News) {
         self.marks.push(mark);
-        self.routine.push(is_routine);
+        self.news.push(news);
     }
 
     /// Removes the events after `event`.
     pub(super) fn truncate(&mut self, event: u64) {
         self.oldest = self.oldest.min(event);
         self.marks.truncate((event - self.oldest) as usize);
-        self.routine.truncate(self.marks.len());
+        self.news.truncate(self.marks.len());
     }
 
     /// Forgets the oldest events, if there are too many.
@@ -49,7 +53,7 @@ impl Trail {
         if KEPT + BATCH <= self.marks.len() {
             self.oldest += BATCH as u64;
             self.marks = self.marks.iter().skip(BATCH).copied().collect();
-            self.routine = self.routine.iter().skip(BATCH).copied().collect();
+            self.news = self.news.iter().skip(BATCH).copied().collect();
         }
     }
 

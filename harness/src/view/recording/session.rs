@@ -318,6 +318,14 @@ impl Session for RecordedSession {
         self.twin().map_or(&[], Session::remarks)
     }
 
+    fn timer_causes(&self, node: orrery_sim::NodeId) -> &[u64] {
+        self.twin().map_or(&[], |twin| twin.timer_causes(node))
+    }
+
+    fn clock_rate(&self, node: orrery_sim::NodeId) -> i64 {
+        self.twin().map_or(0, |twin| twin.clock_rate(node))
+    }
+
     fn use_labels(&mut self, has_labels: bool) {
         self.has_labels = has_labels;
     }

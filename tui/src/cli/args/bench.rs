@@ -9,7 +9,7 @@ pub(in crate::cli) struct Bench {
     /// What to measure
     #[arg(value_enum, default_value_t = Measured::All)]
     pub workload: Measured,
-    /// The size: how many messages are delivered; for `seek` the events of the run; for `mc-...` the size of the model
+    /// The size: how many messages are delivered; for `seek` and `story` the events of the run; for `mc-...` the size of the model
     #[arg(default_value = "1_000_000", value_parser = count)]
     pub messages: u64,
     /// The seed of all random values
@@ -41,6 +41,8 @@ pub(in crate::cli) enum Measured {
     Idle,
     /// A cursor goes back and forth in a run of MESSAGES events: the cost of the debugger's jumps
     Seek,
+    /// Enter is pressed all over a run of MESSAGES events: the delay and the frames of the story view
+    Story,
     /// A client asks the program of --command for echoes: the cost of a call to a process
     Process,
     /// All states of two-phase commit as a specification, with MESSAGES resource managers

@@ -4,6 +4,7 @@ mod meter;
 mod process;
 mod seek;
 mod states;
+mod story;
 
 use orrery_harness::workloads::{Prepared, Workload, idle};
 
@@ -39,6 +40,7 @@ pub(super) fn bench(cli: &Cli, arguments: &Bench, output: &mut Output) -> Result
         Measured::Mc2pcActor => output.line(states::count(Counted::TwoPhaseNodes, size)?)?,
         Measured::McPaxos => output.line(states::count(Counted::Paxos, size)?)?,
         Measured::Process => process::calls(cli, arguments, output)?,
+        Measured::Story => story::story(&cli.registry, arguments, output)?,
         Measured::Seek => seek::seek(&cli.registry, arguments, output)?,
     }
     Ok(Exit::AsExpected)

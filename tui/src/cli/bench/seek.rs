@@ -35,16 +35,16 @@ const EVENTS_PER_MOVE: u64 = 25;
 const MIB: u64 = 1 << 20;
 
 /// Sorted times of one kind, in nanoseconds.
-struct Times(Vec<u64>);
+pub(super) struct Times(Vec<u64>);
 
 impl Times {
-    fn new(mut times: Vec<u64>) -> Self {
+    pub(super) fn new(mut times: Vec<u64>) -> Self {
         times.sort_unstable();
         Self(times)
     }
 
     /// The time that `hundredths` percent of the measurements do not exceed, in milliseconds.
-    fn quantile(&self, hundredths: usize) -> String {
+    pub(super) fn quantile(&self, hundredths: usize) -> String {
         let place = (self.0.len().saturating_sub(1)) * hundredths / 100;
         decimal(self.0.get(place).copied().unwrap_or(0) / 1_000, 3)
     }
@@ -104,15 +104,24 @@ pub(super) fn seek(
     Ok(())
 }
 
-fn measure(registry: &Registry, arguments: &Bench) -> Result<Measured, CliError> {
-    let scenario = Scenario::from_text("bench/seek", SCENARIO)?;
+/// The long run before its first event, with these further lines in its scenario.
+pub(super) fn begin(
+    registry: &Registry,
+    arguments: &Bench,
+    more: &str,
+) -> Result<Box<dyn Session>, CliError> {
+    let scenario = Scenario::from_text("bench/seek", &[more, SCENARIO].concat())?;
     let mut case = scenario.case(registry, Some(arguments.seed), &[], &[])?;
     case.event_budget = arguments.messages;
     let subject = registry.get(&case.protocol).ok_or_else(|| {
         CliError::Input(format!("the protocol `{}` is not registered", case.protocol))
     })?;
+    Ok(subject.begin(&case)?)
+}
+
+fn measure(registry: &Registry, arguments: &Bench) -> Result<Measured, CliError> {
+    let mut session = begin(registry, arguments, "")?;
     let (memory, started) = (resident_bytes(), clock_ns());
-    let mut session = subject.begin(&case)?;
     while session.advance(BIT) {}
     let pass_ns = clock_ns() - started;
     let mut dice = Dice(arguments.seed);

@@ -168,14 +168,25 @@ impl LessonApp {
             Some((_, stop)) => stop.event,
             None => self.lesson.task_start(),
         };
+        self.choose_view();
         self.travel(event);
         // The figure is empty until the nodes have started.
         if event == 0 && self.told().is_some() {
             self.model.go_to_started();
         }
         self.model.point_at(self.lesson.lesson.points(place));
-        let pane = self.told().and_then(|(step, _)| step.pane.clone());
-        let pane = pane.unwrap_or_else(|| String::from("figure"));
+    }
+
+    /// A step is told in the story view, unless it names a pane. The task needs the debugger's single events.
+    fn choose_view(&mut self) {
+        let pane = match self.told() {
+            Some((step, _)) if step.pane.is_some() || !self.model.prefers_debugger() => {
+                step.pane.clone()
+            }
+            _ => Some(String::from("figure")),
+        };
+        let Some(pane) = pane else { return self.model.project() };
+        self.model.is_zoomed = false;
         if let Ok(action) = format!("pane-{pane}").parse() {
             self.model.act(action);
         }
@@ -187,7 +198,12 @@ impl LessonApp {
         while self.model.last() < event && !self.model.session().is_complete() {
             self.model.make(event - self.model.last());
         }
-        self.model.go(event);
+        let event = event.min(self.model.last());
+        if self.model.is_projecting() && event > self.model.cursor() {
+            self.model.tell(event);
+        } else {
+            self.model.go(event);
+        }
     }
 
     /// Returns from runs with interventions to the run of the lesson.
@@ -433,6 +449,10 @@ impl App for LessonApp {
             let (run, _) = pane::places(Rect::new(0, 0, width, height));
             return self.model.act(Action::Resize(run.width, run.height));
         }
+        // A digit answers a question that is already on the screen.
+        if self.model.skip_animation(&action) && !matches!(action, Action::Type(_)) {
+            return None;
+        }
         let is_loop =
             matches!(action, Action::Tick | Action::Leave | Action::Suspend | Action::Redraw);
         if !is_loop && self.model.context() == Context::Run {
@@ -479,6 +499,10 @@ impl App for LessonApp {
 
     fn is_playing(&self) -> bool {
         self.model.is_playing()
+    }
+
+    fn allow_animation(&mut self) {
+        self.model.allow_animation();
     }
 
     fn puzzle(&mut self, key: Key) {

@@ -2,11 +2,18 @@
 
 use std::ops::RangeInclusive;
 
+use orrery_harness::marks::News;
 use orrery_harness::session::Session;
 use orrery_harness::{Mark, MarkKind, NodeChange};
-use orrery_sim::plan::Version;
+use orrery_sim::plan::{ActionKind, Version};
 use orrery_sim::step::Arrival;
 use orrery_sim::{NodeId, Sequence, SimTime};
+
+/// A round has one message for each node, and at least this many. A run without sentences stops at a note after half a round,
+/// and otherwise after two rounds.
+const ROUND: usize = 4;
+/// With more nodes, a change of role is no reason to stop.
+const FEW_NODES: usize = 16;
 
 /// The state of a node's lane.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,6 +47,13 @@ pub struct Index {
     by_node: Vec<Vec<u64>>,
     landmarks: Vec<u64>,
     narrated: Vec<u64>,
+    /// Where the story of a run without sentences stops, and the messages since the last of these events.
+    stops: Vec<u64>,
+    untold_messages: usize,
+    /// The events that can close or open links.
+    link_changes: Vec<u64>,
+    /// For each node, the events at which a message has changed its role.
+    conversions: Vec<Vec<u64>>,
     /// For each event, from 0, the first event that it caused; 0 if there is none.
     first_effect: Vec<u64>,
     /// For each event, from 0, the next event with the same cause; 0 if there is none.
@@ -60,6 +74,7 @@ impl Index {
         let mut index = Self {
             oldest: session.oldest(),
             by_node: vec![Vec::new(); nodes],
+            conversions: vec![Vec::new(); nodes],
             lanes: vec![Vec::new(); nodes],
             lines: vec![DiagramLine { event: session.oldest(), is_lost: false }],
             line_of: vec![0],
@@ -91,6 +106,8 @@ impl Index {
             if session.is_routine(number) {
                 let open = self.routine.pop_if(|stretch| stretch.end() + 1 == number);
                 self.routine.push(open.map_or(number, |stretch| *stretch.start())..=number);
+            } else {
+                self.add_news(number, mark, session.news(number));
             }
         }
         if session.is_complete() {
@@ -122,11 +139,60 @@ impl Index {
                 .map(|(n, _)| n)
         });
         // When its mark was added, the violation was not known yet.
-        if let Some(event) = self.violation
-            && let Err(place) = self.landmarks.binary_search(&event)
-        {
-            self.landmarks.insert(place, event);
+        for events in [&mut self.landmarks, &mut self.stops] {
+            if let Some(event) = self.violation
+                && let Err(place) = events.binary_search(&event)
+            {
+                events.insert(place, event);
+            }
         }
+    }
+
+    fn add_news(&mut self, number: u64, mark: &Mark, news: News) {
+        use ActionKind::{Calm, Cut, Flap, Heal};
+        let nodes = self.by_node.len();
+        let round = nodes.max(ROUND);
+        let mut is_stop = news == News::EndOfOperation
+            || news == News::Note && self.untold_messages >= round / 2
+            || mark.is_narrated()
+            || mark.is_landmark() && (nodes <= FEW_NODES || mark.has_begun_to_lead());
+        match mark.kind {
+            MarkKind::Fault(word) => {
+                is_stop = is_story_fault(mark);
+                if matches!(word.kind(), Some(Cut | Flap | Heal | Calm)) {
+                    self.link_changes.push(number);
+                }
+            }
+            MarkKind::Arrive(Arrival::Handled) => {
+                self.untold_messages += 1;
+                is_stop |= self.untold_messages >= 2 * round;
+                if mark.has_new_role()
+                    && let Some(own) = mark.node.and_then(|id| self.conversions.get_mut(id.index()))
+                {
+                    own.push(number);
+                }
+            }
+            _ => {}
+        }
+        if is_stop {
+            self.stops.push(number);
+            self.untold_messages = 0;
+        }
+    }
+
+    /// Where the story of a run without sentences stops: at faults, new roles and responses, and after some messages.
+    pub(in crate::ui) fn stops(&self) -> &[u64] {
+        &self.stops
+    }
+
+    /// The events up to `event` that can have closed or opened links.
+    pub(in crate::ui) fn link_changes(&self, event: u64) -> &[u64] {
+        &self.link_changes[..self.link_changes.partition_point(|number| *number <= event)]
+    }
+
+    /// The last event before `event` at which a message has changed the role of `node`.
+    pub(in crate::ui) fn conversion_before(&self, node: NodeId, event: u64) -> Option<u64> {
+        before(self.conversions.get(node.index())?, event)
     }
 
     fn add(&mut self, number: u64, mark: &Mark) {
@@ -233,6 +299,13 @@ impl Index {
             .and_then(|last| changes.get(last))
             .map_or(Lane::Unborn, |(_, lane)| *lane)
     }
+}
+
+/// Whether an event is a fault or a repair, and does not only bring about or postpone another event.
+pub(in crate::ui) fn is_story_fault(mark: &Mark) -> bool {
+    use ActionKind::{Delay, Deliver, Reseed};
+    let MarkKind::Fault(word) = mark.kind else { return false };
+    word.traits().is_told && !matches!(word.kind(), Some(Deliver | Delay | Reseed))
 }
 
 /// The new state of the lane of the event's node, if the event changes it.

@@ -62,13 +62,21 @@ impl Model {
         Some(event)
     }
 
+    /// The story view stops at its sentences, unless the user has chosen one kind.
+    pub(in crate::ui) fn landmarks_in_use(&self) -> Landmarks {
+        match self.landmarks {
+            Landmarks::All if self.is_projecting() => Landmarks::Told,
+            chosen => chosen,
+        }
+    }
+
     fn landmark_from(&self, here: u64, is_forward: bool) -> Option<u64> {
         let index = self.index();
-        match (self.landmarks, is_forward) {
+        match (self.landmarks_in_use(), is_forward) {
             (Landmarks::All, true) => index.landmark_after(here),
             (Landmarks::All, false) => index.landmark_before(here),
-            (Landmarks::Told, true) => self.told_events().find(|event| *event > here),
-            (Landmarks::Told, false) => self.told_events().rfind(|event| *event < here),
+            (Landmarks::Told, true) => self.told_within(here + 1..u64::MAX).next(),
+            (Landmarks::Told, false) => self.told_within(0..here).next_back(),
             (kind, true) => (here + 1..=self.last()).find(|event| self.is_one_of(kind, *event)),
             (kind, false) => (1..here).rev().find(|event| self.is_one_of(kind, *event)),
         }

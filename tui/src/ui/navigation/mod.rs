@@ -3,6 +3,7 @@
 pub mod find;
 pub mod index;
 pub mod landmarks;
+pub(super) mod passage;
 pub mod place;
 mod repeats;
 mod sentences;

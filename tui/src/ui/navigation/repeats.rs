@@ -35,20 +35,27 @@ impl Model {
     }
 
     /// Whether the next landmark says the same as this one about another node.
-    pub(in crate::ui) fn is_repeated(&self, event: u64) -> bool {
-        let Some((node, rest)) = self.subject_and_rest(event) else { return false };
-        let next = self.index().landmark_after(event).and_then(|next| self.subject_and_rest(next));
-        next.is_some_and(|(next_node, next_rest)| next_node != node && next_rest == rest)
+    pub(crate) fn is_repeated(&self, event: u64) -> bool {
+        let Some(next) = self.index().landmark_after(event) else { return false };
+        // The marks decide most cases, and cost less than rows.
+        let subjects = self.subject(event).zip(self.subject(next));
+        if subjects.is_none_or(|(one, other)| one == other) || self.follows_counterexample() {
+            return false;
+        }
+        let Some((_, rest)) = self.subject_and_rest(event) else { return false };
+        self.subject_and_rest(next).is_some_and(|(_, next_rest)| next_rest == rest)
     }
 
-    /// Splits a sentence that begins with the node of its event. Only reactions to messages are merged: timers can repeat for ever.
-    fn subject_and_rest(&self, event: u64) -> Option<(NodeId, String)> {
+    /// The node of a narrated event. Only reactions to messages are merged: timers can repeat for ever.
+    fn subject(&self, event: u64) -> Option<NodeId> {
         let mark = self.mark(event)?;
         let is_reaction = matches!(mark.kind, MarkKind::Arrive(_) | MarkKind::Synced);
-        if !is_reaction || !mark.is_narrated() || mark.is_violation() {
-            return None;
-        }
-        let node = mark.node?;
+        mark.node.filter(|_| is_reaction && mark.is_narrated() && !mark.is_violation())
+    }
+
+    /// Splits a sentence that begins with the node of its event.
+    fn subject_and_rest(&self, event: u64) -> Option<(NodeId, String)> {
+        let node = self.subject(event)?;
         let sentence = self.row(event)?.narration.join("; ");
         Some((node, sentence.strip_prefix(&format!("{node} "))?.to_string()))
     }

@@ -1,34 +1,73 @@
 //! The story of a run: its narration, and sentences for what the scenario could not foresee.
 
-use orrery_harness::report::Failure;
+use std::ops::Range;
+
+use orrery_harness::report::{Failure, FailureKind};
 use orrery_harness::session::{Row, RowKind};
 use orrery_harness::standing::Standing;
 use orrery_harness::{Mark, MarkKind};
 use orrery_sim::plan::{Action as Intervention, ActionKind};
 use orrery_sim::step::Arrival;
 
+use super::place::Place;
+use crate::ui::panes::story::labels;
 use crate::ui::state::model::Model;
 
 impl Model {
     /// Whether the scenario has notes.
     pub(in crate::ui) fn is_narrated(&self) -> bool {
+        let is_recorded = self.session().recorded().is_some();
         self.session().has_sentences()
+            || is_recorded && self.index().narrated_by(u64::MAX).is_some()
     }
 
-    /// Whether the story has a sentence for an event.
+    /// Whether the story stops at the events of the counterexample, because no script tells this failure.
+    pub(in crate::ui) fn follows_counterexample(&self) -> bool {
+        let is_found = self.session().case().is_some_and(|case| case.only_interventions)
+            || self.source().is_some_and(|source| source.scenario.saved_failure().is_some());
+        self.is_projecting()
+            && (is_found || !self.is_narrated())
+            && !self.session().counterexample().is_empty()
+    }
+
+    /// The events at which the story stops, if the scenario's notes do not decide that.
+    fn unscripted_stops(&self) -> Option<&[u64]> {
+        if self.follows_counterexample() {
+            return Some(self.session().counterexample());
+        }
+        (!self.is_narrated()).then(|| self.index().stops())
+    }
+
+    /// Whether the story stops at an event.
     pub(in crate::ui) fn is_told(&self, event: u64) -> bool {
-        let Some(mark) = self.mark(event) else { return false };
-        mark.is_narrated()
-            || self.index().violation() == Some(event)
-            || self.story_end() == Some(event)
-            || self.is_unforeseen(event, mark)
+        self.told_within(event..event + 1).next().is_some()
     }
 
-    /// The events with a sentence, in order.
-    pub(in crate::ui) fn told_events(&self) -> impl DoubleEndedIterator<Item = u64> {
-        let landmarks = self.index().landmarks();
-        let end = self.story_end().filter(|end| landmarks.last() != Some(end));
-        landmarks.iter().copied().chain(end).filter(|event| self.is_told(*event))
+    /// Those of these events at which the story stops, in order.
+    pub(crate) fn told_within(&self, events: Range<u64>) -> impl DoubleEndedIterator<Item = u64> {
+        let stops = self.unscripted_stops();
+        let candidates = stops.unwrap_or(self.index().landmarks());
+        let place = |event: u64| candidates.partition_point(|candidate| *candidate < event);
+        let end = self.story_end().filter(|end| *end > 0 && events.contains(end));
+        let candidates = &candidates[place(events.start)..place(end.unwrap_or(events.end))];
+        let is_told = move |event: &u64| {
+            self.mark(*event).is_some_and(|mark| {
+                stops.is_some()
+                    || mark.is_narrated()
+                    || self.index().violation() == Some(*event)
+                    || self.is_unforeseen(*event, mark)
+            })
+        };
+        candidates.iter().copied().filter(is_told).chain(end)
+    }
+
+    /// The event of a violation of safety, if the cursor has reached it.
+    pub(in crate::ui) fn reached_violation(&self) -> Option<u64> {
+        let failure = self.session().report().violation.as_ref()?;
+        if failure.is_goal() || failure.kind() == FailureKind::Undecided {
+            return None;
+        }
+        self.resolve(Place::Violation).ok().filter(|event| *event <= self.cursor())
     }
 
     fn story_end(&self) -> Option<u64> {
@@ -61,6 +100,8 @@ impl Model {
             parts.extend(self.sentence(event));
         } else if self.is_unforeseen(event, mark) {
             parts.push(self.unforeseen(&*self.row(event)?));
+        } else if self.unscripted_stops().is_some() && self.is_told(event) {
+            parts.extend(labels::sentence(self, &*self.row(event)?));
         }
         let report = self.session().report();
         if let Some(failure) = &report.violation
@@ -84,18 +125,14 @@ impl Model {
     }
 
     fn unforeseen(&self, row: &Row) -> String {
-        let node = row.node.map(|node| node.to_string()).unwrap_or_default();
         let done = self.session().case().map_or(&[][..], |case| &case.interventions);
         let action = done.iter().find(|item| item.behind() == Some(row.number - 1));
-        let sentence = match (action.map(|item| &item.action), &row.kind, &row.new_role) {
-            (Some(Intervention::Deliver(_) | Intervention::Fire { .. }), ..) => self.forced_by(row),
-            (Some(Intervention::Drop(message)), ..) => {
+        let sentence = match action.map(|item| &item.action) {
+            Some(Intervention::Deliver(_) | Intervention::Fire { .. }) => self.forced_by(row),
+            Some(Intervention::Drop(message)) => {
                 Some(format!("The network loses a message from {} to {}", message.from, message.to))
             }
-            (_, RowKind::Fault { word: "crash", .. }, _) => Some(format!("{node} crashes")),
-            (_, RowKind::Fault { word: "restart", .. }, _) => Some(format!("{node} restarts")),
-            (.., Some(role)) => Some(format!("{node} is now {role}")),
-            _ => None,
+            _ => labels::sentence(self, row),
         };
         let source = if action.is_some() { "Your change" } else { "The scenario's plan" };
         sentence.unwrap_or_else(|| format!("{source}: {}", row.title))

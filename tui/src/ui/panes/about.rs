@@ -9,6 +9,17 @@ use crate::ui::state::model::Model;
 
 use super::words;
 
+/// Whether the scenario has a description or settings.
+pub(super) fn has_text(model: &Model) -> bool {
+    let is_described = model.source().is_some_and(|it| !it.scenario.about().trim().is_empty());
+    is_described || !model.named_settings().is_empty()
+}
+
+/// Whether the debugger shows them, because the user has done nothing yet.
+pub(in crate::ui) fn is_opening(model: &Model) -> bool {
+    model.drawing.is_opening && has_text(model)
+}
+
 /// The text with which the debugger opens.
 pub(super) fn opening(model: &Model, width: usize) -> Vec<Line> {
     let settings = model.named_settings();

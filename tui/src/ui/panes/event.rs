@@ -26,9 +26,8 @@ const TRIES_WITHIN: u64 = 8_000;
 
 /// The text of the pane.
 pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
-    if model.drawing.is_opening
-        || model.cursor() == 0 && model.source().is_some() && !model.is_hiding()
-    {
+    let is_at_start = model.drawing.is_opening || model.cursor() == 0 && !model.is_hiding();
+    if is_at_start && super::about::has_text(model) {
         return super::about::opening(model, width);
     }
     if width < TWO_COLUMNS {

@@ -5,6 +5,7 @@ use ratatui::layout::Rect;
 
 use orrery_harness::figure::{Grid, Layout, Shape, Span};
 use orrery_harness::standing::lasting_faults;
+use orrery_sim::NodeId;
 
 use crate::ui::input::action::Pane;
 use crate::ui::navigation::landmarks::Landmarks;
@@ -13,7 +14,7 @@ use crate::ui::render::text::{Line, Pen};
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
 
-use super::{story, words};
+use super::words;
 
 /// The fewest lines for the narration.
 const CAPTION: usize = 2;
@@ -26,7 +27,7 @@ pub fn height(model: &Model, width: usize, height: usize) -> usize {
     let room = height.saturating_sub(caption);
     // Heading and legend come and go. The pane keeps its size.
     let table = (model.session().header().nodes as usize + 2).min(room);
-    grid(model, width, room, true).height().max(table) + caption
+    grid(model, width, room).height().max(table) + caption
 }
 
 /// Why the run makes no progress at the cursor.
@@ -54,9 +55,8 @@ fn wrapped_caption(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
 }
 
 fn caption_height(model: &Model, width: usize, height: usize) -> usize {
-    let is_narrated = model.is_narrated()
-        || model.index().narrated_by(u64::MAX).is_some()
-        || model.branches.here().marks.values().any(|note| !note.is_empty());
+    let is_narrated =
+        model.is_narrated() || model.branches.here().marks.values().any(|note| !note.is_empty());
     if !is_narrated && stall(model).is_none() {
         return model.session().remarks().len().min(height.saturating_sub(LOWEST));
     }
@@ -65,44 +65,44 @@ fn caption_height(model: &Model, width: usize, height: usize) -> usize {
 }
 
 /// The faults that last at the cursor follow the title. There they take no line from the figure.
-pub(super) fn with_faults(mut title: Line, model: &Model) -> Line {
+fn with_faults(mut title: Line, model: &Model) -> Line {
     for fault in lasting_faults(model.session().view()) {
         title.add(Tone::Fault, format!("{fault}. "));
     }
     title
 }
 
-pub(super) fn grid(model: &Model, width: usize, height: usize, has_chart: bool) -> Grid {
+fn grid(model: &Model, width: usize, height: usize) -> Grid {
     let view = model.session().view();
     let figure = model.session().figure().annotated(view);
     let before = model.drawing.before.clone().map(|before| before.annotated(view));
-    let narrated =
-        model.index().narrated_by(model.cursor()).and_then(|event| model.mark(event)?.node);
-    let pointed =
-        model.drawing.pointed.iter().filter_map(|part| part.split(' ').next()?.parse().ok());
-    let wanted: Vec<_> = pointed.chain(narrated).collect();
     // In free play, the table needs the room as its logs grow.
     let is_wanted = !model.is_free_play() || figure.is_crowd() || model.drawing.curve.is_some();
     let layout = Layout {
         width,
         height,
         is_ascii: model.settings.is_ascii,
-        against: if model.is_projecting() && story::is_opening(model) {
-            None
-        } else {
-            before.as_ref()
-        },
+        against: before.as_ref(),
         focus: Some(model.selected),
-        chart: model.chart(&figure).filter(|_| has_chart && is_wanted),
+        chart: model.chart(&figure).filter(|_| is_wanted),
     };
-    figure.grid_with(&layout, &wanted)
+    figure.grid_with(&layout, &wanted_nodes(model))
+}
+
+/// The nodes that a lesson points at, and that of the last sentence.
+pub(super) fn wanted_nodes(model: &Model) -> Vec<NodeId> {
+    let narrated =
+        model.index().narrated_by(model.cursor()).and_then(|event| model.mark(event)?.node);
+    let pointed =
+        model.drawing.pointed.iter().filter_map(|part| part.split(' ').next()?.parse().ok());
+    pointed.chain(narrated).collect()
 }
 
 /// Draws the pane with its frame.
 pub fn draw(model: &Model, theme: &Theme, title: Line, area: Rect, buffer: &mut Buffer) {
     let [width, height] = inner_size(area);
     let room = height.saturating_sub(caption_height(model, width, height));
-    let mut grid = grid(model, width, room, true);
+    let mut grid = grid(model, width, room);
     let offset = model.scroll[Pane::Figure.index()].min(grid.height().saturating_sub(room));
     let position = frame::position(offset, room, grid.height());
     let title = with_faults(title, model);
@@ -122,7 +122,7 @@ pub fn draw(model: &Model, theme: &Theme, title: Line, area: Rect, buffer: &mut 
 }
 
 /// The column of the first box, or 0 if there is none.
-pub(super) fn first_box(grid: &Grid) -> usize {
+fn first_box(grid: &Grid) -> usize {
     let is_box = |span: &&Span| span.node.is_some() && matches!(span.shape, Shape::Slot(_));
     grid.lines.iter().flatten().filter(is_box).map(|span| span.x).min().unwrap_or(0)
 }

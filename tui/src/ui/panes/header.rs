@@ -12,6 +12,7 @@ use crate::ui::state::free_play::END_KEYS;
 use crate::ui::state::model::{Model, SPEEDS, Weight};
 use crate::ui::state::shortcuts::Shortcut;
 
+use super::story::safety;
 use super::words;
 
 /// Draws the first line, with as many details as fit.
@@ -49,10 +50,18 @@ fn story_line(model: &Model, theme: &Theme, width: usize) -> Line {
         right.add(Tone::Key, format!("  {}", play_words(model, theme, false)));
     }
     // The verdict would give the story away.
-    let end = model.index().violation().unwrap_or(model.last());
-    if model.is_free_play() || model.is_hiding() || model.cursor() >= end {
-        right = right.then(Tone::Plain, "  ").and(outcome(model, theme, Wording::Shortest));
-    }
+    let is_at_end = model.cursor() == model.last() && model.session().is_complete();
+    let has_verdict = if model.is_free_play() {
+        model.session().stall().is_some()
+    } else {
+        is_at_end && !model.is_hiding()
+    };
+    let standing = if model.is_solved || has_verdict && model.reached_violation().is_none() {
+        outcome(model, theme, Wording::Shortest)
+    } else {
+        safety::headline(model, theme)
+    };
+    right = right.then(Tone::Plain, "  ").and(standing).then(Tone::Plain, " ");
     let title = model.source().map(|source| source.scenario.title_with(&source.overrides));
     let room = width.saturating_sub(right.width() + 1);
     let title = Line::of(Tone::Title, format!(" {}", title.as_ref().unwrap_or(&header.title)));
@@ -142,8 +151,10 @@ fn outcome(model: &Model, theme: &Theme, wording: Wording) -> Line {
         return line;
     }
     let (sign, tone, ending) = words::ending(session, theme);
-    // The scenario expects nothing of a run that the user has changed.
-    let is_changed = model.branches.here().origin.is_some() || !model.changed_settings().is_empty();
+    // The scenario expects nothing of a run that the user has changed, or has planted a bug in.
+    let is_changed = model.branches.here().origin.is_some()
+        || !session.header().bugs.is_empty()
+        || !model.changed_settings().is_empty();
     let expected = if report.as_expected || is_changed || !is_short { "" } else { " (unexpected)" };
     line.add(Tone::Plain, if is_full { "the run ends: " } else { "" });
     line.add(tone, format!("{sign} {ending}{expected}"));

@@ -28,9 +28,10 @@ const FIRST: [(Action, &str); 10] = [
 ];
 
 /// The keys that differ in the story view.
-const STORY: [(&str, &str); 7] = [
-    ("Enter Right", "the next sentence; the figure underlines what has changed"),
+const STORY: [(&str, &str); 8] = [
+    ("Enter Right", "the next sentence, after the events that cause it; a second press skips them"),
     ("[ Left", "the sentence before"),
+    ("Space", "play sentence after sentence"),
     ("Tab", "the debugger, also for later runs; P leads back"),
     ("E", "ask whether something can happen from here"),
     ("Up Down", "free play: choose a message or a timer for Enter"),

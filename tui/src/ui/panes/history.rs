@@ -1,8 +1,11 @@
 //! The result of the run, and the operations of clients up to the cursor.
 
+use std::ops::Range;
+
 use orrery_harness::properties::{PropertyKind, PropertyStatus};
 use orrery_harness::report::{Failure, GoalReport};
 use orrery_harness::session::OperationView;
+use orrery_sim::SimTime;
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::ui::input::action::Action;
@@ -113,6 +116,8 @@ pub(super) fn verdict(model: &Model, theme: &Theme) -> Line {
         String::from(", with your changes")
     } else if report.as_expected {
         String::from(", as the scenario expects")
+    } else if !model.session().header().bugs.is_empty() {
+        String::from(", with the planted bug")
     } else {
         format!(", but the scenario expects {}", report.expected)
     };
@@ -203,7 +208,10 @@ fn operations(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
         line.add(tone, clip(&ending, ended, theme.signs.ellipsis));
         if NARROWEST_BAR <= bar {
             line = line.pad_to(asked + ended + 4);
-            line.add(Tone::Message, span(operation, model, theme, bar));
+            line.add(
+                Tone::Message,
+                span(operation, SimTime::ZERO..model.session().view().time, theme, bar),
+            );
         }
         lines.push(line);
     }
@@ -225,11 +233,18 @@ fn texts(operation: &OperationView, theme: &Theme) -> (String, String) {
     (format!("{} {}", operation.id, operation.asked), ending)
 }
 
-/// When an operation was open, on a bar as long as the run so far.
-fn span(operation: &OperationView, model: &Model, theme: &Theme, width: usize) -> String {
-    let now = model.session().view().time.as_nanos().max(1);
+/// When an operation was open, on a bar that stands for these `times`.
+pub(super) fn span(
+    operation: &OperationView,
+    times: Range<SimTime>,
+    theme: &Theme,
+    width: usize,
+) -> String {
+    let length = u128::from(times.end.since(times.start).as_nanos().max(1));
     let last = width.saturating_sub(1);
-    let place = |nanos: u64| (u128::from(nanos) * last as u128 / u128::from(now)) as usize;
+    let place = |nanos: u64| {
+        (u128::from(nanos.saturating_sub(times.start.as_nanos())) * last as u128 / length) as usize
+    };
     let [start, within, end, open] = theme.signs.span;
     let from = place(operation.invoked.as_nanos()).min(last.saturating_sub(1));
     let to = operation.ended.map_or(last, |ended| place(ended.as_nanos()).min(last));

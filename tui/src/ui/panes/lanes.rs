@@ -150,7 +150,7 @@ impl<'a> Strip<'a> {
         if let RowKind::Fault { word, pairs } = &row.kind
             && FaultWord::of(word).kind() == Some(ActionKind::Cut)
         {
-            self.draw_cut(pairs);
+            self.draw_cut(pairs, Tone::Fault);
         }
         if let Some(node) = row.node.or(row_receiver(row)) {
             let (tone, sign) = self.sign_of(row);
@@ -160,11 +160,37 @@ impl<'a> Strip<'a> {
 
     /// Draws the messages sent at `row` that the network lost.
     pub fn draw_lost(&mut self, row: &Row) {
-        for sent in row.sent.iter().filter(|sent| sent.is_lost) {
+        let lost = || row.sent.iter().filter(|sent| sent.is_lost);
+        for sent in lost() {
             let way = (Tone::Lost, self.theme.signs.wire_lost);
             self.draw_way(sent.message.from, sent.message.to, way);
+        }
+        // A longer way must not cover the end of a shorter one.
+        for sent in lost() {
             self.put_node(sent.message.to, Tone::Lost, self.theme.signs.lost);
         }
+    }
+
+    /// Draws a message that has come so many thousandths of its way.
+    pub(super) fn draw_flight(&mut self, from: NodeId, to: NodeId, progress: usize) {
+        let (Some(start), Some(end)) = (self.lanes.column(from), self.lanes.column(to)) else {
+            return;
+        };
+        if start == end {
+            return;
+        }
+        let signs = &self.theme.signs;
+        let empty = self.cells.clone();
+        self.draw_way(from, to, (Tone::Message, signs.wire));
+        let length = 1 + (start.abs_diff(end) - 1) * progress / 1_000;
+        let (tip, head) = if start < end {
+            (start + length, signs.head_right)
+        } else {
+            (start - length, signs.head_left)
+        };
+        let ahead = tip.min(end)..=tip.max(end);
+        self.cells[ahead.clone()].copy_from_slice(&empty[ahead]);
+        self.put(tip, Tone::Message, head);
     }
 
     /// The sign of a row on the lane of its node.
@@ -196,7 +222,7 @@ impl<'a> Strip<'a> {
         }
     }
 
-    fn put_node(&mut self, node: NodeId, tone: Tone, sign: &'static str) {
+    pub(super) fn put_node(&mut self, node: NodeId, tone: Tone, sign: &'static str) {
         if !self.lanes.has(node) {
             return;
         }
@@ -239,12 +265,12 @@ impl<'a> Strip<'a> {
     }
 
     /// Marks the gaps between neighbours whose link was cut.
-    fn draw_cut(&mut self, pairs: &[(NodeId, NodeId)]) {
+    pub(super) fn draw_cut(&mut self, pairs: &[(NodeId, NodeId)], tone: Tone) {
         let is_cut = |a, b| pairs.contains(&(a, b)) || pairs.contains(&(b, a));
         let lanes = self.lanes;
         for (left, right) in lanes.nodes().zip(lanes.nodes().skip(1)) {
             if let Some(column) = lanes.column(left).filter(|_| is_cut(left, right)) {
-                self.put(column + lanes.spacing / 2, Tone::Fault, self.theme.signs.cut);
+                self.put(column + lanes.spacing / 2, tone, self.theme.signs.cut);
             }
         }
     }

@@ -40,7 +40,7 @@ pub fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
 }
 
 /// The numbers of messages, and their kinds.
-fn flights(model: &Model) -> Line {
+pub(super) fn flights(model: &Model) -> Line {
     let view = model.session().view();
     let mut line = Line::of(Tone::Faint, format!("{} in flight", view.in_flight.len()));
     let mut kinds: BTreeMap<&str, usize> = BTreeMap::new();

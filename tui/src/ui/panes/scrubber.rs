@@ -5,6 +5,7 @@ use ratatui::layout::Rect;
 
 use orrery_harness::figure::chart::{columns, range};
 use orrery_harness::inevitable::Inevitability;
+use orrery_harness::{Mark, MarkKind, NodeChange};
 use orrery_sim::SimTime;
 
 use crate::ui::render::text::{Pen, clip};
@@ -108,7 +109,7 @@ pub fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
     pen.put(at + count, 0, Tone::Faint, &to);
     for mark in model.index().landmarks().iter().filter_map(|event| model.mark(*event)) {
         // A violation hides everything else in its slice, and the first landmark hides the others.
-        if let Some((sign, tone)) = words::mark(mark, theme)
+        if let Some((sign, tone)) = turning_point(mark, theme)
             && !mark.is_violation()
             && mark.time.as_nanos() < slices.end
         {
@@ -131,6 +132,19 @@ pub fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
     let here = slices.of(model.session().view().time);
     pen.put(at + here, 1, Tone::Focus, theme.signs.cursor_below);
     pen.wash_cells(at + here, 0, 1, Tone::Selected);
+}
+
+/// The sign that a crash, a pause, a partition or a new leader has in the lanes.
+fn turning_point(mark: &Mark, theme: &Theme) -> Option<(&'static str, Tone)> {
+    let signs = &theme.signs;
+    let MarkKind::Fault(word) = mark.kind else {
+        return mark.has_begun_to_lead().then_some((signs.star, Tone::Role));
+    };
+    match word.change() {
+        NodeChange::Down => Some((signs.crash, Tone::Fault)),
+        NodeChange::Paused => Some((signs.paused, Tone::Fault)),
+        _ => word.traits().closes_links.then_some((signs.cut, Tone::Fault)),
+    }
 }
 
 /// Draws the chosen count or statistic, after its name and its value at the cursor.

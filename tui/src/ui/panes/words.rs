@@ -87,6 +87,9 @@ pub fn row_line(row: &Row, nodes: u32, theme: &Theme, is_far: bool) -> Line {
 /// What the scenario did, with the links that it cut or healed where the title does not say.
 pub fn fault_words(row: &Row, nodes: u32, theme: &Theme) -> Option<String> {
     let RowKind::Fault { word, pairs } = &row.kind else { return None };
+    if let Some((node, rate)) = row.node.zip(row.clock_rate()) {
+        return Some(format!("{word} {node} ({})", clock_rate(rate)));
+    }
     let title = with_node(&row.title, row.node);
     if pairs.is_empty() || row.title != *word {
         return Some(title);
@@ -170,6 +173,22 @@ pub fn rounded(duration: Duration) -> String {
     };
     let step = step.max(1);
     Duration::from_nanos(nanos / step * step).to_string()
+}
+
+/// The rate of a clock, from parts per billion: `20% fast`, `50ppm slow`, `stopped`.
+pub(super) fn clock_rate(ppb: i64) -> String {
+    let way = if ppb < 0 { "slow" } else { "fast" };
+    let tenths = (ppb.unsigned_abs() + 500_000) / 1_000_000;
+    match ppb {
+        0 => String::from("exact"),
+        ..=-1_000_000_000 => String::from("stopped"),
+        1_000_000_000.. if tenths.is_multiple_of(1_000) => {
+            format!("{}x as fast", tenths / 1_000 + 1)
+        }
+        -999_999..=999_999 => format!("{}ppm {way}", ppb.unsigned_abs().div_ceil(1_000)),
+        _ if tenths.is_multiple_of(10) => format!("{}% {way}", tenths / 10),
+        _ => format!("{}.{}% {way}", tenths / 10, tenths % 10),
+    }
 }
 
 /// How far `time` lies ahead of `now`: `+1.83ms`.

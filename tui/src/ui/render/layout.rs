@@ -21,8 +21,6 @@ const STACKED: u16 = 40;
 /// The lines that this pane then keeps, and the most that the network takes.
 const BELOW_NETWORK: u16 = 8;
 const NETWORK: u16 = 16;
-/// The smallest width at which the projector shows the network beside the figure.
-const WIDE: u16 = 130;
 
 /// The place of each part of the screen.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -80,16 +78,9 @@ impl Arrangement {
         }
     }
 
-    /// Gives the network more room: beside the projector's figure, or in place of the table of nodes.
+    /// Gives the network more room, in place of the table of nodes.
     pub(super) fn enlarge_network(&mut self, focus: Pane) {
-        if let [(Pane::Figure, area)] = self.panes[..]
-            && !self.has_tabs
-            && area.width >= WIDE
-        {
-            let (left, right) = split_right(area, area.width / 5 * 2);
-            self.panes = vec![(Pane::Figure, left), (Pane::Network, right)];
-        } else if let (Some(nodes), Some(network)) =
-            (self.place(Pane::Nodes), self.place(Pane::Network))
+        if let (Some(nodes), Some(network)) = (self.place(Pane::Nodes), self.place(Pane::Network))
             && !self.has_tabs
             && focus != Pane::Nodes
         {

@@ -69,8 +69,9 @@ pub fn too_small(theme: &Theme, area: Rect, buffer: &mut Buffer) {
 fn arrangement(model: &Model, area: Rect) -> Option<Arrangement> {
     let _names = Names::of(model.session().groups());
     let Model { focus, lower, is_zoomed, .. } = *model;
-    let focus = if model.drawing.is_opening && !is_zoomed { Pane::Event } else { focus };
-    let lower = if model.drawing.is_opening { Pane::Event } else { lower };
+    let is_opening = about::is_opening(model);
+    let focus = if is_opening && !is_zoomed { Pane::Event } else { focus };
+    let lower = if is_opening { Pane::Event } else { lower };
     let wishes = Wishes { focus, lower, is_zoomed, scrubber: scrubber::height(model, area.height) };
     let mut places = layout::arrange(area, wishes)?;
     if !model.drawing.is_hidden {
@@ -133,7 +134,7 @@ fn draw_pane(
     let is_focused = pane == model.focus;
     let shared = tabs(places, pane);
     let (width, height) = inner_size(place);
-    let is_about = model.drawing.is_opening && pane == Pane::Event;
+    let is_about = about::is_opening(model) && pane == Pane::Event;
     let title = if is_about {
         Line::of(Tone::Title, "About (a shows all) ")
     } else {

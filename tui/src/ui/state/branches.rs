@@ -323,6 +323,7 @@ impl Model {
         self.hidden.retain(|node| node.0 <= nodes);
         self.selected.0 = self.selected.0.min(nodes);
         self.search = None;
+        self.drawing.passages.take();
         self.drawn = Drawn::default();
         self.exploration = None;
         self.is_making = true;

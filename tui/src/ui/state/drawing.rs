@@ -1,5 +1,9 @@
 //! What the debugger draws: the figure, labels or whole values, and one of the curves.
 
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
 use orrery_harness::figure::{Chart, Curve, Figure};
 use orrery_harness::session::NodeView;
 use orrery_sim::{NodeId, SimTime, Value};
@@ -7,6 +11,10 @@ use orrery_sim::{NodeId, SimTime, Value};
 use super::model::Model;
 use crate::ui::input::action::{Action, Pane};
 use crate::ui::menus::menu::{Entry, Menu, Then};
+use crate::ui::navigation::passage::Passage;
+
+/// Passages by the stop before them, their last event and their size.
+type Passages = BTreeMap<(u64, u64, usize), Rc<Passage>>;
 
 /// The user's choices for the figure, and what it is compared with.
 #[derive(Clone, Debug, Default)]
@@ -24,6 +32,8 @@ pub(in crate::ui) struct Drawing {
     pub(in crate::ui) start: u64,
     /// The chosen line in the list of what can happen next. Line 0 lets the run go on by itself.
     pub(in crate::ui) offer: usize,
+    /// The passages of this run that were shown last.
+    pub(in crate::ui) passages: RefCell<Passages>,
     /// The highlighted parts.
     pub(in crate::ui) pointed: Vec<String>,
     /// The name of the curve that the user chose.

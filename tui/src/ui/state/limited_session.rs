@@ -6,7 +6,9 @@ use std::rc::Rc;
 use orrery_harness::explore::{Exploration, ExploreOptions};
 use orrery_harness::figure::{Curve, Figure};
 use orrery_harness::history::Record;
+use orrery_harness::marks::News;
 use orrery_harness::motif::Motif;
+use orrery_harness::properties::PropertyResult;
 use orrery_harness::report::{Report, Verdict};
 use orrery_harness::scan::Scanner;
 use orrery_harness::session::{Header, Row, Session, SessionError, WorldView};
@@ -129,6 +131,30 @@ impl Session for LimitedSession {
 
     fn timer_kinds(&self, node: NodeId) -> &[&'static str] {
         self.session.timer_kinds(node)
+    }
+
+    fn timer_causes(&self, node: NodeId) -> &[u64] {
+        self.session.timer_causes(node)
+    }
+
+    fn clock_rate(&self, node: NodeId) -> i64 {
+        self.session.clock_rate(node)
+    }
+
+    fn has_sentences(&self) -> bool {
+        self.session.has_sentences()
+    }
+
+    fn news(&self, event: u64) -> News {
+        self.session.news(event)
+    }
+
+    fn safety(&self) -> Vec<PropertyResult> {
+        self.session.safety()
+    }
+
+    fn counterexample(&self) -> &[u64] {
+        self.session.counterexample()
     }
 
     fn use_labels(&mut self, has_labels: bool) {

@@ -1,5 +1,6 @@
 //! The model of the debugger with its runs, and how actions change it.
 
+pub(super) mod animation;
 pub mod branches;
 pub(super) mod by_hand;
 mod drawing;

@@ -9,6 +9,7 @@ use orrery_sim::{NodeId, SimTime};
 
 use crate::export::{self, Format};
 
+use super::animation::Animation;
 use super::branches::Branches;
 use super::drawing::Drawing;
 use super::predict::Prediction;
@@ -134,6 +135,8 @@ pub struct Model {
     before: Option<NodeView>,
     /// How the figure is shown.
     pub(in crate::ui) drawing: Drawing,
+    /// The way of the cursor to the next sentence.
+    pub(in crate::ui) animation: Animation,
     /// The selected node.
     pub selected: NodeId,
     /// Whether it stays selected when the cursor moves.
@@ -194,6 +197,7 @@ impl Model {
             has_fault_menu: false,
             before: None,
             drawing: Drawing::default(),
+            animation: Animation::default(),
             selected: NodeId(1),
             is_pinned: false,
             focus: Pane::SpaceTime,
@@ -377,6 +381,7 @@ impl Model {
 
     /// Moves the cursor to `event`, or to the last event if there are fewer. Reports errors in the status line.
     pub fn go(&mut self, event: u64) {
+        self.animation.cancel();
         let oldest = self.session().oldest();
         if event < oldest {
             self.say(format!("free play has forgotten the events before #{oldest}"));

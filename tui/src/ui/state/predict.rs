@@ -58,7 +58,8 @@ impl Model {
             Aim::Place(place) => self.has_made(place),
             Aim::Landmark => {
                 self.session().is_complete()
-                    || self.cursor() < self.last() && self.is_one_of(self.landmarks, self.last())
+                    || self.cursor() < self.last()
+                        && self.is_one_of(self.landmarks_in_use(), self.last())
             }
         }
     }

@@ -19,19 +19,18 @@ impl Model {
         }
     }
 
-    /// Opens a narrated scenario in the story view, unless the user has chosen the debugger. A failure or a `start` within the run
-    /// is something to debug.
+    /// Opens the story view, unless the user has chosen the debugger. A `start` at some event or time is something to debug.
     pub fn choose_first_view(&mut self, start: Option<Place>) {
         self.follow_narration();
-        let is_found = self.session().case().is_some_and(|case| {
-            case.only_interventions || !case.interventions.is_empty() && !self.is_free_play()
-        });
-        let is_saved = self.source().is_some_and(|it| it.scenario.saved_failure().is_some());
-        let is_failure = is_found || is_saved || start.is_some_and(|place| place != Place::Start);
-        let is_unwanted = self.files.keeper.as_ref().is_some_and(|it| it.prefers_debugger());
-        if self.is_narrated() && !is_failure && !is_unwanted {
+        let is_within =
+            start.is_some_and(|place| !matches!(place, Place::Start | Place::Violation));
+        if !is_within && !self.prefers_debugger() {
             self.project();
         }
+    }
+
+    pub(in crate::ui) fn prefers_debugger(&self) -> bool {
+        self.files.keeper.as_ref().is_some_and(|keeper| keeper.prefers_debugger())
     }
 
     /// Switches between the story view and the debugger, also for later runs.
@@ -44,9 +43,7 @@ impl Model {
         } else {
             self.project();
         }
-        if let Some(keeper) = &self.files.keeper
-            && self.is_narrated()
-        {
+        if let Some(keeper) = &self.files.keeper {
             keeper.prefer_debugger(!self.is_projecting());
         }
     }
@@ -54,9 +51,26 @@ impl Model {
     /// Makes the run up to its next sentence, if the user is faster than the work between keys.
     pub(super) fn make_next_sentence(&mut self) {
         let limit = self.last() + SEARCH;
-        while self.is_making() && self.last() < limit && self.landmark(true).is_none() {
-            self.make(BIT);
+        // A hidden run is made no further than the cursor goes.
+        let is_hidden = |model: &Self| model.is_predicting() && !model.is_free_play();
+        while (self.is_making() || is_hidden(self))
+            && self.last() < limit
+            && self.landmark(true).is_none()
+        {
+            self.make(if is_hidden(self) { 1 } else { BIT });
         }
+    }
+
+    /// Tells the next sentence. Returns whether there is one.
+    pub(super) fn next_sentence(&mut self) -> bool {
+        if self.landmarks_in_use() == Landmarks::Told {
+            self.make_next_sentence();
+        }
+        let Some(target) = self.landmark(true) else { return false };
+        self.play.is_on = false;
+        self.stay();
+        self.tell(target);
+        true
     }
 
     /// The cursor and its figure, for [`Self::mark_since`].
@@ -76,6 +90,11 @@ impl Model {
     pub(super) fn previous_sentence(&mut self) {
         self.play.is_on = false;
         self.stay();
+        if let Some(told) = self.landmark(false)
+            && self.after_sync(told) == self.cursor()
+        {
+            self.go(told);
+        }
         let target = self.landmark(false);
         if let Some(event) = target {
             self.go(event);
@@ -87,7 +106,7 @@ impl Model {
         }
         if target.is_some() || self.cursor() > here {
             let moment = self.moment();
-            self.go(here);
+            self.go(self.after_sync(here));
             self.mark_since(moment);
         }
     }

@@ -42,6 +42,9 @@ pub(in crate::ui) const LEAP: u64 = 10;
 pub fn update(model: &mut Model, action: Action) -> Option<Command> {
     model.drawing.is_opening &=
         matches!(action, Action::Tick | Action::Resize(..) | Action::Quit | Action::Leave);
+    if model.skip_animation(&action) {
+        return None;
+    }
     match action {
         Action::Tick => return tick(model),
         Action::Resize(width, height) => {
@@ -84,9 +87,9 @@ fn in_story(model: &mut Model, action: Action) -> Option<Command> {
         Action::NextPane | Action::PreviousPane => model.switch_view(),
         Action::PreviousLandmark | Action::PageUp => model.previous_sentence(),
         Action::NextLandmark | Action::PageDown => {
-            let moment = model.moment();
-            travel(model, &Action::NextLandmark);
-            model.mark_since(moment);
+            if !model.next_sentence() {
+                travel(model, &Action::NextLandmark);
+            }
         }
         other => return in_run(model, other),
     }
@@ -245,7 +248,7 @@ fn travel(model: &mut Model, action: &Action) {
         None if is_quiet(model) && matches!(action, Action::Next | Action::NextLandmark) => {
             model.say(QUIET);
         }
-        None if *action == Action::NextLandmark && model.landmarks == Landmarks::Told => {
+        None if *action == Action::NextLandmark && model.landmarks_in_use() == Landmarks::Told => {
             model.say(if model.session().is_complete() {
                 "this is the end: [ goes back, a changes a setting, q quits"
             } else {
@@ -329,12 +332,17 @@ fn work_once(model: &mut Model) {
 
 /// Plays for one tick. Stops at the end, at a violation and at a breakpoint.
 fn tick(model: &mut Model) -> Option<Command> {
+    // Other work would make the arrows stutter.
+    if model.is_animating() {
+        model.animate();
+        return None;
+    }
     if model.is_busy() {
         work(model);
         model.arrive();
         model.refresh_list();
     }
-    if !model.play.is_on {
+    if !model.play.is_on || model.play_story() {
         return None;
     }
     let saved = model.play.saved + SPEEDS[model.play.speed] * TICK_MILLIS;

@@ -88,6 +88,8 @@ pub trait App {
     fn paint(&self, area: Rect, buffer: &mut Buffer);
     /// Whether it needs ticks.
     fn is_playing(&self) -> bool;
+    /// Announces that it will get the ticks that it needs, so that it may animate.
+    fn allow_animation(&mut self) {}
     /// Checks for changes that do not come from input. Returns whether a redraw is needed.
     fn refresh(&mut self) -> bool {
         false
@@ -215,10 +217,15 @@ impl App for Model {
     }
 
     fn is_playing(&self) -> bool {
-        self.play.is_on || self.is_busy()
+        self.play.is_on || self.is_busy() || self.is_animating()
+    }
+
+    fn allow_animation(&mut self) {
+        self.animation.is_enabled = true;
     }
 
     fn puzzle(&mut self, key: Key) {
+        self.skip_animation(&Action::Back);
         self.say(format!("{key} does nothing here; ? shows all keys"));
     }
 }
@@ -228,6 +235,7 @@ impl App for Model {
 /// # Errors
 /// If the terminal fails.
 pub fn drive(app: &mut dyn App, console: &mut dyn Console) -> io::Result<Command> {
+    app.allow_animation();
     let mut is_stale = true;
     loop {
         if is_stale {

@@ -257,7 +257,10 @@ fn condition(model: &Model, node: &NodeView, theme: &Theme) -> (Tone, &'static s
 /// The name of a node, with the sign of its condition.
 pub(super) fn name(model: &Model, node: &NodeView, theme: &Theme) -> Line {
     let (tone, sign) = condition(model, node, theme);
-    let name = if node.id == model.target() { Tone::Selected } else { Tone::Title };
+    // A story selects nodes only to act on them.
+    let has_selection = !model.is_projecting() || model.is_free_play() || model.is_pinned;
+    let name =
+        if has_selection && node.id == model.target() { Tone::Selected } else { Tone::Title };
     Line::of(name, node.id.to_string()).then(tone, sign)
 }
 
@@ -285,7 +288,7 @@ const fn head(from: Position, to: Position, theme: &Theme) -> &'static str {
 fn travelled(model: &Model, flight: &FlightView) -> usize {
     let (Some(arrives), Some(sent)) = (flight.arrives, sent(model, flight)) else { return 660 };
     let whole = u128::from(arrives.since(sent).as_nanos()).max(1);
-    let passed = u128::from(model.session().view().time.since(sent).as_nanos()).min(whole);
+    let passed = u128::from(model.shown_time().since(sent).as_nanos()).min(whole);
     250 + (passed * 750 / whole) as usize
 }
 
