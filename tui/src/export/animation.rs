@@ -13,8 +13,8 @@ use crate::ui::app::App as _;
 use crate::ui::model::Model;
 use crate::ui::update::TICK_MILLIS;
 
-/// The smallest screen that shows the network with boxes.
-const SIZE: (u16, u16) = (120, 30);
+/// A screen with room for the network and the operations.
+const SIZE: (u16, u16) = (120, 33);
 const TICKS_PER_FRAME: u64 = 2;
 /// How many ticks the last screen stays.
 const ENDING: u64 = 120;

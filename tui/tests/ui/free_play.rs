@@ -1,6 +1,6 @@
 //! Free play, the lack of progress, settings and folding.
 
-use orrery::ui::model::Model;
+use orrery::ui::model::{Model, Settings};
 use orrery_harness::standing::Stall;
 
 use super::support::live::{choose, make_all, opened, status};
@@ -119,7 +119,10 @@ fn a_missed_goal_is_a_stall_and_claims_only_what_was_checked() {
     for (bugs, headline) in
         [(&[][..], "Safe, but no progress"), (&["R18"], "No violation, but no progress")]
     {
-        let model = &mut opened("raft/leader-crash", &["servers=2", "stop_at=3600ms"], bugs);
+        let script = opened("raft/leader-crash", &["servers=2", "stop_at=3600ms"], bugs);
+        // Without its scenario, the run keeps its goals after an intervention.
+        let session = script.session().reopen(script.session().case().unwrap()).unwrap();
+        let model = &mut Model::new(session, Settings::default());
         make_all(model);
         keys(model, "g1s<Enter>i<Enter>");
         make_all(model);

@@ -160,8 +160,12 @@ impl<'a> Logs<'a> {
         } else {
             format!("..{last}")
         };
+        // A detail that only some nodes still draw would look like a difference.
+        let mut holders = self.table.rows.iter().filter(|it| known(it, self.name, last).is_some());
+        let has_details = is_roomy && holders.all(|node| detail(node, self.name, last).is_some());
         let content = |node: &NodeFigure| {
-            let whole = if is_single { shown_slot(node, self.name, last, is_roomy) } else { None };
+            let whole =
+                if is_single { shown_slot(node, self.name, last, has_details) } else { None };
             whole.or_else(|| summary(node, self.name, &numbers))
         };
         let slots: Vec<_> = self.table.rows.iter().map(|node| content(node)).collect();

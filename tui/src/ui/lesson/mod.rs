@@ -179,10 +179,10 @@ impl LessonApp {
 
     /// A step is told in the story view, unless it names a pane. The task needs the debugger's single events.
     fn choose_view(&mut self) {
+        // In a browser, the page tells the story, and the terminal is its debugger.
+        let wants_debugger = cfg!(target_family = "wasm") || self.model.prefers_debugger();
         let pane = match self.told() {
-            Some((step, _)) if step.pane.is_some() || !self.model.prefers_debugger() => {
-                step.pane.clone()
-            }
+            Some((step, _)) if step.pane.is_some() || !wants_debugger => step.pane.clone(),
             _ => Some(String::from("figure")),
         };
         let Some(pane) = pane else { return self.model.project() };

@@ -124,7 +124,7 @@ impl Selection<'_> {
         groups.extend(news().filter(|it| self.is(*it, is_request)).take(ASIDES).map(alone));
         groups.extend(effects.into_iter().map(|event| self.causes(event)));
         let roles = self.landmarks().filter(|event| self.is(*event, Mark::has_new_role));
-        groups.extend(roles.take(most).map(alone));
+        groups.extend(roles.take(most).map(|event| self.causes(event)));
 
         // Without a sentence to explain, all messages are the story.
         if !self.model.is_narrated() {
