@@ -6,6 +6,7 @@ use orrery_sim::NodeId;
 use orrery_sim::plan::ActionKind;
 
 use crate::compat::failure::Citations;
+use crate::run::report::Failure;
 use crate::view::marks::{Mark, MarkKind};
 use crate::view::session::Session;
 
@@ -87,7 +88,7 @@ pub fn grounds(session: &dyn Session, event: u64) -> BTreeMap<u64, &str> {
 /// The facts of the run's failure without their citations, each with the last event that it cites.
 #[doc(hidden)]
 pub fn facts(session: &dyn Session) -> Vec<(String, Option<u64>)> {
-    let facts = session.report().violation.iter().flat_map(|failure| failure.plain_facts());
+    let facts = session.report().violation.iter().flat_map(Failure::plain_facts);
     let split = |fact: &String| {
         let cited = Citations::events(fact, &|micros| handled_at(session, micros));
         (Citations::split(fact).0, cited.into_iter().max())

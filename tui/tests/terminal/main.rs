@@ -310,7 +310,7 @@ fn bare_it_offers_the_catalogue_and_begins_on_the_first_lesson() {
     terminal.press("\r");
     terminal.wait_for("raft/first-election");
     terminal.press("\r");
-    terminal.wait("a run", |screen| screen.contents().contains("event 5/"));
+    terminal.wait_for("The nodes have started");
     terminal.press("q");
     terminal.wait_for("Esc returns to the topics");
     terminal.press("\u{1b}[200~quorum\r\u{1b}[201~");
