@@ -527,7 +527,9 @@ impl Catalogue {
         index.suggestion(name).or_else(|| {
             let near = closest(name, self.texts().flat_map(|(known, _)| known.split('/')))?;
             let is_family = self.names().any(|known| known.split('/').next() == Some(near));
-            if is_family { index.suggestion(near) } else { None }
+            let best = self.introduction(near).filter(|_| is_family)?;
+            let help = format!("did you mean `{best}`?\n`orrery list {near}` shows all");
+            Some(Suggestion { help, best: best.into() })
         })
     }
 

@@ -13,7 +13,7 @@ use crate::quantity::{Quantity, Ratio};
 use crate::schema::paths_to;
 use crate::tree::{Entry, Table, Tree, Value};
 use crate::usual::{meant, path_meant, synonym};
-use orrery_sim::suggest::quoted_list;
+use orrery_sim::suggest::{did_you_mean, quoted_list};
 
 /// The name of the outermost table in messages.
 pub(crate) const SCENARIO: &str = "a scenario";
@@ -101,7 +101,18 @@ impl<'t> Fields<'t> {
         {
             return problem.help(format!("write `{right} = ..` above the first [table]"));
         } else if synonym(key, &self.asked).is_some() || deeper.is_empty() {
-            return problem.suggest(key, &self.asked, "keys");
+            // A number is no title, however similar the keys are.
+            let mut fitting = self.asked.clone();
+            fitting
+                .retain(|it| entry.value.as_text().is_some() || !["title", "about"].contains(it));
+            if meant(key, &fitting).is_some() || parameters.is_empty() {
+                return problem.suggest(key, &fitting, "keys");
+            }
+            if let Some(parameter) = meant(key, parameters) {
+                return problem.fix(key, &format!("parameters.{parameter}"));
+            }
+            let listed = did_you_mean(key, parameters, "protocol's parameters");
+            return problem.help(format!("remove it: {listed}"));
         }
         let help = format!("it belongs inside a table: write {}", quoted_list(&deeper));
         problem.help(help).fix(key, &deeper[0])

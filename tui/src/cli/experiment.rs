@@ -1,5 +1,6 @@
 //! The short report of a person's own experiment: what happened, whether it was consistent, and whether it made progress.
 
+use std::collections::BTreeSet;
 use std::io;
 
 use orrery_harness::Verdict;
@@ -35,6 +36,14 @@ struct Moment {
     together: Option<(&'static str, Vec<NodeId>)>,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Weight {
+    /// An earlier sentence differs from it only in nodes and numbers.
+    Repeated,
+    New,
+    Major,
+}
+
 impl Story {
     /// Adds the sentence of an event. A protocol without a base has none about its leaders, so it gets a plain one.
     pub(super) fn add(&mut self, row: &Row, has_base: bool) {
@@ -62,20 +71,27 @@ impl Story {
         self.0.push(Moment { time: row.time, text, is_major, together });
     }
 
-    /// Its lines, within so many rows. The last minor sentences go first, and then those in the middle.
+    /// Its lines, within so many rows. The lightest sentences go first: the last ones, or of major ones those in the middle.
     fn lines(&self, rows: usize, wrap: impl Fn(&str) -> String) -> Vec<String> {
-        let line =
-            |it: &Moment| (it.is_major, wrap(&format!("{:>7}  {}", seconds(it.time), it.text)));
-        let mut kept: Vec<(bool, String)> = self.0.iter().map(line).collect();
+        let mut told = BTreeSet::new();
+        let mut kept = vec![];
+        for moment in &self.0 {
+            let is_new = told.insert(moment.text.replace(char::is_numeric, ""));
+            let weight = match (moment.is_major, is_new) {
+                (true, _) => Weight::Major,
+                (false, true) => Weight::New,
+                (false, false) => Weight::Repeated,
+            };
+            kept.push((weight, wrap(&format!("{:>7}  {}", seconds(moment.time), moment.text))));
+        }
         let mut height: usize = kept.iter().map(|(_, line)| line.lines().count()).sum();
         if height <= rows || kept.len() <= FEWEST {
             return kept.into_iter().map(|(_, line)| line).collect();
         }
-        let mut minor = kept.iter().filter(|(is_major, _)| !is_major).count();
         while height >= rows && kept.len() > FEWEST {
-            let last_minor = if minor > 0 { kept.iter().rposition(|it| !it.0) } else { None };
-            minor = minor.saturating_sub(1);
-            height -= kept.remove(last_minor.unwrap_or(kept.len() / 2)).1.lines().count();
+            let last = |weight| kept.iter().rposition(|it| it.0 == weight);
+            let lightest = last(Weight::Repeated).or_else(|| last(Weight::New));
+            height -= kept.remove(lightest.unwrap_or(kept.len() / 2)).1.lines().count();
         }
         let note = format!(
             "{:STORY_INDENT$}({} more sentences are left out)",

@@ -82,6 +82,13 @@ impl<'a> Logs<'a> {
         })
     }
 
+    fn first_uncommitted(&self, node: &NodeFigure) -> Option<u64> {
+        let strip = strip(node, self.name)?;
+        (strip.first..end_of(strip)).find(|number| {
+            slot(node, self.name, *number).is_some_and(|it| it.stage <= Stage::Accepted)
+        })
+    }
+
     /// The number after the last box of each log.
     fn ends(&self) -> BTreeSet<u64> {
         self.table.rows.iter().filter_map(|node| strip(node, self.name)).map(end_of).collect()
@@ -101,6 +108,8 @@ impl<'a> Logs<'a> {
         let mut wanted = Vec::from_iter(self.conflict);
         wanted.extend(self.table.rows.iter().filter_map(|node| self.first_replaced(node)).min());
         wanted.extend(&self.table.emphasis.boxes);
+        // A stretch has the lowest stage of its boxes, so it should end where the committed ones do.
+        wanted.extend(self.table.rows.iter().filter_map(|node| self.first_uncommitted(node)));
         wanted.extend(ends.first().and_then(|end| end.checked_sub(1)));
         wanted.extend(ends.iter().rev().filter_map(|end| end.checked_sub(1)));
         wanted.extend(ends.first());

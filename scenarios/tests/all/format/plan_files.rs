@@ -85,6 +85,7 @@ forks/a.toml:1:1: the plan file has no `format`
   help: write `format = 1` at the top of the file
 forks/a.toml:1:1: a plan file has no key `fromat`
   help: did you mean `format`?
+        write: format = 1
 forks/a.toml:1:1: the plan file has no `plan`
   help: write an item: `[[plan]]`, and below it `at = \"2s\"` and `crash = \"n1\"`",
     );

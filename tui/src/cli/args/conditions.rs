@@ -50,9 +50,8 @@ impl Conditions {
     pub(super) fn node_names(&self) -> Option<&String> {
         let is_name =
             |text: &str| text.strip_prefix('n').is_some_and(|it| it.parse::<u32>().is_ok());
-        self.nodes
-            .as_ref()
-            .filter(|text| text.split(',').next().is_some_and(|first| is_name(first.trim())))
+        let is_list = |text: &str| text.contains(',') && text.contains(char::is_alphabetic);
+        self.nodes.as_ref().filter(|text| is_list(text) || is_name(text))
     }
 
     pub(in crate::cli) fn overrides(&self) -> Vec<Override> {
