@@ -440,7 +440,8 @@ fn back(model: &mut Model) -> Option<Command> {
         model.say("no longer exploring");
     } else if model.stay() {
         model.say("the search was stopped");
-    } else if model.is_making() && !(model.is_projecting() && model.settings.has_picker) {
+    } else if model.is_making() && !model.is_projecting() {
+        // Only the debugger shows that the run is being made.
         model.is_making = false;
         model.say("the rest of the run is not simulated; G continues it");
     } else if model.drawing.offer > 0 {
