@@ -110,7 +110,7 @@ pub(super) fn read_all(document: &Tree, problems: &mut Problems) -> Vec<Fault> {
             for part in parts(&text) {
                 match parse(kind, part.trim()) {
                     Some((who, when)) => {
-                        faults.push(Fault { kind, who: who.into(), when, tree: tree.clone() })
+                        faults.push(Fault { kind, who: who.into(), when, tree: tree.clone() });
                     }
                     None => problems.push(malformed(kind, part, tree)),
                 }

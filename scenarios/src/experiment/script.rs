@@ -52,7 +52,14 @@ impl Scenario {
         }
         // The author of a file has written its notes for all values of its variables.
         let may_resize = overrides.iter().any(|change| change.key == "nodes") || self.is_script();
-        self.has_other_conditions(overrides) || (may_resize && self.has_other_size(overrides))
+        self.has_other_conditions(overrides)
+            || (may_resize && !self.tells_any_size() && self.has_other_size(overrides))
+    }
+
+    /// Whether its notes count with the number of nodes, as in `note Learned #$nodes`.
+    fn tells_any_size(&self) -> bool {
+        let notes = self.document().items("notes");
+        notes.iter().filter_map(|note| note.at("when")?.as_text()).any(|it| it.contains("$nodes"))
     }
 
     fn has_other_conditions(&self, overrides: &[Override]) -> bool {

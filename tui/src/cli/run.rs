@@ -140,13 +140,12 @@ pub(super) fn execute(
         let run = later.as_ref().map_or_else(|| report.token.clone(), shell_path);
         let history = arguments.history.as_deref().zip(entries);
         let baseline = output.screen().and_then(|_| Baseline::of(cli, resolved));
-        let baseline = baseline.as_ref();
         Telling {
             resolved,
             report: &report,
             properties: &properties,
             moments,
-            baseline,
+            baseline: baseline.as_ref(),
             run,
             is_verbose: arguments.verbose,
         }

@@ -52,7 +52,7 @@ impl Telling<'_> {
             && !self.resolved.is_real_time();
         match self.report.verdict {
             Verdict::Pass | Verdict::Unknown if is_experiment && !self.is_verbose => {
-                self.experiment(output)?
+                self.experiment(output)?;
             }
             Verdict::Pass => self.fitted_pass(output)?,
             Verdict::Fail if output.screen().is_some() => self.failure_on_screen(output)?,

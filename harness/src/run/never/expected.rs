@@ -45,7 +45,7 @@ pub(super) fn expectations(predicate: &Predicate) -> Vec<(&Path, Expected)> {
             }
             Expr::Len(path) => all.push((path, Expected::Length)),
             Expr::Not(inner) | Expr::Fold(Fold::Any | Fold::All | Fold::Count, inner) => {
-                conditions.push(inner)
+                conditions.push(inner);
             }
             Expr::And(parts) | Expr::Or(parts) => conditions.extend(parts),
             Expr::Compare(left, comparison, right) => {

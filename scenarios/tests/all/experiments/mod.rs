@@ -233,7 +233,12 @@ fn a_guessed_file_runs_with_the_lines_that_its_errors_propose() {
     let mut lines: Vec<&str> = guessed.lines().collect();
     let errors = scenario.case(&registry(), None, &[], &[]).unwrap_err();
     for error in errors.errors() {
-        let proposed = error.help().unwrap().rsplit_once("write: ").expect(error.message()).1;
+        let proposed = error
+            .help()
+            .unwrap()
+            .rsplit_once("write: ")
+            .unwrap_or_else(|| panic!("{}", error.message()))
+            .1;
         lines[error.line_and_column().unwrap().0 - 1] = proposed;
     }
     assert_eq!(case_of(&lines.join("\n")).unwrap().nodes, 7);

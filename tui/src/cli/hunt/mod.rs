@@ -141,20 +141,8 @@ fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
             question: None,
         }
     } else {
-        let names: Vec<&str> = cli.registry.all().map(|subject| subject.name()).collect();
-        // For a topic such as `2pc`, `resolve` suggests scenarios.
-        let is_topic = || {
-            !names.iter().any(|name| name.starts_with(&which.what))
-                && !orrery_scenarios::topics::Index::of(&cli.catalogue)
-                    .search(&which.what)
-                    .is_empty()
-        };
-        if !is_scenario && !which.what.contains(['/', '.', '@']) && !is_topic() {
-            let hint = did_you_mean(&which.what, &names, "protocols");
-            return Err(CliError::Input(format!(
-                "there is no protocol or scenario `{}`: {hint}",
-                which.what
-            )));
+        if !is_scenario {
+            refuse_unknown_name(cli, &which.what)?;
         }
         let resolved = resolve(cli, which)?.repeatable()?.announced();
         let is_saved = !matches!(resolved.fit, None | Some(Fit::StoryDiffers(_)));
@@ -186,6 +174,20 @@ fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
         ground.worlds = ground.worlds.vary(&vary.key, &super::compare::values(vary)?)?;
     }
     Ok(ground)
+}
+
+/// Refuses a word that is no path, token or topic. For a topic, `resolve` suggests scenarios.
+fn refuse_unknown_name(cli: &Cli, what: &str) -> Result<(), CliError> {
+    let names: Vec<&str> = cli.registry.all().map(|subject| subject.name()).collect();
+    let is_topic = || {
+        !names.iter().any(|name| name.starts_with(what))
+            && !orrery_scenarios::topics::Index::of(&cli.catalogue).search(what).is_empty()
+    };
+    if what.contains(['/', '.', '@']) || is_topic() {
+        return Ok(());
+    }
+    let hint = did_you_mean(what, &names, "protocols");
+    Err(CliError::Input(format!("there is no protocol or scenario `{what}`: {hint}")))
 }
 
 fn search(

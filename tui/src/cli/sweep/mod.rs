@@ -70,8 +70,7 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
     let (header, before) = (sweep.header().clone(), sweep.done());
     let started = std::time::Instant::now();
     let statistic = plotted.as_ref().map(|curve| &*curve.name);
-    let result = interrupt::results(sweep, &resolved, statistic, &bar);
-    let mut results = result?;
+    let mut results = interrupt::results(sweep, &resolved, statistic, &bar)?;
     results.report.wall_ns = u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX);
     require_saved_rule(&resolved, &mut results)?;
     let found = if is_silent { None } else { counterexample(&resolved, &results)? };
