@@ -82,8 +82,8 @@ impl Scenario {
         Self { plan_file: Some(plan_file), ..self }
     }
 
-    /// The scenario as releases up to 0.1.5 read it, for their recordings and for hunts. It keeps its goals with any plan or size, and an
-    /// override of `nodes` changes no variable.
+    /// The scenario as releases up to 0.1.5 read it, for their recordings, hunts, lessons and assignments. It keeps its goals
+    /// with any plan or size, and an override of `nodes` changes no variable.
     #[doc(hidden)]
     #[must_use]
     pub fn into_released(self) -> Self {

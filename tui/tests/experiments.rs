@@ -118,6 +118,9 @@ fn after_an_intervention_the_base_tells_the_run() {
     let folder = scratch("intervened");
     let plan = "format = 1\nplan = [{ at = '105ms', crash = 'n1' }]\n";
     std::fs::write(folder.join("p.toml"), plan).unwrap();
+    // A stored plan may be the counterexample of a goal.
+    assert_eq!(orrery(&folder, "run paxos/first-decree --plan p.toml").status.code(), Some(1));
+    std::fs::write(folder.join("p.toml"), format!("{plan}goals = false")).unwrap();
     let output = orrery(&folder, "run paxos/first-decree --plan p.toml");
     let text = out(&output);
     assert!(output.status.success() && text.contains("n3 learns that blue is chosen"), "{text}");

@@ -244,7 +244,8 @@ impl Assignment {
         {
             return Ok(Scenario::from_text(name, &text)?);
         }
-        Catalogue::builtin().get(name).ok_or_else(|| {
+        // Its goals are requirements, so neither a plan nor a setting may remove them.
+        Catalogue::builtin().get(name).map(Scenario::into_released).ok_or_else(|| {
             Error::Other(format!(
                 "`{name}` is neither a file in tests/ or hidden/ nor a built-in scenario"
             ))

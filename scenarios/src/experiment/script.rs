@@ -32,17 +32,20 @@ impl Scenario {
     pub fn drops_goals(&self, overrides: &[Override]) -> bool {
         let has_left = if self.has_other_conditions(overrides) {
             self.has_own_story()
+        } else if let Some(plan) = self.plan_file() {
+            plan.drops_goals() && self.is_script()
         } else {
-            let intervenes = self.plan_file().is_some_and(|plan| !plan.replaces());
             let resizes =
                 overrides.iter().any(|change| change.key == "nodes" && !self.has_knob("nodes"));
-            (intervenes || resizes)
-                && self.is_script()
-                && (intervenes || self.has_other_size(overrides))
+            resizes && self.is_script() && self.has_other_size(overrides)
         };
         has_left
             && overrides.iter().all(|change| !change.key.starts_with("check.goals"))
-            && !self.document_with(overrides).items("check.goals").is_empty()
+            && self.has_goals(overrides)
+    }
+
+    pub(crate) fn has_goals(&self, overrides: &[Override]) -> bool {
+        !self.document_with(overrides).items("check.goals").is_empty()
     }
 
     /// Whether its title and its notes can be false with these overrides.

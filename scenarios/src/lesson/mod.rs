@@ -273,7 +273,8 @@ impl Lesson {
     fn scenario(&self, catalogue: &Catalogue) -> Result<Scenario, ScenarioErrors> {
         let Written { value: name, tree } = &self.run.scenario;
         if catalogue.names().any(|known| known == name) {
-            return catalogue.load(name);
+            // A task may be to make a goal fail.
+            return catalogue.load(name).map(Scenario::into_released);
         }
         let path = Path::new(&self.name).with_file_name(name);
         if !path.is_file() {

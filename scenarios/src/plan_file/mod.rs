@@ -40,6 +40,8 @@ struct Options {
     seed: Option<u64>,
     overrides: Vec<Override>,
     bugs: Vec<String>,
+    /// Whether it has `goals = false`.
+    drops_goals: bool,
 }
 
 impl Options {
@@ -60,6 +62,8 @@ impl Options {
                 options.bugs.extend(text(tree, problems).map(String::from));
             }
         }
+        options.drops_goals =
+            fields.get("goals").and_then(|it| boolean(it, problems)) == Some(false);
         options
     }
 }
@@ -139,7 +143,10 @@ impl PlanFile {
         bugs: &[String],
     ) -> Result<String, PlanFileError> {
         let seed = (case.seed != scenario.default_seed()).then_some(case.seed);
-        let options = Options { seed, overrides: overrides.to_vec(), bugs: bugs.to_vec() };
+        let drops_goals =
+            case.checks.goals.is_empty() && scenario.is_script() && scenario.has_goals(overrides);
+        let options =
+            Options { seed, overrides: overrides.to_vec(), bugs: bugs.to_vec(), drops_goals };
         write::checked(&case.scenario, &options, case.only_interventions, &case.interventions)
     }
 
@@ -161,6 +168,11 @@ impl PlanFile {
     /// The planted bugs of its run.
     pub fn bugs(&self) -> &[String] {
         &self.options.bugs
+    }
+
+    /// Whether a built-in story leaves out its goals with it. Other plans keep them: they may be counterexamples of a goal.
+    pub(crate) const fn drops_goals(&self) -> bool {
+        self.options.drops_goals
     }
 
     /// The path of the file.

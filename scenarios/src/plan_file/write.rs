@@ -39,6 +39,9 @@ pub(super) fn checked(
     }
     text += &list("set", &options.overrides);
     text += &list("bugs", &options.bugs);
+    if options.drops_goals {
+        text += "goals = false\n";
+    }
     if items.is_empty() {
         text += "plan = []\n";
     }

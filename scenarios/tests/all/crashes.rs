@@ -71,7 +71,9 @@ fn nodes_in(text: &str) -> impl Iterator<Item = NodeId> {
 fn unfounded(row: &Row) -> impl Iterator<Item = &String> {
     let event = format!("{:?}", Row { narration: vec![], ..row.clone() }).replace("NodeId(", "n");
     row.narration.iter().filter(move |sentence| {
-        nodes_in(sentence).any(|named| nodes_in(&event).all(|node| node != named))
+        // The links that are still cut come from the state of the network.
+        let is_of_event = !sentence.starts_with("Some links are repaired.");
+        (is_of_event && nodes_in(sentence).any(|named| nodes_in(&event).all(|node| node != named)))
             || (sentence.contains(" crashes") && !row.title.starts_with("crash"))
             || sentence.starts_with('{')
     })

@@ -135,7 +135,7 @@ impl Telling<'_> {
         }
         summary::progress(moments, output)?;
         let mut remarks = resolved.unchecked(report.messages == 0);
-        for family in ["crash", "partition", "clock", "clock-jump"] {
+        for family in ["crash", "partition", "pause", "clock", "clock-jump"] {
             let tally = report.ledger.get(family);
             if resolved.case.swarm.is_none() && tally.is_some_and(|it| it.applied < it.planned) {
                 remarks.push(format!(

@@ -21,7 +21,7 @@ fn printed_lines_reach_goals_triggers_and_roles() {
         plan = [{ when = 'note print where text ~ "term 2"', crash = "n1" }]
         check = { goals = [{ name = "second", when = 'note print on n2 where text ~ "n1,n2"' }] }"#;
     write_scenario(&folder, "echo leads term {n}; echo $ORRERY_NODES", rest);
-    folder.run("orrery run s.toml", 0, &["crash n1", "Election Safety"]);
+    folder.run("orrery run s.toml", 0, &["n1 crashes", "Election Safety"]);
     write_scenario(&folder, "echo leads term 7", rest);
     folder.run("orrery run s.toml", 1, &["n2 became leader of epoch 7", "| leads term 7"]);
 }

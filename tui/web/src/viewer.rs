@@ -169,7 +169,9 @@ impl Viewer {
             let case = model.session().case();
             let changed =
                 case.filter(|case| case.only_interventions || !case.interventions.is_empty());
-            (self.plan, self.reach) = (Some((branch, changed.map(plan_of).transpose()?)), 0);
+            let plan = changed.map(|case| plan_of(self.run.as_ref(), case)).transpose()?;
+            self.plan = Some((branch, plan));
+            self.reach = 0;
         }
         self.reach = self.reach.max(model.cursor());
         self.traffic.follow(model);
@@ -331,7 +333,13 @@ fn download(name: &str, text: &str) -> String {
     name.into()
 }
 
-fn plan_of(case: &Case) -> Result<String, String> {
-    PlanFile::write(&case.scenario, case.only_interventions, &case.interventions)
-        .map_err(|error| error.to_string())
+/// A link has the settings and the bugs itself.
+fn plan_of(run: Option<&Run>, case: &Case) -> Result<String, String> {
+    let text = match run {
+        Some(Run { unplanned: (scenario, ..), .. }) => {
+            PlanFile::write_run(scenario, case, &[], &[])
+        }
+        None => PlanFile::write(&case.scenario, case.only_interventions, &case.interventions),
+    };
+    text.map_err(|error| error.to_string())
 }

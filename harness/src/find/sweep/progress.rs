@@ -136,8 +136,9 @@ impl Reader {
         self.runs += 1;
         self.bytes += self.line.len() as u64;
         self.line.clear();
+        let progress = run.progress;
         let outcome = run.update(&mut self.properties);
-        Ok(Some(Run::new(outcome, self.properties.clone())))
+        Ok(Some(Run { progress, ..Run::new(outcome, self.properties.clone()) }))
     }
 
     fn damaged(&self, line: u64) -> ProgressError {

@@ -215,6 +215,19 @@ fn only_a_built_in_script_loses_its_goals() {
 }
 
 #[test]
+fn a_saved_plan_has_the_goals_of_its_run() {
+    let script = load("paxos/first-decree");
+    for goals in [0, 3] {
+        let mut run = case("paxos/first-decree", &[]);
+        run.checks.goals.truncate(goals);
+        let text = orrery_scenarios::PlanFile::write_run(&script, &run, &[], &[]).unwrap();
+        let plan = orrery_scenarios::PlanFile::from_text("p.toml", &text).unwrap();
+        let again = script.clone().with_plan(plan).case(&registry(), None, &[], &[]).unwrap();
+        assert_eq!(again.checks.goals.len(), goals, "{text}");
+    }
+}
+
+#[test]
 fn every_protocol_and_topic_has_a_run() {
     let catalogue = Catalogue::builtin();
     let registry = registry();

@@ -55,6 +55,14 @@ pub(super) fn print(
         }
         if output.screen().is_some() {
             brief(results, output)?;
+            if let Some(bug) = resolved.and_then(|it| it.bugs.first())
+                && report.counts.get(Verdict::Fail.word()).is_none_or(|runs| *runs == 0)
+            {
+                let command = environment::command();
+                output.line(format!(
+                    "  bug       not caught here; `{command} bugs {bug}` names a run that fails"
+                ))?;
+            }
         } else {
             statistics(header, report, output)?;
             output.line("")?;

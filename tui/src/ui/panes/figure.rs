@@ -32,7 +32,9 @@ pub fn height(model: &Model, width: usize, height: usize) -> usize {
 
 /// Why the run makes no progress at the cursor.
 pub(super) fn stall(model: &Model) -> Option<Line> {
-    let is_here = model.is_free_play() || model.index().violation() == Some(model.cursor());
+    // A run without goals can end blocked, and still pass.
+    let event = model.index().violation().unwrap_or(model.last());
+    let is_here = model.is_free_play() || event == model.cursor();
     is_here.then(|| words::stall(model))?
 }
 

@@ -118,7 +118,10 @@ impl Model {
             source.registry.get(&case.protocol).ok_or("this program lacks the protocol")?;
         let fitted = source.scenario.fit(subject, case).map_err(|error| error.to_string())?;
         let session = fitted.subject.begin(&fitted.case).map_err(|error| error.to_string())?;
-        let session = source.free_play(&*session).unwrap_or(session);
+        let mut session = source.free_play(&*session).unwrap_or(session);
+        if source.scenario.is_script() {
+            session.mark_as_script();
+        }
         let root = self.branches.add(format!("{} {}", setting.label, next.label), None, session);
         self.branches.here_mut().source = Some(Rc::new(Source { root, ..source }));
         self.turn_to(root);
