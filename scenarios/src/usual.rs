@@ -42,6 +42,7 @@ const ROWS: &[&str] = &[
     "check checks assert assertions invariants properties",
     "seeds runs iterations trials",
     "bug bugs",
+    "in language lang",
     "verbose trace log debug",
     "out record output save o",
     // Roles and groups of nodes.

@@ -70,6 +70,21 @@ fn each_fault_begins_and_ends_at_its_time() {
 }
 
 #[test]
+fn a_short_file_restarts_a_role_and_tells_a_bridge() {
+    let folder = scratch("short-plan");
+    let file = "protocol = 'raft'\nduration = '3s'\nplan = [
+        { at = '1s', crash = 'leader' }, { at = '2s', restart = 'leader' }, { at = '2.5s', cut = { bridge = 'n4' } }]\n";
+    std::fs::write(folder.join("a.toml"), file).unwrap();
+    let text = out(&orrery(&folder, "run a.toml"));
+    for told in ["The leader n5 crashes", "n5 restarts", "with n4 as a bridge"] {
+        assert!(has(&text, told), "{text}");
+    }
+    std::fs::write(folder.join("a.toml"), format!("{file}disk_delay = '5ms'\nfanout = 2")).unwrap();
+    let message = err(&orrery(&folder, "run a.toml"));
+    assert!(has(&message, "write: disk.sync = '5ms'") && has(&message, "remove it"), "{message}");
+}
+
+#[test]
 fn a_sweep_draws_faults_unless_some_are_given_and_counts_blocked_runs() {
     let folder = scratch("swept-names");
     let random = out(&orrery(&folder, "sweep two-phase-commit --seeds 0..30"));

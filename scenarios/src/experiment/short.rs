@@ -102,3 +102,23 @@ pub(crate) fn add_fault(document: &mut Tree, kind: FaultKind, fault: Tree) {
     all.push(fault);
     document.set(kind.word(), Tree::new(place, Value::List(all)));
 }
+
+/// Lets `restart = "leader"` in a plan mean the node of the last `crash = "leader"`, because a node that is down has no role.
+pub(super) fn restart_crashed_roles(document: &mut Tree) {
+    let Some(Value::List(items)) = document.at_mut("plan").map(|tree| &mut tree.value) else {
+        return;
+    };
+    for index in 0..items.len() {
+        let (earlier, [item, ..]) = items.split_at_mut(index) else { continue };
+        let role = item.at("restart").and_then(Tree::as_text);
+        let Some(role) = role.filter(|it| it.chars().all(char::is_alphabetic)) else { continue };
+        let is_its_crash = |it: &&mut Tree| it.at("crash").and_then(Tree::as_text) == Some(role);
+        let Some(crash) = earlier.iter_mut().rfind(is_its_crash) else { continue };
+        if crash.at("name").is_none() {
+            crash.set("name", crash.made(&json!(format!("crash_before_{}", index + 1))));
+        }
+        if let Some(name) = crash.at("name").and_then(Tree::as_text) {
+            item.set("restart", item.made(&json!(format!("{name}.node"))));
+        }
+    }
+}

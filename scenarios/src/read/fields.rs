@@ -100,7 +100,9 @@ impl<'t> Fields<'t> {
         } else if has_tables && let Some(right @ ("nodes" | "duration")) = synonym(key, &self.asked)
         {
             return problem.help(format!("write `{right} = ..` above the first [table]"));
-        } else if synonym(key, &self.asked).is_some() || deeper.is_empty() {
+        } else if (synonym(key, &self.asked).is_some() && path_meant(key).is_none())
+            || deeper.is_empty()
+        {
             // A number is no title, however similar the keys are.
             let mut fitting = self.asked.clone();
             fitting

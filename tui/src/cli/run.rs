@@ -244,12 +244,13 @@ fn run_with_moments(
 ) -> Result<(Report, Vec<PropertyResult>, Moments), CliError> {
     let highlights = RefCell::new(Highlights::of_case(&resolved.case));
     let wants = |event, mark: &_| highlights.borrow().wants(event, mark);
-    let is_traced = resolved.subject.traces_programs();
+    // A swarm ends by repairing every node, whether or not it has a fault.
+    let hides_routine = resolved.subject.traces_programs() || resolved.case.swarm.is_some();
     let has_base = resolved.subject.definition().is_some_and(|it| it.base().is_some());
     let mut story = Story::default();
     let mut hear = |row| {
         story.add(&row, has_base);
-        if !(is_traced && is_routine(&row)) {
+        if !(hides_routine && is_routine(&row)) {
             highlights.borrow_mut().add(&row);
         }
     };

@@ -1,5 +1,7 @@
 //! The sentences about faults that are true for every protocol.
 
+use std::collections::BTreeSet;
+
 use orrery_sim::plan::ActionKind;
 use orrery_sim::step::ActionOutcome;
 use orrery_sim::{Node, NodeId, World};
@@ -52,13 +54,30 @@ fn network<N: Node>(world: &World<N>) -> Option<String> {
     sides.sort_by_key(Vec::len);
     let is_both_ways = links.iter().all(|(from, to)| links.binary_search(&(*to, *from)).is_ok());
     Some(match &sides[..] {
-        [_] => Obstacle::CutLinks(links).to_string(),
+        [_] if links.len() == 1 || (links.len() == 2 && is_both_ways) => {
+            Obstacle::CutLinks(links).to_string()
+        }
+        [nodes] => partial_partition(&cuts, nodes),
         [smaller, larger] if larger.len() > 1 => {
             let way = if is_both_ways { "" } else { ", partly in one direction only" };
             format!("A partition separates {} from the others{way}", listed(smaller))
         }
         _ => Obstacle::Partition(sides).to_string(),
     })
+}
+
+/// The cut links of `nodes` that can still reach each other through others.
+fn partial_partition(cuts: &Cuts, nodes: &[NodeId]) -> String {
+    let links = cuts.links();
+    let ends: BTreeSet<NodeId> = links.iter().flat_map(|(from, to)| [*from, *to]).collect();
+    let (touched, bridges): (Vec<NodeId>, Vec<NodeId>) =
+        nodes.iter().partition(|node| ends.contains(node));
+    let sides = cuts.groups(touched.iter().copied());
+    if sides.len() > 1 {
+        format!("{}, with {} as a bridge", Obstacle::Partition(sides), listed(&bridges))
+    } else {
+        format!("Some links among {} are cut", listed(&touched))
+    }
 }
 
 /// How a clock runs that is so many parts per billion faster than true time.
