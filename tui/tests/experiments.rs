@@ -38,6 +38,8 @@ fn a_wrong_guess_gets_the_whole_command() {
         ("run raft --crash n1@5s --restart 1s", "run raft --crash n1@5s --restart +1s"),
         ("run swim --nodes 4,8", "compare swim --vary nodes=4,8"),
         ("run raft --disable-no-op --fsync 5ms", "run raft --set no_op=false --set disk.sync=5ms"),
+        ("run raft --nemesis kill --check all", "run raft --random-faults"),
+        ("sweep raft --seeds 0..2 --shrink", "sweep raft --seeds 0..2"),
         ("explore paxos --crash", "explore paxos --crashes 1"),
         ("export paxos --format mermaid", "export mermaid paxos"),
         ("new scenario paxos mine", "new scenario mine --protocol paxos"),
@@ -58,6 +60,7 @@ fn each_fault_begins_and_ends_at_its_time() {
     let folder = scratch("timed-faults");
     for (option, first, second) in [
         ("--pause n1@1s..2s", "n1 is paused", "n1 resumes"),
+        ("--partition n1->n2@1s..2s", "The link from n1 to n2 is cut", "The partition heals"),
         ("--wipe n1@1s..2s", "n1 loses its disk", "n1 restarts"),
         ("--crash n1@1s --restart +1s", "n1 crashes", "n1 restarts"),
         ("--loss 10%@1s..2s", "A fault hits all messages: 10% lost", "A fault ends"),

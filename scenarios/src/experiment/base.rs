@@ -45,6 +45,11 @@ pub(super) fn inherit(
 ) {
     let is_random = document.at(RANDOM_FAULTS).and_then(|it| boolean(it, problems)) == Some(true);
     if starts_from_base(document) {
+        if let Some(check) = document.at("check").filter(|it| it.as_table().is_none()) {
+            let help = "remove it: all checks of the protocol are on";
+            problems.push(check.problem("`check` is a table of further checks").help(help));
+            document.remove("check");
+        }
         let random = if is_random { subject.and_then(|it| random(document, it)) } else { None };
         let mut base = random.unwrap_or_else(|| usual(subject));
         leave_out_conflicts(&mut base, document, subject);

@@ -166,7 +166,14 @@ impl Planner {
             "minority" | "majority" => json!("minority"),
             "ring" => json!("ring"),
             "all" => json!({ "groups": self.targets(fault, "all")? }),
-            _ => json!({ "groups": self.sides(fault)? }),
+            "bridge" => json!({ "bridge": "n1" }),
+            _ => match fault.who.split_once('>') {
+                Some((from, to)) => json!({
+                    "from": self.targets(fault, from.trim_end_matches('-'))?,
+                    "to": self.targets(fault, to)?,
+                }),
+                None => json!({ "groups": self.sides(fault)? }),
+            },
         };
         let item = self.begin(fault, "cut", cut);
         self.end(fault, &item, "heal", json!(item));

@@ -74,6 +74,10 @@ pub(super) fn with_bounds() -> String {
     proposal(&words)
 }
 
+fn as_setting(option: &str, value: &str) -> String {
+    format!("--set {}={value}", option.trim_start_matches('-').replace('-', "_"))
+}
+
 fn is_fault(option: &str) -> bool {
     BOUNDS.iter().any(|(fault, _)| option.strip_prefix("--") == Some(fault))
 }
@@ -168,8 +172,11 @@ impl<'a> Guess<'a> {
         };
         let index = self.words.windows(2).position(|pair| match pair[1].parse::<Override>() {
             Ok(change) if pair[0] == "--set" => *change.argument() == *wrong,
-            _ => pair.join(" ") == wrong,
+            // An option of Maelstrom, such as `--time-limit`, is short for a setting.
+            _ => pair.join(" ") == wrong || as_setting(&pair[0], &pair[1]) == wrong,
         })?;
+        let right =
+            if right.starts_with("--set random_faults=") { "--random-faults" } else { right };
         self.words.splice(index..index + 2, right.splitn(2, ' ').map(String::from));
         Some(())
     }
@@ -271,6 +278,10 @@ impl<'a> Guess<'a> {
         }
         if self.words[0] == "sweep" && name == "seed" {
             self.words[0] = "run".into();
+        } else if self.words[0] == "sweep" && name == "shrink" {
+            self.leave_out(index, "the command `shrink` takes the token of a failed run");
+        } else if synonym(&name, &["check"]).is_some() && known.iter().any(|it| it == "set") {
+            self.leave_out(index, "the name of a protocol switches on all its checks");
         } else if self.words[0] == "export" && name == "format" {
             let format = take_option(&mut self.words, index)?;
             self.words.insert(1, format);
@@ -310,6 +321,11 @@ impl<'a> Guess<'a> {
             }
         }
         Some(())
+    }
+
+    fn leave_out(&mut self, index: usize, reason: &str) {
+        self.remarks.push(format!("`{}` is left out below: {reason}", self.words[index]));
+        take_option(&mut self.words, index);
     }
 
     fn rename(&mut self, index: usize, option: &str) {
@@ -386,8 +402,7 @@ impl<'a> Guess<'a> {
                 return None;
             }
             if error.corrected_argument().is_none() {
-                self.remarks.push(format!("`--{name}` is left out below: {}", explained(error)));
-                self.words = words;
+                self.leave_out(index, &explained(error));
                 return Some(());
             }
         }
