@@ -98,7 +98,7 @@ fn no_progress_needs_a_missing_quorum_or_a_waiting_client() {
         "{ at = '1ms', crash = 'n3' }",
     ];
     for (mut model, word) in [
-        (planned("raft/election", &crashes[..2]), "safe"),
+        (planned("raft/election", &crashes[..2]), "missed"),
         (planned("raft/election", &crashes), "stalled"),
         (opened("store/last-write", &["last_write_wins=false"], &[]), "missed"),
         (opened("dynamo/sloppy-quorum", &["sloppy=false"], &[]), "missed"),
