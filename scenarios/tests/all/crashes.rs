@@ -71,9 +71,13 @@ fn nodes_in(text: &str) -> impl Iterator<Item = NodeId> {
 fn unfounded(row: &Row) -> impl Iterator<Item = &String> {
     let event = format!("{:?}", Row { narration: vec![], ..row.clone() }).replace("NodeId(", "n");
     row.narration.iter().filter(move |sentence| {
-        // The links that are still cut come from the state of the network.
-        let is_of_event = !sentence.starts_with("Some links are repaired.");
-        (is_of_event && nodes_in(sentence).any(|named| nodes_in(&event).all(|node| node != named)))
+        // Bridges, and the links that are still cut, come from the state of the network.
+        let of_event = match sentence.split_once(", with ") {
+            _ if sentence.starts_with("Some links are repaired.") => "",
+            Some((sides, _)) if sentence.ends_with("as a bridge") => sides,
+            _ => sentence,
+        };
+        nodes_in(of_event).any(|named| nodes_in(&event).all(|node| node != named))
             || (sentence.contains(" crashes") && !row.title.starts_with("crash"))
             || sentence.starts_with('{')
     })

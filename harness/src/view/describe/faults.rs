@@ -57,7 +57,7 @@ fn network<N: Node>(world: &World<N>) -> Option<String> {
         [_] if links.len() == 1 || (links.len() == 2 && is_both_ways) => {
             Obstacle::CutLinks(links).to_string()
         }
-        [nodes] => partial_partition(&cuts, nodes),
+        [nodes] => partial_partition(&cuts, nodes, is_both_ways),
         [smaller, larger] if larger.len() > 1 => {
             let way = if is_both_ways { "" } else { ", partly in one direction only" };
             format!("A partition separates {} from the others{way}", listed(smaller))
@@ -67,13 +67,13 @@ fn network<N: Node>(world: &World<N>) -> Option<String> {
 }
 
 /// The cut links of `nodes` that can still reach each other through others.
-fn partial_partition(cuts: &Cuts, nodes: &[NodeId]) -> String {
+fn partial_partition(cuts: &Cuts, nodes: &[NodeId], is_both_ways: bool) -> String {
     let links = cuts.links();
     let ends: BTreeSet<NodeId> = links.iter().flat_map(|(from, to)| [*from, *to]).collect();
     let (touched, bridges): (Vec<NodeId>, Vec<NodeId>) =
         nodes.iter().partition(|node| ends.contains(node));
     let sides = cuts.groups(touched.iter().copied());
-    if sides.len() > 1 {
+    if is_both_ways && sides.len() > 1 {
         format!("{}, with {} as a bridge", Obstacle::Partition(sides), listed(&bridges))
     } else {
         format!("Some links among {} are cut", listed(&touched))
