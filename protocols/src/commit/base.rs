@@ -34,9 +34,10 @@ const SENTENCES: &[Sentence] = &[
     Once.at("note Decided", "{node} carries out the {outcome}, and releases its locks")
         .unless(&["T10"]),
     Once.at("note Decided", "{node} carries out the {outcome}"),
-    PerNode.at("note Prepared", "{node} has voted yes. It is uncertain, and may not decide alone")
+    // An abort can arrive before the vote is on disk.
+    PerNode.at(r#"note Prepared where node.role = "uncertain""#, "{node} has voted yes. It is uncertain, and may not decide alone")
         .unless(&["T3", "T4"]),
-    PerNode.at("note Prepared", "{node} has voted yes, and is uncertain"),
+    PerNode.at(r#"note Prepared where node.role = "uncertain""#, "{node} has voted yes, and is uncertain"),
     Detail.at(r#"note Voted where vote = "Yes""#, "{node} can commit, and forces its vote to disk before it responds")
         .unless(&["T1", "T16"]),
     Once.at("note Began", "Phase 1: the accounts are locked, and {node} asks for votes"),
