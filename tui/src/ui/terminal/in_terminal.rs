@@ -15,6 +15,7 @@ use crate::ui::lesson::LessonApp;
 use crate::ui::menus::picker::{Picker, PickerEntry};
 use crate::ui::render::theme::ThemeName;
 use crate::ui::state::model::{Model, Settings};
+#[cfg(feature = "cli")]
 use crate::ui::state::update::Command;
 use crate::ui::{Files, Options, UiError, at_start, choose_with};
 
@@ -140,6 +141,7 @@ pub(crate) fn pick_with(
 }
 
 /// Like [`pick_with`], but it begins with a run. Closing that leads to the list.
+#[cfg(feature = "cli")]
 pub(crate) fn present_before(
     session: Box<dyn Session>,
     mut picker: Picker,
