@@ -64,7 +64,7 @@ impl Row {
     /// The timer that fires in it.
     #[doc(hidden)]
     pub fn timer(&self) -> Option<&str> {
-        self.title.strip_prefix(TIMER).filter(|_| self.kind == RowKind::Timer)
+        if self.kind == RowKind::Timer { self.title.strip_prefix(TIMER) } else { None }
     }
 
     /// Whether it is the output of a program in real time, which reaches the engine as a timer.

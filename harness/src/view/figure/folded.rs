@@ -149,7 +149,7 @@ impl<'a> Logs<'a> {
                     slot.cell.text = format!("{:^inner$}", slot.cell.text);
                 }
                 let content = |node: &NodeFigure| {
-                    known(node, self.name, numbers.start).filter(|_| is_single).cloned()
+                    if is_single { known(node, self.name, numbers.start).cloned() } else { None }
                 };
                 grid.put(y, self.table.placed(boxed(x, &slot, inner), node, self.name, content));
             }

@@ -50,7 +50,7 @@ impl Model {
     fn subject(&self, event: u64) -> Option<NodeId> {
         let mark = self.mark(event)?;
         let is_reaction = matches!(mark.kind, MarkKind::Arrive(_) | MarkKind::Synced);
-        mark.node.filter(|_| is_reaction && mark.is_narrated() && !mark.is_violation())
+        if is_reaction && mark.is_narrated() && !mark.is_violation() { mark.node } else { None }
     }
 
     /// Splits a sentence that begins with the node of its event.

@@ -86,7 +86,7 @@ fn grid(model: &Model, width: usize, height: usize) -> Grid {
         is_ascii: model.settings.is_ascii,
         against: before.as_ref(),
         focus: Some(model.selected),
-        chart: model.chart(&figure).filter(|_| is_wanted),
+        chart: if is_wanted { model.chart(&figure) } else { None },
     };
     figure.grid_with(&layout, &wanted_nodes(model))
 }

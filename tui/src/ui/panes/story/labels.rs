@@ -32,9 +32,11 @@ pub(in crate::ui) fn sentence(model: &Model, row: &Row) -> Option<String> {
 /// A common fault in plain words.
 pub(super) fn fault(model: &Model, row: &Row) -> Option<String> {
     let RowKind::Fault { word, pairs } = &row.kind else { return None };
-    let has_effect = row.fault_detail() != Some("changed nothing");
+    if row.fault_detail() == Some("changed nothing") {
+        return None;
+    }
     let node = row.node;
-    Some(match FaultWord::of(word).kind().filter(|_| has_effect)? {
+    Some(match FaultWord::of(word).kind()? {
         ActionKind::Crash => format!("{} crashes", node?),
         ActionKind::Restart => format!("{} restarts", node?),
         ActionKind::Pause => format!("{} is paused", node?),

@@ -104,7 +104,9 @@ impl Script<'_> {
                     told[0].sign = lines.remove(0).sign;
                 }
             }
-            lines.extend(self.way_of_news(&row).filter(|_| event == last));
+            if event == last {
+                lines.extend(self.way_of_news(&row));
+            }
             blocks.extend(lines.into_iter().map(|line| vec![line]));
             blocks.push(told);
         }

@@ -75,7 +75,7 @@ fn grid(
     (width, height): (usize, usize),
 ) -> Grid {
     let view = model.session().view();
-    let before = model.drawing.before.clone().filter(|_| !is_opening(model));
+    let before = if is_opening(model) { None } else { model.drawing.before.clone() };
     let mut before = before.map(|before| before.annotated(view));
     let is_large = view.nodes.len() > cluster::MOST_NODES;
     if !is_large {
@@ -155,10 +155,13 @@ fn is_named(heading: &str, said: &[&str]) -> bool {
 
 /// A bar for the time that is left of a node's next timer.
 fn timeout(model: &Model, theme: &Theme, node: &NodeView, is_roomy: bool) -> Option<Cell> {
+    if !node.is_up {
+        return None;
+    }
     let session = model.session();
     let timers = node.timers.iter().zip(session.timer_causes(node.id));
     let running = timers.filter_map(|((name, due), cause)| Some(((*due)?, name, *cause)));
-    let (due, name, cause) = running.min().filter(|_| node.is_up)?;
+    let (due, name, cause) = running.min()?;
     let length = due.since(model.mark(cause)?.time).as_nanos().max(1);
     // Scripts switch a timer off by making it longer than their run.
     if !model.is_free_play() && session.case().is_some_and(|case| length > case.stop_at.as_nanos())
