@@ -181,7 +181,7 @@ impl Subject for SubjectOf {
         self.0.with(parameters).map_or_else(|_| vec![], |read| read.entries(nodes))
     }
     fn runs_programs(&self) -> bool {
-        self.0.host().is_some()
+        self.0.node_kind().is_external()
     }
     fn hosting(&self, case: &Case) -> Result<Option<Hosting>, CaseError> {
         let definition = self.0.with(&case.parameters).map_err(CaseError)?;

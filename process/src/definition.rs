@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use orrery_harness::Definition;
 use orrery_harness::check::linearizability::Detail;
-use orrery_harness::definition::Codec;
+use orrery_harness::definition::{Codec, NodeKind};
 use orrery_harness::history::Judgement;
 use orrery_harness::host::Host;
 use orrery_maelstrom::Test;
@@ -98,6 +98,11 @@ impl Definition<Member> for Processes {
     }
     fn statistics(&self) -> &'static [Statistic] {
         &STATISTICS
+    }
+
+    fn node_kind(&self) -> NodeKind {
+        let kind = NodeKind::programs();
+        if self.parameters.lab_part().is_some() { kind.with_own_tester() } else { kind }
     }
 
     fn set_up(&self, nodes: u32) -> Result<Vec<Config>, String> {

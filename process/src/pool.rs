@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use orrery_harness::definition::erased;
-use orrery_harness::property::kernel::is_traced;
 use orrery_harness::{Case, CaseError, Registry, RunOptions, Runner, Subject};
 use orrery_sim::context::Effect;
 use orrery_sim::step::{Event, Outcome};
@@ -69,7 +68,11 @@ impl Pool {
         find: impl FnOnce(&mut Runner) -> T,
     ) -> Result<T, CaseError> {
         let mut runner = self.tracing(case)?;
-        Ok(if is_traced(runner.definition()) { T::default() } else { find(&mut runner) })
+        Ok(if runner.definition().node_kind().has_kernel() {
+            T::default()
+        } else {
+            find(&mut runner)
+        })
     }
 
     fn tracing(&self, case: &Case) -> Result<Runner, CaseError> {

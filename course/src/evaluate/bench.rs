@@ -89,7 +89,7 @@ impl Bench<'_> {
         case.token = recipe.token();
         // Traced programs repeat only their failures anyway.
         if self.options.verify_below.is_some_and(|end| end <= recipe.seed)
-            && !self.subject(&case).traces_programs()
+            && !self.subject(&case).node_kind(&case).has_slow_starts()
         {
             case.parameters["verify"] = false.into();
         }

@@ -54,9 +54,9 @@ impl Runs<'_> {
         // An invariant that asks which faults struck does not expect an early timer.
         let needs_time = doubt.is_some() || relies_on_time(self.calm);
         let pace = if has_timer(path) && needs_time { Pace::Timed } else { Pace::Forced };
-        let runs_programs = self.calm.definition().host().is_some();
+        let is_external = self.calm.definition().node_kind().is_external();
         if (pace == Pace::Timed && self.measures_delays())
-            || (!runs_programs && self.holds_with_punctual_timer(path))
+            || (!is_external && self.holds_with_punctual_timer(path))
         {
             return Err(NEEDS_TIME.into());
         }
@@ -89,7 +89,7 @@ impl Runs<'_> {
         }
         // A run cannot make every timer expire early.
         if let Some(doubt) =
-            doubt.or_else(|| (has_timer(path) && !runs_programs).then(|| NEEDS_TIME.into()))
+            doubt.or_else(|| (has_timer(path) && !is_external).then(|| NEEDS_TIME.into()))
         {
             return Err(doubt);
         }
@@ -116,7 +116,7 @@ impl Runs<'_> {
 
     /// Whether nodes can notice that the messages of a path arrive sooner than their links allow.
     fn measures_delays(&self) -> bool {
-        self.nodes.has_read_clock.get() && self.calm.definition().host().is_none()
+        self.nodes.has_read_clock.get() && !self.calm.definition().node_kind().is_external()
     }
 
     /// A run that follows `path` and then misses a goal that the path has not reached. The goals of a scenario promise

@@ -427,7 +427,7 @@ impl Evidence<'_> {
             (has_workload || self.options.operations < requests.count(), "more operations"),
             (self.ends.is_some_and(|ends| ends.has(End::Cut)), "more timers"),
             (nodes.has_read_clock.get(), "clocks that advance"),
-            (calm.definition().host().is_some(), "other random numbers in programs"),
+            (calm.definition().node_kind().is_external(), "other random numbers in programs"),
         ];
         all.into_iter().filter_map(|(is_left_out, what)| is_left_out.then_some(what)).collect()
     }

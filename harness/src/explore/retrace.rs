@@ -111,7 +111,7 @@ impl Retraced {
         // Another seed may give the draws that the path needs.
         let seeds = if !action.drawn.is_empty() || matches!(action.deed, Event::Crash) {
             if self.deviation.is_none() { SEEDS } else { FEW_SEEDS }
-        } else if self.deviation.is_none() && self.runner.definition().host().is_some() {
+        } else if self.deviation.is_none() && self.runner.definition().node_kind().is_external() {
             FEW_SEEDS
         } else {
             0

@@ -23,8 +23,6 @@ use crate::run::report::Verdict;
 /// The default budget for up to [`FEW_NODES`] nodes. Larger states cost more, and get fewer steps.
 const BUDGET: u64 = 8_000_000;
 const FEW_NODES: u32 = 4;
-/// A step of a program can take a turn of its process, which costs about as much as so many steps of a node in Rust.
-const COST_OF_PROGRAMS: u64 = 100;
 /// Each bound is raised at most so often.
 const ROUNDS: usize = 8;
 
@@ -91,13 +89,13 @@ pub fn explore_rising_from(
 
 fn default_budget(definition: &dyn Definition, case: &Case) -> u64 {
     let steps = BUDGET * u64::from(FEW_NODES) / u64::from(case.nodes.max(FEW_NODES));
-    if definition.host().is_some() { steps / COST_OF_PROGRAMS } else { steps }
+    steps / definition.node_kind().event_cost()
 }
 
 /// The most faults that a search gets.
 fn allowed_faults(definition: &dyn Definition, case: &Case) -> Result<Faults, CaseError> {
     let definition = definition.with(&case.parameters).map_err(CaseError)?;
-    if definition.host().is_some() {
+    if definition.node_kind().is_external() {
         return Ok(Faults::of_scenario(case));
     }
     Ok(Faults::of_model(&definition.fault_model(case.nodes)))

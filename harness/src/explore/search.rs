@@ -99,7 +99,7 @@ impl<'a> Search<'a> {
         let make = self.nodes_for_threads(&memory);
         // The turns of programs take nearly all the time, and each thread would repeat them.
         let make: Option<MakeNodes<'_>> =
-            if definition.host().is_none() { Some(&make) } else { None };
+            if definition.node_kind().is_cloned() { Some(&make) } else { None };
         let mut cost = 0;
         loop {
             let (report, to_ends, mut ends) =
@@ -199,7 +199,7 @@ impl<'a> Search<'a> {
         if self.is_one_of_many {
             states = report.states.max(states / 16).min(states / 4);
         }
-        let states_per_event = if self.definition.host().is_some() { 100 } else { 2 };
+        let states_per_event = self.definition.node_kind().event_cost().max(2);
         (states / states_per_event).max(5_000)
     }
 }

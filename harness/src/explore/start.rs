@@ -134,7 +134,7 @@ pub(super) fn nodes(
     let families = definition.fault_model(world.node_count()).families;
     nodes.restarts = families.contains(&Family::Restart) || !families.contains(&Family::Crash);
     // A program is told the time in every turn, whether it uses it or not.
-    nodes.is_time_frozen = options.is_time_frozen || definition.host().is_some();
+    nodes.is_time_frozen = options.is_time_frozen || definition.node_kind().is_external();
     for (client, operation) in &start.operations.list {
         nodes = nodes.asks(*client, operation.clone(), world.entries());
     }

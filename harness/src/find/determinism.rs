@@ -63,7 +63,7 @@ pub(crate) fn examine(subject: &dyn Subject, case: &Case) -> Result<Finding, Cas
     if let Some(failure) = first.violation.as_ref().filter(|f| f.kind() == FailureKind::Purity) {
         let difference = Difference { event: failure.event, facts: failure.facts.clone() };
         // Programs are not copied at all.
-        let is_of_copy = failure.is_of_copy() && !subject.runs_programs();
+        let is_of_copy = failure.is_of_copy() && subject.node_kind(case).is_cloned();
         return Ok(if is_of_copy && repeats(subject, case, failure.event)? {
             Finding::CopyDiffers(difference)
         } else {
@@ -78,7 +78,7 @@ pub(crate) fn examine(subject: &dyn Subject, case: &Case) -> Result<Finding, Cas
     if let Some(difference) = first_difference(make, make)? {
         return Ok(Finding::RunsDiffer(difference));
     }
-    let is_repeated = !subject.runs_programs()
+    let is_repeated = subject.node_kind(case).is_cloned()
         && first == subject.run(case, &WITH_COPIES)?
         && second == subject.run(case, &RunOptions::default())?;
     if is_repeated {

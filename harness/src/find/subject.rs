@@ -16,7 +16,7 @@ use crate::explore::{Exploration, ExploreOptions};
 use crate::find::trace::Trace;
 use crate::find::witness::Witness;
 use crate::run::case::{Case, CaseError, RunOptions};
-use crate::run::definition::Definition;
+use crate::run::definition::{Definition, NodeKind};
 use crate::run::host::Hosting;
 use crate::run::properties::{Checklist, PropertyResult};
 use crate::run::report::{Report, Verdict};
@@ -81,6 +81,16 @@ pub trait Subject: Send + Sync {
 
     /// The nodes that clients contact by default.
     fn entries(&self, parameters: &Json, nodes: u32) -> Vec<NodeId>;
+
+    /// What the nodes of `case` can do, and what that costs.
+    fn node_kind(&self, case: &Case) -> NodeKind {
+        match self.definition() {
+            // A run reports wrong parameters.
+            Some(definition) => definition.with(&case.parameters).unwrap_or(definition).node_kind(),
+            None if self.runs_programs() => NodeKind::programs(),
+            None => NodeKind::state_machines(),
+        }
+    }
 
     /// Whether its runs start programs outside of the simulator.
     fn runs_programs(&self) -> bool {
@@ -289,11 +299,7 @@ pub trait Subject: Send + Sync {
     /// The groups of the nodes in `case`.
     #[doc(hidden)]
     fn groups(&self, case: &Case) -> Groups {
-        let definition = self.definition().filter(|it| !it.groups().is_empty());
-        definition
-            .and_then(|it| it.with(&case.parameters).ok())
-            .map(|it| it.groups())
-            .unwrap_or_default()
+        self.node_kind(case).groups().clone()
     }
 }
 

@@ -11,7 +11,7 @@ use super::claims::Claims;
 use crate::find::subject::Subject;
 use crate::registered::defined;
 use crate::run::case::{Case, Goal};
-use crate::run::definition::Testable;
+use crate::run::definition::{NodeKind, Testable};
 
 /// The largest number of events in a run, for each [`STORM`] that its faults last. A run with more is assumed to be endless.
 pub(super) const EVENTS: u64 = 1_000_000;
@@ -89,18 +89,18 @@ impl<N: Testable> PropertyTest<N> {
         let storm = self.storm().unwrap_or_else(|problem| panic!("{problem}"));
         self.check_groups().unwrap_or_else(|problem| panic!("{problem}"));
         let Self { mut claims, mut case, has_connections, aimed, .. } = self;
-        claims.groups = claims.design.groups(&claims.faults);
         if let Some(model) = claims.model.as_ref().and_then(|it| it.with_reads(&claims.reads)) {
             claims.model = Some(model);
         }
         if let Some(program) = self.adapter.and_then(|adapter| adapter.program) {
-            claims.has_kernel = true;
+            claims.kind = NodeKind::services();
             // A test without a name has its saved failures in the folder of its protocol's name.
             if !case.scenario.is_empty() {
                 claims.name = program;
                 case.protocol = program.into();
             }
         }
+        claims.kind = claims.kind.with_groups(claims.design.groups(&claims.faults));
         case.event_budget = EVENTS.saturating_mul((storm.as_nanos() / STORM.as_nanos()).max(1));
         let from = SimTime::ZERO.saturating_add(CALM);
         let until = from.saturating_add(storm);

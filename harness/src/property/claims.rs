@@ -13,7 +13,6 @@ use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::buggify::Site;
 use orrery_sim::client::{Completion, Generator};
 use orrery_sim::erased::{AnyConfig, AnyNode, MemberType};
-use orrery_sim::groups::Groups;
 use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, Monitors, NodeId, Panel, World, WorldRef};
@@ -23,7 +22,7 @@ use super::groups::Design;
 use super::monitors::{ClaimWatch, Holds, Watched};
 use super::watchdog::Watchdog;
 use crate::run::case::Case;
-use crate::run::definition::{self, ConfigOf, Definition, OperationOf, Testable, Watch};
+use crate::run::definition::{self, ConfigOf, Definition, NodeKind, OperationOf, Testable, Watch};
 use crate::run::history::{Judgement, MODELS};
 use crate::run::kernel;
 use crate::run::model::Judge;
@@ -53,11 +52,10 @@ pub(super) struct Claims<N: Testable> {
     pub configure: Option<Configure<N>>,
     pub completion: Option<Completion<N::Protocol>>,
     pub never_retries: bool,
-    pub has_kernel: bool,
+    /// It has the groups of `design`, once the test is built.
+    pub kind: NodeKind,
     pub faults: Faults,
     pub design: Design,
-    /// The groups of `design`, once the test is built.
-    pub groups: Groups,
     pub reads: Reads,
     pub outages: Option<Range<Duration>>,
     pub bugs: Vec<Bug>,
@@ -82,10 +80,9 @@ impl<N: Testable> Claims<N> {
             configure: None,
             completion: None,
             never_retries: false,
-            has_kernel: false,
+            kind: NodeKind::state_machines(),
             faults: faults::all(),
             design: Design::default(),
-            groups: Groups::NONE,
             reads: Reads::default(),
             outages: None,
             bugs: vec![],
@@ -129,13 +126,13 @@ pub(super) const fn any_workload() -> Workload {
 impl<N: Testable> Definition<N> for Arc<Claims<N>> {
     fn with(&self, parameters: &Json) -> Result<Arc<dyn Definition<N>>, String> {
         let mut parameters = parameters.as_object().cloned().unwrap_or_default();
-        if self.has_kernel {
+        if self.kind.has_kernel() {
             parameters.remove(kernel::REVISION_PARAMETER);
         }
         if !self.design.is_empty() {
             let design = self.design.with_counts(&parameters.into())?;
-            let groups = design.groups(&self.faults);
-            return Ok(Arc::new(Self::new(Claims { design, groups, ..Claims::clone(self) })));
+            let kind = self.kind.clone().with_groups(design.groups(&self.faults));
+            return Ok(Arc::new(Self::new(Claims { kind, design, ..Claims::clone(self) })));
         }
         if self.offered.is_some() && !parameters.is_empty() {
             return Err("a test has no parameters: add another test with that configuration".into());
@@ -173,11 +170,11 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
         self.design.check_node_count(nodes)?;
         Ok(self.configs(&self.config, nodes))
     }
-    fn groups(&self) -> Groups {
-        self.groups.clone()
+    fn node_kind(&self) -> NodeKind {
+        self.kind.clone()
     }
     fn assign_types(&self, configs: &mut [AnyConfig]) {
-        MemberType::assign(&self.design.types(), &self.groups, configs);
+        MemberType::assign(&self.design.types(), self.kind.groups(), configs);
     }
     fn set_up_upgraded(&self, nodes: u32) -> Result<Vec<ConfigOf<N>>, String> {
         self.design.check_node_count(nodes)?;
@@ -220,7 +217,6 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
     fn test_settings(&self) -> TestSettings {
         TestSettings {
             never_retries: self.never_retries,
-            has_kernel: self.has_kernel,
             outages: self.outages.clone(),
             reads: self.reads.clone(),
             has_own_swarm: self.drawing_methods.contains(&"swarm"),
@@ -236,7 +232,7 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
         names.filter(|name| !MODELS.contains(&name.as_str())).collect()
     }
     fn entries(&self, nodes: u32) -> Vec<NodeId> {
-        self.design.entries(&self.groups, nodes)
+        self.design.entries(self.kind.groups(), nodes)
     }
     fn fault_model(&self, nodes: u32) -> FaultModel {
         self.design.fault_model(&self.faults, nodes)
@@ -254,7 +250,6 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
 
     fn prepare(&self, case: &Case, world: &mut World<AnyNode>) {
         world.limit_pauses();
-        world.set_groups(self.groups.clone());
         if let Some(revision) = kernel::revision_of(case) {
             world.limit_kernels(revision);
         }

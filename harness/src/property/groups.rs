@@ -208,19 +208,7 @@ impl Design {
     /// Returns an error if the settings contradict each other.
     pub(super) fn check(&self, common: &Faults, has_clients: bool) -> Result<(), String> {
         let groups = self.groups(common);
-        for (index, Declared { name, count, .. }) in self.declared.iter().enumerate() {
-            if self.declared[..index].iter().any(|earlier| earlier.name == *name) {
-                return Err(format!("two groups are called `{name}`: rename one"));
-            }
-            if *count == 0 {
-                return Err(format!(
-                    "the group `{name}` has no nodes: give it one, or leave it out"
-                ));
-            }
-        }
-        for group in groups.all() {
-            check_names(group, &groups)?;
-        }
+        groups.check()?;
         for name in &self.asked {
             groups.named(name).map_err(|problem| format!("in `.clients_ask`, {problem}"))?;
         }
@@ -234,24 +222,4 @@ impl Design {
         }
         Ok(())
     }
-}
-
-/// The name of each node must be one word, and mean nothing else.
-fn check_names(group: &NodeGroup, groups: &Groups) -> Result<(), String> {
-    let name = &group.name;
-    let is_word = name.len() > 1
-        && name.starts_with(|first: char| first.is_ascii_alphabetic())
-        && name.chars().all(|sign| sign.is_ascii_alphanumeric() || sign == '_');
-    if !is_word {
-        return Err(format!(
-            "`{name}` cannot name a group: write at least two ASCII letters, digits or `_`, with a letter first"
-        ));
-    }
-    let looks_like_id = matches!(name.trim_end_matches(|it: char| it.is_ascii_digit()), "n" | "c");
-    if looks_like_id || group.nodes().any(|id| groups.node_named(&groups.name_of(id)) != Some(id)) {
-        return Err(format!(
-            "the nodes of `{name}` would have the names of other nodes or of clients: rename it"
-        ));
-    }
-    Ok(())
 }

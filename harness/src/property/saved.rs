@@ -245,7 +245,7 @@ fn conditions(subject: &dyn Subject, test: &Case, rule: &str) -> String {
 }
 
 fn has_kernel(subject: &dyn Subject) -> bool {
-    subject.definition().is_some_and(|definition| definition.test_settings().has_kernel)
+    subject.definition().is_some_and(|definition| definition.node_kind().has_kernel())
 }
 
 fn saved_in(path: &Path) -> String {

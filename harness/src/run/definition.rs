@@ -27,6 +27,7 @@ use crate::run::given::Given;
 use crate::run::history::Judgement;
 use crate::run::host::Host;
 use crate::run::model::Judge;
+pub use crate::run::node_kind::NodeKind;
 pub use crate::run::test_settings::TestSettings;
 
 /// A node that can be run, copied and inspected. Implemented for every node with `Clone`, without interior mutability,
@@ -95,10 +96,14 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
     fn set_up_upgraded(&self, nodes: u32) -> Result<Vec<ConfigOf<N>>, String> {
         self.set_up(nodes)
     }
-    /// The groups of a property test.
+    /// What its nodes can do, and what that costs.
+    fn node_kind(&self) -> NodeKind {
+        if self.host().is_some() { NodeKind::programs() } else { NodeKind::state_machines() }
+    }
+    /// As [`NodeKind::groups`].
     #[doc(hidden)]
     fn groups(&self) -> Groups {
-        Groups::NONE
+        self.node_kind().groups().clone()
     }
     /// Gives the configuration of each node the type of its group.
     #[doc(hidden)]
@@ -517,8 +522,9 @@ impl<N: Testable> Definition for AnyDefinition<N> {
     fn set_up_upgraded(&self, nodes: u32) -> Result<Vec<AnyConfig>, String> {
         Ok(self.erase(self.0.set_up_upgraded(nodes)?))
     }
-    fn groups(&self) -> Groups {
-        self.0.groups()
+    fn node_kind(&self) -> NodeKind {
+        // A definition that was written for release 0.1.5 may define `groups` alone.
+        self.0.node_kind().with_groups(self.0.groups())
     }
     fn monitors(&self, nodes: u32) -> Box<dyn Panel> {
         erased::panel(self.0.monitors(nodes), self.0.summarize())

@@ -34,17 +34,17 @@ pub(crate) fn revision_of(case: &Case) -> Option<u32> {
     case.parameters.get(REVISION_PARAMETER).and_then(Json::as_u64)?.try_into().ok()
 }
 
-/// Whether the nodes are machines whose programs are traced. Such a run takes seconds, and shows no state.
+/// Whether the nodes are [machines](super::definition::NodeKind::machines).
 pub fn is_traced(definition: &dyn Definition) -> bool {
-    definition.host().is_some() && definition.test_settings().has_kernel
+    definition.node_kind().has_printed_state()
 }
 
 /// Refuses a search that copies its nodes again and again. `search` is its name, with an article.
 ///
 /// # Errors
-/// If the programs are [traced](is_traced).
+/// If the nodes cannot be copied.
 pub fn refuse_traced(definition: &dyn Definition, search: &str) -> Result<(), CaseError> {
-    if !is_traced(definition) {
+    if definition.node_kind().can_be_copied() {
         return Ok(());
     }
     Err(CaseError(format!(

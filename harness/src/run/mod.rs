@@ -12,6 +12,7 @@ pub mod kernel;
 pub mod model;
 pub mod motif;
 pub mod never;
+mod node_kind;
 pub(crate) mod oracles;
 pub(crate) mod panics;
 pub mod properties;

@@ -17,7 +17,8 @@ pub(crate) fn failing_run(
     seeds: impl IntoIterator<Item = u64>,
     record: &mut dyn FnMut(&Runner),
 ) -> Result<Option<(Case, Report)>, CaseError> {
-    let mut left = if definition.host().is_some() { EVENTS_OF_PROGRAMS } else { EVENTS };
+    let mut left =
+        if definition.node_kind().has_slow_events() { EVENTS_OF_PROGRAMS } else { EVENTS };
     for seed in seeds {
         let case = Case { seed, ..case.clone() };
         let mut runner = Runner::new(definition, &case, &RunOptions::default())?;

@@ -24,16 +24,14 @@ pub struct TestSettings {
     /// How many nodes may be down at once, if the test states that.
     pub(crate) down_at_most: Option<u32>,
     pub(crate) reads: Reads,
-    /// Whether the nodes run on a [simulated kernel](super::kernel).
-    pub(crate) has_kernel: bool,
     /// Surrounds the calls of an exploration.
     pub(crate) watch_call: Option<WatchCall>,
 }
 
 impl TestSettings {
-    /// For [traced](super::kernel::is_traced) programs. They cannot recognize a retry, and would execute it again.
+    /// For traced programs. They cannot recognize a retry, and would execute it again.
     pub fn of_traced_programs() -> Self {
-        Self { never_retries: true, has_kernel: true, ..Self::default() }
+        Self { never_retries: true, ..Self::default() }
     }
 
     /// Whether outages have a shortest length.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use orrery_harness::check::linearizability::Detail;
-use orrery_harness::definition::TestSettings;
+use orrery_harness::definition::{NodeKind, TestSettings};
 use orrery_harness::history::Judgement;
 use orrery_harness::host::Host;
 use orrery_harness::{Case, Definition};
@@ -81,6 +81,10 @@ impl Definition<LinuxNode> for Machines {
     }
     fn is_measured(&self, _note: &Body) -> bool {
         false
+    }
+
+    fn node_kind(&self) -> NodeKind {
+        NodeKind::machines()
     }
 
     fn set_up(&self, nodes: u32) -> Result<Vec<Config<Run>>, String> {

@@ -108,6 +108,24 @@ impl Groups {
         self.0.as_deref().unwrap_or_default()
     }
 
+    /// Checks that each group has nodes, and that each node has a name of its own.
+    ///
+    /// # Errors
+    /// What is wrong, and how to correct it.
+    pub fn check(&self) -> Result<(), String> {
+        for (index, NodeGroup { name, count, .. }) in self.all().iter().enumerate() {
+            if self.all()[..index].iter().any(|earlier| earlier.name == *name) {
+                return Err(format!("two groups are called `{name}`: rename one"));
+            }
+            if *count == 0 {
+                return Err(format!(
+                    "the group `{name}` has no nodes: give it one, or leave it out"
+                ));
+            }
+        }
+        self.all().iter().try_for_each(|group| check_names(group, self))
+    }
+
     /// The group of a node.
     pub fn of(&self, id: NodeId) -> Option<&NodeGroup> {
         self.all().iter().find(|group| group.contains(id))
@@ -165,21 +183,31 @@ impl Groups {
         })
     }
 
-    /// A predicate for its parser: each name of a node becomes its id.
+    /// A predicate for its parser: each name of a node becomes its id, and the group after `id in` a list of ids.
     pub fn with_ids<'t>(&self, text: &'t str) -> Cow<'t, str> {
-        self.replace_words(text, &|before, word| Some(self.node_after(before, word)?.to_string()))
+        self.replace_words(text, &|before, word| self.ids_after(before, word))
     }
 
     /// Like [`with_ids`](Self::with_ids). Blanks keep the columns, at which errors point.
     pub fn with_padded_ids<'t>(&self, text: &'t str) -> Cow<'t, str> {
         self.replace_words(text, &|before, word| {
-            Some(format!("{:>width$}", self.node_after(before, word)?, width = word.len()))
+            Some(format!("{:>width$}", self.ids_after(before, word)?, width = word.len()))
         })
     }
 
-    /// A word after a dot is a field, even if a node has that name.
-    fn node_after(&self, before: &str, word: &str) -> Option<NodeId> {
-        if before.ends_with('.') { None } else { self.node_named(word) }
+    fn ids_after(&self, before: &str, word: &str) -> Option<String> {
+        // A word after a dot is a field, even if a node has that name.
+        if before.ends_with('.') {
+            return None;
+        }
+        let earlier = before.rsplit([' ', '(', '.']).filter(|word| !word.is_empty());
+        if earlier.take(2).eq(["in", "id"])
+            && let Ok(group) = self.named(word)
+        {
+            let ids: Vec<String> = group.nodes().map(|id| id.to_string()).collect();
+            return Some(format!("[{}]", ids.join(", ")));
+        }
+        Some(self.node_named(word)?.to_string())
     }
 
     /// What to write in place of a role that is nearly the name of a node. A test declares no roles, so any other word may be one.
@@ -222,6 +250,26 @@ impl Groups {
     }
 }
 
+/// The name of each node must be one word, and mean nothing else.
+fn check_names(group: &NodeGroup, groups: &Groups) -> Result<(), String> {
+    let name = &group.name;
+    let is_word = name.len() > 1
+        && name.starts_with(|first: char| first.is_ascii_alphabetic())
+        && name.chars().all(|sign| sign.is_ascii_alphanumeric() || sign == '_');
+    if !is_word {
+        return Err(format!(
+            "`{name}` cannot name a group: write at least two ASCII letters, digits or `_`, with a letter first"
+        ));
+    }
+    let looks_like_id = matches!(name.trim_end_matches(|it: char| it.is_ascii_digit()), "n" | "c");
+    if looks_like_id || group.nodes().any(|id| groups.node_named(&groups.name_of(id)) != Some(id)) {
+        return Err(format!(
+            "the nodes of `{name}` would have the names of other nodes or of clients: rename it"
+        ));
+    }
+    Ok(())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -241,6 +289,14 @@ mod tests {
         assert_eq!(
             groups().with_names(r#"n1>n3#2 2.n2 "n1 \" n2" n4 n12 in1 n1_a n1"#),
             r#"store>broker2#2 2.broker1 "n1 \" n2" n4 n12 in1 n1_a store"#
+        );
+    }
+
+    #[test]
+    fn a_group_after_id_in_becomes_its_ids() {
+        assert_eq!(
+            groups().with_ids("any(id in broker) or from.id in store or paid in broker"),
+            "any(id in [n2, n3]) or from.id in [n1] or paid in broker"
         );
     }
 

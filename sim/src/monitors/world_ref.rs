@@ -17,7 +17,10 @@ use crate::world::World;
 pub struct WorldRef<'a, N: Node> {
     world: Form<&'a World<N>, &'a World<AnyNode>>,
     /// The node that handled the last event. Most monitors ask for it, so it is looked up only once.
-    near: Option<(NodeId, &'a N)>,
+    near: Option<&'a N>,
+    near_id: NodeId,
+    /// The index of the group to which [`up`](Self::up) keeps. It is small, because each monitor gets a copy at each event.
+    group: Option<u16>,
 }
 
 impl<N: Node> Clone for WorldRef<'_, N> {
@@ -30,7 +33,7 @@ impl<N: Node> Copy for WorldRef<'_, N> {}
 
 impl<'a, N: Node> From<&'a World<N>> for WorldRef<'a, N> {
     fn from(world: &'a World<N>) -> Self {
-        Self { world: Form::Known(world), near: None }
+        Self { world: Form::Known(world), near: None, near_id: NodeId(0), group: None }
     }
 }
 
@@ -52,9 +55,12 @@ impl<'a> WorldRef<'a, AnyNode> {
     /// Restores the type `N` of the nodes. Accessing a node panics if it has another type.
     pub const fn known<N: Node>(self) -> WorldRef<'a, N> {
         match self.world {
-            Form::Known(world) | Form::Erased(world) => {
-                WorldRef { world: Form::Erased(world), near: None }
-            }
+            Form::Known(world) | Form::Erased(world) => WorldRef {
+                world: Form::Erased(world),
+                near: None,
+                near_id: NodeId(0),
+                group: self.group,
+            },
         }
     }
 }
@@ -88,14 +94,37 @@ impl<'a, N: Node> WorldRef<'a, N> {
 
     /// Looks up the node that most monitors will ask for in advance.
     pub(crate) fn near(self, id: Option<NodeId>) -> Self {
-        Self { near: id.and_then(|id| Some((id, self.node(id)?))), ..self }
+        let Some(id) = id else { return self };
+        Self { near: self.node(id), near_id: id, ..self }
+    }
+
+    /// The same world, in which a node has another state.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn with_state(self, id: NodeId, state: &'a N) -> Self {
+        Self { near: Some(state), near_id: id, ..self }
+    }
+
+    /// The same world, in which [`up`](Self::up) gives only the nodes of this group.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn within_group(self, name: &str) -> Self {
+        let index = self.groups().all().iter().position(|group| group.name == name);
+        Self { group: index.and_then(|index| index.try_into().ok()), ..self }
+    }
+
+    /// Whether a node belongs to the group of this view, if it has one.
+    #[doc(hidden)]
+    #[inline]
+    pub fn includes(self, id: NodeId) -> bool {
+        self.group.is_none_or(|index| self.groups().all()[usize::from(index)].contains(id))
     }
 
     /// The state of a node; `None` while it is down.
     #[inline]
     pub fn node(self, id: NodeId) -> Option<&'a N> {
-        if let Some((near, node)) = self.near
-            && near == id
+        if let Some(node) = self.near
+            && self.near_id == id
         {
             return Some(node);
         }
@@ -114,9 +143,10 @@ impl<'a, N: Node> WorldRef<'a, N> {
         }
     }
 
-    /// The nodes that are up, in order.
+    /// The nodes that are up, in order. The invariant of a group gets only those of its group.
     pub fn up(self) -> impl Iterator<Item = (NodeId, &'a N)> {
-        NodeId::all(self.node_count()).filter_map(move |id| Some((id, self.node(id)?)))
+        let ids = NodeId::all(self.node_count()).filter(move |id| self.includes(*id));
+        ids.filter_map(move |id| Some((id, self.node(id)?)))
     }
 
     /// Whether a node is paused.
@@ -168,6 +198,12 @@ impl<'a, N: Node> WorldRef<'a, N> {
     #[doc(hidden)]
     pub fn may_lose_writes(self, id: NodeId) -> bool {
         either!(self.world, world => world.may_lose_writes(id))
+    }
+
+    /// Whether a node has asked for a sync that has not ended.
+    #[doc(hidden)]
+    pub fn is_syncing(self, id: NodeId) -> bool {
+        either!(self.world, world => world.is_syncing(id))
     }
 
     /// A node's configuration.

@@ -46,6 +46,10 @@ impl<N: Node> Scope for World<N> {
         let skipped = self.last_state(node).map(|node| Value::of_declared_fields(node, &|_| false));
         skipped.is_some_and(|fields| fields.field(name) == Some(&Value::Null))
     }
+    fn is_in_group(&self, node: NodeId, name: &str) -> bool {
+        self.groups().of(node).is_some_and(|group| group.name == name)
+    }
+
     fn node_with_role(&self, role: &str) -> Option<NodeId> {
         self.with_role(role)
     }

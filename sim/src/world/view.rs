@@ -180,6 +180,12 @@ impl<N: Node> World<N> {
             || slot.disk.requested.max(slot.disk.deferrable) > slot.journal.synced()
     }
 
+    /// Whether a node has asked for a sync that has not ended.
+    pub(crate) fn is_syncing(&self, id: NodeId) -> bool {
+        let slot = self.read_slot(id);
+        slot.blocking_sync.is_some() || slot.disk.requested > slot.journal.synced()
+    }
+
     /// The effects of a node that wait for its disk, in order.
     pub fn waiting_for_disk(&self, id: NodeId) -> impl Iterator<Item = &Effect<N::Protocol>> {
         self.read_slot(id).outbox.iter()

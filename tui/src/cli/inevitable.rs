@@ -19,7 +19,7 @@ pub(super) fn inevitable(
     output: &mut Output,
 ) -> Result<Exit, CliError> {
     let resolved = resolve(cli, &arguments.which)?.repeatable()?.announced();
-    if resolved.subject.traces_programs() {
+    if resolved.subject.node_kind(&resolved.case).has_slow_starts() {
         Output::aside(
             "note: each ending runs the programs again, which takes seconds; `--points` and `--runs` set their number",
         );

@@ -245,7 +245,8 @@ fn run_with_moments(
     let highlights = RefCell::new(Highlights::of_case(&resolved.case));
     let wants = |event, mark: &_| highlights.borrow().wants(event, mark);
     // A swarm ends by repairing every node, whether or not it has a fault.
-    let hides_routine = resolved.subject.traces_programs() || resolved.case.swarm.is_some();
+    let hides_routine = resolved.subject.node_kind(&resolved.case).has_printed_state()
+        || resolved.case.swarm.is_some();
     let has_base = resolved.subject.definition().is_some_and(|it| it.base().is_some());
     let mut story = Story::default();
     let mut hear = |row| {

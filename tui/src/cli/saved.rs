@@ -81,14 +81,13 @@ impl Resolved {
 
     fn search_command(&self) -> String {
         let command = environment::command();
-        if self.subject.traces_programs() {
-            format!("{command} sweep {} --seeds 0..20", shell_path(self.scenario.name()))
-        } else if self.case.parameters["raft_lab"].is_null()
-            && self.case.parameters["kv_lab"].is_null()
-        {
+        let kind = self.subject.node_kind(&self.case);
+        if kind.has_own_tester() {
+            format!("{command} test")
+        } else if kind.can_be_copied() {
             format!("{command} hunt {}", shell_path(self.scenario.name()))
         } else {
-            format!("{command} test")
+            format!("{command} sweep {} --seeds 0..20", shell_path(self.scenario.name()))
         }
     }
 }

@@ -35,7 +35,7 @@ pub(super) struct Archive {
 impl Archive {
     pub(super) fn new(arena: &Arena) -> Self {
         // A program returns to a state by repeating its turns, so its states are early ones.
-        let depth = if arena.runs_programs { 200 } else { 1_000 };
+        let depth = if arena.kind.is_cloned() { 1_000 } else { 200 };
         Self { states: vec![], rarity: Rarity::new(), depth }
     }
 

@@ -14,7 +14,7 @@ use super::majorities::Majorities;
 use super::odds;
 use super::operations::Operations;
 use crate::run::case::{Case, CaseError, Goal, Swarm};
-use crate::run::definition::Definition;
+use crate::run::definition::{Definition, NodeKind};
 use crate::run::oracles::Oracle;
 use crate::run::upgrade;
 
@@ -44,8 +44,7 @@ pub(in crate::find) struct Arena {
     pub is_fifo: bool,
     /// Whether links are connections, which lose messages only when they break.
     pub has_connections: bool,
-    /// Whether the nodes are programs, whose events and copies cost far more.
-    pub runs_programs: bool,
+    pub kind: NodeKind,
     /// The longest that a message may be on its way.
     pub lifetime: Option<Duration>,
     /// Whether the scenario demands progress of a core alone.
@@ -84,7 +83,7 @@ impl Arena {
     ) -> Result<Option<Self>, CaseError> {
         let Some((definition, case)) = &prepared(definition, case)? else { return Ok(None) };
         let nodes = case.nodes;
-        let runs_programs = definition.host().is_some();
+        let kind = definition.node_kind();
         let model = upgrade::fault_model(&**definition, case);
         if !model.families.contains(&Family::Delay) || nodes > MAX_NODES {
             return Ok(None);
@@ -112,8 +111,8 @@ impl Arena {
 
         let operations = Operations::new(&**definition, case, nodes, dice)?;
         let entries = base.clients.entries.clone().unwrap_or_else(|| definition.entries(nodes));
-        let keeps_clients = runs_programs && operations.is_scripted();
-        let known = if runs_programs { &[] } else { &entries[..] };
+        let keeps_clients = kind.is_external() && operations.is_scripted();
+        let known = if kind.is_external() { &[] } else { &entries[..] };
         let has_one_entry = !keeps_clients && draw_clients(&**definition, &mut base, known, dice);
         let goal_time = relax_goals(&mut base, case.stop_at, horizon);
         let has_lasting_goal =
@@ -121,15 +120,14 @@ impl Arena {
         // The claims of a property test find the core in the plan of a swarm.
         let heals_core =
             case.liveness.is_some() && base.checks.goals.iter().all(|goal| goal.when.is_some());
-        let end_share =
-            if has_one_entry { None } else { Some(draw_end_share(runs_programs, dice)) };
+        let end_share = if has_one_entry { None } else { Some(draw_end_share(&kind, dice)) };
         Ok(Some(Self {
             operations,
             // Links between single nodes can make some of them too slow for a core.
             has_general_goals: base.links.overrides.is_empty()
                 && base.checks.goals.iter().all(|goal| is_general(goal) || is_final(goal)),
             entries,
-            majorities: Majorities::draw(nodes, &definition.groups(), dice),
+            majorities: Majorities::draw(nodes, kind.groups(), dice),
             end_share,
             definition: Arc::clone(definition),
             case: base,
@@ -149,7 +147,7 @@ impl Arena {
             // A reorder window allows the order of sending.
             is_fifo: orders().any(|order| order != Order::Free),
             has_connections: orders().any(|order| matches!(order, Order::Connection(_))),
-            runs_programs,
+            kind,
             lifetime,
             heals_core,
             has_lasting_goal,
@@ -169,14 +167,18 @@ impl Arena {
         Self { horizon: case.stop_at, end_share: None, ..self }
     }
 
+    /// Whether the nodes may rely on the requests of the plan, with their order and their clients.
+    fn keeps_requests(&self) -> bool {
+        self.kind.is_external() && self.operations.is_scripted()
+    }
+
     /// Raises the number of clients, unless there are none, a test sets their number, or the plan of a program names them.
     pub(super) fn add_clients(&mut self, count: u32) {
         if self.definition.is_property_test() {
             return;
         }
-        let clients = &mut self.case.clients;
-        if clients.count > 0 && !(self.runs_programs && self.operations.is_scripted()) {
-            clients.count = count;
+        if self.case.clients.count > 0 && !self.keeps_requests() {
+            self.case.clients.count = count;
         }
     }
 
@@ -185,10 +187,10 @@ impl Arena {
         if self.definition.test_settings().never_retries {
             return;
         }
-        let clients = &mut self.case.clients;
-        if clients.count == 0 || (self.runs_programs && self.operations.is_scripted()) {
+        if self.case.clients.count == 0 || self.keeps_requests() {
             return;
         }
+        let clients = &mut self.case.clients;
         for time in [&mut clients.timeout, &mut clients.patience, &mut clients.retry] {
             *time = Duration::from_nanos(time.as_nanos().saturating_mul(20));
         }
@@ -199,7 +201,7 @@ impl Arena {
     /// Whether a wrong response to a read fails a run. The workload of a program has its own checker.
     pub(in crate::find) const fn checks_history(&self) -> bool {
         let checks = &self.case.checks;
-        checks.linearizable.is_some() || checks.history.is_some() || self.runs_programs
+        checks.linearizable.is_some() || checks.history.is_some() || self.kind.is_external()
     }
 
     pub(in crate::find) fn allows(&self, family: Family) -> bool {
@@ -222,7 +224,7 @@ impl Arena {
 
     /// A paused node handles requests late too. A program gets those of a plan in their order.
     pub(super) fn allows_late_requests(&self) -> bool {
-        self.allows(Family::Pause) && !(self.runs_programs && self.operations.is_scripted())
+        self.allows(Family::Pause) && !self.keeps_requests()
     }
 
     pub(super) fn allows_disconnects(&self) -> bool {
@@ -236,8 +238,8 @@ fn extended_horizon(stop_at: SimTime) -> SimTime {
         .saturating_add(Duration::from_secs(1))
 }
 
-fn draw_end_share(runs_programs: bool, dice: &mut Dice) -> u64 {
-    if runs_programs {
+fn draw_end_share(kind: &NodeKind, dice: &mut Dice) -> u64 {
+    if kind.has_slow_events() {
         dice.pick(odds::world::END_SHARES_OF_PROGRAMS)
     } else {
         dice.pick(odds::world::END_SHARES)
@@ -247,9 +249,12 @@ fn draw_end_share(runs_programs: bool, dice: &mut Dice) -> u64 {
 /// The definition and the case of one run.
 type Prepared = (Arc<dyn Definition>, Case);
 
-/// `None` for programs that run in real time.
+/// `None` for nodes that cannot be copied, and for programs that run in real time.
 fn prepared(definition: &dyn Definition, case: &Case) -> Result<Option<Prepared>, CaseError> {
     let definition = definition.with(&case.parameters).map_err(CaseError)?;
+    if !definition.node_kind().can_be_copied() {
+        return Ok(None);
+    }
     let mut case = Case { nodes: crate::run::swarm::node_count(case), ..case.clone() };
     if case.swarm.is_some() {
         definition.draw(&mut case);

@@ -45,7 +45,7 @@ impl Game<'_> {
     pub(super) fn draw_ending(&self, dice: &mut Dice) -> Ending {
         let arena = self.arena;
         // Without such goals, only the state after the rest can be judged.
-        let must_rest = !self.has_goals_before_rest() && !arena.runs_programs;
+        let must_rest = !self.has_goals_before_rest() && !arena.kind.has_slow_events();
         let is_brief =
             !must_rest && !arena.has_lasting_goal && dice.percent(odds::ending::IS_BRIEF);
         let has_final_goals = self.time_of_final_goals().is_some();

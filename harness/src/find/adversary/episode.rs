@@ -127,7 +127,7 @@ impl<'a> Game<'a> {
             summaries: NodeSummaries::new(nodes),
             knowledge: Knowledge::new(nodes),
             oracles: Oracles::new(nodes, case.checks.harmless_suspects())
-                .sharing_nodes(!arena.runs_programs),
+                .sharing_nodes(arena.kind.is_cloned()),
             lateness: 0,
             deadline: None,
             plan: is_recorded.then(|| case.plan.items.clone()),

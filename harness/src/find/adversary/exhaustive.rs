@@ -29,7 +29,7 @@ const ATTEMPTS: u64 = 4;
 impl Arena {
     /// Whether the explorer knows its links, and can keep thousands of copies of its nodes.
     pub(in crate::find) fn can_be_explored(&self) -> Result<bool, CaseError> {
-        if self.runs_programs || self.has_connections {
+        if !self.kind.is_cloned() || self.has_connections {
             return Ok(false);
         }
         let game = Game::start(self, None)?;

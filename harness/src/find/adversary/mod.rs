@@ -127,7 +127,7 @@ fn failing_episode(
     let mut spares = Spares::new(&start);
     let start = start.episode;
     // A program returns to a state by repeating its turns, so its episodes are longer.
-    let length_factor = if arena.runs_programs { 2 } else { 1 };
+    let length_factor = if arena.kind.is_cloned() { 1 } else { 2 };
     let mut archive = Archive::new(arena);
     let mut end_events = 0;
     while campaign.goes_on() {
@@ -242,7 +242,7 @@ fn judge(
     spares: &mut Spares,
 ) -> Option<Failed> {
     let runner = &mut episode.runner;
-    if arena.runs_programs || runner.world().history().len() > checked {
+    if arena.kind.is_external() || runner.world().history().len() > checked {
         runner.check_history();
     }
     let Some(failure) = runner.failure().cloned() else {

@@ -135,7 +135,7 @@ impl Game<'_> {
         if let Some(generator) = generator {
             return Some((generator(client, *number, &mut dice.0)?, None));
         }
-        if !self.arena.runs_programs {
+        if !self.arena.kind.is_external() {
             return Some((dice.any(scripted)?.0.clone(), None));
         }
         // A program may rely on the plan: that requests come in its order, at most once, and at their nodes.

@@ -180,7 +180,7 @@ impl Script {
     ) -> impl Iterator<Item = Result<Vec<Decision>, CaseError>> + use<'a> {
         let arena = self.arena.clone();
         let failure = self.failure.clone();
-        let mut left = if arena.runs_programs { events / 30 } else { events };
+        let mut left = if arena.kind.has_slow_events() { events / 30 } else { events };
         let failed = (1..=MAX_OTHER_EPISODES).map_while(move |round| {
             let mut campaign = Campaign::new(left, is_cancelled);
             // The number of an episode is the address of its draws.

@@ -23,7 +23,7 @@ pub(super) fn reduce(
     is_cancelled: &dyn Fn() -> bool,
 ) -> Result<Vec<Decision>, CaseError> {
     let start = Game::start(&script.arena, None)?.episode;
-    let limit = if script.arena.runs_programs { events / 10 } else { events };
+    let limit = if script.arena.kind.has_slow_events() { events / 10 } else { events };
     let mut shrinker = Shrinker { best: decisions, script, start, events: 0, limit, is_cancelled };
     // One removal can make another possible, so the passes repeat until none changes anything.
     loop {

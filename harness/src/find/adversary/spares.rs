@@ -34,5 +34,5 @@ impl Spares {
 
 /// Whether a node returns to an earlier state by repeating its calls.
 pub(super) fn are_copies_dear(game: &Game<'_>) -> bool {
-    game.arena.runs_programs || game.world().up().any(|(_, node)| node.copies_by_replay())
+    !game.arena.kind.is_cloned() || game.world().up().any(|(_, node)| node.copies_by_replay())
 }

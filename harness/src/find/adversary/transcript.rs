@@ -36,7 +36,7 @@ pub(super) fn shrunk_in(
     failure: &Failure,
     is_cancelled: &dyn Fn() -> bool,
 ) -> Result<Option<(Case, Report)>, CaseError> {
-    if arena.runs_programs || is_cancelled() {
+    if arena.kind.has_slow_events() || is_cancelled() {
         return Ok(None);
     }
     let Some(mut script) = transcribe(arena, case, failure)? else { return Ok(None) };

@@ -103,7 +103,7 @@ impl Counterexample {
             }
         };
         let last = story::last_event(report);
-        let has_stacks = definition.as_ref().is_some_and(|it| it.test_settings().has_kernel);
+        let has_stacks = definition.as_ref().is_some_and(|it| it.node_kind().has_kernel());
         let fits = |entries: &[Entry]| {
             let mut tried = with_story(Story::new(entries.to_vec(), last, Figure::default()));
             // Stacks depend on the build, and must not take the place of events.

@@ -14,6 +14,7 @@ use super::coverage::Coverage;
 use super::survey::SurveyProgress;
 use crate::find::adversary::dice::Dice;
 use crate::find::sweep::Shard;
+use crate::run::definition::NodeKind;
 
 /// The events of the shortest campaign in a random world.
 const SHORTEST: u64 = 50_000;
@@ -49,12 +50,13 @@ pub(super) struct Budget {
 
 impl Budget {
     /// `events` are those of all shards together.
-    pub(super) fn new(events: u64, shard: Shard, runs_programs: bool) -> Self {
+    pub(super) fn new(events: u64, shard: Shard, kind: &NodeKind) -> Self {
+        let is_slow = kind.has_slow_events();
         Self {
             events: events.div_ceil(shard.count()),
             shard,
-            shortest: if runs_programs { SHORTEST_OF_PROGRAMS } else { SHORTEST },
-            longest_sweep: if runs_programs { LONGEST_SWEEP_OF_PROGRAMS } else { LONGEST_SWEEP },
+            shortest: if is_slow { SHORTEST_OF_PROGRAMS } else { SHORTEST },
+            longest_sweep: if is_slow { LONGEST_SWEEP_OF_PROGRAMS } else { LONGEST_SWEEP },
         }
     }
 

@@ -163,7 +163,7 @@ impl<'a> Search<'a> {
 
     /// Makes the sweep, then the visits, and then campaigns in random worlds.
     fn run_stages(&self, coverage: Coverage, watch: &mut Watch<'_>) -> Outcome {
-        let budget = Budget::new(self.events, self.shard, self.definition.host().is_some());
+        let budget = Budget::new(self.events, self.shard, &self.definition.node_kind());
         let is_stopped = Cell::new(false);
         let watch = &mut |coverage: &Coverage| {
             let flow = watch(coverage);

@@ -129,7 +129,7 @@ fn styled(mut case: Case, style: Style, arena: Option<&Arena>, model: &FaultMode
         (Style::Harsh, Some(arena)) => noise::harsh(&mut case, arena),
         // Aimed faults include crashes. A program declares no fault model, so only its scenario says whether it tolerates them.
         (Style::Aimed, Some(arena))
-            if arena.runs_programs && case.swarm.is_some() && !arena.allows(Family::Crash) =>
+            if arena.kind.is_external() && case.swarm.is_some() && !arena.allows(Family::Crash) =>
         {
             noise::harsh(&mut case, arena);
         }

@@ -37,9 +37,6 @@ use crate::run::report::FailureKind;
 const NEAR_RUNS: u64 = 400;
 const NEAR_EVENTS: u64 = 100_000;
 const NEAR_EVENTS_OF_PROGRAMS: u64 = 20_000;
-/// Starting the programs of a run counts as so many events.
-const START_OF_PROGRAMS: u64 = 150;
-const START_OF_TRACED_PROGRAMS: u64 = 2_000;
 /// A crash before a sync is tried with so many seeds, because the writes may survive it.
 const CRASH_SEEDS: u64 = 12;
 /// The plan is moved to so many timers that fire at another time.
@@ -164,13 +161,9 @@ impl<'a> Search<'a> {
 
     /// The events of the search near the saved run, and those that the start of each run counts as.
     fn budget(&self) -> (u64, u64) {
-        if crate::run::kernel::is_traced(self.definition) {
-            (NEAR_EVENTS_OF_PROGRAMS, START_OF_TRACED_PROGRAMS)
-        } else if self.definition.host().is_some() {
-            (NEAR_EVENTS_OF_PROGRAMS, START_OF_PROGRAMS)
-        } else {
-            (NEAR_EVENTS, 0)
-        }
+        let kind = self.definition.node_kind();
+        let events = if kind.has_slow_events() { NEAR_EVENTS_OF_PROGRAMS } else { NEAR_EVENTS };
+        (events, kind.start_cost())
     }
 
     /// If the saved run has a restart, adds one at each moment at which a node has told something before its sync.

@@ -125,15 +125,11 @@ impl Search<'_> {
         if self.is_goal || self.is_late_panic || self.options.runs == 0 {
             return false;
         }
-        if self.subject.traces_programs() {
-            return false;
-        }
-        // The adapter of a lab has its own clients and time limits.
-        if ["raft_lab", "kv_lab"].iter().any(|lab| !first.parameters[lab].is_null()) {
+        if self.subject.node_kind(first).has_own_tester() {
             return false;
         }
         // A program declares no fault model, so only its run shows what it must tolerate.
-        self.arena(first).is_some_and(|arena| !arena.runs_programs || arena.allows_loss())
+        self.arena(first).is_some_and(|arena| !arena.kind.is_external() || arena.allows_loss())
     }
 
     fn arena(&self, case: &Case) -> Option<Arena> {
@@ -163,7 +159,7 @@ impl Search<'_> {
         if failure.kind() == FailureKind::History && !first.parameters["checker"].is_null() {
             return None;
         }
-        if self.subject.runs_programs() {
+        if self.subject.node_kind(first).has_slow_events() {
             events = HUNT_EVENTS_OF_PROGRAMS.min(events / 10);
         }
         let mut shortest = None;
@@ -186,8 +182,11 @@ impl Search<'_> {
             {
                 finds += 1;
                 // The shrinker of hunts gives a tenth to programs, which is too little with a small limit on runs.
-                let per_run =
-                    if script.arena.runs_programs { TRANSCRIPT_EVENTS } else { REDUCTION_EVENTS };
+                let per_run = if script.arena.kind.has_slow_events() {
+                    TRANSCRIPT_EVENTS
+                } else {
+                    REDUCTION_EVENTS
+                };
                 shortest = shorter(shortest, self.reduced(script, self.budget(per_run)));
             }
         }

@@ -125,9 +125,9 @@ impl<'a> Search<'a> {
         self.is_goal && self.control.is_none()
     }
 
-    /// What can happen to fewer nodes is another question than that of a `check.never`. Traced programs name their peers themselves.
+    /// What can happen to fewer nodes is another question than that of a `check.never`.
     pub(super) fn keeps_nodes(&self) -> bool {
-        self.subject.traces_programs()
+        self.subject.node_kind(&self.best).names_own_peers()
             || self.best.checks.never().iter().any(|rule| rule.name() == self.wanted.rule)
     }
 

@@ -213,7 +213,7 @@ impl<'a> Sweep<'a> {
                 let seed = header.shard.seed(&seeds, place);
                 let case = Case { seed, token: String::new(), ..case.clone() };
                 // Other programs are repeated in every run.
-                let check_purity = place == 0 && subject.traces_programs();
+                let check_purity = place == 0 && subject.node_kind(&case).has_slow_starts();
                 let run = subject.run_with_progress(&case, &RunOptions { check_purity });
                 let outcome = run.map(|(report, checklist, progress)| {
                     let outcome = Outcome::of(&header, report, &checklist, token);

@@ -45,7 +45,7 @@ impl Never {
         let mut operands: Vec<_> =
             steps.iter().flat_map(|step| Operand::all(step, are_names_declared)).collect();
         // The fields of a program have no types.
-        let has_types = definition.host().is_none();
+        let has_types = definition.node_kind().has_typed_state();
         let mut given = Given::new(cases);
         sample(definition, cases, &mut |runner| {
             let world = runner.world();

@@ -174,7 +174,7 @@ impl Runner {
             properties: vec![],
             checklist: Checklist::default(),
         };
-        let runs_programs = runner.hosted.is_some();
+        let runs_programs = !runner.definition.node_kind().has_typed_state();
         runner.monitors =
             state_checks::add(runner.monitors, &runner.case, &runner.world, runs_programs)?;
         runner.monitors = never::add(runner.monitors, &runner.case, &runner.world, runs_programs)?;

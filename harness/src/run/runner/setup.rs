@@ -24,6 +24,7 @@ pub(super) fn world(
 ) -> Result<World<AnyNode>, CaseError> {
     let setup = set_up(definition, case)?;
     let mut world = World::new(setup).map_err(|error| CaseError(error.to_string()))?;
+    world.set_groups(definition.groups());
     definition.prepare(case, &mut world);
     if options.check_purity {
         world.check_purity();
@@ -101,7 +102,7 @@ pub(super) fn draw_case(
         moments: definition.moments(),
         vocabulary: definition.vocabulary(),
         // Further faults would exceed the swarm that a test states.
-        aims_at_kernel: settings.has_kernel && !settings.has_own_swarm,
+        aims_at_kernel: definition.node_kind().has_kernel() && !settings.has_own_swarm,
         keeps_to_swarm: !definition.is_property_test(),
     };
     let mut case = swarm::draw_with(&case, &limits, &names, &definition.groups(), upgrades)?;

@@ -114,13 +114,13 @@ impl Story {
         let slice = Slice::of(&trace, failure, evidence(&trace, failure, suspected));
         let is_episode = case.is_episode();
         let is_narrated = extras == Extras::Narration;
-        let is_traced = crate::run::kernel::is_traced(definition);
+        let is_traced = definition.node_kind().has_printed_state();
         let mut selection = if is_traced {
             Selection::of_traced_programs(&trace, &slice, is_narrated)
         } else {
             Selection::new(&trace, &slice, is_episode, is_narrated)
         };
-        let has_kernel = definition.test_settings().has_kernel;
+        let has_kernel = definition.node_kind().has_kernel();
         if has_kernel && !is_traced {
             selection.add_writes_before_crashes();
             selection.add_inputs_of_writes();

@@ -25,7 +25,7 @@ pub(crate) fn changed_parameters(definition: Option<&dyn Definition>, case: &Cas
     let Some(definition) = definition.filter(|it| it.groups().is_empty()) else { return vec![] };
     let Ok(given) = definition.with(&case.parameters) else { return vec![] };
     let values = given.parameters().unwrap_or_default();
-    let mut changed = if given.host().is_some() {
+    let mut changed = if given.node_kind().is_external() {
         differences("config", &values["config"], &Json::Null)
     } else {
         differences("", &values, &definition.parameters().unwrap_or_default())

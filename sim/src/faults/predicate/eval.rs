@@ -42,6 +42,10 @@ pub trait Scope {
     fn node_with_role(&self, role: &str) -> Option<NodeId>;
     /// The node that the plan item `name` hit, if it has happened.
     fn item_node(&self, name: &str) -> Option<NodeId>;
+    /// Whether the node belongs to a group with this name.
+    fn is_in_group(&self, _node: NodeId, _name: &str) -> bool {
+        false
+    }
 }
 
 /// One thing that happened. One event of the queue may consist of several, such as a delivery, its sends and its notes.
@@ -187,7 +191,9 @@ impl Who {
             Self::Client(wanted) => client == Some(*wanted),
             Self::Role(role) if role != LEADER => {
                 let node = node.filter(|node| is_in_run(*node, scope));
-                node.is_some_and(|node| role_of(node, Some(facts), scope) == role)
+                node.is_some_and(|node| {
+                    role_of(node, Some(facts), scope) == role || scope.is_in_group(node, role)
+                })
             }
             Self::Node(_) | Self::Role(_) | Self::ItemNode(_) => {
                 node.is_some() && node == self.node(Some(facts), scope)

@@ -193,6 +193,12 @@ impl<N: Node + Clone + Send + Sync> DynNode for TypedNode<N> {
 }
 
 impl AnyNode {
+    /// A state of a node without its type, for a monitor.
+    #[doc(hidden)]
+    pub fn of<N: Node + Clone + Send + Sync>(node: N) -> Self {
+        Self(Arc::new(Box::new(TypedNode { node, timers: Vec::new() })))
+    }
+
     /// The node with its type restored. Panics if it has another type.
     #[inline]
     pub fn get<N: Node>(&self) -> &N {
