@@ -117,9 +117,17 @@ impl Checker {
             add(kind, node, fact);
         }
         if let Some((id, node)) = step.handled_by.and_then(|id| Some((id, world.node(id)?))) {
-            let now = (node.role(), node.epoch());
-            if roles.insert(id, now).unwrap_or_default() != now {
-                add("role", Some(id), json!({"body": {"type": now.0, "epoch": now.1}}));
+            let changes = match node.reported_roles() {
+                // Checkers expect a number as the epoch.
+                Some(all) => {
+                    all.changes().iter().map(|it| (it.role, it.epoch.unwrap_or(0))).collect()
+                }
+                None => vec![(node.role(), node.epoch())],
+            };
+            for now in changes {
+                if roles.insert(id, now).unwrap_or_default() != now {
+                    add("role", Some(id), json!({"body": {"type": now.0, "epoch": now.1}}));
+                }
             }
         }
         for note in &step.notes {

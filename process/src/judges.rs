@@ -19,11 +19,6 @@ use crate::replies::{self, Replies};
 pub(crate) trait ProgramNode: Node<Protocol: OfBodies> {
     /// What a record adds to the `journal_bytes` that a checker is told.
     fn record_bytes(record: &<Self::Protocol as Protocol>::Record) -> usize;
-
-    /// The epoch in which the node leads, or has last led.
-    fn epoch_as_leader(&self) -> Option<u64> {
-        if self.role() == "leader" { Some(self.epoch()) } else { None }
-    }
 }
 
 /// The judges of one run.

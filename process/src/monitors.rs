@@ -1,12 +1,12 @@
 //! The invariants that hold for any program.
 
-use std::collections::BTreeMap;
 use std::fmt::Display;
 
 use orrery_harness::Case;
 use orrery_harness::report::is_same_rule;
 use orrery_sim::client::HistoryKind;
-use orrery_sim::{EventTime, Monitor, NodeId, Step, Violation, WorldRef};
+use orrery_sim::election::{Elections, Rival};
+use orrery_sim::{Monitor, NodeId, Step, Violation, WorldRef};
 use serde::Serialize;
 
 use crate::body::Body;
@@ -117,10 +117,14 @@ pub(crate) fn violation(
     }
 }
 
-/// No two nodes report the role `leader` with the same epoch. Epoch 0 is exempt: programs without epochs have it.
-#[derive(Clone, Default, Serialize)]
-pub(crate) struct ElectionSafety {
-    leaders: BTreeMap<u64, (NodeId, EventTime)>,
+/// The rule for elections, as every program gets it for the role `leader`.
+#[derive(Clone, Serialize)]
+pub(crate) struct ElectionSafety(Elections);
+
+impl Default for ElectionSafety {
+    fn default() -> Self {
+        Self(Elections::of("leader").exempting_default())
+    }
 }
 
 impl<N: ProgramNode> Monitor<N> for ElectionSafety {
@@ -130,11 +134,9 @@ impl<N: ProgramNode> Monitor<N> for ElectionSafety {
 
     fn after(&mut self, step: &Step<N::Protocol>, world: WorldRef<'_, N>) -> Result<(), Violation> {
         let Some(id) = step.handled_by else { return Ok(()) };
-        let Some(epoch @ 1..) = world.node(id).and_then(N::epoch_as_leader) else { return Ok(()) };
-        let (first, since) = *self.leaders.entry(epoch).or_insert((id, step.when()));
-        if first == id {
+        let Err(Rival { epoch, first, since, .. }) = self.0.observe(id, world) else {
             return Ok(());
-        }
+        };
         let fact = |node, time| format!("{node} became leader of epoch {epoch} at {time}");
         Err(Violation {
             rule: ELECTION_SAFETY,
@@ -145,6 +147,9 @@ impl<N: ProgramNode> Monitor<N> for ElectionSafety {
     }
 
     fn why_not_checked(&self, _: WorldRef<'_, N>) -> Option<String> {
-        self.leaders.is_empty().then(|| "no node reported the role `leader` with an epoch".into())
+        if self.0.has_judged() {
+            return self.0.why_not_held();
+        }
+        Some("no node reported the role `leader` with an epoch".into())
     }
 }

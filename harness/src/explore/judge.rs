@@ -15,7 +15,8 @@ use std::rc::Rc;
 
 use orrery_explore::Fingerprint;
 use orrery_sim::client::{HistoryEntry, HistoryKind};
-use orrery_sim::predicate::Predicate;
+use orrery_sim::monitor::Caveat;
+use orrery_sim::predicate::{EventFacts, Predicate};
 use orrery_sim::world::{Stage, facts};
 use orrery_sim::{Changes, Node, NodeId, Panel, Sequence, World};
 
@@ -374,6 +375,9 @@ impl<N: Node + Clone + 'static> Judge<N> {
         let mut panel = before.panel.copy();
         let violations = panel.after_changes(Changes::ALL, world.last(), world.into());
         self.note_missing(name, stage);
+        if let Some((_, Caveat::Undecided(reason))) = panel.caveats().pop() {
+            self.add_doubt(name, reason);
+        }
         if panel.checks_steps_only() && panel.not_checked(world.into()).is_empty() {
             self.checked.borrow_mut().insert(name);
         }
@@ -399,9 +403,16 @@ impl<N: Node + Clone + 'static> Judge<N> {
         self.known.conditions.get_or_insert_with(Fingerprint::of(&(place, sites)), || {
             self.show(sites);
             let (goal, stage) = (&self.goals[place], self.stage.borrow());
-            let holds = goal.when.holds(stage.world());
+            let holds = self.reaches(goal, None, stage.world());
             self.note_missing(&goal.name, &stage);
             holds
+        })
+    }
+
+    fn reaches(&self, goal: &Possible, fact: Option<&EventFacts<'_>>, world: &World<N>) -> bool {
+        goal.when.evaluate(fact, world).unwrap_or_else(|reason| {
+            self.add_doubt(&goal.name, reason.to_string());
+            false
         })
     }
 
@@ -409,7 +420,7 @@ impl<N: Node + Clone + 'static> Judge<N> {
         let (world, mut matched) = (stage.world(), Vec::new());
         for (place, goal) in self.goals.iter().enumerate() {
             facts(world, &mut |fact| {
-                matched.extend(goal.when.matches_event(fact, world).then_some(place));
+                matched.extend(self.reaches(goal, Some(fact), world).then_some(place));
             });
             self.note_missing(&goal.name, stage);
         }

@@ -37,7 +37,8 @@ impl<N: Testable> PropertyTest<N> {
     }
 
     /// Asserts that a running node never lowers these fields. A restart may, unless the field is also [`durable`](Self::durable).
-    /// Numbers, booleans, options, tuples and structs have the order that `#[derive(Ord)]` gives them.
+    /// Numbers, booleans, options, tuples and structs have the order that `#[derive(Ord)]` gives them. No entry of a map may fall, and no
+    /// element of a list that is named as in `clock.elementwise`.
     pub fn never_decreases<'a>(mut self, fields: impl IntoIterator<Item = &'a str>) -> Self {
         for field in fields {
             self.case.checks.add_state_check(StateCheck::NeverDecreases(field.into()));

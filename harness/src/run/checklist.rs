@@ -86,13 +86,14 @@ impl Checklist {
         }
     }
 
-    /// Adds the result of a check. A violation outweighs all other results of that property, and "held" outweighs "not checked".
+    /// Adds the result of a check. A violation outweighs all other results of that property, and "held" outweighs "not checked"
+    /// unless that is [undecided](PropertyResult::is_undecided).
     pub fn record(&mut self, result: PropertyResult) {
         let Some(item) = self.item_mut(result.kind, &result.name) else {
             self.items.push(Item { result, is_required: false, is_recorded: true });
             return;
         };
-        if !item.is_recorded || result.status.outweighs(item.result.status) {
+        if !item.is_recorded || result.outweighs(&item.result) {
             item.result = result;
             item.is_recorded = true;
         }
@@ -164,7 +165,9 @@ impl Checklist {
 
     /// Whether the verdict is unknown only because of [missing](Self::missing) properties, which another run can check.
     pub fn lacks_only_evidence(&self) -> bool {
-        self.verdict() == Verdict::Unknown && self.incomplete.is_none()
+        self.verdict() == Verdict::Unknown
+            && self.incomplete.is_none()
+            && !self.missing().any(|it| it.is_undecided)
     }
 
     /// Whether a pass needs this property to have held.

@@ -6,13 +6,16 @@
 //! ```
 //!
 //! A single predicate is found wherever it matches, and a condition without an event wherever it becomes true. If
-//! several are joined by `then`, each must match at a later event than the one before it. The result is the event of
+//! several are joined by `then`, each must match after the one before it. The result is the event of
 //! the last one, and the search starts again from there. `#K` after the first predicate selects only that match, and
 //! after a later one the K-th match since the predicate before it.
+//!
+//! Within one event, its cause comes first, then what its handler does, and then the state. Two messages or two notes of a handler
+//! have an order. A message, a note, an answer and a change of role have none among each other.
 
 use std::ops::Range;
 
-use orrery_sim::predicate::{EventFacts, PredicateError};
+use orrery_sim::predicate::{EventFacts, EventKind, PredicateError};
 use orrery_sim::world::facts;
 use orrery_sim::{Node, Predicate, Vocabulary, World};
 
@@ -121,30 +124,84 @@ impl Progress {
 
     /// Whether the last event of `world` completes `motif`. `world` must be tracing. Must be called after each event.
     pub fn after<N: Node>(&mut self, motif: &Motif, world: &World<N>) -> bool {
-        let Some(step) = motif.steps.get(self.step).filter(|_| !self.is_over) else { return false };
-        self.seen += self.matches(step, world);
-        if self.seen < step.occurrence {
-            return false;
-        }
-        let is_last = self.step + 1 == motif.steps.len();
-        let next = if is_last { 0 } else { self.step + 1 };
-        // A condition that is still true must become false before it can match again.
-        let held = is_last && motif.steps.first().is_some_and(|first| first.holds(world));
-        *self = Self { step: next, seen: 0, held, is_over: is_last && motif.is_once };
-        is_last
+        self.after_answers(motif, world, &|_| true, &mut |step, fact| {
+            step.evaluate(fact, world).ok()
+        })
     }
 
-    fn matches<N: Node>(&mut self, step: &Predicate, world: &World<N>) -> u32 {
-        if step.event.is_none() {
-            let held = std::mem::replace(&mut self.held, step.holds(world));
-            return u32::from(self.held && !held);
+    /// The same for the predicates to whose index this event `applies`, with the caller's `answer`.
+    pub(super) fn after_answers<N: Node>(
+        &mut self,
+        motif: &Motif,
+        world: &World<N>,
+        applies: &dyn Fn(usize) -> bool,
+        answer: &mut Answer<'_>,
+    ) -> bool {
+        // The kind and the place of the fact of this event that the predicate before has matched.
+        let mut last = None;
+        while !self.is_over && applies(self.step) {
+            let Some(step) = motif.steps.get(self.step) else { break };
+            if step.event.is_some() {
+                last = self.count_facts(step, last, world, answer);
+            } else if let Some(holds) = answer(step, None) {
+                self.seen += u32::from(holds && !self.held);
+                self.held = holds;
+            }
+            if self.seen < step.occurrence {
+                break;
+            }
+            if self.step + 1 == motif.steps.len() {
+                // A condition that is still true must become false before it can match again.
+                let held = motif.steps[0].holds(world);
+                *self = Self { held, is_over: motif.is_once, ..Self::default() };
+                return true;
+            }
+            *self = Self { step: self.step + 1, ..Self::default() };
+            if step.event.is_none() {
+                break;
+            }
         }
-        let mut count = 0;
-        facts(world, &mut |fact: &EventFacts<'_>| {
-            count += u32::from(step.matches_event(fact, world));
-        });
-        count
+        false
     }
+
+    /// Counts the matches that follow the fact `last`. Returns the one that `step` selects.
+    fn count_facts<N: Node>(
+        &mut self,
+        step: &Predicate,
+        last: Option<(EventKind, usize)>,
+        world: &World<N>,
+        answer: &mut Answer<'_>,
+    ) -> Option<(EventKind, usize)> {
+        let mut place = 0;
+        let mut selected = None;
+        facts(world, &mut |fact: &EventFacts<'_>| {
+            place += 1;
+            let follows =
+                last.is_none_or(|(kind, at)| place > at && !are_unordered(kind, fact.kind));
+            if selected.is_none() && follows && answer(step, Some(fact)) == Some(true) {
+                self.seen += 1;
+                if self.seen >= step.occurrence {
+                    selected = Some((fact.kind, place));
+                }
+            }
+        });
+        selected
+    }
+}
+
+/// Whether a predicate matches a fact, or else the state. `None` if that is undecided.
+type Answer<'a> = dyn FnMut(&Predicate, Option<&EventFacts<'_>>) -> Option<bool> + 'a;
+
+/// Whether a step does not record in which order its handler has caused facts of these kinds.
+pub(super) fn are_unordered(one: EventKind, other: EventKind) -> bool {
+    use EventKind::{Become, Complete, Drop, Fail, Note, Probe, Send, Unknown, Write};
+    let list = |kind| match kind {
+        Send | Drop | Write => Some(Send),
+        Complete | Fail | Unknown => Some(Complete),
+        Note | Probe | Become => Some(kind),
+        _ => None,
+    };
+    list(one).zip(list(other)).is_some_and(|(one, other)| one != other)
 }
 
 #[cfg(test)]

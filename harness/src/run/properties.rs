@@ -61,12 +61,15 @@ pub struct PropertyResult {
     pub kind: PropertyKind,
     /// How it ended.
     pub status: PropertyStatus,
-    /// Why it was violated or not checked.
+    /// Why it was violated or not checked. If it has held: what it names that never occurred.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
     /// Whether the user has named it, so that a sweep passes only if it has held in some run.
     #[serde(rename = "required", default, skip_serializing_if = "std::ops::Not::not")]
     pub is_required: bool,
+    /// Whether it is not checked because a state could not be judged. No other run makes up for that.
+    #[serde(rename = "undecided", default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_undecided: bool,
     /// What the check has counted, such as the upgrades to a new version.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub counts: BTreeMap<String, u64>,
@@ -77,15 +80,17 @@ impl PropertyResult {
     pub(crate) fn not_checked_sentence(&self) -> String {
         format!("`{}` was not checked: {}", self.name, self.reason.as_deref().unwrap_or_default())
     }
-}
 
-impl PropertyStatus {
-    /// Whether this status decides, if a property has had both. One check is enough to hold, and one violation to fail.
-    pub(crate) const fn outweighs(self, other: Self) -> bool {
-        matches!(
-            (self, other),
-            (Self::Held | Self::Violated, Self::NotChecked) | (Self::Violated, Self::Held)
-        )
+    /// Whether this result decides, if a property has had both. One check is enough to hold, and one violation to fail.
+    pub(crate) fn outweighs(&self, other: &Self) -> bool {
+        let weight = |result: &Self| match result.status {
+            PropertyStatus::Violated => 4,
+            PropertyStatus::NotChecked if result.is_undecided => 3,
+            PropertyStatus::Held if result.reason.is_none() => 2,
+            PropertyStatus::Held => 1,
+            PropertyStatus::NotChecked => 0,
+        };
+        weight(self) > weight(other)
     }
 }
 
@@ -105,6 +110,11 @@ impl PropertyKind {
         self.result(name, PropertyStatus::NotChecked, Some(reason))
     }
 
+    /// The result of a property of this kind that has met a state which it cannot judge.
+    pub(crate) fn undecided(self, name: &str, reason: &str) -> PropertyResult {
+        PropertyResult { is_undecided: true, ..self.not_checked(name, reason) }
+    }
+
     fn result(self, name: &str, status: PropertyStatus, reason: Option<&str>) -> PropertyResult {
         PropertyResult {
             name: name.into(),
@@ -112,6 +122,7 @@ impl PropertyKind {
             status,
             reason: reason.map(String::from),
             is_required: false,
+            is_undecided: false,
             counts: BTreeMap::new(),
         }
     }

@@ -5,6 +5,7 @@
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use orrery_sim::election::ReportedRoles;
 use orrery_sim::journal::{Change, Damaged, DiskError};
 use orrery_sim::plan::Version;
 use orrery_sim::random::Draw;
@@ -269,6 +270,9 @@ where
     }
     fn epoch(&self) -> u64 {
         self.either(A::epoch, B::epoch)
+    }
+    fn reported_roles(&self) -> Option<&ReportedRoles> {
+        self.either(A::reported_roles, B::reported_roles)
     }
     fn sketch(&self) -> Option<Sketch> {
         self.either(A::sketch, B::sketch)

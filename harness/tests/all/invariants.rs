@@ -198,7 +198,7 @@ fn a_large_state_fails_at_its_first_wrong_position() {
 fn a_check_that_judges_nothing_is_no_pass() {
     let test = || test(None, true).faults(faults::none());
     let tests = vec![
-        (test().one_per_epoch("Leader"), "was ever `Leader`"),
+        (test().one_per_epoch("primary"), "was ever `primary`"),
         (test().leader_has_committed(LogFields::new("log", "commit")), "earlier `epoch`"),
         (test().leader_has_committed(LogFields::new("logs", "commit")), "did you mean `log`?"),
         (test().agrees_on_state("sum", "commit"), "no two nodes"),

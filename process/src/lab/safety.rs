@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use orrery_sim::election::Winners;
 use orrery_sim::{EventTime, Monitor, NodeId, Step, Violation, WorldRef};
 use serde::Serialize;
 
@@ -65,6 +66,7 @@ struct Memory {
     seen: BTreeMap<(i64, i64), Seen>,
     /// The keys of the votes whose responses wait for a sync, each with its voter.
     unsent_votes: Vec<(NodeId, (i64, i64))>,
+    leaders: Winners<u64>,
     was_evaluated: bool,
 }
 
@@ -236,8 +238,12 @@ fn no_deadlock(memory: &mut Memory, Turn { node, server, .. }: &Turn<'_>) -> Che
 
 fn one_leader(memory: &mut Memory, turn: &Turn<'_>) -> Checked {
     let ProcessNode { id, role: "leader", epoch, .. } = turn.node else { return Ok(()) };
-    let seen = turn.seen(id.0.into(), format_args!("becomes leader of term {epoch}"));
-    memory.agree((epoch.cast_signed(), 0), seen, "a term has two leaders")
+    let now = turn.world.when();
+    let fact = |node, when| format!("{node} becomes leader of term {epoch}, at {when}");
+    memory.was_evaluated = true;
+    memory.leaders.claim(*epoch, *id, now).map_err(|rival| {
+        vec!["a term has two leaders".into(), fact(rival.first, rival.since), fact(*id, now)]
+    })
 }
 
 fn terms_grow(memory: &mut Memory, turn: &Turn<'_>) -> Checked {

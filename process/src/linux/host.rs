@@ -25,7 +25,7 @@ use super::parameters::FileSystem;
 use super::verdict::{Halt, HaltKind};
 use super::{MANUAL, software, spec};
 use crate::checker::Checker;
-use crate::judges::{Judges, ProgramNode};
+use crate::judges::Judges;
 use crate::monitors::{ELECTION_SAFETY, PROGRAMS_DO_NOT_FAIL, require};
 use crate::parameters::Words;
 use crate::{AT_LIMIT, fingerprint, lock, phases};
@@ -211,7 +211,7 @@ impl Host for Machines {
     fn observe(&self, world: &World<AnyNode>, observed: &mut Observed) {
         let typed = WorldRef::from(world).known::<LinuxNode>();
         let node = world.last().handled_by.and_then(|id| typed.node(id));
-        observed.had_leader |= node.and_then(LinuxNode::epoch_as_leader).is_some();
+        observed.had_leader |= node.is_some_and(LinuxNode::was_elected);
         if let Some(judges) = self.judges() {
             judges.observe::<LinuxNode>(world, observed);
         }

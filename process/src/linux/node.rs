@@ -9,6 +9,7 @@ use orrery_kernel::wire::{Packet, Record, Wake};
 use orrery_kernel::{Effect, Input};
 use orrery_linux::{Source, Turn};
 use orrery_maelstrom::numbers;
+use orrery_sim::election::ReportedRoles;
 use orrery_sim::journal::{Damaged, DiskError};
 use orrery_sim::{
     Context, Ending, Labelled, Node, NodeId, OperationId, Position, Protocol, Sketch, Start,
@@ -57,10 +58,7 @@ pub(super) struct LinuxNode {
     driver: Driver,
     place: Place,
     pub halt: Option<Halt>,
-    role: &'static str,
-    epoch: u64,
-    /// The last epoch in which it has led. It can take that role and leave it within one turn.
-    led_epoch: Option<u64>,
+    roles: ReportedRoles,
     /// The requests that the client has yet to answer.
     requests: BTreeMap<OperationId, Body>,
     /// The client's last reply, if that was an error.
@@ -74,6 +72,11 @@ pub(super) struct LinuxNode {
 impl LinuxNode {
     pub(super) fn id(&self) -> NodeId {
         self.place.transcript.boot.id
+    }
+
+    /// Whether the last event has made it the leader of an epoch.
+    pub(super) fn was_elected(&self) -> bool {
+        self.roles.changes().iter().any(|change| change.role == "leader" && change.epoch.is_some())
     }
 
     /// The facts that quote the end of the output.
@@ -100,6 +103,7 @@ impl LinuxNode {
 
     fn turn(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         self.printed.clear();
+        self.roles.begin_event();
         if self.halt.is_some() {
             return;
         }
@@ -124,7 +128,7 @@ impl LinuxNode {
             self.take_line(line.source, &line.text, ctx);
         }
         if turn.has_finished {
-            self.role = "finished";
+            self.roles.report("finished", self.roles.epoch());
         }
         for denial in &turn.denied {
             self.take_line(Source::Orrery, denial, ctx);
@@ -165,14 +169,10 @@ impl LinuxNode {
         if let Some((role, groups)) =
             roles.find_map(|(role, pattern)| Some((role, pattern.captures(line)?)))
         {
-            self.role = role;
             // Each alternative of a pattern may have its own group.
             let epoch =
                 groups.iter().skip(1).flatten().find_map(|group| group.as_str().parse().ok());
-            self.epoch = epoch.unwrap_or(0);
-            if self.role == "leader" && self.epoch > 0 {
-                self.led_epoch = epoch;
-            }
+            self.roles.report(role, epoch);
         }
     }
 
@@ -217,10 +217,6 @@ fn parse_reply(line: &str) -> Option<Body> {
 }
 
 impl ProgramNode for LinuxNode {
-    fn epoch_as_leader(&self) -> Option<u64> {
-        self.led_epoch
-    }
-
     fn record_bytes(record: &Record) -> usize {
         if let Record::Write { bytes, .. } = record { bytes.0.len() } else { 0 }
     }
@@ -239,9 +235,7 @@ impl Node for LinuxNode {
             driver,
             place,
             halt: None,
-            role: "",
-            epoch: 0,
-            led_epoch: None,
+            roles: ReportedRoles::default(),
             requests: BTreeMap::new(),
             error: None,
             output: VecDeque::new(),
@@ -274,12 +268,14 @@ impl Node for LinuxNode {
     }
 
     fn on_synced(&mut self, through: Position, ctx: &mut Ctx<'_>) {
+        self.roles.begin_event();
         if let Some(input) = self.driver.on_synced(through, ctx) {
             self.turn(input, ctx);
         }
     }
 
     fn on_sync_failed(&mut self, through: Position, error: DiskError, ctx: &mut Ctx<'_>) {
+        self.roles.begin_event();
         if let Some(input) = self.driver.on_sync_failed(through, error, ctx) {
             self.turn(input, ctx);
         }
@@ -327,17 +323,21 @@ impl Node for LinuxNode {
     }
 
     fn role(&self) -> &'static str {
-        self.role
+        self.roles.role()
     }
 
     fn epoch(&self) -> u64 {
-        self.epoch
+        self.roles.epoch().unwrap_or(0)
+    }
+
+    fn reported_roles(&self) -> Option<&ReportedRoles> {
+        Some(&self.roles)
     }
 
     fn sketch(&self) -> Option<Sketch> {
         let mut sketch = Sketch::new();
-        if self.epoch > 0 {
-            sketch = sketch.column("epoch", self.epoch.to_string());
+        if let Some(epoch @ 1..) = self.roles.epoch() {
+            sketch = sketch.column("epoch", epoch.to_string());
         }
         if let Some(line) = self.output.back() {
             // A line of a log begins with its time, so its end says more.
@@ -369,7 +369,7 @@ impl Node for LinuxNode {
 impl Serialize for LinuxNode {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let mut state = serializer.serialize_struct("Machine", 2)?;
-        state.serialize_field("epoch", &self.epoch)?;
+        state.serialize_field("epoch", &self.epoch())?;
         state.serialize_field("last_line", &self.output.back())?;
         state.end()
     }

@@ -1,6 +1,6 @@
 //! Monitors of a protocol in a world of erased nodes.
 
-use crate::monitors::monitor::{Changes, NodeSummary, Panel, Summarize, Violation};
+use crate::monitors::monitor::{Caveat, Changes, NodeSummary, Panel, Summarize, Violation};
 use crate::monitors::registration::NoteEntry;
 use crate::monitors::world_ref::WorldRef;
 use crate::nodes::erased::{AnyNode, AnyProtocol};
@@ -108,6 +108,10 @@ impl<N: Node> Panel for TypedPanel<N> {
 
     fn remarks(&self) -> Vec<String> {
         self.monitors.remarks()
+    }
+
+    fn caveats(&self) -> Vec<(usize, Caveat)> {
+        self.monitors.caveats()
     }
 
     fn not_checked(&self, world: WorldRef<'_, AnyNode>) -> Vec<(usize, String)> {

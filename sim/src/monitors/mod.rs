@@ -1,6 +1,7 @@
 //! Checks that watch a run, and the registration that lists a protocol's checks.
 
 pub mod base;
+pub mod election;
 pub(crate) mod erased;
 pub mod monitor;
 pub mod registration;

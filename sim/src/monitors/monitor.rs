@@ -35,6 +35,17 @@ impl fmt::Display for Violation {
     }
 }
 
+/// What limits the result of an invariant that was not violated.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Caveat {
+    /// A state could not be judged, and may violate it. No other run makes up for that.
+    Undecided(String),
+    /// It has held, but something that it names never occurred.
+    Vacuous(String),
+}
+
 /// Checks an invariant after every event.
 pub trait Monitor<N: Node>: MonitorState<N> + Send {
     /// The name of the invariant that it checks, or of the group of invariants.
@@ -71,6 +82,12 @@ pub trait Monitor<N: Node>: MonitorState<N> + Send {
     /// invariant was evaluated. A monitor that skips its check under some condition must say so here, or reports list the
     /// invariant as held. It is asked after [`finish`](Self::finish).
     fn why_not_checked(&self, _world: WorldRef<'_, N>) -> Option<String> {
+        None
+    }
+
+    /// What a report must say about the invariant if it is not violated.
+    #[doc(hidden)]
+    fn caveat(&self) -> Option<Caveat> {
         None
     }
 
@@ -291,6 +308,11 @@ pub trait Panel<N: Node = AnyNode>: Send {
     fn not_checked(&self, _world: WorldRef<'_, N>) -> Vec<(usize, String)> {
         vec![]
     }
+    /// The index of each monitor that has a [`Caveat`], with it, in order.
+    #[doc(hidden)]
+    fn caveats(&self) -> Vec<(usize, Caveat)> {
+        vec![]
+    }
     /// The [remarks](Monitor::remark) of the monitors, in order.
     fn remarks(&self) -> Vec<String> {
         vec![]
@@ -402,6 +424,11 @@ impl<N: Node> Panel<N> for Monitors<N> {
 
     fn remarks(&self) -> Vec<String> {
         self.0.iter().filter_map(|watcher| watcher.monitor.remark()).collect()
+    }
+
+    fn caveats(&self) -> Vec<(usize, Caveat)> {
+        let watchers = self.0.iter().enumerate();
+        watchers.filter_map(|(place, watcher)| Some((place, watcher.monitor.caveat()?))).collect()
     }
 
     fn not_checked(&self, world: WorldRef<'_, N>) -> Vec<(usize, String)> {

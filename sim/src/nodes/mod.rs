@@ -10,5 +10,6 @@ pub mod figure;
 pub mod foreign;
 pub mod node;
 pub mod replayed;
+pub(crate) mod roles;
 pub(crate) mod tape;
 pub(crate) mod wall_clock;

@@ -8,6 +8,7 @@ use crate::nodes::borrowed::JournalRef;
 use crate::nodes::call::Call;
 use crate::nodes::context::Context;
 use crate::nodes::figure::{Labelled, Sketch};
+use crate::nodes::roles::ReportedRoles;
 use crate::randomness::random::Draw;
 use crate::storage::{Damaged, DiskError, Position};
 use crate::support::data::Data;
@@ -216,6 +217,12 @@ pub trait Node: Sized + Serialize + 'static {
     /// predicates mean the one with the highest epoch.
     fn epoch(&self) -> u64 {
         0
+    }
+
+    /// The changes of role, for a node that reports each. For any other, they follow from `role` and `epoch` after each event.
+    #[doc(hidden)]
+    fn reported_roles(&self) -> Option<&ReportedRoles> {
+        None
     }
 
     /// The node's part of the [figure](crate::figure). With `None`, its plain fields become columns and its sequences

@@ -16,6 +16,7 @@ use crate::nodes::call::Call;
 use crate::nodes::context::{Context, Effect, Effects, FaultFlags, SharedState};
 use crate::nodes::figure::{Labelled, Sketch};
 use crate::nodes::node::{Node, Protocol, Start};
+use crate::nodes::roles::ReportedRoles;
 use crate::nodes::tape::Tape;
 use crate::randomness::random::{Domain, Draw, Randomness, Stream, StreamId};
 use crate::storage::{Damaged, DiskError, Position};
@@ -367,6 +368,10 @@ impl<N: Node> Node for Replayed<N> {
 
     fn epoch(&self) -> u64 {
         N::epoch(self)
+    }
+
+    fn reported_roles(&self) -> Option<&ReportedRoles> {
+        N::reported_roles(self)
     }
 
     fn sketch(&self) -> Option<Sketch> {

@@ -5,6 +5,7 @@ use crate::faults::predicate::{EventFacts, EventKind, Former, Predicate, Scope, 
 use crate::nodes::client::HistoryKind;
 use crate::nodes::context::Effect;
 use crate::nodes::node::{Node, Protocol};
+use crate::nodes::roles::without_unreported_epoch;
 use crate::storage::Change;
 use crate::support::id::{NodeId, OperationId};
 use crate::support::value::Value;
@@ -29,10 +30,10 @@ impl<N: Node> Scope for World<N> {
         self.node(node).map_or("", Node::role)
     }
     fn state(&self, node: NodeId) -> Option<Value> {
-        self.node(node).map(Value::of)
+        self.fields(node, &|_| true)
     }
     fn fields(&self, node: NodeId, is_read: &dyn Fn(&str) -> bool) -> Option<Value> {
-        self.node(node).map(|node| Value::of_fields(node, is_read))
+        self.node(node).map(|node| without_unreported_epoch(node, Value::of_fields(node, is_read)))
     }
     fn columns(&self, node: NodeId) -> Vec<(String, String)> {
         let Some(sketch) = self.last_state(node).and_then(Node::sketch) else { return vec![] };
@@ -110,10 +111,20 @@ fn handler_facts<N: Node>(world: &World<N>, visit: &mut dyn FnMut(&EventFacts<'_
     for probe in world.shared.recent.iter().flatten() {
         visit(&EventFacts { node, ..EventFacts::new(EventKind::Probe, probe) });
     }
-    if let Some((before, role)) = before.zip(world.node(id).map(Node::role))
-        && before != role
-    {
-        visit(&EventFacts { node, ..EventFacts::new(EventKind::Become, role) });
+    let Some(state) = world.node(id) else { return };
+    let mut visit_role =
+        |role| visit(&EventFacts { node, ..EventFacts::new(EventKind::Become, role) });
+    if let Some(reported) = state.reported_roles() {
+        // Such a node has no role until it reports one, which it may do at its start.
+        let mut last = before.unwrap_or_default();
+        for change in reported.changes() {
+            if change.role != last {
+                visit_role(change.role);
+            }
+            last = change.role;
+        }
+    } else if before.is_some_and(|before| before != state.role()) {
+        visit_role(state.role());
     }
 }
 
@@ -185,7 +196,11 @@ fn action_facts<N: Node>(
         }
         _ => None,
     };
-    let tree = || last_crashed.map_or(Value::Null, |last_crashed| Value::of(&last_crashed.state));
+    let tree = || {
+        last_crashed.map_or(Value::Null, |LastCrashed { state, .. }| {
+            without_unreported_epoch(state, Value::of(state))
+        })
+    };
     let former = last_crashed.map(|last_crashed| {
         let LastCrashed { role, had_role, .. } = *last_crashed;
         Former { role, had_role, state: &tree }

@@ -150,6 +150,8 @@ pub(super) fn numbers(
         if let Some(reason) = why_not_checked(result) {
             let text = format!("{}: {reason}", result.name);
             output.labelled(Tone::Doubtful, "not checked:", &text, INDENT)?;
+        } else if let (PropertyStatus::Held, Some(remark)) = (result.status, &result.reason) {
+            output.prose(&format!("  note:     {}: {remark}", result.name), INDENT)?;
         }
     }
     for result @ PropertyResult { name, status, .. } in of_kind(PropertyKind::History) {

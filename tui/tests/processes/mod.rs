@@ -3,6 +3,7 @@
 
 mod bad_nodes;
 mod commands;
+mod drawn_predicates;
 mod kv_labs;
 mod languages;
 mod linux;
@@ -17,4 +18,5 @@ pub(crate) mod support;
 mod unmodified;
 mod upgrades;
 mod useless_nodes;
+mod values;
 mod verdicts;

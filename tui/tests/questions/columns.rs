@@ -55,7 +55,7 @@ fn a_wrong_use_gets_the_right_one() {
         &[
             (r#"n2.accepted = "red""#, 3, r#"n2.accepted ~ "red""#),
             ("any(learned)", 3, "any(learned != null)"),
-            (r#"count(up) = "3""#, 3, "count(up) = 3"),
+            (r#"count(up) = "three""#, 3, r#"with "three""#),
         ],
     );
 }

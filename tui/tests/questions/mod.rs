@@ -95,7 +95,7 @@ fn a_typing_error_gives_neither_a_pass_nor_a_no() {
         ("any(acceptor.promise != null)", 2, "its fields are promised, accepted"),
         ("n1.acceptor.accepted.valeu = 1", 3, "its fields are ballot, value"),
         ("note Began where round = 1", 3, "its fields are ballot"),
-        ("n1.acceptor.accepted = \"red\"", 3, "is no single value"),
+        ("n1.acceptor.accepted = \"red\"", 3, "name one of its fields"),
         ("n1.proposer.phase = \"idle\"", 2, "did you mean \"Idle\""),
         ("note Lerned", 2, "did you mean `Learned`"),
         ("crash n4", 2, "there is no n4"),
@@ -153,4 +153,38 @@ fn an_exploration_does_not_pass_a_goal_that_must_always_hold() {
     let goal = r#"check.goals=[{name="g",when="up(n1)",within="1ms",stays=true}]"#;
     let line = format!("explore {COMMIT} --timers 0 --set '{goal}'");
     Folder(scratch("lasting-goal")).run(&line, 3, "not checked");
+}
+
+#[test]
+fn ballots_have_an_order_and_a_wrong_comparison_has_no_answer() {
+    Folder(scratch("order-of-ballots")).ask(
+        r#"paxos/first-decree --depth 2 --set 'promised=["10.n1","9.n1"]'"#,
+        &[
+            ("n1.acceptor.promised > n2.acceptor.promised", 1, "yes"),
+            ("not n1.acceptor.promised >= min(acceptor.promised)", 0, "no,"),
+            ("n1.acceptor.promised > 3", 3, "cannot compare"),
+            ("not n1.acceptor.promised > 3", 3, "with 3"),
+        ],
+    );
+}
+
+#[test]
+fn then_follows_the_facts_of_one_event() {
+    Folder(scratch("then-within-an-event")).ask(
+        "raft/small --timers 1 --depth 2",
+        &[
+            ("timer Election then become candidate", 1, "yes"),
+            ("send RequestVote to n2 then send RequestVote to n3", 1, "yes"),
+            ("send RequestVote to n2 then send RequestVote to n2", 0, "no,"),
+            ("become candidate then timer Election", 0, "no,"),
+        ],
+    );
+}
+
+#[test]
+fn facts_without_an_order_give_no_answer() {
+    Folder(scratch("then-without-order")).ask(
+        "raft/small --timers 1 --depth 2",
+        &[("note Elected then become leader", 3, "gives them no order")],
+    );
 }

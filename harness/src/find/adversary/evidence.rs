@@ -67,7 +67,7 @@ impl Evidence {
         // The goals of each episode are recorded anyway.
         let lacks_evidence = self.checklist.missing().any(|it| it.kind != PropertyKind::Goal);
         let is_sampled = lacks_evidence && self.unfinished.is_multiple_of(SAMPLED_EVERY);
-        if self.unfinished < SAMPLED_EVERY || is_sampled {
+        if self.unfinished < SAMPLED_EVERY || is_sampled || runner.has_undecided_invariant() {
             let mut results = runner.safety_results_so_far();
             for result in &mut results {
                 result.is_required |= self.checklist.requires(result.kind, &result.name);

@@ -107,7 +107,7 @@ impl PropertyOfRuns {
         for (name, count) in &result.counts {
             *counts.entry(name.clone()).or_default() += count;
         }
-        if result.status.outweighs(self.result.status) {
+        if result.outweighs(&self.result) {
             self.result = result.clone();
         }
         self.result.counts = counts;

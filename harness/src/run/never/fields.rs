@@ -4,15 +4,15 @@ use serde::Serialize;
 
 use orrery_sim::erased::AnyNode;
 use orrery_sim::predicate::{
-    Comparison, EventKind, EventPattern, Expr, Literal, Members, Path, Root, Step, ballot_text,
-    column_name, is_number, nearest_names,
+    Comparison, EventKind, EventPattern, Expr, Literal, Path, Root, Step, column_name,
+    nearest_names,
 };
 use orrery_sim::suggest::closest;
 use orrery_sim::world::facts;
 use orrery_sim::{Node, Predicate, SimTime, Value, World};
 
 use super::problem::{Problem, near};
-use super::{expressions, paths};
+use super::{compared_texts, expressions, paths};
 use crate::run::panics;
 
 const STATE: &str = "the nodes' state";
@@ -22,8 +22,8 @@ pub(super) struct Field {
     /// The event whose payload has it; `None` for the state of nodes.
     event: Option<EventPattern>,
     steps: Vec<Step>,
-    /// If present, the evidence is about this constant, with which the field is compared.
-    constant: Option<Literal>,
+    /// If present, the evidence is about this text, which is compared with the field and may name a variant.
+    text: Option<String>,
     /// Whether it is a bare word after a comparison, and so may be a text without quotes.
     may_be_text: bool,
 }
@@ -54,28 +54,16 @@ impl Evidence {
 impl Field {
     pub(super) fn all(predicate: &Predicate) -> Vec<Self> {
         let mut uses: Vec<_> = paths(predicate).map(|path| (path, None)).collect();
-        for expr in expressions(predicate) {
-            match expr {
-                Expr::Compare(left, comparison, right) if *comparison != Comparison::Contains => {
-                    if let (Expr::Path(path), Expr::Literal(value))
-                    | (Expr::Literal(value), Expr::Path(path)) = (&**left, &**right)
-                    {
-                        uses.push((path, Some(value)));
-                    }
-                }
-                Expr::In(member, Members::Listed(values)) => {
-                    if let Expr::Path(path) = &**member {
-                        uses.extend(values.iter().map(|value| (path, Some(value))));
-                    }
-                }
-                _ => {}
+        for (path, comparison, text) in compared_texts(predicate) {
+            if comparison != Comparison::Contains {
+                uses.push((path, Some(text)));
             }
         }
         uses.retain(|(path, _)| !is_built_in(path, predicate));
-        let field = |(path, constant): (&Path, Option<&Literal>)| Self {
+        let field = |(path, text): (&Path, Option<&str>)| Self {
             event: if path.root == Root::Payload { predicate.event.clone() } else { None },
             steps: path.steps.clone(),
-            constant: constant.cloned(),
+            text: text.map(String::from),
             may_be_text: may_be_text(path, predicate),
         };
         uses.into_iter().map(field).collect()
@@ -109,17 +97,17 @@ impl Field {
         let is_read =
             |name: &str| matches!(self.steps.first(), Some(Step::Field(first)) if first == name);
         let mut state = Value::of_declared_fields(node, &is_read);
-        if let Some((name, cell)) = self.cell(node, &state) {
-            return self.in_cell(&name, &cell);
+        if self.reads_column(node, &state) {
+            return Evidence::Found;
         }
         if !names(&state).into_iter().any(is_read) {
             // The whole state is costly, and only serves to tell the problem once.
             let has_one_form = matches!(state, Value::Struct(..));
-            if has_one_form && (self.constant.is_some() || matches!(known, Evidence::Unshown(_))) {
+            if has_one_form && (self.text.is_some() || matches!(known, Evidence::Unshown(_))) {
                 return Evidence::Unseen;
             }
             state = Value::of_declared_fields(node, &|_| true);
-            if let ([step @ Step::Field(name)], None) = (&self.steps[..], &self.constant)
+            if let ([step @ Step::Field(name)], None) = (&self.steps[..], &self.text)
                 && state.kind() != Some(name)
                 && let Some(columns) = columns(node)
             {
@@ -138,43 +126,26 @@ impl Field {
         self.in_value(&state, STATE.into(), false)
     }
 
-    /// The column that a predicate reads in place of the field, and the node's text there.
-    fn cell(&self, node: &AnyNode, state: &Value) -> Option<(String, String)> {
-        let [Step::Field(name)] = &self.steps[..] else { return None };
-        match (state.field(name), &self.constant) {
-            (None, _)
-            | (Some(Value::List(_) | Value::Map(_) | Value::Struct(..)), Some(Literal::Text(_))) => {
-                columns(node)?.into_iter().find(|(column, _)| column == name)
+    /// Whether a predicate reads a column in place of the field.
+    fn reads_column(&self, node: &AnyNode, state: &Value) -> bool {
+        let [Step::Field(name)] = &self.steps[..] else { return false };
+        match (state.field(name), &self.text) {
+            (None, _) | (Some(Value::List(_) | Value::Map(_) | Value::Struct(..)), Some(_)) => {
+                columns(node).into_iter().flatten().any(|(column, _)| column == *name)
             }
-            _ => None,
-        }
-    }
-
-    fn in_cell(&self, name: &str, cell: &str) -> Evidence {
-        let can_equal = match self.constant {
-            Some(Literal::Int(_) | Literal::Id(..)) => is_number(cell),
-            Some(Literal::Bool(_)) => matches!(cell, "true" | "false" | "yes" | "no"),
-            _ => true,
-        };
-        if can_equal {
-            Evidence::Found
-        } else if matches!(cell, "" | "-") {
-            Evidence::Unseen
-        } else {
-            Evidence::Absent(Problem::new(format!("`{name}` is a text, such as {cell:?}")))
+            _ => false,
         }
     }
 
     /// Whether a text is compared with a column. A cell may name or order nodes in any way.
     pub(super) fn reads_text_of_column(&self, started: &World<AnyNode>) -> bool {
-        let (None, [Step::Field(name)], Some(Literal::Text(_))) =
-            (&self.event, &self.steps[..], &self.constant)
+        let (None, [Step::Field(name)], Some(_)) = (&self.event, &self.steps[..], &self.text)
         else {
             return false;
         };
         started.up().any(|(_, node)| {
             let state = Value::of_declared_fields(node, &|field| field == name);
-            self.cell(node, &state).is_some()
+            self.reads_column(node, &state)
                 || (state.field(name).is_none() && columns(node).is_some())
         })
     }
@@ -219,16 +190,21 @@ impl Field {
             }
             let next = match (value, step) {
                 (Value::Null, _) => None,
-                (Value::Variant(variant, inner), Step::Field(name)) if variant == name => {
-                    Some(&**inner)
+                (_, Step::Field(_)) if let Some(part) = step.taken_in(value) => Some(part),
+                (_, Step::Index(key))
+                    if matches!(content(value), Value::List(_))
+                        && !matches!(key, Literal::Int(_)) =>
+                {
+                    let problem =
+                        format!("{owner} is a list: write a position from 0, not `{key}`");
+                    return Evidence::Wrong(Problem::new(problem));
                 }
-                (_, Step::Field(name)) if let Some(field) = value.field(name) => Some(field),
                 // Any element shows the type.
                 (_, Step::Index(_)) if let Value::List(items) = content(value) => items.last(),
                 (_, Step::Index(_)) if let Value::Map(pairs) = content(value) => {
                     pairs.last().map(|(_, item)| item)
                 }
-                _ if self.constant.is_some() => None,
+                _ if self.text.is_some() => None,
                 _ if is_certain => return Evidence::Wrong(self.lack(&owner, step, value, &[])),
                 _ => return Evidence::Absent(self.lack(&owner, step, value, &[])),
             };
@@ -238,9 +214,7 @@ impl Field {
                 owner = format!("`{name}`");
             }
         }
-        self.constant
-            .as_ref()
-            .map_or(Evidence::Found, |constant| comparable(&owner, value, constant))
+        self.text.as_ref().map_or(Evidence::Found, |text| as_variant(&owner, value, text))
     }
 }
 
@@ -265,34 +239,14 @@ fn is_built_in(path: &Path, predicate: &Predicate) -> bool {
     }
 }
 
-/// Whether a field with this value could ever equal `constant`.
-fn comparable(owner: &str, value: &Value, constant: &Literal) -> Evidence {
-    let problem = |text: &str| Problem::new(format!("{owner} {text}"));
-    let wrong = |text: &str| Evidence::Wrong(problem(text));
-    match (value, constant) {
-        (_, Literal::Null) => Evidence::Found,
-        (Value::Null, _) => Evidence::Unseen,
-        (Value::Struct(..), _) if let Some(ballot) = ballot_text(value) => match constant {
-            Literal::Text(text) if ballot_text(&Value::of(text)).is_some() => Evidence::Found,
-            _ => wrong(&format!(
-                "is no single value: write {ballot:?} or a field; {}",
-                listed("", &names(value))
-            )),
-        },
-        (Value::Struct(..), _) => {
-            wrong(&format!("is no single value: {}", listed("", &names(value))))
-        }
-        (Value::List(_) | Value::Map(_), _) => {
-            wrong("is a collection: use `len`, `in` or an index")
-        }
-        (Value::Int(_) | Value::Id(..) | Value::Bool(_), Literal::Text(text)) => {
-            let problem = problem("is no text: leave out the quotes");
-            Evidence::Wrong(problem.replacing(format!("{text:?}"), Some(text.clone())))
-        }
-        (Value::Text(_), Literal::Int(_) | Literal::Id(..)) => wrong("is a text: add quotes"),
-        (Value::Variant(name, _), Literal::Text(text)) if name != text => {
-            let problem = problem(&format!("was never {text:?}: did you mean {name:?}?"))
-                .replacing(format!("{text:?}"), Some(format!("{name:?}")));
+/// Whether `text` is spelt as the name of a variant is, if the field has one as its value.
+fn as_variant(owner: &str, value: &Value, text: &str) -> Evidence {
+    match value {
+        Value::Null => Evidence::Unseen,
+        Value::Variant(name, _) if *name != text => {
+            let problem =
+                Problem::new(format!("{owner} was never {text:?}: did you mean {name:?}?"))
+                    .replacing(format!("{text:?}"), Some(format!("{name:?}")));
             if name.eq_ignore_ascii_case(text) {
                 Evidence::Wrong(problem)
             } else if closest(text, [*name]).is_some() {

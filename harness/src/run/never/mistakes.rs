@@ -1,10 +1,10 @@
 //! Compares the words of a question with those of ordinary runs. What is mistyped never happens, but that is no answer.
 
-use orrery_sim::Value;
+use orrery_sim::erased::AnyNode;
 use orrery_sim::predicate::EventKind;
 use orrery_sim::world::facts;
+use orrery_sim::{Predicate, Value, World};
 
-use super::expected::number_as_text;
 use super::fields::{Evidence, Field};
 use super::given::Given;
 use super::problem::Problem;
@@ -12,10 +12,14 @@ use super::values::Operand;
 use super::{Never, SAMPLE_EVENTS};
 use crate::run::case::{Case, RunOptions};
 use crate::run::definition::Definition;
+use crate::run::motif::are_unordered;
 use crate::run::runner::Runner;
 
 /// So many events after the start, a field that a type lacks is no longer sought.
 const SETTLED: u64 = 50;
+
+/// The question is evaluated at so many events at least, because a shallow search meets few of its values.
+const EVALUATED: u64 = 300;
 
 /// A name or value of a question that no run has shown.
 #[doc(hidden)]
@@ -47,8 +51,14 @@ impl Never {
         // The fields of a program have no types.
         let has_types = definition.node_kind().has_typed_state();
         let mut given = Given::new(cases);
+        let mut unanswerable = None;
+        let mut events = 0;
         sample(definition, cases, &mut |runner| {
             let world = runner.world();
+            events += 1;
+            if unanswerable.is_none() {
+                unanswerable = why_unanswerable(&steps, world);
+            }
             given.observe(world);
             for (field, known) in &mut fields {
                 let is_settled = has_types
@@ -63,11 +73,10 @@ impl Never {
             }
             fields.retain(|(_, known)| *known != Evidence::Found);
             operands.retain(|operand| !operand.is_confirmed());
-            !fields.is_empty() || !operands.is_empty()
+            !fields.is_empty() || !operands.is_empty() || events < EVALUATED
         });
 
-        let mut mistakes: Vec<_> =
-            steps.iter().filter_map(number_as_text).map(|it| self.mistake(&it)).collect();
+        let mut mistakes: Vec<_> = unanswerable.iter().map(|it| self.mistake(it)).collect();
         for (_, evidence) in &fields {
             mistakes.extend(evidence.problem().map(|problem| Mistake {
                 is_certain: has_types && !matches!(evidence, Evidence::Absent(_)),
@@ -95,6 +104,36 @@ impl Never {
             unless: None,
         }
     }
+}
+
+/// A comparison that the last event leaves undecided, or two of its facts that `then` cannot order.
+fn why_unanswerable(steps: &[Predicate], world: &World<AnyNode>) -> Option<Problem> {
+    let mut earlier = None;
+    for step in steps {
+        let mut answer = step.decide(None, world);
+        facts(world, &mut |fact| {
+            if answer == Ok(false) {
+                answer = step.decide(Some(fact), world);
+            }
+        });
+        match (answer, &step.event) {
+            (Err(undecided), _) => {
+                let problem = Problem::new(undecided.to_string());
+                return Some(problem.replacing(undecided.part, undecided.correction));
+            }
+            (Ok(true), Some(event)) => {
+                if let Some((before, kind)) = earlier.replace((step, event.kind))
+                    && are_unordered(kind, event.kind)
+                {
+                    return Some(Problem::new(format!(
+                        "`{before}` and `{step}` happen in one handler, which gives them no order"
+                    )));
+                }
+            }
+            _ => earlier = None,
+        }
+    }
+    None
 }
 
 /// The operation that gets an answer with this name in an ordinary run, and the name as the protocol spells it.

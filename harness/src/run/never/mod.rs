@@ -3,11 +3,11 @@
 //! A rule becomes an ordinary monitor, so every search checks it. The question whether something can happen is a search for a run
 //! that violates only such a rule.
 
-mod expected;
 mod fields;
 mod given;
 mod mistakes;
 mod monitor;
+mod names;
 mod problem;
 mod symmetry;
 mod values;
@@ -15,7 +15,7 @@ mod values;
 use serde::{Deserialize, Serialize};
 
 use orrery_sim::erased::AnyNode;
-use orrery_sim::predicate::{Expr, Members, Path, PredicateError, Who};
+use orrery_sim::predicate::{Comparison, Expr, Literal, Members, Path, PredicateError, Who};
 use orrery_sim::{Monitor, Panel, Predicate, Vocabulary, World};
 
 use crate::run::case::{Case, CaseError, Checks, RunOptions};
@@ -133,6 +133,7 @@ impl Never {
 /// Adds the monitors for the rules of `case` to the others. `world` has had no event.
 pub(super) fn add(
     others: Box<dyn Panel>,
+    definition: &dyn Definition,
     case: &Case,
     world: &World<AnyNode>,
     runs_programs: bool,
@@ -141,6 +142,9 @@ pub(super) fn add(
     for rule in case.checks.never() {
         let error = |problem| CaseError(format!("{problem} (in `{}`)", rule.text));
         let mut monitor = NeverMonitor::new(&rule, case.nodes).map_err(error)?;
+        if definition.vocabulary().is_none() {
+            monitor.watch_names();
+        }
         // A program or a new version may show a field only later.
         if !runs_programs
             && case.new_version().is_none()
@@ -181,4 +185,29 @@ pub(crate) fn paths(predicate: &Predicate) -> impl Iterator<Item = &Path> {
         Expr::Path(path) | Expr::Len(path) | Expr::In(_, Members::Of(path)) => Some(path),
         _ => None,
     })
+}
+
+/// Each path that is compared with a constant text, with the comparison and the text.
+fn compared_texts(predicate: &Predicate) -> Vec<(&Path, Comparison, &str)> {
+    let mut all = vec![];
+    for expr in expressions(predicate) {
+        match expr {
+            Expr::Compare(left, comparison, right) => {
+                if let (Expr::Path(path), Expr::Literal(Literal::Text(text)))
+                | (Expr::Literal(Literal::Text(text)), Expr::Path(path)) = (&**left, &**right)
+                {
+                    all.push((path, *comparison, text.as_str()));
+                }
+            }
+            Expr::In(member, Members::Listed(values)) => {
+                for value in values {
+                    if let (Expr::Path(path), Literal::Text(text)) = (&**member, value) {
+                        all.push((path, Comparison::Equal, text.as_str()));
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+    all
 }

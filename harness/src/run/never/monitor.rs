@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
 use orrery_sim::erased::{AnyNode, AnyProtocol};
+use orrery_sim::monitor::Caveat;
 use orrery_sim::predicate::{Culprit, EventKind, Expr, LEADER, Place, Root};
 use orrery_sim::step::Event;
 use orrery_sim::{
@@ -12,7 +13,8 @@ use orrery_sim::{
 };
 
 use super::fields::{Evidence, Field};
-use super::{Never, paths, symmetry};
+use super::names::Unseen;
+use super::{Never, expressions, paths, symmetry};
 use crate::run::motif::{Motif, Progress};
 use crate::support::names::constant;
 
@@ -42,11 +44,21 @@ pub(super) struct NeverMonitor {
     distinguished: Vec<NodeId>,
     /// One for each of the rule's fields.
     evidence: Vec<Evidence>,
+    unseen: Vec<Unseen>,
+    /// The first comparison that could not be made.
+    #[serde(serialize_with = "is_present")]
+    undecided: Option<String>,
     /// How many nodes have yet to start.
     starting: u32,
     /// When each predicate so far has matched.
     #[serde(skip)]
     matched: Vec<EventTime>,
+}
+
+/// Explored states that differ only in the text of a reason are the same.
+#[expect(clippy::ref_option, reason = "serde requires this signature")]
+fn is_present<S: Serializer>(reason: &Option<String>, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_bool(reason.is_some())
 }
 
 impl NeverMonitor {
@@ -69,6 +81,8 @@ impl NeverMonitor {
             has_occurred: false,
             distinguished: symmetry::distinguished(&rule.motif, nodes),
             evidence: vec![Evidence::Unseen; rule.fields.len()],
+            unseen: vec![],
+            undecided: None,
             starting: nodes,
             matched: vec![],
             rule: Arc::new(rule),
@@ -82,6 +96,11 @@ impl NeverMonitor {
     /// Keeps an exploration from exchanging any nodes.
     pub(super) fn distinguish_all(&mut self, nodes: u32) {
         self.distinguished = NodeId::all(nodes).collect();
+    }
+
+    /// Looks for the rule's roles and names of events in the run, because the parser has not known them.
+    pub(super) fn watch_names(&mut self) {
+        self.unseen = Unseen::all(self.rule.motif.steps());
     }
 
     fn look_for_fields(&mut self, world: &World<AnyNode>) {
@@ -99,10 +118,27 @@ impl NeverMonitor {
         }
     }
 
-    /// Whether the next predicate is evaluated at the last event.
-    fn applies(&self, world: &World<AnyNode>) -> bool {
+    fn advance(&mut self, world: &World<AnyNode>) {
+        let motif = &self.rule.motif;
+        let mut progress = self.progress;
+        let mut undecided = self.undecided.take();
+        let applies = |next| self.applies(next, world);
+        self.has_occurred = progress.after_answers(motif, world, &applies, &mut |step, fact| {
+            let answer = step.decide(fact, world);
+            if let Err(reason) = &answer {
+                undecided.get_or_insert_with(|| reason.to_string());
+            }
+            answer.ok()
+        });
+        self.progress = progress;
+        self.undecided = undecided;
+        let matched = if self.has_occurred { motif.steps().len() } else { progress.step() };
+        self.matched.resize(matched, world.last().when());
+    }
+
+    /// Whether the predicate with the index `next` is evaluated at the last event.
+    fn applies(&self, next: usize, world: &World<AnyNode>) -> bool {
         let rule = &self.rule;
-        let next = self.progress.step();
         if rule.absent.is_some() || rule.doubts[next].is_some_and(|why| world.doubt_stage(why)) {
             return false;
         }
@@ -115,6 +151,14 @@ impl NeverMonitor {
             world.with_role(LEADER);
         }
         world.last().number > rule.from
+    }
+
+    /// What seems mistyped so far.
+    fn slip(&self) -> Option<String> {
+        match self.evidence.iter().find_map(Evidence::problem) {
+            Some(problem) => Some(problem.text.clone()),
+            None => self.unseen.iter().find_map(Unseen::why_not_checked),
+        }
     }
 
     fn violation(&self, world: &World<AnyNode>) -> Violation {
@@ -147,6 +191,10 @@ impl NeverMonitor {
                 facts.push(fact);
             }
         }
+        // Under `not`, what is mistyped is true.
+        if steps.iter().flat_map(expressions).any(|expr| matches!(expr, Expr::Not(_))) {
+            facts.extend(self.slip().map(|slip| format!("so far, {slip}")));
+        }
         Violation { rule: self.rule.name, source: "check.never", facts, nodes }
     }
 }
@@ -168,12 +216,9 @@ impl Monitor<AnyNode> for NeverMonitor {
             _ => 0,
         };
         self.look_for_fields(world);
-        let length = self.rule.motif.steps().len();
-        if !self.has_occurred && self.applies(world) {
-            let is_complete = self.progress.after(&self.rule.motif, world);
-            self.matched
-                .resize(if is_complete { length } else { self.progress.step() }, step.when());
-            self.has_occurred = is_complete;
+        self.unseen.retain_mut(|name| !name.occurs(self.rule.motif.steps(), world));
+        if !self.has_occurred {
+            self.advance(world);
         }
         if self.has_occurred { Err(self.violation(world)) } else { Ok(()) }
     }
@@ -182,7 +227,15 @@ impl Monitor<AnyNode> for NeverMonitor {
         if let Some(node) = self.rule.absent {
             return Some(format!("the run has no {node}"));
         }
-        self.evidence.iter().find_map(Evidence::problem).map(|problem| problem.text.clone())
+        self.undecided.clone().or_else(|| self.slip())
+    }
+
+    fn caveat(&self) -> Option<Caveat> {
+        if let Some(reason) = &self.undecided {
+            return Some(Caveat::Undecided(reason.clone()));
+        }
+        let caveats = self.unseen.iter().filter_map(Unseen::caveat);
+        caveats.min_by_key(|caveat| matches!(caveat, Caveat::Vacuous(_)))
     }
 
     fn checks_steps_only(&self) -> bool {

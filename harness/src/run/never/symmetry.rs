@@ -22,7 +22,10 @@ fn distinguishes(predicate: &Predicate, node: NodeId) -> bool {
     let mut steps = paths(predicate).flat_map(|path| &path.steps);
     selects_by_role
         || predicate.nodes().any(|(named, _)| named == node)
-        || steps.any(|step| matches!(step, Step::Index(key) if can_equal(key, node)))
+        || steps.any(|step| match step {
+            Step::Index(key) => can_equal(key, node),
+            Step::Field(key) => number_in(key) == Some(node.0.into()),
+        })
         || expressions(predicate).into_iter().any(|expr| depends_on_number(expr, node))
 }
 
@@ -63,8 +66,13 @@ fn number(value: &Literal) -> Option<i128> {
     match value {
         Literal::Int(number) => Some(*number),
         Literal::Id(_, number) => Some((*number).into()),
-        // The node of a ballot.
-        Literal::Text(text) => text.split_once(".n")?.1.parse().ok(),
+        Literal::Text(text) => number_in(text),
         _ => None,
     }
+}
+
+/// The number of a node's name, the node of a ballot, or the whole part of a fraction.
+fn number_in(text: &str) -> Option<i128> {
+    let digits = text.split_once(".n").map_or(text.trim_start_matches('n'), |(_, node)| node);
+    digits.split('.').next()?.parse().ok()
 }

@@ -1,4 +1,4 @@
-//! Notices mistyped values: texts that a field never has, and lengths or truth values of what has none.
+//! Notices mistyped values: texts that a field never has.
 //!
 //! A question often asks for a value that no run has, such as `blue at 3.n2`. So a text is in order if it has the shape of a
 //! value that was seen: only its numbers differ, or words that clients and parameters give.
@@ -8,12 +8,12 @@ use std::collections::BTreeSet;
 use orrery_sim::erased::AnyNode;
 use orrery_sim::predicate::{
     Comparison, EventKind, EventPattern, Expr, Fold, Literal, Path, Root, Step, ballot_text,
-    is_number, nearest_names,
+    is_number, is_same_role, nearest_names,
 };
 use orrery_sim::world::facts;
 use orrery_sim::{Node, Predicate, Value, World};
 
-use super::expected::{Expected, expectations};
+use super::compared_texts;
 use super::fields::{columns, content};
 use super::given::Given;
 use super::problem::{Problem, near};
@@ -21,16 +21,15 @@ use super::problem::{Problem, near};
 /// The most different values that are kept of one field.
 const KEPT: usize = 1_000;
 
-/// A path in a condition, with what runs have shown there.
+/// A path that is compared with a text, with what runs have shown there.
 pub(super) struct Operand {
     /// The event that has the value; `None` for the state of nodes.
     event: Option<EventPattern>,
     path: Path,
-    expected: Expected,
+    comparison: Comparison,
+    text: String,
     is_confirmed: bool,
     seen: BTreeSet<String>,
-    /// The field of the value that has a length.
-    list: Option<&'static str>,
 }
 
 impl Operand {
@@ -45,28 +44,42 @@ impl Operand {
             && let Some(name) = event.name.take()
         {
             let path = Path { root: Root::Name, steps: vec![] };
-            all.push(Self::new(Some(event), path, Expected::Text(Comparison::Equal, name)));
+            all.push(Self::new(Some(event), path, Comparison::Equal, &name));
         }
-        for (path, expected) in expectations(predicate) {
+        for (path, comparison, text) in compared_texts(predicate) {
+            if is_number(text) {
+                continue;
+            }
             let is_checked = match &path.steps[..] {
                 [Step::Field(name)] if name == "role" => {
-                    are_names_declared
-                        && !matches!(expected, Expected::Text(Comparison::Contains, _))
+                    are_names_declared && comparison != Comparison::Contains
                 }
-                [Step::Field(name)] => name == "up",
+                [Step::Field(name)] => name == "up" || name == "id",
                 _ => false,
             };
             if matches!(path.root, Root::Payload | Root::Name) {
-                all.push(Self::new(event.clone(), path.clone(), expected));
+                all.push(Self::new(event.clone(), path.clone(), comparison, text));
             } else if path.root.is_node() && !is_checked {
-                all.push(Self::new(None, Path { root: Root::Each, ..path.clone() }, expected));
+                all.push(Self::new(
+                    None,
+                    Path { root: Root::Each, ..path.clone() },
+                    comparison,
+                    text,
+                ));
             }
         }
         all
     }
 
-    const fn new(event: Option<EventPattern>, path: Path, expected: Expected) -> Self {
-        Self { event, path, expected, is_confirmed: false, seen: BTreeSet::new(), list: None }
+    fn new(event: Option<EventPattern>, path: Path, comparison: Comparison, text: &str) -> Self {
+        Self {
+            event,
+            path,
+            comparison,
+            text: text.into(),
+            is_confirmed: false,
+            seen: BTreeSet::new(),
+        }
     }
 
     pub(super) const fn is_confirmed(&self) -> bool {
@@ -88,6 +101,8 @@ impl Operand {
                 return;
             }
             if self.path.root == Root::Name {
+                self.is_confirmed |=
+                    fact.kind == EventKind::Become && is_same_role(fact.name, &self.text);
                 return self.see_text(fact.name);
             }
             let Some(payload) = fact.payload.map(|build| build()) else { return };
@@ -107,14 +122,15 @@ impl Operand {
     fn observe_node(&mut self, node: &AnyNode, steps: &[Step]) {
         let [Step::Field(name), rest @ ..] = steps else { return };
         if name == "role" && rest.is_empty() {
+            self.is_confirmed |= is_same_role(node.role(), &self.text);
             return self.see_text(node.role());
         }
         let state = Value::of_declared_fields(node, &|field| field == name);
         self.walk(&state, steps);
-        let reads_column = match (state.field(name), &self.expected) {
-            (None, _) => true,
-            (Some(Value::List(_) | Value::Map(_) | Value::Struct(..)), Expected::Text(how, _)) => {
-                *how != Comparison::Contains
+        let reads_column = match state.field(name) {
+            None => true,
+            Some(Value::List(_) | Value::Map(_) | Value::Struct(..)) => {
+                self.comparison != Comparison::Contains
             }
             _ => false,
         };
@@ -123,26 +139,17 @@ impl Operand {
             && let Some((_, cell)) = columns(node).into_iter().flatten().find(|(it, _)| it == name)
         {
             self.see_text(&cell);
-            self.is_confirmed |= match &self.expected {
-                Expected::Truth => matches!(cell.as_str(), "true" | "false" | "yes" | "no"),
-                Expected::Length => true,
-                Expected::Number => is_number(&cell) && !cell.contains(['.', '%']),
-                Expected::Text(_, text) => text == "-",
-            };
+            self.is_confirmed |= self.text == "-";
         }
     }
 
     /// Sees the values at the end of `steps`. An index stands for all elements.
     fn walk(&mut self, value: &Value, steps: &[Step]) {
         let [step, rest @ ..] = steps else { return self.see(value) };
-        let next: Vec<&Value> = match (step, value, content(value)) {
-            (Step::Field(name), Value::Variant(variant, inner), _) if name == variant => {
-                vec![inner]
-            }
-            (Step::Field(name), ..) => value.field(name).into_iter().collect(),
-            (Step::Index(_), _, Value::List(items)) => items.iter().collect(),
-            (Step::Index(_), _, Value::Map(pairs)) => pairs.iter().map(|(_, item)| item).collect(),
-            (Step::Index(_), ..) => vec![],
+        let next: Vec<&Value> = match (step, content(value)) {
+            (Step::Index(_), Value::List(items)) => items.iter().collect(),
+            (Step::Index(_), Value::Map(pairs)) => pairs.iter().map(|(_, item)| item).collect(),
+            _ => step.taken_in(value).into_iter().collect(),
         };
         for value in next {
             self.walk(value, rest);
@@ -150,27 +157,11 @@ impl Operand {
     }
 
     fn see(&mut self, value: &Value) {
-        match (&self.expected, value) {
-            (_, Value::Null) => {}
-            (Expected::Truth, Value::Bool(_)) => self.is_confirmed = true,
-            (Expected::Length, _) if value.len().is_some() => self.is_confirmed = true,
-            (Expected::Number, _) if content(value).as_int().is_some() => self.is_confirmed = true,
-            (Expected::Length, Value::Struct(name, fields)) => {
-                let list =
-                    fields.iter().find(|(_, it)| matches!(it, Value::List(_) | Value::Map(_)));
-                self.list = list.map(|(field, _)| *field);
-                self.see_text(name);
-            }
-            (
-                Expected::Length
-                | Expected::Number
-                | Expected::Truth
-                | Expected::Text(Comparison::Contains, _),
-                _,
-            ) => {
-                self.see_text(&value.to_string());
-            }
-            (_, Value::Variant(name, inner)) => {
+        match value {
+            Value::Null => {}
+            _ if self.comparison == Comparison::Contains => self.see_text(&value.to_string()),
+            Value::Id(..) => self.see_text(&value.to_string()),
+            Value::Variant(name, inner) => {
                 self.see_text(name);
                 self.see(inner);
             }
@@ -186,9 +177,7 @@ impl Operand {
     }
 
     fn see_text(&mut self, seen: &str) {
-        if let Expected::Text(comparison, text) = &self.expected {
-            self.is_confirmed |= fits(seen, *comparison, text);
-        }
+        self.is_confirmed |= fits(seen, self.comparison, &self.text);
         if self.seen.len() < KEPT && seen != "-" {
             self.seen.insert(seen.into());
         }
@@ -207,31 +196,8 @@ impl Operand {
                 _ => "id",
             })
         });
-        match &self.expected {
-            Expected::Text(comparison, text) => self.unknown_text(&name, *comparison, text, given),
-            _ if self.seen.is_empty() => None,
-            Expected::Length => {
-                let list = self.list.map(|list| format!("{name}.{list})"));
-                Some(
-                    Problem::new(format!("`{name}` has no length"))
-                        .replacing(format!("{name})"), list),
-                )
-            }
-            Expected::Number => Some(Problem::new(format!("`{name}` is no whole number"))),
-            Expected::Truth => {
-                let problem = Problem::new(format!("`{name}` is neither true nor false"));
-                Some(problem.replacing(&name, Some(format!("{name} != null"))))
-            }
-        }
-    }
-
-    fn unknown_text(
-        &self,
-        name: &str,
-        comparison: Comparison,
-        text: &str,
-        given: &Given,
-    ) -> Option<Problem> {
+        let comparison = self.comparison;
+        let text = self.text.as_str();
         let seen: Vec<&str> = self.seen.iter().map(String::as_str).collect();
         let shape = given.shape(text);
         let has_shape =
@@ -265,7 +231,7 @@ impl Operand {
 
     /// A predicate that matches wherever the expected text occurs.
     pub(super) fn witness(&self) -> Option<String> {
-        let Expected::Text(comparison, text) = &self.expected else { return None };
+        let Self { comparison, text, .. } = self;
         let condition = Expr::Compare(
             Box::new(Expr::Path(self.path.clone())),
             if *comparison == Comparison::NotEqual { Comparison::Equal } else { *comparison },

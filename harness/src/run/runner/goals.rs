@@ -7,7 +7,7 @@ use orrery_sim::erased::AnyNode;
 use orrery_sim::predicate::{EventFacts, Occurrences};
 use orrery_sim::step::Event;
 use orrery_sim::world::{facts, may_match};
-use orrery_sim::{EventTime, Labelled, SimTime, World};
+use orrery_sim::{EventTime, Labelled, Predicate, SimTime, World};
 
 use super::Runner;
 use crate::run::case::{Case, CaseError, Goal, Lasting};
@@ -35,6 +35,8 @@ pub(super) struct GoalState {
     pub lasting: Option<Lasting>,
     /// Whether a goal that must recur has happened more than once.
     has_recurred: bool,
+    /// The first comparison that could not be made. The goal may have been reached there, so it cannot fail.
+    pub undecided: Option<String>,
 }
 
 impl GoalState {
@@ -63,6 +65,7 @@ impl GoalState {
             true_at_start: None,
             lasting: case.checks.lasting(&goal.name),
             has_recurred: false,
+            undecided: None,
         })
     }
 
@@ -85,16 +88,26 @@ impl GoalState {
         self.watch.as_mut().is_some_and(|watch| watch.sees(world.into(), since))
     }
 
+    fn is_true(
+        &mut self,
+        when: &Predicate,
+        fact: Option<&EventFacts<'_>>,
+        world: &World<AnyNode>,
+    ) -> bool {
+        when.evaluate(fact, world).unwrap_or_else(|reason| {
+            self.undecided.get_or_insert_with(|| reason.to_string());
+            false
+        })
+    }
+
     /// Whether the last event reaches the goal. A closure sees the responses from `since` on.
     fn matches_last_event(&mut self, goal: &Goal, world: &World<AnyNode>, since: SimTime) -> bool {
         let Some(when) = &goal.when else { return self.is_closure_true(world, since) };
         let is_lasting = self.lasting.is_some();
         if when.event.is_none() {
             // The predicate is a condition on the state alone.
-            if is_lasting {
-                return when.holds(world);
-            }
-            return self.occurrences.after_event(when, world);
+            let holds = self.is_true(when, None, world);
+            return if is_lasting { holds } else { self.occurrences.after_answer(when, holds) };
         }
         // Listing the facts of an event is expensive, and most events are of another kind than the predicate.
         if !may_match(world, when) {
@@ -102,7 +115,7 @@ impl GoalState {
         }
         let mut matches = false;
         facts(world, &mut |fact: &EventFacts<'_>| {
-            if self.occurrences.after_fact(when, fact, world) {
+            if self.is_true(when, Some(fact), world) && self.occurrences.after_answer(when, true) {
                 matches = true;
                 if is_lasting {
                     // Each recurrence needs the predicate's whole count again.
@@ -152,6 +165,9 @@ impl GoalState {
 
     /// Why a lasting goal has failed, if nothing happens before `now`.
     pub(super) fn missed_deadline(&self, goal: &Goal, now: SimTime) -> Option<String> {
+        if self.undecided.is_some() {
+            return None;
+        }
         let since = self.since?;
         let within = goal.within?;
         let is_late = |start: SimTime| now > start.saturating_add(within);
@@ -172,6 +188,9 @@ impl GoalState {
 
     /// The sentence about a goal that was not reached in a run that ends at `stop_at`.
     pub(super) fn why_not_reached(&self, goal: &Goal, stop_at: SimTime) -> String {
+        if let Some(reason) = &self.undecided {
+            return reason.clone();
+        }
         let verb = if goal.when.is_some() { "happen" } else { "come true" };
         let what = format!("{} did not {verb}", quoted(goal));
         let bound = match goal.within {
@@ -267,7 +286,9 @@ impl Runner {
 
     /// Whether all goals that have started are reached.
     pub(crate) fn are_goals_reached(&self) -> bool {
-        self.goals.iter().all(|goal| goal.since.is_none() || goal.reached.is_some())
+        self.goals
+            .iter()
+            .all(|goal| goal.since.is_none() || goal.reached.is_some() || goal.undecided.is_some())
     }
 
     /// The names of the goals that are reached. One that must recur has done so.
@@ -292,7 +313,9 @@ impl Runner {
     /// Fails the run if it has not reached a goal.
     pub(super) fn check_goals_reached(&mut self) {
         let mut goals = self.goals.iter().zip(&self.case.checks.goals);
-        if let Some((state, goal)) = goals.find(|(state, _)| state.reached_at().is_none()) {
+        if let Some((state, goal)) =
+            goals.find(|(state, _)| state.reached_at().is_none() && state.undecided.is_none())
+        {
             let reason = state.why_not_reached(goal, self.case.stop_at);
             self.failure = Some(self.missed_goal(&goal.name, reason));
         }

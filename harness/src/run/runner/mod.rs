@@ -177,7 +177,13 @@ impl Runner {
         let runs_programs = !runner.definition.node_kind().has_typed_state();
         runner.monitors =
             state_checks::add(runner.monitors, &runner.case, &runner.world, runs_programs)?;
-        runner.monitors = never::add(runner.monitors, &runner.case, &runner.world, runs_programs)?;
+        runner.monitors = never::add(
+            runner.monitors,
+            &*runner.definition,
+            &runner.case,
+            &runner.world,
+            runs_programs,
+        )?;
         runner.review_assertions();
         Ok(runner)
     }

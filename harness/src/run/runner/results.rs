@@ -3,6 +3,8 @@
 
 use std::collections::BTreeMap;
 
+use orrery_sim::monitor::Caveat;
+
 use super::Runner;
 use super::goals::GoalState;
 use crate::run::case::Goal;
@@ -59,6 +61,11 @@ impl Runner {
         results
     }
 
+    /// Whether an invariant has met a state that it cannot judge.
+    pub(crate) fn has_undecided_invariant(&self) -> bool {
+        self.monitors.caveats().iter().any(|(_, caveat)| matches!(caveat, Caveat::Undecided(_)))
+    }
+
     fn version_results(&self) -> Vec<PropertyResult> {
         self.upgrades.as_ref().map_or_else(Vec::new, |upgrades| upgrades.results(&self.case))
     }
@@ -66,6 +73,7 @@ impl Runner {
     fn invariant_results(&self, early_end: Option<&str>) -> Vec<PropertyResult> {
         let kind = PropertyKind::Invariant;
         let skipped = self.skipped_monitors(early_end);
+        let caveats: BTreeMap<_, _> = self.monitors.caveats().into_iter().collect();
         let mut results = vec![];
         for (index, name) in self.monitors.names().into_iter().enumerate() {
             // A host reports violations in the name of a monitor.
@@ -74,8 +82,12 @@ impl Runner {
                 kind.violated(name, facts)
             } else if let Some(failure) = host_failure {
                 kind.violated(name, &failure.facts.join("; "))
+            } else if let Some(Caveat::Undecided(reason)) = caveats.get(&index) {
+                kind.undecided(name, reason)
             } else if let Some(reason) = skipped.get(&index) {
                 kind.not_checked(name, reason)
+            } else if let Some(Caveat::Vacuous(remark)) = caveats.get(&index) {
+                PropertyResult { reason: Some(remark.clone()), ..kind.held(name) }
             } else {
                 kind.held(name)
             });
@@ -193,6 +205,9 @@ impl Runner {
         // The rest of a run cannot undo a plain goal. About any other, an early end leaves no result.
         if is_reached && state.lasting.is_none() {
             return kind.held(name);
+        }
+        if let Some(reason) = &state.undecided {
+            return kind.undecided(name, reason);
         }
         if let Some(early_end) = early_end {
             return kind.not_checked(name, early_end);

@@ -4,8 +4,10 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use orrery_sim::election::without_unreported_epoch;
 use orrery_sim::erased::AnyNode;
 use orrery_sim::field::Query;
+use orrery_sim::predicate::is_placeholder;
 use orrery_sim::suggest::did_you_mean;
 use orrery_sim::{Node, Value};
 
@@ -23,7 +25,7 @@ pub(super) fn state(node: &AnyNode, paths: &[&str]) -> Value {
     if matches!(part, Value::Struct(..)) && !has_match.get() {
         return whole_state(node);
     }
-    part
+    without_unreported_epoch(node, part)
 }
 
 /// All fields of a node. They include its `epoch`, which programs report beside their state.
@@ -35,7 +37,7 @@ fn whole_state(node: &AnyNode) -> Value {
     {
         fields.push(("epoch", Value::Int(node.epoch().into())));
     }
-    state
+    without_unreported_epoch(node, state)
 }
 
 /// The value at `path`. `None` if it is absent for now: behind a null, in another variant, or not yet in a map.
@@ -176,15 +178,9 @@ pub(super) fn why_opaque(path: &str, value: &Value) -> Option<String> {
     ))
 }
 
-/// The libraries show a value without a JSON form by the name of its type, as in `<Decimal>`.
 fn placeholder(value: &Value) -> Option<&str> {
     match value {
-        Value::Text(text) => {
-            let name = text.strip_prefix('<')?.strip_suffix('>')?;
-            let is_name = name.starts_with(|first: char| !first.is_numeric())
-                && name.chars().all(|it| it.is_alphanumeric() || it == '_');
-            is_name.then_some(text)
-        }
+        Value::Text(text) if is_placeholder(text) => Some(text),
         Value::List(items) => items.iter().find_map(placeholder),
         Value::Map(pairs) => {
             pairs.iter().find_map(|(key, entry)| placeholder(key).or_else(|| placeholder(entry)))

@@ -1,7 +1,7 @@
 //! The monitor of an invariant that reads the node of each event.
 
 use orrery_sim::erased::{AnyNode, AnyProtocol};
-use orrery_sim::monitor::MonitorState;
+use orrery_sim::monitor::{Caveat, MonitorState};
 use orrery_sim::step::Event;
 use orrery_sim::{Digest, Monitor, NodeId, Step, Value, Violation, WorldRef};
 
@@ -16,6 +16,9 @@ pub(super) trait Invariant: Clone + Send + 'static {
     /// What it requires. A failure prints this after its name.
     const REQUIREMENT: &'static str;
 
+    /// Whether it is also shown a node that waits for a sync.
+    const SEES_SYNCING_NODES: bool = false;
+
     /// Notes that a node has lost its memory.
     fn forget(&mut self, _: NodeId) {}
 
@@ -29,6 +32,11 @@ pub(super) trait Invariant: Clone + Send + 'static {
 
     /// As [`Monitor::why_not_checked`].
     fn why_not_checked(&self) -> Option<String>;
+
+    /// Why a violation may have gone unnoticed.
+    fn why_undecided(&self) -> Option<String> {
+        None
+    }
 
     /// All that later verdicts depend on. The explorer merges states in which this is equal.
     fn memory(&self) -> Value;
@@ -71,7 +79,7 @@ impl<I: Invariant> Monitor<AnyNode> for Named<I> {
         }
         let Some(node) = world.node(id) else { return Ok(()) };
         // A real node would still be inside its call of `sync`, and a crash undoes what the handler did after it.
-        if world.is_blocked_by_sync(id) {
+        if !I::SEES_SYNCING_NODES && world.is_blocked_by_sync(id) {
             return Ok(());
         }
         self.invariant.check(id, node, world).map_err(|Conflict { facts, mut nodes }| {
@@ -93,7 +101,11 @@ impl<I: Invariant> Monitor<AnyNode> for Named<I> {
     }
 
     fn why_not_checked(&self, _: WorldRef<'_, AnyNode>) -> Option<String> {
-        self.invariant.why_not_checked()
+        self.invariant.why_undecided().or_else(|| self.invariant.why_not_checked())
+    }
+
+    fn caveat(&self) -> Option<Caveat> {
+        self.invariant.why_undecided().map(Caveat::Undecided)
     }
 }
 

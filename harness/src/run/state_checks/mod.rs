@@ -68,7 +68,7 @@ pub enum StateCheck {
     OnePerEpoch(String),
     /// A node with the role `leader` or `primary` has all entries of this log that were committed in earlier epochs.
     LeaderHasCommitted(LogFields),
-    /// This field never decreases between two starts of its node.
+    /// This field never decreases between two starts of its node. With `.elementwise` after it, none of its elements does.
     NeverDecreases(String),
 }
 
@@ -207,7 +207,7 @@ impl StateCheck {
                 Err("name a role, such as `leader`".into())
             }
             Self::OnePerEpoch(_) => Ok(()),
-            Self::NeverDecreases(field) => monotonic::validate(field, &fields::value(node, field)?),
+            Self::NeverDecreases(field) => monotonic::validate(field, node),
         }
     }
 }

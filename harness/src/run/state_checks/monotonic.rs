@@ -5,7 +5,8 @@ use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 use orrery_sim::erased::AnyNode;
-use orrery_sim::{EventTime, NodeId, Value, WorldRef};
+use orrery_sim::predicate::{ELEMENTWISE, Relation, is_quantity};
+use orrery_sim::{EventTime, Node, NodeId, Value, WorldRef};
 
 use super::fields::{self, Shown, quoted};
 use super::invariant::{Conflict, Invariant};
@@ -13,6 +14,7 @@ use super::invariant::{Conflict, Invariant};
 #[derive(Clone, Default)]
 pub(super) struct Monotonic {
     field: &'static str,
+    is_elementwise: bool,
     runs_programs: bool,
     /// The value of each node, and the event that set it.
     last: BTreeMap<NodeId, (Value, EventTime)>,
@@ -24,55 +26,92 @@ pub(super) struct Monotonic {
 
 impl Monotonic {
     pub(super) fn new(field: &'static str, runs_programs: bool) -> Self {
-        Self { field, runs_programs, ..Self::default() }
+        let (field, is_elementwise) = split(field);
+        Self { field, is_elementwise, runs_programs, ..Self::default() }
+    }
+
+    /// Compares the next value of a node with its last one.
+    fn follow(
+        &mut self,
+        id: NodeId,
+        node: &AnyNode,
+        value: Value,
+        now: EventTime,
+    ) -> Result<(), Conflict> {
+        let field = self.field;
+        if let Some((before, then)) = self.last.get(&id) {
+            if *before == value {
+                return Ok(());
+            }
+            match relation(before, &value, self.is_elementwise) {
+                Some(Relation::Ordered(Ordering::Equal)) => {}
+                Some(Relation::Ordered(Ordering::Less)) => self.has_increased = true,
+                // A field of a variant ends with that variant.
+                Some(_) if fields::is_absent(node, field) => {}
+                Some(_) => {
+                    let facts = vec![
+                        format!("{id} has lowered `{field}` to {}, at {now}", quoted(&value)),
+                        format!("earlier, {id} had `{field}` = {}, at {then}", quoted(before)),
+                    ];
+                    return Err(Conflict { facts, nodes: vec![id] });
+                }
+                None => {
+                    self.unordered.get_or_insert_with(|| {
+                        format!(
+                            "{} cannot be compared with its next value, {}",
+                            quoted(before),
+                            quoted(&value)
+                        )
+                    });
+                }
+            }
+        }
+        self.last.insert(id, (value, now));
+        Ok(())
+    }
+}
+
+/// The field that `path` names, and whether it is compared element by element.
+fn split(path: &str) -> (&str, bool) {
+    match path.rsplit_once('.') {
+        Some((field, ELEMENTWISE)) => (field, true),
+        _ => (path, false),
     }
 }
 
 /// Refuses a field whose values have no order.
-pub(super) fn validate(field: &str, value: &Value) -> Result<(), String> {
-    order(value, value).map(drop).ok_or_else(|| why_unordered(field, value))
-}
-
-fn why_unordered(field: &str, value: &Value) -> String {
-    format!(
-        "`{field}` must be a number, a boolean, or a tuple or struct of these, but is {}",
-        quoted(value)
-    )
-}
-
-/// The order that Rust derives. A list whose length changes is no tuple, and may be a set.
-fn order(one: &Value, other: &Value) -> Option<Ordering> {
-    let then = |so_far: Ordering, one, other| match so_far {
-        Ordering::Equal => order_of_parts(one, other),
-        _ => Some(so_far),
+pub(super) fn validate(path: &str, node: &AnyNode) -> Result<(), String> {
+    let (field, is_elementwise) = split(path);
+    let value = fields::value(node, field)?;
+    if relation(&value, &value, is_elementwise).is_some() {
+        return Ok(());
+    }
+    let kinds = if is_elementwise {
+        "a list, map or struct"
+    } else {
+        "a number, a boolean, or a tuple, struct or map of these"
     };
-    match (one, other) {
-        (Value::Null, Value::Null) => Some(Ordering::Equal),
-        (Value::Null, value) => order(value, value).and(Some(Ordering::Less)),
-        (value, Value::Null) => order(value, value).and(Some(Ordering::Greater)),
-        (Value::Bool(one), Value::Bool(other)) => Some(one.cmp(other)),
-        (Value::Int(one) | Value::Id(_, one), Value::Int(other) | Value::Id(_, other)) => {
-            Some(one.cmp(other))
-        }
-        (Value::List(ones), Value::List(others))
-            if ones.len() == others.len() && !ones.is_empty() =>
-        {
-            let mut pairs = ones.iter().zip(others);
-            pairs.try_fold(Ordering::Equal, |so_far, (one, other)| then(so_far, one, other))
-        }
-        (Value::Struct(_, ones), Value::Struct(_, others)) if ones.len() == others.len() => {
-            let mut pairs = ones.iter().zip(others);
-            pairs.try_fold(Ordering::Equal, |so_far, (one, other)| then(so_far, &one.1, &other.1))
-        }
-        _ => None,
+    Err(format!("`{field}` must be {kinds}, but is {}", quoted(&value)))
+}
+
+/// The alphabet says nothing about the progress of a phase, and an empty list is no tuple.
+fn can_grow(value: &Value) -> bool {
+    match value {
+        Value::Text(text) => text.is_empty() || is_quantity(text),
+        Value::List(items) => !items.is_empty(),
+        Value::Map(pairs) => pairs.iter().all(|(_, entry)| can_grow(entry)),
+        Value::Variant(..) => false,
+        _ => true,
     }
 }
 
-/// The ballot of a program often ends with the name of a node, as in `[3, "n1"]`.
-fn order_of_parts(one: &Value, other: &Value) -> Option<Ordering> {
-    match (one, other) {
-        (Value::Text(one), Value::Text(other)) => Some(one.cmp(other)),
-        _ => order(one, other),
+fn relation(before: &Value, after: &Value, is_elementwise: bool) -> Option<Relation> {
+    if is_elementwise {
+        Relation::elementwise(before, after)
+    } else if can_grow(before) && can_grow(after) {
+        Relation::of(before, after)
+    } else {
+        None
     }
 }
 
@@ -98,32 +137,24 @@ impl Invariant for Monotonic {
                 return Ok(());
             }
         };
-        let now = world.when();
-        if let Some((before, then)) = self.last.get(&id) {
-            if *before == value {
-                return Ok(());
-            }
-            match order(before, &value) {
-                // A field of a variant ends with that variant.
-                Some(Ordering::Greater) if fields::is_absent(node, field) => {}
-                Some(Ordering::Greater) => {
-                    let facts = vec![
-                        format!("{id} has lowered `{field}` to {}, at {now}", quoted(&value)),
-                        format!("earlier, {id} had `{field}` = {}, at {then}", quoted(before)),
-                    ];
-                    return Err(Conflict { facts, nodes: vec![id] });
-                }
-                Some(_) => self.has_increased = true,
-                None => self.unordered = Some(why_unordered(field, &value)),
+        // A program may have printed several epochs in this event.
+        if field == "epoch"
+            && let Some(reported) = node.reported_roles()
+        {
+            for epoch in reported.changes().iter().filter_map(|change| change.epoch) {
+                self.follow(id, node, Value::of(&epoch), world.when())?;
             }
         }
-        self.last.insert(id, (value, now));
-        Ok(())
+        self.follow(id, node, value, world.when())
+    }
+
+    fn why_undecided(&self) -> Option<String> {
+        self.unordered.clone()
     }
 
     fn why_not_checked(&self) -> Option<String> {
-        if self.has_increased || self.unordered.is_some() {
-            return self.unordered.clone();
+        if self.has_increased {
+            return None;
         }
         Some(match &self.unreadable {
             Some(problem) if self.last.values().all(|(value, _)| *value == Value::Null) => {
@@ -144,8 +175,8 @@ impl Invariant for Monotonic {
 mod tests {
     use super::*;
 
-    fn order_of<T: serde::Serialize>(one: &T, other: &T) -> Option<Ordering> {
-        order(&Value::of(one), &Value::of(other))
+    fn order_of<T: serde::Serialize>(one: &T, other: &T) -> Option<Relation> {
+        relation(&Value::of(one), &Value::of(other), false)
     }
 
     #[test]
@@ -153,14 +184,14 @@ mod tests {
         let ballots = [None, Some((1, "n2")), Some((2, "n1")), Some((2, "n2")), Some((10, "n1"))];
         for one in ballots {
             for other in ballots {
-                assert_eq!(order_of(&one, &other), Some(one.cmp(&other)));
+                assert_eq!(order_of(&one, &other), Some(Relation::Ordered(one.cmp(&other))));
             }
         }
     }
 
     #[test]
-    fn texts_and_growing_sets_have_no_order() {
-        assert_eq!(order_of(&"9", &"10"), None);
+    fn words_and_growing_sets_have_no_order() {
+        assert_eq!(order_of(&"prepared", &"committed"), None);
         assert_eq!(order_of(&vec![2], &vec![1, 2]), None);
     }
 }

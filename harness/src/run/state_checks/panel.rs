@@ -1,6 +1,7 @@
 //! The monitors of a protocol, followed by those of a case.
 
 use orrery_sim::erased::{AnyNode, AnyProtocol};
+use orrery_sim::monitor::Caveat;
 use orrery_sim::{Changes, Digest, Monitor, Monitors, Panel, Step, Value, Violation, WorldRef};
 
 #[derive(Clone)]
@@ -85,6 +86,10 @@ impl Panel for Joined {
 
     fn not_checked(&self, world: WorldRef<'_, AnyNode>) -> Vec<(usize, String)> {
         self.join(self.first.not_checked(world), self.second.not_checked(world))
+    }
+
+    fn caveats(&self) -> Vec<(usize, Caveat)> {
+        self.join(self.first.caveats(), self.second.caveats())
     }
 
     fn memory(&self) -> Digest {

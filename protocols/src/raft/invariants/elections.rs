@@ -1,9 +1,8 @@
 //! Election Safety and its requirements: terms never decrease, and a server votes once per term.
 
-use std::collections::BTreeMap;
-
 use serde::Serialize;
 
+use orrery_sim::election::Winners;
 use orrery_sim::step::Event;
 use orrery_sim::{Changes, EventTime, Monitor, NodeId, PerNode, Step, Violation, WorldRef};
 
@@ -16,7 +15,7 @@ use super::sign;
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct ElectionSafety {
     /// The leader of each term, and when it was elected.
-    leaders: BTreeMap<Term, (NodeId, EventTime)>,
+    leaders: Winners<Term>,
 }
 
 impl ElectionSafety {
@@ -24,7 +23,7 @@ impl ElectionSafety {
 
     /// `leader` was elected in `term`.
     fn elected(&mut self, leader: NodeId, term: Term, now: EventTime) -> Result<(), Violation> {
-        let Some((first, then)) = self.leaders.insert(term, (leader, now)) else { return Ok(()) };
+        let Some((first, then)) = self.leaders.elect(term, leader, now) else { return Ok(()) };
         Err(Violation {
             rule: Self::NAME,
             source: "Raft, figure 3 and §5.2",

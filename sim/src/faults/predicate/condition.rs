@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use super::decimal::is_fraction;
 use super::expr::{Comparison, Expr, Fold, Literal, Members, NodeField, Path, Root, Sign, Step};
 use super::lex::{Quoted, Token, is_word, too_large};
 use super::parse::{Parsed, Parser, as_id};
@@ -163,6 +164,8 @@ impl Parser<'_> {
         let is_negative = self.take("-");
         let literal = match self.peek().clone() {
             Token::Int(number) => self.integer(number, is_negative)?,
+            // A fraction is a text in a state too.
+            Token::Fraction(number) if is_negative => Literal::Text(format!("-{number}")),
             Token::End
             | Token::Word("and" | "or")
             | Token::Symbol(")" | "]" | "," | "#" | "&&" | "||")
@@ -172,7 +175,7 @@ impl Parser<'_> {
             }
             _ if is_negative => return Err(self.expected("a number after `-`")),
             Token::Duration(duration) => Literal::Duration(duration),
-            Token::Text(text) => Literal::Text(text),
+            Token::Text(text) | Token::Fraction(text) => Literal::Text(text),
             Token::Word("true") => Literal::Bool(true),
             Token::Word("false") => Literal::Bool(false),
             Token::Word("null") => Literal::Null,
@@ -264,7 +267,10 @@ fn fits(value: &Expr, other: &Expr, span: Range<usize>) -> Parsed<()> {
     let Expr::Path(path) = value else {
         return no_capital(other, span);
     };
-    if let (Root::Time, Expr::Literal(Literal::Int(number))) = (&path.root, other) {
+    if let (Root::Time, Expr::Literal(number)) = (&path.root, other)
+        && (matches!(number, Literal::Int(_))
+            || matches!(number, Literal::Text(it) if is_fraction(it)))
+    {
         let error = PredicateError::new(format!("`{number}` has no unit"), span);
         return Err(error.help(format!("write `{number}s` or `{number}ms`")));
     }

@@ -6,6 +6,7 @@ use super::Predicate;
 use super::datum::value_at;
 use super::eval::{Evaluation, Scope, is_in_run};
 use super::expr::{Comparison, Expr, Fold, Members, NodeField, Path, Root, Sign};
+use super::order::{is_same, order};
 use super::pattern::Who;
 use super::print::field_name;
 use crate::support::id::NodeId;
@@ -64,7 +65,7 @@ impl Search<'_> {
             Expr::Literal(_) => {}
             Expr::Path(path) => self.path(path, each),
             Expr::Len(path) => {
-                match (self.node_of(path, each), evaluation.datum(expr, each).number(false)) {
+                match (self.node_of(path, each), evaluation.datum(expr, each).integer()) {
                     (Some(node), Some(length)) => {
                         let field = format!("len({})", field_name(path));
                         self.found.push(Culprit::Field(node, field, Some(Value::Int(length))));
@@ -81,7 +82,7 @@ impl Search<'_> {
             }
             Expr::Compare(left, comparison, right) => {
                 let is_low =
-                    match evaluation.datum(left, each).compared(evaluation.datum(right, each)) {
+                    match order(evaluation.datum(left, each), evaluation.datum(right, each)) {
                         Some(Ordering::Less) | None => true,
                         Some(Ordering::Greater) => false,
                         Some(Ordering::Equal) => {
@@ -128,10 +129,10 @@ impl Search<'_> {
             }
             Fold::Count | Fold::Any | Fold::All => all().filter(counts).collect(),
             Fold::Max | Fold::Min => {
-                let best = evaluation.datum(whole, None).number(false);
+                let best = evaluation.datum(whole, None);
                 let holders = evaluation
                     .live()
-                    .filter(|node| evaluation.datum(inner, Some(*node)).number(false) == best);
+                    .filter(|node| is_same(evaluation.datum(inner, Some(*node)).content(), best));
                 // One node shows the maximum. More would crowd out those that lag behind it.
                 if fold == Fold::Max { holders.take(1).collect() } else { holders.collect() }
             }

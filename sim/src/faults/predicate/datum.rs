@@ -1,12 +1,19 @@
-//! The values of expressions, and how they compare.
+//! The values of expressions, and the paths that lead to them.
 
-use std::cmp::Ordering;
+use std::borrow::Cow;
+use std::fmt;
 
-use super::expr::{Comparison, Literal, Step};
-use super::shown::{ballot_order, cell_equals, cell_order, meaning};
+use super::decimal::{Decimal, Digits};
+use super::expr::{Literal, Sign, Step};
+use super::lex::Quoted;
+use super::order::{ELEMENTWISE, is_quantity, is_same};
+use super::shown::meaning;
 use crate::support::id::NodeId;
 use crate::support::value::Value;
 use crate::time::Duration;
+
+/// The most characters of a value in a message.
+const QUOTED: usize = 80;
 
 /// The value of an expression.
 #[derive(Clone, Copy)]
@@ -16,10 +23,16 @@ pub(super) enum Datum<'v> {
     Null,
     Bool(bool),
     Number(i128),
+    /// The letter and the number of an id.
+    Id(char, i128),
+    /// A sum with a fraction among its terms.
+    Decimal(Decimal),
     /// In nanoseconds.
     Duration(i128),
     Text(&'v str),
     Tree(&'v Value),
+    /// A tree that is compared element by element.
+    Vector(&'v Value),
     /// The text in a column of the figure.
     Cell(&'v str),
 }
@@ -29,7 +42,10 @@ impl<'v> Datum<'v> {
         match value {
             Value::Null => Self::Null,
             Value::Bool(truth) => Self::Bool(*truth),
-            Value::Int(number) | Value::Id(_, number) => Self::Number(*number),
+            Value::Int(number) => Self::Number(*number),
+            Value::Id(name, number) => {
+                Self::Id(name.chars().next().unwrap_or_default().to_ascii_lowercase(), *number)
+            }
             Value::Text(text) => Self::Text(text),
             Value::List(_) | Value::Map(_) | Value::Struct(..) | Value::Variant(..) => {
                 Self::Tree(value)
@@ -43,111 +59,154 @@ impl<'v> Datum<'v> {
             Literal::Bool(truth) => Self::Bool(*truth),
             Literal::Int(number) => Self::Number(*number),
             Literal::Text(text) => Self::Text(text),
-            Literal::Id(_, number) => Self::Number(i128::from(*number)),
+            Literal::Id(letter, number) => Self::Id(*letter, i128::from(*number)),
             Literal::Duration(duration) => Self::Duration(i128::from(duration.as_nanos())),
         }
     }
 
     pub(super) fn of_node(node: Option<NodeId>) -> Self {
-        node.map_or(Self::Missing, |node| Self::Number(i128::from(node.0)))
+        node.map_or(Self::Missing, |node| Self::Id('n', i128::from(node.0)))
     }
 
-    /// The value as a number, also from inside a variant. A text counts as one only with `as_duration`, if it is a
-    /// duration.
-    pub(super) fn number(self, as_duration: bool) -> Option<i128> {
+    pub(super) fn of_vector(value: &'v Value) -> Self {
+        if *value == Value::Null { Self::Null } else { Self::Vector(value) }
+    }
+
+    /// The letter and the number of a text such as `n3`.
+    pub(super) fn id_in(text: &str) -> Option<(char, i128)> {
+        let digits = text.strip_prefix(|letter: char| letter.is_ascii_lowercase())?;
+        Digits::parse(digits)?;
+        Some((text.chars().next()?, digits.parse::<u64>().ok()?.into()))
+    }
+
+    /// The name and the content of a variant.
+    pub(super) fn variant(self) -> Option<(&'static str, Self)> {
+        let Self::Tree(Value::Variant(name, content)) = self else { return None };
+        Some((name, Self::of_value(content)))
+    }
+
+    /// What a cell means, or a variant contains.
+    pub(super) fn content(self) -> Self {
         match self {
-            Self::Number(number) | Self::Duration(number) => Some(number),
-            Self::Text(text) if as_duration => {
-                text.parse().ok().map(|duration: Duration| i128::from(duration.as_nanos()))
+            Self::Cell(cell) => meaning(cell),
+            Self::Tree(Value::Variant(_, content)) if **content != Value::Null => {
+                Self::of_value(content).content()
             }
-            Self::Tree(Value::Variant(_, inner)) => Self::of_value(inner).number(as_duration),
-            Self::Cell(cell) => meaning(cell).number(as_duration),
-            Self::Missing | Self::Null | Self::Bool(_) | Self::Text(_) | Self::Tree(_) => None,
+            _ => self,
         }
     }
 
-    pub(super) fn is_duration(self) -> bool {
-        matches!(self, Self::Duration(_))
+    pub(super) fn is_absent(self) -> bool {
+        matches!(self, Self::Missing | Self::Null | Self::Cell("" | "-"))
     }
 
-    pub(super) fn equals(self, other: Self) -> bool {
-        match (self, other) {
-            (Self::Null, Self::Null) => true,
-            (Self::Bool(left), Self::Bool(right)) => left == right,
-            (Self::Text(left), Self::Text(right)) => {
-                left == right || ballot_order(self, other) == Some(Ordering::Equal)
-            }
-            (Self::Cell(cell), value) | (value, Self::Cell(cell)) => cell_equals(cell, value),
-            (Self::Tree(left), Self::Tree(right)) => left == right,
-            (Self::Tree(Value::Variant(name, inner)), scalar)
-            | (scalar, Self::Tree(Value::Variant(name, inner))) => {
-                matches!(scalar, Self::Text(text) if text == *name)
-                    || (**inner != Value::Null && Self::of_value(inner).equals(scalar))
-            }
-            _ => self.compared(other) == Some(Ordering::Equal),
+    pub(super) const fn integer(self) -> Option<i128> {
+        if let Self::Number(number) | Self::Id(_, number) = self { Some(number) } else { None }
+    }
+
+    /// The value as a decimal number. The name of a node or client counts as its id does.
+    pub(super) fn digits(self) -> Option<Cow<'v, str>> {
+        match self {
+            Self::Number(number) | Self::Id(_, number) => Some(number.to_string().into()),
+            Self::Decimal(number) => Some(number.to_string().into()),
+            Self::Text(text) => match Self::id_in(text) {
+                Some(('n' | 'c', _)) => Some(text[1..].into()),
+                _ => Digits::parse(text).map(|_| text.into()),
+            },
+            _ => None,
         }
     }
 
-    /// The order of two values, if their kinds have one.
-    pub(super) fn compared(self, other: Self) -> Option<Ordering> {
-        match (self, other) {
-            (Self::Cell(cell), _) => cell_order(cell, other),
-            (_, Self::Cell(cell)) => cell_order(cell, self).map(Ordering::reverse),
-            (Self::Text(left), Self::Text(right)) => {
-                Some(ballot_order(self, other).unwrap_or_else(|| left.cmp(right)))
-            }
-            (Self::Tree(_), Self::Text(_)) | (Self::Text(_), Self::Tree(_)) => {
-                ballot_order(self, other)
-            }
-            _ => {
-                let as_duration = self.is_duration() || other.is_duration();
-                Some(self.number(as_duration)?.cmp(&other.number(as_duration)?))
-            }
+    /// The value as a duration. An integer counts nanoseconds, and the unit of a fraction is unknown.
+    pub(super) fn nanos(self) -> Option<i128> {
+        match self {
+            Self::Duration(nanos) => Some(nanos),
+            Self::Text(text) => text.parse().ok().map(|span: Duration| span.as_nanos().into()),
+            _ => self.integer(),
         }
     }
 
-    pub(super) fn contains(self, other: Self) -> bool {
+    /// The sum or difference. Integers and durations saturate, and fractions are exact.
+    pub(super) fn plus(self, sign: Sign, other: Self) -> Option<Self> {
+        let whole = |one: i128, other| match sign {
+            Sign::Plus => one.saturating_add(other),
+            Sign::Minus => one.saturating_sub(other),
+        };
+        if let Some((one, other)) = self.integer().zip(other.integer()) {
+            return Some(Self::Number(whole(one, other)));
+        }
+        let Some((left, right)) = self.digits().zip(other.digits()) else {
+            return Some(Self::Duration(whole(self.nanos()?, other.nanos()?)));
+        };
+        let left = Decimal::parse(&left)?;
+        let right = Decimal::parse(&right)?;
+        match sign {
+            Sign::Plus => left.checked_add(right).map(Self::Decimal),
+            Sign::Minus => left.checked_sub(right).map(Self::Decimal),
+        }
+    }
+
+    /// `None` if `other` is no text, or this value is neither a text nor a tree.
+    pub(super) fn contains(self, other: Self) -> Option<bool> {
         match (self, other) {
             (Self::Text(text) | Self::Cell(text), Self::Text(part) | Self::Cell(part)) => {
-                text.contains(part)
+                Some(text.contains(part))
             }
             (Self::Tree(tree), Self::Text(part) | Self::Cell(part)) => {
-                tree.to_string().contains(part)
+                Some(tree.to_string().contains(part))
             }
-            _ => false,
+            _ if self.is_absent() || other.is_absent() => Some(false),
+            _ => None,
         }
     }
 }
 
-/// A count as a value; missing if there was nothing to count.
-pub(super) fn number_of(count: Option<usize>) -> Datum<'static> {
-    count.and_then(|count| i128::try_from(count).ok()).map_or(Datum::Missing, Datum::Number)
+impl fmt::Display for Datum<'_> {
+    /// The value as a message quotes it.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut text = match *self {
+            Self::Missing | Self::Null => "null".into(),
+            Self::Bool(truth) => truth.to_string(),
+            Self::Number(number) => number.to_string(),
+            Self::Id(letter, number) => format!("{letter}{number}"),
+            Self::Decimal(number) => number.to_string(),
+            Self::Duration(nanos) => match u64::try_from(nanos) {
+                Ok(nanos) => Duration::from_nanos(nanos).to_string(),
+                Err(_) => format!("{nanos}ns"),
+            },
+            Self::Text(text) | Self::Cell(text) if is_quantity(text) => text.into(),
+            Self::Text(text) | Self::Cell(text) => Quoted(text).to_string(),
+            Self::Tree(tree) | Self::Vector(tree) => tree.to_string(),
+        };
+        if let Some((end, _)) = text.char_indices().nth(QUOTED) {
+            text.replace_range(end.., " ..");
+        }
+        f.write_str(&text)
+    }
 }
 
-/// Whether the comparison is true. It is always false if a value is missing.
-pub(super) fn compare(left: Datum<'_>, comparison: Comparison, right: Datum<'_>) -> bool {
-    if matches!(left, Datum::Missing) || matches!(right, Datum::Missing) {
-        return false;
-    }
-    match comparison {
-        Comparison::Equal => left.equals(right),
-        Comparison::NotEqual => !left.equals(right),
-        Comparison::Less => left.compared(right).is_some_and(Ordering::is_lt),
-        Comparison::LessOrEqual => left.compared(right).is_some_and(Ordering::is_le),
-        Comparison::Greater => left.compared(right).is_some_and(Ordering::is_gt),
-        Comparison::GreaterOrEqual => left.compared(right).is_some_and(Ordering::is_ge),
-        Comparison::Contains => left.contains(right),
-    }
+/// A count as a value.
+pub(super) fn number_of(count: usize) -> Datum<'static> {
+    i128::try_from(count).map_or(Datum::Missing, Datum::Number)
 }
 
 /// The value that `steps` lead to from `start`.
 pub(super) fn walk<'v>(start: Option<&'v Value>, steps: &[Step]) -> Datum<'v> {
-    value_at(start, steps).map_or(Datum::Missing, Datum::of_value)
+    let Some(value) = value_at(start, steps) else { return Datum::Missing };
+    match steps {
+        [before @ .., Step::Field(last)]
+            if last == ELEMENTWISE
+                && value_at(start, before).is_some_and(|it| it.field(last).is_none()) =>
+        {
+            Datum::of_vector(value)
+        }
+        _ => Datum::of_value(value),
+    }
 }
 
 /// Like [`walk`], as a part of the tree.
 pub(super) fn value_at<'v>(start: Option<&'v Value>, steps: &[Step]) -> Option<&'v Value> {
-    steps.iter().try_fold(start?, step)
+    steps.iter().try_fold(start?, |value, step| step.taken_in(value))
 }
 
 /// Like [`walk`], in the output of an operation. There `value` also names the content of a variant without named fields,
@@ -164,41 +223,46 @@ pub(super) fn walk_output<'v>(output: Option<&'v Value>, steps: &[Step]) -> Datu
     walk(output, steps)
 }
 
-fn step<'v>(value: &'v Value, step: &Step) -> Option<&'v Value> {
-    match (value, step) {
-        (Value::Variant(name, inner), Step::Field(field)) if name == field => Some(inner),
-        (_, Step::Field(field)) => value.field(field),
-        (Value::Variant(_, inner), Step::Index(_)) => self::step(inner, step),
-        (Value::List(items), Step::Index(Literal::Int(position))) => {
-            let from_start = if position.is_negative() {
-                i128::try_from(items.len()).ok()?.checked_add(*position)?
-            } else {
-                *position
-            };
-            items.get(usize::try_from(from_start).ok()?)
+impl Step {
+    /// The part of `value` that the step leads to.
+    #[doc(hidden)]
+    pub fn taken_in<'v>(&self, value: &'v Value) -> Option<&'v Value> {
+        match (value, self) {
+            (Value::Variant(name, inner), Self::Field(field)) if name == field => Some(inner),
+            (_, Self::Field(field)) if let Some(part) = value.field(field) => Some(part),
+            (Value::Variant(_, inner), _) => self.taken_in(inner),
+            (Value::List(_) | Value::Map(_) | Value::Struct(..), Self::Field(field))
+                if field == ELEMENTWISE =>
+            {
+                Some(value)
+            }
+            (Value::List(items), Self::Index(Literal::Int(position))) => {
+                let from_start = if position.is_negative() {
+                    i128::try_from(items.len()).ok()?.checked_add(*position)?
+                } else {
+                    *position
+                };
+                items.get(usize::try_from(from_start).ok()?)
+            }
+            (Value::Map(pairs), _) => {
+                let key = match self {
+                    Self::Field(field) => Datum::Text(field),
+                    Self::Index(key) => Datum::of_literal(key),
+                };
+                let entry = pairs.iter().find(|(it, _)| is_same(Datum::of_value(it), key));
+                entry.map(|(_, value)| value)
+            }
+            _ => None,
         }
-        (Value::Map(pairs), Step::Index(key)) => {
-            let key = Datum::of_literal(key);
-            pairs
-                .iter()
-                .find(|(candidate, _)| Datum::of_value(candidate).equals(key))
-                .map(|(_, value)| value)
-        }
-        (_, Step::Index(_)) => None,
     }
 }
 
-/// Whether `value` is an element of the list or a key of the map `tree`.
-pub(super) fn has_member(tree: &Value, value: Datum<'_>) -> bool {
+/// The elements of a list, or the keys of a map.
+pub(super) fn members_of(tree: &Value) -> Option<Vec<Datum<'_>>> {
     match tree {
-        Value::List(items) => items.iter().any(|item| Datum::of_value(item).equals(value)),
-        Value::Map(pairs) => pairs.iter().any(|(key, _)| Datum::of_value(key).equals(value)),
-        Value::Variant(_, inner) => has_member(inner, value),
-        Value::Null
-        | Value::Bool(_)
-        | Value::Int(_)
-        | Value::Text(_)
-        | Value::Id(..)
-        | Value::Struct(..) => false,
+        Value::List(items) => Some(items.iter().map(Datum::of_value).collect()),
+        Value::Map(pairs) => Some(pairs.iter().map(|(key, _)| Datum::of_value(key)).collect()),
+        Value::Variant(_, inner) => members_of(inner),
+        _ => None,
     }
 }

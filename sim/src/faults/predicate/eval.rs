@@ -2,10 +2,11 @@
 
 use std::cell::OnceCell;
 
-use super::datum::{Datum, compare, has_member, number_of, walk, walk_output};
-use super::expr::{Comparison, Expr, Fold, Members, NodeField, Path, Root, Sign, Step};
-use super::pattern::{EventKind, EventPattern, Who};
-use super::shown::{items, meaning};
+use super::datum::{Datum, walk, walk_output};
+use super::expr::{Expr, NodeField, Path, Root, Step};
+use super::pattern::{EventKind, EventPattern, Who, is_same_role};
+use super::print::part_text;
+use super::undecided::Undecided;
 use super::{LEADER, Predicate};
 use crate::support::id::{ClientId, NodeId};
 use crate::support::value::Value;
@@ -104,20 +105,55 @@ impl Predicate {
     /// Whether the predicate has an event and `facts` match it. The caller, or [`Occurrences`], counts the matches.
     pub fn matches_event(&self, facts: &EventFacts<'_>, scope: &dyn Scope) -> bool {
         let Some(event) = &self.event else { return false };
-        event.fits(facts, scope) && self.is_met(Some(facts), scope)
+        event.kind == facts.kind && matches!(self.evaluate(Some(facts), scope), Ok(true))
     }
 
     /// Whether the predicate has no event and its condition is true now.
     pub fn holds(&self, scope: &dyn Scope) -> bool {
-        self.event.is_none() && self.condition.is_some() && self.is_met(None, scope)
+        matches!(self.evaluate(None, scope), Ok(true))
     }
 
-    /// Whether the condition is true, if there is one. The time is tested first, because that needs no tree.
-    fn is_met(&self, facts: Option<&EventFacts<'_>>, scope: &dyn Scope) -> bool {
-        self.condition.as_ref().is_none_or(|condition| {
-            self.earliest() <= scope.now()
-                && Evaluation::new(condition, scope, facts).is_true(condition, None)
-        })
+    /// Like [`matches_event`](Self::matches_event) with `facts`, and like [`holds`](Self::holds) without. It serves a caller who
+    /// draws conclusions from "false", so even `=` needs two values of one kind.
+    ///
+    /// # Errors
+    /// If the answer depends on a comparison that cannot be made.
+    pub fn decide(
+        &self,
+        facts: Option<&EventFacts<'_>>,
+        scope: &dyn Scope,
+    ) -> Result<bool, Undecided> {
+        self.decide_with(true, facts, scope)
+    }
+
+    /// Like [`decide`](Self::decide), but values of different kinds are unequal, as they are for `matches_event` and `holds`.
+    #[doc(hidden)]
+    pub fn evaluate(
+        &self,
+        facts: Option<&EventFacts<'_>>,
+        scope: &dyn Scope,
+    ) -> Result<bool, Undecided> {
+        self.decide_with(false, facts, scope)
+    }
+
+    fn decide_with(
+        &self,
+        is_strict: bool,
+        facts: Option<&EventFacts<'_>>,
+        scope: &dyn Scope,
+    ) -> Result<bool, Undecided> {
+        let fits = match (&self.event, facts) {
+            (Some(event), Some(facts)) => event.fits(facts, scope),
+            (None, None) => self.condition.is_some(),
+            _ => false,
+        };
+        let Some(condition) = &self.condition else { return Ok(fits) };
+        // The time is tested first, because that needs no tree.
+        if !fits || self.earliest() > scope.now() {
+            return Ok(false);
+        }
+        let evaluation = Evaluation { is_strict, ..Evaluation::new(condition, scope, facts) };
+        evaluation.truth(condition, None).map_err(|undecided| *undecided)
     }
 }
 
@@ -147,8 +183,14 @@ impl Occurrences {
     /// Whether the condition just became true for the selected time. Must be called after every event. False if the
     /// predicate has an event.
     pub fn after_event(&mut self, predicate: &Predicate, scope: &dyn Scope) -> bool {
-        let held = std::mem::replace(&mut self.held, predicate.holds(scope));
-        self.held && !held && self.count(predicate)
+        predicate.event.is_none() && self.after_answer(predicate, predicate.holds(scope))
+    }
+
+    /// Like [`after_fact`](Self::after_fact) or [`after_event`](Self::after_event), for a caller who has evaluated the predicate.
+    #[doc(hidden)]
+    pub fn after_answer(&mut self, predicate: &Predicate, is_true: bool) -> bool {
+        let held = predicate.event.is_none() && std::mem::replace(&mut self.held, is_true);
+        is_true && !held && self.count(predicate)
     }
 
     fn count(&mut self, predicate: &Predicate) -> bool {
@@ -161,7 +203,10 @@ impl EventPattern {
     /// Whether `facts` match the pattern. The cheapest test comes first, because most events do not match.
     fn fits(&self, facts: &EventFacts<'_>, scope: &dyn Scope) -> bool {
         self.kind == facts.kind
-            && self.name.as_ref().is_none_or(|name| name == facts.name)
+            && self.name.as_ref().is_none_or(|name| match self.kind {
+                EventKind::Become => is_same_role(name, facts.name),
+                _ => name == facts.name,
+            })
             && self.has_link(facts, scope)
             && self.on.as_ref().is_none_or(|who| who.is(facts.node, facts.client, facts, scope))
     }
@@ -192,7 +237,8 @@ impl Who {
             Self::Role(role) if role != LEADER => {
                 let node = node.filter(|node| is_in_run(*node, scope));
                 node.is_some_and(|node| {
-                    role_of(node, Some(facts), scope) == role || scope.is_in_group(node, role)
+                    is_same_role(role_of(node, Some(facts), scope), role)
+                        || scope.is_in_group(node, role)
                 })
             }
             Self::Node(_) | Self::Role(_) | Self::ItemNode(_) => {
@@ -208,13 +254,23 @@ impl Who {
             Self::Client(_) => None,
             Self::Role(role) => {
                 let fallen = facts.filter(|facts| {
-                    facts.former.is_some_and(|former| former.had_role && former.role == role)
+                    facts
+                        .former
+                        .is_some_and(|former| former.had_role && is_same_role(former.role, role))
                 });
-                fallen.map_or_else(|| scope.node_with_role(role), |facts| facts.node)
+                fallen.map_or_else(|| node_with_role(role, scope), |facts| facts.node)
             }
             Self::ItemNode(item) => scope.item_node(item),
         }
     }
+}
+
+/// [`Scope::node_with_role`], in the letter case that the nodes use.
+fn node_with_role(role: &str, scope: &dyn Scope) -> Option<NodeId> {
+    scope.node_with_role(role).or_else(|| {
+        let mut roles = NodeId::all(scope.node_count()).map(|node| scope.role(node));
+        scope.node_with_role(roles.find(|it| is_same_role(it, role))?)
+    })
 }
 
 /// The role of a node. For a crash, the role before it.
@@ -239,6 +295,8 @@ pub(super) struct Evaluation<'e> {
     condition: &'e Expr,
     scope: &'e dyn Scope,
     facts: Option<&'e EventFacts<'e>>,
+    /// Whether `=` and `!=` between values of different kinds are undecided too.
+    pub is_strict: bool,
     payload: OnceCell<Option<Value>>,
     states: OnceCell<Vec<OnceCell<Option<Value>>>>,
     columns: OnceCell<Vec<OnceCell<Columns>>>,
@@ -254,107 +312,23 @@ impl<'e> Evaluation<'e> {
             condition,
             scope,
             facts,
+            is_strict: false,
             payload: OnceCell::new(),
             states: OnceCell::new(),
             columns: OnceCell::new(),
         }
     }
 
-    /// Whether `expr` is true. Inside a fold, `each` is the current node.
-    pub(super) fn is_true(&self, expr: &Expr, each: Option<NodeId>) -> bool {
-        match expr {
-            Expr::Not(inner) => !self.is_true(inner, each),
-            Expr::And(all) => all.iter().all(|expr| self.is_true(expr, each)),
-            Expr::Or(all) => all.iter().any(|expr| self.is_true(expr, each)),
-            Expr::Compare(left, comparison, right) => {
-                let mut one = self.datum(left, each);
-                let mut other = self.datum(right, each);
-                match (one, other) {
-                    _ if *comparison == Comparison::Contains => {}
-                    (Datum::Tree(_), Datum::Text(_)) => one = self.as_shown(one, left, each),
-                    (Datum::Text(_), Datum::Tree(_)) => other = self.as_shown(other, right, each),
-                    _ => {}
-                }
-                compare(one, *comparison, other)
-            }
-            Expr::In(value, members) => self.is_member(value, members, each),
-            Expr::Fold(Fold::Any, inner) => self.live().any(|node| self.is_true(inner, Some(node))),
-            Expr::Fold(Fold::All, inner) => {
-                self.live().next().is_some()
-                    && self.live().all(|node| self.is_true(inner, Some(node)))
-            }
-            Expr::Fold(Fold::Count | Fold::Max | Fold::Min, _)
-            | Expr::Literal(_)
-            | Expr::Path(_)
-            | Expr::Len(_)
-            | Expr::Sum(..) => match self.datum(expr, each) {
-                Datum::Cell(cell) => matches!(meaning(cell), Datum::Bool(true)),
-                other => matches!(other, Datum::Bool(true)),
-            },
-        }
-    }
-
-    pub(super) fn datum<'s>(&'s self, expr: &'s Expr, each: Option<NodeId>) -> Datum<'s> {
-        match expr {
-            Expr::Literal(literal) => Datum::of_literal(literal),
-            Expr::Path(path) => self.follow(path, each),
-            Expr::Len(path) => match self.follow(path, each) {
-                Datum::Text(text) => number_of(Some(text.chars().count())),
-                Datum::Tree(tree) => number_of(tree.len()),
-                Datum::Cell(cell) => number_of(Some(items(cell).count())),
-                _ => Datum::Missing,
-            },
-            Expr::Sum(first, rest) => self.sum(first, rest, each),
-            Expr::Fold(Fold::Count, inner) => {
-                number_of(Some(self.live().filter(|node| self.is_true(inner, Some(*node))).count()))
-            }
-            Expr::Fold(fold @ (Fold::Max | Fold::Min), inner) => {
-                let all =
-                    self.live().filter_map(|node| self.datum(inner, Some(node)).number(false));
-                let best = if *fold == Fold::Max { all.max() } else { all.min() };
-                best.map_or(Datum::Missing, Datum::Number)
-            }
-            Expr::Fold(Fold::Any | Fold::All, _)
-            | Expr::Not(_)
-            | Expr::And(_)
-            | Expr::Or(_)
-            | Expr::Compare(..)
-            | Expr::In(..) => Datum::Bool(self.is_true(expr, each)),
-        }
-    }
-
-    fn sum(&self, first: &Expr, rest: &[(Sign, Expr)], each: Option<NodeId>) -> Datum<'_> {
-        let first = self.datum(first, each);
-        let Some(mut total) = first.number(false) else { return Datum::Missing };
-        let mut is_duration = first.is_duration();
-        for (sign, expr) in rest {
-            let next = self.datum(expr, each);
-            let Some(number) = next.number(false) else { return Datum::Missing };
-            is_duration |= next.is_duration();
-            total = match sign {
-                Sign::Plus => total.saturating_add(number),
-                Sign::Minus => total.saturating_sub(number),
-            };
-        }
-        if is_duration { Datum::Duration(total) } else { Datum::Number(total) }
-    }
-
-    fn is_member(&self, expr: &Expr, members: &Members, each: Option<NodeId>) -> bool {
-        let value = self.datum(expr, each);
-        if matches!(value, Datum::Missing) {
-            return false;
-        }
-        match members {
-            Members::Listed(all) => all.iter().map(Datum::of_literal).any(|one| match one {
-                Datum::Text(_) => self.as_shown(value, expr, each).equals(one),
-                _ => value.equals(one),
-            }),
-            Members::Of(path) => match self.follow(path, each) {
-                Datum::Tree(tree) => has_member(tree, value),
-                Datum::Cell(cell) => items(cell).any(|item| Datum::Cell(item).equals(value)),
-                _ => false,
-            },
-        }
+    #[cold]
+    #[expect(clippy::unnecessary_box_returns, reason = "it is the error of `Decided`")]
+    pub(super) fn undecided(
+        &self,
+        expr: &Expr,
+        each: Option<NodeId>,
+        problem: String,
+    ) -> Box<Undecided> {
+        let part = part_text(expr, self.facts.is_some(), each.is_some());
+        Box::new(Undecided { part, problem, correction: None })
     }
 
     pub(super) fn live(&self) -> impl Iterator<Item = NodeId> + '_ {
@@ -362,7 +336,7 @@ impl<'e> Evaluation<'e> {
     }
 
     /// The value at the end of `path`.
-    fn follow<'s>(&'s self, path: &'s Path, each: Option<NodeId>) -> Datum<'s> {
+    pub(super) fn follow<'s>(&'s self, path: &'s Path, each: Option<NodeId>) -> Datum<'s> {
         let node = match &path.root {
             Root::Payload if self.facts.is_some_and(|facts| facts.kind == EventKind::Complete) => {
                 return walk_output(self.payload(), &path.steps);
@@ -374,7 +348,7 @@ impl<'e> Evaluation<'e> {
             }
             Root::Client => {
                 let client = self.facts.and_then(|facts| facts.client);
-                return client.map_or(Datum::Missing, |client| Datum::Number(client.0.into()));
+                return client.map_or(Datum::Missing, |client| Datum::Id('c', client.0.into()));
             }
             root => self.node(root, each),
         };
@@ -405,7 +379,12 @@ impl<'e> Evaluation<'e> {
     }
 
     /// The `value` of `expr`, for a comparison with a text. No collection equals a text, so its column takes its place.
-    fn as_shown<'s>(&'s self, value: Datum<'s>, expr: &Expr, each: Option<NodeId>) -> Datum<'s> {
+    pub(super) fn as_shown<'s>(
+        &'s self,
+        value: Datum<'s>,
+        expr: &Expr,
+        each: Option<NodeId>,
+    ) -> Datum<'s> {
         if let Datum::Tree(Value::List(_) | Value::Map(_) | Value::Struct(..)) = value
             && let Expr::Path(path) = expr
             && let Some(node) = self.node(&path.root, each)

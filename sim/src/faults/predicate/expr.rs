@@ -100,9 +100,9 @@ pub enum Fold {
     Any,
     /// Whether the condition holds for all nodes and there is at least one.
     All,
-    /// The largest number.
+    /// The largest value.
     Max,
-    /// The smallest number.
+    /// The smallest value.
     Min,
 }
 
@@ -145,7 +145,7 @@ pub enum Literal {
     Bool(bool),
     /// An integer.
     Int(i128),
-    /// A text.
+    /// A text, or a fraction or ballot as it is written.
     Text(String),
     /// The letter and number of an id, such as `n3`.
     Id(char, u64),

@@ -13,6 +13,8 @@ pub(super) enum Token<'t> {
     Word(&'t str),
     /// An integer without sign.
     Int(u128),
+    /// A number with a point and without sign, in its shortest form.
+    Fraction(String),
     /// A number with a unit.
     Duration(Duration),
     /// A text in quotes, its escapes resolved.
@@ -29,6 +31,7 @@ impl fmt::Display for Token<'_> {
         match self {
             Self::Word(word) => write!(f, "`{word}`"),
             Self::Int(number) => write!(f, "`{number}`"),
+            Self::Fraction(number) => write!(f, "`{number}`"),
             Self::Duration(duration) => write!(f, "`{duration}`"),
             Self::Text(text) => write!(f, "{}", Quoted(text)),
             Self::Symbol(symbol) => write!(f, "`{symbol}`"),
@@ -100,7 +103,7 @@ fn token(rest: &str, at: usize) -> Result<(Token<'_>, usize), PredicateError> {
     })
 }
 
-/// An integer, a duration, or a ballot such as `1.n2`, which is a text.
+/// An integer, a fraction, a duration, or a ballot such as `1.n2`, which is a text.
 fn number(rest: &str, at: usize) -> Result<(Token<'_>, usize), PredicateError> {
     let digits = |text: &str| text.len() - text.trim_start_matches(is_digit).len();
     let mut len = digits(rest);
@@ -116,14 +119,19 @@ fn number(rest: &str, at: usize) -> Result<(Token<'_>, usize), PredicateError> {
     let unit = rest[len..].find(|c| !in_word(c)).unwrap_or(rest.len() - len);
     let span = at..at + len + unit;
     let written = &rest[..len + unit];
-    if 0 < fraction || 0 < unit {
+    if unit > 0 {
         let duration = written.parse();
         return duration.map(|duration| (Token::Duration(duration), written.len())).map_err(
             |error: crate::time::DurationError| PredicateError::new(error.to_string(), span),
         );
     }
-    let number = written.replace('_', "").parse();
-    number.map(|number| (Token::Int(number), len)).map_err(|_| too_large(written, span))
+    let plain = written.replace('_', "");
+    let (whole, fraction) = plain.split_once('.').unwrap_or((&plain, ""));
+    let token = match fraction.trim_end_matches('0') {
+        "" => Token::Int(whole.parse().map_err(|_| too_large(written, span))?),
+        fraction => Token::Fraction(format!("{:0>1}.{fraction}", whole.trim_start_matches('0'))),
+    };
+    Ok((token, len))
 }
 
 fn is_digit(c: char) -> bool {

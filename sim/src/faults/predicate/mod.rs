@@ -25,7 +25,7 @@
 //!            | len(path) | count(condition) | any(condition) | all(condition) | max(sum) | min(sum)
 //!            | up(node) | role(node) | node(who)
 //! path       = root { .FIELD | [literal] }
-//! literal    = 3 | -3 | "text" | 'text' | true | false | null | - | n3 | t2 | 1.n3 | 150ms | 1.5s
+//! literal    = 3 | -3 | 2.5 | "text" | 'text' | true | false | null | - | n3 | t2 | 1.n3 | 150ms | 1.5s
 //! ```
 //!
 //! `||`, `&&` and `!` are other spellings of `or`, `and` and `not`. `~` tests whether a text, or the printed form of a
@@ -56,26 +56,34 @@
 //!
 //! # Values
 //!
-//! Ids compare by their number, with ids and integers, whatever their letter. Durations compare by their nanoseconds,
-//! also with texts such as `150ms`. A variant compares with a text by its name. If a field does not exist, every
-//! comparison with it is false, even `!=`. A field that is `None` equals only `null`. Between values of other different
-//! types, `!=` is true and all other comparisons are false. `all` needs at least one live node, so that a cluster
-//! without live nodes reaches no goal.
+//! Ids compare by their number, with ids and integers, whatever their letter. A text that spells a number, an id, a ballot or a
+//! duration compares as one. A variant compares with a text by its name. Structs and lists of equal length have the order of their
+//! first different parts. Maps, and paths that end in `.elementwise`, have the order of vector clocks.
+//!
+//! If a field does not exist, every comparison with it is false, even `!=`. A field that is `None` equals only `null`, and is
+//! neither less nor greater than a value. Values of other different kinds are unequal, and their order is [`Undecided`]. An
+//! undecided condition does not match, and neither does its `not`. [`Predicate::decide`] tells it from a false one.
+//!
+//! `all` needs at least one live node, so that a cluster without live nodes reaches no goal.
 
 mod condition;
 mod culprits;
 mod datum;
+mod decimal;
 mod eval;
 mod expr;
 mod known;
 mod lex;
 mod narrow;
 mod nearest;
+mod operators;
+mod order;
 mod parse;
 mod path;
 mod pattern;
 mod print;
 mod shown;
+mod undecided;
 
 use std::ops::Range;
 use std::str::FromStr;
@@ -91,9 +99,14 @@ pub use eval::{EventFacts, Former, Occurrences, Scope};
 pub use expr::{Comparison, Expr, Fold, Literal, Members, Path, Root, Sign, Step};
 #[doc(hidden)]
 pub use nearest::nearest_names;
+#[doc(hidden)]
+pub use order::{ELEMENTWISE, Relation, is_placeholder, is_quantity};
+#[doc(hidden)]
+pub use pattern::is_same_role;
 pub use pattern::{EventKind, EventPattern, Who};
 #[doc(hidden)]
 pub use shown::{ballot_text, column_name, is_number};
+pub use undecided::Undecided;
 
 /// The role whose name selects one node: the live one with that role and the highest term.
 pub const LEADER: &str = "leader";
@@ -133,6 +146,15 @@ impl Predicate {
     /// five nodes can refuse `n9`.
     pub fn names(&self) -> &[NameUse] {
         &self.names
+    }
+
+    /// The roles by which it selects nodes, and the texts that it compares with roles.
+    #[doc(hidden)]
+    pub fn roles(&self) -> impl Iterator<Item = &str> {
+        self.names.iter().chain(&self.roles).filter_map(|name| match &name.who {
+            Who::Role(role) => Some(role.as_str()),
+            _ => None,
+        })
     }
 
     /// The nodes that it mentions by id.

@@ -192,7 +192,7 @@ impl<'t> Parser<'t> {
             Token::Word(next) => !CONNECTIVES.contains(next),
             Token::Text(_) | Token::End => true,
             Token::Symbol(symbol) => *symbol == "#",
-            Token::Int(_) | Token::Duration(_) => false,
+            Token::Int(_) | Token::Fraction(_) | Token::Duration(_) => false,
         };
         if EventKind::of_word(word).is_some() {
             // A plan item may have the name `crash`. Then `crash.node.term > 2` is a condition.
@@ -221,7 +221,11 @@ impl<'t> Parser<'t> {
             Token::Word(word) if PREPOSITIONS.contains(word) => (),
             Token::Word(_) | Token::Text(_) if kind.is_of_node() => event.on = Some(self.who()?),
             Token::Word(_) | Token::Text(_) => event.name = Some(self.event_name(kind)?),
-            Token::Int(_) | Token::Duration(_) | Token::Symbol(_) | Token::End => (),
+            Token::Int(_)
+            | Token::Fraction(_)
+            | Token::Duration(_)
+            | Token::Symbol(_)
+            | Token::End => (),
         }
         while let Token::Word(word @ ("from" | "to" | "on" | "by")) = *self.peek() {
             self.participant(&mut event, word)?;
@@ -388,7 +392,11 @@ impl<'t> Parser<'t> {
             Token::Symbol("=" | "==" | "!=" | "<" | "<=" | ">" | ">=" | "~") => {
                 error.help("comparisons do not chain: join two with `and`")
             }
-            Token::Symbol(_) | Token::Int(_) | Token::Duration(_) | Token::Text(_) => error,
+            Token::Symbol(_)
+            | Token::Int(_)
+            | Token::Fraction(_)
+            | Token::Duration(_)
+            | Token::Text(_) => error,
         })
     }
 }

@@ -187,3 +187,9 @@ pub enum Who {
     /// The node that the plan item of this name hit.
     ItemNode(String),
 }
+
+/// Whether two words name one role. The case of ASCII letters does not matter, because a program's roles are lowered.
+#[inline]
+pub const fn is_same_role(one: &str, other: &str) -> bool {
+    one.eq_ignore_ascii_case(other)
+}

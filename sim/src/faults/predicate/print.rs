@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use super::decimal::is_fraction;
 use super::expr::{Expr, Literal, Members, Path, Root, Sign, Step};
 use super::lex::Quoted;
 use super::parse::is_plain_name;
@@ -71,6 +72,7 @@ impl fmt::Display for Literal {
             Self::Null => f.write_str("null"),
             Self::Bool(truth) => write!(f, "{truth}"),
             Self::Int(number) => write!(f, "{number}"),
+            Self::Text(text) if is_fraction(text) => f.write_str(text),
             Self::Text(text) => write!(f, "{}", Quoted(text)),
             Self::Id(letter, number) => write!(f, "{letter}{number}"),
             Self::Duration(duration) => write!(f, "{duration}"),
@@ -181,6 +183,11 @@ impl fmt::Display for Printed<'_> {
         self.open(f)?;
         f.write_str(")")
     }
+}
+
+/// A part of a condition, as the whole prints it.
+pub(super) fn part_text(expr: &Expr, has_event: bool, in_fold: bool) -> String {
+    Printed { expr, level: Level::Or, has_event, in_fold }.to_string()
 }
 
 /// A path without its root: `log[0].term`.

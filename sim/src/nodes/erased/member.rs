@@ -13,6 +13,7 @@ use crate::nodes::call::Call;
 use crate::nodes::context::Context;
 use crate::nodes::figure::{Labelled, Sketch};
 use crate::nodes::node::{Node, Protocol, Start};
+use crate::nodes::roles::ReportedRoles;
 use crate::randomness::random::Draw;
 use crate::storage::{DiskError, Position};
 use crate::support::digest::{Digest, DigestError};
@@ -99,6 +100,7 @@ trait DynMember<P: Protocol>: Any + Send + Sync {
     fn is_recovering(&self) -> bool;
     fn role(&self) -> &'static str;
     fn epoch(&self) -> u64;
+    fn reported_roles(&self) -> Option<&ReportedRoles>;
     fn sketch(&self) -> Option<Sketch>;
     fn printed(&self) -> &str;
     fn thread_waits(&self) -> Vec<String>;
@@ -134,6 +136,9 @@ impl<P: Protocol, N: Node<Protocol = P> + Clone + Send + Sync> DynMember<P> for 
     }
     fn epoch(&self) -> u64 {
         self.0.epoch()
+    }
+    fn reported_roles(&self) -> Option<&ReportedRoles> {
+        self.0.reported_roles()
     }
     fn sketch(&self) -> Option<Sketch> {
         self.0.sketch()
@@ -234,6 +239,9 @@ impl<P: Protocol> Node for Member<P> {
     }
     fn epoch(&self) -> u64 {
         self.node.epoch()
+    }
+    fn reported_roles(&self) -> Option<&ReportedRoles> {
+        self.node.reported_roles()
     }
     fn sketch(&self) -> Option<Sketch> {
         self.node.sketch()

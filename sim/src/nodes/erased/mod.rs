@@ -21,6 +21,7 @@ use crate::nodes::call::Call;
 use crate::nodes::context::Context;
 use crate::nodes::figure::{Labelled, Sketch};
 use crate::nodes::node::{Node, Protocol, Start};
+use crate::nodes::roles::ReportedRoles;
 use crate::randomness::random::Draw;
 use crate::storage::{Damaged, DiskError, Position};
 use crate::support::data::Data;
@@ -92,6 +93,7 @@ trait DynNode: Any + Send + Sync {
     fn is_recovering(&self) -> bool;
     fn role(&self) -> &'static str;
     fn epoch(&self) -> u64;
+    fn reported_roles(&self) -> Option<&ReportedRoles>;
     fn feed(&self, digest: &mut Digest) -> Result<(), DigestError>;
     fn as_data(&self) -> &dyn erased_serde::Serialize;
     fn read(&self, query: Query<'_>) -> Option<Reading>;
@@ -159,6 +161,9 @@ impl<N: Node + Clone + Send + Sync> DynNode for TypedNode<N> {
     }
     fn epoch(&self) -> u64 {
         self.node.epoch()
+    }
+    fn reported_roles(&self) -> Option<&ReportedRoles> {
+        self.node.reported_roles()
     }
     fn feed(&self, digest: &mut Digest) -> Result<(), DigestError> {
         self.node.feed(digest)
@@ -349,6 +354,10 @@ impl Node for AnyNode {
 
     fn epoch(&self) -> u64 {
         self.0.epoch()
+    }
+
+    fn reported_roles(&self) -> Option<&ReportedRoles> {
+        self.0.reported_roles()
     }
 
     fn sketch(&self) -> Option<Sketch> {

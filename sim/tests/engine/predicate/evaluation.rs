@@ -274,3 +274,37 @@ fn occurrences_count_matches_and_rising_edges() {
     assert_eq!(seen, [false, false, false, true, false]);
     assert_eq!(occurrences.seen(), 2);
 }
+
+#[test]
+fn a_text_compares_as_what_it_spells() {
+    for text in [
+        "0.1 + 0.2 = 0.3 and 0.5 - 1 = -0.50 and 2.0 = 2 and '-0' = 0 and -10.5 < -9.5",
+        "9007199254740993 > '9007199254740992' and '-inf' < -1 and '007' != '7'",
+        "'n10' > 'n9' and 'n2' = n2 and 'c2' != n2 and '' != n2 and 'n2' != '2'",
+        "'1s' > n2.patience and n2.patience + n3.patience = 300ms and 10.n1 > 9.n2",
+    ] {
+        assert_eq!(parsed(text).decide(None, &Cluster::default()), Ok(true), "{text}");
+    }
+}
+
+#[test]
+fn what_cannot_be_computed_is_undecided_also_under_not() {
+    for (text, part) in [
+        ("n2.votes < 3", "cannot compare [n2, n4] with 3"),
+        ("'NaN' < 0.5", "\"NaN\" with 0.5"),
+        ("n2.patience > 0.5", "150ms with 0.5"),
+        ("count(votes > 1) = 0", "`votes > 1`"),
+        ("n2.votes + 1 = 3", "from [n2, n4] and 1"),
+        ("n2.largest + 0.5 > 0", "cannot be computed"),
+        ("len(n2.term) = 0", "no length in t2"),
+        ("n1 in n2.term", "cannot look for n1 in t2"),
+        ("n2.votes ~ n2", "with n2"),
+        ("n2.votes", "neither true nor false"),
+    ] {
+        for predicate in [parsed(text), parsed(&format!("not {text}"))] {
+            let reason = predicate.decide(None, &Cluster::default()).unwrap_err().to_string();
+            assert!(reason.contains(part), "{reason}");
+            assert!(!predicate.holds(&Cluster::default()), "{predicate}");
+        }
+    }
+}

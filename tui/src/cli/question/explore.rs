@@ -159,7 +159,9 @@ impl<'a> Question<'a> {
         };
         let mut doubts = self.mistakes.iter().find(remains).map(told).unwrap_or_default();
         doubts.extend(self.exclusion(&options).as_ref().map(advised));
-        if let Some(gap) = gap {
+        if let Some(gap) = gap
+            && !doubts.contains(&sentence(&gap))
+        {
             let needs_timer = explored.exploration.transitions == 0
                 && options.timers == Some(0)
                 && options.depth != Some(0);

@@ -7,7 +7,7 @@ use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::monitor::MonitorState;
 use orrery_sim::plan::ActionKind;
 use orrery_sim::step::Event;
-use orrery_sim::{Digest, Monitor, NodeId, Position, Step, Value, Violation, WorldRef};
+use orrery_sim::{Digest, Monitor, Node, NodeId, Position, Step, Value, Violation, WorldRef};
 
 use super::acknowledgements::Acknowledgements;
 use super::{Promise, has_faulty_disk};
@@ -44,10 +44,17 @@ impl Restarts {
         Self { rule, field, ..Self::default() }
     }
 
+    /// Whether the field is known only when the program prints it, which may be long after its start.
+    fn is_reported_epoch(&self, node: &AnyNode) -> bool {
+        self.field == "epoch" && node.reported_roles().is_some()
+    }
+
     /// The field, unless the program has shown nothing yet.
     fn read(&mut self, node: &AnyNode) -> Option<Value> {
         let state = fields::state(node, &[self.field]);
-        if fields::is_unshown(&state) {
+        let is_unreported =
+            self.is_reported_epoch(node) && state.field(self.field) == Some(&Value::Null);
+        if is_unreported || fields::is_unshown(&state) {
             return None;
         }
         let value = fields::value_in(&state, self.field).unwrap_or_else(|problem| {
@@ -64,8 +71,11 @@ impl Restarts {
         restored: &Value,
         world: WorldRef<'_, AnyNode>,
     ) -> Result<(), Violation> {
-        if before.value == *restored {
-            self.was_checked |= *self.initial[&id] != *restored;
+        // Before it reports an epoch, a program may have moved on from the restored one.
+        let has_moved_on = world.node(id).is_some_and(|node| self.is_reported_epoch(node))
+            && restored.as_int() > before.value.as_int();
+        if has_moved_on || before.value == *restored {
+            self.was_checked |= *self.initial[&id] != before.value;
             if self.opaque.is_none() {
                 self.opaque = fields::why_opaque(self.field, restored);
             }
@@ -110,6 +120,9 @@ impl Monitor<AnyNode> for Restarts {
             return Ok(());
         }
         let Some(value) = self.read(node) else {
+            if self.is_reported_epoch(node) {
+                self.initial.entry(id).or_insert_with(|| Arc::new(Value::Int(0)));
+            }
             self.last.extend(last.map(|last| (id, last)));
             return Ok(());
         };
