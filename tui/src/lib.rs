@@ -74,8 +74,6 @@
 //!             Message::Vote => drop(self.voters.insert(from)),
 //!         }
 //!     }
-//!
-//!     fn on_timer(&mut self, (): (), _ctx: &mut Context<'_, Election>) {}
 //! }
 //! ```
 //!

@@ -33,8 +33,6 @@ impl Node for Api {
             _ => {}
         }
     }
-
-    fn on_timer(&mut self, _: Timer, _: &mut Ctx<'_>) {}
 }
 
 /// Has the orders, and in its outbox those that the carrier must still get.
@@ -211,6 +209,4 @@ impl Node for Carrier {
         }
         ctx.send(from, Message::Accepted(order));
     }
-
-    fn on_timer(&mut self, _: Timer, _: &mut Ctx<'_>) {}
 }

@@ -40,8 +40,6 @@ impl Node for Counter {
     }
 
     fn on_message(&mut self, _from: NodeId, (): (), _ctx: &mut Context<'_, Counting>) {}
-
-    fn on_timer(&mut self, (): (), _ctx: &mut Context<'_, Counting>) {}
 }
 
 fn claims(syncs: bool) -> PropertyTest<Counter> {
@@ -107,8 +105,6 @@ mod in_background {
         }
 
         fn on_message(&mut self, _from: NodeId, (): (), _ctx: &mut Context<'_, Counting>) {}
-
-        fn on_timer(&mut self, (): (), _ctx: &mut Context<'_, Counting>) {}
     }
 
     #[test]

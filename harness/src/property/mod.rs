@@ -72,6 +72,10 @@ pub mod prelude {
     pub use crate::run::upgrade::Versioned;
     pub use orrery_sim::Member;
     pub use proptest::prelude::{Just, Strategy, any, prop_oneof};
+
+    /// A variant is also exported as a type, where it would clash with a protocol's `enum Message`. This leaves only the value.
+    #[allow(dead_code, hidden_glob_reexports, reason = "it exists to hide a name")]
+    enum Message {}
 }
 
 /// `count` milliseconds.

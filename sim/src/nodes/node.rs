@@ -94,12 +94,13 @@ pub trait Node: Sized + Serialize + 'static {
         ctx: &mut Context<'_, Self::Protocol>,
     );
 
-    /// A timer came due.
+    /// A timer came due. A node that sets no timer can leave this out.
     fn on_timer(
         &mut self,
-        timer: <Self::Protocol as Protocol>::Timer,
-        ctx: &mut Context<'_, Self::Protocol>,
-    );
+        _timer: <Self::Protocol as Protocol>::Timer,
+        _ctx: &mut Context<'_, Self::Protocol>,
+    ) {
+    }
 
     /// A client invokes an operation at this node. The node answers now or later with [`Context::complete`], or sends
     /// the client to another node with [`Context::redirect`].
