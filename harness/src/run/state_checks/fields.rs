@@ -28,6 +28,17 @@ pub(super) fn state(node: &AnyNode, paths: &[&str]) -> Value {
     without_unreported_epoch(node, part)
 }
 
+/// Whether `node` is a struct without the first field of `path`, as the nodes of another group are. It reads no value.
+pub(super) fn is_undeclared(node: &AnyNode, path: &str) -> bool {
+    let first = path.split('.').next();
+    let has_match = Cell::new(first == Some("epoch"));
+    let nothing = Value::of_declared_fields(node, &|field| {
+        has_match.set(has_match.get() || first == Some(field));
+        false
+    });
+    matches!(nothing, Value::Struct(_, fields) if fields.is_empty()) && !has_match.get()
+}
+
 /// All fields of a node. They include its `epoch`, which programs report beside their state.
 fn whole_state(node: &AnyNode) -> Value {
     let mut state = Value::of_declared_fields(node, &|_| true);

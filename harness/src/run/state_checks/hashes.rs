@@ -54,16 +54,21 @@ pub(super) struct Fingerprint {
     rest: Digest,
     /// One for each collection. Those of maps and sets are empty.
     lists: Vec<Prefix>,
+    /// The number of values in its maps and sets.
+    pub unordered: usize,
 }
 
 impl Fingerprint {
     pub(super) fn of(node: &AnyNode, path: &str) -> Self {
         let Some(reading) = node.read(Query::hashes(path)) else {
+            if fields::is_undeclared(node, path) {
+                return Self::default();
+            }
             return match fields::value(node, path) {
                 Ok(Value::Null) => Query::hashes("")
                     .read(&())
                     .map_or_else(Self::default, |null| Self::of_reading(&null)),
-                Ok(tree) => Self { rest: super::digest(&fields::sorted(tree)), lists: vec![] },
+                Ok(tree) => Self { rest: super::digest(&fields::sorted(tree)), ..Self::default() },
                 Err(_) => Self::default(),
             };
         };
@@ -76,6 +81,7 @@ impl Fingerprint {
         Self {
             rest: without_lists(reading),
             lists: reading.collections.iter().map(whole).collect(),
+            unordered: reading.collections.iter().filter(|it| !it.is_list).map(|it| it.size).sum(),
         }
     }
 

@@ -6,8 +6,9 @@
 //! |---|---|
 //! | a growing list of a Rust node, also with `.agrees_on_log` | constant |
 //! | the same in a hunt's episode, in an exploration, or after an intervention | one pass over the list |
-//! | a map, `.agrees_on_entries` or a `state` | one pass over all entries; a run reads a large `state` at intervals |
+//! | an agreed map, `.agrees_on_entries` or a `state` | one pass over all entries; a run reads a large `state` at intervals |
 //! | `leader_has_committed` | one pass at each election |
+//! | a durable map or set | constant; a run [samples](durable) the states of a node with much data |
 //! | any other change of a durable field | a restart from the whole journal |
 //! | a program | it shows its whole state, so keep its runs short |
 //!

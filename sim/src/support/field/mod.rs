@@ -66,6 +66,8 @@ pub struct Collection {
     pub start: usize,
     /// The hash of each element that was read, with its key.
     pub hashes: Vec<u128>,
+    /// The number of values that were read, at any depth.
+    pub size: usize,
 }
 
 /// Why reading ends before the data does.
@@ -97,6 +99,8 @@ struct Reader<'a> {
     digest: Digest,
     /// The number of collections that are open.
     depth: usize,
+    /// The number of values since the outermost one was opened.
+    leaves: usize,
     collections: Vec<Collection>,
     /// The finished parts of all open values.
     trees: Vec<Value>,
@@ -105,7 +109,15 @@ struct Reader<'a> {
 impl<'a> Reader<'a> {
     fn new(query: Query<'a>) -> Self {
         let digest = Digest::default();
-        Self { query, may_appear: false, digest, depth: 0, collections: vec![], trees: vec![] }
+        Self {
+            query,
+            may_appear: false,
+            digest,
+            depth: 0,
+            leaves: 0,
+            collections: vec![],
+            trees: vec![],
+        }
     }
 
     fn finish(mut self, result: Result<(), Stop>) -> Option<Reading> {
@@ -159,6 +171,7 @@ impl<'a> Reader<'a> {
     #[inline]
     fn leaf(&mut self, kind: Kind, word: u64, tree: impl FnOnce() -> Value) {
         self.digest.pair(word, kind as u64);
+        self.leaves += 1;
         if self.query.builds_tree {
             self.trees.push(tree());
         }
@@ -260,11 +273,13 @@ impl<'r, 'a> Elements<'r, 'a> {
         }
         let mut window = 0..usize::MAX;
         if reader.depth == 0 {
+            reader.leaves = 0;
             window = reader.query.windows.get(reader.collections.len()).cloned().unwrap_or(window);
             reader.collections.push(Collection {
                 is_list: kind == Kind::List,
                 start: window.start,
                 hashes: Vec::with_capacity(32),
+                size: 0,
             });
         }
         reader.depth += 1;
@@ -283,6 +298,7 @@ impl<'r, 'a> Elements<'r, 'a> {
             let hash = self.reader.take_hash();
             if let Some(collection) = self.reader.collections.last_mut() {
                 collection.hashes.push(hash);
+                collection.size = self.reader.leaves;
             }
         } else if self.kind != Kind::List {
             self.sum = self.sum.wrapping_add(self.reader.take_hash());

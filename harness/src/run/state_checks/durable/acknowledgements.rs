@@ -89,7 +89,7 @@ fn causes_change(
         .is_some_and(|it| !is_among(it, &READS) && (!may_be_compaction || is_write(it)))
 }
 
-fn request(operation: OperationId, world: WorldRef<'_, AnyNode>) -> Option<&AnyData> {
+pub(super) fn request(operation: OperationId, world: WorldRef<'_, AnyNode>) -> Option<&AnyData> {
     world.whole().history().iter().rev().find_map(|entry| match &entry.what {
         HistoryKind::Invoke(request) if entry.operation == operation => Some(request),
         _ => None,

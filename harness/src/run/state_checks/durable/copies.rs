@@ -2,18 +2,26 @@
 //!
 //! A restart reads the whole journal. While the field and a long journal only grow, a wrong record stays wrong, so the
 //! comparison can be put off. It is made before anything else happens to either.
+//!
+//! A map changes in place. With much data, it is compared in [some states](super::samples), at checkpoints, at crashes and at the end
+//! of a stretch. A small map is still read at each event, so its change without a write is always compared.
 
 use std::collections::BTreeMap;
 
 use orrery_sim::erased::{AnyData, AnyNode, AnyProtocol};
+use orrery_sim::journal::Change;
 use orrery_sim::monitor::MonitorState;
 use orrery_sim::{Digest, Monitor, NodeId, Position, Sequence, Step, Value, Violation, WorldRef};
 
 use super::acknowledgements::Acknowledgements;
-use super::{Promise, has_faulty_disk};
+use super::samples::Samples;
+use super::{Promise, has_faulty_disk, pending_writes};
 use crate::run::panics;
 use crate::run::state_checks::fields::{self, quoted};
 use crate::run::state_checks::hashes::{self, Fingerprint, LONG};
+
+/// Maps with more values are not read at each event.
+const LARGE: usize = 2 * LONG;
 
 /// The last state of a node that a restart had to restore. It only saves work.
 #[derive(Clone)]
@@ -30,9 +38,41 @@ struct Snapshot {
     uncompared: Option<Sequence<AnyData>>,
     /// The number of events since the field was read whole.
     partial_reads: usize,
+    /// Whether the node has had events since the fingerprint.
+    is_stale: bool,
+    /// The writes of these events that are not durable yet.
+    pending: Vec<Change<AnyData>>,
 }
 
 impl Snapshot {
+    /// Whether the field has maps, and a comparison costs much.
+    const fn is_sampled(&self) -> bool {
+        self.is_large() || (self.fingerprint.unordered > 0 && self.records > LONG)
+    }
+
+    const fn is_large(&self) -> bool {
+        self.fingerprint.unordered > LARGE
+    }
+
+    /// The number of records that the node has appended and synced. `None` if anything else has happened to its journal.
+    fn appended(&self, id: NodeId, world: WorldRef<'_, AnyNode>) -> Option<usize> {
+        let journal = world.whole().journal(id);
+        let writes = journal.durable().0.saturating_sub(self.durable.0) as usize;
+        let has_only_grown = journal.written() <= journal.durable()
+            && journal.as_written().len() == self.records + writes;
+        has_only_grown.then_some(writes)
+    }
+
+    /// Moves on to the present journal without a comparison.
+    fn put_off(&mut self, id: NodeId, world: WorldRef<'_, AnyNode>) {
+        let journal = world.whole().journal(id);
+        let records = journal.as_written();
+        self.durable = journal.durable();
+        self.records = records.len();
+        self.last_record = records.last().cloned();
+        self.uncompared = Some(records.clone());
+    }
+
     /// Moves on to the present state without a comparison, if that can be put off. Returns whether it can.
     fn advance(&mut self, id: NodeId, grown: Fingerprint, world: WorldRef<'_, AnyNode>) -> bool {
         let journal = world.whole().journal(id);
@@ -53,22 +93,34 @@ impl Snapshot {
             return false;
         }
         self.fingerprint = grown;
-        self.durable = journal.durable();
-        self.records = records.len();
-        self.last_record = records.last().cloned();
-        self.uncompared = Some(records.clone());
+        self.put_off(id, world);
         true
     }
 
     /// Makes the checks that were put off. Returns whether they have held.
     fn catch_up(&mut self, id: NodeId, field: &str, world: WorldRef<'_, AnyNode>) -> bool {
-        if self.has_hidden_change(id, field, world) {
+        if !self.is_stale && self.has_hidden_change(id, field, world) {
             return false;
         }
         let Some(records) = self.uncompared.take() else { return true };
-        let restore =
-            || Fingerprint::of(&world.whole().restarted_copy(id, records.into_vec()), field);
-        panics::catch(restore).is_ok_and(|restored| restored == self.fingerprint)
+        let mut records = records.into_vec();
+        for change in self.pending.drain(..) {
+            match change {
+                Change::Append(record) => records.push(record),
+                Change::Truncate(kept) => records.truncate(kept),
+                Change::Checkpoint(all) => records = all,
+            }
+        }
+        let restore = || Fingerprint::of(&world.whole().restarted_copy(id, records), field);
+        let Ok(restored) = panics::catch(restore) else { return false };
+        if !self.is_stale {
+            return restored == self.fingerprint;
+        }
+        let Some(node) = world.last_state(id) else { return false };
+        let present = Fingerprint::of(node, field);
+        // A node may apply a write only after its sync.
+        let of_synced = || Fingerprint::of(&world.restarted_copy(id), field);
+        present == restored || panics::catch(of_synced).is_ok_and(|synced| present == synced)
     }
 
     fn has_hidden_change(&mut self, id: NodeId, field: &str, world: WorldRef<'_, AnyNode>) -> bool {
@@ -87,6 +139,7 @@ pub(crate) struct Copies {
     /// The value with which each node began. Any node restores that, so it proves nothing.
     initial: BTreeMap<NodeId, Fingerprint>,
     last: BTreeMap<NodeId, Snapshot>,
+    samples: Samples,
     is_deferring: bool,
     was_checked: bool,
     /// Why the field could not be read from these nodes.
@@ -112,9 +165,19 @@ impl Copies {
         let Some(last) = self.last.get_mut(&id).filter(is_past) else { return Ok(false) };
         if !self.is_deferring {
             let journal = world.journal(id);
-            return Ok(last.durable == journal.durable()
+            return Ok(!last.is_stale
+                && last.durable == journal.durable()
                 && last.records == journal.records().len()
                 && last.fingerprint == Fingerprint::of(node, self.field));
+        }
+        let cost = last.records + last.fingerprint.unordered;
+        if last.is_stale {
+            if last.appended(id, world).is_none() || self.samples.take(id, cost) {
+                last.uncompared = None;
+                return Ok(false);
+            }
+            last.put_off(id, world);
+            return Ok(true);
         }
         if hashes::is_due(last.partial_reads, last.fingerprint.longest())
             && last.has_hidden_change(id, self.field, world)
@@ -122,7 +185,17 @@ impl Copies {
             return Err(self.suspicion(id));
         }
         last.partial_reads += 1;
-        let Some(grown) = last.fingerprint.grown(node, self.field) else { return Ok(false) };
+        let Some(grown) = last.fingerprint.grown(node, self.field) else {
+            let has_written = last.appended(id, world).is_some_and(|writes| writes > 0);
+            if !(self.was_checked && last.is_sampled() && has_written)
+                || self.samples.take(id, cost)
+            {
+                return Ok(false);
+            }
+            last.fingerprint = Fingerprint::of(node, self.field);
+            last.put_off(id, world);
+            return Ok(true);
+        };
         let is_first_evidence = !self.was_checked && grown != last.fingerprint;
         Ok(!is_first_evidence && last.advance(id, grown, world))
     }
@@ -198,6 +271,17 @@ impl Monitor<AnyNode> for Copies {
             return Ok(());
         }
         self.initial.entry(id).or_insert_with(|| Fingerprint::of(node, self.field));
+        if self.is_deferring
+            && let Some(last) = self.last.get_mut(&id)
+            && last.is_sampled()
+        {
+            self.samples.observe(id, step, world);
+            if last.is_large() && self.was_checked {
+                last.is_stale = true;
+                last.pending = pending_writes(id, world).cloned().collect();
+                last.uncompared = Some(world.whole().journal(id).as_written().clone());
+            }
+        }
         let Some(promise) = Promise::of(id, acknowledged, world) else { return Ok(()) };
         if self.can_skip(id, node, world)? {
             return Ok(());
@@ -217,14 +301,18 @@ impl Monitor<AnyNode> for Copies {
             compared_records: records.len(),
             uncompared: None,
             partial_reads: 0,
+            is_stale: false,
+            pending: vec![],
         };
         self.last.insert(id, snapshot);
         Ok(())
     }
 
     fn defer(&mut self) -> bool {
-        self.is_deferring =
-            self.last.values().any(|last| last.records.max(last.fingerprint.longest()) > LONG);
+        self.is_deferring = self
+            .last
+            .values()
+            .any(|last| last.is_large() || last.records.max(last.fingerprint.longest()) > LONG);
         self.is_deferring
     }
 

@@ -5,8 +5,11 @@
 mod acknowledgements;
 mod copies;
 mod restarts;
+mod samples;
 
-use orrery_sim::erased::AnyNode;
+use orrery_sim::context::Effect;
+use orrery_sim::erased::{AnyData, AnyNode};
+use orrery_sim::journal::Change;
 use orrery_sim::{NodeId, OperationId, Violation, WorldRef};
 
 pub(super) use copies::Copies;
@@ -56,4 +59,16 @@ impl Promise {
 fn has_faulty_disk(id: NodeId, world: WorldRef<'_, AnyNode>) -> bool {
     let journal = world.journal(id);
     journal.is_damaged() || journal.synced() > journal.durable()
+}
+
+/// The writes of a node that are not durable yet, including those that wait behind an earlier sync.
+fn pending_writes(
+    id: NodeId,
+    world: WorldRef<'_, AnyNode>,
+) -> impl Iterator<Item = &Change<AnyData>> {
+    let waiting = world.whole().waiting_for_disk(id).filter_map(|effect| match effect {
+        Effect::Write(change) => Some(change),
+        _ => None,
+    });
+    world.whole().journal(id).unsynced().chain(waiting)
 }
