@@ -5,6 +5,7 @@ use orrery_process::libraries::PYTHON_FILES;
 use serde::{Deserialize, Serialize};
 
 use crate::assignment::{Answer, SOLUTIONS};
+use crate::evaluate::failure_in;
 use crate::files::{self, Files};
 use crate::submission::ANSWERS;
 use crate::{
@@ -88,6 +89,50 @@ pub fn calibrate(
     assignment: &Assignment,
     options: &Options<'_>,
 ) -> Result<Calibration, Error> {
+    calibrate_with(registry, assignment, options, 0)
+}
+
+/// Like [`calibrate()`], and also gives the reference each run that is shown for a wrong solution. Returns all problems, with
+/// one for each such run that it fails.
+///
+/// # Errors
+/// Returns the same errors as [`calibrate()`].
+#[doc(hidden)]
+pub fn calibrate_with_shown_runs(
+    registry: &Registry,
+    assignment: &Assignment,
+    options: &Options<'_>,
+) -> Result<(Calibration, Vec<String>), Error> {
+    let stories = usize::from(assignment.answer == Answer::Node);
+    let calibration = calibrate_with(registry, assignment, options, stories)?;
+    let mut problems = calibration.problems();
+    // A wrong reference says nothing about a run.
+    if stories == 0 || calibration.reference.first_failing().is_some() {
+        return Ok((calibration, problems));
+    }
+    let reference = assignment.reference()?;
+    let whole = assignment.with_hidden_scenarios()?;
+    for Rejection { solution, outcome } in &calibration.wrong {
+        if let Some(run) = outcome.failure.as_ref().and_then(|failure| failure.saved.as_ref())
+            && let Some(why) = failure_in(run, registry, &whole, &reference, options)?
+        {
+            problems.push(format!(
+                "the reference fails the shrunk run that `{}` shows for `{solution}`: {why}. \
+                Make the rule right for fewer nodes, fewer requests and a shorter run",
+                outcome.name
+            ));
+        }
+    }
+    Ok((calibration, problems))
+}
+
+/// Each wrong solution gets so many `stories`.
+fn calibrate_with(
+    registry: &Registry,
+    assignment: &Assignment,
+    options: &Options<'_>,
+    stories: usize,
+) -> Result<Calibration, Error> {
     let whole = assignment.with_hidden_scenarios()?;
     let mut reference = evaluate(registry, assignment, &assignment.reference()?, options)?;
     // A budget can hold for the mean of some scenarios and not for that of others, so both are tried.
@@ -110,7 +155,7 @@ pub fn calibrate(
     )?;
     let mut wrong = Vec::new();
     for Outcome { name, .. } in &reference.requirements {
-        let options = Options { only: std::slice::from_ref(name), ..public };
+        let options = Options { only: std::slice::from_ref(name), stories, ..public };
         for solution in &assignment.requirement(name)?.rejects {
             let mut results =
                 evaluate(registry, assignment, &assignment.wrong(solution)?, &options)?;

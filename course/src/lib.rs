@@ -34,7 +34,7 @@ pub mod zip;
 
 pub use assignment::{Assignment, Requirement};
 pub use build::Built;
-pub use calibrate::{Calibration, Rejection, calibrate};
+pub use calibrate::{Calibration, Rejection, calibrate, calibrate_with_shown_runs};
 pub use error::Error;
 pub use evaluate::{Observer, Options, evaluate, evaluate_in_detail, evaluate_with_remarks};
 pub use language::Language;

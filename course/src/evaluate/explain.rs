@@ -6,13 +6,14 @@ use std::time::Duration;
 
 use orrery_harness::counterexample::Counterexample;
 use orrery_harness::hunt::Found;
-use orrery_harness::shrink::{self, ShrinkOptions};
+use orrery_harness::shrink::{self, Knowledge, ShrinkOptions};
 use orrery_harness::{Case, Report, RunOptions, Verdict};
 use orrery_process::is_breach;
 use orrery_sandbox::Instant;
 use orrery_scenarios::{Scenario, Token, write_case};
 
 use super::bench::Bench;
+use super::fairness::judges_any_run;
 use super::trials::Trial;
 use crate::assignment::Answer;
 use crate::results::Judged;
@@ -201,14 +202,19 @@ fn smallest(
     let is_due = || started.elapsed() > share.unwrap_or(SHRINK_TIME).min(SHRINK_TIME);
     let subject = bench.subject(&case);
     let runs = bench.options.shrink.saturating_mul(USUAL_EVENTS) / report.events.max(USUAL_EVENTS);
+    let mut knowledge = Knowledge::default();
+    knowledge.checker_judges_any_run = report
+        .violation
+        .as_ref()
+        .is_some_and(|it| judges_any_run(bench, requirement, &case, &it.rule));
     let shrunk = match origin {
         Origin::Hunt(found) if bench.options.shrink > 0 => {
-            let finding = found.shrink_until(subject, &is_due).ok();
+            let finding = found.shrink_with(subject, knowledge, &is_due).ok();
             finding.map(|it| (it.case, it.report, String::from(super::hunt::ORIGIN)))
         }
         Origin::Run if runs > 0 && (report.sim_ns > 0 || !case.interventions.is_empty()) => {
             let options = ShrinkOptions { runs, ..ShrinkOptions::default() };
-            let shrunk = shrink::shrink_until(subject, &case, &options, &is_due).ok();
+            let shrunk = shrink::shrink_with(subject, &case, &options, knowledge, &is_due).ok();
             shrunk.map(|it| (it.case, it.report, format!("Shrunk from {}", case.token)))
         }
         _ => None,

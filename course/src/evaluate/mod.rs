@@ -6,6 +6,7 @@ mod budget;
 mod detection;
 mod explain;
 mod exploration;
+mod fairness;
 mod hunt;
 mod node;
 mod replies;
@@ -31,6 +32,7 @@ use crate::{
 
 use bench::Bench;
 pub(crate) use explain::FailedRun;
+pub(crate) use fairness::failure_in;
 use source::Source;
 
 /// Why a requirement earns nothing if the time limit ends before its test does.

@@ -5,6 +5,7 @@ use orrery_scenarios::{Scenario, read_text};
 
 use super::bench::{Bench, Recipe};
 use super::explain::{self, Lost, Origin};
+use super::fairness::judges_any_run;
 use super::replies::{self, REPLIES};
 use super::trials;
 use crate::SavedRun;
@@ -29,7 +30,8 @@ pub(super) fn replay(bench: &Bench<'_>, spec: &Spec) -> Option<Lost> {
     let (case, report) = (&replay.case, &replay.report);
     let is_same = report.violation.as_ref().is_some_and(|it| {
         saved.is_like(it)
-            && (it.kind() != FailureKind::History || judges_any_run(bench, spec, &recipe, &it.rule))
+            && (it.kind() != FailureKind::History
+                || judges_any_run(bench, requirement, case, &it.rule))
     });
     if !(is_same && replay.violates_safety(bench.subject(case)))
         || trials::mishap(case, report).is_some()
@@ -41,15 +43,4 @@ pub(super) fn replay(bench: &Bench<'_>, spec: &Spec) -> Option<Lost> {
     let remark = format!("this is the run that failed before, from {path}");
     failure.saved = Some(SavedRun { token: recipe.token(), path, text });
     Some(Lost::new(failure, case.clone(), report.clone(), Origin::File).with_remark(remark))
-}
-
-/// A rule of a checker program may rely on the plans of its scenarios, unless it judges a hunt too.
-fn judges_any_run(bench: &Bench<'_>, spec: &Spec, recipe: &Recipe<'_>, rule: &str) -> bool {
-    let mut overrides = spec.hunt.as_ref().map(|hunt| hunt.worlds().concat()).unwrap_or_default();
-    overrides.retain(|setting| setting.key.trim_start_matches("parameters.") == "rules");
-    bench.case(&Recipe { overrides, ..recipe.clone() }).is_ok_and(|case| {
-        let rules = case.parameters["rules"].as_array();
-        case.parameters["checker"].is_null()
-            || spec.hunt.is_some() && rules.is_none_or(|rules| rules.contains(&rule.into()))
-    })
 }

@@ -1,14 +1,17 @@
 //! What a case carries among its swarm's counts and its plan's items.
 
-use orrery_sim::Predicate;
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, Item, MessageFilter, Trigger};
+use orrery_sim::{Predicate, SimTime};
 use serde_json::Value as Json;
 
 use crate::run::case::{Case, Swarm};
 
 /// The key of [`Swarm::counts`] that holds the number of aimed faults.
 const AIMED: Family = Family::Moment;
+
+/// The name of the moment before which clients generate no operations.
+const WORKLOAD: &str = "start-workload";
 
 impl Swarm {
     /// The largest number of faults of a family that begin at a drawn time.
@@ -61,6 +64,29 @@ impl Case {
     /// Whether the plan has items of its own, beside the swarm's moments.
     pub(crate) fn has_plan(&self) -> bool {
         self.plan.items.iter().any(|item| moment_of(item).is_none())
+    }
+
+    /// The item that makes clients generate operations only from `time` on.
+    pub(crate) fn start_of_workload(time: SimTime) -> Item<Json> {
+        Item {
+            name: Some(WORKLOAD.into()),
+            trigger: Trigger::At(time),
+            within: None,
+            action: Action::Moment,
+        }
+    }
+
+    /// Whether `item` is a [start of the workload](Self::start_of_workload).
+    pub(crate) fn starts_workload(item: &Item<Json>) -> bool {
+        item.action == Action::Moment && item.name.as_deref() == Some(WORKLOAD)
+    }
+
+    /// The time from which clients generate operations.
+    pub(crate) fn workload_start(&self) -> SimTime {
+        match self.plan.items.iter().find(|item| Self::starts_workload(item)) {
+            Some(Item { trigger: Trigger::At(time), .. }) => *time,
+            _ => SimTime::ZERO,
+        }
     }
 
     /// The first action of an episode. It holds all messages, so only those arrive that the plan delivers.

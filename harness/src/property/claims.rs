@@ -66,7 +66,7 @@ pub(super) struct Claims<N: Testable> {
     pub monitors: Vec<Arc<dyn Monitor<N> + Sync>>,
     pub model: Option<Arc<dyn Judge<N::Protocol>>>,
     /// The properties that must become true, in every run or in one.
-    pub sometimes: Vec<(&'static str, Holds<N, bool>)>,
+    pub sometimes: Vec<(&'static str, Holds<N>)>,
     pub watchdog: Option<Arc<Watchdog>>,
 }
 

@@ -14,20 +14,22 @@ use crate::run::case::{Case, Lasting};
 use crate::run::definition::{Testable, Watch};
 
 /// A property of a run.
-pub(super) type Holds<N, H> = Arc<dyn Fn(&Seen<'_, N>) -> H + Send + Sync>;
+pub(super) type Holds<N> = Arc<dyn Fn(&Seen<'_, N>) -> Result<(), String> + Send + Sync>;
 
 /// Watches for a property to become true.
 pub(super) struct ClaimWatch<N: Testable> {
     name: &'static str,
-    holds: Holds<N, bool>,
+    holds: Holds<N>,
     /// The nodes that the property does not see.
     outside: Vec<NodeId>,
     recurs: bool,
+    /// What the property has said when it was last asked.
+    result: Result<(), String>,
 }
 
 impl<N: Testable> ClaimWatch<N> {
-    pub(super) const fn new(name: &'static str, holds: Holds<N, bool>) -> Self {
-        Self { name, holds, outside: vec![], recurs: false }
+    pub(super) const fn new(name: &'static str, holds: Holds<N>) -> Self {
+        Self { name, holds, outside: vec![], recurs: false, result: Ok(()) }
     }
 }
 
@@ -43,7 +45,15 @@ impl<N: Testable> Watch<N> for ClaimWatch<N> {
             // Otherwise one early response would keep it true for ever.
             seen.hide_responses_before(since);
         }
-        watchdog::claim(self.name, || (self.holds)(&seen))
+        self.result = watchdog::claim(self.name, || (self.holds)(&seen));
+        self.result.is_ok()
+    }
+
+    fn reason(&self) -> Option<&str> {
+        match &self.result {
+            Err(reason) if !reason.is_empty() => Some(reason),
+            _ => None,
+        }
     }
 
     fn copy(&self) -> Box<dyn Watch<N>> {
@@ -52,6 +62,7 @@ impl<N: Testable> Watch<N> for ClaimWatch<N> {
             holds: Arc::clone(&self.holds),
             outside: self.outside.clone(),
             recurs: self.recurs,
+            result: self.result.clone(),
         })
     }
 }
@@ -118,11 +129,11 @@ pub(super) struct Always<N: Testable> {
     #[serde(skip)]
     name: &'static str,
     #[serde(skip)]
-    holds: Holds<N, Result<(), String>>,
+    holds: Holds<N>,
 }
 
 impl<N: Testable> Always<N> {
-    pub(super) const fn new(name: &'static str, holds: Holds<N, Result<(), String>>) -> Self {
+    pub(super) const fn new(name: &'static str, holds: Holds<N>) -> Self {
         Self { name, holds }
     }
 }

@@ -94,12 +94,13 @@ impl<N: Testable> PropertyTest<N> {
         name: &'static str,
         holds: impl Fn(&Seen<'_, N>) -> bool + Send + Sync + 'static,
     ) -> Self {
-        self.claims.sometimes.push((name, Arc::new(holds)));
+        self.claims.sometimes.push((name, Arc::new(move |seen| holds(seen).held())));
         self.case.checks.sometimes.push(name.to_string());
         self
     }
 
-    /// Asserts that this becomes true in every run, within this time after the last fault has ended.
+    /// Asserts that this becomes true in every run, within this time after the last fault has ended. The closure returns a
+    /// `bool`, or an `Err` that says what is missing.
     ///
     /// ```
     #[doc = include_str!("example.txt")]
@@ -107,13 +108,13 @@ impl<N: Testable> PropertyTest<N> {
     ///     .run(0..1_000);
     /// # }
     /// ```
-    pub fn after_heal(
+    pub fn after_heal<H: Held>(
         mut self,
         name: &'static str,
         within: Duration,
-        holds: impl Fn(&Seen<'_, N>) -> bool + Send + Sync + 'static,
+        holds: impl Fn(&Seen<'_, N>) -> H + Send + Sync + 'static,
     ) -> Self {
-        self.claims.sometimes.push((name, Arc::new(holds)));
+        self.claims.sometimes.push((name, Arc::new(move |seen| holds(seen).held())));
         self.case.checks.goals.push(Goal {
             name: name.to_string(),
             when: None,
@@ -125,11 +126,11 @@ impl<N: Testable> PropertyTest<N> {
 
     /// Like [`after_heal`](Self::after_heal), but it must be true at every moment from `within` after the faults on. So a
     /// stall is found even if it ends by itself.
-    pub fn stays_after_heal(
+    pub fn stays_after_heal<H: Held>(
         mut self,
         name: &'static str,
         within: Duration,
-        holds: impl Fn(&Seen<'_, N>) -> bool + Send + Sync + 'static,
+        holds: impl Fn(&Seen<'_, N>) -> H + Send + Sync + 'static,
     ) -> Self {
         self.case.checks.set_lasting(name, Lasting::Stays);
         self.after_heal(name, within, holds)
@@ -137,11 +138,11 @@ impl<N: Testable> PropertyTest<N> {
 
     /// Like [`after_heal`](Self::after_heal), but it must become true again and again, each time within this time. The property
     /// sees only the responses since it was last true; [`Seen::world`] has the whole history.
-    pub fn recurs_after_heal(
+    pub fn recurs_after_heal<H: Held>(
         mut self,
         name: &'static str,
         within: Duration,
-        holds: impl Fn(&Seen<'_, N>) -> bool + Send + Sync + 'static,
+        holds: impl Fn(&Seen<'_, N>) -> H + Send + Sync + 'static,
     ) -> Self {
         self.case.checks.set_lasting(name, Lasting::Recurs);
         self.after_heal(name, within, holds)

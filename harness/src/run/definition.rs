@@ -274,6 +274,10 @@ pub trait Watch<N: Node = AnyNode>: Send {
     fn begin(&mut self, _case: &Case) {}
     /// Whether it is true after the last event. Only what happened from `since` on counts.
     fn sees(&mut self, world: WorldRef<'_, N>, since: SimTime) -> bool;
+    /// Why it was false when it was last asked, if it can say.
+    fn reason(&self) -> Option<&str> {
+        None
+    }
     /// A copy that continues independently.
     fn copy(&self) -> Box<dyn Watch<N>>;
 }
@@ -646,6 +650,9 @@ impl<N: Node> Watch for Watching<N> {
     }
     fn sees(&mut self, world: WorldRef<'_, AnyNode>, since: SimTime) -> bool {
         self.0.sees(world.known(), since)
+    }
+    fn reason(&self) -> Option<&str> {
+        self.0.reason()
     }
     fn copy(&self) -> Box<dyn Watch> {
         Box::new(Self(self.0.copy()))

@@ -104,18 +104,29 @@ fn of_clients(world: &World<AnyNode>, until: SimTime) -> [Option<u64>; 6] {
 
 /// Which nodes are up, and their roles, in one line. This is where the search for the reason of a missed goal starts.
 pub fn standing(world: &World<AnyNode>) -> String {
+    /// The most nodes that are named.
+    const NAMED: usize = 9;
     let describe = |id: NodeId| match world.node(id) {
-        None => format!("{id} is down"),
-        Some(_) if world.is_paused(id) => format!("{id} is paused"),
+        None => Some(format!("{id} is down")),
+        Some(_) if world.is_paused(id) => Some(format!("{id} is paused")),
         Some(_) if world.is_slow(id) => {
-            format!("{id} is slow: {} events wait", world.inbox_len(id))
+            Some(format!("{id} is slow: {} events wait", world.inbox_len(id)))
         }
-        Some(node) if node.role().is_empty() => format!("{id} is up"),
+        Some(node) if node.role().is_empty() => None,
         // A larger number encodes something, such as a ballot with its proposer.
-        Some(node) if !(1..1 << 16).contains(&node.epoch()) => format!("{id} is {}", node.role()),
-        Some(node) => format!("{id} is {} in epoch {}", node.role(), node.epoch()),
+        Some(node) if !(1..1 << 16).contains(&node.epoch()) => {
+            Some(format!("{id} is {}", node.role()))
+        }
+        Some(node) => Some(format!("{id} is {} in epoch {}", node.role(), node.epoch())),
     };
-    let nodes: Vec<String> = NodeId::all(world.node_count().min(9)).map(describe).collect();
+    let mut nodes: Vec<String> = NodeId::all(world.node_count()).filter_map(describe).collect();
+    if nodes.is_empty() {
+        nodes.push("all nodes are up".into());
+    } else if nodes.len() > NAMED {
+        nodes.truncate(NAMED);
+    } else if nodes.len() < world.node_count() as usize {
+        nodes.push("all other nodes are up".into());
+    }
     let closed = world.closed_pairs().len();
     let cut =
         if closed == 0 { String::new() } else { format!("; {closed} directed links are cut") };

@@ -1,6 +1,8 @@
 //! A shrunk run is a readable scenario that fails in the same way.
 
-use orrery_harness::shrink::{Fingerprint, ShrinkOptions, Shrunk, shrink, story};
+use orrery_harness::shrink::{
+    Fingerprint, Knowledge, ShrinkOptions, Shrunk, shrink, shrink_with, story,
+};
 use orrery_harness::{Case, Verdict};
 use orrery_scenarios::{Catalogue, Scenario, Token, registry, write_case};
 
@@ -43,6 +45,19 @@ fn a_drawn_swarm_becomes_a_short_plan() {
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_shrunk_failure_needs_its_planted_bug() {
+    expect_fair_runs(Knowledge::default());
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn a_failure_that_is_shrunk_without_a_control_needs_its_planted_bug() {
+    let mut knowledge = Knowledge::default();
+    knowledge.lacks_control = true;
+    expect_fair_runs(knowledge);
+}
+
+/// Shrinks the runs of planted bugs. Each result must fail with its bug, and only with it.
+fn expect_fair_runs(knowledge: Knowledge) {
     let (registry, catalogue) = (registry(), Catalogue::builtin());
     let tokens = concat!(env!("CARGO_MANIFEST_DIR"), "/../tui/bug-tokens.txt");
     let tokens = std::fs::read_to_string(tokens).unwrap();
@@ -59,7 +74,8 @@ fn a_shrunk_failure_needs_its_planted_bug() {
         let events = if crate::tests_all() { 2_000_000 } else { 100_000 };
         let runs = (events / run(&case).events).clamp(12, orrery_harness::shrink::RUNS);
         let options = ShrinkOptions { runs, ..ShrinkOptions::default() };
-        let small = shrink(&**subject, &case, &options).unwrap_or_else(|e| panic!("{line}: {e}"));
+        let small = shrink_with(&**subject, &case, &options, knowledge, &|| false)
+            .unwrap_or_else(|e| panic!("{line}: {e}"));
         // People run the file.
         let text = write_case(&small.case, "small.toml", "small", &[], &registry);
         let Ok(text) = text.map_err(|error| wrong.push(format!("{line}: {error}"))) else {

@@ -33,13 +33,21 @@ pub(super) struct Stagger {
 }
 
 impl<N: Node> World<N> {
+    /// Lets clients generate operations only from `start` on. They leave out those that the plan has requested earlier, so
+    /// unique values stay unique.
+    #[doc(hidden)]
+    pub const fn start_workload_at(&mut self, start: SimTime) {
+        self.workload_start = start;
+    }
+
     /// Replaces the clients' own pauses by one schedule: operations begin a `gap` apart, and idle clients take turns. So
     /// slow replies lower the rate only when all clients wait.
     ///
     /// # Errors
     /// If the queue overflows.
     pub fn stagger_clients(&mut self, gap: Law) -> Result<(), QueueError> {
-        let stagger = Stagger { gap, count: 0, at: self.now, chosen: None };
+        let stagger =
+            Stagger { gap, count: 0, at: self.now.max(self.workload_start), chosen: None };
         self.stagger = self.client_setup.generator.is_some().then_some(stagger);
         self.choose_client()
     }
@@ -101,7 +109,7 @@ impl<N: Node> World<N> {
         // The pause is drawn by the operation's number, so retries and other clients do not change it.
         let stream = StreamId::new(Domain::Workload, id.0, PAUSES);
         let pause = self.client_setup.think.sample(self.randomness.bits_at(stream, invocations));
-        let at = self.after(pause);
+        let at = self.after(pause).max(self.workload_start.saturating_add(pause));
         if self.client_setup.until <= at {
             return Ok(());
         }
@@ -138,27 +146,38 @@ impl<N: Node> World<N> {
             None if attempt != 0 => Ok(false),
             None => {
                 // The client is idle. Operations from the plan go before generated ones.
-                let request = client.requests.pop_front();
-                let drawn = client.drawn + 1;
-                let (operation, to, cause) = match (request, self.client_setup.generator.clone()) {
-                    (Some(request), _) => (request.operation, request.to, request.cause),
-                    (None, _) if self.is_off_schedule(id, invocations) => return Ok(false),
-                    (None, Some(generator)) => {
-                        let stream = StreamId::new(Domain::Workload, id.0, OPERATIONS);
-                        let mut draw = self.randomness.at(stream, drawn);
-                        let Some(operation) = generator(id, drawn, &mut draw) else {
-                            return Ok(false);
-                        };
-                        self.clients[id.index()].drawn = drawn;
+                let (operation, to, cause) = match client.requests.pop_front() {
+                    Some(request) => (request.operation, request.to, request.cause),
+                    None if self.is_off_schedule(id, invocations) => return Ok(false),
+                    None if self.now < self.workload_start => {
+                        self.schedule_next_operation(id.index())?;
+                        return Ok(false);
+                    }
+                    None => {
+                        let Some(operation) = self.generate(id) else { return Ok(false) };
                         (operation, None, cause)
                     }
-                    (None, None) => return Ok(false),
                 };
                 self.begin_event(Some(cause));
                 self.invoke(id, operation, to)?;
                 self.choose_client()?;
                 Ok(true)
             }
+        }
+    }
+
+    /// The next operation of a client's workload, if it has one.
+    fn generate(&mut self, id: ClientId) -> Option<<N::Protocol as Protocol>::Operation> {
+        let generator = self.client_setup.generator.as_ref()?;
+        let stream = StreamId::new(Domain::Workload, id.0, OPERATIONS);
+        loop {
+            let drawn = self.clients[id.index()].drawn + 1;
+            let operation = generator(id, drawn, &mut self.randomness.at(stream, drawn))?;
+            self.clients[id.index()].drawn = drawn;
+            let mut early = self.early_requests.iter();
+            let repeated = early.position(|(client, other)| *client == id && *other == operation);
+            let Some(place) = repeated else { return Some(operation) };
+            self.early_requests.remove(place);
         }
     }
 
@@ -170,6 +189,9 @@ impl<N: Node> World<N> {
         operation: <N::Protocol as Protocol>::Operation,
         to: Option<NodeId>,
     ) -> Result<(), QueueError> {
+        if self.now < self.workload_start {
+            self.early_requests.push((id, operation.clone()));
+        }
         let cause = self.step.number;
         let client = &mut self.clients[id.index()];
         client.requests.push_back(Request { operation, to, cause });

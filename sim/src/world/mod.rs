@@ -177,6 +177,10 @@ pub struct World<N: Node> {
     has_bound_clients: bool,
     /// The schedule that all clients share, in place of their own pauses.
     stagger: Option<clients::Stagger>,
+    /// Clients generate no operation before this time.
+    workload_start: SimTime,
+    /// The operations that the plan has requested before that time, until the generator repeats them.
+    early_requests: Vec<(crate::support::id::ClientId, <N::Protocol as Protocol>::Operation)>,
     /// How many of the last nodes no cut separates from the others.
     services: u32,
     clients: Vec<Client<N::Protocol>>,
@@ -234,7 +238,8 @@ pub struct World<N: Node> {
 crate::support::reuse::clone_by_fields! {
     World<N: Node, Clone>: now queue tie randomness nodes wall_clocks network holds byzantine
     versions disturbances needs_slow_send flaps flaps_made held_messages held_requests connections
-    disk client_setup completion has_bound_clients stagger services clients history plan urgent bugs
+    disk client_setup completion has_bound_clients stagger workload_start early_requests
+    services clients history plan urgent bugs
     digest digest_checkpoints checkpoint_interval next_checkpoint deferred_work_at counters ledger
     shared is_tracing records_outcomes traces_only_effects observed clone_for_purity_check impurity
     watcher is_instrumented step writes_since_sync effects crash_inside last_crashed crashed_earlier

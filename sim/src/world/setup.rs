@@ -186,6 +186,8 @@ impl<N: Node> World<N> {
             completion: None,
             has_bound_clients: false,
             stagger: None,
+            workload_start: SimTime::ZERO,
+            early_requests: Vec::new(),
             services: 0,
             history: Sequence::new(),
             plan: PlanState::new(items, plan.crash_limit, plan.places),

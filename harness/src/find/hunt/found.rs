@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use crate::find::adversary::Script;
+use crate::find::adversary::{SLACK, Script};
 use crate::find::counterexample::Counterexample;
-use crate::find::shrink::{self, ShrinkOptions};
+use crate::find::shrink::{self, Knowledge, ShrinkOptions};
 use crate::find::subject::Subject;
 use crate::run::case::{Case, CaseError};
 use crate::run::report::{Failure, Report};
@@ -100,14 +100,44 @@ impl Found {
         subject: &dyn Subject,
         is_due: &dyn Fn() -> bool,
     ) -> Result<Finding, CaseError> {
+        self.shrink_with(subject, Knowledge::default(), is_due)
+    }
+
+    /// Like [`shrink_until`](Self::shrink_until), with what the caller knows about the test.
+    ///
+    /// # Errors
+    /// If the failure does not repeat, because the nodes are not deterministic.
+    #[doc(hidden)]
+    pub fn shrink_with(
+        self,
+        subject: &dyn Subject,
+        knowledge: Knowledge,
+        is_due: &dyn Fn() -> bool,
+    ) -> Result<Finding, CaseError> {
         let (case, report) = match self.0 {
             Find::Script(script) => script.shrunk(is_due)?,
             Find::Run(run) => {
-                let shrunk =
-                    shrink::shrink_until(subject, &run.0, &ShrinkOptions::default(), is_due)?;
+                let shrunk = shrink::shrink_with(
+                    subject,
+                    &run.0,
+                    &ShrinkOptions::default(),
+                    knowledge,
+                    is_due,
+                )?;
                 (shrunk.case, shrunk.report)
             }
         };
-        Ok(Finding::new(Counterexample::of(subject, &case, &report)?, report))
+        let mut found = Counterexample::of(subject, &case, &report)?;
+        // The case has only the goal that was missed.
+        if let Some(goal) = case.checks.goals.first()
+            && case.is_episode()
+            && goal.after.is_some()
+            && case.checks.lasting(&goal.name).is_none()
+        {
+            found.add_fact(&format!(
+                "a hunt gives a goal at least {SLACK} times its limit, because it leaves more to repair than a run does"
+            ));
+        }
+        Ok(Finding::new(found, report))
     }
 }

@@ -1,12 +1,12 @@
 //! Creates smaller cases that can still be run.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{
     Action, ActionKind, Cut, DiskFault, Item, NodeChange, Part, PartMut, Plan, Target, Trigger,
 };
-use orrery_sim::{NodeId, SimTime};
+use orrery_sim::{Duration, NodeId, SimTime};
 use serde_json::Value as Json;
 
 use super::explicit::{NANOSECOND, nodes_of, time_of};
@@ -35,6 +35,7 @@ pub(super) fn only_steers(item: &Item<Json>) -> bool {
 /// Whether an item begins a fault.
 pub(super) fn is_fault(item: &Item<Json>) -> bool {
     item.action.family().is_some_and(|family| family != Family::Restart)
+        && !Case::starts_workload(item)
 }
 
 /// Whether an item is a fault that the fault model allows on only some nodes at a time.
@@ -100,7 +101,9 @@ fn forget_names(case: &mut Case) {
         }
     }
     for item in &mut case.plan.items {
-        if item.name.as_ref().is_some_and(|name| !spoken.contains(name)) {
+        if item.name.as_ref().is_some_and(|name| !spoken.contains(name))
+            && !Case::starts_workload(item)
+        {
             item.name = None;
         }
     }
@@ -164,32 +167,86 @@ fn ends(begin: &Item<Json>, later: &Item<Json>) -> bool {
         && nodes_of(&begin.action) == nodes_of(&later.action)
 }
 
+/// The later items that end the fault at `place`.
+fn ends_of(plan: &Plan<Json>, place: usize) -> impl Iterator<Item = &Item<Json>> {
+    let begin = &plan.items[place];
+    let end = begin.action.kind().traits().ended_by;
+    let ends_all = move |later: &Item<Json>| match &later.action {
+        Action::Heal(None) | Action::Release(None) => Some(later.action.kind()) == end,
+        Action::Calm => !matches!(end, Some(ActionKind::Restart | ActionKind::Resume)),
+        _ => false,
+    };
+    // Rounding moves items, so the order of the plan is not that of their times.
+    let is_later = move |other: usize, later: &Item<Json>| match (time_of(begin), time_of(later)) {
+        (Some(first), Some(second)) => (first, place) < (second, other),
+        _ => place < other,
+    };
+    let later = plan.items.iter().enumerate().filter(move |(other, item)| is_later(*other, item));
+    later.map(|(_, item)| item).filter(move |item| ends(begin, item) || ends_all(item))
+}
+
 /// The addresses of the faults that are not over at `time`.
 pub(super) fn lasting(plan: &Plan<Json>, time: SimTime) -> BTreeSet<u32> {
     let is_over = |place: usize, begin: &Item<Json>| {
-        let Some(end) = begin.action.kind().traits().ended_by else {
+        if begin.action.kind().traits().ended_by.is_none() {
             return time_of(begin).is_none_or(|begun| begun < time);
-        };
-        let ends_all = |later: &Item<Json>| match &later.action {
-            Action::Heal(None) | Action::Release(None) => later.action.kind() == end,
-            Action::Calm => !matches!(end, ActionKind::Restart | ActionKind::Resume),
-            _ => false,
-        };
-        // Rounding moves items, so the order of the plan is not that of their times.
-        let is_between = |other: usize, later: &Item<Json>| match (time_of(begin), time_of(later)) {
-            (Some(first), Some(second)) => (first, place) < (second, other) && second <= time,
-            _ => place < other,
-        };
-        let mut items = plan.items.iter().enumerate();
-        items.any(|(other, later)| {
-            is_between(other, later) && (ends(begin, later) || ends_all(later))
-        })
+        }
+        ends_of(plan, place).any(|end| time_of(end).is_none_or(|ended| ended <= time))
     };
     let faults = plan.items.iter().enumerate().filter(|(_, item)| is_fault(item));
     faults
         .filter(|(place, item)| !is_over(*place, item))
         .map(|(place, _)| plan.address(place))
         .collect()
+}
+
+/// The addresses of the faults that surely have no end. An item that refers to a fault may end it, whatever its target.
+pub(super) fn endless(plan: &Plan<Json>) -> BTreeSet<u32> {
+    let names: BTreeSet<&str> = plan.items.iter().flat_map(mentioned).collect();
+    let mut endless = lasting(plan, SimTime::MAX);
+    for (place, item) in plan.items.iter().enumerate() {
+        if item.name.as_deref().is_some_and(|name| names.contains(name)) {
+            endless.remove(&plan.address(place));
+        }
+    }
+    endless
+}
+
+/// How long the faults last in a run that stops at `end`, by their addresses. Only those count that have a time and can end.
+pub(super) fn lengths(plan: &Plan<Json>, end: SimTime) -> BTreeMap<u32, Duration> {
+    let mut lengths = BTreeMap::new();
+    for (place, item) in plan.items.iter().enumerate() {
+        if let Some(begin) = time_of(item)
+            && begin <= end
+            && is_fault(item)
+            && item.action.kind().traits().ended_by.is_some()
+        {
+            let ended = ends_of(plan, place).filter_map(time_of).fold(end, SimTime::min);
+            lengths.insert(plan.address(place), ended.since(begin));
+        }
+    }
+    lengths
+}
+
+/// The case without so much time after `start`. All that comes later keeps its distances.
+pub(super) fn without_time(case: &Case, start: SimTime, removed: Duration) -> Case {
+    let advance = |time: &mut SimTime| {
+        if *time > start && *time != SimTime::MAX {
+            *time = start.saturating_add(time.since(start).saturating_sub(removed));
+        }
+    };
+    let mut shorter = case.clone();
+    for item in &mut shorter.plan.items {
+        if let Trigger::At(time) = &mut item.trigger {
+            advance(time);
+        }
+        if let Action::Flap(flapping) = &mut item.action {
+            advance(&mut flapping.until);
+        }
+    }
+    advance(&mut shorter.stop_at);
+    advance(&mut shorter.clients.until);
+    shorter
 }
 
 /// The case with its end at `stop_at`, without later items.

@@ -17,12 +17,7 @@
 //! Programs get fewer events, and a checker program's rule gets no hunt. The deliveries of an episode do not count as
 //! faults or items.
 //!
-//! A run stays a plan if correct nodes could fail an episode:
-//!
-//! - a goal was missed, or a node panicked after the last item and there is no control;
-//! - the fault model allows no delays;
-//! - the nodes are programs, and the run has neither loss nor partitions;
-//! - the nodes run in real time, or are one of MIT's labs.
+//! A run stays a plan unless its rule [bears any delay](super::fairness).
 
 use super::edit::with_nodes;
 use super::fingerprint::are_same;
@@ -32,7 +27,7 @@ use crate::find::adversary::dice::Dice;
 use crate::find::adversary::{self, Arena, Script};
 use crate::run::case::Case;
 use crate::run::panics;
-use crate::run::report::{FailureKind, Report};
+use crate::run::report::Report;
 
 /// A run with more events is long.
 pub(super) const LONG_RUN: u64 = 150;
@@ -59,9 +54,7 @@ impl Search<'_> {
     /// Shrinks the plan, and tries episodes if the run stays long. `first` is the first run, with its swarm drawn. Returns
     /// whether the result is such an episode.
     pub(super) fn shrink_by_all_means(&mut self, first: &Case) -> bool {
-        let first =
-            Case { swarm: None, interventions: vec![], only_interventions: false, ..first.clone() };
-        if !self.allows_episodes(&first) {
+        if !self.bears_any_delay() || self.options.runs == 0 {
             self.shrink();
             return false;
         }
@@ -78,7 +71,7 @@ impl Search<'_> {
             episode = self.transcribed(self.budget(REDUCTION_EVENTS));
         }
         if !has_at_most(episode.as_ref(), LONG_RUN) {
-            episode = shorter(episode, self.hunted(&first, self.hunt_events()));
+            episode = shorter(episode, self.hunted(first, self.hunt_events()));
         }
         if is_paused && !has_at_most(episode.as_ref(), 2 * LONG_RUN) {
             self.shrink();
@@ -120,19 +113,7 @@ impl Search<'_> {
         self.budget(MOST_HUNT_EVENTS).min(of_passes / 3)
     }
 
-    /// Whether correct nodes would pass an episode, in which messages stay away for ever.
-    fn allows_episodes(&self, first: &Case) -> bool {
-        if self.is_goal || self.is_late_panic || self.options.runs == 0 {
-            return false;
-        }
-        if self.subject.node_kind(first).has_own_tester() {
-            return false;
-        }
-        // A program declares no fault model, so only its run shows what it must tolerate.
-        self.arena(first).is_some_and(|arena| !arena.kind.is_external() || arena.allows_loss())
-    }
-
-    fn arena(&self, case: &Case) -> Option<Arena> {
+    pub(super) fn arena(&self, case: &Case) -> Option<Arena> {
         let definition = self.subject.definition()?;
         let arena = panics::catch(|| Arena::new(&*definition, case, &mut Dice::new(case.seed, 0)));
         let Ok(Ok(Some(mut arena))) = arena else { return None };
@@ -156,7 +137,7 @@ impl Search<'_> {
     fn hunted(&self, first: &Case, mut events: u64) -> Option<Run> {
         let failure = self.report.violation.as_ref()?;
         // A rule of a checker program may rely on the requests of its scenario, so correct nodes could violate it with others.
-        if failure.kind() == FailureKind::History && !first.parameters["checker"].is_null() {
+        if self.is_rule_of_checker() {
             return None;
         }
         if self.subject.node_kind(first).has_slow_events() {

@@ -93,7 +93,7 @@ pub(super) const fn time_of(item: &Item<Json>) -> Option<orrery_sim::SimTime> {
 }
 
 /// The operations that clients generated, as requests to the node that was asked first.
-fn requests(witness: &Witness) -> impl Iterator<Item = Item<Json>> + '_ {
+pub(super) fn requests(witness: &Witness) -> impl Iterator<Item = Item<Json>> + '_ {
     witness.asked.iter().map(|asked| Item {
         name: None,
         trigger: Trigger::At(asked.time),
@@ -117,6 +117,9 @@ fn timed(
 ) -> Option<Item<Json>> {
     let item = &plan.items[place];
     let happened = witness.happened.get(&place)?;
+    if Case::starts_workload(item) {
+        return Some(item.clone());
+    }
     let is_awaited = |name: &String| {
         witness.case.checks.goals.iter().any(|goal| goal.after.as_ref() == Some(name))
     };

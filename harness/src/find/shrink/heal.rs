@@ -1,8 +1,7 @@
 //! The end of the faults, after which a missed goal had to be reached. A run in which a fault outlives it misses the
 //! goal too, but for a reason that is no bug.
 //!
-//! If the run needs its faults to miss the goal, a simpler environment must need them too. The heal keeps its time and its
-//! items while the run shrinks, and every fault that ended by then still does. Repairs that find nothing to repair are
+//! The heal keeps its items while the run shrinks, and every fault that ended by then still does. Repairs that find nothing to repair are
 //! removed last. Nodes outside of a healed core stay out, unless the goal is also missed when all nodes are healed.
 
 use std::collections::BTreeSet;
@@ -13,14 +12,15 @@ use serde_json::Value as Json;
 
 use super::Witness;
 use super::edit::{is_fault, is_operation, lasting, without};
-use super::explicit::nodes_of;
+use super::explicit::{nodes_of, time_of};
 use crate::run::case::Case;
 use crate::run::swarm::shut_out_by;
 
 /// The items that end the faults. They stay as they are while a run shrinks, even those that change nothing: without
 /// some other item, they may have to.
 pub(super) struct Heal {
-    time: SimTime,
+    /// Its time in the first run.
+    first_time: SimTime,
     /// The address of the item that the goal waits for.
     awaited: u32,
     /// The addresses of that item and of those directly before it.
@@ -48,11 +48,17 @@ impl Heal {
         let items = (0..last).rev().take_while(is_simultaneous).filter(belongs).chain([last]);
         let earlier = witness.happened.iter().filter(|(_, happened)| happened.time < time);
         Some(Self {
-            time,
+            first_time: time,
             awaited: plan.address(last),
             items: items.map(|place| plan.address(place)).collect(),
             earlier: earlier.map(|(place, _)| plan.address(*place)).collect(),
         })
+    }
+
+    /// Its time in `plan`.
+    pub(super) fn time(&self, plan: &Plan<Json>) -> SimTime {
+        let place = (0..plan.items.len()).find(|place| plan.address(*place) == self.awaited);
+        place.and_then(|place| time_of(&plan.items[place])).unwrap_or(self.first_time)
     }
 
     /// Whether the item with this address is part of it.
@@ -62,7 +68,7 @@ impl Heal {
 
     /// The addresses of the earlier faults that outlive it in `plan`.
     pub(super) fn outliving(&self, plan: &Plan<Json>) -> BTreeSet<u32> {
-        &lasting(plan, self.time) & &self.earlier
+        &lasting(plan, self.time(plan)) & &self.earlier
     }
 
     /// The case in which all nodes are healed, not only a core. `None` if a node would stay paused.
@@ -91,6 +97,7 @@ impl Heal {
             self.has(address)
                 && address != self.awaited
                 && !is_fault(item)
+                && !Case::starts_workload(item)
                 && idle.contains(&address)
         })
     }

@@ -11,11 +11,13 @@ mod deadline;
 mod edit;
 mod episodes;
 mod explicit;
+mod fairness;
 mod fingerprint;
 mod groups;
 mod heal;
 mod passes;
 mod search;
+mod stall;
 mod steps;
 mod values;
 
@@ -55,6 +57,17 @@ impl Default for ShrinkOptions<'_> {
     }
 }
 
+/// What the caller knows about a test, beside its case.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, Default)]
+#[non_exhaustive]
+pub struct Knowledge {
+    /// Whether the planted bugs are treated like a user's, which no control run can switch off.
+    pub lacks_control: bool,
+    /// Whether the violated rule of a checker program holds for correct nodes under any delays.
+    pub checker_judges_any_run: bool,
+}
+
 /// The size of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Size {
@@ -82,6 +95,8 @@ impl Size {
         let mut items = case.plan.items.len() - operations;
         if is_steered {
             items -= case.plan.items.iter().filter(|item| edit::only_steers(item)).count();
+        } else {
+            items -= case.plan.items.iter().filter(|item| Case::starts_workload(item)).count();
         }
         Self {
             items,
@@ -164,6 +179,21 @@ pub fn shrink_until(
     options: &ShrinkOptions<'_>,
     is_due: &dyn Fn() -> bool,
 ) -> Result<Shrunk, CaseError> {
+    shrink_with(subject, case, options, Knowledge::default(), is_due)
+}
+
+/// Like [`shrink_until`], with what the caller knows about the test.
+///
+/// # Errors
+/// If the case cannot be run, or does not fail.
+#[doc(hidden)]
+pub fn shrink_with(
+    subject: &dyn Subject,
+    case: &Case,
+    options: &ShrinkOptions<'_>,
+    knowledge: Knowledge,
+    is_due: &dyn Fn() -> bool,
+) -> Result<Shrunk, CaseError> {
     let witness = unexplained(subject, case)?;
     let failure = match (&witness.report.violation, witness.report.verdict) {
         (Some(failure), _) if failure.kind() == FailureKind::Purity => {
@@ -180,15 +210,22 @@ pub fn shrink_until(
     };
     let fingerprint = Fingerprint::of(&failure);
     let is_goal = failure.is_goal();
-    let control = control(subject, case, &fingerprint)?;
+    let control =
+        if knowledge.lacks_control { None } else { control(subject, case, &fingerprint)? };
     let mut search = Search::new(subject, &witness, fingerprint, is_goal, control, options);
     search.runs += 1 + u64::from(!case.bugs.is_empty());
     let is_explicit = start(&mut search, &witness)?;
     let before = size(&witness, search.has_steps);
     // From here on there is a result.
     search.is_due = is_due;
-    search.begin(witness.case.plan.crash_limit.as_ref().map(|limit| limit.nodes));
-    let is_episode = search.shrink_by_all_means(&witness.case);
+    let first =
+        Case { swarm: None, interventions: vec![], only_interventions: false, ..witness.case };
+    search.set_limits(case, &first, knowledge);
+    search.shorten();
+    search.examine_stall(case);
+    search.only_causes();
+    search.few_clients();
+    let is_episode = search.shrink_by_all_means(&first);
     search.explain();
     let mut after =
         Size::counted(&search.best, &search.report, search.has_steps || search.best.is_episode());

@@ -57,6 +57,7 @@ impl Search<'_> {
                 break;
             }
         }
+        self.shorter_pauses();
         if !self.has_steps {
             self.rounder_values();
         }
@@ -66,7 +67,8 @@ impl Search<'_> {
 
     /// Whether the item with this address must stay as it is.
     pub(super) fn is_fixed(&self, address: u32) -> bool {
-        self.heal.as_ref().is_some_and(|heal| heal.has(address))
+        self.stall.needed.contains(&address)
+            || self.heal.as_ref().is_some_and(|heal| heal.has(address))
     }
 
     /// The units without the items that must stay.
@@ -99,7 +101,9 @@ impl Search<'_> {
     /// Ends the run where it fails.
     pub(super) fn shorten(&mut self) {
         if self.is_goal {
-            if self.control.is_some() {
+            if self.is_stall() {
+                self.end_with_goal();
+            } else {
                 self.halve_the_end(SimTime::ZERO);
             }
             return;
@@ -168,28 +172,17 @@ impl Search<'_> {
 
     /// Removes operations, and faults together with their ends.
     fn fewer_groups(&mut self) {
-        let mut units = self.removable(groups(&self.best.plan));
-        if self.is_cautious() {
-            units.retain(|unit| self.is_fault(unit));
-        }
-        self.take_out(units);
+        self.take_out(self.removable(groups(&self.best.plan)));
     }
 
     /// Removes single items: the end of a fault without its beginning, or a beginning, which also removes its end.
     fn fewer_items(&mut self) {
-        if self.is_cautious() {
+        if self.is_stall() {
             return;
         }
         let plan = &self.best.plan;
         let units = (0..plan.items.len()).map(|place| vec![plan.address(place)]).collect();
         self.take_out(self.removable(units));
-    }
-
-    /// Whether a group begins with a fault, not with an operation or a general heal.
-    fn is_fault(&self, unit: &[u32]) -> bool {
-        let plan = &self.best.plan;
-        let first = (0..plan.items.len()).find(|place| Some(&plan.address(*place)) == unit.first());
-        first.is_some_and(|place| edit::is_fault(&plan.items[place]))
     }
 
     /// Delta debugging: removes chunks of `units` while the run still fails without them. It starts with all units and
@@ -220,7 +213,9 @@ impl Search<'_> {
         const SEEDS: u64 = 12;
         /// Up to this number of units, each is also removed alone.
         const FEW: usize = 12;
-        if self.is_cautious() || self.has_steps || self.is_spent() {
+        let needs_seed =
+            self.is_stall() && !(self.stall.can_start_idle && self.counts_from_quiet());
+        if needs_seed || self.has_steps || self.is_spent() {
             return false;
         }
         let units = self.removable(groups(&self.best.plan));
@@ -248,7 +243,7 @@ impl Search<'_> {
                 let mut candidate = without(&self.best, |place, _| out.contains(&place));
                 candidate.seed = candidate.seed.wrapping_add(seed);
                 candidate.stop_at = if self.is_goal { candidate.stop_at } else { end };
-                if seed % 2 == 1 && !self.is_goal {
+                if seed % 2 == 1 && self.bears_any_delay() {
                     raise_loss(&mut candidate);
                 }
                 if self.attempt(candidate) {
@@ -262,11 +257,14 @@ impl Search<'_> {
 
     /// Reduces the number of nodes. The remaining ones keep their names.
     fn fewer_nodes(&mut self) {
-        if self.is_cautious() || self.keeps_nodes() {
+        if self.is_stall() || self.keeps_nodes() {
             return;
         }
         if !self.subject.groups(&self.best).is_empty() {
             return self.smaller_groups();
+        }
+        if self.control.is_none() && self.needs_more_than_majority() {
+            return;
         }
         for count in 1..self.best.nodes {
             let mut candidate = with_nodes(&self.best, count);
@@ -341,20 +339,5 @@ impl Search<'_> {
         }
         let mut candidate = self.best.clone();
         change(&mut candidate).is_some() && self.attempt(candidate)
-    }
-
-    /// Tries a change of the links, disks or clocks. A simpler world can prevent a goal by itself, as when constant delays
-    /// keep two nodes in step for ever. Such a change is undone, because it would replace the faults as the cause.
-    pub(super) fn try_world(&mut self, change: impl FnOnce(&mut Case) -> Option<()>) {
-        let before = self.is_cautious().then(|| (self.best.clone(), self.report.clone()));
-        let is_changed = self.try_change(change);
-        let Some(before) = before.filter(|_| is_changed) else { return };
-        let units = self.removable(groups(&self.best.plan)).into_iter();
-        let faults: BTreeSet<u32> = units.filter(|unit| self.is_fault(unit)).flatten().collect();
-        let needs_faults =
-            |case| self.fails(&without(case, |address, _| faults.contains(&address))).is_none();
-        if !faults.is_empty() && !needs_faults(&self.best) && needs_faults(&before.0) {
-            (self.best, self.report) = before;
-        }
     }
 }

@@ -10,7 +10,6 @@
 use std::cell::Cell;
 use std::collections::BTreeSet;
 
-use orrery_sim::plan::CrashLimit;
 use orrery_sim::{Digest, SimTime};
 
 use crate::find::subject::Subject;
@@ -19,10 +18,12 @@ use crate::run::panics;
 use crate::run::report::{Failure, FailureKind, Report, Verdict};
 use crate::run::runner::Runner;
 
-use super::edit::{self, down_at_once, is_in_order, lasting};
+use super::edit::is_in_order;
 use super::explicit::time_of;
+use super::fairness::Limits;
 use super::fingerprint::are_same;
 use super::heal::Heal;
+use super::stall::Stall;
 use super::steps::overtakes;
 use super::{Fingerprint, ShrinkOptions, Witness};
 
@@ -47,11 +48,9 @@ pub(super) struct Search<'a> {
     pub is_late_panic: bool,
     /// `None` if no planted bug causes the failure.
     pub control: Option<Control>,
-    /// The largest number of nodes that the plan of the first run kept down at one time. A run with more would be a
-    /// different failure. It is known once that run is explicit.
-    down_at_most: Option<usize>,
-    /// The limit that the fault model sets for nodes that are down, if the explicit run keeps to it.
-    crash_limit: Option<u32>,
+    /// The faults that a candidate may have. They are known once the first run is explicit.
+    pub limits: Option<Limits>,
+    pub stall: Stall,
     /// The end of the faults, if a goal was missed after it.
     pub heal: Option<Heal>,
     pub best: Case,
@@ -88,8 +87,8 @@ impl<'a> Search<'a> {
             is_goal,
             has_steps: false,
             control,
-            down_at_most: None,
-            crash_limit: None,
+            limits: None,
+            stall: Stall::default(),
             best: witness.case.clone(),
             report: witness.report.clone(),
             runs: 0,
@@ -105,7 +104,7 @@ impl<'a> Search<'a> {
 
     pub(super) const fn is_out_of_runs(&self) -> bool {
         // There is no result before the run is explicit.
-        if self.down_at_most.is_none() {
+        if self.limits.is_none() {
             return false;
         }
         // The last two runs are for `fewer_repairs`.
@@ -119,10 +118,11 @@ impl<'a> Search<'a> {
         case.checks.goals.retain(|goal| self.is_goal && goal.name == *rule);
     }
 
-    /// Whether the search must not remove operations or healing. A run in which the goal cannot be reached also misses
-    /// it, and only a control run would detect this.
-    pub(super) const fn is_cautious(&self) -> bool {
-        self.is_goal && self.control.is_none()
+    /// Whether the failure is a [stall](super::stall): a missed goal whose run no control can judge.
+    pub(super) const fn is_stall(&self) -> bool {
+        // A control would accept a single request that the wrong nodes refuse with good reason, such as an overdraft.
+        let needs_service = self.heal.is_some() && self.best.clients.workload.is_some();
+        self.is_goal && (self.control.is_none() || needs_service)
     }
 
     /// What can happen to fewer nodes is another question than that of a `check.never`.
@@ -131,11 +131,11 @@ impl<'a> Search<'a> {
             || self.best.checks.never().iter().any(|rule| rule.name() == self.wanted.rule)
     }
 
-    /// Whether the clients of `case` must keep drawing operations. A goal that recurs needs that. So does any missed goal
-    /// without a control: stalled clients have made few requests, and these would not reach it in a run without faults either.
+    /// Whether the clients of `case` must keep drawing operations. A goal that recurs needs that. So does a
+    /// stall: stalled clients have made few requests, and these would not reach it in a run without faults either.
     pub(super) fn keeps_workload(&self, case: &Case) -> bool {
         case.checks.lasting(&self.wanted.rule) == Some(Lasting::Recurs)
-            || self.is_cautious() && case.clients.workload.is_some()
+            || self.is_stall() && case.clients.workload.is_some()
     }
 
     /// Runs a candidate and keeps it if it fails in the same way as the first run.
@@ -156,8 +156,12 @@ impl<'a> Search<'a> {
         let left = self.best.plan.items.len();
         (self.options.progress)(self.runs, left);
         let Some(report) = self.fails(&candidate) else { return false };
+        if !self.has_fair_lengths(&candidate, SimTime::from_nanos(report.sim_ns)) {
+            return false;
+        }
         self.runs += u64::from(self.control.is_some());
         if !self.passes_control(&candidate)
+            || !self.still_needs_faults(&candidate)
             || !self.keeps_to_crash_limit(&candidate, &report.digest)
         {
             return false;
@@ -179,49 +183,8 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Whether the plan of a candidate has more nodes down than the first run, or a fault that has lost its end and can
-    /// prevent the goal.
-    fn is_harsher(&self, candidate: &Case) -> bool {
-        let Some(down_at_most) = self.down_at_most else { return false };
-        let (plan, best) = (&candidate.plan, &self.best.plan);
-        down_at_most < down_at_once(candidate)
-            || ((self.is_cautious() || self.is_late_panic)
-                && !lasting(plan, SimTime::MAX).is_subset(&lasting(best, SimTime::MAX)))
-            || self
-                .heal
-                .as_ref()
-                .is_some_and(|heal| !heal.outliving(plan).is_subset(&heal.outliving(best)))
-    }
-
-    /// Whether the run of `case`, which has this digest, stays the same under the crash limit of the swarm. A plan does
-    /// not show which nodes stop after a failed sync, or for how long they recover.
-    fn keeps_to_crash_limit(&mut self, case: &Case, digest: &str) -> bool {
-        let Some(limited) = self.under_crash_limit(case) else { return true };
-        if self.is_spent() {
-            return false;
-        }
-        self.runs += 1;
-        self.has_digest(&limited, digest)
-    }
-
-    /// `case` with the crash limit of the swarm. `None` if it cannot exceed that.
-    pub(super) fn under_crash_limit(&self, case: &Case) -> Option<Case> {
-        let faults = case.plan.items.iter().filter(|item| edit::takes_node_away(item)).count();
-        let has_groups = !self.subject.groups(case).is_empty();
-        let can_exceed =
-            |nodes: &u32| has_groups || (*nodes < case.nodes && (*nodes as usize) < faults);
-        let nodes = self.crash_limit.filter(can_exceed)?;
-        let mut limited = case.clone();
-        limited.plan.crash_limit = Some(CrashLimit { items: 0..case.plan.items.len(), nodes });
-        Some(limited)
-    }
-
-    pub(super) fn has_digest(&self, case: &Case, digest: &str) -> bool {
-        self.run(case).is_some_and(|report| report.digest == digest)
-    }
-
     /// The report of a candidate. `None` if it cannot be run, or if its run could blame correct nodes.
-    fn run(&self, case: &Case) -> Option<Report> {
+    pub(super) fn run(&self, case: &Case) -> Option<Report> {
         // A property, a configuration or a model may rely on something that the candidate lacks, such as a node.
         panics::catch(|| self.run_or_panic(case)).ok()?
     }
@@ -253,19 +216,6 @@ impl<'a> Search<'a> {
         let report = self.run(case)?;
         let failure = report.violation.as_ref().filter(|_| report.verdict == Verdict::Fail)?;
         are_same(self.report.violation.as_ref()?, failure).then_some(report)
-    }
-
-    /// Takes the limits for all candidates from the explicit run, and removes what is obviously needless. `crash_limit` is that of the first run.
-    pub(super) fn begin(&mut self, crash_limit: Option<u32>) {
-        self.down_at_most = Some(down_at_once(&self.best));
-        self.crash_limit = crash_limit;
-        // The limit does not bind the scenario's own plan, which may exceed it.
-        if !self.keeps_to_crash_limit(&self.best.clone(), &self.report.digest.clone()) {
-            self.crash_limit = None;
-        }
-        self.shorten();
-        self.only_causes();
-        self.few_clients();
     }
 
     /// Explains the history of the best run. No candidate has an explanation.

@@ -26,7 +26,16 @@ const HALVINGS: usize = 4;
 impl Search<'_> {
     /// Removes the faults of links, disks and clocks, and makes distributions constant.
     pub(super) fn plainer_world(&mut self) {
-        self.try_world(|case| {
+        if !self.is_stall() || self.stall.needs_faults || self.counts_from_quiet() {
+            self.reliable_world();
+        }
+        if !self.is_stall() {
+            self.constant_delays();
+        }
+    }
+
+    fn reliable_world(&mut self) {
+        self.try_change(|case| {
             case.links.overrides.values_mut().for_each(reliable);
             reliable(&mut case.links.default);
             case.disk.torn = Probability::NEVER;
@@ -34,51 +43,54 @@ impl Search<'_> {
             case.clocks.fill(Clock::default());
             Some(())
         });
-        self.try_world(|case| {
+        self.try_change(|case| {
             reliable(&mut case.links.default);
             Some(())
         });
         for way in self.best.links.overrides.keys().copied().collect::<Vec<_>>() {
-            self.try_world(|case| {
+            self.try_change(|case| {
                 let link = case.links.overrides.remove(&way)?;
                 (link.order == case.links.default.order).then_some(())
             });
         }
-        self.try_world(|case| {
+        self.try_change(|case| {
             case.disk.torn = Probability::NEVER;
             Some(())
         });
-        self.try_world(|case| {
+        self.try_change(|case| {
             case.disk.reordered = Probability::NEVER;
             Some(())
         });
-        self.try_world(|case| {
+        self.try_change(|case| {
             case.tie = TiePolicy::Fifo;
             Some(())
         });
         for place in 0..self.best.clocks.len() {
-            self.try_world(|case| {
+            self.try_change(|case| {
                 *case.clocks.get_mut(place)? = Clock::default();
                 Some(())
             });
         }
         for place in 0..self.best.wall_clocks.len() {
-            self.try_world(|case| {
+            self.try_change(|case| {
                 *case.wall_clocks.get_mut(place)? = WallClock::default();
                 Some(())
             });
         }
-        self.try_world(|case| {
+    }
+
+    fn constant_delays(&mut self) {
+        self.try_change(|case| {
             let constant = constant(&case.links.default.latency).map(rounded_law)?;
             case.links.default.latency = constant;
             Some(())
         });
-        self.try_world(|case| {
+        self.try_change(|case| {
             let constant = constant(&case.disk.sync).map(rounded_law)?;
             case.disk.sync = constant;
             Some(())
         });
-        self.try_world(|case| {
+        self.try_change(|case| {
             case.disk.sync = Law::default();
             Some(())
         });
@@ -86,12 +98,16 @@ impl Search<'_> {
 
     /// Rounds times and durations, and reduces magnitudes.
     pub(super) fn rounder_values(&mut self) {
-        for place in 0..self.best.plan.items.len() {
-            self.plainer_item(place);
-        }
         let plan = &self.best.plan;
         let places: Vec<usize> =
             (0..plan.items.len()).filter(|place| !self.is_fixed(plan.address(*place))).collect();
+        for place in &places {
+            self.plainer_item(*place);
+        }
+        // Only a heal keeps a fault from moving into the time that the goal needs.
+        if self.is_stall() && self.heal.is_none() {
+            return;
+        }
         for grain in GRAINS {
             let all = |case: &mut Case| {
                 places.iter().try_for_each(|place| round_item(case, *place, grain))
@@ -108,6 +124,9 @@ impl Search<'_> {
             }
         }
         self.shorten();
+        if self.is_stall() {
+            return;
+        }
         // The end is rounded up, by at most a tenth of its value.
         let fitting = GRAINS
             .into_iter()
@@ -117,7 +136,9 @@ impl Search<'_> {
             let mut candidate = until(&self.best, end);
             candidate.stop_at = end;
             // If the end is already round, there is nothing to try.
-            if end == self.best.stop_at || self.attempt(candidate) {
+            if end == self.best.stop_at
+                || self.has_fair_lengths(&candidate, end) && self.attempt(candidate)
+            {
                 break;
             }
         }

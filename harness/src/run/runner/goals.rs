@@ -330,11 +330,13 @@ impl Runner {
         if let Some((state, goal)) =
             goals.find(|(state, goal)| goal.name == name && state.reached_at().is_none())
             && state.since.is_some()
-            && let Some(when) = &goal.when
         {
-            culprits = when.culprits(&self.world);
-            if goal.within.is_some() && when.occurrence == 1 && when.holds(&self.world) {
-                facts.push("it is true at the end of the run".into());
+            facts.extend(state.watch.as_ref().and_then(|watch| watch.reason()).map(String::from));
+            if let Some(when) = &goal.when {
+                culprits = when.culprits(&self.world);
+                if goal.within.is_some() && when.occurrence == 1 && when.holds(&self.world) {
+                    facts.push("it is true at the end of the run".into());
+                }
             }
         }
         facts.extend(stuck::culprits(&culprits));

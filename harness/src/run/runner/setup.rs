@@ -25,6 +25,7 @@ pub(super) fn world(
     let setup = set_up(definition, case)?;
     let mut world = World::new(setup).map_err(|error| CaseError(error.to_string()))?;
     world.set_groups(definition.groups());
+    world.start_workload_at(case.workload_start());
     definition.prepare(case, &mut world);
     if options.check_purity {
         world.check_purity();

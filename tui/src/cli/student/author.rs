@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use orrery_course::{Assignment, Error, Options, Rejection, calibrate, files};
+use orrery_course::{Assignment, Error, Options, Rejection, calibrate_with_shown_runs, files};
 use orrery_harness::text::shell_path;
 
 use super::args::NewAssignment;
@@ -87,8 +87,12 @@ fn check(
 ) -> Result<(Exit, [serde_json::Value; 1]), CliError> {
     let assignment = load(&arguments.name)?;
     note_unused_files(&assignment);
-    let calibration = with_progress(arguments.seeds, arguments.json, |usual, _| {
-        calibrate(&cli.registry, &assignment, &Options { only: &arguments.only, ..usual })
+    let (calibration, problems) = with_progress(arguments.seeds, arguments.json, |usual, _| {
+        calibrate_with_shown_runs(
+            &cli.registry,
+            &assignment,
+            &Options { only: &arguments.only, ..usual },
+        )
     })?;
     if let Some(outcome) = calibration.reference.first_failing() {
         report::failure(&assignment, outcome, output)?;
@@ -100,7 +104,6 @@ fn check(
     report::table(&calibration.reference.requirements, output)?;
     output.line(output.paint(Tone::Strong, "\nThe wrong solutions"))?;
     rejections(&calibration.wrong, output)?;
-    let problems = calibration.problems();
     let results = [as_json(&calibration, &problems)];
     output.line("")?;
     for problem in &problems {

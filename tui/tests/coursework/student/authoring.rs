@@ -62,6 +62,21 @@ fn a_check_finds_weak_tests_and_misspelled_solutions() {
 
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn a_check_finds_a_rule_that_is_wrong_for_shrunk_runs() {
+    let desk = Desk::with_template();
+    // Without enough requests, no solution keeps this rule.
+    let replies = "    replies = run.select(\"ok\")\n";
+    let demand = "    if len(replies) < 2:\n        raise Violation(\"too few tickets\")\n";
+    desk.edit("mine/tests/check.py", replies, &format!("{replies}{demand}"));
+    desk.says(
+        "new assignment mine --check --only increasing",
+        1,
+        "the reference fails the shrunk run",
+    );
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_mutant_that_survives_needs_a_test_or_a_true_reason() {
     const COMMAND: &str = "new assignment mine --mutants";
     let desk = Desk::with_template();

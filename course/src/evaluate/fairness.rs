@@ -1,0 +1,86 @@
+//! A right solution must pass the run that is shown for a wrong one.
+
+use orrery_harness::{Case, Registry, RunOptions, Verdict};
+use orrery_process::Pool;
+use orrery_scenarios::Scenario;
+
+use super::bench::{Bench, Recipe};
+use super::{Options, explain};
+use crate::assignment::Spec;
+use crate::files::Scratch;
+use crate::{Assignment, Built, Error, Requirement, SavedRun};
+
+/// Whether `rule` holds for a right solution under any delays. A rule of a checker program may rely on the plans of its
+/// scenarios, unless it judges a hunt too. `case` is a run of `requirement`.
+pub(super) fn judges_any_run(
+    bench: &Bench<'_>,
+    requirement: &Requirement,
+    case: &Case,
+    rule: &str,
+) -> bool {
+    if case.parameters["checker"].is_null() {
+        return true;
+    }
+    let has_same_checker = |world: &Case| {
+        ["checker", "checker_config"]
+            .iter()
+            .all(|key| world.parameters[key] == case.parameters[key])
+    };
+    bench.assignment.specs().any(|spec| {
+        hunted_worlds(bench, &spec).unwrap_or_default().iter().any(|world| {
+            let rules = world.parameters["rules"].as_array();
+            (spec.requirement.name == requirement.name || has_same_checker(world))
+                && rules.is_none_or(|rules| rules.contains(&rule.into()))
+        })
+    })
+}
+
+fn hunted_worlds(bench: &Bench<'_>, spec: &Spec) -> Option<Vec<Case>> {
+    let hunt = spec.hunt.as_ref()?;
+    let name = hunt.scenario.as_ref().or(spec.requirement.scenarios.first())?;
+    let scenario = bench.assignment.scenario(name).ok()?;
+    let mut worlds = vec![];
+    for set in hunt.worlds() {
+        let overrides = [&spec.requirement.set[..], &set].concat();
+        let recipe = Recipe { scenario: &scenario, seed: 0, overrides };
+        worlds.push(bench.case(&recipe.with("command", &bench.built.command)).ok()?);
+    }
+    Some(worlds)
+}
+
+/// Why `built` fails the run that was saved for another solution, if it does. It is replayed as `orrery run` does.
+pub(crate) fn failure_in(
+    run: &SavedRun,
+    registry: &Registry,
+    assignment: &Assignment,
+    built: &Built,
+    options: &Options<'_>,
+) -> Result<Option<String>, Error> {
+    let tests = Scratch::for_processes(&assignment.test_files())?;
+    let pool = Pool::default();
+    let bench = Bench {
+        registry: pool.add_to(registry.clone()),
+        pool,
+        assignment,
+        built,
+        source: None,
+        observer: &(),
+        tests: tests.path(),
+        options: *options,
+        end: None,
+    };
+    let scenario = Scenario::from_text(&run.path, &run.text)?;
+    let recipe = Recipe { scenario: &scenario, seed: scenario.default_seed(), overrides: vec![] };
+    let mut case = bench.case(&recipe)?;
+    case.parameters["command"] = built.command.clone().into();
+    case.parameters[explain::VERIFY] = false.into();
+    let subject = bench.subject(&case);
+    let report = match scenario.saved_failure() {
+        Some(saved) => saved.replay(subject, &case)?.report,
+        None => subject.run(&case, &RunOptions::default())?,
+    };
+    if report.verdict != Verdict::Fail {
+        return Ok(None);
+    }
+    Ok(Some(bench.stable(&explain::of_report(&report).sentence)))
+}
