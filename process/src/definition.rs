@@ -7,6 +7,7 @@ use orrery_harness::check::linearizability::Detail;
 use orrery_harness::definition::{Codec, NodeKind};
 use orrery_harness::history::Judgement;
 use orrery_harness::host::Host;
+use orrery_harness::story::Notation;
 use orrery_maelstrom::Test;
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::buggify::Site;
@@ -19,6 +20,7 @@ use serde_json::Value as Json;
 use crate::body::Body;
 use crate::clients;
 use crate::host::Shared;
+use crate::libraries::Library;
 use crate::member::{Config, Lines, Member, Run};
 use crate::monitors::{ElectionSafety, NodeProtocol};
 use crate::parameters::Parameters;
@@ -95,6 +97,14 @@ impl Definition<Member> for Processes {
     }
     fn administrative(&self) -> &'static [&'static str] {
         &[]
+    }
+    fn notation(&self) -> Notation {
+        match &self.run {
+            Some(run) if self.parameters.lab_part().is_none() => {
+                run.program.command.library().map_or(Notation::JSON, Library::notation)
+            }
+            _ => Notation::JSON,
+        }
     }
     fn statistics(&self) -> &'static [Statistic] {
         &STATISTICS

@@ -70,7 +70,9 @@ impl Failing {
             let size = Size::of(case, report);
             (case.clone(), report.clone(), [size; 2], 0, false)
         };
-        let counterexample = Counterexample::of(subject, &small, &came_to)?;
+        let mut counterexample = Counterexample::of(subject, &small, &came_to)?;
+        // The sentence about shrinking has them.
+        counterexample.tells_size = runs == 0;
         let story = counterexample.story();
         let report = counterexample.report().clone();
         let failing = Self { seed: case.seed, token, case: small, report, size, runs, story };

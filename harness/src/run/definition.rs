@@ -28,6 +28,7 @@ use crate::run::history::Judgement;
 use crate::run::host::Host;
 use crate::run::model::Judge;
 pub use crate::run::node_kind::NodeKind;
+use crate::run::notation::Notation;
 pub use crate::run::test_settings::TestSettings;
 
 /// A node that can be run, copied and inspected. Implemented for every node with `Clone`, without interior mutability,
@@ -80,6 +81,11 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
     /// As [`Registration::VOCABULARY`], completed by the names that other constants declare.
     fn vocabulary(&self) -> Option<Vocabulary> {
         None
+    }
+    /// How the language of its nodes writes values.
+    #[doc(hidden)]
+    fn notation(&self) -> Notation {
+        Notation::RUST
     }
     /// As [`Registration::ADMINISTRATIVE`].
     fn administrative(&self) -> &'static [&'static str];
@@ -516,6 +522,9 @@ impl<N: Testable> Definition for AnyDefinition<N> {
     }
     fn administrative(&self) -> &'static [&'static str] {
         self.0.administrative()
+    }
+    fn notation(&self) -> Notation {
+        self.0.notation()
     }
     fn statistics(&self) -> &'static [Statistic] {
         self.0.statistics()

@@ -13,6 +13,7 @@ pub mod model;
 pub mod motif;
 pub mod never;
 mod node_kind;
+pub(crate) mod notation;
 pub(crate) mod oracles;
 pub(crate) mod panics;
 pub mod properties;

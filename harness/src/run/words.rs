@@ -9,8 +9,9 @@ use orrery_sim::step::{Outcome, Passage};
 use orrery_sim::{Labelled, Node, NodeId, Protocol, SimTime, World};
 
 use crate::compat::effect::{EffectKind, FAILED};
+use crate::run::notation::default_label;
 use crate::run::panics;
-use crate::run::readable::{readable, with_quoted_values};
+use crate::run::readable::with_quoted_values;
 
 type Label<P> = fn(&<P as Protocol>::Config, Labelled<'_, P>) -> Option<String>;
 
@@ -42,7 +43,7 @@ impl<'a, P: Protocol> Words<'a, P> {
             self.0.and_then(|(config, label)| panics::catch(|| label(config, data)).ok()?);
         match label {
             Some(label) => with_quoted_values(label, data),
-            None if self.0.is_some() => readable(data.value()).to_string(),
+            None if self.0.is_some() => default_label(data.value()),
             None => data.value().to_string(),
         }
     }
@@ -51,7 +52,11 @@ impl<'a, P: Protocol> Words<'a, P> {
     pub(crate) fn output(&self, output: &P::Output) -> String {
         let text = self.of(Labelled::Output(output));
         let empty = format!("{text}(None)");
-        if self.0.is_some() && format!("{output:?}") == empty { empty } else { text }
+        if !self.has_labels() {
+            return text;
+        }
+        let debug = format!("{output:?}");
+        if debug == empty || text == "-" && debug == "None" { debug } else { text }
     }
 
     pub(crate) fn outcome(&self, outcome: &Outcome<P>) -> String {

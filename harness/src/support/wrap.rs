@@ -49,6 +49,12 @@ pub(crate) fn hanging(lead: &str, text: &str, width: usize) -> Vec<String> {
     rows
 }
 
+/// `text` in rows of at most `width` columns. Further rows are indented.
+pub(crate) fn indented(text: &str, width: usize) -> Vec<String> {
+    let (first, rest) = split(text, width);
+    [vec![first.into()], hanging("  ", rest, width)].concat()
+}
+
 /// `text` with spaces up to `width` columns.
 pub(crate) fn padded(text: &str, width: usize) -> String {
     format!("{text}{}", " ".repeat(width.saturating_sub(text.width())))

@@ -14,6 +14,7 @@ use crate::explore::{Exploration, ExploreOptions};
 use crate::run::case::Case;
 use crate::run::history::Record;
 use crate::run::motif::Motif;
+use crate::run::notation::Notation;
 use crate::run::properties::PropertyResult;
 use crate::run::report::Report;
 use crate::run::runner::Runner;
@@ -107,6 +108,12 @@ pub trait Session {
     #[doc(hidden)]
     fn groups(&self) -> Groups {
         Groups::NONE
+    }
+
+    /// How the language of its nodes writes values.
+    #[doc(hidden)]
+    fn notation(&self) -> Notation {
+        Notation::RUST
     }
 
     /// The [remarks](orrery_sim::Monitor::remark) of the monitors at the cursor.

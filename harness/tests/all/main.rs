@@ -30,6 +30,7 @@ mod shrinking_faults;
 mod shrinking_orders;
 mod state_checks;
 mod stories;
+mod story_rows;
 mod support;
 mod swarms;
 mod sweeps;

@@ -130,7 +130,8 @@ fn every_screen_has_the_same_events_in_rows_that_fit() {
     let (subject, case) = test.built();
     let report = subject.run(&case, &RunOptions::default()).unwrap();
     let found = Counterexample::of(&*subject, &case, &report).unwrap();
-    let events = |text: &str| text.matches(" #").count();
+    let events =
+        |text: &str| ["Grant", "done 0", "done 2", "done 3"].map(|it| text.matches(it).count());
     for (columns, rows) in [(48, 0), (60, 10), (80, 24), (160, 45)] {
         let page = found.page(Style::screen(columns, rows)).to_string();
         assert!(page.lines().all(|row| row.chars().count() <= columns), "{page}");

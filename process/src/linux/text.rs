@@ -2,9 +2,13 @@
 
 use orrery_kernel::label;
 use orrery_kernel::wire::{Packet, Record};
+use serde_json::{Deserializer, Map, Value as Json};
 
 use crate::breach::shortened;
+use crate::figure;
 
+/// The usual keys for the kind of a message.
+const KINDS: [&str; 5] = ["type", "kind", "op", "method", "cmd"];
 /// The usual sizes of a length before a message.
 const PREFIXES: [usize; 3] = [2, 4, 8];
 /// Fewer letters in a row occur in any bytes.
@@ -23,7 +27,31 @@ pub(super) fn plain(line: &str) -> String {
 }
 
 pub(super) fn of_packet(packet: &Packet) -> String {
-    label::packet(packet, |_, bytes| after_prefix(bytes).or_else(|| words_in_binary(bytes)))
+    label::packet(packet, |_, bytes| {
+        of_json(bytes).or_else(|| after_prefix(bytes)).or_else(|| words_in_binary(bytes))
+    })
+}
+
+/// Objects in JSON read like other messages: `vote term=3 granted=false`. They may follow their length, or a header of HTTP.
+fn of_json(bytes: &[u8]) -> Option<String> {
+    if let Some(end) = bytes.windows(4).position(|four| four == b"\r\n\r\n")
+        && let Some(first) = label::first_line(bytes).filter(|line| line.contains("HTTP/1."))
+    {
+        return Some(format!("{first} [{}]", objects(&bytes[end + 4..])?));
+    }
+    objects(without_prefix(bytes).unwrap_or(bytes))
+}
+
+fn objects(bytes: &[u8]) -> Option<String> {
+    let mut labels = vec![];
+    for object in Deserializer::from_slice(bytes).into_iter::<Map<String, Json>>() {
+        let mut object = object.ok()?;
+        let key = KINDS.into_iter().find(|key| object.get(*key).is_some_and(Json::is_string));
+        let kind = key.and_then(|key| object.remove(key)).unwrap_or_default();
+        labels.push(figure::typed(kind.as_str().unwrap_or_default(), &object).trim().to_owned());
+    }
+    let text = labels.join("; ");
+    if text.is_empty() { None } else { Some(shortened(&text)) }
 }
 
 pub(super) fn of_record(record: &Record) -> String {
@@ -35,18 +63,21 @@ pub(super) fn of_record(record: &Record) -> String {
     label::record(record)
 }
 
-/// The text in bytes that begin with its length, or with a line break.
-fn after_prefix(bytes: &[u8]) -> Option<String> {
+/// The rest of bytes that begin with its length, or with a line break.
+fn without_prefix(bytes: &[u8]) -> Option<&[u8]> {
     let is_length = |size: &usize| {
         let Some((prefix, rest)) = bytes.split_at_checked(*size) else { return false };
         let shift = |number: u64, byte: &u8| number << 8 | u64::from(*byte);
         [prefix.iter().fold(0, shift), prefix.iter().rfold(0, shift)].contains(&(rest.len() as u64))
     };
-    let rest = match PREFIXES.into_iter().find(is_length) {
-        Some(size) => &bytes[size..],
-        None => bytes.strip_prefix(b"\n")?,
-    };
-    let text = str::from_utf8(rest).ok()?.trim_end();
+    match PREFIXES.into_iter().find(is_length) {
+        Some(size) => Some(&bytes[size..]),
+        None => bytes.strip_prefix(b"\n"),
+    }
+}
+
+fn after_prefix(bytes: &[u8]) -> Option<String> {
+    let text = str::from_utf8(without_prefix(bytes)?).ok()?.trim_end();
     if text.is_empty() || text.contains(char::is_control) { None } else { Some(shortened(text)) }
 }
 
@@ -71,6 +102,20 @@ fn words_in_binary(bytes: &[u8]) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn json_reads_like_other_messages() {
+        let vote = br#"{"term": 3, "type": "vote"}"#;
+        let label = |parts: &[&[u8]]| of_json(&parts.concat());
+        assert_eq!(label(&[vote]).unwrap(), "vote term=3");
+        assert_eq!(label(&[&[0, 27], vote]).unwrap(), "vote term=3");
+        assert_eq!(label(&[vote, b"\n{\"a\": [1]}\n"]).unwrap(), "vote term=3; a=[1]");
+        assert_eq!(
+            label(&[b"PUT / HTTP/1.1\r\n\r\n", vote]).unwrap(),
+            "PUT / HTTP/1.1 [vote term=3]"
+        );
+        assert_eq!(label(&[&vote[..20]]), None);
+    }
 
     #[test]
     fn a_binary_message_is_shown_by_its_words() {

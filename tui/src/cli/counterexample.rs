@@ -3,7 +3,7 @@
 use std::io;
 
 use orrery_harness::Verdict;
-use orrery_harness::counterexample::{Counterexample, Page, Style};
+use orrery_harness::counterexample::{Counterexample, Ink, Page, Style};
 
 use super::environment;
 use super::output::{Output, Tone};
@@ -13,7 +13,8 @@ pub(super) const COMMAND_ROWS: usize = 1;
 
 /// Prints the story and the verdict. `below` rows will follow on a screen.
 pub(super) fn print(found: &Counterexample, below: usize, output: &mut Output) -> io::Result<()> {
-    let Page { story, mut verdict, .. } = found.page(style(below, output));
+    let paint = |ink, text: &str| output.paint(tone_of(ink), text);
+    let Page { story, mut verdict, .. } = found.painted_page(style(below, output), &paint);
     let word = found.report().verdict.word();
     let tone = if found.report().verdict == Verdict::Fail { Tone::Bad } else { Tone::Doubtful };
     if let Some(first) = verdict.first_mut().filter(|first| first.starts_with(word)) {
@@ -22,6 +23,15 @@ pub(super) fn print(found: &Counterexample, below: usize, output: &mut Output) -
     let parts = if output.screen().is_some() { [story, verdict] } else { [verdict, story] };
     output.line(parts.map(|rows| rows.join("\n")).join("\n\n"))?;
     output.flush()
+}
+
+const fn tone_of(ink: Ink) -> Tone {
+    match ink {
+        Ink::Input => Tone::Input,
+        Ink::Fault => Tone::Fault,
+        Ink::Cited => Tone::Bad,
+        _ => Tone::Faint,
+    }
 }
 
 fn style(below: usize, output: &Output) -> Style {

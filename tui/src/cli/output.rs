@@ -54,6 +54,9 @@ pub(super) enum Tone {
     Bad,
     Doubtful,
     Strong,
+    Faint,
+    Input,
+    Fault,
 }
 
 /// Colours for one stream.
@@ -75,7 +78,7 @@ impl Brush {
     }
 
     fn paint(&self, tone: Tone, text: &str) -> String {
-        if !self.has_colour {
+        if !self.has_colour || text.is_empty() {
             return text.to_string();
         }
         let code = match tone {
@@ -83,6 +86,10 @@ impl Brush {
             Tone::Bad => "1;31",
             Tone::Doubtful => "33",
             Tone::Strong => "1",
+            // The debugger's colours, from the part of the palette that suits dark and light terminals.
+            Tone::Faint => "38;5;244",
+            Tone::Input => "94",
+            Tone::Fault => "1;35",
         };
         let escape = &self.escape;
         format!("{escape}[{code}m{text}{escape}[0m")

@@ -24,9 +24,9 @@ fn check(way: &str, mistake: Mistake, text: &str) {
     let context = format!("{way}, {mistake:?}:\n{text}");
     let events = events(text);
     let wrong_step = match mistake {
-        Mistake::Doubles => ["timer", "value", "[again, as in #"],
-        Mistake::Expires => ["timer", "value", "null"],
-        Mistake::Forgets => ["restart n1", "value", "-> null"],
+        Mistake::Doubles => ["timer", "value", "redred"],
+        Mistake::Expires => ["timer", "value", "None"],
+        Mistake::Forgets => ["restart n1", "value", "-> None"],
     };
     let is_wrong = |event: &String| wrong_step.iter().all(|part| event.contains(part));
     assert!(events.iter().any(is_wrong), "no event has {wrong_step:?} in {context}");

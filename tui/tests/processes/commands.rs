@@ -290,8 +290,9 @@ parameters = { config = { batch = { most = 8 } }, verify = false }
     let story = [
         "With config.batch.most = 8.",
         "  epoch 2\n",
-        "g=0 msg_id=9 entries=[(term=3 op=(add=[0])) ",
-        " ..2 more]  is now leader in epoch 3",
+        r#"g=0 msg_id=9 entries=[{"term": 3, "op": "#,
+        "..2",
+        "is now leader in epoch 3",
         "(55)",
         "no room for wider",
     ];

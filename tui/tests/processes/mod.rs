@@ -3,6 +3,7 @@
 
 mod bad_nodes;
 mod commands;
+mod culprits;
 mod drawn_predicates;
 mod kv_labs;
 mod languages;

@@ -18,6 +18,7 @@ use crate::support::text::one_line;
 use crate::view::figure::Figure;
 use crate::view::story::{self, Entry, Extras, LONGEST_TRACE, Notation, Outline, Story};
 
+pub use crate::view::story::table::Ink;
 pub use print::{Page, Style};
 pub(crate) use verdict::unmarked_verdict;
 
@@ -32,6 +33,8 @@ pub struct Counterexample {
     parameters: Vec<String>,
     /// What the reader must know to read the story.
     legend: Option<String>,
+    /// Whether its heading has the numbers of nodes and events.
+    pub(crate) tells_size: bool,
     facts: Vec<String>,
     /// What somebody has asked for, if the run is an answer and no failure.
     sought: Option<String>,
@@ -92,32 +95,16 @@ impl Counterexample {
         let definition = subject.definition();
         let groups = subject.groups(case);
         let parameters = story::changed_parameters(definition.as_deref(), case);
-        let named_report = report.with_names(&groups);
-        let with_story = |mut story: Story| {
-            story.entries.iter_mut().for_each(|entry| entry.use_names(&groups));
-            Self {
-                parameters: parameters.clone(),
-                groups: groups.clone(),
-                legend: legend(definition.as_deref(), case, report),
-                ..Self::new(case, &named_report, story)
-            }
-        };
-        let last = story::last_event(report);
-        let has_stacks = definition.as_ref().is_some_and(|it| it.node_kind().has_kernel());
-        let fits = |entries: &[Entry]| {
-            let mut tried = with_story(Story::new(entries.to_vec(), last, Figure::default()));
-            // Stacks depend on the build, and must not take the place of events.
-            if has_stacks {
-                tried.facts.truncate(1);
-            }
-            tried.fits_small_screen()
-        };
-        Ok(with_story(match &definition {
-            Some(definition) if last <= LONGEST_TRACE => {
-                Story::of(&**definition, case, report, extras, notation, &fits)?
+        let mut story = match &definition {
+            Some(definition) if story::last_event(report) <= LONGEST_TRACE => {
+                Story::of(&**definition, case, report, extras, notation)?
             }
             _ => outline(subject, case, report)?,
-        }))
+        };
+        story.entries.iter_mut().for_each(|entry| entry.use_names(&groups));
+        let found = Self::new(case, &report.with_names(&groups), story);
+        let legend = legend(definition.as_deref(), case, report);
+        Ok(Self { parameters, groups, legend, ..found })
     }
 
     /// With events that the caller has selected, in their order.
@@ -141,6 +128,7 @@ impl Counterexample {
             groups: Groups::NONE,
             parameters: vec![],
             legend: None,
+            tells_size: true,
             sought: None,
             facts: report.violation.iter().flat_map(Failure::plain_facts).cloned().collect(),
         }

@@ -1,4 +1,4 @@
-//! Prints a counterexample. Every style has the same events and facts. A small screen gets less of the figure and of each event.
+//! Prints a counterexample. Every style has the same events and facts. A small screen gets no figure.
 
 use std::fmt;
 
@@ -8,9 +8,10 @@ use super::Counterexample;
 use super::verdict::{self, Marks, unmarked_verdict};
 use crate::compat::failure::Citations;
 use crate::explore;
+use crate::run::report::Failure;
 use crate::support::text::shown;
 use crate::support::wrap::hanging;
-use crate::view::story::table::{self, Format};
+use crate::view::story::table::{self, Format, Ink};
 use crate::view::story::{Entry, mentions_time};
 
 /// A narrower screen has to wrap the rows itself.
@@ -59,52 +60,44 @@ pub struct Page {
 }
 
 impl Counterexample {
-    /// Its rows. If they cannot fit the screen, they have as much detail as fits two screens.
+    /// Its rows.
     pub fn page(&self, style: Style) -> Page {
+        self.painted_page(style, &unpainted)
+    }
+
+    /// Its rows, with the colours that `paint` gives to the pieces of the story. A piece can be empty.
+    pub fn painted_page(&self, style: Style, paint: &dyn Fn(Ink, &str) -> String) -> Page {
         let marks = verdict::marks(&self.facts, &self.story);
         let verdict = match &self.sought {
             Some(sought) => verdict::titled("yes", sought, &self.facts, &marks, style.width),
             None => verdict::rows(&self.report, &self.facts, &marks, style.width),
         };
-        let [heading, terse_heading] =
-            [false, true].map(|is_terse| self.heading(style.width, is_terse));
-        let [table, terse_table] =
-            [false, true].map(|is_terse| self.table(style, &marks, is_terse));
+        let mut story = [self.heading(style.width), self.table(style, &marks, paint)].concat();
         let figure = self.figure(style.width);
-        let forms = [
-            ([&heading[..], &table, &figure].concat(), 1),
-            ([&heading[..], &table].concat(), 1),
-            ([&terse_heading[..], &table].concat(), 1),
-            ([&terse_heading[..], &terse_table].concat(), 1),
-            ([&heading[..], &table].concat(), 2),
-        ];
-        let fitting = forms.into_iter().find(|(rows, screens)| {
-            rows.len() + 1 + verdict.len() <= style.height.saturating_mul(*screens)
-        });
-        let story = fitting.map_or_else(|| [terse_heading, terse_table].concat(), |(rows, _)| rows);
+        let fits = story.len() + figure.len() + 1 + verdict.len() <= style.height;
+        // Only the figure shows the state in which a run is stuck.
+        if fits || self.report.violation.as_ref().is_some_and(Failure::is_goal) {
+            story.extend(figure);
+        }
         Page { story, verdict }
-    }
-
-    /// Whether its tersest form fits a terminal of 80 by 24, above a command and the prompt.
-    pub(super) fn fits_small_screen(&self) -> bool {
-        let style = Style::screen(80, 22);
-        let marks = verdict::marks(&self.facts, &self.story);
-        let verdict = verdict::rows(&self.report, &self.facts, &marks, style.width);
-        let story = self.heading(style.width, true).len() + self.table(style, &marks, true).len();
-        story + 1 + verdict.len() <= style.height
     }
 
     /// The setting and the events in the [plain](Style::PLAIN) style, without the letters that tie them to facts.
     pub fn story(&self) -> Vec<String> {
-        [self.heading(Style::PLAIN.width, false), self.events()].concat()
+        [self.heading(Style::PLAIN.width), self.events()].concat()
     }
 
     /// The [story](Self::story) without its setting.
     pub(crate) fn events(&self) -> Vec<String> {
-        self.table(Style::PLAIN, &Marks::new(), false)
+        self.table(Style::PLAIN, &Marks::new(), &unpainted)
     }
 
-    fn table(&self, style: Style, marks: &Marks, is_terse: bool) -> Vec<String> {
+    fn table(
+        &self,
+        style: Style,
+        marks: &Marks,
+        paint: &dyn Fn(Ink, &str) -> String,
+    ) -> Vec<String> {
         let entries = &self.story.entries;
         let is_about_time = entries.iter().any(Entry::mentions_time)
             || self.facts.iter().any(|fact| mentions_time(&Citations::split(fact).0));
@@ -113,28 +106,36 @@ impl Counterexample {
             has_lanes: style.has_lanes,
             has_times: style.width >= WITH_TIMES || is_about_time,
             has_old_values: style.width >= WITH_OLD_VALUES,
-            is_terse,
+            wraps_inputs: style != Style::PLAIN,
+            paint,
             marks,
             groups: &self.groups,
         };
         table::rows(entries, format)
     }
 
-    /// The size of the run, and its parameters. A terse heading has only those that fit into its row.
-    fn heading(&self, width: usize, is_terse: bool) -> Vec<String> {
+    /// The size of the run, what the story leaves out, and the parameters. A sentence that does not fit begins a new row.
+    fn heading(&self, width: usize) -> Vec<String> {
         let nodes = self.case.nodes;
         let plural = if nodes == 1 { "" } else { "s" };
-        let shown = self.story.entries.len();
-        let mut text = format!("{nodes} node{plural}; {shown} of {} events.", self.story.events);
-        text.extend(self.legend.iter().map(|legend| format!(" {legend}")));
-        let with = |count: usize| match self.parameters.len() - count {
-            0 => format!(" With {}.", self.parameters.join(", ")),
-            more => format!(" With {}, and {more} more.", self.parameters[..count].join(", ")),
-        };
-        let fitting = (1..=self.parameters.len())
-            .rfind(|count| !is_terse || text.width() + with(*count).width() <= width);
-        text.extend(fitting.map(with));
-        hanging("", &text, width)
+        let shown = self.story.shown();
+        let mut sentences = vec![];
+        if self.tells_size {
+            sentences
+                .push(format!("{nodes} node{plural}; {shown} of {} events.", self.story.events));
+        }
+        sentences.extend(self.legend.iter().chain(&self.story.left_out).cloned());
+        if !self.parameters.is_empty() {
+            sentences.push(format!("With {}.", self.parameters.join(", ")));
+        }
+        let mut rows: Vec<String> = vec![];
+        for sentence in sentences {
+            match rows.last_mut() {
+                Some(row) if row.width() + sentence.width() < width => row.extend([" ", &sentence]),
+                _ => rows.extend(hanging("", &sentence, width)),
+            }
+        }
+        rows
     }
 
     /// The figure after an empty row; nothing if the nodes show no state.
@@ -143,6 +144,10 @@ impl Counterexample {
         let indented = lines.iter().map(|line| format!("  {}", shown(line)).trim_end().into());
         lines.first().map(|_| String::new()).into_iter().chain(indented).collect()
     }
+}
+
+fn unpainted(_: Ink, text: &str) -> String {
+    text.into()
 }
 
 impl fmt::Display for Page {

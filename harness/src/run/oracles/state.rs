@@ -7,8 +7,8 @@ use std::sync::Arc;
 use orrery_sim::erased::AnyNode;
 use orrery_sim::{Digest, Node, Value};
 
+use crate::run::notation::Notation;
 use crate::run::panics;
-use crate::run::readable::readable;
 
 /// The most characters of a value in a fact.
 const QUOTED: usize = 48;
@@ -126,7 +126,7 @@ pub(super) fn difference<'a>(
 }
 
 fn text(value: &Value) -> String {
-    readable(value.clone()).to_string()
+    Notation::RUST.write(value)
 }
 
 /// A field as a fact names it.

@@ -3,6 +3,8 @@
 use orrery_sim::Value;
 use orrery_sim::figure::{Cell, Sketch, Slot, Stage, Tone};
 
+use crate::run::notation::{Notation, is_ballot};
+
 /// How deep the structs lie whose fields are still shown.
 const DEPTH: usize = 2;
 /// The most strips of a sketch. Further sequences become columns, unless they hold objects, as a log does.
@@ -10,25 +12,25 @@ const STRIPS: usize = 2;
 /// The most items of a list or map in a cell.
 const ITEMS: usize = 8;
 
-/// Plain fields become columns, and sequences become strips.
-pub(crate) fn sketch(state: &Value, epoch: u64) -> Sketch {
-    let mut sketch = fields(state);
+/// Plain fields become columns, and logs become strips.
+pub(crate) fn sketch(state: &Value, epoch: u64, notation: Notation) -> Sketch {
+    let mut sketch = fields(state, notation);
     // A program reports its epoch apart from its state.
-    if 0 < epoch && sketch.columns.iter().all(|(heading, _)| heading != "epoch") {
+    if epoch > 0 && sketch.columns.iter().all(|(heading, _)| heading != "epoch") {
         sketch.columns.insert(0, (String::from("epoch"), Tone::Series(epoch).on(epoch)));
     }
     sketch
 }
 
-fn fields(state: &Value) -> Sketch {
+fn fields(state: &Value, notation: Notation) -> Sketch {
     match state {
         Value::Null => Sketch::new(),
-        Value::Variant(_, inner) => fields(inner),
+        Value::Variant(_, inner) => fields(inner, notation),
         // The state of a program is a JSON object.
         Value::Map(pairs) => pairs.iter().fold(Sketch::new(), |sketch, (name, value)| {
-            field(sketch, &name.to_string(), value, 1)
+            field(sketch, &name.to_string(), value, 1, notation)
         }),
-        _ => field(Sketch::new(), "state", state, 0),
+        _ => field(Sketch::new(), "state", state, 0, notation),
     }
 }
 
@@ -41,32 +43,41 @@ fn wraps_list(pairs: &[(Value, Value)]) -> bool {
     pairs.len() <= ITEMS && pairs.iter().any(has_list) && !pairs.iter().all(has_list)
 }
 
-fn field(sketch: Sketch, name: &str, value: &Value, depth: usize) -> Sketch {
+fn field(sketch: Sketch, name: &str, value: &Value, depth: usize, notation: Notation) -> Sketch {
     match value {
         // The table shows id and role anyway, and settings never change.
         _ if matches!(name, "id" | "role" | "config" | "parameters") => sketch,
-        Value::Struct(_, fields) if depth < DEPTH => {
+        Value::Struct(_, fields) if depth == 0 || depth < DEPTH && !is_ballot(value) => {
             fields.iter().fold(sketch, |sketch, (key, value)| {
                 let name = if depth == 0 { String::from(*key) } else { format!("{name}.{key}") };
-                field(sketch, &name, value, depth + 1)
+                field(sketch, &name, value, depth + 1, notation)
             })
         }
         Value::Map(pairs) if wraps_list(pairs) => {
             pairs.iter().fold(sketch, |sketch, (key, value)| {
-                field(sketch, &format!("{name}.{key}"), value, depth + 1)
+                field(sketch, &format!("{name}.{key}"), value, depth + 1, notation)
             })
         }
         // An empty list does not say whether it will be a strip or a column.
         Value::List(items) if items.is_empty() => sketch,
-        Value::List(items) if sketch.strips.len() < STRIPS && !items.iter().all(is_node) => {
-            strip(sketch, name, items)
+        Value::List(items) if sketch.strips.len() < STRIPS && is_log(name, items) => {
+            strip(sketch, name, items, notation)
         }
         Value::List(items) if matches!(items.last(), Some(Value::Map(_))) => {
-            strip(sketch, name, items)
+            strip(sketch, name, items, notation)
         }
-        Value::Null => sketch.column(name, Tone::Faint.on('-')),
-        _ => sketch.column(name, brief(value)),
+        Value::Null => sketch.column(name, Tone::Faint.on(notation.write(value))),
+        _ => sketch.column(name, notation.write(value)),
     }
+}
+
+/// Whether a list is drawn with the positions of its items. A few plain items may be a set or a tuple, which has none.
+fn is_log(name: &str, items: &[Value]) -> bool {
+    let is_record = |item: &Value| {
+        matches!(item, Value::List(_) | Value::Map(_) | Value::Struct(..)) && !is_ballot(item)
+    };
+    let is_long = items.len() > ITEMS && !items.iter().all(is_node);
+    name.contains("log") || is_long || items.iter().any(is_record)
 }
 
 fn is_node(value: &Value) -> bool {
@@ -74,7 +85,7 @@ fn is_node(value: &Value) -> bool {
 }
 
 /// Each item is a box, coloured by its first number. In a log, that is usually the term.
-fn strip(sketch: Sketch, name: &str, items: &[Value]) -> Sketch {
+fn strip(sketch: Sketch, name: &str, items: &[Value], notation: Notation) -> Sketch {
     let left_out = items.first().and_then(|first| {
         let count = first.to_string().split(' ').next()?.parse().ok()?;
         (*first == Value::ellipsis(count)).then_some(count as u64)
@@ -85,11 +96,16 @@ fn strip(sketch: Sketch, name: &str, items: &[Value]) -> Sketch {
         let item = &items[(number - first) as usize];
         let tone =
             Tone::Series(first_number(item).map_or(0, |number| number.unsigned_abs() as u64));
-        // A box has no room for the keys of a JSON object.
-        let text = match item {
-            Value::Map(pairs) => Cell::list(pairs.iter().map(|(_, value)| brief(value))).text,
-            _ => brief(item),
+        // A box has no room for the names of fields.
+        let values: Vec<&Value> = match item {
+            Value::List(items) => items.iter().collect(),
+            Value::Map(pairs) => pairs.iter().map(|(_, value)| value).collect(),
+            Value::Struct(_, fields) if !is_ballot(item) => {
+                fields.iter().map(|(_, it)| it).collect()
+            }
+            _ => vec![item],
         };
+        let text = Cell::list(values.into_iter().map(|value| notation.write(value))).text;
         Some(Slot::new(text, tone, Stage::Accepted))
     })
 }
@@ -101,22 +117,5 @@ fn first_number(value: &Value) -> Option<i128> {
         Value::Struct(_, fields) => fields.iter().find_map(|(_, value)| first_number(value)),
         Value::Variant(_, inner) => first_number(inner),
         _ => value.as_int(),
-    }
-}
-
-/// A value without brackets and names of fields.
-fn brief(value: &Value) -> String {
-    let listed = |mut words: Box<dyn Iterator<Item = String> + '_>| {
-        let shown = Cell::list(words.by_ref().take(ITEMS)).text;
-        if words.next().is_some() { format!("{shown} ..") } else { shown }
-    };
-    match value {
-        Value::List(items) => listed(Box::new(items.iter().map(brief))),
-        Value::Struct(_, fields) => listed(Box::new(fields.iter().map(|(_, value)| brief(value)))),
-        Value::Map(pairs) => {
-            listed(Box::new(pairs.iter().map(|(key, value)| format!("{key}={}", brief(value)))))
-        }
-        Value::Variant(name, inner) if **inner != Value::Null => format!("{name} {}", brief(inner)),
-        _ => value.to_string(),
     }
 }

@@ -20,6 +20,7 @@ use orrery_sim::figure::{Cell, Path, Sketch, Tone};
 use orrery_sim::groups::Groups;
 use orrery_sim::{Node, NodeId, Value, World};
 
+use crate::run::notation::Notation;
 use crate::run::panics;
 use crate::view::session::{NodeView, SHOWN, WorldView};
 
@@ -108,8 +109,9 @@ impl NodeFigure {
     }
 
     /// A node of a world that is tracing.
-    pub(crate) fn of(world: &World<AnyNode>, id: NodeId) -> Self {
-        let derived = |node: &AnyNode| derived::sketch(&Value::brief(node, SHOWN), node.epoch());
+    pub(crate) fn of(world: &World<AnyNode>, id: NodeId, notation: Notation) -> Self {
+        let derived =
+            |node: &AnyNode| derived::sketch(&Value::brief(node, SHOWN), node.epoch(), notation);
         let sketch =
             world.last_state(id).map(|node| declared(node).unwrap_or_else(|| derived(node)));
         let is_down = world.node(id).is_none() && 0 < world.incarnation(id);
@@ -140,7 +142,7 @@ impl NodeFigure {
     /// A node of a view, with the default sketch.
     fn of_view(node: &NodeView) -> Self {
         let is_down = !node.is_up && 0 < node.incarnation;
-        let sketch = derived::sketch(&node.state, node.epoch);
+        let sketch = derived::sketch(&node.state, node.epoch, Notation::RUST);
         Self { id: node.id, is_down, status: status(&node.role, is_down, node.is_paused), sketch }
     }
 }
@@ -165,8 +167,9 @@ fn status(role: &str, is_down: bool, is_paused: bool) -> Cell {
 
 impl Figure {
     /// The figure of a world that is tracing.
-    pub(crate) fn of(world: &World<AnyNode>) -> Self {
-        let nodes = NodeId::all(world.node_count()).map(|id| Rc::new(NodeFigure::of(world, id)));
+    pub(crate) fn of(world: &World<AnyNode>, notation: Notation) -> Self {
+        let nodes =
+            NodeId::all(world.node_count()).map(|id| Rc::new(NodeFigure::of(world, id, notation)));
         Self { nodes: nodes.collect() }
     }
 

@@ -30,6 +30,7 @@ use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::definition::Definition;
 use crate::run::history::{self, Record};
 use crate::run::motif::Motif;
+use crate::run::notation::Notation;
 use crate::run::properties::PropertyResult;
 use crate::run::replay_verdict::ReplayVerdict;
 use crate::run::report::Report;
@@ -240,6 +241,10 @@ impl LiveSession {
 }
 
 impl Session for LiveSession {
+    fn notation(&self) -> Notation {
+        self.current.notation
+    }
+
     fn groups(&self) -> Groups {
         self.current.runner.world().groups().clone()
     }

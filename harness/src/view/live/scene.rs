@@ -9,7 +9,6 @@ use orrery_sim::step::Event;
 use orrery_sim::{NodeId, Protocol};
 
 use crate::run::panics;
-use crate::run::words::Words;
 use crate::view::figure::{Figure, NodeFigure};
 use crate::view::marks::MarkKind;
 use crate::view::session::WorldView;
@@ -64,7 +63,7 @@ impl Scene {
     pub(super) fn of(run: &Traveller, has_labels: bool) -> Self {
         let world = run.runner.world();
         Self {
-            view: view::view_in(world, &Words::new(world, has_labels)),
+            view: view::view_in(world, &run.words(has_labels)),
             extras: Extras::of(run),
             figure: OnceCell::new(),
         }
@@ -77,19 +76,19 @@ impl Scene {
             return;
         };
         let world = run.runner.world();
-        let words = Words::new(world, has_labels);
+        let words = run.words(has_labels);
         self.view = view::view_again(world, std::mem::take(&mut self.view), &touched, &words);
         self.extras = Extras::of(run);
         if let Some(figure) = self.figure.get_mut() {
             for id in touched {
-                figure.nodes[id.index()] = Rc::new(NodeFigure::of(world, id));
+                figure.nodes[id.index()] = Rc::new(NodeFigure::of(world, id, run.notation));
             }
         }
     }
 
     /// The figure. The first time, `run` must be at this scene's event.
     pub(super) fn figure(&self, run: &Traveller) -> &Figure {
-        self.figure.get_or_init(|| Figure::of(run.runner.world()))
+        self.figure.get_or_init(|| Figure::of(run.runner.world(), run.notation))
     }
 }
 

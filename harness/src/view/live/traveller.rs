@@ -5,11 +5,13 @@ use std::collections::BTreeMap;
 use serde_json::Value as Json;
 
 use orrery_sim::SimTime;
+use orrery_sim::erased::AnyProtocol;
 use orrery_sim::plan::Item;
 use orrery_sim::step::Event;
 
 use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::definition::Definition;
+use crate::run::notation::Notation;
 use crate::run::runner::Runner;
 use crate::run::words::Words;
 use crate::run::{panics, statistics};
@@ -27,6 +29,7 @@ const MEASUREMENTS: u64 = 100;
 #[derive(Clone)]
 pub(super) struct Traveller {
     pub(super) runner: Runner,
+    pub(super) notation: Notation,
     describer: Describer,
 }
 
@@ -55,7 +58,12 @@ impl Traveller {
 
     pub(super) fn of(mut runner: Runner) -> Self {
         runner.trace();
-        Self { describer: Describer::of(&runner), runner }
+        Self { describer: Describer::of(&runner), notation: runner.definition().notation(), runner }
+    }
+
+    /// The protocol's labels, or else whole values.
+    pub(super) fn words(&self, has_labels: bool) -> Words<'_, AnyProtocol> {
+        if has_labels { self.notation.words(self.runner.world()) } else { Words::VALUES }
     }
 
     /// Whether its plan contains no interventions except the first ones of these.
@@ -78,7 +86,7 @@ impl Traveller {
 
     pub(super) fn row(&self, told: Told, has_labels: bool) -> Row {
         let world = self.runner.world();
-        let mut row = describe::row_in(world, told, &Words::new(world, has_labels));
+        let mut row = describe::row_in(world, told, &self.words(has_labels));
         if has_labels && matches!(world.last().event, Event::Synced { is_waiting: false, .. }) {
             row.title = String::from("saved to disk");
         }
@@ -109,7 +117,7 @@ impl Traveller {
         let world = self.runner.world();
         sampler.sample(world);
         let header = Header::of(case, world.node_count());
-        Illustration { header, figure: Figure::of(world), curves: sampler.curves }
+        Illustration { header, figure: Figure::of(world, self.notation), curves: sampler.curves }
     }
 }
 

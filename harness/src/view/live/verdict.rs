@@ -39,8 +39,7 @@ impl LiveSession {
         if !is_violation || self.play.is_some() || last > LONGEST_TRACE {
             return None;
         }
-        let story = Story::of(&*self.definition, &self.case, report, Extras::None, None, &|_| true);
-        let story = story.ok()?;
-        Some((1..=last).filter(|event| story.row_of(*event) == Some(*event)).collect())
+        let story = Story::of(&*self.definition, &self.case, report, Extras::None, None).ok()?;
+        Some((1..=last).filter(|event| story.row_of(*event).is_some()).collect())
     }
 }

@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use orrery_sim::{NodeId, Value};
 
 use super::Notation;
-use crate::run::readable::readable;
+use crate::run::notation::{default_label, is_ballot, key_text};
 use crate::support::wrap::clipped;
 
 /// The most characters of a value in a change.
-const VALUE_WIDTH: usize = 48;
+const VALUE_WIDTH: usize = 72;
 /// An old value with at most so many characters is shown on narrow screens too.
 const SHORT_VALUE: usize = 6;
 /// Lists with at most so many characters are shown whole, because they are mostly tuples.
@@ -24,20 +24,25 @@ pub(super) struct Change {
     pub path: String,
     /// The path without its keys and indices, such as `peers.next`.
     pub field: String,
-    /// What happened to it: `= 4`, `+= x` or `-= x`.
-    pub text: String,
-    /// The value that was replaced, and the new one.
-    replaced: Option<[String; 2]>,
+    edit: Edit,
+    /// What came or went.
+    value: Value,
     /// Those of its keys, and of what came or went.
     pub scalars: Scalars,
     pub kind: ChangeKind,
-    /// Whether it adds to a list, set or text, which keeps what it had.
-    pub is_addition: bool,
-    /// The text or the single item that the part has gained.
-    pub added: Option<String>,
 }
 
-/// A line has room for the earlier kinds first.
+enum Edit {
+    /// The part is new.
+    Insert,
+    /// It had this value.
+    Replace(Value),
+    Remove,
+    AddItems,
+    RemoveItems,
+}
+
+/// A row has the earlier kinds first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum ChangeKind {
     Value,
@@ -47,16 +52,50 @@ pub(super) enum ChangeKind {
 }
 
 impl Change {
-    /// `quota = 30`, or with the old value `quota 1000 -> 30`.
-    pub(super) fn told(&self, with_old: bool) -> String {
-        match &self.replaced {
-            Some([old, new]) if with_old => format!("{} {old} -> {new}", self.path),
-            _ => format!("{} {}", self.path, self.text),
+    /// `quota = 30`, or with the old value `quota 1000 -> 30`. A value that the row's `input` has shown is called by its name there.
+    pub(super) fn told(&self, notation: Notation, input: &str, with_old: bool) -> String {
+        let path = &self.path;
+        let mut value = notation.brief(&self.value, VALUE_WIDTH);
+        if let Some((name, text)) = shown_part(&self.value, notation, input) {
+            value = clipped(&notation.write(&self.value).replace(&text, &name), VALUE_WIDTH);
+        }
+        match &self.edit {
+            Edit::Replace(old) => {
+                let text = notation.brief(old, VALUE_WIDTH);
+                let is_short = text.len() <= SHORT_VALUE && *old != Value::Null;
+                if with_old || is_short || self.kind == ChangeKind::Removal {
+                    format!("{path} {text} -> {value}")
+                } else {
+                    format!("{path} = {value}")
+                }
+            }
+            Edit::Insert => format!("{path} = {value}"),
+            Edit::Remove => format!("{path} removed (was {value})"),
+            Edit::AddItems => format!("{path} += {value}"),
+            Edit::RemoveItems => format!("{path} -= {value}"),
         }
     }
 
-    pub(super) fn has_short_old_value(&self) -> bool {
-        self.replaced.as_ref().is_some_and(|[old, _]| old.len() <= SHORT_VALUE && old != "null")
+    /// `queue -= the same`, if it removes the items that `other` has added elsewhere.
+    pub(super) fn told_as_move(&self, other: &Self) -> Option<String> {
+        let is_move = matches!((&self.edit, &other.edit), (Edit::RemoveItems, Edit::AddItems));
+        if is_move && self.value == other.value {
+            Some(format!("{} -= the same", self.path))
+        } else {
+            None
+        }
+    }
+
+    pub(super) fn is_time(&self) -> bool {
+        matches!(self.value, Value::Id("SimTime" | "LocalTime" | "WallTime", _))
+    }
+
+    /// Whether it adds to a list, set or text, which keeps what it had.
+    pub(super) fn is_addition(&self) -> bool {
+        match (&self.edit, &self.value) {
+            (Edit::Replace(Value::Text(old)), Value::Text(new)) => new.starts_with(old),
+            (edit, _) => matches!(edit, Edit::AddItems),
+        }
     }
 
     /// Whether it has one of these values. Small numbers occur everywhere, so they do not count.
@@ -74,10 +113,32 @@ impl Change {
     }
 }
 
+/// The name and the text of the first long part of `value` that `input` has as `name=text`, or that is the input itself.
+fn shown_part(value: &Value, notation: Notation, input: &str) -> Option<(String, String)> {
+    let parts: Vec<&Value> = match value {
+        Value::List(items) => items.iter().collect(),
+        Value::Map(entries) => entries.iter().map(|(_, entry)| entry).collect(),
+        Value::Struct(_, fields) => fields.iter().map(|(_, field)| field).collect(),
+        Value::Variant(_, content) => vec![content],
+        _ => return None,
+    };
+    let text = notation.write(value);
+    match input.split_once(&format!("={text}")) {
+        _ if text.len() <= SHORT_LIST => None,
+        Some((before, _)) => Some((words(before).last().filter(|it| is_name(it))?.into(), text)),
+        None if let Some(kind) = value.kind()
+            && input.ends_with(&default_label(value.clone())) =>
+        {
+            Some((format!("{kind}(..)"), text))
+        }
+        None => parts.into_iter().find_map(|part| shown_part(part, notation, input)),
+    }
+}
+
 /// The innermost parts in which two states differ.
-pub(super) fn between(before: &Value, after: &Value, notation: Option<Notation>) -> Vec<Change> {
+pub(super) fn between(before: &Value, after: &Value) -> Vec<Change> {
     let mut changes = vec![];
-    compare(&Place { notation, ..Place::default() }, before, after, &mut changes);
+    compare(&Place::default(), before, after, &mut changes);
     changes
 }
 
@@ -86,24 +147,15 @@ struct Place {
     path: String,
     field: String,
     keys: Scalars,
-    notation: Option<Notation>,
 }
 
 impl Place {
-    fn brief(&self, value: &Value) -> String {
-        match self.notation {
-            Some(notation) => clipped(&(notation.value)(value), VALUE_WIDTH),
-            None => brief(value),
-        }
-    }
-
     fn field(&self, name: &str) -> Self {
         let dot = if self.path.is_empty() { "" } else { "." };
         Self {
             path: format!("{}{dot}{name}", self.path),
             field: format!("{}{dot}{name}", self.field),
             keys: self.keys.clone(),
-            notation: self.notation,
         }
     }
 
@@ -112,48 +164,27 @@ impl Place {
         if matches!(key, Value::Text(text) if self.path.is_empty() || is_name(text)) {
             return self.field(&key.to_string());
         }
-        let name = clipped(&key_text(&readable(key.clone())), VALUE_WIDTH);
+        let name = clipped(&key_text(key), VALUE_WIDTH);
         let mut place = Self { path: format!("{}[{name}]", self.path), ..self.clone() };
         add_scalars(key, &mut place.keys);
         place
     }
 
-    fn change(&self, text: String, value: &Value) -> Change {
-        let Self { path, field, keys: mut scalars, .. } = self.clone();
+    fn change(&self, edit: Edit, value: &Value) -> Change {
+        let Self { path, field, keys: mut scalars } = self.clone();
         add_scalars(value, &mut scalars);
         let path = if path.is_empty() { String::from("state") } else { path };
-        let kind =
-            if begins_with_position(value) { ChangeKind::Position } else { ChangeKind::Value };
-        let added = match value {
-            Value::Text(text) => Some(text.clone()),
-            Value::List(items) if items.len() == 1 => Some(items[0].to_string()),
-            _ => None,
+        let kind = match edit {
+            _ if begins_with_position(value) => ChangeKind::Position,
+            Edit::Remove | Edit::RemoveItems => ChangeKind::Removal,
+            Edit::Replace(_) if *value == Value::Null => ChangeKind::Removal,
+            _ => ChangeKind::Value,
         };
-        Change { path, field, text, replaced: None, scalars, kind, is_addition: false, added }
-    }
-
-    fn removal(&self, text: String, value: &Value) -> Change {
-        let change = self.change(text, value);
-        Change { kind: change.kind.max(ChangeKind::Removal), added: None, ..change }
+        Change { path, field, edit, value: value.clone(), scalars, kind }
     }
 
     fn replacement(&self, before: &Value, after: &Value) -> Change {
-        let [old, new] = [before, after].map(|value| self.brief(value));
-        let mut change = self.change(format!("= {new}"), after);
-        // The beginnings of two long values rarely show their difference.
-        if old.len().min(new.len()) <= VALUE_WIDTH / 2 {
-            change.replaced = Some([old, new]);
-        }
-        if *after == Value::Null {
-            change.kind = change.kind.max(ChangeKind::Removal);
-        }
-        if let (Value::Text(old), Value::Text(new)) = (before, after)
-            && let Some(suffix) = new.strip_prefix(old)
-        {
-            change.added = Some(suffix.into());
-            change.is_addition = !old.is_empty();
-        }
-        change
+        self.change(Edit::Replace(before.clone()), after)
     }
 }
 
@@ -184,7 +215,7 @@ fn compare(place: &Place, before: &Value, after: &Value, changes: &mut Vec<Chang
         }
         (Value::Map(old), Value::Map(new)) => compare_maps(place, old, new, changes),
         (Value::List(old), Value::List(new)) => {
-            if old.len() == new.len() && brief(after).len() <= SHORT_LIST {
+            if old.len() == new.len() && Notation::RUST.write(after).len() <= SHORT_LIST {
                 changes.push(place.replacement(before, after));
             } else {
                 compare_lists(place, old, new, changes);
@@ -192,19 +223,6 @@ fn compare(place: &Place, before: &Value, after: &Value, changes: &mut Vec<Chang
         }
         _ => changes.push(place.replacement(before, after)),
     }
-}
-
-/// Whether a struct is a node or client with a few numbers, as a ballot or an id is. It then counts as one value.
-fn is_ballot(value: &Value) -> bool {
-    let Value::Struct(name, fields) = value else { return false };
-    let has_id = fields.iter().any(|(name, value)| {
-        matches!(value, Value::Id("NodeId" | "ClientId", _)) || matches!(*name, "node" | "pid")
-    });
-    // Longer ones are mostly records, whose fields need their names.
-    let most = if name.contains("Ballot") || name.ends_with("Id") { 4 } else { 2 };
-    has_id
-        && (2..=most).contains(&fields.len())
-        && fields.iter().all(|(_, value)| value.as_int().is_some())
 }
 
 fn compare_maps(
@@ -219,11 +237,11 @@ fn compare_maps(
         let place = place.entry(key);
         match gone.remove(&key.to_string()) {
             Some((_, before)) => compare(&place, before, value, changes),
-            None => changes.push(place.change(format!("= {}", place.brief(value)), value)),
+            None => changes.push(place.change(Edit::Insert, value)),
         }
     }
     for (key, value) in gone.into_values() {
-        changes.push(place.entry(key).removal(String::from("removed"), value));
+        changes.push(place.entry(key).change(Edit::Remove, value));
     }
 }
 
@@ -248,11 +266,10 @@ fn compare_lists(place: &Place, old: &[Value], new: &[Value], changes: &mut Vec<
         changes.push(place.replacement(&Value::List(old.to_vec()), &Value::List(new.to_vec())));
     }
     if !gone.is_empty() {
-        changes.push(place.removal(format!("-= {}", place.brief(&gone)), &gone));
+        changes.push(place.change(Edit::RemoveItems, &gone));
     }
     if !added.is_empty() {
-        let change = place.change(format!("+= {}", place.brief(&added)), &added);
-        changes.push(Change { is_addition: true, ..change });
+        changes.push(place.change(Edit::AddItems, &added));
     }
 }
 
@@ -263,87 +280,8 @@ fn without_common_ends<'a, T: PartialEq>(old: &'a [T], new: &'a [T]) -> (&'a [T]
     (&old[..old.len() - end], &new[..new.len() - end])
 }
 
-/// A value in few characters. A long one loses its empty fields and then its end, but not the names of its fields.
-pub(super) fn brief(value: &Value) -> String {
-    let value = readable(value.clone());
-    let whole = compact(&value, true);
-    if whole.len() <= VALUE_WIDTH {
-        return whole;
-    }
-    clipped(&compact(&value, false), VALUE_WIDTH)
-}
-
-/// A message or request with named fields, in the form of a program's: `Prepare key=a ballot=1.n2`. `None` for other data.
-pub(super) fn as_label(value: &Value) -> Option<String> {
-    let Value::Variant(name, content) = readable(value.clone()) else { return None };
-    let Value::Struct(_, fields) = *content else {
-        return Some(format!("{name} {}", as_label(&content)?));
-    };
-    let fields = fields.iter().map(|(name, value)| format!(" {name}={}", compact(value, true)));
-    Some(String::from(name) + &fields.collect::<String>())
-}
-
-fn compact(value: &Value, with_empty: bool) -> String {
-    let inner = |value| compact(value, with_empty);
-    let joined = |parts: &mut dyn Iterator<Item = String>| {
-        parts.take(VALUE_WIDTH).collect::<Vec<_>>().join(" ")
-    };
-    let fields_joined = |parts: &mut dyn Iterator<Item = String>| {
-        let mut parts: Vec<_> = parts.take(VALUE_WIDTH).collect();
-        // A long field must not push the short ones out.
-        parts.sort_by_key(|part| !with_empty && part.len() > VALUE_WIDTH / 2);
-        parts.join(" ")
-    };
-    let field = |name: &str, value| {
-        let text = inner(value);
-        let is_empty = matches!(text.as_str(), "null" | "[]" | "{}" | "()");
-        (with_empty || !is_empty).then(|| format!("{name}={text}"))
-    };
-    match value {
-        Value::Null => String::from("null"),
-        Value::Text(text) if looks_like_no_text(text) => format!("\"{text}\""),
-        Value::List(items) => format!("[{}]", joined(&mut items.iter().map(inner))),
-        Value::Map(entries) => {
-            let mut parts = entries.iter().filter_map(|(key, it)| field(&key_text(key), it));
-            format!("{{{}}}", fields_joined(&mut parts))
-        }
-        Value::Struct(_, fields) if is_ballot(value) => {
-            fields.iter().map(|(_, it)| it.to_string()).collect::<Vec<_>>().join(".")
-        }
-        Value::Struct(_, fields) => {
-            format!(
-                "({})",
-                fields_joined(&mut fields.iter().filter_map(|(name, it)| field(name, it)))
-            )
-        }
-        Value::Variant(name, content) => match **content {
-            Value::Null => String::from(*name),
-            Value::Struct(..) | Value::List(_) if !is_ballot(content) => {
-                format!("{name}{}", inner(content))
-            }
-            _ => format!("{name}({})", inner(content)),
-        },
-        Value::Bool(_) | Value::Int(_) | Value::Text(_) | Value::Id(..) => value.to_string(),
-    }
-}
-
-/// A key has no quotes, because JSON turns all keys into text.
-fn key_text(key: &Value) -> String {
-    match key {
-        Value::Text(text) => text.clone(),
-        Value::Struct(_, fields) if !is_ballot(key) => {
-            fields.iter().map(|(_, value)| key_text(value)).collect::<Vec<_>>().join(" ")
-        }
-        _ => compact(key, true),
-    }
-}
-
 fn is_name(key: &str) -> bool {
     key.len() > 1 && key.chars().all(|letter| letter.is_alphabetic() || letter == '_')
-}
-
-fn looks_like_no_text(text: &str) -> bool {
-    matches!(text, "" | "null" | "true" | "false") || text.parse::<i64>().is_ok()
 }
 
 /// Adds the scalars of `value`. Booleans, nodes and positions in a journal do not tell where data came from.
@@ -352,7 +290,7 @@ pub(super) fn add_scalars(value: &Value, scalars: &mut Scalars) {
     match value {
         Value::Null | Value::Bool(_) | Value::Id("NodeId" | "Position", _) => {}
         Value::Int(_) | Value::Id(..) => scalars.extend([value.to_string()]),
-        Value::Struct(..) if is_ballot(value) => scalars.extend([brief(value)]),
+        Value::Struct(..) if is_ballot(value) => scalars.extend([Notation::RUST.write(value)]),
         Value::Text(text) => {
             let is_node = |word: &str| word.parse::<NodeId>().is_ok();
             scalars.extend(words(text).filter(|word| !is_node(word)).map(String::from));

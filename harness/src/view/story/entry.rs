@@ -1,4 +1,4 @@
-//! What a story says about one event, before it is laid out.
+//! What a story says in one row, before it is laid out.
 
 use orrery_sim::groups::Groups;
 use orrery_sim::step::Arrival;
@@ -8,25 +8,14 @@ use crate::support::text::one_line;
 use crate::view::session::{Row, RowKind};
 
 /// Where the input of an event comes from.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Origin {
-    Peer(NodeId),
+    Peers(Vec<NodeId>),
     Client(ClientId),
     /// The node's start, timer or disk.
     Local,
     /// The text of a fault names its nodes itself.
     Fault,
-}
-
-/// When a row has a part.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Need {
-    /// Always, even if that takes further rows.
-    Essential,
-    /// If it fits. It gets another row if the screen has room.
-    Useful,
-    /// If it fits.
-    Optional,
 }
 
 /// One thing that an event has changed or caused.
@@ -35,12 +24,19 @@ pub(super) struct Part {
     pub text: String,
     /// The text with the old value, for wide screens.
     pub with_old: Option<String>,
-    pub need: Need,
+    /// Whether it only adds to what the row has said, and is not worth another line.
+    pub is_optional: bool,
+    /// The nodes that it is about.
+    pub nodes: Vec<NodeId>,
 }
 
 impl Part {
-    pub(super) fn new(need: Need, text: &str) -> Self {
-        Self { text: one_line(text), with_old: None, need }
+    pub(super) fn new(text: &str) -> Self {
+        Self { text: one_line(text), with_old: None, is_optional: false, nodes: vec![] }
+    }
+
+    pub(super) fn optional_if(self, is_optional: bool) -> Self {
+        Self { is_optional, ..self }
     }
 
     /// Whether it stands in brackets, behind the list of changes.
@@ -49,22 +45,25 @@ impl Part {
     }
 }
 
-/// An event of a story.
+/// A row of a story.
 #[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
-    pub(super) event: u64,
-    /// The sync that shares its row.
-    pub(super) sync: Option<u64>,
+    /// The row has the number and the time of the first.
+    pub(super) events: Vec<u64>,
     pub(super) time: SimTime,
-    pub(super) node: Option<NodeId>,
+    pub(super) nodes: Vec<NodeId>,
     pub(super) origin: Origin,
     pub(super) input: String,
     pub(super) parts: Vec<Part>,
     /// What the node printed, the scenario's narration, and an oracle's doubt, each after its sign.
     pub(super) below: Vec<(char, String)>,
-    /// Whether it keeps its useful parts on a small screen.
-    pub(super) is_central: bool,
+    /// The row that it replies to, if it may join that.
+    pub(super) request: Option<u64>,
+    /// The nodes whose replies have joined it.
+    pub(super) repliers: Vec<NodeId>,
+    /// A sentence about the rest of the run.
+    pub(super) then: Option<String>,
 }
 
 const PRINTED: char = '|';
@@ -83,7 +82,7 @@ impl Entry {
                     Arrival::Down | Arrival::CutOff | Arrival::Clogged => " (not delivered)",
                 };
                 let label = row.payload.as_ref().unwrap_or(&row.title);
-                (Origin::Peer(message.from), format!("{label}{fate}"))
+                (Origin::Peers(vec![message.from]), format!("{label}{fate}"))
             }
             RowKind::Ask { client, .. } => (Origin::Client(*client), row.title.clone()),
             RowKind::Fault { .. } => (Origin::Fault, row.title_with_sides()),
@@ -91,22 +90,22 @@ impl Entry {
             _ => (Origin::Local, row.title.clone()),
         };
         Self {
-            event: row.number,
-            sync: None,
+            events: vec![row.number],
             time: row.time,
-            node: row.node,
+            nodes: Vec::from_iter(row.node),
             origin,
             input: one_line(&input),
             parts: vec![],
             below: vec![],
-            is_central: false,
+            request: None,
+            repliers: vec![],
+            then: None,
         }
     }
 
-    /// Gives the input other words, which a small screen does not shorten.
+    /// Gives the input other words.
     pub fn set_input(&mut self, input: &str) {
         self.input = one_line(input);
-        self.is_central = true;
     }
 
     /// Leaves out the input and its sender.
@@ -117,7 +116,7 @@ impl Entry {
 
     /// Adds something that the event has changed or caused.
     pub fn add_change(&mut self, change: &str) {
-        self.parts.push(Part::new(Need::Essential, change));
+        self.parts.push(Part { nodes: self.nodes.clone(), ..Part::new(change) });
     }
 
     /// Adds a line that the node has printed.
@@ -125,19 +124,39 @@ impl Entry {
         self.below.push((PRINTED, one_line(line)));
     }
 
-    pub(super) const fn peer(&self) -> Option<NodeId> {
-        if let Origin::Peer(peer) = self.origin { Some(peer) } else { None }
+    pub(super) fn peers(&self) -> &[NodeId] {
+        if let Origin::Peers(peers) = &self.origin { peers } else { &[] }
     }
 
-    /// The input after its sender and receiver: `n1 -> n2 Vote`.
+    /// The input after its senders and receivers: `n1 -> n2 n3 Vote`.
     pub(super) fn addressed_input(&self, groups: &Groups) -> String {
         let input = &self.input;
-        match (self.origin, self.node.map(|node| groups.name_of(node))) {
-            (Origin::Fault, _) | (_, None) => input.clone(),
-            (Origin::Peer(from), Some(to)) => format!("{} -> {to} {input}", groups.name_of(from)),
-            (Origin::Client(from), Some(to)) => format!("{from} -> {to} {input}"),
-            (Origin::Local, Some(node)) => format!("{node} {input}").trim_end().into(),
+        let to = names(&self.nodes, groups);
+        match &self.origin {
+            _ if to.is_empty() => input.clone(),
+            Origin::Fault => input.clone(),
+            Origin::Peers(from) => format!("{} -> {to} {input}", names(from, groups)),
+            Origin::Client(from) => format!("{from} -> {to} {input}"),
+            Origin::Local => format!("{to} {input}").trim_end().into(),
         }
+    }
+
+    /// The whole round: `Read key=a: Found value=3`. The replies leave out the fields that the request has shown.
+    pub(super) fn with_replies(&self, replies: &Self, groups: &Groups) -> Self {
+        let shown = fields(&self.input);
+        let mut news = fields(&replies.input);
+        news.retain(|field| !field.contains('=') || !shown.contains(field));
+        let mut round = self.clone();
+        round.input = format!("{}: {}", self.input, news.join(" "));
+        round.repliers = replies.peers().to_vec();
+        if round.repliers != self.nodes {
+            round.input = format!("{} (from {})", round.input, names(&round.repliers, groups));
+        }
+        round
+            .parts
+            .extend(replies.parts.iter().filter(|it| !it.is_optional || !it.is_remark()).cloned());
+        round.below.extend(replies.below.iter().cloned());
+        round
     }
 
     /// Calls the nodes of groups by their names, except in what a node has printed.
@@ -158,7 +177,27 @@ impl Entry {
 
     /// Whether it mentions a time or a duration.
     pub(crate) fn mentions_time(&self) -> bool {
-        let mut parts = self.parts.iter().filter(|part| part.need < Need::Optional);
+        let mut parts = self.parts.iter().filter(|part| !part.is_optional);
         parts.any(|part| super::mentions_time(&part.text))
     }
+}
+
+pub(super) fn names(nodes: &[NodeId], groups: &Groups) -> String {
+    nodes.iter().map(|node| groups.name_of(*node)).collect::<Vec<_>>().join(" ")
+}
+
+/// Splits a label at the spaces outside of brackets and quotes.
+fn fields(label: &str) -> Vec<&str> {
+    let mut depth = 0;
+    let mut is_quoted = false;
+    let is_gap = |letter| {
+        match letter {
+            '"' => is_quoted = !is_quoted,
+            '(' | '[' | '{' => depth += 1,
+            ')' | ']' | '}' => depth -= 1,
+            _ => {}
+        }
+        letter == ' ' && depth == 0 && !is_quoted
+    };
+    label.split(is_gap).collect()
 }

@@ -8,7 +8,7 @@ use orrery_sim::journal::Change as Write;
 use orrery_sim::plan::{ActionKind, MessageAddress};
 use orrery_sim::predicate::EventKind;
 use orrery_sim::step::{self, ActionOutcome, Step};
-use orrery_sim::{NodeId, OperationId, Protocol, SimTime, Value};
+use orrery_sim::{Digest, NodeId, OperationId, Protocol, SimTime, Value};
 
 use super::changes::{Change, Scalars, add_scalars};
 
@@ -71,6 +71,8 @@ pub(super) struct Event {
     pub sender: Option<u64>,
     /// Whether a later message of its link, or a later attempt, came first.
     pub is_overtaken: bool,
+    /// Whether its message answers a request of its node.
+    pub is_reply: bool,
     pub duplicate_of: Option<u64>,
     /// The message that a fault has hit.
     pub target: Option<MessageAddress>,
@@ -79,6 +81,10 @@ pub(super) struct Event {
     /// Those of its input, its changes and its output.
     pub scalars: Scalars,
 
+    /// The digests of its input and of the messages that it sent.
+    pub exchange: Vec<u128>,
+    /// The number of its [`Shape`].
+    pub shape: usize,
     pub changes: Vec<Change>,
     pub has_new_role: bool,
     /// Whether its node leads afterwards.
@@ -88,6 +94,7 @@ pub(super) struct Event {
     pub writes: Vec<Write<<AnyProtocol as Protocol>::Record>>,
     pub durability: Durability,
     pub sent: Vec<Sent>,
+    pub timers: Vec<&'static str>,
     /// The operations that it has ended.
     pub answers: Vec<OperationId>,
     pub has_redirected: bool,
@@ -151,6 +158,7 @@ impl Event {
             has_notes: !step.notes.is_empty(),
             ..Self::default()
         };
+        event.exchange.extend(Digest::of(&(&data, kind, event.request())).map(|it| it.bits()));
         add_scalars(&data, &mut event.scalars);
         if let Some(operation) = event.request() {
             event.scalars.insert(operation.to_string());
@@ -182,6 +190,32 @@ impl Event {
         if let Input::Request { operation, .. } = self.input { Some(operation) } else { None }
     }
 
+    /// The operations that it has begun or ended.
+    pub(super) fn operations(&self) -> impl Iterator<Item = OperationId> {
+        self.answers.iter().copied().chain(self.request())
+    }
+
+    pub(super) const fn is_late_request(&self) -> bool {
+        self.request().is_some() && self.is_overtaken
+    }
+
+    /// Whether it is a packet with bytes of a program.
+    pub(super) fn has_payload(&self) -> bool {
+        self.peer().is_some() && self.is_handled && super::traced::has_payload(self.kind)
+    }
+
+    /// Whether a row for it would say anything.
+    pub(super) const fn is_telling(&self) -> bool {
+        match self.input {
+            Input::Implied => false,
+            _ if self.has_printed || self.has_crash_inside => true,
+            Input::Start => !self.sent.is_empty(),
+            Input::Sync | Input::Connection => !self.is_silent() || !self.sent.is_empty(),
+            Input::Message { .. } | Input::Timer => self.is_handled,
+            Input::Fault(_) | Input::Request { .. } | Input::GiveUp(_) => true,
+        }
+    }
+
     /// The sender of its message.
     pub(super) const fn peer(&self) -> Option<NodeId> {
         if let Input::Message { from } = self.input { Some(from) } else { None }
@@ -203,6 +237,12 @@ impl Event {
 
     pub(super) const fn is_silent(&self) -> bool {
         !self.has_effect() && !self.has_notes && !self.has_printed
+    }
+
+    /// Whether it changes nothing but times, such as that of the last heartbeat.
+    pub(super) fn is_routine(&self) -> bool {
+        let has_output = self.is_milestone() || self.has_notes || self.has_printed;
+        !has_output && self.writes.is_empty() && self.changes.iter().all(Change::is_time)
     }
 
     /// Whether it gave a client a result, or its node a new role or epoch.
@@ -241,7 +281,7 @@ fn input_of(action: &ActionOutcome) -> Input {
     match (action.kind(), EventKind::of_word(action.word)) {
         (Some(Deliver | Duplicate | Fire | Moment | Request | Reseed), _) => Input::Implied,
         (_, Some(EventKind::Connected | EventKind::Disconnected)) => Input::Connection,
-        (Some(ActionKind::Resume), _) if !action.changed => Input::Implied,
+        (Some(ActionKind::Resume | ActionKind::Release), _) if !action.changed => Input::Implied,
         _ if !action.changed && action.detail.is_empty() => Input::Implied,
         (kind, _) => Input::Fault(kind),
     }

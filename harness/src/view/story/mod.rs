@@ -1,29 +1,24 @@
 //! Tells the events that led to a failure.
 //!
-//! `trace` records what each event changed. `slice` follows that data from the failure, and `select` chooses the nearest events.
-//! `scenes` describes these, `wording` makes an entry of each, and `table` lays them out.
-//!
-//! 1. The story starts from the failing event, from the events, nodes and values that the facts name, and from the last
-//!    faults.
-//! 2. From each event it goes back to the sender of its message, and to the events that last changed the same fields or
-//!    stored the same values.
-//! 3. It follows an unanswered request forwards to where it ends. For a missed goal, it adds the last round of what still
-//!    repeats.
-//! 4. It keeps about 16 of the nearest events, or fewer if they then fit a screen of 80 by 24. Repeated rounds, syncs and
-//!    requests for other keys count as further away.
+//! 1. `trace` records what each event changed.
+//! 2. `select` takes all events of a shrunk run. Of a long run, it takes those that `slice` finds by following the data back from the
+//!    failure. Of a missed goal, it takes the way into the stuck state and one round of what repeats (`stall`).
+//! 3. `scenes` describes these events, and `rounds` decides which of them share a row.
+//! 4. `wording` makes an entry of each row, and `table` lays them out.
 
 mod cells;
 mod changes;
 mod entry;
 mod event;
 mod highlights;
-mod notation;
 mod outline;
 mod relevance;
+mod rounds;
 mod scenes;
 mod select;
 mod setting;
 mod slice;
+mod stall;
 mod suspect;
 pub(crate) mod table;
 mod trace;
@@ -44,11 +39,11 @@ use crate::view::figure::{Figure, NodeFigure};
 use crate::view::session::{EffectKind::Answer, Row};
 
 #[doc(hidden)]
+pub use crate::run::notation::{Notation, key_text};
+#[doc(hidden)]
 pub use entry::Entry;
 use event::Input;
 pub use highlights::Highlights;
-#[doc(hidden)]
-pub use notation::Notation;
 pub(crate) use outline::Outline;
 use relevance::Relevance;
 use select::Selection;
@@ -59,6 +54,25 @@ use wording::Writer;
 
 /// A trace keeps all events in memory. A longer run gets an [`Outline`].
 pub(crate) const LONGEST_TRACE: u64 = 100_000;
+
+/// States are compared in so many events at each end of a run, and of a shrunk one.
+const COMPARED: u64 = 2_000;
+const COMPARED_IF_SHRUNK: u64 = 10_000;
+
+/// What decides how a run is told.
+#[derive(Clone, Copy)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
+struct Kind {
+    /// Its plan lists its faults and requests, so each of them is there for a reason.
+    is_shrunk: bool,
+    is_episode: bool,
+    is_stall: bool,
+    is_narrated: bool,
+    /// A program on a simulated kernel also fails by an error, an exit or a refused call.
+    has_kernel: bool,
+    /// The notes and the state of a traced program are only its output.
+    is_traced: bool,
+}
 
 /// What a story has besides the causes of its failure.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -76,27 +90,33 @@ pub(crate) struct Story {
     pub entries: Vec<Entry>,
     /// The number of all events up to the failure.
     pub events: u64,
+    /// A sentence about the faults and changes that have no row.
+    pub left_out: Option<String>,
     /// The nodes at the failure. A [`Figure`] could not leave its thread.
     nodes: Vec<NodeFigure>,
 }
 
 impl Story {
     pub(crate) fn new(entries: Vec<Entry>, events: u64, figure: Figure) -> Self {
-        Self { entries, events, nodes: figure.nodes.into_iter().map(Rc::unwrap_or_clone).collect() }
+        Self {
+            entries,
+            events,
+            left_out: None,
+            nodes: figure.nodes.into_iter().map(Rc::unwrap_or_clone).collect(),
+        }
     }
 
     pub(crate) fn figure(&self) -> Figure {
         Figure { nodes: self.nodes.iter().cloned().map(Rc::new).collect() }
     }
 
-    /// Repeats the run of `case`, whose report is `report`. Distant events are left out if the others then `fit`.
+    /// Repeats the run of `case`, whose report is `report`.
     pub(crate) fn of(
         definition: &dyn Definition,
         case: &Case,
         report: &Report,
         extras: Extras,
         notation: Option<Notation>,
-        fits: &dyn Fn(&[Entry]) -> bool,
     ) -> Result<Self, CaseError> {
         let start = || {
             let mut runner = Runner::new(definition, case, &RunOptions::default())?;
@@ -110,51 +130,47 @@ impl Story {
             _ => suspect::first(start()?, last),
         };
         let suspected = suspect.as_ref().map(|(event, _)| *event);
-        let trace = Trace::of(&mut start()?, last, notation);
-        let slice = Slice::of(&trace, failure, evidence(&trace, failure, suspected));
-        let is_episode = case.is_episode();
-        let is_narrated = extras == Extras::Narration;
-        let is_traced = definition.node_kind().has_printed_state();
-        let mut selection = if is_traced {
-            Selection::of_traced_programs(&trace, &slice, is_narrated)
-        } else {
-            Selection::new(&trace, &slice, is_episode, is_narrated)
+        let lists_requests = case.clients.workload.is_none() || !case.plan.places.is_empty();
+        let kind = Kind {
+            is_shrunk: case.is_episode() || case.swarm.is_none() && lists_requests,
+            is_episode: case.is_episode(),
+            is_stall: failure.is_some_and(Failure::is_goal),
+            is_narrated: extras == Extras::Narration,
+            has_kernel: definition.node_kind().has_kernel(),
+            is_traced: definition.node_kind().has_printed_state(),
         };
-        let has_kernel = definition.node_kind().has_kernel();
-        if has_kernel && !is_traced {
-            selection.add_writes_before_crashes();
-            selection.add_inputs_of_writes();
-        }
+        let compared = if kind.is_shrunk { COMPARED_IF_SHRUNK } else { COMPARED };
+        let trace = Trace::of(&mut start()?, last, compared);
+        let slice = Slice::of(&trace, failure, evidence(&trace, failure, suspected));
+        let selection = Selection::new(&trace, &slice, kind);
         let relevance = Relevance::new(&trace, &slice);
 
         let mut runner = start()?;
-        let scenes = scenes::of(&mut runner, &trace, &selection.shown);
-        let entries_of = |selection: &Selection<'_>| {
-            let writer = Writer {
-                trace: &trace,
-                selection,
-                relevance: &relevance,
-                words: scenes::words(runner.world(), notation),
-                is_episode,
-                is_narrated,
-                has_kernel,
-                is_traced,
-                suspect: suspect.as_ref(),
-            };
-            writer.entries(&scenes)
+        let notation = notation.unwrap_or_else(|| runner.definition().notation());
+        let scenes = scenes::of(&mut runner, &trace, &selection.shown, notation);
+        let writer = Writer {
+            trace: &trace,
+            selection: &selection,
+            relevance: &relevance,
+            words: notation.words(runner.world()),
+            notation,
+            kind,
+            cited: &slice.evidence,
+            suspect: suspect.as_ref(),
         };
-        let whole = entries_of(&selection);
-        let shorter = std::iter::from_fn(|| selection.shorten().then(|| entries_of(&selection)));
-        // A story that needs a second screen anyway keeps all its events.
-        let entries =
-            [whole.clone()].into_iter().chain(shorter).find(|it| fits(it)).unwrap_or(whole);
-        Ok(Self::new(entries, trace.last(), scenes::figure(runner.world(), &relevance, notation)))
+        let figure = scenes::figure(runner.world(), &relevance, notation);
+        let story = Self::new(writer.entries(&scenes), trace.last(), figure);
+        Ok(Self { left_out: selection.left_out(kind), ..story })
     }
 
     /// The event in whose row `event` is shown.
     pub(crate) fn row_of(&self, event: u64) -> Option<u64> {
-        let mut entries = self.entries.iter();
-        entries.find(|it| it.event == event || it.sync == Some(event)).map(|entry| entry.event)
+        self.entries.iter().find(|it| it.events.contains(&event)).map(|entry| entry.events[0])
+    }
+
+    /// The number of events in its rows.
+    pub(crate) fn shown(&self) -> usize {
+        self.entries.iter().map(|entry| entry.events.len()).sum()
     }
 }
 

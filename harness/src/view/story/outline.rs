@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, VecDeque};
 
 use super::highlights::is_told;
-use super::select::EVENTS;
+use super::select::NEAREST;
 use super::{Entry, Story, consequences, last_event};
 use crate::run::report::{Failure, Report};
 use crate::view::figure::Figure;
@@ -40,7 +40,7 @@ impl Outline {
         } else {
             self.recent.push_back(entry);
         }
-        if self.of_cited.len() + self.recent.len() > EVENTS {
+        if self.of_cited.len() + self.recent.len() > NEAREST {
             self.recent.pop_front();
         }
     }
@@ -48,7 +48,8 @@ impl Outline {
     pub(crate) fn finish(self, figure: Figure) -> Story {
         let mut entries = self.of_cited;
         entries.extend(self.recent);
-        entries.sort_by_key(|entry| entry.event);
-        Story::new(entries, self.last, figure)
+        entries.sort_by_key(|entry| entry.events[0]);
+        let left_out = "Left out: all but the cited events, and the last faults and elections.";
+        Story { left_out: Some(left_out.into()), ..Story::new(entries, self.last, figure) }
     }
 }

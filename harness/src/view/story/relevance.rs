@@ -27,6 +27,8 @@ pub(super) struct Relevance<'a> {
     cited_fields: BTreeSet<&'a str>,
     /// How often each field changes in the run.
     frequencies: BTreeMap<&'a str, usize>,
+    /// Whether some changes are unknown.
+    is_partial: bool,
 }
 
 impl<'a> Relevance<'a> {
@@ -37,7 +39,12 @@ impl<'a> Relevance<'a> {
         }
         let cited = slice.evidence.iter().flat_map(|number| &trace.event(*number).changes);
         let cited_fields = cited.map(|change| change.field.as_str()).collect();
-        Self { named: &slice.named, cited_fields, frequencies }
+        Self {
+            named: &slice.named,
+            cited_fields,
+            frequencies,
+            is_partial: trace.uncompared.is_some(),
+        }
     }
 
     pub(super) fn tie(&self, change: &Change) -> Tie {
@@ -71,7 +78,7 @@ impl<'a> Relevance<'a> {
         let mut order = BTreeMap::new();
         for change in changes {
             let is_repeated = !fields.insert(&change.field);
-            let frequency = self.frequencies[change.field.as_str()];
+            let frequency = self.frequencies.get(change.field.as_str());
             let rank = (is_repeated, change.kind, self.tie(change), frequency);
             order.entry(&change.path).or_insert(rank);
         }
@@ -80,16 +87,17 @@ impl<'a> Relevance<'a> {
         sorted
     }
 
-    /// The rank of a column in a default figure. A field that never changes comes last.
+    /// The rank of a column in a default figure. A field that never changes is bookkeeping.
     pub(super) fn of_column(&self, name: &str) -> Tie {
         let is_inside = |field: &&str| {
-            field.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+            field.is_empty()
+                || field.split('.').zip(name.split('.')).all(|(one, other)| one == other)
         };
         if self.is_named(name) || name == "epoch" {
             Tie::Named
         } else if self.cited_fields.iter().any(is_inside) {
             Tie::Involved
-        } else if self.frequencies.keys().any(is_inside) {
+        } else if self.is_partial || self.frequencies.keys().any(is_inside) {
             Tie::Other
         } else {
             Tie::Bookkeeping

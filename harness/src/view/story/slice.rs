@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use orrery_sim::plan::ActionKind;
 use orrery_sim::{NodeId, OperationId};
 
 use super::changes::{Change, Scalars, words};
@@ -33,7 +34,10 @@ const WAITING: usize = 2;
 const HOPS: u32 = 8;
 /// So many of the last events that printed something are near the failure.
 const PRINTING: usize = 4;
-const FEW_OPERATIONS: usize = 3;
+/// So many of the first faults after the cited data has reached a node are shown: a crash, and its restart.
+const FIRST_FAULTS: usize = 2;
+/// A shorter word of a request may stand in any message.
+const VALUE_LENGTH: usize = 3;
 
 /// Events, each with the length of the link to it.
 type Links = Vec<(u64, u32)>;
@@ -42,69 +46,108 @@ type Links = Vec<(u64, u32)>;
 pub(super) struct Slice {
     /// The events that show the failure.
     pub evidence: BTreeSet<u64>,
-    /// What happens in place of a missed goal. These events matter because they repeat and change nothing.
-    pub stall: BTreeSet<u64>,
+    /// The way of a request that got no result. These events matter although they change nothing.
+    pub unanswered: BTreeSet<u64>,
     pub distances: BTreeMap<u64, u32>,
     /// The nodes, fields and values that the failure names.
     pub named: Scalars,
-    /// A write that a node has applied twice.
-    pub doubled: Option<Doubled>,
-}
-
-/// Two events that have added the same to one part of a node.
-pub(super) struct Doubled {
-    pub path: String,
-    pub events: [u64; 2],
+    /// The operations on other keys than those of the evidence.
+    pub on_other_keys: BTreeSet<OperationId>,
 }
 
 impl Slice {
-    pub(super) fn of(
-        trace: &Trace,
-        failure: Option<&Failure>,
-        mut evidence: BTreeSet<u64>,
-    ) -> Self {
-        let mut starts = vec![];
-        let mut unanswered = waiting(trace);
-        if failure.is_some_and(Failure::is_goal) {
-            starts.extend(last_round(trace));
-        } else {
-            let cited: Vec<_> =
-                evidence.iter().filter_map(|it| trace.event(*it).request()).collect();
-            unanswered.retain(|operation| cited.contains(operation));
+    pub(super) fn of(trace: &Trace, failure: Option<&Failure>, evidence: BTreeSet<u64>) -> Self {
+        let mut waiting = waiting(trace);
+        if !failure.is_some_and(Failure::is_goal) {
+            waiting.retain(|id| evidence.iter().any(|it| trace.event(*it).request() == Some(*id)));
         }
-        for operation in unanswered.into_iter().take(WAITING) {
-            starts.extend(forwards(trace, operation));
-        }
-        let stall = starts.iter().map(|(event, _)| *event).collect();
-
-        let doubled = failure.filter(|it| it.is_of_history()).and_then(|it| doubled(trace, it));
-        evidence.extend(doubled.iter().flat_map(|doubled| doubled.events));
+        let mut starts: Links =
+            waiting.into_iter().take(WAITING).flat_map(|it| forwards(trace, it)).collect();
+        let unanswered = starts.iter().map(|(event, _)| *event).collect();
         starts.extend(evidence.iter().map(|event| (*event, 0)));
         let named = failure.map(named).unwrap_or_default();
         starts.extend(final_states(trace, &named));
         let printing = trace.events.iter().rev().filter(|event| event.has_printed);
         starts.extend(printing.take(PRINTING).map(|event| (event.number, DIRECT)));
 
-        // A wrong history of a few operations needs them all.
-        let is_first_attempt = |it: &&Event| matches!(it.input, Input::Request { attempt: 1, .. });
-        let invocations = trace.events.iter().filter(is_first_attempt);
-        if failure.is_some_and(Failure::is_of_history)
-            && invocations.clone().count() <= FEW_OPERATIONS
-        {
-            starts.extend(invocations.map(|event| (event.number, 0)));
-        }
-
-        // Shrinking has kept only the faults and operations that the failure needs.
         for event in &trace.events {
+            let is_new_request = matches!(event.input, Input::Request { attempt: 1, .. });
             if event.is_fault() {
                 starts.push((event.number, SAME_DATA));
-            } else if is_first_attempt(&event) || event.is_overtaken || event.duplicate_of.is_some()
-            {
+            } else if is_new_request || event.is_overtaken || event.duplicate_of.is_some() {
                 starts.push((event.number, OTHER_DATA));
             }
         }
-        Self { evidence, stall, distances: distances(trace, starts), named, doubled }
+        let on_other_keys = on_other_keys(trace, &evidence);
+        Self { evidence, unanswered, distances: distances(trace, starts), named, on_other_keys }
     }
+
+    /// Those of the `faults` that have touched the data of the cited events.
+    pub(super) fn touching(&self, trace: &Trace, faults: &[&Event]) -> BTreeSet<u64> {
+        let mut carriers = self.evidence.clone();
+        for event in of_cited_operations(trace, &self.evidence) {
+            carriers.insert(event.number);
+            carriers.extend(with_value_of(trace, event).map(|it| it.number));
+        }
+        // A fault of the network has no node, and concerns the data from the start.
+        let mut reached: BTreeMap<_, _> =
+            carriers.first().map(|it| (None, *it)).into_iter().collect();
+        for number in &carriers {
+            reached.entry(trace.event(*number).node).or_insert(*number);
+        }
+        let mut touching: Vec<&Event> = vec![];
+        for (node, since) in reached {
+            let own = faults.iter().copied().filter(|fault| fault.node == node);
+            if node.is_none() {
+                touching.extend(own.clone().rfind(|fault| fault.number < since));
+            }
+            let later = own.filter(|fault| fault.number >= since);
+            touching.extend(later.clone().take(FIRST_FAULTS));
+            // The data may survive some faults, and go with a later one.
+            let destroys = |fault: &&Event| {
+                carriers.contains(&fault.number)
+                    || fault.input == Input::Fault(Some(ActionKind::Wipe))
+                    || fault.losses.iter().any(|(writer, _)| carriers.contains(writer))
+            };
+            touching.extend(later.clone().filter(destroys).take(FIRST_FAULTS));
+            touching.extend(
+                later.clone().find(|it| it.is_crash() && !it.is_handled && !it.is_announced),
+            );
+        }
+        touching.iter().map(|fault| fault.number).collect()
+    }
+}
+
+/// The requests and the responses of the operations that the evidence is about.
+pub(super) fn of_cited_operations<'a>(
+    trace: &'a Trace,
+    evidence: &BTreeSet<u64>,
+) -> Vec<&'a Event> {
+    let cited: BTreeSet<_> = evidence.iter().flat_map(|it| trace.event(*it).operations()).collect();
+    trace.events.iter().filter(|event| event.operations().any(|it| cited.contains(&it))).collect()
+}
+
+/// The later events that send, receive or change a value which `origin` is the first to have.
+pub(super) fn with_value_of<'a>(
+    trace: &'a Trace,
+    origin: &Event,
+) -> impl Iterator<Item = &'a Event> {
+    let mut values = origin.scalars.clone();
+    values.retain(|value| value.len() >= VALUE_LENGTH && value.contains(char::is_numeric));
+    for earlier in &trace.events[..origin.number as usize - 1] {
+        values.retain(|value| !earlier.scalars.contains(value));
+    }
+    trace.after(origin.number).iter().filter(move |event| !event.scalars.is_disjoint(&values))
+}
+
+fn on_other_keys(trace: &Trace, evidence: &BTreeSet<u64>) -> BTreeSet<OperationId> {
+    let requests = trace.events.iter().filter_map(|it| it.request().zip(it.key.as_ref()));
+    let mut keys: BTreeMap<OperationId, &String> = requests.collect();
+    let answered = evidence.iter().flat_map(|number| &trace.event(*number).answers);
+    let wanted: BTreeSet<_> =
+        answered.filter_map(|operation| keys.get(operation).copied()).collect();
+    keys.retain(|_, key| !wanted.is_empty() && !wanted.contains(key));
+    keys.into_keys().collect()
 }
 
 /// Dijkstra's algorithm.
@@ -129,26 +172,6 @@ fn named(failure: &Failure) -> Scalars {
     let facts = failure.central_facts().chain([&failure.rule]);
     let texts: Vec<_> = facts.map(|fact| Citations::split(fact).0).collect();
     texts.iter().flat_map(|text| words(text)).map(String::from).collect()
-}
-
-/// The last value that a node has added twice to one part, and that a fact has twice.
-fn doubled(trace: &Trace, failure: &Failure) -> Option<Doubled> {
-    let mut firsts = BTreeMap::new();
-    let mut found = None;
-    for event in trace.events.iter().filter(|event| !event.is_fault()) {
-        for change in &event.changes {
-            let Some(added) = change.added.as_ref().filter(|added| !added.is_empty()) else {
-                continue;
-            };
-            if let Some(first) = firsts.insert((event.node, &change.path, added), event.number)
-                && change.is_addition
-                && failure.plain_facts().iter().any(|fact| fact.matches(added).count() > 1)
-            {
-                found = Some(Doubled { path: change.path.clone(), events: [first, event.number] });
-            }
-        }
-    }
-    found
 }
 
 /// The events behind the last states of the nodes. The nodes, fields and values that the failure names are nearest.
@@ -210,7 +233,7 @@ fn writers(
                 // A collection consists of all that was added to it, so one addition does not hide those before it.
                 let count = additions.entry(path).or_insert(0);
                 *count += 1;
-                if !is_involved || !change.is_addition || *count == ADDITIONS {
+                if !is_involved || !change.is_addition() || *count == ADDITIONS {
                     paths.insert(path);
                 }
             }
@@ -240,15 +263,6 @@ fn writers(
     let rare = stores.into_values().filter(|events| events.len() <= RARE);
     links.extend(rare.flatten().map(|event| (event, SAME_DATA)));
     links
-}
-
-/// The last input of each kind at each node, since the last fault.
-fn last_round(trace: &Trace) -> Links {
-    let calm = trace.events.iter().rev().take_while(|event| !event.is_fault());
-    let mut seen = BTreeSet::new();
-    let inputs = calm.filter(|event| event.is_handled && event.input != Input::Sync);
-    let last = inputs.filter(|event| seen.insert((event.node, event.kind)));
-    last.map(|event| (event.number, SAME_DATA + DIRECT)).collect()
 }
 
 /// The operations that got no result.

@@ -1,4 +1,4 @@
-//! Lays out the events of a story: a margin with the arrow between the nodes, the input, and what changed.
+//! Lays out the rows of a story: a margin with the arrows between the nodes, the input, and what changed. All changes start in one column.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,96 +6,144 @@ use orrery_sim::NodeId;
 use orrery_sim::groups::Groups;
 use unicode_width::UnicodeWidthStr;
 
-use super::entry::{Entry, NARRATION, Need, Origin};
-use crate::support::wrap::{ELLIPSIS, clipped, hanging, padded, split};
+use super::entry::{Entry, NARRATION, Origin, names};
+use crate::support::wrap::{clipped, hanging, indented, padded};
 
 /// The spaces between two columns.
 const GAP: usize = 2;
-/// The lanes may take this part of the width. With more nodes, rows name them.
-const LANES_SHARE: usize = 3;
-/// The further rows of an event are indented by so much if they do not fit below their column.
-const INDENT: usize = 4;
+/// Lanes that take more columns are drawn only if they add no row.
+const NARROW_LANES: usize = 15;
+/// An input reads well in more than two lines only if they have so many columns.
+const WIDE_COLUMN: usize = 24;
+/// The most columns of an input, and of a printed line.
+const LONGEST_INPUT: usize = 320;
+const LONGEST_PRINTED: usize = 150;
+
+/// What a piece of a counterexample is, so that a terminal can colour it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Ink {
+    /// A message, timer or request.
+    Input,
+    /// A crash, a partition or another fault.
+    Fault,
+    /// The letter and the changes of an event that a fact cites.
+    Cited,
+    /// A heading, or the number of an event.
+    Faint,
+}
 
 /// How a table is drawn.
 #[derive(Clone, Copy)]
 #[expect(clippy::struct_excessive_bools, reason = "these choices are independent")]
 pub(crate) struct Format<'a> {
     pub width: usize,
-    /// Whether each node has a lane. Otherwise an input begins with `n1 -> n2`.
+    /// Whether each node may have a lane. Otherwise an input begins with `n1 -> n2`.
     pub has_lanes: bool,
     pub has_times: bool,
     pub has_old_values: bool,
-    /// Whether only the central events get further rows for their useful parts.
-    pub is_terse: bool,
+    /// Whether a long input wraps beside its changes. Otherwise it stands above them, where a search finds it whole.
+    pub wraps_inputs: bool,
     /// The letters of the events that facts cite.
     pub marks: &'a BTreeMap<u64, char>,
     pub groups: &'a Groups,
+    pub paint: &'a dyn Fn(Ink, &str) -> String,
 }
 
-/// The rows of `entries`, below the headings of the columns.
+/// The input and the changes in each line of a row.
+type Lines = Vec<[String; 2]>;
+
+/// The lines of `entries`, below the headings of the columns.
 pub(crate) fn rows(entries: &[Entry], format: Format<'_>) -> Vec<String> {
     let Some(last) = entries.last() else { return vec![] };
-    let table = Table::new(entries, last, format);
-    let room = table.room();
-    // The best column gives the fewest rows, and then leaves out and misaligns the least.
-    let layouts = (room / 5..=room * 3 / 5).map(|column| {
-        let texts: Vec<_> = entries.iter().map(|entry| table.text(entry, column)).collect();
-        (column, texts)
-    });
-    let best = layouts.min_by_key(|(_, texts)| {
-        let rows: usize = texts.iter().map(|text| text.rows.len()).sum();
-        3 * rows + texts.iter().map(|text| text.flaws).sum::<usize>()
-    });
-    let (column, texts) = best.unwrap_or_default();
-
-    let mut rows = Vec::from_iter(table.headings(column));
-    for (entry, text) in entries.iter().zip(texts) {
-        let mut margin = table.margin(entry);
-        for row in text.rows.into_iter().chain(table.below(entry)) {
-            rows.push(format!("{margin}{row}").trim_end().into());
-            margin = " ".repeat(table.stamp_width()) + &table.lanes(None);
-        }
+    let nodes = entries.iter().flat_map(|entry| entry.nodes.iter().chain(entry.peers()));
+    let nodes = Vec::from_iter(nodes.copied().collect::<BTreeSet<_>>());
+    let widths = nodes.iter().map(|node| format.groups.name_of(*node).len().max(2) + 1);
+    let plain = Table {
+        format,
+        lanes: &[],
+        pitch: widths.max().unwrap_or(0),
+        time_width: if format.has_times { time(last).len() + 1 } else { 0 },
+        number_width: last.events[0].to_string().len() + 1,
+        column: 0,
+    };
+    let lanes_width = nodes.len() * plain.pitch;
+    if !format.has_lanes || lanes_width > format.width / 3 {
+        return plain.draw(entries);
     }
-    rows
+    let with_lanes = Table { lanes: &nodes, ..plain }.draw(entries);
+    if lanes_width <= NARROW_LANES {
+        return with_lanes;
+    }
+    let without = plain.draw(entries);
+    // The lanes have a row of headings.
+    if with_lanes.len() <= without.len() + 1 { with_lanes } else { without }
 }
 
+#[derive(Clone, Copy)]
 struct Table<'a> {
     format: Format<'a>,
-    /// The nodes with a lane; none if the table has no lanes.
-    nodes: Vec<NodeId>,
+    lanes: &'a [NodeId],
     /// The columns from one lane to the next.
     pitch: usize,
     time_width: usize,
     number_width: usize,
+    /// Where the changes start, counted from the input.
+    column: usize,
 }
 
-/// The input and the changes of one event.
-#[derive(Default)]
-struct Text {
-    rows: Vec<String>,
-    /// The useful parts that are left out, and the rows that do not keep the column.
-    flaws: usize,
-}
+impl Table<'_> {
+    /// The best column gives the fewest lines, and then has the most inputs beside their changes.
+    fn draw(mut self, entries: &[Entry]) -> Vec<String> {
+        let cost = |column: &usize| -> usize {
+            let rows = Table { column: *column, ..self }.arranged(entries);
+            let is_long = |entry: &Entry| self.input(entry).width() + GAP > *column;
+            rows.iter().map(|(entry, lines)| 2 * lines.len() + usize::from(is_long(entry))).sum()
+        };
+        self.column = (self.room() / 4..=self.room() * 3 / 5).min_by_key(cost).unwrap_or(0);
 
-impl<'a> Table<'a> {
-    fn new(entries: &[Entry], last: &Entry, format: Format<'a>) -> Self {
-        let mut nodes: BTreeSet<_> =
-            entries.iter().flat_map(|entry| [entry.node, entry.peer()]).flatten().collect();
-        let pitch = nodes
-            .iter()
-            .map(|node| format.groups.name_of(*node).len().max(2) + 1)
-            .max()
-            .unwrap_or(0);
-        if !format.has_lanes || nodes.len() * pitch > format.width / LANES_SHARE {
-            nodes.clear();
+        let paint = self.format.paint;
+        let indent = " ".repeat(self.stamp_width());
+        let blank = format!("{indent}{}", self.arrows(None));
+        let mut rows = Vec::from_iter(self.headings().map(|text| paint(Ink::Faint, &text)));
+        for (entry, lines) in self.arranged(entries) {
+            let mark = self.format.marks.get(&entry.events[0]);
+            let ink = if entry.origin == Origin::Fault { Ink::Fault } else { Ink::Input };
+            let mut margin = self.stamp(&entry, mark) + &self.arrows(Some(&entry));
+            for [input, change] in lines {
+                let gap = " ".repeat(self.column.saturating_sub(input.width()));
+                let change = if mark.is_some() { paint(Ink::Cited, &change) } else { change };
+                rows.push(format!("{margin}{}{gap}{change}", paint(ink, &input)).trim_end().into());
+                margin.clone_from(&blank);
+            }
+            for (sign, text) in &entry.below {
+                let limit = if *sign == NARRATION { usize::MAX } else { LONGEST_PRINTED };
+                let lines = hanging(&format!("  {sign} "), &clipped(text, limit), self.room());
+                rows.extend(lines.iter().map(|line| format!("{blank}{line}")));
+            }
+            rows.extend(entry.then.iter().flat_map(|text| hanging("", text, self.format.width)));
         }
-        Self {
-            format,
-            nodes: Vec::from_iter(nodes),
-            pitch,
-            time_width: if format.has_times { time(last).len() + 1 } else { 0 },
-            number_width: last.event.to_string().len() + 1,
+        rows
+    }
+
+    /// The rows with their lines. Replies join their request, unless that takes more lines. A single one joins only to save a line.
+    fn arranged(&self, entries: &[Entry]) -> Vec<(Entry, Lines)> {
+        let mut rows: Vec<(Entry, Lines)> = vec![];
+        for entry in entries {
+            let lines = self.lines(entry);
+            if let Some(row) = rows.iter_mut().rfind(|(it, _)| entry.request == Some(it.events[0]))
+            {
+                let round = row.0.with_replies(entry, self.format.groups);
+                let joined = self.lines(&round);
+                let apart = row.1.len() + lines.len();
+                if joined.len() < apart || joined.len() == apart && round.nodes.len() > 1 {
+                    *row = (round, joined);
+                    continue;
+                }
+            }
+            rows.push((entry.clone(), lines));
         }
+        rows
     }
 
     /// The columns of the mark, the time and the number.
@@ -105,49 +153,57 @@ impl<'a> Table<'a> {
 
     /// The columns that are left for text.
     const fn room(&self) -> usize {
-        self.format.width.saturating_sub(self.stamp_width() + self.nodes.len() * self.pitch)
+        self.format.width.saturating_sub(self.stamp_width() + self.lanes.len() * self.pitch)
     }
 
-    fn headings(&self, column: usize) -> Option<String> {
-        if self.nodes.is_empty() {
+    fn headings(&self) -> Option<String> {
+        if self.lanes.is_empty() {
             return None;
         }
         let mut row = " ".repeat(self.stamp_width());
         row.extend(
-            self.nodes.iter().map(|node| padded(&self.format.groups.name_of(*node), self.pitch)),
+            self.lanes.iter().map(|it| padded(&self.format.groups.name_of(*it), self.pitch)),
         );
-        Some(clipped(&(row + &padded("input ", column) + "what changed"), self.format.width))
+        Some(clipped(&(row + &padded("input ", self.column) + "what changed"), self.format.width))
     }
 
-    fn margin(&self, entry: &Entry) -> String {
+    fn stamp(&self, entry: &Entry, mark: Option<&char>) -> String {
         let Self { time_width, number_width, .. } = *self;
-        let mark = self.format.marks.get(&entry.event).unwrap_or(&' ');
         let time = if self.format.has_times { time(entry) + " " } else { String::new() };
-        let number = format!("#{}", entry.event);
-        format!("{mark} {time:>time_width$}{number:>number_width$}  {}", self.lanes(Some(entry)))
+        let number = format!("#{}", entry.events[0]);
+        let text = format!("{} {time:>time_width$}{number:>number_width$}  ", mark.unwrap_or(&' '));
+        (self.format.paint)(if mark.is_some() { Ink::Cited } else { Ink::Faint }, &text)
     }
 
-    fn lanes(&self, entry: Option<&Entry>) -> String {
-        let mut signs = vec![' '; self.nodes.len() * self.pitch];
-        for lane in 0..self.nodes.len() {
-            signs[lane * self.pitch] = '│';
+    fn arrows(&self, entry: Option<&Entry>) -> String {
+        let mut signs: Vec<char> =
+            padded("│", self.pitch).repeat(self.lanes.len()).chars().collect();
+        let Some(entry) = entry else { return String::from_iter(signs) };
+        let place = |node| Some(self.lanes.binary_search(node).ok()? * self.pitch);
+        let senders: Vec<_> = entry.peers().iter().filter_map(place).collect();
+        let receivers: Vec<_> = entry.nodes.iter().filter_map(place).collect();
+        let left = senders.iter().chain(&receivers).min().copied().unwrap_or(0);
+        let right = senders.iter().chain(&receivers).max().copied().unwrap_or(0);
+        signs[left..right].fill('─');
+        let mut arrow = |from: usize, to: usize| match from.cmp(&to) {
+            std::cmp::Ordering::Less => signs[to - 1] = '▶',
+            std::cmp::Ordering::Greater => signs[to + 1] = '◀',
+            std::cmp::Ordering::Equal => {}
+        };
+        for from in &senders {
+            receivers.iter().for_each(|to| arrow(*from, *to));
+            entry.repliers.iter().filter_map(place).for_each(|replier| arrow(replier, *from));
         }
-        let place =
-            |node: Option<NodeId>| Some(self.nodes.binary_search(&node?).ok()? * self.pitch);
-        if let Some(entry) = entry
-            && let Some(to) = place(entry.node)
-        {
-            let from = place(entry.peer()).unwrap_or(to);
-            signs[from.min(to)..from.max(to)].fill('─');
-            if from < to {
-                signs[from] = '├';
-                signs[to - 1] = '▶';
-            } else if from > to {
-                signs[from] = '┤';
-                signs[to + 1] = '◀';
-            }
+        for from in senders {
+            signs[from] = match from {
+                _ if from == left => '├',
+                _ if from == right => '┤',
+                _ => '┼',
+            };
+        }
+        for to in receivers {
             signs[to] = match entry.origin {
-                Origin::Peer(_) | Origin::Local => '●',
+                Origin::Peers(_) | Origin::Local => '●',
                 Origin::Client(_) => '◇',
                 Origin::Fault => '×',
             };
@@ -155,119 +211,79 @@ impl<'a> Table<'a> {
         String::from_iter(signs)
     }
 
-    fn text(&self, entry: &Entry, column: usize) -> Text {
-        let room = self.room();
-        let is_generous = entry.is_central || !self.format.is_terse;
-        let input = self.input(entry, if is_generous { 3 } else { 1 });
-
-        let mut chosen: Vec<bool> =
-            entry.parts.iter().map(|part| part.need == Need::Essential).collect();
-        let mut best = place(&input, &self.changes(entry, &chosen), column, room);
-        for need in [Need::Useful, Need::Optional] {
-            let limit = best.rows.len() + usize::from(is_generous && need == Need::Useful);
-            for index in (0..chosen.len()).filter(|index| entry.parts[*index].need == need) {
-                chosen[index] = true;
-                let text = place(&input, &self.changes(entry, &chosen), column, room);
-                if text.rows.len() <= limit && (need == Need::Useful || text.flaws <= best.flaws) {
-                    best = text;
-                } else {
-                    chosen[index] = false;
-                }
-            }
-        }
-        let parts = entry.parts.iter().zip(chosen);
-        let missing =
-            parts.filter(|(part, is_chosen)| part.need == Need::Useful && !is_chosen).count();
-        if let Some(row) = best.rows.last_mut()
-            && missing > 0
-            && row.width() + ELLIPSIS.len() <= room
-            && !row.ends_with(ELLIPSIS)
-        {
-            row.push_str(ELLIPSIS);
-        }
-        best.flaws += missing.min(1);
-        best
-    }
-
-    /// The input in at most `limit` rows.
-    fn input(&self, entry: &Entry, limit: usize) -> Vec<String> {
-        let room = self.room();
+    fn input(&self, entry: &Entry) -> String {
         // No arrow shows that a node has sent a message to itself.
-        let is_drawn = !self.nodes.is_empty() && entry.peer() != entry.node;
-        let text =
-            if is_drawn { entry.input.clone() } else { entry.addressed_input(self.format.groups) };
-        let mut rest = text;
-        let mut rows = vec![];
-        while rows.len() + 1 < limit && rest.width() > room {
-            let (row, after) = split(&rest, room);
-            rows.push(row.into());
-            rest = " ".repeat(GAP) + after;
+        let is_to_itself = entry.peers().iter().any(|peer| entry.nodes.contains(peer));
+        if self.lanes.is_empty() || is_to_itself {
+            clipped(&entry.addressed_input(self.format.groups), LONGEST_INPUT)
+        } else {
+            clipped(&entry.input, LONGEST_INPUT)
         }
-        rows.push(clipped(&rest, room));
-        rows
     }
 
-    /// The chosen parts, each with the comma that follows it.
-    fn changes(&self, entry: &Entry, chosen: &[bool]) -> Vec<String> {
-        let mut texts: Vec<String> = vec![];
-        for (part, _) in entry.parts.iter().zip(chosen).filter(|(_, is_chosen)| **is_chosen) {
-            let text = match &part.with_old {
-                Some(text) if self.format.has_old_values => text,
-                _ => &part.text,
-            };
-            let is_remark = part.is_remark();
-            match (texts.last_mut(), entry.node) {
-                (Some(last), _) if !is_remark => last.push(','),
-                (None, Some(node)) if !is_remark && !self.nodes.is_empty() => {
-                    texts.push(format!("{} {text}", self.format.groups.name_of(node)));
-                    continue;
-                }
-                _ => {}
+    fn lines(&self, entry: &Entry) -> Lines {
+        let input = self.input(entry);
+        let changes = self.changes(entry);
+        let beside = |inputs: Vec<String>| -> Lines {
+            let free = inputs.iter().rposition(|it| it.width() + GAP > self.column);
+            let start = free.map_or(0, |line| line + 1);
+            let mut lines: Lines = inputs.into_iter().map(|it| [it, String::new()]).collect();
+            lines.resize(lines.len().max(start + changes.len()), Default::default());
+            for (line, change) in lines[start..].iter_mut().zip(&changes) {
+                line[1].clone_from(change);
             }
-            texts.push(text.clone());
+            lines
+        };
+        let wide = beside(indented(&input, self.room()));
+        let narrow = self.column.saturating_sub(GAP);
+        if !self.format.wraps_inputs || input.split(' ').any(|word| word.width() + GAP > narrow) {
+            return wide;
         }
-        texts
+        let wrapped = beside(indented(&input, narrow));
+        let is_calm =
+            narrow >= WIDE_COLUMN || wrapped.iter().skip(2).all(|[input, _]| input.is_empty());
+        if wrapped.len() < wide.len() || wrapped.len() == wide.len() && is_calm {
+            wrapped
+        } else {
+            wide
+        }
     }
 
-    fn below(&self, entry: &Entry) -> Vec<String> {
-        let room = self.room();
-        let rows = entry.below.iter().flat_map(|(sign, text)| {
-            let limit =
-                if *sign == NARRATION { usize::MAX } else { 2 * room.saturating_sub(2 * INDENT) };
-            hanging(&format!("  {sign} "), &clipped(text, limit), room)
-        });
-        rows.collect()
+    /// The lines of the second column. A node's name precedes its changes, unless the input has just named it.
+    fn changes(&self, entry: &Entry) -> Vec<String> {
+        // One column is kept for a comma.
+        let width = self.room().saturating_sub(self.column + 1);
+        let mut subject = if self.lanes.is_empty() { &entry.nodes[..] } else { &[] };
+        let mut lines: Vec<String> = vec![];
+        for part in &entry.parts {
+            let mut text = match &part.with_old {
+                Some(text) if self.format.has_old_values => text.clone(),
+                _ => part.text.clone(),
+            };
+            let is_about_row = part.is_remark() && lines.is_empty() && part.nodes == entry.nodes;
+            let mut separator = if part.is_remark() { "" } else { "," };
+            if part.nodes != subject && !is_about_row {
+                text = format!("{} {text}", names(&part.nodes, self.format.groups));
+                separator = ";";
+            }
+            let used = lines.last().map_or(0, |last| last.width() + separator.len() + 1);
+            let fits = used + text.width() <= width;
+            match lines.last_mut() {
+                _ if part.is_optional && !fits => continue,
+                Some(last) if fits => last.extend([separator, " ", &text]),
+                Some(last) => {
+                    last.push_str(separator);
+                    lines.extend(indented(&text, width));
+                }
+                None => lines = indented(&text, width),
+            }
+            subject = &part.nodes;
+        }
+        lines
     }
 }
 
 fn time(entry: &Entry) -> String {
     let millis = entry.time.as_nanos() / 1_000_000;
     format!("{}.{:03}s", millis / 1_000, millis % 1_000)
-}
-
-/// Puts the changes at `column`, beside or below the input. They leave that column only if that saves a row.
-fn place(input: &[String], changes: &[String], column: usize, room: usize) -> Text {
-    let aligned = flow(input, changes, column, room);
-    let packed = flow(input, changes, INDENT, room);
-    if packed.len() < aligned.len() {
-        return Text { rows: packed, flaws: 1 };
-    }
-    let is_pushed =
-        !changes.is_empty() && input.last().is_some_and(|row| row.width() + GAP > column);
-    Text { flaws: usize::from(is_pushed && aligned.len() == input.len()), rows: aligned }
-}
-
-fn flow(input: &[String], changes: &[String], column: usize, room: usize) -> Vec<String> {
-    let mut rows = input.to_vec();
-    for (index, change) in changes.iter().enumerate() {
-        let last = rows.pop().unwrap_or_default();
-        let start = column.max(last.width() + if index == 0 { GAP } else { 1 });
-        if start + change.width() <= room || start == column {
-            rows.extend(hanging(&padded(&last, start), change, room));
-        } else {
-            rows.push(last);
-            rows.extend(hanging(&" ".repeat(column), change, room));
-        }
-    }
-    rows
 }

@@ -9,17 +9,14 @@ use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::journal::Change as Write;
 use orrery_sim::plan::{ActionKind, MessageAddress};
 use orrery_sim::step::{self, Arrival, Outcome};
-use orrery_sim::{Node, NodeId, OperationId, Value, World, WorldRef};
+use orrery_sim::{Digest, Node, NodeId, OperationId, Protocol, Value, World, WorldRef};
 
-use super::Notation;
 use super::changes::{self, ChangeKind, add_scalars};
 use super::event::{Event, Input, Sent};
 use crate::run::panics;
 use crate::run::runner::Runner;
 use crate::view::describe::Describer;
 
-/// States are compared in so many events at each end of a run. A comparison costs as much as the state is large.
-const COMPARED_EVENTS: u64 = 2_000;
 /// Of a longer list or map, only the last elements are compared.
 const COMPARED_ELEMENTS: usize = 200;
 
@@ -27,7 +24,8 @@ const COMPARED_ELEMENTS: usize = 200;
 #[derive(Default)]
 pub(super) struct Trace {
     pub events: Vec<Event>,
-    pub notation: Option<Notation>,
+    /// The first and the last event whose changes are unknown.
+    pub uncompared: Option<(u64, u64)>,
     nodes: BTreeMap<NodeId, NodeTrace>,
     /// The event that sent each message, and its place among that event's messages.
     senders: BTreeMap<MessageAddress, (u64, usize)>,
@@ -54,8 +52,12 @@ struct NodeTrace {
 
 impl Trace {
     /// The events up to `last`. `runner` is tracing, and has not begun.
-    pub(super) fn of(runner: &mut Runner, last: u64, notation: Option<Notation>) -> Self {
-        let mut trace = Self { notation, ..Self::default() };
+    /// A comparison costs as much as a state is large, so only `compared` events at each end of the run have one.
+    pub(super) fn of(runner: &mut Runner, last: u64, compared: u64) -> Self {
+        let mut trace = Self::default();
+        if last > 2 * compared + 1 {
+            trace.uncompared = Some((compared + 1, last - compared - 1));
+        }
         let mut describer = Describer::of_notes(runner);
         while runner.world().events() < last && runner.step() {
             let world = runner.world();
@@ -71,11 +73,24 @@ impl Trace {
             trace.add_effects(world, id);
             trace.add_losses(world, id);
             if world.last().handled_by.is_some() {
-                let is_compared = number.min(last - number) <= COMPARED_EVENTS;
+                let is_compared = number.min(last - number) <= compared;
                 trace.add_state(world, id, is_compared);
             }
         }
+        let mut numbers = BTreeMap::new();
+        let mut shapes = vec![];
+        for event in &trace.events {
+            let next = numbers.len();
+            shapes.push(*numbers.entry(event.shape()).or_insert(next));
+        }
+        for (event, shape) in trace.events.iter_mut().zip(shapes) {
+            event.shape = shape;
+        }
         trace
+    }
+
+    pub(super) fn after(&self, number: u64) -> &[Event] {
+        &self.events[number as usize..]
     }
 
     pub(super) const fn last(&self) -> u64 {
@@ -136,6 +151,8 @@ impl Trace {
     fn link_message(&mut self, number: u64, address: MessageAddress, arrival: Arrival) {
         let Some((sender, place)) = self.senders.get(&address).copied() else { return };
         self.event_mut(number).sender = Some(sender);
+        let origin = self.event(self.request_of_sync(self.event(sender)).unwrap_or(sender));
+        self.event_mut(number).is_reply = origin.peer() == Some(address.to) && !origin.is_reply;
         let sent = &mut self.event_mut(sender).sent[place];
         sent.is_lost |= matches!(arrival, Arrival::Down | Arrival::CutOff | Arrival::Damaged);
         if arrival != Arrival::Handled {
@@ -161,6 +178,7 @@ impl Trace {
                     self.senders.insert(*message, (origin, self.event(origin).sent.len()));
                     let event = self.event_mut(origin);
                     add_scalars(&Value::of(payload), &mut event.scalars);
+                    event.exchange.extend(Digest::of(payload).map(|it| it.bits()));
                     event.sent.push(Sent {
                         to: message.to,
                         kind: kind.name,
@@ -178,6 +196,9 @@ impl Trace {
                 Outcome::Done(Effect::Sync { in_background }) => {
                     let origin = take_origin();
                     self.event_mut(origin).add_sync(*in_background);
+                }
+                Outcome::TimerSet { timer, .. } => {
+                    self.event_mut(number).timers.push(AnyProtocol::kind(timer).name);
                 }
                 Outcome::Withheld { .. } => _ = take_origin(),
                 Outcome::Completed { operation, ending, .. } => {
@@ -245,10 +266,10 @@ impl Trace {
 
         let before = node.state.take();
         if is_compared {
-            node.state = panics::catch(|| Value::brief(now, COMPARED_ELEMENTS)).ok();
+            node.state = fields_of(now);
         }
         if let (Some(before), Some(after)) = (before, &node.state) {
-            event.changes = changes::between(&before, after, self.notation);
+            event.changes = changes::between(&before, after);
         }
         // A node that counts its writes and syncs says nothing new by that.
         if event.input == Input::Sync || event.is_fault() || !event.writes.is_empty() {
@@ -258,4 +279,9 @@ impl Trace {
             event.scalars.extend(change.scalars.iter().cloned());
         }
     }
+}
+
+/// The state of a node. `None` if its `Serialize` panics.
+pub(super) fn fields_of(node: &AnyNode) -> Option<Value> {
+    panics::catch(|| Value::brief(node, COMPARED_ELEMENTS)).ok()
 }

@@ -5,10 +5,11 @@
 
 use std::collections::BTreeSet;
 
+use orrery_sim::Duration;
 use orrery_sim::plan::ActionKind;
-use orrery_sim::{Duration, OperationId};
 
 use super::event::{Event, Input};
+use super::slice::{of_cited_operations, with_value_of};
 use super::trace::Trace;
 
 /// The most changes of role, the most messages with one value, and the most events that only print.
@@ -17,8 +18,8 @@ const CARRIERS: usize = 3;
 const PRINTING: usize = 5;
 /// So many messages are followed back from the failure.
 const HOPS: usize = 2;
-/// A shorter word of a request may stand in any message.
-const VALUE_LENGTH: usize = 4;
+/// The events with writes that are shown before a crash.
+const WRITES_BEFORE_CRASH: usize = 2;
 const PREEMPTION: Duration = Duration::from_millis(2);
 
 /// Whether a packet of this kind has bytes of a program.
@@ -26,23 +27,7 @@ pub(super) fn has_payload(kind: &str) -> bool {
     matches!(kind, "Data" | "Datagram")
 }
 
-fn is_delivery(event: &Event) -> bool {
-    event.peer().is_some() && event.is_handled && has_payload(event.kind)
-}
-
-fn operations_of(event: &Event) -> impl Iterator<Item = OperationId> {
-    event.answers.iter().copied().chain(event.request())
-}
-
-/// The requests and the replies of the operations that the evidence is about.
-fn of_cited_operations<'a>(trace: &'a Trace, evidence: &BTreeSet<u64>) -> Vec<&'a Event> {
-    let cited: BTreeSet<_> =
-        evidence.iter().flat_map(|number| operations_of(trace.event(*number))).collect();
-    trace.events.iter().filter(|event| operations_of(event).any(|it| cited.contains(&it))).collect()
-}
-
-/// The cited operations, and the last changes of role.
-pub(super) fn needed(trace: &Trace, evidence: &BTreeSet<u64>) -> Vec<u64> {
+pub(super) fn events(trace: &Trace, evidence: &BTreeSet<u64>) -> Vec<u64> {
     let mut events = of_cited_operations(trace, evidence);
     // That a node begins as a follower says nothing.
     let is_news = |event: &&Event| {
@@ -51,15 +36,12 @@ pub(super) fn needed(trace: &Trace, evidence: &BTreeSet<u64>) -> Vec<u64> {
         event.has_new_role && (event.is_of_leader || earlier.any(|it| it.has_new_role))
     };
     events.extend(trace.events.iter().rev().filter(is_news).take(ROLES));
-    events.iter().map(|event| event.number).collect()
-}
-
-/// Further events, the most telling first.
-pub(super) fn helpful(trace: &Trace, evidence: &BTreeSet<u64>) -> Vec<u64> {
-    let mut events = vec![];
+    // Operations and roles say more than the end of a log.
+    let room = PRINTING.saturating_sub(events.len());
+    events.extend(trace.events.iter().rev().filter(|event| event.has_notes).take(room));
     for event in of_cited_operations(trace, evidence) {
         if event.request().is_some() {
-            events.extend(carriers(trace, event));
+            events.extend(with_value_of(trace, event).filter(|it| it.has_payload()).take(CARRIERS));
         }
     }
     for number in evidence.iter().rev() {
@@ -72,25 +54,36 @@ pub(super) fn helpful(trace: &Trace, evidence: &BTreeSet<u64>) -> Vec<u64> {
             .iter()
             .find(|it| it.node == restart.node && it.has_notes)
     }));
-    // Operations and roles say more than the end of a log.
-    let room = PRINTING.saturating_sub(needed(trace, evidence).len());
-    events.extend(trace.events.iter().rev().filter(|event| event.has_notes).take(room));
     if evidence.is_empty() {
-        events.extend(trace.events.iter().rev().filter(|event| is_delivery(event)).take(CARRIERS));
+        events.extend(trace.events.iter().rev().filter(|event| event.has_payload()).take(CARRIERS));
     }
     events.iter().map(|event| event.number).collect()
 }
 
-/// The first events that send or receive a value which only this request has.
-fn carriers<'a>(trace: &'a Trace, request: &Event) -> Vec<&'a Event> {
-    let mut values = request.scalars.clone();
-    values.retain(|value| value.len() >= VALUE_LENGTH && value.contains(char::is_numeric));
-    for earlier in &trace.events[..request.number as usize - 1] {
-        values.retain(|value| !earlier.scalars.contains(value));
+/// Shows between which calls each crash has come. A program has no state from which the slice could tell that.
+pub(super) fn add_writes(trace: &Trace, shown: &mut BTreeSet<u64>, is_traced: bool) {
+    let before = |event: &Event| {
+        let number = event.number;
+        event.node.into_iter().flat_map(move |id| trace.handled_before(id, number))
+    };
+    for crash in shown.clone().into_iter().map(|it| trace.event(it)).filter(|it| it.is_crash()) {
+        let writes = before(crash).filter(|event| !event.writes.is_empty());
+        shown.extend(writes.take(WRITES_BEFORE_CRASH).map(|write| write.number));
     }
-    let later = trace.events[request.number as usize..].iter();
-    let with_value = later.filter(|event| !event.scalars.is_disjoint(&values));
-    with_value.filter(|event| is_delivery(event)).take(CARRIERS).collect()
+    if is_traced {
+        return;
+    }
+    // A preempted thread goes on at a timer. So a write there is shown with the last message or request of its node.
+    for write in shown.clone().into_iter().map(|it| trace.event(it)) {
+        if write.input == Input::Timer
+            && !write.writes.is_empty()
+            && let Some(input) =
+                before(write).find(|it| !matches!(it.input, Input::Timer | Input::Sync))
+            && matches!(input.input, Input::Message { .. } | Input::Request { .. })
+        {
+            shown.insert(input.number);
+        }
+    }
 }
 
 /// The message to which `last` reacts, and those that led to that. The chain ends at a request or a start.
@@ -99,7 +92,7 @@ fn messages_before<'a>(trace: &'a Trace, mut last: &'a Event) -> Vec<&'a Event> 
     while messages.len() < HOPS
         && let Some(node) = last.node
         && let Some(input) = trace.handled_before(node, last.number + 1).find(|event| {
-            is_delivery(event) || matches!(event.input, Input::Request { .. } | Input::Fault(_))
+            event.has_payload() || matches!(event.input, Input::Request { .. } | Input::Fault(_))
         })
         && let Some(sender) = input.sender
     {
@@ -118,7 +111,6 @@ pub(super) fn continues(trace: &Trace, earlier: u64, event: &Event) -> bool {
     first.node == event.node
         && first.is_handled
         && event.is_handled
-        && first.answers.is_empty()
         && event.time.since(first.time) < PREEMPTION
         && since.all(|it| it.input == Input::Timer)
 }

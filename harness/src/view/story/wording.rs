@@ -1,4 +1,4 @@
-//! Words one event of a story: its input, what the node did, and remarks in brackets.
+//! Words one row of a story: its input, what the node did, and remarks in brackets.
 //!
 //! A node often has one fact as a cell of its figure, as a note, as a field and as a record. A row has it once, in the first of
 //! these forms.
@@ -11,17 +11,17 @@ use orrery_sim::journal::Change as Write;
 use orrery_sim::plan::ActionKind;
 use orrery_sim::{Labelled, NodeId};
 
-use super::cells::CellChange;
-use super::changes::{ChangeKind, brief};
-use super::entry::{DOUBT, Entry, NARRATION, Need, Part};
+use super::cells::{self, CellChange};
+use super::changes::{self, ChangeKind};
+use super::entry::{DOUBT, Entry, NARRATION, Origin, Part};
 use super::event::{Durability, Event, Input, Sent};
 use super::relevance::{Relevance, Tie};
+use super::rounds::{self, Round};
 use super::scenes::Scene;
 use super::select::Selection;
 use super::trace::Trace;
-use super::{answers, new_role, traced};
+use super::{Kind, Notation, answers, new_role, traced};
 use crate::compat::failure::Citations;
-use crate::run::readable::readable;
 use crate::run::words::Words;
 use crate::support::text::one_line;
 use crate::support::traceback;
@@ -34,27 +34,23 @@ const WIDTH: usize = 56;
 const CRASH_WIDTH: usize = 120;
 /// A row has at most so many parts of one sort.
 const PARTS: usize = 8;
-/// So many of the fields that the facts name are essential.
-const NAMED: usize = 2;
 /// The most lines of what a node prints in one event.
 const PRINTED_LINES: usize = 4;
 /// The same for a traced program, whose log has long lines.
 const LOGGED_LINES: usize = 2;
+/// After so many events, a reader has forgotten which one sent a message.
+const DISTANT: usize = 10;
 /// So large an epoch mostly encodes a ballot, which a note or a field names better.
 const ENCODED: u64 = 1_000;
 
-#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Writer<'a> {
     pub trace: &'a Trace,
     pub selection: &'a Selection<'a>,
     pub relevance: &'a Relevance<'a>,
     pub words: Words<'a, AnyProtocol>,
-    pub is_episode: bool,
-    pub is_narrated: bool,
-    /// A program on a simulated kernel also fails by an error, an exit or a refused call.
-    pub has_kernel: bool,
-    /// The notes and the state of a traced program are only its output.
-    pub is_traced: bool,
+    pub notation: Notation,
+    pub kind: Kind,
+    pub cited: &'a BTreeSet<u64>,
     /// The first suspect event, and what is suspect about it.
     pub suspect: Option<&'a (u64, String)>,
 }
@@ -72,15 +68,10 @@ impl Parts {
         self.list.push(part);
     }
 
-    /// Adds a text, unless the row has said that already. The first part of a row is essential.
-    fn add_new(&mut self, need: Need, text: &str) {
-        let values: Vec<_> = terms(text).filter(|it| it.starts_with(char::is_numeric)).collect();
-        let has_new_value = values.iter().any(|value| !self.said.contains(value));
-        let has_new_word = terms(text).any(|term| !self.said.contains(&term));
-        if self.list.is_empty() {
-            self.push(Part::new(Need::Essential, text));
-        } else if has_new_value || has_new_word && (need < Need::Optional || values.is_empty()) {
-            self.push(Part::new(need, text));
+    /// Adds a part, unless the row has said that already.
+    fn add_new(&mut self, part: Part) {
+        if terms(&part.text).any(|term| !self.said.contains(&term)) {
+            self.push(part);
         }
     }
 }
@@ -92,98 +83,189 @@ fn terms(text: &str) -> impl Iterator<Item = String> {
 }
 
 impl Writer<'_> {
-    /// The entries of those scenes that are selected. A sync that directly follows its request shares its row.
-    pub(super) fn entries(&self, scenes: &[Scene]) -> Vec<Entry> {
-        let mut entries: Vec<Entry> = vec![];
-        for scene in scenes.iter().filter(|it| self.selection.shown.contains(&it.row.number)) {
-            let event = self.trace.event(scene.row.number);
-            match entries.last_mut() {
-                Some(last) if self.trace.request_of_sync(event) == Some(last.event) => {
-                    self.add_sync(last, self.entry(scene));
-                }
-                // A row can stand for two events.
-                Some(last)
-                    if self.is_traced
-                        && last.sync.is_none()
-                        && traced::continues(self.trace, last.event, event) =>
-                {
-                    let rest = self.entry(scene);
-                    last.parts.extend(rest.parts);
-                    last.parts.sort_by_key(Part::is_remark);
-                    last.below.extend(rest.below);
-                    last.sync = Some(rest.event);
-                }
-                _ => entries.push(self.entry(scene)),
+    pub(super) fn entries(&self, scenes: &[Scene<'_>]) -> Vec<Entry> {
+        let rounds = rounds::of(self, scenes);
+        let mut entries: Vec<_> = rounds.iter().map(|round| self.entry(round, &rounds)).collect();
+        // A row that another one refers to keeps its number.
+        for Scene { event, .. } in scenes {
+            let references = [event.duplicate_of, event.checkpoint, self.late_since(event)];
+            for place in references.into_iter().filter_map(|it| rounds::place_of(&rounds, it?)) {
+                entries[place].request = None;
             }
+        }
+        if let Some(stuck_after) = self.selection.stuck_after
+            && let Some(place) = entries.iter().rposition(|it| it.events[0] <= stuck_after)
+        {
+            let is_last = place + 1 == entries.len();
+            entries[place].request = None;
+            entries[place].then = Some(String::from(if is_last {
+                "Then nothing happens until the run ends."
+            } else {
+                "Then only events like these happen until the run ends:"
+            }));
         }
         entries
     }
 
-    fn add_sync(&self, entry: &mut Entry, sync: Entry) {
-        let is_milestone = self.trace.event(sync.event).is_milestone();
-        let mut parts = Parts::default();
-        for part in entry.parts.drain(..) {
-            parts.push(part);
-        }
-        for part in sync.parts {
-            let is_wanted = is_milestone || self.relevance.names_cell(&part.text);
-            parts.add_new(if is_wanted { part.need } else { Need::Optional }, &part.text);
-        }
-        entry.parts = parts.list;
-        entry.parts.sort_by_key(Part::is_remark);
-        entry.below.extend(sync.below);
-        entry.sync = Some(sync.event);
+    pub(super) fn is_cited(&self, event: &Event) -> bool {
+        self.cited.contains(&event.number)
     }
 
-    fn entry(&self, scene: &Scene) -> Entry {
-        let Scene { row, cells, has_panicked } = scene;
-        let event = self.trace.event(row.number);
-        let suspect = self.suspect.filter(|(number, _)| *number == row.number);
-        let is_suspect = suspect.is_some();
-        let mut entry = Entry::of(row);
-        if self.selection.end_of_moves == Some(row.number) {
+    fn entry(&self, round: &Round<'_>, rounds: &[Round<'_>]) -> Entry {
+        let event = round.first();
+        let mut entry = Entry::of(&round.turns[0][0].row);
+        entry.events = round.events().map(|event| event.number).collect();
+        entry.request = round.request;
+        if event.peer().is_some() {
+            entry.nodes = sorted(round.events().filter_map(|event| event.node));
+            entry.origin = Origin::Peers(sorted(round.events().filter_map(Event::peer)));
+        }
+        let row_of = |it| rounds::place_of(rounds, it).map_or(it, |row| rounds[row].first().number);
+        self.reword_input(&mut entry.input, event, &row_of);
+
+        for turn in &round.turns {
+            let mut parts = self.parts(turn, &entry.input);
+            parts.extend(turn.iter().flat_map(|scene| self.remarks(scene.event, &row_of)));
+            let node = turn[0].event.node;
+            for part in parts {
+                match entry.parts.iter_mut().find(|same| same.text == part.text) {
+                    Some(same) => {
+                        same.nodes = sorted(same.nodes.iter().copied().chain(node));
+                        same.with_old.take_if(|old| part.with_old.as_ref() != Some(old));
+                    }
+                    None => entry.parts.push(Part { nodes: Vec::from_iter(node), ..part }),
+                }
+            }
+            turn.iter().for_each(|scene| self.add_below(&mut entry, scene));
+        }
+        // What all nodes have done comes first.
+        entry.parts.sort_by_key(|it| (it.nodes != entry.nodes, it.nodes.clone(), it.is_remark()));
+        entry
+    }
+
+    fn reword_input(&self, input: &mut String, event: &Event, row_of: &dyn Fn(u64) -> u64) {
+        if self.selection.end_of_moves == Some(event.number) {
             let is_cut = event.input == Input::Fault(Some(ActionKind::Cut));
             let fate = if is_cut { "are lost" } else { "arrive" };
-            entry.set_input(&format!("faults end, and the late messages {fate}"));
-            return entry;
+            *input = format!("faults end, and the late messages {fate}");
+        } else if event.input == Input::Fault(Some(ActionKind::Calm)) {
+            *input = "faults of links and disks end".into();
+        } else if let Some(checkpoint) = event.checkpoint
+            && self.selection.shown.contains(&checkpoint)
+        {
+            *input = format!("{input} from the checkpoint of #{}", row_of(checkpoint));
+        } else if let Some(sent) = event.target.and_then(|target| self.trace.message(target)) {
+            *input = format!("{input} {}", self.label(Labelled::Message(&sent.payload), WIDTH));
+        } else if *input == Row::timer_title("-") {
+            // A protocol with one timer needs no name for it.
+            *input = "timer".into();
         }
-        entry.input.extend(self.object(event).map(|object| format!(" {}", one_line(&object))));
-        // A protocol with one timer needs no name for it.
-        if entry.input == Row::timer_title("-") {
-            entry.input = "timer".into();
+        if self.kind.is_traced {
+            traced::reword_input(input, event);
         }
-        if self.is_traced {
-            traced::reword_input(&mut entry.input, event);
-        }
-        // The cause is often the failing step itself, or what a restart has forgotten.
-        entry.is_central = is_suspect || event.is_fault() || row.number == self.trace.last();
+    }
 
+    /// What one node has done in the events of a row.
+    fn parts(&self, turn: &[&Scene<'_>], input: &str) -> Vec<Part> {
+        let Kind { is_traced, has_kernel, .. } = self.kind;
+        let has_figure = turn[0].states.as_ref().is_some_and(|[_, after]| after.sketch.is_some());
         let mut parts = Parts::default();
-        if *has_panicked {
-            parts.add_new(Need::Essential, if self.has_kernel { "fails" } else { "panics" });
+        for Scene { row, event, has_panicked, .. } in turn {
+            if *has_panicked {
+                parts.push(Part::new(if has_kernel { "fails" } else { "panics" }));
+            }
+            if let Some(role) = role_and_epoch(row, event, has_figure && !is_traced) {
+                parts.add_new(Part::new(&role));
+            }
         }
-        if let Some(role) = role_and_epoch(row, event, cells.is_some() && !self.is_traced) {
-            parts.add_new(Need::Essential, &role);
+        if !is_traced {
+            self.add_state(&mut parts, turn, input);
         }
-        if !self.is_traced {
-            self.add_state(&mut parts, scene, is_suspect);
+        for Scene { row, event, .. } in turn {
+            // The checkpoint of a traced node is the kernel's copy of its disk.
+            if !(is_traced && event.has_checkpoint()) {
+                self.add_writes(&mut parts, event, has_figure);
+            }
+            for answer in answers(row).iter().take(PARTS) {
+                parts.push(Part::new(&clipped(answer, 2 * WIDTH)));
+            }
+            self.add_sends(&mut parts, event, has_figure);
+            // A message that keeps putting off a timeout can be all that is wrong.
+            let is_stuck = self.selection.stuck_after.is_some_and(|it| event.number > it);
+            if is_stuck && !has_kernel && event.peer().is_some() {
+                let texts = event.timers.iter().map(|timer| format!("set timer {timer}"));
+                parts.list.extend(texts.map(|text| Part::new(text.trim_end())));
+            }
         }
-        // The checkpoint of a traced node is the kernel's copy of its disk.
-        if !(self.is_traced && event.has_checkpoint()) {
-            self.add_writes(&mut parts, event, cells.is_some());
+        parts.list
+    }
+
+    /// Adds the notes, and the cells and fields that differ between the start of a row and its end.
+    fn add_state(&self, parts: &mut Parts, turn: &[&Scene<'_>], input: &str) {
+        let event = turn[0].event;
+        let mut states = turn.iter().filter_map(|scene| scene.states.as_ref()).flatten();
+        let Some((before, after)) = states.next().zip(states.next_back()) else { return };
+        if let (Some(old), Some(new)) = (&before.sketch, &after.sketch) {
+            add_cells(parts, &cells::between(old, new), event, self.relevance);
         }
-        for answer in answers(row).iter().take(PARTS) {
-            parts.push(Part::new(Need::Essential, &clipped(answer, 2 * WIDTH)));
+        let is_drawn = after.sketch.is_some() && !parts.list.is_empty();
+        for note in turn.iter().flat_map(|scene| &scene.row.notes).take(PARTS) {
+            let is_new = |term: String| !parts.said.contains(&term);
+            let mut values = terms(note).filter(|it| it.starts_with(char::is_numeric)).peekable();
+            let has_news = values.peek().is_none() || values.any(is_new);
+            if !is_drawn || has_news && terms(note).take(1).any(is_new) {
+                parts.add_new(Part::new(&clipped(note, 2 * WIDTH)).optional_if(is_drawn));
+            }
         }
-        self.add_sends(&mut parts, event);
-        entry.parts = parts.list;
-        entry.parts.sort_by_key(Part::is_remark);
-        entry.parts.extend(self.remarks(event));
-        self.add_printed(&mut entry, row);
-        if self.is_narrated {
+
+        let (Some(old), Some(new)) = (&before.fields, &after.fields) else { return };
+        let all = changes::between(old, new);
+        let mut changes = self.relevance.sorted(&all);
+        changes.retain(|change| match change.path.as_str() {
+            "role" => turn.iter().all(|scene| scene.row.new_role.is_none()),
+            "epoch" => event.epochs.is_none_or(|(_, new)| !(1..ENCODED).contains(&new)),
+            _ => change.kind != ChangeKind::Position,
+        });
+        // The fields behind a figure are bookkeeping, except at a suspect step, or where the figure is silent about the failure.
+        if let Some(sketch) = &after.sketch {
+            let is_suspect = turn.iter().any(|it| self.doubt(it.event).is_some());
+            let is_cited = turn.iter().any(|scene| self.is_cited(scene.event));
+            let is_untold = parts.list.is_empty() && event.answers.is_empty();
+            changes.retain(|change| {
+                let is_named = self.relevance.tie(change) == Tie::Named;
+                !change.field.split('.').any(|name| sketch.internal_fields.contains(&name))
+                    && (is_suspect || is_untold && (is_cited || is_named))
+            });
+        }
+        for (index, change) in changes.iter().enumerate().take(PARTS) {
+            if let Some(text) = changes[..index].last().and_then(|it| change.told_as_move(it)) {
+                parts.push(Part::new(&text));
+                continue;
+            }
+            let with_old = Some(one_line(&change.told(self.notation, input, true)));
+            let text = change.told(self.notation, input, event.is_fault());
+            parts.push(Part { with_old, ..Part::new(&text) });
+        }
+        if changes.len() > PARTS {
+            parts.push(Part::new(&format!("and {} more changes", changes.len() - PARTS)));
+        }
+    }
+
+    fn label(&self, data: Labelled<'_, AnyProtocol>, width: usize) -> String {
+        one_line(&clipped(&self.words.of(data), width))
+    }
+
+    fn doubt(&self, event: &Event) -> Option<&str> {
+        let (number, fact) = self.suspect?;
+        if *number == event.number { Some(fact) } else { None }
+    }
+
+    fn add_below(&self, entry: &mut Entry, Scene { row, event, .. }: &Scene<'_>) {
+        self.add_printed(entry, row);
+        if self.kind.is_narrated {
             entry.below.extend(row.narration.iter().map(|text| (NARRATION, one_line(text))));
         }
-        if let Some((_, fact)) = suspect {
+        if let Some(fact) = self.doubt(event) {
             let (doubt, _) = Citations::split(fact);
             // The row has named the message.
             let message = event
@@ -193,80 +275,15 @@ impl Writer<'_> {
             let doubt = message.and_then(|message| doubt.strip_prefix(&message)).unwrap_or(&doubt);
             entry.below.push((DOUBT, format!("suspect step: {}", one_line(doubt))));
         }
-        entry
     }
 
-    /// Adds the cells, notes and fields that an event has changed.
-    fn add_state(&self, parts: &mut Parts, Scene { row, cells, .. }: &Scene, is_suspect: bool) {
-        let event = self.trace.event(row.number);
-        add_cells(parts, cells.as_deref().unwrap_or_default(), event, self.relevance);
-        let is_drawn = cells.is_some() && !parts.list.is_empty();
-        for note in row.notes.iter().take(PARTS) {
-            if is_drawn && terms(note).take(1).all(|kind| parts.said.contains(&kind)) {
-                continue;
-            }
-            let need = if is_drawn { Need::Optional } else { Need::Useful };
-            parts.add_new(need, &clipped(note, 2 * WIDTH));
-        }
-        let is_told = cells.is_some() && (!parts.list.is_empty() || !event.answers.is_empty());
-        self.add_fields(parts, row, is_told && !is_suspect);
-    }
-
-    /// The checkpoint that a restart reads, or the message that a fault hits.
-    fn object(&self, event: &Event) -> Option<String> {
-        if let Some(checkpoint) = event.checkpoint.filter(|it| self.selection.shown.contains(it)) {
-            return Some(format!("from the checkpoint of #{checkpoint}"));
-        }
-        let sent = self.trace.message(event.target?)?;
-        Some(self.label(Labelled::Message(&sent.payload), WIDTH))
-    }
-
-    fn label(&self, data: Labelled<'_, AnyProtocol>, width: usize) -> String {
-        let text = self.words.of(data);
-        if text.len() > width && text == readable(data.value()).to_string() {
-            return brief(&data.value());
-        }
-        clipped(&text, width)
-    }
-
-    /// If the figure or a note has told the event, fields are added only if the facts name them, or at the failure.
-    fn add_fields(&self, parts: &mut Parts, row: &Row, is_told: bool) {
-        let event = self.trace.event(row.number);
-        let is_repeated = self.selection.first_application(event).is_some();
-        let mut changes = self.relevance.sorted(&event.changes);
-        changes.retain(|change| match change.path.as_str() {
-            "role" => row.new_role.is_none(),
-            "epoch" => event.epochs.is_none_or(|(_, new)| !(1..ENCODED).contains(&new)),
-            _ => self.relevance.tie(change) != Tie::Bookkeeping,
-        });
-        for (index, change) in changes.into_iter().take(PARTS).enumerate() {
-            let need = match self.relevance.tie(change) {
-                _ if is_repeated && self.selection.is_applied_twice(change) => Need::Essential,
-                _ if is_told && change.kind == ChangeKind::Removal => continue,
-                tie if is_told && (tie == Tie::Named || row.number == self.trace.last()) => {
-                    Need::Optional
-                }
-                _ if is_told => continue,
-                Tie::Named if index < NAMED => Need::Essential,
-                _ => Need::Useful,
-            };
-            let count = parts.list.len();
-            parts.add_new(need, &change.told(false));
-            if let Some(part) = parts.list.get_mut(count) {
-                part.with_old = Some(one_line(&change.told(true)));
-                if !is_told && (event.is_fault() || change.has_short_old_value()) {
-                    part.text = one_line(&change.told(true));
-                }
-            }
-        }
-    }
-
-    /// Records matter if their node crashes later, or if they replace its journal. Otherwise they only repeat its state.
+    /// Records matter if their node crashes later. Otherwise they only repeat its state.
     fn add_writes(&self, parts: &mut Parts, event: &Event, has_figure: bool) {
         let later = || self.selection.shown.range(event.number..).map(|it| self.trace.event(*it));
         let has_crash = later().any(|other| other.node == event.node && other.is_crash());
         let is_read = later().any(|restart| restart.checkpoint == Some(event.number));
-        let is_snapshot = event.has_checkpoint() && event.input != Input::Start;
+        // A figure does not show that its node has taken a snapshot.
+        let is_snapshot = has_figure && event.has_checkpoint() && event.input != Input::Start;
         if event.writes.is_empty() || !has_crash && !is_snapshot && !parts.list.is_empty() {
             return;
         }
@@ -291,32 +308,30 @@ impl Writer<'_> {
             Durability::Sync => None,
         };
         let is_lost = later().flat_map(|it| &it.losses).any(|(writer, _)| *writer == event.number);
-        let is_essential = is_lost || parts.list.is_empty();
-        let need = if is_essential {
-            Need::Essential
-        } else if is_snapshot || !has_figure {
-            Need::Useful
-        } else {
-            Need::Optional
-        };
+        let is_optional = has_figure && !is_lost && !is_snapshot && !parts.list.is_empty();
         // These records are calls such as `fsync`, so they say themselves what is durable.
-        if self.is_traced {
+        if self.kind.is_traced {
             let verb = if texts[0].starts_with('/') { "write " } else { "" };
-            return parts.push(Part::new(need, &format!("{verb}{}", listed(&texts, ", ", WIDTH))));
+            let text = format!("{verb}{}", listed(&texts, ", ", WIDTH));
+            return parts.push(Part::new(&text).optional_if(is_optional));
         }
-        parts.push(Part::new(need, &format!("write {}", listed(&texts, ", ", width))));
+        parts.push(
+            Part::new(&format!("write {}", listed(&texts, ", ", width))).optional_if(is_optional),
+        );
         // Without this remark, a write that finds no room would look durable.
-        let need = if event.durability == Durability::Background { need } else { Need::Essential };
-        parts.list.extend(sync.map(|sync| Part::new(need, &format!("[{sync}]"))));
+        let is_optional = is_optional && event.durability == Durability::Background;
+        parts
+            .list
+            .extend(sync.map(|sync| Part::new(&format!("[{sync}]")).optional_if(is_optional)));
     }
 
     /// The messages that are worth telling.
     fn sent<'e>(&self, event: &'e Event) -> impl Iterator<Item = &'e Sent> {
-        event.sent.iter().filter(|sent| !self.is_traced || traced::has_payload(sent.kind))
+        event.sent.iter().filter(|sent| !self.kind.is_traced || traced::has_payload(sent.kind))
     }
 
     /// Adds the messages of the kinds that arrive in no other row.
-    fn add_sends(&self, parts: &mut Parts, event: &Event) {
+    fn add_sends(&self, parts: &mut Parts, event: &Event, has_figure: bool) {
         let arrivals = event.arrivals().filter(|arrival| self.selection.shown.contains(arrival));
         let told: BTreeSet<_> = arrivals.map(|arrival| self.trace.event(arrival).kind).collect();
         let untold = self.sent(event).filter(|it| !told.contains(it.kind) && !self.is_lost(it));
@@ -324,20 +339,14 @@ impl Writer<'_> {
             untold.map(|sent| (self.label(Labelled::Message(&sent.payload), WIDTH), sent.to));
         for text in by_text(labels).into_iter().take(PARTS) {
             let is_all = parts.list.is_empty() && told.is_empty();
-            let need = if is_all {
-                Need::Essential
-            } else if event.number == self.trace.last() {
-                Need::Useful
-            } else {
-                Need::Optional
-            };
-            parts.push(Part::new(need, &format!("send {text}")));
+            let is_optional = !is_all && (has_figure || !self.is_cited(event));
+            parts.push(Part::new(&format!("send {text}")).optional_if(is_optional));
         }
     }
 
     fn add_printed(&self, entry: &mut Entry, row: &Row) {
         let mut lines: Vec<_> = row.effects_of(EffectKind::Print).collect();
-        if self.is_traced {
+        if self.kind.is_traced {
             // The kernel's lines come first at a restart, and otherwise follow those of the program.
             let place = if self.trace.event(row.number).is_fault() { lines.len() } else { 0 };
             let notes = row.notes.iter().map(|note| Row::line_of_note(note).unwrap_or(note));
@@ -347,7 +356,7 @@ impl Writer<'_> {
         if row.number == self.trace.last() {
             lines.truncate(traceback::start(&lines).unwrap_or(lines.len()));
         }
-        let most = if self.is_traced { LOGGED_LINES } else { PRINTED_LINES };
+        let most = if self.kind.is_traced { LOGGED_LINES } else { PRINTED_LINES };
         let gap = format!(".. {} more lines", (lines.len() + 1).saturating_sub(most));
         if lines.len() > most {
             lines.splice(most - 2..lines.len() - 1, [gap.as_str()]);
@@ -359,38 +368,37 @@ impl Writer<'_> {
 
     /// An episode loses most messages, and says so once.
     const fn is_lost(&self, sent: &Sent) -> bool {
-        sent.is_lost && sent.arrivals.is_empty() && !self.is_episode
+        sent.is_lost && sent.arrivals.is_empty() && !self.kind.is_episode
     }
 
-    fn remarks(&self, event: &Event) -> Vec<Part> {
+    fn remarks(&self, event: &Event, row_of: &dyn Fn(u64) -> u64) -> Vec<Part> {
         let mut remarks = vec![];
-        let mut add = |need, text: String| remarks.push(Part::new(need, &format!("[{text}]")));
+        let mut add = |text: String| remarks.push(Part::new(&format!("[{text}]")));
         let losses: Vec<_> = event.losses.iter().filter_map(|(_, it)| self.loss(it)).collect();
         if !losses.is_empty() {
-            add(Need::Essential, format!("lost in the crash: {}", listed(&losses, "; ", WIDTH)));
+            add(format!("lost in the crash: {}", listed(&losses, "; ", WIDTH)));
         }
         if let Some(first) = event.duplicate_of {
-            add(Need::Essential, format!("duplicate of #{first}"));
-        } else if let Some(sender) = event.sender.filter(|sender| self.is_late(event, *sender)) {
-            // A sync has no row of its own if it directly follows its request.
-            let sender = self.trace.request_of_sync(self.trace.event(sender)).unwrap_or(sender);
-            add(Need::Essential, format!("sent in #{sender}"));
-        }
-        if let Some(first) = self.selection.first_application(event)
-            && first != event.number
-        {
-            add(Need::Essential, format!("again, as in #{first}"));
+            add(format!("duplicate of #{}", row_of(first)));
+        } else if let Some(sender) = self.late_since(event) {
+            add(format!("sent in #{}", row_of(sender)));
         }
         let lost = self.sent(event).filter(|sent| self.is_lost(sent));
         let lost = by_text(lost.map(|sent| (sent.kind.to_string(), sent.to)));
         if !lost.is_empty() {
-            add(Need::Useful, format!("lost: {}", listed(&lost, ", ", WIDTH / 2)));
+            add(format!("lost: {}", listed(&lost, ", ", WIDTH / 2)));
         }
         let repetitions = self.selection.repetitions(event);
-        if repetitions > 1 && !self.is_traced {
-            add(Need::Optional, format!("{repetitions} more like it"));
+        if repetitions > 1 && !self.kind.is_traced {
+            remarks.push(Part::new(&format!("[{repetitions} more like it]")).optional_if(true));
         }
         remarks
+    }
+
+    /// The event that sent an input which is late.
+    pub(super) fn late_since(&self, event: &Event) -> Option<u64> {
+        let sender = event.sender.filter(|sender| self.is_late(event, *sender))?;
+        Some(self.trace.request_of_sync(self.trace.event(sender)).unwrap_or(sender))
     }
 
     /// Whether the input was overtaken, or was in flight while one of its two nodes restarted or began another epoch.
@@ -399,10 +407,13 @@ impl Writer<'_> {
         let has_moved_on = |id| {
             let earlier = self.trace.handled_before(id, event.number);
             let mut meanwhile = earlier.take_while(|other| other.number > sender);
-            meanwhile.any(|other| other.is_fault() || self.is_episode && other.epochs.is_some())
+            meanwhile
+                .any(|other| other.is_fault() || self.kind.is_episode && other.epochs.is_some())
         };
         // The connections of traced programs overtake each other all the time.
-        event.is_overtaken && !self.is_traced
+        event.is_overtaken && !self.kind.is_traced
+            || self.kind.is_episode
+                && self.selection.shown.range(sender..event.number).count() > DISTANT
             || has_moved_on(nodes.0)
             || has_moved_on(nodes.1)
             || self.seems_later_reply(event, sender)
@@ -462,14 +473,9 @@ fn add_cells(parts: &mut Parts, cells: &[CellChange], event: &Event, relevance: 
         if terms(&text).all(|term| parts.said.contains(&term)) && name == "is" {
             continue;
         }
-        let need = if index == 0 {
-            Need::Essential
-        } else if *is_box || event.is_fault() || relevance.names_cell(name) {
-            Need::Useful
-        } else {
-            Need::Optional
-        };
-        parts.push(Part { with_old: Some(one_line(&with_old)), ..Part::new(need, &text) });
+        let is_needed = index == 0 || *is_box || event.is_fault() || relevance.names_cell(name);
+        let part = Part::new(&text).optional_if(!is_needed);
+        parts.push(Part { with_old: Some(one_line(&with_old)), ..part });
     }
 }
 
@@ -485,6 +491,10 @@ fn role_and_epoch(row: &Row, event: &Event, has_figure: bool) -> Option<String> 
         None => None,
     };
     new_role(row).into_iter().chain(epoch).reduce(|role, epoch| format!("{role} in {epoch}"))
+}
+
+fn sorted(nodes: impl Iterator<Item = NodeId>) -> Vec<NodeId> {
+    Vec::from_iter(nodes.collect::<BTreeSet<_>>())
 }
 
 /// Each message once, with its receivers: `Vote to n2 n3`.

@@ -8,7 +8,7 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
 use super::Half;
-use super::score::{Score, WrongStep, WrongSteps};
+use super::score::{Row, Score, WrongStep, WrongSteps};
 use super::switches::{MEASURE, NO_NOTES};
 use crate::bugs::{Bug, NO_ASSERTIONS, SCRIPTS, VARIABLE, read};
 use crate::{Result, root};
@@ -88,15 +88,16 @@ impl<'a> Sample<'a> {
         struct Told {
             verdict: String,
             screen: String,
+            rows: Vec<Row>,
         }
         let Some(path) = self.run_file(source)? else { return Ok(None) };
         let wrong = self.wrong_steps(source, &path)?;
-        let Told { verdict, screen } = self.measure(source, "story")?;
+        let Told { verdict, screen, rows } = self.measure(source, "story")?;
         if verdict != "fail" || wrong.is_empty() {
             return Ok(None);
         }
         fs::write(path.with_extension("txt"), &screen)?;
-        Ok(Some(Score::of(&screen, &wrong)))
+        Ok(Some(Score::of(&screen, &rows, &wrong)))
     }
 
     /// Shrinks the run once, so that all later measurements tell the same run.

@@ -7,6 +7,9 @@ use serde::{Deserialize, Serialize};
 /// The columns of that screen.
 const COLUMNS: usize = 80;
 
+/// The events of a row, and the request in whose row they stand if they have no number on the screen.
+pub(super) type Row = (Vec<u64>, Option<u64>);
+
 /// The wrong steps of a run, by their events.
 pub(super) type WrongSteps = BTreeMap<u64, WrongStep>;
 
@@ -27,8 +30,14 @@ pub(super) struct Score {
 }
 
 impl Score {
-    pub(super) fn of(screen: &str, wrong: &WrongSteps) -> Self {
-        let events = events(screen);
+    pub(super) fn of(screen: &str, rows: &[Row], wrong: &WrongSteps) -> Self {
+        let mut events = events(screen);
+        for (round, request) in rows {
+            let mut numbers = round.first().into_iter().chain(request);
+            if let Some(words) = numbers.find_map(|number| events.get(number)).cloned() {
+                events.extend(round.iter().map(|event| (*event, words.clone())));
+            }
+        }
         let mut shown = wrong.iter().filter(|(event, _)| events.contains_key(event)).peekable();
         let shows_wrong_step = shown.peek().is_some();
         let shows_value = shown.any(|(event, WrongStep { values, arrivals })| {
@@ -81,13 +90,18 @@ mod tests {
         let screen = "2 nodes\nA #7  ├─▶●  Vote\n      │  │    term 4 [sent in #5]\n  #9  ●  │  term 6\n\nfail  term 8";
         let score = |event, value: &str| {
             let step = WrongStep { values: vec![value.into()], arrivals: vec![] };
-            let score = Score::of(screen, &WrongSteps::from([(event, step)]));
+            let score = Score::of(
+                screen,
+                &[(vec![8], Some(7)), (vec![5], None)],
+                &WrongSteps::from([(event, step)]),
+            );
             [score.shows_wrong_step, score.shows_value]
         };
         assert_eq!(score(7, "t4"), [true, true]);
+        assert_eq!(score(8, "t4"), [true, true]);
         assert_eq!(score(7, "t6"), [true, false]);
         assert_eq!(score(9, "t8"), [true, false]);
         assert_eq!(score(5, "t4"), [false, false]);
-        assert_eq!(Score::of(&"x".repeat(81), &WrongSteps::new()).rows, 2);
+        assert_eq!(Score::of(&"x".repeat(81), &[], &WrongSteps::new()).rows, 2);
     }
 }

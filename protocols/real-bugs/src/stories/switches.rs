@@ -12,7 +12,24 @@ pub(super) const MEASURE: &str = "ORRERY_MEASURE";
 pub(super) const NO_NOTES: &str = "ORRERY_NO_NOTES";
 
 /// A file, a text that occurs once in it, and what is inserted after that text. An empty text is the end of the file.
-const INSERTIONS: [(&str, &str, &str); 8] = [
+const INSERTIONS: [(&str, &str, &str); 10] = [
+    (
+        "harness/src/view/story/mod.rs",
+        "",
+        "impl Story {
+            pub(crate) fn rows(&self) -> Vec<(Vec<u64>, Option<u64>)> {
+                self.entries.iter().map(|entry| (entry.events.clone(), entry.request)).collect()
+            }
+        }",
+    ),
+    (
+        "harness/src/find/counterexample/mod.rs",
+        "",
+        "impl Counterexample {
+            /// The events of each row, and the row that it may join.
+            pub fn rows(&self) -> Vec<(Vec<u64>, Option<u64>)> { self.story.rows() }
+        }",
+    ),
     (
         "sim/src/lib.rs",
         "",

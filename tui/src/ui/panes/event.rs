@@ -19,6 +19,8 @@ use super::{tree, words};
 
 /// The smallest width at which the state is beside the event rather than below it.
 const TWO_COLUMNS: usize = 90;
+/// A change with long values is wrapped into about so many rows.
+const CHANGE_ROWS: usize = 4;
 /// How many effects of an event are named.
 const NAMED_EFFECTS: usize = 3;
 /// The number of earlier events among which the attempts of a client are counted.
@@ -247,7 +249,9 @@ fn changed(model: &Model, theme: &Theme, row: &Row, width: usize) -> Vec<Line> {
         return vec![Line::of(Tone::Faint, text)];
     }
     let mut lines = vec![Line::of(Tone::Faint, format!("changed in {}:", now.id))];
-    lines.extend(changes.iter().map(|change| tree::change_line(change, width, &theme.signs)));
+    let notation = model.session().notation();
+    let line = |change| tree::change_line_in(notation, change, CHANGE_ROWS * width, &theme.signs);
+    lines.extend(changes.iter().map(line));
     lines
 }
 
@@ -281,7 +285,9 @@ fn state(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     }
     let before =
         model.before(node.id).filter(|before| before.is_up).map(|it| model.shown_state(it));
-    lines.extend(tree::lines(&model.shown_state(node), before.as_ref(), width, &theme.signs));
+    let state = model.shown_state(node);
+    let notation = model.session().notation();
+    lines.extend(tree::lines_in(notation, &state, before.as_ref(), width, &theme.signs));
     lines
 }
 

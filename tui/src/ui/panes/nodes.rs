@@ -203,7 +203,7 @@ fn fields(model: &Model, nodes: &[NodeView], theme: &Theme) -> Vec<Column> {
             let value = node.state.field(name);
             let before = model.before(node.id).and_then(|before| before.state.field(name));
             let is_changed = model.before(node.id).is_some() && before != value;
-            (value.map_or_else(String::new, |value| in_cell(value, theme)), is_changed)
+            (value.map_or_else(String::new, |value| in_cell(value, model, theme)), is_changed)
         };
         let heading = IDLE_WORDS.iter().fold(name.to_owned(), |text, idle| text.replace(idle, ""));
         let cells: Vec<(String, bool)> = nodes.iter().map(cell).collect();
@@ -215,7 +215,7 @@ fn fields(model: &Model, nodes: &[NodeView], theme: &Theme) -> Vec<Column> {
 }
 
 /// A value in a cell: itself, or how much is in it.
-fn in_cell(value: &Value, theme: &Theme) -> String {
+fn in_cell(value: &Value, model: &Model, theme: &Theme) -> String {
     match value {
         Value::List(items) => format!("[{}]", items.len()),
         Value::Map(pairs) => format!("{{{}}}", pairs.len()),
@@ -224,10 +224,11 @@ fn in_cell(value: &Value, theme: &Theme) -> String {
         Value::Struct(_, fields) => {
             let list =
                 fields.iter().find(|(_, part)| matches!(part, Value::List(_) | Value::Map(_)));
-            list.map_or_else(String::new, |(_, part)| in_cell(part, theme))
+            list.map_or_else(String::new, |(_, part)| in_cell(part, model, theme))
         }
         Value::Null | Value::Bool(_) | Value::Int(_) | Value::Text(_) | Value::Id(..) => {
-            with_names(&words::short_value(value, WIDEST, theme.signs.ellipsis)).into()
+            let text = model.session().notation().write(value);
+            with_names(&clip(&text, WIDEST, theme.signs.ellipsis)).into()
         }
     }
 }

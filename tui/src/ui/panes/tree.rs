@@ -1,12 +1,11 @@
 //! A state as a tree of lines, and what changed in it.
 
+use orrery_harness::story::{Notation, key_text};
 use orrery_sim::Value;
 
 use crate::ui::render::signs::Signs;
-use crate::ui::render::text::Line;
+use crate::ui::render::text::{Line, clip};
 use crate::ui::render::theme::Tone;
-
-use super::words::short_value;
 
 /// The number of items shown at the end of a long list.
 const ITEMS: usize = 100;
@@ -91,7 +90,7 @@ fn children(value: &Value) -> Vec<(String, &Value)> {
         Value::List(items) => {
             items.iter().enumerate().map(|(place, item)| (format!("[{place}]"), item)).collect()
         }
-        Value::Map(pairs) => pairs.iter().map(|(key, item)| (key.to_string(), item)).collect(),
+        Value::Map(pairs) => pairs.iter().map(|(key, item)| (key_text(key), item)).collect(),
         Value::Struct(_, fields) => {
             fields.iter().map(|(name, item)| ((*name).to_owned(), item)).collect()
         }
@@ -108,11 +107,20 @@ fn join(path: &str, label: &str) -> String {
     }
 }
 
-/// `change` as a line: `voted_for: none → n4`.
+/// `change` as a line: `voted_for None → n4`.
 pub fn change_line(change: &Change, width: usize, signs: &Signs) -> Line {
+    change_line_in(Notation::RUST, change, width, signs)
+}
+
+pub(super) fn change_line_in(
+    notation: Notation,
+    change: &Change,
+    width: usize,
+    signs: &Signs,
+) -> Line {
     let room = (width.saturating_sub(change.path.len() + 8) / 2).max(8);
     let show = |value: &Option<Value>| {
-        value.as_ref().map(|value| short_value(value, room, signs.ellipsis))
+        value.as_ref().map(|value| clip(&notation.write(value), room, signs.ellipsis))
     };
     let line = Line::of(Tone::Plain, "  ");
     // If a variant became another one, the names are the most informative.
@@ -139,13 +147,23 @@ pub fn change_line(change: &Change, width: usize, signs: &Signs) -> Line {
 /// The whole of `value` as lines of at most `width` cells. What differs from `before` is marked `~`, what is
 /// new `+`.
 pub fn lines(value: &Value, before: Option<&Value>, width: usize, signs: &Signs) -> Vec<Line> {
+    lines_in(Notation::RUST, value, before, width, signs)
+}
+
+pub(super) fn lines_in(
+    notation: Notation,
+    value: &Value,
+    before: Option<&Value>,
+    width: usize,
+    signs: &Signs,
+) -> Vec<Line> {
     let mut out = Vec::new();
     let earlier = before.map_or(Earlier::Unknown, Earlier::Was);
     let parts = children(value);
     if parts.is_empty() {
-        grow("", value, earlier, 0, (width, signs), &mut out);
+        grow("", value, earlier, 0, (width, signs, notation), &mut out);
     } else {
-        grow_children(value, earlier, 0, (width, signs), &mut out);
+        grow_children(value, earlier, 0, (width, signs, notation), &mut out);
     }
     out
 }
@@ -155,7 +173,7 @@ fn grow(
     value: &Value,
     earlier: Earlier<'_>,
     depth: usize,
-    (width, signs): (usize, &Signs),
+    (width, signs, notation): (usize, &Signs, Notation),
     out: &mut Vec<Line>,
 ) {
     let (sign, tone) = match earlier {
@@ -166,7 +184,7 @@ fn grow(
     let head = format!("{}{label}", "  ".repeat(depth));
     let room = width.saturating_sub(head.chars().count() + 3);
     // One more character than fits, to distinguish a value that just fits from one that does not.
-    let text = short_value(value, room + 1, signs.ellipsis);
+    let text = clip(&notation.write(value), room + 1, signs.ellipsis);
     let fits = text.chars().count() <= room;
     let line = Line::of(tone_of_sign(tone), sign).then(Tone::Faint, head);
     if fits || children(value).is_empty() || DEPTH <= depth {
@@ -174,14 +192,14 @@ fn grow(
     }
     let name = value.kind().map_or_else(|| count_words(value), str::to_owned);
     out.push(line.then(Tone::Plain, " ").then(tone, name));
-    grow_children(value, earlier, depth + 1, (width, signs), out);
+    grow_children(value, earlier, depth + 1, (width, signs, notation), out);
 }
 
 fn grow_children(
     value: &Value,
     earlier: Earlier<'_>,
     depth: usize,
-    space: (usize, &Signs),
+    space: (usize, &Signs, Notation),
     out: &mut Vec<Line>,
 ) {
     let parts = children(value);
@@ -242,7 +260,7 @@ mod tests {
         assert_eq!(paths, ["vote", "log[1]", "log[2]"]);
         assert_eq!(found[2].was, None);
         let signs = &Theme::new(ThemeName::Mono, false).signs;
-        assert_eq!(texts(&[change_line(&found[0], 40, signs)]), ["  vote none → 4"]);
+        assert_eq!(texts(&[change_line(&found[0], 40, signs)]), ["  vote None → 4"]);
         assert_eq!(changes(&after, &before)[2].is, None);
     }
 
@@ -253,14 +271,14 @@ mod tests {
         let after = state(Value::Null, vec![1, 2, 3]);
         assert_eq!(
             texts(&lines(&after, Some(&before), 40, signs)),
-            ["  vote none", "~ log [1, 2, 3]"]
+            ["  vote None", "~ log [1 2 3]"]
         );
         let narrow = lines(&after, Some(&before), 12, signs);
         assert_eq!(
             texts(&narrow),
-            ["  vote none", "~ log (3)", "    [0] 1", "    [1] 2", "+   [2] 3"]
+            ["  vote None", "~ log (3)", "    [0] 1", "    [1] 2", "+   [2] 3"]
         );
-        assert_eq!(texts(&lines(&Value::Null, None, 12, signs)), ["   none"]);
+        assert_eq!(texts(&lines(&Value::Null, None, 12, signs)), ["   None"]);
         let long = state(Value::Null, vec![7; 300]);
         assert_eq!(lines(&long, None, 40, signs).len(), 1 + 1 + 1 + ITEMS);
     }

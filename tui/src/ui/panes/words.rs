@@ -1,7 +1,6 @@
 //! Formats events, times and values as text.
 
 use std::collections::BTreeSet;
-use std::fmt::Write as _;
 use std::rc::Rc;
 
 pub use orrery_harness::marks::leads;
@@ -9,6 +8,7 @@ use orrery_harness::marks::{Mark, MarkKind};
 use orrery_harness::report::Verdict;
 use orrery_harness::session::{Row, RowKind, Session};
 use orrery_harness::standing::Standing;
+use orrery_harness::story::Notation;
 use orrery_sim::step::Arrival;
 use orrery_sim::{ClientId, Duration, NodeId, SimTime, Value};
 
@@ -198,23 +198,7 @@ pub fn ahead(time: SimTime, now: SimTime) -> String {
 
 /// `value` in one line of at most about `limit` letters.
 pub fn short_value(value: &Value, limit: usize, ellipsis: &str) -> String {
-    struct Limited {
-        text: String,
-        limit: usize,
-    }
-    impl std::fmt::Write for Limited {
-        fn write_str(&mut self, part: &str) -> std::fmt::Result {
-            self.text.push_str(part);
-            // Stops early, so that a long log is not formatted completely for its first line.
-            if self.limit < self.text.len() { Err(std::fmt::Error) } else { Ok(()) }
-        }
-    }
-    if *value == Value::Null {
-        return String::from("none");
-    }
-    let mut out = Limited { text: String::new(), limit: limit.saturating_mul(4) };
-    let _ = write!(out, "{value}");
-    crate::ui::render::text::clip(&out.text, limit, ellipsis)
+    crate::ui::render::text::clip(&Notation::RUST.write(value), limit, ellipsis)
 }
 
 /// The links that are cut, in words: `{n1 n2} ╳ {n3 n4 n5}`, or one by one.
@@ -352,7 +336,7 @@ mod tests {
     #[test]
     fn long_values_are_cut() {
         let list = Value::List(vec![Value::Int(1_000); 10_000]);
-        assert_eq!(short_value(&list, 10, "…"), "[1000, 10…");
-        assert_eq!(short_value(&Value::Null, 10, "…"), "none");
+        assert_eq!(short_value(&list, 10, "…"), "[1000 100…");
+        assert_eq!(short_value(&Value::Null, 10, "…"), "None");
     }
 }

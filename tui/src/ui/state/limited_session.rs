@@ -12,6 +12,7 @@ use orrery_harness::properties::PropertyResult;
 use orrery_harness::report::{Report, Verdict};
 use orrery_harness::scan::Scanner;
 use orrery_harness::session::{Header, Row, Session, SessionError, WorldView};
+use orrery_harness::story::Notation;
 use orrery_harness::{Case, Mark};
 use orrery_sim::groups::Groups;
 use orrery_sim::plan::Action as Intervention;
@@ -119,6 +120,10 @@ impl Session for LimitedSession {
 
     fn figure(&self) -> Figure {
         self.session.figure()
+    }
+
+    fn notation(&self) -> Notation {
+        self.session.notation()
     }
 
     fn groups(&self) -> Groups {
