@@ -25,6 +25,7 @@ use orrery_sim::{
 };
 
 use crate::figure::listed;
+use crate::kit::FirstEvents;
 use crate::planted::bug;
 
 /// Who greets.
@@ -247,6 +248,7 @@ pub struct OneAnswerEach {
     /// The restart count of `n1` to which this refers. After a crash, it starts a new greeting.
     incarnation: u32,
     counted: BTreeSet<(OperationId, NodeId)>,
+    events: FirstEvents<(OperationId, NodeId)>,
 }
 
 impl Monitor<Peer> for OneAnswerEach {
@@ -260,12 +262,15 @@ impl Monitor<Peer> for OneAnswerEach {
             if self.incarnation != world.incarnation(GREETER) {
                 *self = Self { incarnation: world.incarnation(GREETER), ..Self::default() };
             }
-            if !self.counted.insert((*greeting, *by)) {
+            let answer = (*greeting, *by);
+            self.events.record(answer, step.when());
+            if !self.counted.insert(answer) {
+                let first = format!("{GREETER} had counted an answer of {by} to {greeting}");
                 return Err(Violation {
                     rule: "One Answer Each",
                     source: "Ping, module documentation",
                     facts: vec![
-                        format!("{GREETER} had counted an answer of {by} to {greeting}"),
+                        self.events.cite(&answer, first),
                         format!("{GREETER} counted another one at {}", step.when()),
                     ],
                     nodes: vec![GREETER, *by],

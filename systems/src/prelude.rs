@@ -8,7 +8,9 @@ pub(crate) use strum::VariantNames;
 
 pub(crate) use orrery_protocols::assertion::{differs, journal_assertions};
 pub(crate) use orrery_protocols::figure::{author, few, listed, when};
-pub(crate) use orrery_protocols::kit::{Facts, Invariant, count, label, sent, successor, time};
+pub(crate) use orrery_protocols::kit::{
+    Facts, FirstEvents, Invariant, count, label, sent, successor, time,
+};
 pub(crate) use orrery_protocols::{bug, easy_bugs};
 pub(crate) use orrery_sim::borrowed::Records;
 pub(crate) use orrery_sim::figure::{Cell, Combine, Slot, Stage, Tone};

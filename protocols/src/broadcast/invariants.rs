@@ -9,7 +9,7 @@ use orrery_sim::{Monitor, NodeId, WorldRef};
 use super::Property;
 use super::messages::{Id, Note};
 use super::process::Process;
-use crate::kit::{Facts, Invariant, require};
+use crate::kit::{Facts, FirstEvents, Invariant, require};
 
 const SOURCE: &str = "Cachin, Guerraoui and Rodrigues 2011";
 
@@ -45,6 +45,8 @@ struct Past {
     /// The first delivery at each position.
     order: Vec<(NodeId, Id)>,
     counts: BTreeMap<NodeId, usize>,
+    broadcasts: FirstEvents<Id>,
+    deliveries: FirstEvents<(NodeId, Id)>,
 }
 
 impl Past {
@@ -52,23 +54,26 @@ impl Past {
         self.delivered_by.get(&id).is_some_and(|nodes| nodes.contains(&node))
     }
 
+    fn delivery(&self, node: NodeId, id: Id) -> String {
+        self.deliveries.cite(&(node, id), format!("delivered {id}"))
+    }
+
     /// The facts about a correct process that has not delivered `id`, if there is one.
-    fn missed(&self, id: Id, (witness, verb): (NodeId, &str), world: World<'_>) -> Option<Facts> {
+    fn missed(&self, id: Id, witness: (NodeId, String), world: World<'_>) -> Option<Facts> {
         let (node, _) = world.up().find(|(node, _)| !self.has(*node, id))?;
-        Some(vec![
-            (witness, format!("{verb} {id}")),
-            (node, "is correct and never delivered it".into()),
-        ])
+        Some(vec![witness, (node, "is correct and never delivered it".into())])
     }
 }
 
-fn record(past: &mut Past, node: NodeId, note: &Note, _: World<'_>) -> Facts {
+fn record(past: &mut Past, node: NodeId, note: &Note, world: World<'_>) -> Facts {
     match *note {
         Note::Broadcast { id } => {
             past.delivered_by.insert(id, BTreeSet::new());
+            past.broadcasts.record(id, world.when());
         }
         Note::Delivered { id } => {
             past.delivered_by.entry(id).or_default().insert(node);
+            past.deliveries.record((node, id), world.when());
         }
         Note::HeldBack { .. } => {}
     }
@@ -79,7 +84,7 @@ fn integrity(past: &mut Past, node: NodeId, note: &Note, world: World<'_>) -> Fa
     match *note {
         Note::Delivered { id } if past.has(node, id) => {
             vec![
-                (node, format!("delivered {id}")),
+                (node, past.delivery(node, id)),
                 (node, format!("delivered it again, at {}", world.when())),
             ]
         }
@@ -105,14 +110,14 @@ fn settled(_: &Past, world: World<'_>) -> Result<(), String> {
 
 fn validity(past: &Past, world: World<'_>) -> Facts {
     let mut owed = past.delivered_by.keys().filter(|id| world.node(id.sender).is_some());
-    owed.find_map(|id| past.missed(*id, (id.sender, "is correct and broadcast"), world))
-        .unwrap_or_default()
+    let fact = |id: &Id| past.broadcasts.cite(id, format!("is correct and broadcast {id}"));
+    owed.find_map(|id| past.missed(*id, (id.sender, fact(id)), world)).unwrap_or_default()
 }
 
 fn agreement(past: &Past, world: World<'_>, is_uniform: bool) -> Facts {
     let missed = past.delivered_by.iter().find_map(|(id, nodes)| {
         let witness = nodes.iter().find(|node| is_uniform || world.node(**node).is_some())?;
-        past.missed(*id, (*witness, "delivered"), world)
+        past.missed(*id, (*witness, past.delivery(*witness, *id)), world)
     });
     missed.unwrap_or_default()
 }
@@ -122,7 +127,10 @@ fn fifo_order(past: &mut Past, node: NodeId, note: &Note, world: World<'_>) -> F
         let earlier = Id { number: id.number - 1, ..id };
         if 0 < earlier.number && !past.has(node, earlier) {
             return vec![
-                (id.sender, format!("broadcast {earlier} before {id}")),
+                (
+                    id.sender,
+                    past.broadcasts.cite(&earlier, format!("broadcast {earlier} before {id}")),
+                ),
                 (node, format!("delivered {id} without {earlier}, at {}", world.when())),
             ];
         }
@@ -139,8 +147,9 @@ fn causal_order(past: &mut Past, node: NodeId, note: &Note, world: World<'_>) ->
         Note::Delivered { id } => {
             let mut causes = past.causes.get(&id).into_iter().flatten();
             if let Some(cause) = causes.find(|cause| !past.has(node, **cause)) {
+                let fact = format!("delivered {cause} before it broadcast {id}");
                 return vec![
-                    (id.sender, format!("delivered {cause} before it broadcast {id}")),
+                    (id.sender, past.broadcasts.cite(&id, fact)),
                     (node, format!("delivered {id} without {cause}, at {}", world.when())),
                 ];
             }
@@ -151,14 +160,17 @@ fn causal_order(past: &mut Past, node: NodeId, note: &Note, world: World<'_>) ->
     fifo_order(past, node, note, world)
 }
 
-fn total_order(past: &mut Past, node: NodeId, note: &Note, _: World<'_>) -> Facts {
+fn total_order(past: &mut Past, node: NodeId, note: &Note, world: World<'_>) -> Facts {
     let Note::Delivered { id } = *note else { return vec![] };
+    past.deliveries.record((node, id), world.when());
     let position = past.counts.entry(node).or_default();
     *position += 1;
     if past.order.len() < *position {
         past.order.push((node, id));
     }
     let first = past.order[*position - 1];
-    let fact = |(node, id)| (node, format!("delivered {id} at position {position}"));
+    let fact = |(node, id)| {
+        (node, past.deliveries.cite(&(node, id), format!("delivered {id} at position {position}")))
+    };
     if first.1 == id { vec![] } else { [first, (node, id)].map(fact).into() }
 }

@@ -75,7 +75,7 @@ fn error_bound(node: NodeId, world: World<'_>) -> Facts {
         {
             return vec![
                 (node, format!("must be within {} of {other}", shown(bound))),
-                (other, format!("differs from it by {}", shown(error))),
+                (other, format!("differs from it by {}, at {}", shown(error), world.when())),
             ];
         }
     }

@@ -27,6 +27,7 @@ use serde::Serialize;
 use orrery_sim::{Duration, Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef};
 
 use crate::clocks::Dot;
+use crate::kit::FirstEvents;
 use crate::undisturbed::{Quiet, by_any_clock, require, require_elapsed};
 
 use super::ring;
@@ -250,6 +251,7 @@ pub struct StrictQuorumsMeet {
     causes: Causes,
     /// By key.
     acknowledged: BTreeMap<String, Acknowledged>,
+    acknowledgements: FirstEvents<Name>,
     /// For each read, the versions that it must find. The first attempt at a node counts, because its replies may answer
     /// a later one. The list is empty once the read is done.
     expected: BTreeMap<(NodeId, OperationId), (String, Vec<Name>)>,
@@ -312,15 +314,20 @@ impl Monitor<Server> for StrictQuorumsMeet {
                         self.acknowledged.get(key).map(|it| it.latest.clone()).unwrap_or_default();
                     self.expected.entry((id, *read)).or_insert_with(|| (key.clone(), expected));
                 }
-                Note::Acknowledged { name, key } => self.acknowledge(key, *name),
+                Note::Acknowledged { name, key } => {
+                    self.acknowledge(key, *name);
+                    self.acknowledgements.record(*name, step.when());
+                }
                 Note::Collected { key, names } => self.forget(key, names),
                 Note::Read { id: read, found, .. } => {
                     let Some((key, missed)) = self.missed(id, *read, found) else { continue };
+                    let fact = format!("{missed:?} of {key} had been acknowledged");
+                    let fact = self.acknowledgements.cite(&missed, fact);
                     return Err(Violation {
                         rule: "Strict Quorums Meet",
                         source: "Dynamo, §4.5",
                         facts: vec![
-                            format!("{missed:?} of {key} had been acknowledged when {read} began"),
+                            format!("{fact}, before {read} began"),
                             format!("{read} finds {found:?} at {id} at {}", step.when()),
                         ],
                         nodes: vec![id],

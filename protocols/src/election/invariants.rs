@@ -1,7 +1,7 @@
 //! The invariants of leader election.
 
 use orrery_sim::step::Event;
-use orrery_sim::{Monitor, NodeId, SimTime, Step, WorldRef};
+use orrery_sim::{EventTime, Monitor, NodeId, SimTime, Step, WorldRef};
 
 use super::process::{Note, Process, Role};
 use super::{Algorithm, Election};
@@ -55,17 +55,17 @@ fn highest_wins(step: &Step<Election>, world: World<'_>) -> Facts {
 
 /// Two leaders overlap for at most one timeout, within which the announcement of the higher one arrives.
 fn one_leader(
-    leaders: &mut Vec<(NodeId, SimTime)>,
+    leaders: &mut Vec<(NodeId, EventTime)>,
     step: &Step<Election>,
     world: World<'_>,
 ) -> Facts {
     if let Some((second, since)) = leaders.get(1)
-        && world.config(*second).timeout < step.time.since(*since)
+        && world.config(*second).timeout < step.time.since(since.time())
     {
         let fact = |&(id, since)| (id, format!("has led from {since} to {}", step.time));
         return leaders.iter().map(fact).collect();
     }
-    leaders.extend(winner(step).map(|id| (id, step.time)));
+    leaders.extend(winner(step).map(|id| (id, step.when())));
     leaders.retain(|(id, _)| world.node(*id).is_some_and(|process| process.status == Role::Leader));
     vec![]
 }

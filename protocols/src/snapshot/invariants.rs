@@ -8,7 +8,7 @@ use orrery_sim::{Monitor, NodeId, Step, WorldRef};
 
 use super::bank::{Bank, Note};
 use super::{INITIATOR, Snapshot};
-use crate::kit::{Eventually, Facts, Invariant};
+use crate::kit::{Eventually, Facts, FirstEvents, Invariant};
 
 type World<'a> = WorldRef<'a, Bank>;
 
@@ -28,6 +28,7 @@ struct Audit {
     recorded: BTreeSet<NodeId>,
     /// The amount and the count, by sender, receiver and number.
     transfers: BTreeMap<(NodeId, NodeId, u64), (u64, u32)>,
+    debits: FirstEvents<(NodeId, NodeId, u64)>,
 }
 
 impl Audit {
@@ -50,6 +51,7 @@ impl Audit {
                 }
                 Note::Collected { total, .. } => return Some(total),
             };
+            self.debits.record(transfer, step.when());
             self.transfers.entry(transfer).or_insert((amount, 0)).1 += u32::from(is_counted);
         }
         None
@@ -57,13 +59,14 @@ impl Audit {
 
     fn miscounted(&self) -> Facts {
         let mut facts = vec![];
-        for ((from, to, _), (amount, count)) in &self.transfers {
+        for (transfer @ (from, to, _), (amount, count)) in &self.transfers {
             let mistake = match count {
                 0 => "misses",
                 1 => continue,
                 _ => "counts twice",
             };
-            facts.push((*from, format!("sent {amount} to {to}, which the snapshot {mistake}")));
+            let sent = self.debits.cite(transfer, format!("sent {amount} to {to}"));
+            facts.push((*from, format!("{sent}, which the snapshot {mistake}")));
         }
         facts
     }

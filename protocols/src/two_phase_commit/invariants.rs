@@ -7,17 +7,21 @@ use std::collections::BTreeMap;
 use orrery_sim::{Monitor, NodeId, WorldRef};
 
 use crate::assertion::{Turn, assertion};
-use crate::kit::{Facts, Invariant};
+use crate::kit::{Facts, FirstEvents, Invariant};
 
 use super::rules::{COORDINATOR, Decision, Record, Site, State, Vote};
 
 pub(super) fn all() -> Vec<Box<dyn Monitor<Site>>> {
     vec![
-        Invariant::always("AC1 Agreement", "BHG, §7.3", |(), _, world| agreement(world)),
+        Invariant::always("AC1 Agreement", "BHG, §7.3", |events, _, world| {
+            agreement(events, world)
+        }),
         Invariant::always("AC2 Irrevocable", "BHG, §7.3", |seen, _, world| {
             irrevocable(seen, world)
         }),
-        Invariant::always("AC3 Unanimity", "BHG, §7.3", |(), _, world| unanimity(world)),
+        Invariant::always("AC3 Unanimity", "BHG, §7.3", |events, _, world| {
+            unanimity(events, world)
+        }),
         assertion("Journal Assertions", "a site logs before it sends", |(), turn| logged(turn)),
     ]
 }
@@ -33,14 +37,22 @@ fn decisions(world: WorldRef<'_, Site>) -> impl Iterator<Item = (NodeId, Decisio
 }
 
 /// The fact that some site has made this decision, if one has.
-fn decided(wanted: Decision, world: WorldRef<'_, Site>) -> Option<(NodeId, String)> {
+fn decided(
+    wanted: Decision,
+    events: &mut FirstEvents<NodeId>,
+    world: WorldRef<'_, Site>,
+) -> Option<(NodeId, String)> {
+    for (id, _) in decisions(world) {
+        events.record(id, world.when());
+    }
     let (id, _) = decisions(world).find(|(_, decision)| *decision == wanted)?;
-    Some((id, format!("has decided {wanted:?}")))
+    Some((id, events.cite(&id, format!("has decided {wanted:?}"))))
 }
 
 /// No two sites decide differently.
-fn agreement(world: WorldRef<'_, Site>) -> Facts {
-    let both = decided(Decision::Commit, world).zip(decided(Decision::Abort, world));
+fn agreement(events: &mut FirstEvents<NodeId>, world: WorldRef<'_, Site>) -> Facts {
+    let both =
+        decided(Decision::Commit, events, world).zip(decided(Decision::Abort, events, world));
     both.map_or_else(Vec::new, |(commit, abort)| vec![commit, abort])
 }
 
@@ -48,14 +60,15 @@ fn agreement(world: WorldRef<'_, Site>) -> Facts {
 fn irrevocable(seen: &mut BTreeMap<NodeId, Decision>, world: WorldRef<'_, Site>) -> Facts {
     let changes = decisions(world).filter_map(|(id, new)| {
         let old = seen.insert(id, new)?;
-        (old != new).then(|| (id, format!("decided {old:?}, and then {new:?}")))
+        (old != new)
+            .then(|| (id, format!("decided {old:?}, and then {new:?}, at {}", world.when())))
     });
     changes.collect()
 }
 
 /// A site commits only if all have voted Yes. The coordinator does not log its own vote.
-fn unanimity(world: WorldRef<'_, Site>) -> Facts {
-    let Some(commit) = decided(Decision::Commit, world) else { return vec![] };
+fn unanimity(events: &mut FirstEvents<NodeId>, world: WorldRef<'_, Site>) -> Facts {
+    let Some(commit) = decided(Decision::Commit, events, world) else { return vec![] };
     let objection = NodeId::all(world.node_count()).find_map(|id| {
         if world.config(id).vote_no.contains(&id) {
             return Some((id, "votes No".into()));

@@ -148,8 +148,12 @@ fn exact_sum(
     let total = |place| NodeId::all(world.node_count()).map(|id| gradient(id, place)).sum::<u64>();
     sum.extend((sum.len()..values.len()).map(total));
     let wrong = (0..values.len()).find(|place| values[*place] != sum[*place]);
-    let fact =
-        |at: usize| (*id, format!("has {} at place {at}; the sum is {}", values[at], sum[at]));
+    let fact = |at: usize| {
+        (
+            *id,
+            format!("has {} at place {at}, at {}; the sum is {}", values[at], step.when(), sum[at]),
+        )
+    };
     Some(wrong.map(fact).into_iter().collect())
 }
 

@@ -79,7 +79,10 @@ fn no_key_lost((): &mut (), step: &Step<Placement>, world: World<'_>) -> Facts {
 /// Keys move only to the server that joins.
 fn minimal_movement((): &mut (), step: &Step<Placement>, world: World<'_>) -> Facts {
     let [Note::Dropped { epoch: 2, heir }] = step.notes[..] else { return vec![] };
-    let fact = (heir, "received keys of another server, although it is not new".into());
+    let fact = (
+        heir,
+        format!("received keys of another server at {}, although it is not new", step.when()),
+    );
     if heir.0 == world.node_count() { vec![] } else { vec![fact] }
 }
 

@@ -46,7 +46,7 @@ impl Monitor<Member> for Local {
         let Some(fact) = applies.then(|| (self.broken)(member, step)).flatten() else {
             return Ok(());
         };
-        let facts = vec![format!("{id} ({}) {fact}", address.name)];
+        let facts = vec![format!("{id} ({}) {fact}, at {}", address.name, step.when())];
         Err(Violation { rule: self.name, source: self.source, facts, nodes: vec![id] })
     }
 }

@@ -233,7 +233,8 @@ impl Registration for QuorumAge {
 fn newest_copy((): &mut (), step: &Step<QuorumAge>, world: WorldRef<'_, Replica>) -> Facts {
     let Some(client) = world.node(CLIENT).filter(|_| !step.notes.is_empty()) else { return vec![] };
     let is_newer = |id: &&NodeId| world.node(**id).is_some_and(|it| client.found < it.version);
-    let fact =
-        |id: &NodeId| (*id, format!("has more than v{}, which the read returns", client.found));
+    let fact = |id: &NodeId| {
+        (*id, format!("has more than v{}, which the read returns at {}", client.found, step.when()))
+    };
     client.quorum.iter().filter(is_newer).map(fact).collect()
 }

@@ -15,7 +15,7 @@ use orrery_sim::{Bug, Monitor, NodeId, Protocol, Registration, Vocabulary, World
 use self::process::{Message, Note, Process};
 use crate::byzantine::bugs::{C50, C51};
 use crate::byzantine::{asynchrony, traitors};
-use crate::kit::{Facts, Invariant};
+use crate::kit::{Facts, FirstEvents, Invariant};
 
 /// Ben-Or's randomised consensus: the protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -54,14 +54,15 @@ pub struct Config {
 type FirstDecision = Option<(NodeId, u8)>;
 
 fn agreement(
-    first: &mut FirstDecision,
+    (first, events): &mut (FirstDecision, FirstEvents<NodeId>),
     node: NodeId,
     note: &Note,
-    _: WorldRef<'_, Process>,
+    world: WorldRef<'_, Process>,
 ) -> Facts {
     let Note::Decided { value, .. } = *note else { return vec![] };
+    events.record(node, world.when());
     let first = *first.get_or_insert((node, value));
-    let fact = |(node, value)| (node, format!("decided {value}"));
+    let fact = |(node, value)| (node, events.cite(&node, format!("decided {value}")));
     if first.1 == value { vec![] } else { [first, (node, value)].map(fact).into() }
 }
 

@@ -7,11 +7,13 @@ use orrery_sim::{Monitor, NodeId, WorldRef};
 use super::Algorithm;
 use super::messages::{Command, Note};
 use super::replica::Replica;
-use crate::kit::{Facts, Invariant};
+use crate::kit::{Facts, FirstEvents, Invariant};
 
 type World<'a> = WorldRef<'a, Replica>;
 /// Which replicas reported which command, by view and sequence number. Executions are kept under view 0.
 type Reports = BTreeMap<(u64, usize), BTreeSet<(NodeId, Command)>>;
+/// The same, with the event of each report.
+type Dated = (Reports, FirstEvents<((u64, usize), NodeId, Command)>);
 
 pub(super) fn monitors(algorithm: Algorithm) -> Vec<Box<dyn Monitor<Replica>>> {
     let is_pbft = algorithm == Algorithm::Pbft;
@@ -32,30 +34,34 @@ pub(super) fn monitors(algorithm: Algorithm) -> Vec<Box<dyn Monitor<Replica>>> {
     monitors
 }
 
-/// Records a report. If an earlier one has another command, returns both, the earlier one first.
+/// Records a report. If an earlier one has another command, returns a fact in these `words` for both, the earlier one first.
 fn conflict(
-    reports: &mut Reports,
+    (reports, events): &mut Dated,
     key: (u64, usize),
-    report: (NodeId, Command),
-) -> Option<[(NodeId, Command); 2]> {
+    report @ (node, command): (NodeId, Command),
+    world: World<'_>,
+    words: impl Fn(Command) -> String,
+) -> Facts {
+    events.record((key, node, command), world.when());
     let known = reports.entry(key).or_default();
     known.insert(report);
-    known.iter().find(|other| other.1 != report.1).map(|other| [*other, report])
+    let Some(other) = known.iter().find(|other| other.1 != command) else { return vec![] };
+    let fact = |(node, command)| (node, events.cite(&(key, node, command), words(command)));
+    vec![fact(*other), fact(report)]
 }
 
 /// All replicas execute the same command at a sequence number.
-fn agreement(reports: &mut Reports, node: NodeId, note: &Note, _: World<'_>) -> Facts {
+fn agreement(reports: &mut Dated, node: NodeId, note: &Note, world: World<'_>) -> Facts {
     let Note::Executed { sequence, command } = *note else { return vec![] };
-    let fact = |(node, command)| (node, format!("executed {command} at {sequence}"));
-    conflict(reports, (0, sequence), (node, command)).map_or(vec![], |both| both.map(fact).into())
+    let words = |command| format!("executed {command} at {sequence}");
+    conflict(reports, (0, sequence), (node, command), world, words)
 }
 
 /// A view prepares at most one command for a sequence number.
-fn unique_prepare(reports: &mut Reports, node: NodeId, note: &Note, _: World<'_>) -> Facts {
+fn unique_prepare(reports: &mut Dated, node: NodeId, note: &Note, world: World<'_>) -> Facts {
     let Note::Prepared { view, sequence, command } = *note else { return vec![] };
-    let fact = |(node, command)| (node, format!("prepared {command} at {sequence} in view {view}"));
-    conflict(reports, (view, sequence), (node, command))
-        .map_or(vec![], |both| both.map(fact).into())
+    let words = |command| format!("prepared {command} at {sequence} in view {view}");
+    conflict(reports, (view, sequence), (node, command), world, words)
 }
 
 /// The number of replicas that reported `command`.
@@ -101,8 +107,9 @@ fn commit_quorum(reports: &mut Reports, node: NodeId, note: &Note, world: World<
 }
 
 /// No later view prepares another command in the place of a committed one.
-fn survival(reports: &mut Reports, node: NodeId, note: &Note, world: World<'_>) -> Facts {
+fn survival((reports, events): &mut Dated, node: NodeId, note: &Note, world: World<'_>) -> Facts {
     if let Note::Committed { view, sequence, command } = *note {
+        events.record(((view, sequence), node, command), world.when());
         reports.entry((view, sequence)).or_default().insert((node, command));
     }
     let Note::Prepared { view, sequence, command } = *note else { return vec![] };
@@ -110,8 +117,9 @@ fn survival(reports: &mut Reports, node: NodeId, note: &Note, world: World<'_>) 
         if let Some(&(other, committed)) = reports.get(&(old, sequence)).and_then(BTreeSet::first)
             && committed != command
         {
+            let fact = format!("committed {committed} at {sequence} in view {old}");
             return vec![
-                (other, format!("committed {committed} at {sequence} in view {old}")),
+                (other, events.cite(&((old, sequence), other, committed), fact)),
                 (node, format!("prepared {command} there in view {view}, at {}", world.when())),
             ];
         }

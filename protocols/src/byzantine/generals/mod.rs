@@ -18,7 +18,7 @@ use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabul
 use self::general::{General, Message, Note, Operation, Order, Round};
 use crate::byzantine::bugs::{C47, C48, C49};
 use crate::byzantine::traitors;
-use crate::kit::{Facts, Invariant};
+use crate::kit::{Facts, FirstEvents, Invariant};
 use crate::undisturbed::require;
 
 type Ctx<'a> = orrery_sim::Context<'a, Generals>;
@@ -116,10 +116,13 @@ impl Config {
 type Binding = Option<(NodeId, Order)>;
 
 /// IC1: all loyal lieutenants obey the same order.
-fn ic1(first: &mut Binding, node: NodeId, note: &Note, _: WorldRef<'_, General>) -> Facts {
+fn ic1(given: &mut Given, node: NodeId, note: &Note, world: WorldRef<'_, General>) -> Facts {
     let Note::Decided { order } = *note else { return vec![] };
-    let first = *first.get_or_insert((node, order));
-    let fact = |(node, order)| (node, format!("is loyal and decided to {order}"));
+    given.events.record(node, world.when());
+    let first = *given.order.get_or_insert((node, order));
+    let fact = |(node, order)| {
+        (node, given.events.cite(&node, format!("is loyal and decided to {order}")))
+    };
     if first.1 == order { vec![] } else { [first, (node, order)].map(fact).into() }
 }
 
@@ -134,6 +137,7 @@ fn loyal_commander(given: &Given, world: WorldRef<'_, General>) -> Result<(), St
 #[derive(Clone, Default, Serialize)]
 struct Given {
     order: Binding,
+    events: FirstEvents<NodeId>,
     /// Whether a decision was compared with it.
     #[serde(skip)]
     is_checked: bool,
@@ -142,12 +146,18 @@ struct Given {
 /// IC2: they obey the order of a loyal commander. A commander that crashed is faulty.
 fn ic2(given: &mut Given, node: NodeId, note: &Note, world: WorldRef<'_, General>) -> Facts {
     match (note, given.order) {
-        (Note::Ordered { order }, _) => given.order = Some((node, *order)),
+        (Note::Ordered { order }, _) => {
+            given.order = Some((node, *order));
+            given.events.record(node, world.when());
+        }
         (Note::Decided { order }, Some((by, ordered))) if world.node(by).is_some() => {
             given.is_checked = true;
             if ordered != *order {
                 return vec![
-                    (by, format!("is loyal and gave the order to {ordered}")),
+                    (
+                        by,
+                        given.events.cite(&by, format!("is loyal and gave the order to {ordered}")),
+                    ),
                     (node, format!("is loyal and decided to {order}, at {}", world.when())),
                 ];
             }
@@ -218,11 +228,9 @@ impl Registration for Generals {
     fn monitors(_parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<General>>> {
         let source = "Lamport, Shostak and Pease 1982";
         vec![
-            Box::new(
-                Invariant::on_notes("IC1", source, ic1).provided(|first, _| {
-                    require(first.is_some(), "no loyal lieutenant has decided")
-                }),
-            ),
+            Box::new(Invariant::on_notes("IC1", source, ic1).provided(|first, _| {
+                require(first.order.is_some(), "no loyal lieutenant has decided")
+            })),
             Box::new(Invariant::on_notes("IC2", source, ic2).provided(loyal_commander)),
         ]
     }

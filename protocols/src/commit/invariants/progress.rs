@@ -7,7 +7,7 @@ use serde::Serialize;
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::ActionKind;
 use orrery_sim::step::Event;
-use orrery_sim::{Duration, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
+use orrery_sim::{Duration, EventTime, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
 use crate::bank::TxId;
 use crate::commit::{Commit, Form, Note, Participant, Settings, Site};
@@ -100,7 +100,7 @@ pub struct EverybodyDecides {
     promise: Promise,
     bound: Duration,
     /// The nodes that have started to commit or have voted yes and have not decided, and since when.
-    undecided: BTreeMap<(NodeId, TxId), SimTime>,
+    undecided: BTreeMap<(NodeId, TxId), EventTime>,
     weather: Weather,
     /// The time of the last change to nodes or links, whether a fault or a repair.
     disturbed: SimTime,
@@ -137,10 +137,10 @@ impl EverybodyDecides {
     fn judge(
         &self,
         (id, tx): (NodeId, TxId),
-        (since, until): (SimTime, SimTime),
+        (began, until): (EventTime, SimTime),
         world: WorldRef<'_, Site>,
     ) -> Result<(), Violation> {
-        let since = since.max(self.disturbed);
+        let since = began.time().max(self.disturbed);
         if !self.is_late(since, until) || !self.is_due(id, tx, world) {
             return Ok(());
         }
@@ -149,6 +149,7 @@ impl EverybodyDecides {
             format!(
                 "{id} has waited for the outcome of {tx}, and nothing went wrong, since {since}"
             ),
+            format!("it began to wait at {began}"),
             format!("it has not decided within {}", self.bound),
         ];
         Err(Violation { rule, source, facts, nodes: vec![id] })
@@ -162,7 +163,7 @@ impl EverybodyDecides {
     fn waiting(
         &self,
         world: WorldRef<'_, Site>,
-    ) -> impl Iterator<Item = ((NodeId, TxId), (SimTime, SimTime))> {
+    ) -> impl Iterator<Item = ((NodeId, TxId), (EventTime, SimTime))> {
         // Nothing changes before the next event. If there is none, nothing ever changes.
         let until = world.next_time().unwrap_or(SimTime::MAX);
         let all = self.undecided.iter().map(move |(place, since)| (*place, (*since, until)));
@@ -255,13 +256,13 @@ impl Monitor<Site> for EverybodyDecides {
         for note in &step.notes {
             match note {
                 Note::Began { tx, .. } | Note::Prepared { tx, .. } => {
-                    self.undecided.insert((id, *tx), step.time);
+                    self.undecided.insert((id, *tx), step.when());
                 }
                 Note::Decided { tx, .. } => {
                     let since = self.undecided.remove(&(id, *tx));
                     if is_undecided(id, *tx, world) {
                         // A node with both roles has decided as the coordinator but not yet as a participant.
-                        self.undecided.insert((id, *tx), step.time);
+                        self.undecided.insert((id, *tx), step.when());
                     }
                     if let Some(since) = since {
                         self.is_checked = self.is_checked || self.is_due(id, *tx, world);
@@ -292,7 +293,7 @@ impl Monitor<Site> for EverybodyDecides {
             self.promise.condition()
         };
         if let Some(((id, _), _)) =
-            self.waiting(world).find(|(_, (since, until))| self.is_late(*since, *until))
+            self.waiting(world).find(|(_, (since, until))| self.is_late(since.time(), *until))
         {
             return Some(format!(
                 "{id} is still undecided, but a decision is due only {condition}"

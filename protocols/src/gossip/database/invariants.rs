@@ -8,9 +8,12 @@ use orrery_sim::borrowed::Records;
 use orrery_sim::ledger::MessageCount;
 use orrery_sim::plan::ActionKind;
 use orrery_sim::step::Event;
-use orrery_sim::{Duration, Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef};
+use orrery_sim::{
+    Duration, EventTime, Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef,
+};
 
 use crate::assertion::differs;
+use crate::kit::FirstEvents;
 use crate::kv::Operation;
 use crate::undisturbed::{require, require_elapsed, require_repaired};
 
@@ -200,6 +203,11 @@ pub struct Convergence {
     adopted: SimTime,
     /// The last deletion of each key that is known to be durable.
     deleted: BTreeMap<String, Timestamp>,
+    /// The events in which clients deleted keys.
+    deletions: FirstEvents<Timestamp>,
+    /// The event in which each site last adopted a value of a deleted key.
+    #[serde(skip)]
+    revivals: BTreeMap<(NodeId, String), EventTime>,
     /// The counts of all messages at the time `disturbed`.
     #[serde(skip)]
     messages_before: MessageCount,
@@ -220,6 +228,8 @@ impl Convergence {
             disturbed,
             adopted,
             deleted: BTreeMap::new(),
+            deletions: FirstEvents::default(),
+            revivals: BTreeMap::new(),
             messages_before: MessageCount::default(),
             has_odd_clocks: false,
         }
@@ -279,12 +289,21 @@ impl Monitor<Site> for Convergence {
         }
         for note in &step.notes {
             match note {
+                Note::Updated { entry, .. } if entry.is_death() => {
+                    self.disturbed = step.time;
+                    self.deletions.record(entry.timestamp, step.when());
+                }
                 Note::Updated { .. } | Note::Expired { .. } | Note::Reactivated { .. } => {
                     self.disturbed = step.time;
                 }
                 Note::Adopted { key, entry, .. } => {
                     self.adopted = step.time;
                     self.note_durable(key, entry);
+                    if let Some(id) = step.handled_by
+                        && self.deleted.get(key).is_some_and(|last| entry.timestamp < *last)
+                    {
+                        self.revivals.insert((id, key.clone()), step.when());
+                    }
                 }
             }
         }
@@ -309,14 +328,20 @@ impl Monitor<Site> for Convergence {
             for (key, entry) in &site.entries {
                 let deletion = self.deleted.get(key).filter(|last| entry.timestamp < **last);
                 if let (Item::Value(value), Some(deletion)) = (&entry.item, deletion) {
-                    let facts = vec![
+                    let mut facts = vec![
                         format!(
                             "{id} has {key} = {value} of {:?} at {}",
                             entry.timestamp,
                             world.now()
                         ),
-                        format!("{key} was deleted at {deletion:?}"),
+                        self.deletions.cite(
+                            deletion,
+                            format!("{key} was deleted with the timestamp {deletion:?}"),
+                        ),
                     ];
+                    if let Some(when) = self.revivals.get(&(id, key.clone())) {
+                        facts.push(format!("{id} adopted the older value at {when}"));
+                    }
                     let (rule, source) = ("No Resurrection", "Demers, section 2");
                     return Err(Violation { rule, source, facts, nodes: vec![id] });
                 }

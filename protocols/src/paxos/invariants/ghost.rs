@@ -6,7 +6,8 @@ use serde::Serialize;
 
 use orrery_sim::{EventTime, NodeId, Step, WorldRef};
 
-use crate::paxos::ballot::Proposal;
+use crate::kit::FirstEvents;
+use crate::paxos::ballot::{Ballot, Proposal};
 use crate::paxos::figure::quoted;
 use crate::paxos::process::{Paxos, Process, Record};
 use crate::quorum::majority;
@@ -69,13 +70,20 @@ pub(super) struct Ghost {
     quorum: usize,
     /// The acceptors of each proposal.
     accepted: BTreeMap<Proposal, Vec<NodeId>>,
+    acceptances: FirstEvents<(NodeId, Ballot)>,
     chosen: Vec<Chosen>,
 }
 
 impl Ghost {
     pub(super) fn new(nodes: u32, acceptors: usize) -> Self {
         let quorum = majority(acceptors as u32) as usize;
-        Self { disks: Disks::new(nodes), quorum, accepted: BTreeMap::new(), chosen: vec![] }
+        Self {
+            disks: Disks::new(nodes),
+            quorum,
+            accepted: BTreeMap::new(),
+            acceptances: FirstEvents::default(),
+            chosen: vec![],
+        }
     }
 
     /// Takes note of the last event. Returns what was chosen by it.
@@ -89,6 +97,7 @@ impl Ghost {
                 continue;
             }
             by.push(id);
+            self.acceptances.record((id, proposal.ballot), step.when());
             if by.len() == self.quorum {
                 let by = by.clone();
                 self.chosen.push(Chosen { proposal, by, at: step.when() });
@@ -100,6 +109,12 @@ impl Ghost {
     /// Everything that was chosen, the earliest first.
     pub(super) fn chosen(&self) -> &[Chosen] {
         &self.chosen
+    }
+
+    /// The fact that an acceptor has accepted this proposal.
+    pub(super) fn acceptance(&self, id: NodeId, proposal: &Proposal) -> String {
+        self.acceptances
+            .cite(&(id, proposal.ballot), format!("{id} had accepted {}", quoted(proposal)))
     }
 
     /// How many acceptors are a majority.

@@ -101,8 +101,7 @@ impl Monitor<Process> for P2c {
             return Ok(());
         };
         let highest = self.ghost.highest_below(proposal);
-        let facts =
-            highest.iter().map(|(id, accepted)| format!("{id} had accepted {}", quoted(accepted)));
+        let facts = highest.iter().map(|(id, accepted)| self.ghost.acceptance(*id, accepted));
         let fact = format!("{id} proposed {} at {}", quoted(proposal), step.when());
         Err(Violation {
             rule: "P2c",

@@ -1,6 +1,7 @@
 //! Parts that many protocols share: invariants made of functions, statistics, and checks of parameters.
 
 mod bugs;
+mod events;
 mod invariant;
 
 use std::fmt::Display;
@@ -10,6 +11,7 @@ use orrery_sim::registration::{FaultModel, Statistic};
 use orrery_sim::{Duration, Labelled, Node, NodeId, Protocol, WorldRef};
 
 pub use crate::undisturbed::{require, require_elapsed};
+pub use events::FirstEvents;
 pub use invariant::{Eventually, Facts, Invariant, require_idle};
 
 /// The asynchronous model without failures: everything may be late, and nothing is lost.

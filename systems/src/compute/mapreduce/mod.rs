@@ -291,8 +291,12 @@ fn sequential_output(
     let wrong = |word: usize| {
         let right = (0..parameters.maps).flat_map(split).filter(|read| *read == word).count();
         let (name, found) = (WORDS[word], master.output[word] as usize);
-        let fact =
-            || format!("has `{name}` {found} times in the output; one machine counts {right}");
+        let fact = || {
+            format!(
+                "has `{name}` {found} times in the output at {}; one machine counts {right}",
+                step.when()
+            )
+        };
         (found != right).then(|| (MASTER, fact()))
     };
     let mut words = (0..WORDS.len()).filter(|word| is_final(*word)).peekable();

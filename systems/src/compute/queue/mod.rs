@@ -124,15 +124,22 @@ impl Registration for WorkQueue {
     }
 }
 
-fn effect_once((): &mut (), step: &Step<WorkQueue>, world: WorldRef<'_, Member>) -> Facts {
+fn effect_once(
+    events: &mut FirstEvents<(usize, usize)>,
+    step: &Step<WorkQueue>,
+    world: WorldRef<'_, Member>,
+) -> Facts {
     let ([Note::Applied { job, .. }], Some(Member::Store(store))) =
         (&step.notes[..], world.node(STORE))
     else {
         return vec![];
     };
     let tokens = &store.rows[*job].applied;
-    let fact = |token| (STORE, format!("applied job {job} with token {token}"));
-    if tokens.len() == 1 { vec![] } else { tokens.iter().map(fact).collect() }
+    events.record((*job, tokens.len()), step.when());
+    let fact = |(count, token)| {
+        (STORE, events.cite(&(*job, count), format!("applied job {job} with token {token}")))
+    };
+    if tokens.len() == 1 { vec![] } else { (1..).zip(tokens).map(fact).collect() }
 }
 
 fn no_job_lost((): &mut (), step: &Step<WorkQueue>, world: WorldRef<'_, Member>) -> Facts {

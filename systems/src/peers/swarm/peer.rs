@@ -296,7 +296,11 @@ pub(super) fn genuine_pieces((): &mut (), step: &Step<Swarm>, world: WorldRef<'_
         return vec![];
     };
     let wrong = peer.pieces().filter(|piece| peer.data[*piece as usize] != Some((*piece).into()));
-    wrong.map(|piece| (id, format!("has a piece {piece} that differs from the original"))).collect()
+    wrong
+        .map(|piece| {
+            (id, format!("has a piece {piece} that differs from the original, at {}", step.when()))
+        })
+        .collect()
 }
 
 /// A peer has the pieces of its journal. The first peer has the whole file without one.
