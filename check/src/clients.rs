@@ -5,11 +5,14 @@ use std::collections::BTreeMap;
 use crate::diagram;
 use crate::evidence::Explanation;
 use crate::fact::Fact;
-use crate::history::ProcessId;
+use crate::history::{Outcome, ProcessId};
 use crate::interval::{Band, WindowOperation};
 
 /// In a sentence, a process stands before one of its operations or one of these words. A value such as `p1` does not.
 const VERBS: [&str; 5] = ["did ", "put it ", "ran ", "read:", "saw "];
+
+/// The most operations of a window that get a line.
+const LISTED: usize = 6;
 
 /// The name of the client behind each process. A process that has none keeps its own, such as `p3`.
 #[derive(Clone, Debug, Default)]
@@ -35,6 +38,28 @@ impl ClientNames {
     pub fn operation(&self, operation: &WindowOperation) -> String {
         let WindowOperation { process, description, .. } = operation;
         format!("{} {description} ({})", self.of(*process), diagram::place(operation))
+    }
+
+    /// Returns a line for each of the two operations that conflict, or else for the first ones of the window. Each cites its event.
+    pub fn operations(&self, explanation: &Explanation) -> Vec<String> {
+        let operations = match &explanation.conflict {
+            Some((stuck, other)) => vec![stuck, other],
+            None => explanation.window.iter().take(LISTED).collect(),
+        };
+        let uses_ids = explanation.uses_ids();
+        let line = |operation: &WindowOperation| {
+            let (verb, moment) = match (&operation.outcome, operation.returned) {
+                (Outcome::Ok(()), Some(returned)) => ("completed", returned),
+                (Outcome::Fail, Some(returned)) => ("was refused", returned),
+                _ => ("invoked", operation.invoked),
+            };
+            let Some(event) = moment.event else { return self.operation(operation) };
+            let id = if uses_ids { format!("{}: ", operation.id) } else { String::new() };
+            let client = self.of(operation.process);
+            let time = diagram::moment(&moment);
+            format!("{id}{client} {verb} {} at {time} (#{event})", operation.description)
+        };
+        operations.into_iter().map(line).collect()
     }
 
     /// Returns [`Explanation::sentence`] with these names. That field is released as text, so they are put in afterwards.

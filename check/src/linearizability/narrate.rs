@@ -29,6 +29,9 @@ const STEPS: u64 = 10_000;
 const LISTED: usize = 3;
 const LIST_BYTES: usize = 80;
 
+/// The most writes that are named as the origin of an expected response.
+const NAMED: usize = 8;
+
 /// Of a text with more characters than `LONG`, only the first and the last ones are shown.
 const LONG: usize = 160;
 const HEAD: usize = 20;
@@ -56,11 +59,16 @@ impl<M: Model> Narrator<'_, M> {
             Some((_, write)) => vec![write.id],
             None => self.contradicting(),
         };
+        let origin = self.origin().unwrap_or_default();
+        if origin.len() <= NAMED {
+            ids.extend(origin.iter().map(|write| write.id));
+        }
         ids.push(self.blamed.id);
         let all = self.part.operations.iter().chain(&self.part.failed).copied();
         let mut told: Vec<_> = all.filter(|operation| ids.contains(&operation.id)).collect();
         sorting::sort_by_key(&mut told, |operation| cited(operation).position);
 
+        let has_other_writes = told.len() > 2;
         let mut facts: Vec<Fact> = Vec::new();
         for operation in told {
             let opening = match facts.last() {
@@ -75,9 +83,17 @@ impl<M: Model> Narrator<'_, M> {
                 remarks.push(
                     self.expectation(&states).unwrap_or_else(|| "That is impossible.".to_owned()),
                 );
-                if matches!(flaw, Some((Flaw::Doubled, _))) {
+                if origin.len() > NAMED && flaw.is_none() {
+                    remarks.push(format!("That follows from {} writes.", origin.len()));
+                }
+                if matches!(flaw, Some((Flaw::Doubled, _))) && !has_other_writes {
                     remarks.push("The write took effect more than once.".to_owned());
                 }
+            } else if let Some((flaw, write)) = flaw
+                && write.id == operation.id
+                && has_other_writes
+            {
+                remarks.extend(remark_on_write(flaw).map(String::from));
             }
             facts.push(Fact {
                 operation: operation.id,
@@ -118,6 +134,43 @@ impl<M: Model> Narrator<'_, M> {
             ids.extend(self.failed_source());
         }
         ids
+    }
+
+    /// Returns the writes of the known order that lead to the states which the blamed operation can have found.
+    fn origin(&self) -> Option<Vec<&OperationOf<M>>> {
+        let order = self.order?;
+        let earlier = order.iter().rposition(|it| precedes(it, self.blamed)).map_or(0, |at| at + 1);
+        let mut state = self.model.initial();
+        let mut writes = Vec::new();
+        for &operation in &order[..earlier] {
+            if self.model.replaces(&operation.input, operation.output()) {
+                writes.clear();
+                writes.push(operation);
+                state = self.inquiry.step(&state, operation)?;
+            } else if self.changes(&mut state, operation)? {
+                writes.push(operation);
+            }
+        }
+        // A model need not say which writes replace its state. So the last ones are tried alone.
+        let suffices = |first: &usize| {
+            let step = |state, write: &&OperationOf<M>| self.inquiry.step(&state, write);
+            writes[*first..].iter().try_fold(self.model.initial(), step).as_ref() == Some(&state)
+        };
+        let first = (0..writes.len()).rev().take(NAMED).find(suffices).unwrap_or(0);
+        writes.drain(..first);
+        for &concurrent in order[earlier..].iter().filter(|it| it.id != self.blamed.id) {
+            if self.changes(&mut state, concurrent) == Some(true) {
+                writes.push(concurrent);
+            }
+        }
+        Some(writes)
+    }
+
+    /// Applies the operation, and returns whether it has changed the state.
+    fn changes(&self, state: &mut M::State, operation: &OperationOf<M>) -> Option<bool> {
+        let after = self.inquiry.step(state, operation)?;
+        let before = std::mem::replace(state, after);
+        Some(before != *state)
     }
 
     /// Returns a failed operation that would explain the response if it had taken effect.
@@ -234,6 +287,15 @@ impl<M: Model> Narrator<'_, M> {
             Outcome::Fail => action + " and was told that it failed",
             Outcome::Info | Outcome::Open => action + " and got no result",
         }
+    }
+}
+
+/// Returns the sentence that tells the wrong write from the others, unless its own fact does.
+const fn remark_on_write(flaw: Flaw) -> Option<&'static str> {
+    match flaw {
+        Flaw::Doubled => Some("This write took effect more than once."),
+        Flaw::Missing => Some("The result lacks this write."),
+        Flaw::Failed | Flaw::Later => None,
     }
 }
 

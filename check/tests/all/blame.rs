@@ -231,5 +231,5 @@ fn a_failed_operation_that_took_effect_is_named() {
             history.ok(id, 2 * stage + 1, 1).unwrap();
         }
     }
-    assert_eq!(plain_words(&STAGES, history)[0], "p1 called 1 and was told that it failed.");
+    assert_eq!(plain_words(&STAGES, history)[1], "Later, p1 called 1 and was told that it failed.");
 }

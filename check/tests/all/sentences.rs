@@ -277,7 +277,7 @@ fn patterns_have_plain_words() {
     );
     assert_eq!(
         plain_words("kv", r#"append "a"; append "b"; append "c"; get null "ac""#),
-        r#"p1 appended "b" to k. Later, p3 read "ac". Expected: "abc"."#
+        r#"p0 appended "a" to k. Later, p1 appended "b" to k. The result lacks this write. Later, p2 appended "c" to k. Later, p3 read "ac". Expected: "abc"."#
     );
     assert_eq!(
         plain_words("kv", r#"put "a"; cas ["a","b"] false"#),
@@ -333,4 +333,24 @@ fn lost_appends_of_similar_texts_are_explained() {
         assert!(text.contains(&format!("appended {lost:?}")), "{text}");
         assert!(text.contains("Expected") && text.len() < 240, "{text}");
     }
+}
+
+#[test]
+fn an_expected_result_names_the_writes_that_lead_to_it() {
+    let named = |model, lines: &[&str]| -> Vec<u64> {
+        examine(model, lines).1.iter().map(|fact| fact.process.0).collect()
+    };
+    assert_eq!(
+        named("counter", &["add 1", "read null 1", "add 2", "add 4", "read null 3"]),
+        [0, 2, 3, 4]
+    );
+    assert_eq!(named("set", &["add 1", "add 2", "add 3", "read null [1,2]"]), [0, 1, 2, 3]);
+    // The first write is overwritten.
+    assert_eq!(
+        named("kv", &["put 1", "put 2", "append 3", "append 4", "get null 23"]),
+        [1, 2, 3, 4]
+    );
+
+    let (_, facts) = examine("counter", &[&["add 1"; 20][..], &["read null 19"]].concat());
+    assert!(facts.last().unwrap().to_string().ends_with("That follows from 20 writes."));
 }
