@@ -3,10 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use orrery_harness::check::kv;
-use orrery_harness::check::linearizability::Detail;
 use orrery_harness::history::Judgement;
-use orrery_harness::property::model::{self, Judge};
 use orrery_harness::report::{Failure, FailureKind};
 use orrery_maelstrom::{Extent, Finding, Moment, Operation, Outcome, Test, numbers};
 use orrery_sim::borrowed::HistoryRef;
@@ -178,57 +175,29 @@ pub(crate) fn judge<P: OfBodies>(
     }
 }
 
-/// Checks that the history is linearizable for the key-value store that the built-in protocols have.
-pub(crate) fn judge_store<P: OfBodies>(
-    history: HistoryRef<'_, P>,
-    detail: Detail,
-) -> Option<Result<Judgement, String>> {
-    for entry in history {
-        let (body, known) = match &entry.what {
-            HistoryKind::Invoke(request) if store_input(request).is_none() => {
-                (request, "get, put, append, cas and delete")
-            }
-            HistoryKind::Ok(reply) if store_output(reply).is_none() => (
-                &reply.0,
-                "get_ok with `value`, put_ok, append_ok, cas_ok with `swapped` and delete_ok with `deleted`",
-            ),
-            _ => continue,
+/// The error for the first reply that does not answer its request to a key-value store. Files may omit what it lacks, so the
+/// model would accept it.
+pub(crate) fn unfit_reply<P: OfBodies>(model: &str, history: HistoryRef<'_, P>) -> Option<String> {
+    if model != "kv" {
+        return None;
+    }
+    for Operation { request, outcome, .. } in operations(history) {
+        let Outcome::Ok(reply) = outcome else { continue };
+        let kind = |body: &Json| body["type"].as_str().unwrap_or_default().to_lowercase();
+        let fits = match (kind(&request).as_str(), kind(&reply).as_str()) {
+            ("get", "get_ok") | ("put" | "append", "put_ok" | "append_ok") => true,
+            ("cas", "cas_ok") => reply["swapped"].is_boolean(),
+            ("delete", "delete_ok") => reply["deleted"].is_boolean(),
+            _ => false,
         };
-        return Some(Err(format!("the model `kv` does not know {body:?}: it has {known}")));
+        if !fits {
+            return Some(format!(
+                "the model `kv` does not know {} as a reply to `{}`: it has get_ok with `value`, put_ok, append_ok, \
+                 cas_ok with `swapped` and delete_ok with `deleted`",
+                numbers::write(reply.to_string()),
+                kind(&request)
+            ));
+        }
     }
-    let input = |request: &Body| store_input(request).expect("all requests are checked above");
-    let output = |reply: &Reply| store_output(reply).expect("all replies are checked above");
-    let store = model::own::<P, _, _, _>("kv", kv::Model, input, output);
-    if detail == Detail::Blame { store.find_nonlinearizable(history) } else { store.judge(history) }
-}
-
-fn text(body: &Body, key: &str) -> Option<String> {
-    match &body.json()[key] {
-        Json::Null => None,
-        Json::String(text) if numbers::digits(&body.json()[key]).is_none() => Some(text.clone()),
-        other => Some(numbers::write(other.to_string())),
-    }
-}
-
-fn store_input(request: &Body) -> Option<kv::Input> {
-    let field = |name| text(request, name);
-    let key = field("key")?;
-    Some(match request.kind.to_lowercase().as_str() {
-        "get" => kv::Input::Get { key },
-        "put" => kv::Input::Put { key, value: field("value")? },
-        "append" => kv::Input::Append { key, value: field("value")? },
-        "cas" => kv::Input::Cas { key, expected: field("expected"), new: field("new")? },
-        "delete" => kv::Input::Delete { key },
-        _ => return None,
-    })
-}
-
-fn store_output(Reply(reply): &Reply) -> Option<kv::Output> {
-    Some(match reply.kind.to_lowercase().as_str() {
-        "get_ok" => kv::Output::Value(text(reply, "value")),
-        "put_ok" | "append_ok" => kv::Output::Written,
-        "cas_ok" => kv::Output::Swapped(reply.json()["swapped"].as_bool()?),
-        "delete_ok" => kv::Output::Deleted(reply.json()["deleted"].as_bool()?),
-        _ => return None,
-    })
+    None
 }

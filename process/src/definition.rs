@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use orrery_harness::Definition;
-use orrery_harness::check::linearizability::Detail;
 use orrery_harness::definition::{Codec, NodeKind};
 use orrery_harness::history::Judgement;
 use orrery_harness::host::Host;
@@ -190,15 +189,7 @@ impl Definition<Member> for Processes {
         model: &str,
         history: HistoryRef<'_, Lines>,
     ) -> Option<Result<Judgement, String>> {
-        if model == "kv" { clients::judge_store(history, Detail::Explanation) } else { None }
-    }
-
-    fn find_nonlinearizable(
-        &self,
-        model: &str,
-        history: HistoryRef<'_, Lines>,
-    ) -> Option<Result<Judgement, String>> {
-        if model == "kv" { clients::judge_store(history, Detail::Blame) } else { None }
+        clients::unfit_reply(model, history).map(Err)
     }
 
     fn host(&self) -> Option<&dyn Host> {

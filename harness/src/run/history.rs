@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use orrery_check::linearizability::{Detail, Examined};
 pub use orrery_check::record::Record;
 use orrery_check::record::{self, Place, RecordKind};
-use orrery_check::subject::{Checker, Options, subject, subjects};
+use orrery_check::subject::{Options, subject, subjects};
 use orrery_check::{
-    Budget, ClientNames, Clock, Entry, EntryKind, Finding, History, Model, ProcessId, kv,
-    linearizability,
+    Budget, ClientNames, Clock, Entry, EntryKind, Explanation, Finding, History, Model, ProcessId,
+    kv, linearizability,
 };
 use orrery_sim::client::{HistoryEntry, HistoryKind};
 use orrery_sim::erased::AnyProtocol;
@@ -16,6 +16,7 @@ use orrery_sim::{OperationId, Protocol, Sequence, Value};
 
 use crate::run::case::{Case, CaseError, HistoryCheck, RunOptions};
 use crate::run::definition::Definition;
+use crate::run::replies::{answer, asked, lacks_value};
 use crate::run::report::{Failure, FailureKind, LINEARIZABILITY};
 use crate::run::runner::Runner;
 
@@ -53,7 +54,8 @@ pub fn linearizable<P: Protocol>(
     history: &Sequence<HistoryEntry<P>>,
     administrative: &[&str],
 ) -> Result<Judgement, String> {
-    examine(model, history, administrative, Detail::Explanation)
+    let examined = examine(model, history, administrative, Detail::Explanation)?;
+    Ok(judgement_of(examined, history))
 }
 
 fn examine<P: Protocol>(
@@ -61,15 +63,29 @@ fn examine<P: Protocol>(
     history: &Sequence<HistoryEntry<P>>,
     administrative: &[&str],
     detail: Detail,
-) -> Result<Judgement, String> {
+) -> Result<Examined, String> {
+    if !MODELS.contains(&model) {
+        return Err(format!("there is no model `{model}`: there are {}", MODELS.join(", ")));
+    }
     if model == "kv" {
         let converted = convert(history, administrative)?;
-        return Ok(judged(&converted, &kv::Model, detail, &|| client_names(history)));
+        return Ok(linearizability::examine(&converted, &kv::Model, Budget::default(), detail));
     }
-    let subject = subject(model)
-        .filter(|_| MODELS.contains(&model))
-        .ok_or_else(|| format!("there is no model `{model}`: there are {}", MODELS.join(", ")))?;
-    judged_as(subject, &Options::default(), history, administrative, detail)
+    examine_records(model, None, records(history, administrative), detail)
+}
+
+/// Like [`examine`]. The replies of programs have no types, so they are checked as the records of their exported history.
+fn examine_run(
+    definition: &dyn Definition,
+    model: &str,
+    history: &Sequence<HistoryEntry<AnyProtocol>>,
+    detail: Detail,
+) -> Result<Examined, String> {
+    let administrative = definition.administrative();
+    if model == "kv" && definition.host().is_some() {
+        return examine_records(model, None, records(history, administrative), detail);
+    }
+    examine(model, history, administrative, detail)
 }
 
 /// Checks whether `history` has the consistency that `check` requires. Operations whose kinds are in `administrative`
@@ -82,10 +98,11 @@ pub fn kept<P: Protocol>(
     history: &Sequence<HistoryEntry<P>>,
     administrative: &[&str],
 ) -> Result<Judgement, String> {
-    let HistoryCheck { model, consistency } = check;
-    let subject = subject(model).ok_or_else(|| format!("there is no model `{model}`"))?;
-    let options = Options { consistency: consistency.clone(), ..Options::default() };
-    judged_as(subject, &options, history, administrative, Detail::Explanation)
+    Ok(judgement_of(examine_consistency(check, records(history, administrative))?, history))
+}
+
+fn examine_consistency(check: &HistoryCheck, records: Vec<Record>) -> Result<Examined, String> {
+    examine_records(&check.model, check.consistency.clone(), records, Detail::Explanation)
 }
 
 /// The consistencies that can be checked for this model, the default first; `None` if there is no such model.
@@ -98,21 +115,20 @@ pub fn all_models() -> impl Iterator<Item = &'static str> {
     subjects().map(|subject| subject.name)
 }
 
-fn judged_as<P: Protocol>(
-    subject: &Checker,
-    options: &Options,
-    history: &Sequence<HistoryEntry<P>>,
-    administrative: &[&str],
+fn examine_records(
+    model: &str,
+    consistency: Option<String>,
+    records: Vec<Record>,
     detail: Detail,
-) -> Result<Judgement, String> {
-    let records = records(history, administrative);
+) -> Result<Examined, String> {
+    let subject = subject(model).ok_or_else(|| format!("there is no model `{model}`"))?;
     if records.is_empty() {
-        return Ok(Judgement::Unknown(orrery_check::Unknown::NoOperations.to_string()));
+        let finding = Finding::Unknown(orrery_check::Unknown::NoOperations);
+        return Ok(orrery_check::finding::Report::new(finding, 0, 0, 0).into());
     }
-    let mut records = records.into_iter().map(Ok);
-    let examined = linearizability::examine_records(subject, &mut records, options, detail)
-        .map_err(|error| error.message)?;
-    Ok(judgement(examined, &|| client_names(history)))
+    let options = Options { consistency, ..Options::default() };
+    linearizability::examine_records(subject, &mut records.into_iter().map(Ok), &options, detail)
+        .map_err(|error| error.message)
 }
 
 /// Checks whether the history of a run is linearizable for `model`, which is either the protocol's own or one of
@@ -123,7 +139,9 @@ pub(crate) fn check_linearizable(
     history: &Sequence<HistoryEntry<AnyProtocol>>,
 ) -> Result<Judgement, String> {
     let by_protocol = definition.linearizable(model, history.into());
-    by_protocol.unwrap_or_else(|| linearizable(model, history, definition.administrative()))
+    by_protocol.unwrap_or_else(|| {
+        Ok(judgement_of(examine_run(definition, model, history, Detail::Explanation)?, history))
+    })
 }
 
 /// Like [`check_linearizable`], but computes no explanation. The failure has the same kind, rule, event and time. Its
@@ -134,8 +152,9 @@ pub(crate) fn find_nonlinearizable(
     history: &Sequence<HistoryEntry<AnyProtocol>>,
 ) -> Result<Judgement, String> {
     let by_protocol = definition.find_nonlinearizable(model, history.into());
-    by_protocol
-        .unwrap_or_else(|| examine(model, history, definition.administrative(), Detail::Blame))
+    by_protocol.unwrap_or_else(|| {
+        Ok(judgement_of(examine_run(definition, model, history, Detail::Blame)?, history))
+    })
 }
 
 /// Whether a history is linearizable for `model`.
@@ -165,6 +184,50 @@ pub(crate) const fn number(operation: OperationId) -> u64 {
     (operation.client.0 as u64) << 40 | operation.number
 }
 
+/// The explanation from which the verdict of `case` has made `failure`. A released failure has no place for it, so the run and its
+/// own checks are repeated. `None` if they have none, as with a protocol's own model.
+///
+/// # Errors
+/// If the case cannot be run.
+#[doc(hidden)]
+pub fn explanation(
+    definition: &dyn Definition,
+    case: &Case,
+    failure: &Failure,
+) -> Result<Option<(Explanation, ClientNames)>, CaseError> {
+    let mut runner = Runner::new(definition, case, &RunOptions::default())?;
+    while runner.step() {}
+    let history = runner.world().history();
+    let names = client_names(history);
+    let of_model = (case.checks.linearizable.iter())
+        .map(|model| examine_run(definition, model, history, Detail::Explanation));
+    let of_consistency = (case.checks.history.iter())
+        .map(|check| examine_consistency(check, records(history, definition.administrative())));
+    for examined in of_model.chain(of_consistency).flatten() {
+        if let Finding::Violated(explanation) = examined.report.finding
+            && failure.picture == Some(names.diagram(&explanation, &[]))
+        {
+            return Ok(Some((*explanation, names)));
+        }
+    }
+    Ok(None)
+}
+
+/// Converts the report of a checker about `history`. It says if the wrong reply lacks the field that the model reads.
+fn judgement_of<P: Protocol>(examined: Examined, history: &Sequence<HistoryEntry<P>>) -> Judgement {
+    let mut judgement = judgement(examined, &|| client_names(history));
+    let Judgement::Violated(failure) = &mut judgement else { return judgement };
+    for entry in history.iter().filter(|entry| entry.event == failure.event) {
+        let HistoryKind::Ok(output) = &entry.what else { continue };
+        let reply = Value::of(output);
+        if lacks_value(&reply) {
+            failure.facts.push("The reply has no field `value`, which counts as null.".into());
+            failure.facts.push(format!("reply: {reply}"));
+        }
+    }
+    judgement
+}
+
 /// Converts the report of a checker.
 fn judgement(examined: Examined, names: &dyn Fn() -> ClientNames) -> Judgement {
     match examined.report.finding {
@@ -173,14 +236,11 @@ fn judgement(examined: Examined, names: &dyn Fn() -> ClientNames) -> Judgement {
         Finding::Unknown(unknown) if unknown.is_vacuous() => Judgement::Holds,
         Finding::Unknown(unknown) => Judgement::Unknown(unknown.to_string()),
         Finding::Violated(explanation) => {
-            let (stuck, other) = match &explanation.conflict {
-                Some((stuck, other)) => (Some(stuck), Some(other)),
-                None => (None, None),
-            };
+            let stuck = explanation.conflict.as_ref().map(|(stuck, _)| stuck);
             let names = names();
             let mut facts = vec![names.sentence(&explanation)];
             if examined.facts.is_empty() {
-                facts.extend(stuck.into_iter().chain(other).map(|it| names.operation(it)));
+                facts.extend(names.operations(&explanation));
             } else {
                 facts.extend(examined.facts.iter().map(|fact| names.fact(fact)));
             }
@@ -280,68 +340,6 @@ impl RecordWriter {
             error: None,
         })
     }
-}
-
-/// The function, key and argument of an operation.
-fn asked(operation: &Value) -> (String, Option<record::Value>, record::Value) {
-    let function = lower(operation.kind().unwrap_or("operation"));
-    let inner = if let Value::Variant(_, inner) = operation { inner } else { operation };
-    let Value::Struct(_, fields) = inner else { return (function, None, plain(inner)) };
-    let key = fields.iter().find(|(name, _)| *name == "key").map(|(_, key)| plain(key));
-    let rest: Vec<_> = fields.iter().filter(|(name, _)| *name != "key").collect();
-    let value = match *rest {
-        [] => record::Value::Nil,
-        [(_, value)] => plain(value),
-        [("expected", expected), ("new", new)] => {
-            record::Value::List(vec![plain(expected), plain(new)])
-        }
-        _ => record::Value::Map(rest.into_iter().map(|(name, value)| named(name, value)).collect()),
-    };
-    (function, key, value)
-}
-
-/// The value that an output contains.
-fn answer(output: &Value) -> record::Value {
-    if let Value::Variant(_, inner) = output { plain(inner) } else { plain(output) }
-}
-
-fn named(name: &str, value: &Value) -> (record::Value, record::Value) {
-    (record::Value::Text(name.to_string()), plain(value))
-}
-
-/// A value without the names of its types.
-fn plain(value: &Value) -> record::Value {
-    match value {
-        Value::Null => record::Value::Nil,
-        Value::Bool(value) => record::Value::Bool(*value),
-        Value::Int(number) | Value::Id(_, number) => i64::try_from(*number)
-            .map_or_else(|_| record::Value::Text(number.to_string()), record::Value::Int),
-        Value::Text(text) => record::Value::Text(text.clone()),
-        Value::List(list) => record::Value::List(list.iter().map(plain).collect()),
-        Value::Map(entries) => {
-            let entry = |(key, value): &(Value, Value)| (plain(key), plain(value));
-            record::Value::Map(entries.iter().map(entry).collect())
-        }
-        Value::Struct(_, fields) => {
-            record::Value::Map(fields.iter().map(|(name, value)| named(name, value)).collect())
-        }
-        Value::Variant(name, inner) if **inner == Value::Null => {
-            record::Value::Text((*name).to_string())
-        }
-        Value::Variant(name, inner) => record::Value::Map(vec![named(name, inner)]),
-    }
-}
-
-/// The name as files write it: `MultiGet` becomes `multi-get`.
-fn lower(name: &str) -> String {
-    let mut lower = String::with_capacity(name.len() + 2);
-    for (index, sign) in name.char_indices() {
-        if index > 0 && sign.is_ascii_uppercase() {
-            lower.push('-');
-        }
-        lower.push(sign.to_ascii_lowercase());
-    }
-    lower
 }
 
 /// Converts the history to the checker's format.

@@ -20,6 +20,7 @@ pub mod properties;
 pub(crate) mod readable;
 pub(crate) mod reads;
 pub(crate) mod replay_verdict;
+mod replies;
 pub mod report;
 pub mod runner;
 pub(crate) mod sample;

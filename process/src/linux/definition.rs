@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use orrery_harness::check::linearizability::Detail;
 use orrery_harness::definition::{NodeKind, TestSettings};
 use orrery_harness::history::Judgement;
 use orrery_harness::host::Host;
@@ -140,15 +139,7 @@ impl Definition<LinuxNode> for Machines {
         model: &str,
         history: HistoryRef<'_, Sockets>,
     ) -> Option<Result<Judgement, String>> {
-        if model == "kv" { clients::judge_store(history, Detail::Explanation) } else { None }
-    }
-
-    fn find_nonlinearizable(
-        &self,
-        model: &str,
-        history: HistoryRef<'_, Sockets>,
-    ) -> Option<Result<Judgement, String>> {
-        if model == "kv" { clients::judge_store(history, Detail::Blame) } else { None }
+        clients::unfit_reply(model, history).map(Err)
     }
 
     fn host(&self) -> Option<&dyn Host> {
