@@ -216,9 +216,7 @@ fn follow_unanswered(failure: &mut Failure, world: &World<AnyNode>, observed: &O
     }) {
         return;
     }
-    let text = failure.facts.join("\n");
-    let citations = text.matches(&format!("(#{})", request.event)).count();
-    if text.matches("(#").count() > citations {
+    if failure.cited_events().any(|event| event != request.event) {
         return;
     }
     let seen = observed
@@ -229,7 +227,7 @@ fn follow_unanswered(failure: &mut Failure, world: &World<AnyNode>, observed: &O
     if until_request.filter(|event| *event == request.event).count() > 1 {
         return;
     }
-    if citations == 0 {
+    if failure.cited_events().next().is_none() {
         let when = EventTime::new(request.event, request.time);
         failure
             .facts

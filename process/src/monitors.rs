@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 use orrery_harness::Case;
-use orrery_harness::report::is_same_rule;
+use orrery_harness::report::{is_same_rule, verbatim};
 use orrery_sim::client::HistoryKind;
 use orrery_sim::election::{Elections, Rival};
 use orrery_sim::{Monitor, NodeId, Step, Violation, WorldRef};
@@ -105,7 +105,7 @@ pub(crate) fn violation(
     breach: Breach,
     printed: &str,
 ) -> Violation {
-    let mut facts = vec![format!("at {time}, {node} {}", breach.what)];
+    let mut facts = vec![format!("at {time}, {node} {}", verbatim(&breach.what))];
     facts.extend(breach.facts);
     facts.extend(traces::refusal(printed).map(String::from));
     facts.extend(traces::excerpt(printed).map(|line| format!("stderr: {}", shortened(&line))));

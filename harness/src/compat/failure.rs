@@ -1,8 +1,8 @@
 //! What a failure carries in its texts: its kind, and the handler and the events that its facts name.
 
-use orrery_sim::NodeId;
 use orrery_sim::world::Impurity;
 
+use super::fact::Fact;
 use crate::run::report::{Failure, FailureKind};
 
 impl FailureKind {
@@ -85,7 +85,7 @@ impl Failure {
                 if ["The history is not ", "no order of the operations "]
                     .iter()
                     .any(|it| first.starts_with(it))
-                    && rest.iter().any(|fact| fact.contains(" (#")) =>
+                    && rest.iter().any(|fact| Fact::decode(fact).is_narration) =>
             {
                 rest
             }
@@ -95,15 +95,21 @@ impl Failure {
 
     /// The events that its facts cite by their numbers.
     pub fn cited_events(&self) -> impl Iterator<Item = u64> {
-        self.plain_facts().iter().flat_map(|fact| Citations::numbers(fact))
+        self.plain_facts().iter().flat_map(|fact| Fact::decode(fact).events)
     }
 
-    /// The facts that say what is wrong. A missed goal has others that describe all nodes.
+    /// The facts that say what is wrong, without the lines of programs.
     pub(crate) fn central_facts(&self) -> impl Iterator<Item = &String> {
-        let is_culprit = |fact: &&String| fact.contains(" has ") && fact.contains(" = ");
-        let facts = self.plain_facts();
-        let further = facts.iter().skip(1).filter(move |fact| !self.is_goal() || is_culprit(fact));
-        facts.first().into_iter().chain(further)
+        self.plain_facts().iter().filter(|fact| !Fact::decode(fact).is_quotation)
+    }
+
+    /// The first fact, for the first line of a failed test. That line was released without the event of a panic.
+    pub(crate) fn summary_fact(&self) -> Option<String> {
+        let fact = self.facts.first()?;
+        if self.kind() == FailureKind::Panic {
+            return Some(fact.replacen(&format!(" (#{}):", self.event), ":", 1));
+        }
+        Some(fact.clone())
     }
 
     /// The failure of a handler that gave two results for the same input.
@@ -126,92 +132,14 @@ impl Failure {
     }
 }
 
-/// Reads which events a fact cites.
+/// Separates a fact from its event.
 pub(crate) struct Citations;
 
 impl Citations {
-    /// The text and the event of a fact such as `n1 voted at 0.456000s (#87)`. A fact that cites no or several events in this way
-    /// stays as it is.
-    pub(crate) fn split(fact: &str) -> (String, Option<u64>) {
-        let cited = || {
-            let (before, rest) = fact.split_once(" (#")?;
-            let (number, after) =
-                rest.split_once(')').filter(|(_, after)| !after.contains(" (#"))?;
-            let before = match before.rsplit_once("at ") {
-                Some((words, time)) if micros(time).is_some() => words.trim_end_matches([' ', ',']),
-                _ => before,
-            };
-            let text = format!("{before}{after}").trim_start_matches([' ', ',', ':']).into();
-            Some((text, Some(number.parse().ok()?)))
-        };
-        cited().unwrap_or_else(|| (fact.into(), None))
-    }
-
-    /// The events that a fact is about. Of an operation, as in `events 87 and 119`, that is its end.
-    ///
-    /// A fact without numbers can name a node and a time. `handled_at` returns the events of a microsecond with their nodes. If
-    /// several of them fit, the fact cites none.
-    pub(crate) fn events(fact: &str, handled_at: &dyn Fn(u64) -> Vec<(u64, NodeId)>) -> Vec<u64> {
-        let words = fact.split(|letter: char| !letter.is_alphanumeric() && letter != '.');
-        let words: Vec<_> = words.map(|word| word.trim_end_matches('.')).collect();
-        let ends = words.windows(4).filter_map(|words| match words {
-            ["events", _, "and", end] => end.parse().ok(),
-            _ => None,
-        });
-        let mut events: Vec<u64> = ends.collect();
-        if events.is_empty() {
-            events.extend(Self::numbers(fact));
-        }
-        if events.is_empty() {
-            for mut then in words.iter().copied().filter_map(micros).map(handled_at) {
-                then.retain(|(_, node)| words.contains(&node.to_string().as_str()));
-                if let [(event, _)] = then[..] {
-                    events.push(event);
-                }
-            }
-        }
-        events
-    }
-
-    /// The events that a fact names as `#87`, `event 87`, or first in `events 87 and 119`.
-    pub(crate) fn numbers(fact: &str) -> impl Iterator<Item = u64> {
-        let rests = ["(#", " #", "event ", "events "].map(|before| fact.split(before).skip(1));
-        rests.into_iter().flatten().filter_map(|rest| {
-            rest.split(|letter: char| !letter.is_ascii_digit()).next()?.parse().ok()
-        })
-    }
-}
-
-/// The microseconds of a time such as `0.456000s`.
-fn micros(word: &str) -> Option<u64> {
-    let (seconds, fraction) = word.strip_suffix('s')?.split_once('.')?;
-    if fraction.len() == 6 { [seconds, fraction].concat().parse().ok() } else { None }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_fact_loses_its_time_and_number_only_if_it_cites_one_event() {
-        for (fact, text) in [
-            ("n1 accepted x at 1.n1 at 0.456000s (#8)", "n1 accepted x at 1.n1"),
-            ("at 0.456000s (#8), n1 ended", "n1 ended"),
-            ("n1 has x at 3, at 0.456000s (#8)", "n1 has x at 3"),
-            ("c2 read null (#8). Expected: 1.", "c2 read null. Expected: 1."),
-        ] {
-            assert_eq!(Citations::split(fact), (text.into(), Some(8)));
-        }
-        for fact in ["a (#8) follows b (#9)", "a tag (#x)", "n1 voted at 0.456000s"] {
-            assert_eq!(Citations::split(fact), (fact.into(), None));
-        }
-    }
-
-    #[test]
-    fn a_time_cites_an_event_only_if_no_other_fits() {
-        let then = |_| vec![(7, NodeId(1)), (8, NodeId(2)), (9, NodeId(2))];
-        assert_eq!(Citations::events("n1 voted at 0.000000s", &then), [7]);
-        assert!(Citations::events("n2 voted at 0.000000s", &then).is_empty());
-        assert_eq!(Citations::events("n2 voted at 0.000000s (#9)", &then), [9]);
+    /// The [text](Fact::text) and the [event](Fact::event) of a fact.
+    pub(crate) fn split(written: &str) -> (String, Option<u64>) {
+        let fact = Fact::decode(written);
+        let event = fact.event();
+        (fact.text, event)
     }
 }

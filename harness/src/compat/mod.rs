@@ -6,6 +6,7 @@
 mod case;
 mod checks;
 pub(crate) mod effect;
+pub(crate) mod fact;
 pub(crate) mod failure;
 pub(crate) mod recordings;
 mod row;

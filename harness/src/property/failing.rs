@@ -115,7 +115,7 @@ pub(super) fn token(case: &Case, report: &Report) -> String {
 pub(super) fn summary(report: &Report) -> String {
     let violation = report.violation.as_ref();
     let broken = violation.map_or_else(|| report.verdict.to_string(), Failure::headline);
-    let fact = violation.and_then(|failure| failure.facts.first());
+    let fact = violation.and_then(Failure::summary_fact);
     fact.map_or(broken.clone(), |fact| format!("{broken}: {fact}"))
 }
 

@@ -12,6 +12,7 @@ use super::seen::Seen;
 use super::watchdog;
 use crate::run::case::{Case, Lasting};
 use crate::run::definition::{Testable, Watch};
+use crate::run::report::verbatim;
 
 /// A property of a run.
 pub(super) type Holds<N> = Arc<dyn Fn(&Seen<'_, N>) -> Result<(), String> + Send + Sync>;
@@ -160,7 +161,7 @@ impl<N: Testable> Monitor<N> for Always<N> {
             Violation {
                 rule: self.name,
                 source: "a claim of the test",
-                facts: vec![format!("{fact}, at {}", step.time)],
+                facts: vec![format!("{}, at {}", verbatim(fact), step.time)],
                 nodes: step.handled_by.into_iter().collect(),
             }
         })

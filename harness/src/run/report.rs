@@ -9,8 +9,11 @@ use orrery_sim::Violation;
 use orrery_sim::groups::Groups;
 use orrery_sim::ledger::{Counters, Ledger, MessageCount, Probes, Tally};
 
+use crate::compat::fact::Fact;
 use crate::run::properties::{PropertyKind, PropertyResult};
 
+#[doc(hidden)]
+pub use crate::compat::fact::verbatim;
 pub(crate) use crate::compat::failure::LINEARIZABILITY;
 pub use crate::compat::failure::{GOAL_NOT_REACHED, HISTORY, PURITY, statement};
 #[doc(hidden)]
@@ -181,7 +184,9 @@ impl Report {
     pub fn with_names(&self, groups: &Groups) -> Self {
         let mut report = self.clone();
         for fact in report.violation.iter_mut().flat_map(|failure| &mut failure.facts) {
-            *fact = groups.with_names(fact).into();
+            if !Fact::decode(fact).is_quotation {
+                *fact = groups.with_names(fact).into();
+            }
         }
         report
     }

@@ -2,10 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_sim::NodeId;
 use orrery_sim::plan::ActionKind;
 
-use crate::compat::failure::Citations;
+use crate::compat::fact::Fact;
 use crate::run::report::Failure;
 use crate::view::marks::{Mark, MarkKind};
 use crate::view::session::Session;
@@ -70,15 +69,14 @@ pub fn is_fault(mark: &Mark) -> bool {
 /// The earlier events that the violation at `event` rests on, in order, each with the fact that names it. Empty if
 /// there is no violation at `event`.
 ///
-/// They need not be in the [`cone`]: a leader that lacks a committed entry has never heard of the commit. A fact names
-/// an event by its number (`#87`), or an operation by its events (`events 87 and 119`). A node and a time
-/// (`n1 committed i2 at 0.456000s`) count only if one event fits.
+/// They need not be in the [`cone`]: a leader that lacks a committed entry has never heard of the commit. A fact cites
+/// an event as [`EventTime`](orrery_sim::EventTime) prints it: `n1 committed i2 at 0.456000s (#87)`.
 pub fn grounds(session: &dyn Session, event: u64) -> BTreeMap<u64, &str> {
     let failure = session.report().violation.as_ref();
     let failure = failure.filter(|failure| failure.event == event && !failure.is_goal());
     let mut grounds = BTreeMap::new();
     for fact in failure.iter().flat_map(|failure| failure.plain_facts()) {
-        let named = Citations::events(fact, &|micros| handled_at(session, micros));
+        let named = Fact::decode(fact).events;
         let earlier = named.into_iter().filter(|number| (1..event).contains(number));
         grounds.extend(earlier.map(|number| (number, fact.as_str())));
     }
@@ -89,21 +87,7 @@ pub fn grounds(session: &dyn Session, event: u64) -> BTreeMap<u64, &str> {
 #[doc(hidden)]
 pub fn facts(session: &dyn Session) -> Vec<(String, Option<u64>)> {
     let facts = session.report().violation.iter().flat_map(Failure::plain_facts);
-    let split = |fact: &String| {
-        let cited = Citations::events(fact, &|micros| handled_at(session, micros));
-        (Citations::split(fact).0, cited.into_iter().max())
-    };
-    facts.map(split).collect()
-}
-
-/// The events in this microsecond in which a node takes part, each with that node.
-fn handled_at(session: &dyn Session, micros: u64) -> Vec<(u64, NodeId)> {
-    let marks = session.marks();
-    let first = marks.partition_point(|mark| mark.time.as_nanos() / 1_000 < micros);
-    let numbered = (session.oldest() + first as u64 + 1..).zip(marks.range(first..marks.len()));
-    let then = numbered.take_while(|(_, mark)| mark.time.as_nanos() / 1_000 == micros);
-    let own = then.filter(|(_, mark)| takes_part(mark.kind) && !is_steering(mark));
-    own.filter_map(|(number, mark)| Some((number, mark.node?))).collect()
+    facts.map(|fact| Fact::decode(fact)).map(|it| (it.text, it.events.into_iter().max())).collect()
 }
 
 /// Whether an action of the plan only brings about the next event.

@@ -1,5 +1,7 @@
 //! Shortens Go's stack traces to the calls in the solution.
 
+use orrery_harness::report::verbatim;
+
 use crate::breach::{Breach, shortened};
 use crate::node::ProcessNode;
 
@@ -27,7 +29,7 @@ pub(super) fn last_words(node: &ProcessNode, breach: &Breach) -> Vec<String> {
         let last = printed.lines().next_back().map(|it| format!("it printed: {}", shortened(it)));
         return [format!("{id} {}", breach.what)].into_iter().chain(calls).chain(last).collect();
     };
-    [vec![format!("{id} panics: {}", shortened(reason))], goroutines(printed)].concat()
+    [vec![format!("{id} panics: {}", verbatim(&shortened(reason)))], goroutines(printed)].concat()
 }
 
 /// A line for each different stack.

@@ -4,6 +4,7 @@ mod agreement;
 mod aimed;
 mod answers;
 mod catalogue;
+mod citations;
 mod conformance;
 mod crashes;
 mod damage;

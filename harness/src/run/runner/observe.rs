@@ -10,7 +10,7 @@ use orrery_sim::{SimTime, Violation};
 use super::Runner;
 use super::served::LastFault;
 use crate::run::panics;
-use crate::run::report::{Failure, FailureKind};
+use crate::run::report::{Failure, FailureKind, verbatim};
 use crate::run::versioned::Unreadable;
 
 impl Runner {
@@ -140,7 +140,8 @@ impl Runner {
         } else {
             let mut failure = panics::NodeFailure::caught(panic);
             let verb = if failure.is_panic { "panicked" } else { "failed" };
-            failure.facts.insert(0, format!("{node}{verb} at {}: {}", step.time, failure.reason));
+            let reason = verbatim(&failure.reason);
+            failure.facts.insert(0, format!("{node}{verb} at {}: {reason}", step.when()));
             ("a node never panics", failure.facts)
         };
         self.failure = Some(Failure {

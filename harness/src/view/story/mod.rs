@@ -191,14 +191,7 @@ fn evidence(trace: &Trace, failure: Option<&Failure>, suspected: Option<u64>) ->
     let mut events = BTreeSet::from_iter(suspected);
     if !failure.is_some_and(Failure::is_goal) {
         events.insert(trace.last());
-        let handled_at = |micros| {
-            let then = trace.events.iter().filter(|it| it.time.as_nanos() / 1_000 == micros);
-            then.filter(|it| it.is_handled).filter_map(|it| Some((it.number, it.node?))).collect()
-        };
-        for fact in failure.iter().flat_map(|failure| failure.plain_facts()) {
-            events.extend(Citations::events(fact, &handled_at));
-            events.extend(Citations::numbers(fact));
-        }
+        events.extend(failure.into_iter().flat_map(Failure::cited_events));
     }
     events.retain(|event| (1..=trace.last()).contains(event));
     events.retain(|event| *event == trace.last() || trace.event(*event).input != Input::Implied);
