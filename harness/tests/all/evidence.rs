@@ -15,6 +15,13 @@ enum Flaw {
     SilentAfterRestart,
     RefusesAfterRestart,
     RefusesReadsAfterRestart,
+    RefusesPutsAfterRestart,
+    /// These three begin after some requests, without any fault.
+    Dies,
+    Hangs,
+    StopsWriting,
+    /// It is correct: a node may refuse an operation with a condition.
+    StopsDeleting,
     /// It only counts the ticks of a timer, and redirects all clients.
     Waits,
 }
@@ -82,12 +89,24 @@ impl Node for Store {
     }
 
     fn on_operation(&mut self, id: OperationId, operation: Operation, ctx: &mut Context<'_, Self>) {
+        if matches!(self.flaw, Flaw::Dies | Flaw::Hangs | Flaw::StopsWriting | Flaw::StopsDeleting)
+        {
+            self.ticks += 1;
+        }
+        match (self.flaw, self.ticks > 10, &operation) {
+            (Flaw::Hangs, true, _) => return,
+            (Flaw::Dies, true, _)
+            | (Flaw::StopsWriting, true, Operation::Put { .. })
+            | (Flaw::StopsDeleting, true, Operation::Delete { .. }) => return ctx.fail(id),
+            _ => {}
+        }
         let output = match (self.flaw, self.has_restarted, operation) {
             (Flaw::Waits, ..) => return ctx.redirect(id, None),
             (Flaw::IgnoresDeletes, _, Operation::Delete { .. })
             | (Flaw::SilentAfterRestart, true, _) => return,
             (Flaw::RefusesDeletes, _, Operation::Delete { .. })
             | (Flaw::RefusesAfterRestart, true, _)
+            | (Flaw::RefusesPutsAfterRestart, true, Operation::Put { .. })
             | (Flaw::RefusesReadsAfterRestart, true, Operation::Get { .. }) => return ctx.fail(id),
             (.., Operation::Get { key } | Operation::Lookup(key)) => {
                 Output::Value(self.values.get(&key).copied().flatten())
@@ -137,9 +156,22 @@ fn a_sweep_needs_each_kind_of_operation_and_an_answer_after_a_restart() {
         (Flaw::SilentAfterRestart, "(kv) after a restart"),
         (Flaw::RefusesAfterRestart, "(kv) after a restart"),
         (Flaw::RefusesReadsAfterRestart, "with reads after a restart"),
+        (Flaw::RefusesPutsAfterRestart, "Put late in a run with a restart"),
     ] {
         let error = sweep(flaw).unwrap_err();
         assert!(error.0.contains(missing), "{flaw:?}: {error}");
+    }
+}
+
+#[test]
+fn operations_must_still_complete_late_in_some_run() {
+    let sweep = |flaw| store(flaw, 1, 2, 1).faults_for(ms(300)).find(0..2);
+    for flaw in [Flaw::None, Flaw::StopsDeleting] {
+        assert!(sweep(flaw).unwrap().is_none());
+    }
+    for flaw in [Flaw::Dies, Flaw::Hangs, Flaw::StopsWriting] {
+        let error = sweep(flaw).unwrap_err();
+        assert!(error.0.contains("late in a run"), "{flaw:?}: {error}");
     }
 }
 

@@ -75,7 +75,7 @@ fn a_swarm_strikes_in_every_family_and_finds_no_fault_with_what_is_right() {
 
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
-fn a_family_that_changes_nothing_in_two_hundred_runs_fails_the_sweep() {
+fn a_family_that_changes_nothing_in_two_hundred_runs_gives_no_pass() {
     let mut case = case(0);
     // The millionth message is never sent, so the fault is planned but never happens.
     let message = MessageAddress { from: NodeId(1), to: NodeId(2), number: 1_000_000 };

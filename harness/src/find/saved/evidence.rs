@@ -20,7 +20,7 @@ const RULES: &str = "rules";
 pub(super) struct Run {
     pub case: Case,
     pub report: Report,
-    runner: Runner,
+    pub runner: Runner,
     is_cut_short: bool,
 }
 

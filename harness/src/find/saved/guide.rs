@@ -76,6 +76,11 @@ impl Guide {
 
     /// The same run, with time to recover before the first request after each fault. Shrinking leaves just enough for one seed.
     pub(super) fn relaxed(&self) -> Self {
+        self.relaxed_by(RECOVERY)
+    }
+
+    /// Like [`relaxed`](Self::relaxed), with this time to recover.
+    pub(super) fn relaxed_by(&self, recovery: Duration) -> Self {
         let mut times = vec![];
         // The start counts as a fault.
         let mut follows_fault = true;
@@ -90,7 +95,7 @@ impl Guide {
         }
         self.retimed(|time| {
             let pauses = times.partition_point(|at| *at <= time) as u64;
-            time.saturating_add(Duration::from_nanos(RECOVERY.as_nanos() * pauses))
+            time.saturating_add(Duration::from_nanos(recovery.as_nanos() * pauses))
         })
     }
 

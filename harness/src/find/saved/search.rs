@@ -27,6 +27,7 @@ use super::evidence::{Evidence, Run};
 use super::follow::{self, Attempt};
 use super::guide::Guide;
 use super::record::SavedFailure;
+use super::service;
 use super::way::{EarlyCrash, Way};
 use crate::find::adversary::dice::Dice;
 use crate::run::case::{Case, CaseError};
@@ -43,6 +44,9 @@ const CRASH_SEEDS: u64 = 12;
 const ALIGNED_TIMERS: usize = 6;
 /// The lengths of the ends without faults. The longer one is for a rule that the shorter one leaves unchecked.
 const ENDINGS: [Duration; 2] = [Duration::from_secs(2), Duration::from_secs(30)];
+/// The times that nodes get to recover, if they do not serve the saved requests.
+const RECOVERIES: [Duration; 3] =
+    [Duration::from_millis(500), Duration::from_secs(2), Duration::from_secs(8)];
 
 /// Why a search ends early.
 pub(super) enum Stop {
@@ -63,11 +67,18 @@ struct Candidate {
     way: Way,
     fitting: usize,
     differences: usize,
+    serves_all: bool,
 }
 
 impl Candidate {
     const fn new(guide: Guide, way: Way, attempt: &Attempt) -> Self {
-        Self { guide, way, fitting: attempt.fitting, differences: attempt.differences }
+        Self {
+            guide,
+            way,
+            fitting: attempt.fitting,
+            differences: attempt.differences,
+            serves_all: attempt.serves_all,
+        }
     }
 }
 
@@ -90,6 +101,7 @@ impl<'a> Search<'a> {
             fitted = self.fit(&guide)?;
         }
         let starts = self.align(&fitted.guide)?;
+        self.ask_later(&fitted)?;
         self.crash_before_syncs(&fitted)?;
         self.search_nearby(starts)?;
         self.evidence(&fitted)
@@ -166,6 +178,34 @@ impl<'a> Search<'a> {
         (events, kind.start_cost())
     }
 
+    /// A request that is refused shows no wrong result. So each one is made later, until the nodes are ready for it.
+    fn ask_later(&mut self, fitted: &Candidate) -> Result<(), Stop> {
+        // A goal's requests must keep their times.
+        if fitted.serves_all || self.saved.kind() == FailureKind::Goal {
+            return Ok(());
+        }
+        for recovery in RECOVERIES {
+            let guide = fitted.guide.relaxed_by(recovery);
+            let way = Way { has_sequel: true, ..Way::default() };
+            if self.attempt(&guide, &way, Fit::FailsNearby)?.serves_all {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// Repeats the reads that the fitted run has not served after its end, and checks that history.
+    fn read_again(&self, fitted: &Run) -> Result<(), Stop> {
+        let Some(case) = service::with_repeated_reads(self.saved, &fitted.runner) else {
+            return Ok(());
+        };
+        let run = Run::of(self.definition, &case)?;
+        if run.failure().is_some_and(|failure| self.saved.is_like(failure)) {
+            return Err(Stop::Failure(Fit::FailsNearby, Box::new(run)));
+        }
+        Ok(())
+    }
+
     /// If the saved run has a restart, adds one at each moment at which a node has told something before its sync.
     fn crash_before_syncs(&mut self, Candidate { guide, way, .. }: &Candidate) -> Result<(), Stop> {
         let has_restart =
@@ -194,7 +234,7 @@ impl<'a> Search<'a> {
     fn search_nearby(&mut self, mut candidates: Vec<Candidate>) -> Result<(), Stop> {
         let (mut left, start) = self.budget();
         for (number, place) in (0..NEAR_RUNS).zip((0..candidates.len()).cycle()) {
-            let Candidate { guide, way, fitting, differences } = &candidates[place];
+            let Candidate { guide, way, fitting, differences, .. } = &candidates[place];
             let mut dice = Dice::new(guide.case.seed, number);
             let way = way.near(&guide.case, (*fitting, guide.saved.events.len()), &mut dice);
             let is_jittered = !guide.case.is_episode() && dice.percent(30);
@@ -222,6 +262,9 @@ impl<'a> Search<'a> {
             if evidence.fit == Fit::Passes {
                 break;
             }
+        }
+        if evidence.fit == Fit::Passes {
+            self.read_again(&evidence.run)?;
         }
         Ok(evidence)
     }

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use orrery_sim::client::HistoryKind;
 use orrery_sim::erased::{AnyData, AnyNode, AnyProtocol};
 use orrery_sim::ledger::Family;
-use orrery_sim::plan::{Action, Target};
+use orrery_sim::plan::{Action, Item, Target, Trigger};
 use orrery_sim::{ClientId, Duration, NodeId, Protocol, SimTime, World};
 
 use super::record::SavedFailure;
@@ -21,6 +21,8 @@ const REQUESTS: usize = 12;
 const EVENTS: u64 = 10_000;
 /// The pause after a request that has not succeeded. The nodes may still be recovering.
 const PAUSE: Duration = Duration::from_millis(200);
+/// The time for which the nodes recover before reads are repeated, and the time that these then have.
+const REST: Duration = Duration::from_secs(4);
 
 /// An operation of a run.
 pub(super) struct Request {
@@ -71,6 +73,32 @@ pub(super) fn repairs<O>(runner: &Runner) -> Vec<Action<O>> {
         }
     }
     actions
+}
+
+/// The case of the `fitted` run, followed by the end of all faults and by the reads that it has not served. `None` if there are
+/// no such reads, or if the saved rule is not about the history. No write is repeated, because it would hide a lost one.
+pub(super) fn with_repeated_reads(saved: &SavedFailure, fitted: &Runner) -> Option<Case> {
+    if !matches!(saved.kind(), FailureKind::Linearizability | FailureKind::History) {
+        return None;
+    }
+    let reads = fitted.definition().test_settings().reads;
+    let mut unserved = requests(fitted.world());
+    unserved.retain(|it| !it.has_succeeded && reads.contains::<AnyProtocol>(&it.operation));
+    if unserved.is_empty() {
+        return None;
+    }
+    let mut case = fitted.case().clone();
+    let end = if case.stop_at == SimTime::MAX { fitted.world().now() } else { case.stop_at };
+    let rested = end.saturating_add(REST);
+    let item = |at, action| Item { name: None, trigger: Trigger::At(at), within: None, action };
+    case.plan.items.extend(repairs(fitted).into_iter().map(|action| item(end, action)));
+    for Request { client, operation, .. } in unserved.into_iter().rev().take(REQUESTS) {
+        let operation = serde_json::to_value(&operation).ok()?;
+        case.plan.items.push(item(rested, Action::Request { client, operation, to: None }));
+    }
+    case.clients.until = case.clients.until.min(end);
+    case.stop_at = rested.saturating_add(REST);
+    Some(case)
 }
 
 /// Why the history of the `fitted` run says nothing about the saved rule. `None` if it does, or if the rule is not about it.

@@ -2,6 +2,7 @@
 //! threads, on interruptions, or on the number of parts into which the sweep is divided.
 
 mod agreement;
+mod faults;
 mod follow;
 mod groups;
 mod merge;
@@ -204,6 +205,7 @@ impl<'a> Sweep<'a> {
             problem: None,
         };
         let order = Mutex::new(order);
+        let is_test = subject.definition().is_some_and(|it| it.is_property_test());
         let work = |_: rayon::BroadcastContext<'_>| {
             loop {
                 let place = next.fetch_add(1, Ordering::Relaxed);
@@ -216,9 +218,12 @@ impl<'a> Sweep<'a> {
                 let check_purity = place == 0 && subject.node_kind(&case).has_slow_starts();
                 let run = subject.run_with_progress(&case, &RunOptions { check_purity });
                 let outcome = run.map(|(report, checklist, progress)| {
+                    let of_faults = faults::results(&case, is_test, &report);
                     let outcome = Outcome::of(&header, report, &checklist, token);
                     let progress = progress.map(|progress| progress.status);
-                    Run { progress, ..Run::new(outcome, checklist.into_results()) }
+                    let mut results = checklist.into_results();
+                    results.extend(of_faults);
+                    Run { progress, ..Run::new(outcome, results) }
                 });
                 // A thread panics while it holds the lock only because of a bug, and then the panic reports it.
                 let mut order = order.lock().unwrap_or_else(PoisonError::into_inner);

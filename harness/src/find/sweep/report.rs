@@ -256,12 +256,16 @@ impl Totals {
             let summary = values.summary(column.scale);
             report.stats.extend(summary.map(|summary| (column.name.clone(), summary)));
         }
-        if header.shard.is_whole() {
-            report.problems = problems(header, &report);
-        }
         let mut checklist = self.checklist;
-        if !report.problems.is_empty() {
-            checklist.record_failure();
+        if header.shard.is_whole() {
+            for problem in idle_families(header, &report) {
+                checklist.record_incomplete(&problem);
+                report.problems.push(problem);
+            }
+            for problem in missing_probes(header, &report) {
+                checklist.record_failure();
+                report.problems.push(problem);
+            }
         }
         // A scenario that expects a failure ends at it, and leaves its other properties unchecked.
         let properties = self.properties.sums;
@@ -298,8 +302,8 @@ fn count(all: &mut BTreeMap<String, Reached>, name: &str, times: u64) {
     }
 }
 
-/// The problems of all runs together.
-fn problems(header: &SweepHeader, report: &SweepReport) -> Vec<String> {
+/// A sentence for each family of faults that had no effect in many runs.
+fn idle_families(header: &SweepHeader, report: &SweepReport) -> Vec<String> {
     let is_effective = |name: &str| report.ledger.get(name).is_some_and(|f| 0 < f.runs_effective);
     // Healing restarts every node, whether it is up or not. If no node was ever down, those restarts have no effect.
     let went_down =
@@ -315,10 +319,14 @@ fn problems(header: &SweepHeader, report: &SweepReport) -> Vec<String> {
             family.runs
         )
     });
+    idle.collect()
+}
+
+fn missing_probes(header: &SweepHeader, report: &SweepReport) -> Vec<String> {
     let is_missing =
         |probe: &&String| report.probes.get(*probe).is_none_or(|reached| reached.runs == 0);
     let missing = header.sometimes.iter().filter(is_missing);
-    idle.chain(missing.map(|probe| format!("no run reached the probe `{probe}`"))).collect()
+    missing.map(|probe| format!("no run reached the probe `{probe}`")).collect()
 }
 
 impl FamilyOfRuns {

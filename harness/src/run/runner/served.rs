@@ -1,15 +1,20 @@
 //! What the nodes have served. A history is consistent in all that they did not answer, so a sweep needs each kind of
-//! operation completed in some run, and some answer after the faults.
+//! operation completed in some run, also late in it, and some answer after the faults.
 
 use std::collections::BTreeMap;
 
 use orrery_sim::client::HistoryKind;
 use orrery_sim::erased::AnyProtocol;
 use orrery_sim::ledger::Family;
-use orrery_sim::{Duration, NodeId, Protocol, SimTime};
+use orrery_sim::{Duration, EventTime, NodeId, Protocol, SimTime};
 
 use super::Runner;
 use crate::run::properties::{PropertyKind, PropertyResult};
+
+/// The writes that no state of a store forbids.
+const UNCONDITIONAL_WRITES: [&str; 2] = ["put", "write"];
+/// While other operations complete, fewer failed requests of one kind may be chance.
+const IN_A_ROW: usize = 3;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Outcome {
@@ -29,7 +34,19 @@ struct Request {
     time: SimTime,
     outcome: Outcome,
     /// The event of its outcome.
-    end: Option<u64>,
+    end: Option<EventTime>,
+}
+
+impl Request {
+    const fn is_answered(&self) -> bool {
+        matches!(self.outcome, Outcome::Completed | Outcome::Refused)
+    }
+
+    /// Whether correct nodes may refuse it for ever, like a booking once all seats are sold.
+    fn may_be_refused(&self) -> bool {
+        let is_kind = |name: &&str| name.eq_ignore_ascii_case(self.kind);
+        !self.is_read && !UNCONDITIONAL_WRITES.iter().any(is_kind)
+    }
 }
 
 /// The last beginning or end of a fault.
@@ -52,14 +69,18 @@ impl Runner {
         let requests = self.requests();
         let of_kinds = results_of_kinds(&requests);
         let mut results = vec![];
+        let mut late = vec![];
         if let Some(check) = check
             && has_workload
+            && self.has_healed()
         {
             results = self.results_after_faults(&check, &requests, of_kinds.len());
+            late = self.late_results(&requests, of_kinds.len());
         }
         // The checker of a host's workload knows which of its operations may always fail.
         let is_required = has_workload && self.case.checks.judged().next().is_some();
         results.extend(of_kinds.into_iter().map(|result| PropertyResult { is_required, ..result }));
+        results.extend(late);
         results
     }
 
@@ -93,10 +114,93 @@ impl Runner {
             };
             if let Some(index) = open.remove(&entry.operation) {
                 requests[index].outcome = outcome;
-                requests[index].end = Some(entry.event);
+                requests[index].end = Some(EventTime::new(entry.event, entry.time));
             }
         }
         requests
+    }
+
+    fn has_healed(&self) -> bool {
+        let world = &self.world;
+        !world.has_lasting_fault()
+            && NodeId::all(world.node_count()).all(|id| world.node(id).is_some())
+    }
+
+    fn end_of_run(&self) -> SimTime {
+        if self.is_cut_short() { self.world.now() } else { self.case.stop_at }
+    }
+
+    /// The requests that the nodes could have served after the last fault.
+    fn due<'a>(&self, requests: &'a [Request]) -> Vec<&'a Request> {
+        let start = LastFault { event: 0, next_request: Some(SimTime::ZERO) };
+        let healed = self.last_fault.unwrap_or(start);
+        let Some(asked) = healed.next_request else { return vec![] };
+        // The end of the run cuts off the last requests.
+        let end = self.end_of_run();
+        let enough = self.case.clients.timeout.min(Duration::from_nanos(end.as_nanos() / 4));
+        let had_time = |it: &Request| end.since(it.time.max(asked)) >= enough;
+        let ending_later =
+            requests.iter().filter(|it| it.end.is_none_or(|end| end.number() > healed.event));
+        ending_later.filter(|it| it.is_answered() || had_time(it)).collect()
+    }
+
+    /// Each of these names a property of its own, so that a run which has only lost messages does not speak for a restart.
+    fn after_worst_fault(&self) -> &'static str {
+        if self.has_restarted() {
+            "after a restart"
+        } else if self.world.ledger().tally(Family::Partition).effective > 0 {
+            "after a partition"
+        } else {
+            "after the faults"
+        }
+    }
+
+    fn has_restarted(&self) -> bool {
+        NodeId::all(self.world.node_count()).any(|id| self.world.incarnation(id) > 0)
+    }
+
+    /// When the last quarter of the time begins in which clients have asked or waited.
+    fn last_quarter(&self, requests: &[Request]) -> Option<SimTime> {
+        let first = requests.first()?.time;
+        let ends = requests.iter().map(|it| it.end.map_or(self.end_of_run(), EventTime::time));
+        let last = ends.max()?.min(self.case.clients.until).max(first);
+        Some(first.saturating_add(Duration::from_nanos(last.since(first).as_nanos() / 4 * 3)))
+    }
+
+    /// Whether each kind of operation is still served in the last quarter. A kind has no result if the run does not show that.
+    fn late_results(&self, requests: &[Request], kinds: usize) -> Vec<PropertyResult> {
+        let Some(quarter) = self.last_quarter(requests) else { return vec![] };
+        let is_late = |it: &Request| it.end.is_none_or(|end| end.time() >= quarter);
+        let is_completed = |it: &Request| it.outcome == Outcome::Completed;
+        let due = self.due(requests);
+        let is_alive = due.iter().any(|it| is_late(it) && is_completed(it));
+        // The client of a dead server reports refusals too. No workload of Maelstrom runs out of anything.
+        let has_workload = self.definition.host().is_some_and(|host| host.workload().is_some());
+        let trusts_refusals = is_alive || (kinds == 1 && !has_workload);
+        let is_served = |it: &Request| {
+            is_completed(it) || (it.is_answered() && trusts_refusals && it.may_be_refused())
+        };
+        let mut by_kind: BTreeMap<&str, Vec<&Request>> = BTreeMap::new();
+        for request in due {
+            by_kind.entry(request.kind).or_default().push(request);
+        }
+        let when =
+            if self.has_restarted() { "late in a run with a restart" } else { "late in a run" };
+        let mut results = vec![];
+        for (kind, asked) in by_kind {
+            let name = format!("{} {when}", name_of(kind));
+            let failed = asked.iter().rev().take_while(|it| !is_served(it)).count();
+            let result = match asked.iter().filter(|it| is_late(it)).map(|it| is_served(it)).max() {
+                Some(true) => PropertyKind::Sometimes.held(&name),
+                Some(false) if !is_alive || failed >= IN_A_ROW => PropertyKind::Sometimes.not_checked(
+                    &name,
+                    "clients still asked for it in the last quarter, and it did not complete any more",
+                ),
+                _ => continue,
+            };
+            results.push(PropertyResult { is_required: true, ..result });
+        }
+        results
     }
 
     /// Whether the nodes have answered what clients asked after the last fault had healed. Empty if they asked nothing then.
@@ -106,37 +210,14 @@ impl Runner {
         requests: &[Request],
         kinds: usize,
     ) -> Vec<PropertyResult> {
-        let world = &self.world;
-        let nodes = || NodeId::all(world.node_count());
-        let has_healed = !world.has_lasting_fault() && nodes().all(|id| world.node(id).is_some());
-        if !has_healed {
-            return vec![];
-        }
         let Some(healed) = self.last_fault else { return vec![] };
-        let Some(asked) = healed.next_request else { return vec![] };
-        // The end of the run cuts off the last requests.
-        let end = if self.is_cut_short() { world.now() } else { self.case.stop_at };
-        let enough = self.case.clients.timeout.min(Duration::from_nanos(end.as_nanos() / 4));
-        let had_time = |it: &Request| end.since(it.time.max(asked)) >= enough;
-        let is_answered =
-            |it: &Request| matches!(it.outcome, Outcome::Completed | Outcome::Refused);
-        let later = || {
-            let ending_later =
-                requests.iter().filter(|it| it.end.is_none_or(|event| event > healed.event));
-            ending_later.filter(|it| is_answered(it) || had_time(it))
-        };
+        let due = self.due(requests);
+        let later = || due.iter().copied();
         // An operation such as `take` is rightly refused at last, unless another kind of operation undoes it.
         let is_served = |it: &Request| {
             it.outcome == Outcome::Completed || (it.outcome == Outcome::Refused && kinds == 1)
         };
-        // Each of these is a property of its own, so that a run which has only lost messages does not speak for a restart.
-        let when = if nodes().any(|id| world.incarnation(id) > 0) {
-            "after a restart"
-        } else if world.ledger().tally(Family::Partition).effective > 0 {
-            "after a partition"
-        } else {
-            "after the faults"
-        };
+        let when = self.after_worst_fault();
         let any_served = later().map(is_served).max();
         let read_served =
             later().filter(|it| it.is_read && it.event > healed.event).map(is_served).max();
@@ -174,8 +255,7 @@ fn results_of_kinds(requests: &[Request]) -> Vec<PropertyResult> {
     }
     let mut results = vec![];
     for (kind, [completed, refused, unanswered]) in kinds {
-        // An operation that is a plain number or text has no kind.
-        let name = if kind.is_empty() { "operation" } else { kind };
+        let name = name_of(kind);
         let mut result = if completed > 0 {
             PropertyKind::Operation.held(name)
         } else {
@@ -192,4 +272,9 @@ fn results_of_kinds(requests: &[Request]) -> Vec<PropertyResult> {
         results.push(result);
     }
     results
+}
+
+/// An operation that is a plain number or text has no kind.
+const fn name_of(kind: &str) -> &str {
+    if kind.is_empty() { "operation" } else { kind }
 }

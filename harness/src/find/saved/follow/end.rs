@@ -36,6 +36,8 @@ pub(in crate::find::saved) struct Attempt {
     pub kinds: BTreeSet<&'static str>,
     /// The saved time and the present time of the first timer for which they differ.
     pub moved_timer: Option<(Duration, Duration)>,
+    /// Whether all requests have succeeded.
+    pub serves_all: bool,
     /// Whether a node leads at the end.
     pub has_leader: bool,
     /// Why an item of the saved plan could not be added.
@@ -129,6 +131,7 @@ impl Follower<'_> {
             case: Case { interventions: vec![], stop_at, ..self.runner.case().clone() },
             events: self.world().events(),
             failure,
+            serves_all: service::requests(self.world()).iter().all(|it| it.has_succeeded),
             fitting: self.fitting,
             differences: self.differences,
             unsent: self.saved.messages.len() - self.network.addresses.len(),
