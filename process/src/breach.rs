@@ -55,6 +55,16 @@ impl Breach {
         Self { cause, ..self }
     }
 
+    /// Adds the key that raises the limit which was reached. The facts of other causes name it themselves.
+    pub(crate) fn with_key(mut self) -> Self {
+        match self.cause {
+            Cause::Timeout { .. } => self.what.push_str("; if it needs more, raise `turn_limit`"),
+            Cause::End => self.what.push_str("; see `memory_limit` and `cpu_limit`"),
+            Cause::Line(_) | Cause::Text | Cause::Other => {}
+        }
+        self
+    }
+
     /// Quotes a line before the other facts, unless it is empty.
     pub(crate) fn quoting(mut self, label: &str, line: impl Display) -> Self {
         let line = line.to_string();

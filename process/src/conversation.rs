@@ -48,6 +48,12 @@ struct Turn {
 
 impl Turn {
     fn compare(&self, again: &Output, program: &Program) -> Result<(), Breach> {
+        // A busy machine can bring a repetition to a limit. That is no difference of the program.
+        if let Some(breach) = &again.breach
+            && breach.is_at_limit
+        {
+            return Err(breach.clone());
+        }
         let is_same = again.breach.is_none() && again.lines == self.output.lines;
         if is_same { Ok(()) } else { Err(difference(self, again, program.command.library())) }
     }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 
 use orrery_harness::definition::erased;
@@ -46,9 +47,15 @@ pub(crate) struct Shared {
     /// The moment after which no program is waited for.
     #[expect(clippy::disallowed_types, reason = "a submission has a limit of real time")]
     pub end: OnceLock<orrery_sandbox::Instant>,
+    /// Whether the limits are part of a task, so that a program fails at them.
+    pub is_grading: AtomicBool,
 }
 
 impl Shared {
+    pub(crate) fn is_grading(&self) -> bool {
+        self.is_grading.load(Ordering::Relaxed)
+    }
+
     fn limited(&self, command: Command) -> Command {
         Command { end: self.end.get().copied(), ..command }
     }
@@ -229,10 +236,24 @@ impl Host for Processes {
     }
 
     fn verify(&self, world: &World<AnyNode>) -> Option<Failure> {
-        let run = self.run.as_ref().filter(|_| self.parameters.verify != Some(false))?;
+        let run = self.run.as_ref()?;
+        let fails_at_limits = self.shared.is_grading() || run.program.command.is_lab;
+        if !fails_at_limits && let Some(undecided) = reached_limit(world) {
+            return Some(undecided);
+        }
+        if self.parameters.verify == Some(false) {
+            return None;
+        }
         let mut conversations = NodeId::all(run.names.nodes).zip(&run.conversations);
-        let (node, Breach { what, mut facts, .. }) = conversations
+        let (node, breach) = conversations
             .find_map(|(node, conversation)| Some((node, lock(conversation).verify().err()?)))?;
+        if !fails_at_limits && breach.is_at_limit {
+            return Some(undecided(vec![format!(
+                "when the run was repeated, {node} {}",
+                breach.with_key().what
+            )]));
+        }
+        let Breach { what, mut facts, .. } = breach;
         facts.insert(0, format!("{node} {what}"));
         let failure = Failure::new(
             FailureKind::Purity,
@@ -311,6 +332,25 @@ impl Host for Processes {
             failure.facts.extend(paused_loops(world));
         }
     }
+}
+
+fn undecided(facts: Vec<String>) -> Failure {
+    Failure { facts, ..Failure::new(FailureKind::Undecided, AT_LIMIT, "docs/test/processes.md") }
+}
+
+/// Says which limit a node has reached, if one has. It may be correct, and only need more than Orrery allows.
+fn reached_limit(world: &World<AnyNode>) -> Option<Failure> {
+    let world = WorldRef::from(world).known::<Member>();
+    let mut nodes = world.up().filter_map(|(_, member)| member.process());
+    let node = nodes.find(|node| node.breach.as_ref().is_some_and(|it| it.is_at_limit))?;
+    let breach = node.breach.clone()?;
+    let found = match node.run.program.command.library() {
+        Some(library) => {
+            violation(node.id, world.when(), library.explain(node, breach).1.with_key(), "")
+        }
+        None => violation(node.id, world.when(), breach.with_key(), &node.printed),
+    };
+    Some(undecided(found.facts))
 }
 
 /// A fact for each loop that was taken for a busy wait. Its pauses may have caused the failure.

@@ -80,7 +80,7 @@ pub use real_time::cancellation;
 pub use wasm::has_printed;
 
 /// The probe of a run in which a node or the checker used up its time or its memory.
-pub const AT_LIMIT: &str = "a program reached a limit";
+pub const AT_LIMIT: &str = orrery_harness::host::AT_LIMIT;
 
 /// The protocol `process`, for a [`Registry`](orrery_harness::Registry). Its processes end when it is dropped.
 pub fn subject() -> Arc<dyn Subject> {

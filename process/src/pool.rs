@@ -1,6 +1,7 @@
 //! Runs that share their processes.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use orrery_harness::definition::erased;
 use orrery_harness::{Case, CaseError, Registry, RunOptions, Runner, Subject};
@@ -22,6 +23,13 @@ impl Pool {
         let pool = Self::default();
         pool.0.shared.end.get_or_init(|| end);
         pool
+    }
+
+    /// Makes the limits of time and memory part of the task. A run that reaches one then fails; otherwise it has no verdict.
+    #[must_use]
+    pub fn for_grading(self) -> Self {
+        self.0.shared.is_grading.store(true, Ordering::Relaxed);
+        self
     }
 
     /// Describes the common mistakes that a run shows: a timer that is longer than the whole run, a reply that reaches no

@@ -96,7 +96,13 @@ impl Running {
         let known = self.unfinished.filter(|(length, _)| *length == partial.len());
         self.unfinished = known.or((!partial.is_empty()).then_some((partial.len(), now)));
         let limit = Duration::from_nanos(command.turn_limit.as_nanos() / 2);
-        known.filter(|(_, since)| *since + limit <= now).map(|_| Breach::unfinished_line(partial))
+        let (_, since) = known?;
+        if now < since + limit {
+            return None;
+        }
+        let mut breach = Breach::unfinished_line(partial);
+        breach.facts.push("it had half of `turn_limit` for that".into());
+        Some(Breach { is_at_limit: true, ..breach })
     }
 
     fn remember(&mut self, stderr: &str) {

@@ -51,7 +51,7 @@ impl Recipe<'_> {
 impl Bench<'_> {
     /// A bench that shares no process with this one. A process that is reused keeps its code and its global variables.
     pub(super) fn with_new_processes(&self) -> Self {
-        let pool = self.end.map_or_else(Pool::default, Pool::until);
+        let pool = self.end.map_or_else(Pool::default, Pool::until).for_grading();
         Self { registry: pool.add_to(self.registry.clone()), pool, ..*self }
     }
 

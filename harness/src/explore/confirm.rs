@@ -37,6 +37,8 @@ pub(super) struct Runs<'a> {
     pub listed: Option<BTreeMap<String, Option<String>>>,
     /// Why properties are not known to hold, by what [finds](Failure::found_by) their failures.
     pub doubts: BTreeMap<String, String>,
+    /// The limit that a program has reached.
+    pub limit: Option<String>,
 }
 
 const NEEDS_TIME: &str =
@@ -45,7 +47,7 @@ const NEEDS_TIME: &str =
 impl Runs<'_> {
     /// The counterexample for a path to a violation, or why the path proves nothing.
     pub(super) fn violation(
-        &self,
+        &mut self,
         path: &PathOf,
         broken: &Broken,
     ) -> Result<Counterexample, String> {
@@ -65,6 +67,9 @@ impl Runs<'_> {
             let Retraced { runner, steps, deviation, .. } =
                 retrace(self.start(pace), self.nodes, path, pace, attempt);
             let (case, report) = (self.case_of(&runner), runner.finish());
+            if let Some(limit) = report.reached_limit() {
+                return Err(self.limit.insert(limit).clone());
+            }
             // A run checks all rules, and ends at one whose violation was already refuted.
             if let Some(refuted) = failure(&report).filter(|it| self.is_ignored(&it.found_by)) {
                 return Err(format!(
@@ -207,6 +212,7 @@ impl Runs<'_> {
             let reason = listed.entry(result.name.clone()).or_insert_with(|| result.reason.clone());
             reason.take_if(|_| result.status != PropertyStatus::NotChecked);
         }
+        self.limit = self.limit.take().or(report.reached_limit());
         Some((run, report))
     }
 

@@ -19,6 +19,7 @@ use super::{
 use crate::run::case::{Case, CaseError, Goal};
 use crate::run::definition::Definition;
 use crate::run::host::Host;
+use crate::run::host::WITHIN_LIMITS;
 use crate::run::properties::{Checklist, PropertyKind, PropertyResult, PropertyStatus};
 use crate::run::report::{HISTORY, LINEARIZABILITY, Verdict};
 use crate::run::sample;
@@ -99,14 +100,31 @@ impl Explored {
         case: &Case,
         seeds: Range<u64>,
     ) -> Result<(), CaseError> {
-        if self.exploration.verdict != Verdict::Fail {
+        if !self.ends_search() {
+            let mut limit = None;
             let seeds = std::iter::once(case.seed).chain(seeds);
-            if let Some((case, report)) = sample::failing_run(definition, case, seeds, &mut |_| {})?
+            if let Some((case, report)) =
+                sample::failing_run(definition, case, seeds, &mut |run| {
+                    limit = run.reached_limit()
+                })?
             {
                 self.fail(Counterexample::of_run(case, report, vec![]));
+            } else if let Some(limit) = limit {
+                self.stop_at_limit(&limit);
             }
         }
         Ok(())
+    }
+
+    pub(super) fn stop_at_limit(&mut self, limit: &str) {
+        self.miss(WITHIN_LIMITS, limit);
+        self.is_complete = false;
+    }
+
+    /// Whether it has found a failure, or has brought a program to a limit.
+    pub(super) fn ends_search(&self) -> bool {
+        self.exploration.verdict == Verdict::Fail
+            || self.properties.iter().any(|it| it.name == WITHIN_LIMITS)
     }
 
     /// Makes a pass unknown, because the search has not come as far as `what`.

@@ -74,6 +74,7 @@ pub fn explore_rising_from(
     let mut rising = Rising { search, budget, spent: 0, attempts: Vec::new() };
     let mut explored = rising.run()?;
     if explored.exploration.verdict == Verdict::Unknown
+        && !explored.ends_search()
         && let Some(later) = rising.after_election()?
     {
         explored = later;
@@ -141,7 +142,7 @@ impl Rising<'_> {
         // reach that number.
         let bounds = SearchBounds::of(&self.search.options);
         let unlimited = self.attempt(SearchBounds { timers: None, ..bounds }, self.budget / 16)?;
-        if unlimited.exploration.verdict == Verdict::Fail {
+        if unlimited.ends_search() {
             return Ok(unlimited);
         }
         let largest = self.raise_from(bounds)?;
@@ -150,7 +151,7 @@ impl Rising<'_> {
                 .bounds
                 .is_some_and(|it| it.faults != bounds.faults || it.operations > bounds.operations);
         let prefers_unlimited = match largest.exploration.verdict {
-            Verdict::Fail => false,
+            _ if largest.ends_search() => false,
             Verdict::Pass if adds_to_unlimited => false,
             _ => unlimited.exploration.verdict == Verdict::Pass,
         };
@@ -168,8 +169,7 @@ impl Rising<'_> {
             return Ok(None);
         }
         let explored = self.raise_from(SearchBounds::of(&self.search.options))?;
-        Ok((explored.is_complete || explored.exploration.verdict == Verdict::Fail)
-            .then_some(explored))
+        Ok((explored.is_complete || explored.ends_search()).then_some(explored))
     }
 
     /// Why the bounds of `explored` have no fault, although the nodes should survive one.
@@ -196,7 +196,7 @@ impl Rising<'_> {
     fn raise_from(&mut self, mut bounds: SearchBounds) -> Result<Explored, CaseError> {
         let share = self.budget / 4;
         let mut largest = self.attempt(bounds, share)?;
-        if !largest.is_complete || largest.exploration.verdict == Verdict::Fail {
+        if !largest.is_complete || largest.ends_search() {
             return Ok(largest);
         }
         let mut faults = allowed_faults(self.search.definition, self.search.case)?;
@@ -227,7 +227,7 @@ impl Rising<'_> {
             }
             tried.push(raised);
             let explored = self.attempt(raised, share)?;
-            if explored.exploration.verdict == Verdict::Fail {
+            if explored.ends_search() {
                 return Ok(explored);
             }
             if !explored.is_complete {

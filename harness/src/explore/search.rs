@@ -107,12 +107,24 @@ impl<'a> Search<'a> {
             cost += report.transitions;
             let limit = self.limit_reached(&report, &memory);
             let events = self.events_of_runs(&report);
-            let mut runs =
-                Runs { case, nodes, calm, planned, events, listed: None, doubts: BTreeMap::new() };
+            let mut runs = Runs {
+                case,
+                nodes,
+                calm,
+                planned,
+                events,
+                listed: None,
+                doubts: BTreeMap::new(),
+                limit: None,
+            };
             let mut paths = report.judged.iter().filter_map(|judged| judged.finding.path());
             let found = match paths.find_map(|path| Some((path, path.last().broken()?))) {
                 Some((path, broken)) => match (runs.violation(path, broken), &nodes.judge) {
-                    (Err(reason), Some(judge)) if judge.ignore(&broken.rule, &reason) => continue,
+                    (Err(reason), Some(judge))
+                        if judge.ignore(&broken.rule, &reason) && runs.limit.is_none() =>
+                    {
+                        continue;
+                    }
                     (found, _) => found.ok(),
                 },
                 None if checks_ends && !memory.is_reached() => {
@@ -134,6 +146,8 @@ impl<'a> Search<'a> {
             explored.cost = cost + (events - runs.events);
             if let Some(found) = found {
                 explored.fail(found);
+            } else if let Some(limit) = &runs.limit {
+                explored.stop_at_limit(limit);
             }
             return Ok(explored);
         }
@@ -236,7 +250,7 @@ fn failing_end(
     for path in to_ends.chain(empty) {
         let (path, before) = (path?, runs.events);
         let found = runs.broken_end(&path, ends).or_else(|| runs.missed_goal(&path));
-        if found.is_some() || runs.events == before {
+        if found.is_some() || runs.events == before || runs.limit.is_some() {
             return Ok(found);
         }
     }

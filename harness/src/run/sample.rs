@@ -28,6 +28,9 @@ pub(crate) fn failing_run(
             return Ok(Some((case, report)));
         }
         record(&runner);
+        if report.reached_limit().is_some() {
+            break;
+        }
         let Some(rest) = left.checked_sub(report.events.max(1)) else { break };
         left = rest;
     }

@@ -60,7 +60,7 @@ pub struct Turn {
     pub sleep: Option<Duration>,
     /// The lines that were completed.
     pub lines: Vec<Line>,
-    /// What was denied with an error that a program may hide, for the first time since the start.
+    /// What was denied with an error that a program may hide, for the first time since the start. Also the processes that have crashed.
     pub denied: Vec<String>,
     /// Whether the last process of the command has just ended. The machine goes on.
     pub has_finished: bool,

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use orrery_kernel::{Clocks, Input};
-use orrery_linux::{Cause, Machine, Turn};
+use orrery_linux::{Cause, Machine, Source, Turn};
 use orrery_sandbox::Instant;
 use orrery_sim::NodeId;
 
@@ -71,6 +71,12 @@ impl Execution {
             .last_turn()
             .map(|taken| taken.thread_waits.get_or_init(ask).clone())
             .unwrap_or_default()
+    }
+
+    /// Whether the command of any node has printed a line.
+    pub(super) fn has_printed(&self) -> bool {
+        let mut turns = self.latest.values().flat_map(Place::turns);
+        turns.any(|taken| taken.turn.lines.iter().any(|line| line.source == Source::Command))
     }
 
     /// Takes all turns again on new machines. Returns the first node for which that fails.

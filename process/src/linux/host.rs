@@ -6,6 +6,8 @@ use std::sync::{Arc, Mutex};
 use orrery_harness::definition::erased;
 use orrery_harness::history::Judgement;
 use orrery_harness::host::{Host, Hosting, Observed, Tape};
+use orrery_harness::motif::Motif;
+use orrery_harness::never::Never;
 use orrery_harness::report::{Failure, FailureKind};
 use orrery_harness::{Case, Definition, Report};
 use orrery_kernel::crash;
@@ -20,7 +22,7 @@ use serde_json::Value as Json;
 
 use super::definition::Machines;
 use super::execution::Execution;
-use super::node::{LinuxNode, Sockets};
+use super::node::{LinuxNode, PRINT, Sockets};
 use super::parameters::FileSystem;
 use super::verdict::{Halt, HaltKind};
 use super::{MANUAL, software, spec};
@@ -42,6 +44,7 @@ pub(super) struct Run {
     pub file_system: crash::FileSystem,
     pub roles: Vec<(&'static str, Regex)>,
     pub judges: Judges,
+    pub is_grading: bool,
     pub execution: Mutex<Execution>,
 }
 
@@ -73,6 +76,7 @@ impl Machines {
             },
             roles: parameters.role_patterns()?,
             judges: shared.judges(&parameters.common, case)?,
+            is_grading: shared.is_grading(),
             execution: Mutex::new(Execution::new(transcripts, shared.end.get().copied())),
         })
     }
@@ -168,6 +172,11 @@ impl Host for Machines {
 
     fn why_incomplete(&self, case: &Case, observed: &Observed) -> Option<String> {
         let checks = &case.checks;
+        if let Some(rule) = checks.never().iter().find(|rule| reads_lines(rule))
+            && !lock(&self.run.as_ref()?.execution).has_printed()
+        {
+            return Some(format!("`{}` was not checked: no command printed a line", rule.name()));
+        }
         let has_check = self.judges()?.name().is_some()
             || observed.had_leader
             || checks.judged().next().is_some()
@@ -232,7 +241,7 @@ impl Host for Machines {
             report.invariants.remove(ELECTION_SAFETY);
         }
         let halted = halted(world);
-        if halted.is_some_and(|(_, halt)| matches!(halt.kind, HaltKind::Limit | HaltKind::Spin))
+        if halted.is_some_and(|(_, halt)| halt.kind == HaltKind::Limit)
             || self.judges().and_then(|it| it.checker.as_ref()).is_some_and(Checker::is_at_limit)
         {
             report.probes.insert(String::from(AT_LIMIT), 1);
@@ -258,6 +267,13 @@ impl Host for Machines {
             failure.facts.extend(hints(world, LinuxNode::denials));
         }
     }
+}
+
+/// Whether a rule has a condition on printed lines.
+fn reads_lines(rule: &Never) -> bool {
+    let Ok(motif) = Motif::parse(rule.text()) else { return false };
+    let conditional = motif.steps().iter().filter(|step| step.condition.is_some());
+    conditional.filter_map(|step| step.event.as_ref()?.name.as_deref()).any(|name| name == PRINT)
 }
 
 /// The node that has ended the run in the last event.

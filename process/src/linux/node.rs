@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
+use orrery_harness::report::verbatim;
 use orrery_harness::session::Row;
 use orrery_kernel::driver::{self, Driver, Rules};
 use orrery_kernel::wire::{Packet, Record, Wake};
@@ -29,7 +30,7 @@ use crate::member::Config;
 use crate::{figure, lock, traces};
 
 /// The type of the note that a printed line becomes.
-const PRINT: &str = "print";
+pub(super) const PRINT: &str = "print";
 /// So many of the last lines are kept for a verdict.
 const KEPT_LINES: usize = 60;
 /// The most threads of a node, and the most denials, that a verdict can name.
@@ -79,6 +80,13 @@ impl LinuxNode {
         self.roles.changes().iter().any(|change| change.role == "leader" && change.epoch.is_some())
     }
 
+    /// Why it has halted, if that is the fault of its programs.
+    pub(super) fn failure(&self) -> Option<&Halt> {
+        self.halt.as_ref().filter(|halt| {
+            halt.kind == HaltKind::Failure || (halt.kind == HaltKind::Limit && self.run.is_grading)
+        })
+    }
+
     /// The facts that quote the end of the output.
     pub(super) fn last_output(&self) -> Vec<String> {
         let text = Vec::from(self.output.clone()).join("\n");
@@ -86,7 +94,7 @@ impl LinuxNode {
     }
 
     pub(super) fn last_line(&self) -> Option<String> {
-        self.output.back().map(|line| format!("the last printed line is: {line}"))
+        self.output.back().map(|line| format!("the last printed line is: {}", verbatim(line)))
     }
 
     pub(super) fn last_error(&self) -> Option<String> {

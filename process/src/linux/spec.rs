@@ -74,6 +74,12 @@ pub(super) fn of_nodes(
     spec.has_short_reads = parameters.short_reads == Some(true);
     spec.shows_calls = parameters.show_calls == Some(true);
     spec.limits = parameters.common.limits();
+    if let Some(limit) = parameters.file_limit {
+        spec.limits.file_size = u64::from(limit) << 20;
+    }
+    if let Some(limit) = parameters.thread_limit {
+        spec.limits.processes = limit.into();
+    }
     if let Some(limit) = parameters.spin_limit {
         spec.spin_limit = std::time::Duration::from_nanos(limit.as_nanos());
     }

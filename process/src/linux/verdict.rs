@@ -20,12 +20,10 @@ const NOT_FOUND: u8 = 127;
 pub(super) enum HaltKind {
     /// The program is at fault.
     Failure,
-    /// The same, by using too much time or memory.
+    /// It has used more time or memory than Orrery allows. That is its fault only in grading.
     Limit,
     /// The program may be correct, but the run cannot go on.
     Unknown,
-    /// The same, because a thread makes no system call.
-    Spin,
     /// A second machine has taken a turn in another way.
     Difference,
 }
@@ -56,8 +54,7 @@ impl Halt {
                     "a program could not be started: make it executable with `chmod +x`".into();
             }
             Cause::CommandFailed(_) => halt.kind = HaltKind::Failure,
-            Cause::Limit => halt.kind = HaltKind::Limit,
-            Cause::Spins => halt.kind = HaltKind::Spin,
+            Cause::Limit | Cause::Spins => halt.kind = HaltKind::Limit,
             _ => {}
         }
         halt
@@ -82,10 +79,6 @@ impl Halt {
         let mut facts = Vec::from_iter(first.inputs.iter().find_map(input));
         facts.push("look for a file that changed meanwhile, or for random numbers from the processor itself".into());
         Self { kind: HaltKind::Difference, reason, facts }
-    }
-
-    pub(super) const fn is_failure(&self) -> bool {
-        matches!(self.kind, HaltKind::Failure | HaltKind::Limit)
     }
 }
 
@@ -115,7 +108,7 @@ fn outputs(turn: &Turn) -> Vec<String> {
     lines
 }
 
-/// No command ends with an error or exceeds a limit, and replies have the required form.
+/// No command ends with an error or, in grading, exceeds a limit, and replies have the required form.
 #[derive(Clone, Serialize)]
 pub(super) struct ProgramsDoNotFail;
 
@@ -130,7 +123,7 @@ impl Monitor<LinuxNode> for ProgramsDoNotFail {
         world: WorldRef<'_, LinuxNode>,
     ) -> Result<(), Violation> {
         let Some(node) = step.handled_by.and_then(|id| world.last_state(id)) else { return Ok(()) };
-        let Some(halt) = node.halt.as_ref().filter(|halt| halt.is_failure()) else { return Ok(()) };
+        let Some(halt) = node.failure() else { return Ok(()) };
         let mut facts = vec![format!("{} at {}: {}", node.id(), step.when(), halt.reason)];
         facts.extend(halt.facts.iter().cloned());
         facts.extend(node.last_output());

@@ -49,7 +49,7 @@ fn a_node_that_hangs_in_half_a_line_is_quoted() {
     );
     Folder::python("hangs").run(
         &run,
-        1,
+        3,
         &["n1 did not answer within 2s", r#"line break: {"src":"#, "`turn_ok`"],
     );
 }
@@ -63,7 +63,7 @@ fn a_node_that_hangs_in_real_time_does_not_pass() {
             "{ECHO} --command 'python3 bad.py {mistake}' --set real_time=true --set turn_limit=3s"
         )
     };
-    folder.run(&run("half-line"), 1, &["n1 stopped in the middle of a line", r#"break: {"src":"#]);
+    folder.run(&run("half-line"), 3, &["n1 stopped in the middle of a line", r#"break: {"src":"#]);
     folder.run(&run("hangs"), 3, &["n1 has written nothing since it got the request c"]);
 }
 

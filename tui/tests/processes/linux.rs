@@ -35,8 +35,20 @@ fn each_end_of_a_program_has_its_verdict() {
     };
     write_scenario(&folder, "true", "");
     folder.run("orrery run s.toml; true", 0, &["nothing was checked"]);
+    let never_bad = r#"check.never = ['note print where text ~ "bad"']"#;
     for (command, rest, code, parts) in [
         ("echo no disk; exit 3", "", 1, ["Programs Do Not Fail", "output: no disk"]),
+        ("echo 'order (#1).'; exit 3", "", 1, ["Programs Do Not Fail", "output: order (#1)."]),
+        ("sh -c 'kill -SEGV $$' | cat", "", 3, ["sh ended with status 139", "SIGSEGV"]),
+        ("truncate -s 2M big", "parameters.file_limit = 1", 3, ["1 MiB", "`file_limit`"]),
+        (
+            "sleep 1 | cat | cat",
+            "parameters.thread_limit = 2",
+            3,
+            ["2 processes", "`thread_limit`"],
+        ),
+        ("echo bad >log", never_bad, 3, ["not checked", "no command printed a line"]),
+        ("echo good", never_bad, 0, ["held", "never"]),
         ("no-such-server", "", 2, ["`no-such-server` was not found", "install it"]),
         ("true; no-such-server", "", 3, ["a program or library was not found", "no-such-server"]),
         (

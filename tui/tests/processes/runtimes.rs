@@ -19,9 +19,9 @@ fn reports_are_equal_on_both_runtimes() {
     for (arguments, code, part) in [
         ("plain' --nemesis partition", 0, "pass"),
         ("plain' --nemesis kill,pause --seed 2", 0, "restart"),
-        ("plain' --set cpu_limit=1 --rate 400", 1, "used up the steps of a run"),
-        ("busy' --set turn_limit=50ms", 1, "main.spin, at main.go:"),
-        ("hoard' --set memory_limit=100", 1, "needs more than 100 MiB"),
+        ("plain' --set cpu_limit=1 --rate 400", 3, "used up the steps of a run"),
+        ("busy' --set turn_limit=50ms", 3, "main.spin, at main.go:"),
+        ("hoard' --set memory_limit=100", 3, "needs more than 100 MiB"),
         ("read go.mod'", 1, "exited with code 2"),
         ("mute'", 1, "expected `init_ok`"),
     ] {

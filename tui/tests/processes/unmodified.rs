@@ -89,13 +89,13 @@ fn a_module_that_cannot_continue_says_why() {
         0,
         &[],
     );
-    for (arguments, parts) in [
-        ("busy' --set turn_limit=50ms", &["never waits", "main.spin, at main.go:"][..]),
-        ("hoard' --set memory_limit=100", &["needs more than 100 MiB"]),
-        ("read go.mod'", &["exited with code 2", "go.mod: No such file or directory"]),
-        ("mute'", &["expected `init_ok`"]),
+    for (arguments, code, parts) in [
+        ("busy' --set turn_limit=50ms", 3, &["never waits", "main.spin, at main.go:"][..]),
+        ("hoard' --set memory_limit=100", 3, &["needs more than 100 MiB"]),
+        ("read go.mod'", 1, &["exited with code 2", "go.mod: No such file or directory"]),
+        ("mute'", 1, &["expected `init_ok`"]),
     ] {
-        folder.run(&format!("orrery run {IDS} --bin 'node.wasm {arguments}"), 1, parts);
+        folder.run(&format!("orrery run {IDS} --bin 'node.wasm {arguments}"), code, parts);
     }
     folder.write("flood/more.go", "package main\nfunc f() { for { missing() } }\n");
     folder.run(&format!("orrery run {IDS} --bin flood"), 2, &["more.go:2:18: undefined: missing"]);

@@ -49,6 +49,6 @@ impl<'a> Campaign<'a> {
     }
 
     pub(in crate::find) fn goes_on(&self) -> bool {
-        self.events < self.budget && !(self.is_cancelled)()
+        self.events < self.budget && !self.evidence.is_at_limit() && !(self.is_cancelled)()
     }
 }

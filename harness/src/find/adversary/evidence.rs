@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use orrery_sim::ledger::Family;
 use serde::{Deserialize, Serialize};
 
+use crate::run::host::WITHIN_LIMITS;
 use crate::run::properties::{Checklist, PropertyKind, PropertyResult, PropertyStatus};
 use crate::run::runner::Runner;
 
@@ -31,6 +32,18 @@ impl Evidence {
     pub(in crate::find) fn add_run(&mut self, runner: &Runner) {
         self.add_crashes(runner);
         self.add_results(runner.properties());
+        if let Some(limit) = runner.reached_limit() {
+            self.add_limit(&limit);
+        }
+    }
+
+    pub(in crate::find) fn add_limit(&mut self, reason: &str) {
+        self.checklist.require(PropertyKind::Sometimes, WITHIN_LIMITS, reason);
+    }
+
+    /// Whether a program has reached a limit, which ends the search.
+    pub(in crate::find) fn is_at_limit(&self) -> bool {
+        self.checklist.results().any(|result| result.name == WITHIN_LIMITS)
     }
 
     fn add_crashes(&mut self, runner: &Runner) {

@@ -72,6 +72,14 @@ impl Script {
         Runner::new(&*self.arena.definition, case, &RunOptions::default()).map(Runner::finish)
     }
 
+    /// The limit at which a program has ended the episode, if that is no failure of an ordinary run.
+    pub(in crate::find) fn reached_limit(&self) -> Result<Option<String>, CaseError> {
+        if self.arena.definition.host().is_none() || self.failure.is_of_history() {
+            return Ok(None);
+        }
+        Ok(self.run(&self.as_case()?.0)?.reached_limit())
+    }
+
     /// A short run that ends with the suspect of the arena, its report, and that step.
     pub(super) fn example(mut self) -> Result<Option<(Case, Report, Failure)>, CaseError> {
         // The shortest of several episodes is the cheapest to reduce.

@@ -145,7 +145,7 @@ impl<'a> Search<'a> {
         let mut failed = failing_run(self.definition, case, [case.seed], &mut |runner| {
             coverage.evidence.add_run(runner);
         })?;
-        if failed.is_none() {
+        if failed.is_none() && !coverage.evidence.is_at_limit() {
             coverage = match self.run_stages(coverage, watch)? {
                 (coverage, None) => coverage,
                 found => return Ok(found),
@@ -166,7 +166,11 @@ impl<'a> Search<'a> {
         let budget = Budget::new(self.events, self.shard, &self.definition.node_kind());
         let is_stopped = Cell::new(false);
         let watch = &mut |coverage: &Coverage| {
-            let flow = watch(coverage);
+            let flow = if coverage.evidence.is_at_limit() {
+                ControlFlow::Break(())
+            } else {
+                watch(coverage)
+            };
             is_stopped.set(flow.is_break());
             flow
         };
@@ -299,6 +303,12 @@ impl<'a> Search<'a> {
         campaign.has_strict_oracles = self.has_strict_oracles;
         let find =
             portfolio::search(self.definition, &case, self.methods.as_deref(), &mut campaign)?;
+        if let Some(Found(Find::Script(script), _)) = &find
+            && let Some(limit) = script.reached_limit()?
+        {
+            campaign.evidence.add_limit(&limit);
+            return Ok((Coverage::of(&case, campaign), None));
+        }
         Ok((Coverage::of(&case, campaign), find))
     }
 }

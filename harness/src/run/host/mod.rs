@@ -12,7 +12,7 @@ use orrery_sim::{NodeId, OperationId, Sequence, SimTime, World};
 use crate::run::case::Case;
 use crate::run::definition::Definition;
 use crate::run::history::Judgement;
-use crate::run::report::{Failure, Report};
+use crate::run::report::{Failure, Report, Verdict};
 
 pub use real_time::{Outside, Tape};
 
@@ -42,7 +42,8 @@ pub trait Host {
     /// Adjusts the new world. If the programs run in real time, it also runs them and returns what they did.
     fn begin(&self, case: &Case, world: &mut World<AnyNode>) -> Tape;
 
-    /// Repeats the calls of a run that has ended. Returns a failure if a program answers differently.
+    /// Repeats the calls of a run that has ended. Returns a failure if a program answers differently, and an
+    /// [undecided](crate::report::FailureKind::Undecided) one if it has reached a limit.
     fn verify(&self, world: &World<AnyNode>) -> Option<Failure>;
 
     /// Like [`verify`](Self::verify), for programs that are too slow to repeat in every run. It is called after all checks, with the
@@ -137,6 +138,23 @@ pub struct Hosting {
     pub remarks: Vec<String>,
 }
 
+/// The probe of a run in which a program has reached a limit of time or memory.
+#[doc(hidden)]
+pub const AT_LIMIT: &str = "a program reached a limit";
+
+/// The property that a search lacks if it has stopped at such a limit. Each further run would take as long.
+pub(crate) const WITHIN_LIMITS: &str = "the rest of the search";
+
+impl Report {
+    /// The limit that has kept this run from a verdict, as a sentence.
+    pub(crate) fn reached_limit(&self) -> Option<String> {
+        if self.verdict != Verdict::Unknown || !self.probes.contains_key(AT_LIMIT) {
+            return None;
+        }
+        self.violation.as_ref()?.facts.first().cloned()
+    }
+}
+
 /// The parameter that is true in the recording of a run in real time.
 pub const REAL_TIME: &str = "real_time";
 
@@ -156,7 +174,7 @@ pub(crate) struct Hosted {
     /// The number of events of that time whose cause has the same time.
     reactions: u64,
     /// Whether the run was ended early, so that only safety can be judged.
-    is_cut_short: bool,
+    pub is_cut_short: bool,
     pub checks_purity: bool,
 }
 

@@ -16,7 +16,7 @@ impl Runner {
     /// The report of a run that has ended.
     pub fn conclude(&mut self) -> Report {
         self.has_ended = true;
-        self.verify_programs();
+        let facts_of_limit = self.verify_programs();
 
         // If a run ended early, nothing is known about what its rest would have reached. So the checks that need a whole
         // run are skipped. A history that is wrong so far stays wrong, so it is still checked.
@@ -39,7 +39,7 @@ impl Runner {
         self.checklist = self.filled_checklist();
         if let Some(reason) = self.checklist.why_unknown() {
             self.failure = Some(Failure {
-                facts: vec![reason],
+                facts: [vec![reason], facts_of_limit].concat(),
                 event: self.world.events(),
                 time_ns: self.world.now().as_nanos(),
                 ..Failure::new(FailureKind::Undecided, "no verdict", "unknown never counts as pass")
@@ -61,16 +61,39 @@ impl Runner {
         &self.checklist
     }
 
+    /// The limit that has kept a concluded run from a verdict.
+    pub(crate) fn reached_limit(&self) -> Option<String> {
+        if self.hosted.is_none() || !self.is_cut_short() {
+            return None;
+        }
+        self.report(self.checklist.verdict()).reached_limit()
+    }
+
     pub(crate) fn into_checklist(self) -> Checklist {
         self.checklist
     }
 
     /// Repeats the calls of programs. A difference replaces any other failure, which could not be repeated.
-    fn verify_programs(&mut self) {
+    ///
+    /// A program at a limit ends its run like a failure, so that searches stop there too. But that run has no verdict. Returns
+    /// the facts that follow its reason.
+    fn verify_programs(&mut self) -> Vec<String> {
         let mut versions = std::iter::once(&self.definition).chain(&self.new_version);
-        if let Some(failure) = versions.find_map(|version| version.host()?.verify(&self.world)) {
+        let Some(failure) = versions.find_map(|version| version.host()?.verify(&self.world)) else {
+            return vec![];
+        };
+        if failure.kind() != FailureKind::Undecided {
             self.failure = Some(failure);
+            return vec![];
         }
+        self.failure = None;
+        self.violated.clear();
+        if let Some(hosted) = &mut self.hosted {
+            hosted.is_cut_short = true;
+        }
+        let mut facts = failure.facts.into_iter();
+        self.incomplete.insert(0, facts.next().unwrap_or(failure.rule));
+        facts.collect()
     }
 
     /// Repeats slow programs if the verdict needs that, and asks their host whether the run may pass.

@@ -6,7 +6,6 @@ use std::time::{Duration, Instant};
 
 use orrery_kernel::Effect;
 use orrery_kernel::wire::Record;
-use rustix::time::{ClockId, clock_gettime};
 
 use super::Tracer;
 use super::call::Result;
@@ -16,6 +15,7 @@ use crate::{Cause, End};
 const INTERVAL: Duration = Duration::from_millis(50);
 /// About what the engine keeps for a record, a packet or a line, apart from its bytes.
 const OVERHEAD: u64 = 256;
+/// An eighth of the memory limit, if that is more.
 const MOST_OUTPUT: u64 = 128 << 20;
 
 pub(super) struct Usage {
@@ -46,16 +46,15 @@ impl Tracer {
             return Ok(());
         }
         let limits = self.spec.limits;
-        if self.children.memory() > limits.memory {
+        if self.children.use_more_memory_than(limits.memory) {
             return exceeded(format!(
-                "its programs used more than {} MiB of memory",
+                "its programs used more than {} MiB of memory (`memory_limit`)",
                 limits.memory >> 20
             ));
         }
-        let own = Duration::try_from(clock_gettime(ClockId::ThreadCPUTime)).unwrap_or_default();
-        if own + self.children.processor_time() > Duration::from_secs(limits.cpu_seconds) {
+        if self.children.processor_time() > Duration::from_secs(limits.cpu_seconds) {
             return exceeded(format!(
-                "its programs used more than {} s of processor time",
+                "its programs used more than {} s of processor time (`cpu_limit`)",
                 limits.cpu_seconds
             ));
         }
@@ -67,7 +66,9 @@ impl Tracer {
     pub(super) fn new_id(&mut self) -> Result<Id> {
         let most = self.spec.limits.processes;
         if self.threads.len() as u64 >= most {
-            return exceeded(format!("its programs had more than {most} processes and threads"));
+            return exceeded(format!(
+                "its programs had more than {most} processes and threads (`thread_limit`)"
+            ));
         }
         self.last_id += 1;
         Ok(self.last_id)
@@ -85,13 +86,16 @@ impl Tracer {
                 _ => (0, 0),
             };
             if file_length > limits.file_size {
-                return exceeded(format!("a file grew beyond {} MiB", limits.file_size >> 20));
+                return exceeded(format!(
+                    "a file grew beyond {} MiB (`file_limit`)",
+                    limits.file_size >> 20
+                ));
             }
             self.usage.recorded += OVERHEAD + bytes as u64;
         }
         if self.usage.recorded > limits.memory {
             return exceeded(format!(
-                "its programs wrote and sent more than {} MiB, which a run keeps in memory",
+                "its programs wrote and sent more than {} MiB, which a run keeps in memory (`memory_limit`)",
                 limits.memory >> 20
             ));
         }
@@ -103,14 +107,15 @@ impl Tracer {
         self.usage.output += OVERHEAD + bytes as u64;
         if line > self.spec.limits.line {
             return exceeded(format!(
-                "its programs printed a line of more than {} bytes",
+                "its programs printed a line of more than {} bytes, which is the most that Orrery reads",
                 self.spec.limits.line
             ));
         }
-        if self.usage.output > MOST_OUTPUT {
+        let most = MOST_OUTPUT.max(self.spec.limits.memory / 8);
+        if self.usage.output > most {
             return exceeded(format!(
-                "its programs printed more than fits into {} MiB",
-                MOST_OUTPUT >> 20
+                "its programs printed more than fits into {} MiB, which grows with `memory_limit`",
+                most >> 20
             ));
         }
         Ok(())

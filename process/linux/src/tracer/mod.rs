@@ -271,8 +271,13 @@ impl Tracer {
 
     /// Notes an error that the program would not get on a real machine.
     fn note_denial(&mut self, deed: &str) {
-        const MOST: usize = 100;
         let text = format!("{} {deed}", self.process().name);
+        self.note_hidden_error(text);
+    }
+
+    /// Notes an error that can keep a program from working, and that it may not report.
+    fn note_hidden_error(&mut self, text: String) {
+        const MOST: usize = 100;
         if self.denied.len() < MOST && self.denied.insert(text.clone()) {
             self.turn.denied.push(text);
         }

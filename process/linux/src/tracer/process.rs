@@ -20,6 +20,10 @@ pub(super) const INIT: Id = 1;
 /// The user and the group of all programs and files. Some servers refuse to run as root.
 pub(super) const USER: u32 = 1000;
 
+/// The signals that a program gets for an error of its own.
+const FAULT_SIGNALS: [i32; 5] =
+    [libc::SIGABRT, libc::SIGBUS, libc::SIGFPE, libc::SIGILL, libc::SIGSEGV];
+
 pub(super) const FINISHED: &str = "the command and all its processes have ended";
 
 #[derive(Clone, Copy)]
@@ -166,6 +170,7 @@ impl Tracer {
         let Some(process) = self.processes.get_mut(&id) else { return Ok(()) };
         let parent = process.parent;
         let is_of_client = self.clients.has(process.session);
+        let name = process.name.clone();
         process.status = Some(status);
         process.holds_parent = false;
         process.timers.clear();
@@ -195,6 +200,10 @@ impl Tracer {
         if self.command == Some(id) && status != 0 {
             let (how, code) = ending(status);
             return Err(End::new(Cause::CommandFailed(code), format!("its command {how}")).into());
+        }
+        // A pipe or `&` hides this from the status of the command.
+        if libc::WIFSIGNALED(status) && FAULT_SIGNALS.contains(&libc::WTERMSIG(status)) {
+            self.note_hidden_error(format!("{name} {}", ending(status).0));
         }
         if !is_of_client && self.is_finished() {
             self.turn.has_finished = true;

@@ -12,6 +12,7 @@ use orrery_kernel::real::{Lower, Target};
 use orrery_kernel::wire::Record;
 use orrery_kernel::{Effect, Entry, Fd, Flags};
 use rustix::fs::{MemfdFlags, SeekFrom, memfd_create, seek};
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use syscalls::Sysno;
 
 use crate::tracer::Tracer;
@@ -20,8 +21,10 @@ use crate::tracer::real::PAGE;
 use crate::tracer::terminal::Device;
 use crate::{Cause, End};
 
-/// Each takes one of Orrery's own descriptors.
-const MOST_FILES: usize = 128;
+/// From so many copies on, those that are not mapped any more are dropped.
+const MANY_FILES: usize = 128;
+/// Each copy takes one of Orrery's own descriptors, which all machines share. One machine gets this part of them.
+const PART_OF_DESCRIPTORS: u64 = 4;
 
 #[derive(Default)]
 pub(crate) struct Mappings {
@@ -38,6 +41,14 @@ struct FileCopy {
     writer: Option<Fd>,
     /// Whether such a mapping has been writable. Only then must the copy be compared with the file.
     may_differ: bool,
+}
+
+/// Raises Orrery's limit of open files as far as it may, and returns the number of copies that a machine can then have.
+fn most_files() -> usize {
+    let limit = getrlimit(Resource::Nofile);
+    let is_raised = setrlimit(Resource::Nofile, Rlimit { current: limit.maximum, ..limit }).is_ok();
+    let descriptors = if is_raised { limit.maximum } else { limit.current };
+    MANY_FILES.max((descriptors.unwrap_or(u64::MAX) / PART_OF_DESCRIPTORS) as usize)
 }
 
 impl Tracer {
@@ -72,7 +83,7 @@ impl Tracer {
 
     /// Drops the copies that are not mapped any more, if there are many.
     fn make_room_for_copy(&mut self) -> Result {
-        if self.mappings.copies.len() < MOST_FILES {
+        if self.mappings.copies.len() < MANY_FILES {
             return Ok(());
         }
         self.write_back_all()?;
@@ -87,12 +98,13 @@ impl Tracer {
                 self.kernel.close_keeping_locks(writer);
             }
         }
-        if self.mappings.copies.len() < MOST_FILES {
+        let most = most_files();
+        if self.mappings.copies.len() < most {
             return Ok(());
         }
         Err(End::new(
             Cause::Limit,
-            format!("its programs mapped more than {MOST_FILES} files of its disk into memory"),
+            format!("its programs mapped more than {most} files of its disk into memory, which grows with `ulimit -Hn`"),
         )
         .into())
     }

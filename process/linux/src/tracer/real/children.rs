@@ -257,8 +257,10 @@ impl Children {
         self.spent + self.processes().into_iter().map(Tracee::processor_time).sum()
     }
 
-    pub(crate) fn memory(&self) -> u64 {
-        self.processes().into_iter().map(Tracee::memory).sum()
+    pub(crate) fn use_more_memory_than(&self, bytes: u64) -> bool {
+        let sum = |of: fn(Tracee) -> u64| self.processes().into_iter().map(of).sum::<u64>();
+        // The first sum is quick, but counts a shared page once for each process.
+        sum(Tracee::resident_memory) > bytes && sum(Tracee::proportional_memory) > bytes
     }
 }
 

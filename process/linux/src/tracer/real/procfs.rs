@@ -62,14 +62,22 @@ impl Tracee {
     }
 
     /// The resident bytes, apart from those of real files.
-    pub(super) fn memory(self) -> u64 {
-        let status =
-            fs::read_to_string(format!("/proc/{}/status", self.thread)).unwrap_or_default();
-        let lines = status
-            .lines()
-            .filter(|line| line.starts_with("RssAnon:") || line.starts_with("RssShmem:"));
-        lines.filter_map(|line| line.split_whitespace().nth(1)?.parse::<u64>().ok()).sum::<u64>()
-            << 10
+    pub(super) fn resident_memory(self) -> u64 {
+        self.sum_of_sizes("status", ["RssAnon:", "RssShmem:"]).unwrap_or(0)
+    }
+
+    /// The same, with each page divided among the processes that share it.
+    pub(super) fn proportional_memory(self) -> u64 {
+        self.sum_of_sizes("smaps_rollup", ["Pss_Anon:", "Pss_Shmem:"])
+            .unwrap_or_else(|| self.resident_memory())
+    }
+
+    /// The bytes in the lines of a file that have these labels. `None` if it has no such line.
+    fn sum_of_sizes(self, file: &str, labels: [&str; 2]) -> Option<u64> {
+        let text = fs::read_to_string(format!("/proc/{}/{file}", self.thread)).ok()?;
+        let lines = text.lines().filter(|line| labels.iter().any(|label| line.starts_with(label)));
+        let sizes = lines.filter_map(|line| line.split_whitespace().nth(1)?.parse::<u64>().ok());
+        sizes.reduce(|sum, size| sum + size).map(|kibibytes| kibibytes << 10)
     }
 
     /// The contents of all writable pages that the process has used.
