@@ -139,7 +139,8 @@ fn sweep_row(
         SweepOptions { jobs, stops_at_failure: false, failures_shown: 1, progress: &|_, _| {} };
     let token = |seed| resolved.token(seed);
     let report = sweep(resolved.subject.as_ref(), &resolved.case, &token, 0..runs, &options)?;
-    if !report.as_expected {
+    // A measurement counts even if its faults had no effect.
+    if report.failed > 0 {
         let first = report.failures.first().map_or_else(String::new, |seed| seed.token.clone());
         let point = row.set.join(" ");
         return Err(CliError::Input(format!(

@@ -56,13 +56,15 @@ fn store(name: &str, statement: &str) -> Folder {
 fn a_saved_failure_waits_for_a_node_that_starts_later() {
     let folder = store("saved", "pass");
     folder.run("orrery shrink s.toml --out lost.toml; orrery run lost.toml", 1, &[]);
-    // The read is refused, and then the write too.
+    // Both saved requests are refused, so the correct store has no verdict.
     for delay in ["0.2", "0.45", "1.5"] {
-        for (statement, code) in [("pass", 1), (DURABLY, 0)] {
+        for (statement, code) in [("pass", 1), (DURABLY, 3)] {
             write_node(&folder, delay, statement);
             folder.run("orrery run lost.toml", code, &[]);
         }
     }
+    write_node(&folder, "0", DURABLY);
+    folder.run("orrery run lost.toml", 0, &[]);
 }
 
 #[test]
