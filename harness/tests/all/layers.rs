@@ -22,7 +22,7 @@ const SIM: Layers = &[
 
 const HARNESS: Layers = &[
     "support workloads",
-    "run compat::case compat::checks compat::effect compat::failure compat::rules compat::upgrade",
+    "run compat::case compat::checks compat::effect compat::fact compat::failure compat::rules compat::upgrade",
     "explore",
     "view compat::row compat::recordings",
     "find::trace",
