@@ -55,6 +55,9 @@ pub struct Explored {
     /// Whether the nodes have done nothing that a property could judge.
     #[serde(skip)]
     pub(super) is_idle: bool,
+    /// Says that it has run out of memory, if it has.
+    #[serde(skip)]
+    pub(super) lack_of_memory: Option<String>,
     /// The steps of the search and the events of its runs.
     #[serde(skip)]
     pub(super) cost: u64,
@@ -84,6 +87,7 @@ impl From<Exploration> for Explored {
             attempts: vec![],
             elected: None,
             is_idle: false,
+            lack_of_memory: None,
         }
     }
 }
@@ -240,6 +244,7 @@ impl Evidence<'_> {
             attempts: Vec::new(),
             elected: None,
             is_idle: self.is_idle(),
+            lack_of_memory: None,
             cost: report.transitions,
         }
     }

@@ -71,7 +71,8 @@ pub fn explore_rising_from(
 ) -> Result<Explored, CaseError> {
     let budget = resources.budget.unwrap_or_else(|| default_budget(definition, case));
     let search = Search::new(definition, case, options, resources);
-    let mut rising = Rising { search, budget, spent: 0, attempts: Vec::new() };
+    let mut rising =
+        Rising { search, budget, spent: 0, attempts: Vec::new(), lack_of_memory: None };
     let mut explored = rising.run()?;
     if explored.exploration.verdict == Verdict::Unknown
         && !explored.ends_search()
@@ -83,6 +84,12 @@ pub fn explore_rising_from(
         && let Some(reason) = rising.why_no_fault(&explored)?
     {
         explored.miss("faults", reason);
+    }
+    // With more free memory, the same command may find a failure.
+    if explored.exploration.verdict == Verdict::Pass
+        && let Some(reason) = &rising.lack_of_memory
+    {
+        explored.miss("larger bounds", &format!("{reason}; raise `--memory`, or lower `--budget`"));
     }
     explored.attempts = rising.attempts;
     Ok(explored)
@@ -134,6 +141,7 @@ struct Rising<'a> {
     budget: u64,
     spent: u64,
     attempts: Vec<Attempt>,
+    lack_of_memory: Option<String>,
 }
 
 impl Rising<'_> {
@@ -267,6 +275,9 @@ impl Rising<'_> {
         };
         let explored = Search { options, steps, is_one_of_many: true, ..self.search }.run()?;
         self.spent += explored.cost;
+        if explored.lack_of_memory.is_some() {
+            self.lack_of_memory.clone_from(&explored.lack_of_memory);
+        }
         self.search.follows_incomplete |= !explored.is_complete;
         self.attempts.push(Attempt {
             bounds: explored.bounds.unwrap_or(bounds),

@@ -142,6 +142,9 @@ impl<'a> Search<'a> {
                 limit,
             };
             let mut explored = evidence.summary();
+            if memory.is_reached() && !explored.is_complete {
+                explored.lack_of_memory = Some(memory.reason());
+            }
             explored.elected = start.elected;
             explored.cost = cost + (events - runs.events);
             if let Some(found) = found {

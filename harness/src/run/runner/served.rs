@@ -159,8 +159,11 @@ impl Runner {
         NodeId::all(self.world.node_count()).any(|id| self.world.incarnation(id) > 0)
     }
 
-    /// When the last quarter of the time begins in which clients have asked or waited.
+    /// When the last quarter of the time begins in which clients have asked or waited. A run that was cut short has none.
     fn last_quarter(&self, requests: &[Request]) -> Option<SimTime> {
+        if self.is_cut_short() {
+            return None;
+        }
         let first = requests.first()?.time;
         let ends = requests.iter().map(|it| it.end.map_or(self.end_of_run(), EventTime::time));
         let last = ends.max()?.min(self.case.clients.until).max(first);
