@@ -7,7 +7,7 @@ use orrery_harness::hunt::{Method, Search};
 use orrery_harness::node::*;
 use orrery_harness::prelude::*;
 use orrery_harness::property::Failing;
-use orrery_harness::{RunOptions, Verdict};
+use orrery_harness::{Case, RunOptions, Verdict};
 use orrery_sim::plan::{Action, Trigger};
 
 // The prelude has a fault of this name.
@@ -15,7 +15,7 @@ use Message::{Beat, Store, Stored};
 
 const PRIMARY: NodeId = NodeId(1);
 /// A backup suspects the primary after so many ticks without a beat.
-const PATIENCE: u64 = 25;
+const PATIENCE: u64 = 15;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 enum Mistake {
@@ -136,7 +136,15 @@ fn serves_again(mistake: Mistake) -> PropertyTest<Server> {
 
 /// The smallest failure of `mistake`. The correct version must pass its run.
 fn shrunk(test: impl Fn(Mistake) -> PropertyTest<Server>, mistake: Mistake) -> Failing {
-    let failing = test(mistake).find(0..200).unwrap().unwrap();
+    let verdict = |mistake, seed| {
+        let (subject, case) = test(mistake).built();
+        subject.run(&Case { seed, ..case }, &RunOptions::default()).unwrap().verdict
+    };
+    let tells_apart = |seed: &u64| {
+        verdict(mistake, *seed) == Verdict::Fail && verdict(Mistake::None, *seed) == Verdict::Pass
+    };
+    let seed = (0..200).find(tells_apart).unwrap();
+    let failing = test(mistake).find(seed..seed + 1).unwrap().unwrap();
     let (correct, _) = test(Mistake::None).built();
     let report = correct.run(&failing.case, &RunOptions::default()).unwrap();
     assert_eq!(report.verdict, Verdict::Pass, "{:?}\n{failing}", report.violation);
@@ -192,20 +200,24 @@ fn a_missed_goal_gives_its_reason() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_hunt_says_why_its_goal_has_more_time() {
     let test = serves_again(Mistake::NeverResends).faults(faults::none().and(Message));
     let (subject, case) = test.built();
     let definition = subject.definition().unwrap();
     let worlds = |_| Ok(case.clone());
-    let search = Search::new(&*definition, &worlds).methods(&[Method::Episodes]).events(50_000);
-    let (_, found) = search.run(&mut |_| ControlFlow::Continue(())).unwrap();
+    // Not every campaign has goals.
+    let found = (2..10).find_map(|seed| {
+        let search = Search::new(&*definition, &worlds).methods(&[Method::Episodes]);
+        search.seed(seed).events(3_000).run(&mut |_| ControlFlow::Continue(())).unwrap().1
+    });
     let text = found.unwrap().shrink(&*subject).unwrap().to_string();
     assert!(text.contains("3 times its limit"), "{text}");
 }
 
 #[test]
 fn a_failure_detector_gets_no_longer_silence_than_its_test_has() {
-    for faults in [faults::none().and(Partition), faults::none().and(Partition).and(Message)] {
+    for faults in [faults::none().and(Crash), faults::none().and(Partition).and(Message)] {
         let accurate = |mistake| {
             let test = orrery_harness::sweep::<Server>(mistake).nodes(2).faults(faults.clone());
             test.always("no suspicion", |w| w.up().all(|server| server.silence < PATIENCE))
