@@ -2,8 +2,8 @@
 //!
 //! To the engine a version is a configuration, so the configuration selects the type.
 
-use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Deserializer, Serialize};
 
 use orrery_sim::election::ReportedRoles;
 use orrery_sim::journal::{Change, Damaged, DiskError};
@@ -33,6 +33,21 @@ pub enum Versioned<A, B> {
     Old(A),
     /// Of the new version.
     New(B),
+}
+
+/// It reads a value with the tag `Old` or `New`. `Serialize` leaves that tag out, so that each version reads the data of the other.
+impl<'de, A: Deserialize<'de>, B: Deserialize<'de>> Deserialize<'de> for Versioned<A, B> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        #[derive(Deserialize)]
+        enum Tagged<A, B> {
+            Old(A),
+            New(B),
+        }
+        Ok(match Tagged::deserialize(deserializer)? {
+            Tagged::Old(old) => Old(old),
+            Tagged::New(new) => New(new),
+        })
+    }
 }
 
 impl<A, B> Versioned<A, B> {

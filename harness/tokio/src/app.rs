@@ -92,6 +92,12 @@ pub trait App: Sized + 'static {
     fn label(_port: u16, _bytes: &[u8]) -> Option<String> {
         None
     }
+
+    /// The form of the configuration that its `Deserialize` reads in the process of a node.
+    #[doc(hidden)]
+    fn config_to_send(config: &Self::Config) -> impl Serialize {
+        config
+    }
 }
 
 /// The rules by which unsynced changes survive a power failure. See [`App::FILE_SYSTEM`].

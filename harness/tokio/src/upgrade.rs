@@ -2,6 +2,7 @@
 
 use orrery::harness::upgrade::Versioned;
 use orrery::sim::NodeId;
+use serde::Serialize;
 
 use crate::{App, FileSystem, Host, Result};
 
@@ -41,6 +42,30 @@ where
             }
             _ => unreachable!("there are two versions"),
         }
+    }
+
+    #[cfg(sealed)]
+    fn blocking_main(host: Host<Self>) -> Result {
+        let Host { id, node_count, groups, incarnation, config } = host;
+        match config {
+            Versioned::Old(config) => {
+                A::blocking_main(Host { id, node_count, groups, incarnation, config })
+            }
+            Versioned::New(config) => {
+                B::blocking_main(Host { id, node_count, groups, incarnation, config })
+            }
+            _ => unreachable!("there are two versions"),
+        }
+    }
+
+    /// Both versions may have the same configuration, so it needs its tag.
+    fn config_to_send(config: &Self::Config) -> impl Serialize {
+        #[derive(Serialize)]
+        enum Tagged<A, B> {
+            Old(A),
+            New(B),
+        }
+        config.either(Tagged::Old, Tagged::New)
     }
 
     fn role(view: &A::View) -> &'static str {

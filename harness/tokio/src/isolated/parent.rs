@@ -115,7 +115,8 @@ impl<A: Portable> Placement<A> for OwnProcess {
 
     fn start(boot: Boot, config: &A::Config) -> Result<Box<dyn Runner>, String> {
         let clock_offset = Duration::from_nanos(boot.seed % 1_000_000);
-        let launch: messages::Launch = (boot, Value::exactly(config)?);
+        let launch: messages::Launch =
+            (boot, Value::exactly_as(config, &A::config_to_send(config))?);
         let forked =
             own_family().and_then(|family| Ok((family.template.fork(child::main::<A>)?, family)));
         let ((child, replies, requests), family) = forked.map_err(|error| {

@@ -17,17 +17,30 @@ pub(super) enum Value {
 
 impl Value {
     pub(super) fn of<T: Serialize + DeserializeOwned>(value: &T) -> Result<Self, String> {
-        if let Ok(bytes) = postcard::to_allocvec(value)
+        Self::of_form::<T>(value)
+    }
+
+    /// The bytes of `form`, in a format from which a `T` can be read.
+    fn of_form<T: DeserializeOwned>(form: &impl Serialize) -> Result<Self, String> {
+        if let Ok(bytes) = postcard::to_allocvec(form)
             && let Ok((_, [])) = postcard::take_from_bytes::<T>(&bytes)
         {
             return Ok(Self::Postcard(bytes));
         }
-        serde_json::to_vec(value).map(Self::Json).map_err(not_portable::<T>)
+        serde_json::to_vec(form).map(Self::Json).map_err(not_portable::<T>)
     }
 
     /// Like [`of`](Self::of), and checks that nothing is lost, such as a field that serde skips.
     pub(super) fn exactly<T: Data + DeserializeOwned>(value: &T) -> Result<Self, String> {
-        let written = Self::of(value)?;
+        Self::exactly_as(value, value)
+    }
+
+    /// The same for a value that is sent in another `form`.
+    pub(super) fn exactly_as<T: Data + DeserializeOwned>(
+        value: &T,
+        form: &impl Serialize,
+    ) -> Result<Self, String> {
+        let written = Self::of_form::<T>(form)?;
         let copy: T = written.read()?;
         if copy == *value {
             Ok(written)
