@@ -17,6 +17,7 @@ use serde_json::{Value as Json, json};
 
 use crate::body::{Body, OfBodies, Raw};
 use crate::breach::{Breach, shortened};
+use crate::groups::ALL_GROUPS;
 use crate::judges::ProgramNode;
 use crate::member::Member;
 use crate::parameters::Parameters;
@@ -49,12 +50,15 @@ impl Checker {
     }
 
     pub(crate) fn new(program: &Arc<Program>, parameters: &Parameters, case: &Case) -> Self {
-        let scenario = json!({
+        let mut scenario = json!({
             "nodes": NodeId::all(case.nodes).map(|id| id.to_string()).collect::<Vec<_>>(),
             "end": case.stop_at.as_nanos(),
             "rules": parameters.rules,
             "config": parameters.checker_config.clone().unwrap_or_default(),
         });
+        if !parameters.groups.is_empty() {
+            scenario["config"][ALL_GROUPS] = json!(parameters.members(|id| id.to_string()));
+        }
         let sees_messages = parameters.checker_sees_messages == Some(true);
         Self {
             program: Arc::clone(program),

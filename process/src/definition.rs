@@ -11,7 +11,6 @@ use orrery_maelstrom::Test;
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::buggify::Site;
 use orrery_sim::client::{Completion, Generator};
-use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Monitor, Monitors, NodeId, Panel, WorldRef};
 use serde_json::Value as Json;
@@ -100,7 +99,7 @@ impl Definition<Member> for Processes {
     fn notation(&self) -> Notation {
         match &self.run {
             Some(run) if self.parameters.lab_part().is_none() => {
-                run.program.command.library().map_or(Notation::JSON, Library::notation)
+                run.programs[0].command.library().map_or(Notation::JSON, Library::notation)
             }
             _ => Notation::JSON,
         }
@@ -110,11 +109,16 @@ impl Definition<Member> for Processes {
     }
 
     fn node_kind(&self) -> NodeKind {
-        let kind = NodeKind::programs();
+        let kind = NodeKind::programs().with_groups(self.parameters.node_groups());
         if self.parameters.lab_part().is_some() { kind.with_own_tester() } else { kind }
     }
 
+    fn resize_group(&self, parameters: &mut Json, group: &str, count: u32) {
+        crate::groups::resize(parameters, group, count);
+    }
+
     fn set_up(&self, nodes: u32) -> Result<Vec<Config>, String> {
+        self.parameters.check_node_count(nodes)?;
         if NODES < nodes {
             return Err(format!("{nodes} processes are too many for a run: write at most {NODES}"));
         }
@@ -123,7 +127,7 @@ impl Definition<Member> for Processes {
         }
         let Some(run) = &self.run else { return Ok(vec![]) };
         if let Some(part) = self.parameters.lab_part() {
-            part.check_folder(&run.program.command.launch.command[0])?;
+            part.check_folder(&run.programs[0].command.launch.command[0])?;
         }
         let numbers = 1..=nodes + u32::from(run.names.has_services);
         Ok(numbers.map(|number| Config { number, run: Arc::clone(run) }).collect())
@@ -135,8 +139,9 @@ impl Definition<Member> for Processes {
             monitors.push(Box::new(NodeProtocol::default()));
             return Box::new(monitors.into_iter().collect::<Monitors<_>>());
         }
-        let monitors: [Box<dyn Monitor<Member>>; 2] =
-            [Box::new(NodeProtocol::default()), Box::new(ElectionSafety::default())];
+        let mut monitors: Vec<Box<dyn Monitor<Member>>> = vec![Box::new(NodeProtocol::default())];
+        monitors
+            .extend(ElectionSafety::of(self.run.as_ref().map(|run| &run.judges), &self.groups()));
         Box::new(monitors.into_iter().collect::<Monitors<_>>())
     }
 
@@ -177,11 +182,11 @@ impl Definition<Member> for Processes {
     }
 
     fn fault_model(&self, nodes: u32) -> FaultModel {
-        fault_model(nodes)
+        self.parameters.fault_model(nodes)
     }
 
     fn is_core(&self, nodes: u32, set: &[NodeId]) -> bool {
-        (nodes as usize) < 2 * set.len()
+        self.parameters.is_core(nodes, set)
     }
 
     fn linearizable(
@@ -198,15 +203,5 @@ impl Definition<Member> for Processes {
 
     fn codec(&self) -> Option<Codec> {
         Some(crate::transfer::codec())
-    }
-}
-
-/// What a program tolerates is unknown, so a swarm draws whatever its scenario names.
-pub(crate) fn fault_model(nodes: u32) -> FaultModel {
-    FaultModel {
-        families: Family::ALL.to_vec(),
-        down_at_most: (nodes.saturating_sub(1) / 2).max(1),
-        drift_ppb: 1_000_000_000,
-        bears_harsh: true,
     }
 }

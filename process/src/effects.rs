@@ -57,7 +57,7 @@ impl ProcessNode {
             // Maelstrom reads nothing more from a node that has used an unknown name.
             let is_known =
                 [&line.src, &line.dest].iter().all(|name| self.run.names.find(name).is_some());
-            if self.run.program.command.is_lenient && self.stage == Stage::Ready && is_known {
+            if self.program().command.is_lenient && self.stage == Stage::Ready && is_known {
                 let _ = writeln!(self.printed, "ignored: the node {}: {line}", breach.what);
             } else {
                 let cause = Cause::Line(Box::new(line.clone()));
@@ -81,12 +81,12 @@ impl ProcessNode {
 
     fn carry_out_line(&mut self, line: &Line, ctx: &mut Ctx<'_>) -> Result<(), Breach> {
         let (names, body) = (&self.run.names, || line.body.clone());
-        let is_in_turns = !self.run.program.is_real_time();
+        let is_in_turns = !self.program().is_real_time();
         match (names.find(&line.src), names.find(&line.dest)) {
             (Some(Address::Client(client)), Some(Address::Node(to))) => {
                 ctx.send(to, Message::Forwarded(client, body()));
             }
-            (Some(_), Some(Address::Client(client))) if self.run.program.command.is_lenient => {
+            (Some(_), Some(Address::Client(client))) if self.program().command.is_lenient => {
                 self.reply(client, line, ctx)?;
             }
             _ if line.src != self.name => {

@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use orrery_harness::digest_of_bytes;
 
@@ -23,11 +24,12 @@ const LEVELS: u32 = 8;
 /// A larger file is a binary or a bundle, and is not searched for names.
 const SCRIPT_BYTES: u64 = 1 << 20;
 
-/// The digest of a program and its checker.
-pub(crate) fn of(program: &Program, checker: Option<&Command>) -> u128 {
+/// The digest of the programs of a run and their checker.
+pub(crate) fn of(programs: &[Arc<Program>], checker: Option<&Command>) -> u128 {
     let of_command = |command: &Command| of_words(&command.launch.command);
-    let node = program.module.unwrap_or_else(|| of_command(&program.command));
-    node ^ checker.map_or(0, of_command).rotate_left(1)
+    let digests = programs.iter().map(|it| it.module.unwrap_or_else(|| of_command(&it.command)));
+    let nodes = digests.fold(0, |all: u128, digest| all.rotate_left(2) ^ digest);
+    nodes ^ checker.map_or(0, of_command).rotate_left(1)
 }
 
 pub(crate) fn of_words(words: &[String]) -> u128 {

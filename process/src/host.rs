@@ -14,7 +14,6 @@ use orrery_maelstrom::{EVERY_ECHO, Extent};
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::{Duration, DurationRange, Law, Node, NodeId, SimTime, World, WorldRef};
-use serde_json::Value as Json;
 
 use crate::breach::Breach;
 use crate::checker::Checker;
@@ -70,6 +69,7 @@ impl Shared {
         Ok(Judges {
             test: parameters.test(case.nodes, case.clients.count)?,
             checker,
+            groups_with_own_leader: crate::monitors::groups_with_own_leader(case),
             replies: parameters.replies.clone().unwrap_or_default(),
         })
     }
@@ -80,20 +80,52 @@ impl Processes {
     fn run_of(&self, case: &Case) -> Result<Run, String> {
         let parameters = &self.parameters;
         let judges = self.shared.judges(parameters, case)?;
-        let configs = NodeId::all(case.nodes).map(|id| parameters.config_of(id)).collect();
         let mut names = Names {
             nodes: case.nodes,
             clients: case.clients.count,
             has_services: parameters.services.unwrap_or(judges.test.is_some()),
             is_from_zero: parameters.turns == Some(true) || parameters.as_maelstrom == Some(true),
         };
-        let program = self.program(&names, &parameters.config_of(NodeId(1)))?;
-        names.is_from_zero |= program.is_real_time()
-            || program.embedded.as_ref().is_some_and(|module| !module.knows_turns());
+        let programs = self.programs(&names)?;
+        names.is_from_zero |= programs.iter().any(|program| {
+            program.is_real_time()
+                || program.embedded.as_ref().is_some_and(|module| !module.knows_turns())
+        });
         names.is_from_zero = parameters.is_from_zero()?.unwrap_or(names.is_from_zero);
-        let conversation = |id| Mutex::new(Conversation::new(Arc::clone(&program), names.of(id)));
-        let conversations = NodeId::all(case.nodes).map(conversation).collect();
-        Ok(Run { program, names, judges, configs, conversations, lag: OnceLock::new() })
+        let mut configs = vec![];
+        let mut conversations = vec![];
+        for (id, program) in NodeId::all(case.nodes).zip(&programs) {
+            configs.push(parameters.config_of_init(id, &names));
+            conversations.push(Mutex::new(Conversation::new(Arc::clone(program), names.of(id))));
+        }
+        Ok(Run { programs, names, judges, configs, conversations, lag: OnceLock::new() })
+    }
+
+    /// The program of each node.
+    fn programs(&self, names: &Names) -> Result<Vec<Arc<Program>>, String> {
+        let groups = self.parameters.node_groups();
+        if groups.is_empty() {
+            return Ok(vec![self.program(NodeId(1), names)?; names.nodes as usize]);
+        }
+        self.parameters.check_node_count(names.nodes)?;
+        let mut programs = vec![];
+        let mut in_turns = None;
+        let mut in_real_time = None;
+        for group in groups.all() {
+            let program = self.program(NodeId::from_index(programs.len()), names)?;
+            match program.mode {
+                Mode::Turns(_) => in_turns = Some(&group.name),
+                Mode::RealTime => in_real_time = Some(&group.name),
+                Mode::Broken(_) => {}
+            }
+            programs.extend(std::iter::repeat_n(program, group.count as usize));
+        }
+        if let Some((in_turns, in_real_time)) = in_turns.zip(in_real_time) {
+            return Err(format!(
+                "`{in_turns}` takes turns, but `{in_real_time}` runs in real time: add `--turns`, or `--set real_time=true`"
+            ));
+        }
+        Ok(programs)
     }
 
     fn judges(&self) -> Option<&Judges> {
@@ -104,8 +136,9 @@ impl Processes {
         self.judges()?.checker.as_ref()
     }
 
-    fn program(&self, names: &Names, config: &Json) -> Result<Arc<Program>, String> {
-        let command = self.shared.limited(self.parameters.command()?);
+    fn program(&self, node: NodeId, names: &Names) -> Result<Arc<Program>, String> {
+        let command = self.shared.limited(self.parameters.command(node)?);
+        let config = &self.parameters.config_of_init(node, names);
         if self.parameters.real_time == Some(true) {
             #[cfg(not(target_family = "wasm"))]
             crate::wasm::check_real_time(&command)?;
@@ -120,14 +153,14 @@ impl Processes {
             return Ok(Arc::clone(program));
         }
         #[cfg(not(target_family = "wasm"))]
-        if let Some(program) = crate::wasm::program(&command, names, config)? {
+        if let Some(program) = crate::wasm::program(&command, node, names, config)? {
             return Ok(Arc::clone(
                 programs.entry((command, config.to_string())).or_insert(program.into()),
             ));
         }
         let program = programs
             .entry((command.clone(), config.to_string()))
-            .or_insert_with(|| Arc::new(probe::program(command, names, config)));
+            .or_insert_with(|| Arc::new(probe::program(command, node, names, config)));
         if program.is_real_time() && self.parameters.turns == Some(true) {
             return Err(String::from(
                 "this program cannot take turns: `--turns` needs Python, Node.js, a module for WASI, or the folder of a Go program \
@@ -142,30 +175,34 @@ impl Processes {
 
 impl Host for Processes {
     fn hosting(&self, case: &Case) -> Result<Hosting, String> {
-        let Run { program, names, judges, .. } = self.run_of(case)?;
+        let run = self.run_of(case)?;
+        let Run { programs, names, judges, .. } = &run;
         let mut remarks = Vec::new();
-        if program.embedded.is_none() || judges.checker.is_some() {
+        if programs.iter().any(|it| it.embedded.is_none()) || judges.checker.is_some() {
             let gaps = orrery_sandbox::gaps();
             remarks.extend(gaps.iter().map(|gap| format!("not isolated: {gap}")));
         }
-        remarks.extend(program.embedded.as_ref().and_then(|it| it.remark()).map(String::from));
+        remarks.extend(
+            programs.iter().find_map(|it| it.embedded.as_ref()?.remark()).map(String::from),
+        );
         if self.parameters.kv_lab.is_some() {
             remarks.push(format!(
                 "server 0 is the last node of its group, and the clients run on n{}",
                 case.nodes
             ));
-        } else if program.command.is_lab {
+        } else if self.parameters.raft_lab.is_some() {
             remarks.push(format!("server 1 is shown as n1, and server 0 as n{}", case.nodes));
         } else if names.is_from_zero {
             remarks.push(format!("the node that the program calls n0 is shown as n{}", case.nodes));
         }
         let workload = judges.name();
-        Ok(Hosting { is_real_time: program.is_real_time(), workload, remarks })
+        Ok(Hosting { is_real_time: run.is_real_time(), workload, remarks })
     }
 
     fn fingerprint(&self, case: &Case) -> Result<Option<u128>, String> {
-        let (program, checker) = (self.run_of(case)?.program, self.parameters.checker()?);
-        Ok(Some(crate::fingerprint::of(&program, checker.as_ref())))
+        let mut programs = self.run_of(case)?.programs;
+        programs.dedup_by(|one, other| Arc::ptr_eq(one, other));
+        Ok(Some(crate::fingerprint::of(&programs, self.parameters.checker()?.as_ref())))
     }
 
     fn needs_whole_runs(&self) -> bool {
@@ -181,7 +218,7 @@ impl Host for Processes {
         let (run, mut parameters) = (self.run_of(case)?, self.parameters.clone());
         phases::write_into(case, &mut parameters, run.judges.test.as_ref())?;
         require(case, NODE_PROTOCOL);
-        parameters.real_time = run.program.is_real_time().then_some(true);
+        parameters.real_time = run.is_real_time().then_some(true);
         let prepared =
             Self { shared: Arc::clone(&self.shared), parameters, run: Some(Arc::new(run)) };
         case.set_initial_parameters(prepared.parameters()?);
@@ -202,14 +239,14 @@ impl Host for Processes {
             let gaps = DurationRange::new(Duration::ZERO, Duration::from_nanos(longest.max(2)));
             world.stagger_clients(Law::Uniform(gaps)).expect("a new queue has room for a client");
         }
-        if !run.program.is_real_time() {
+        if !run.is_real_time() {
             return Tape::default();
         }
         let text = format!("{case:?}");
         let kept = lock(&self.shared.tape).clone().filter(|(kept, ..)| *kept == text);
         let (_, tape, lag) = kept.unwrap_or_else(|| {
             let limit = self.parameters.lag_limit.unwrap_or(Duration::from_secs(1));
-            let mut outside = RealTime::new(&run.program.command, limit);
+            let mut outside = RealTime::new(&run.programs, limit);
             let tape = Tape::record(world, case, &mut outside);
             lock(&self.shared.tape).insert((text, tape, outside.lag)).clone()
         });
@@ -237,7 +274,7 @@ impl Host for Processes {
 
     fn verify(&self, world: &World<AnyNode>) -> Option<Failure> {
         let run = self.run.as_ref()?;
-        let fails_at_limits = self.shared.is_grading() || run.program.command.is_lab;
+        let fails_at_limits = self.shared.is_grading() || run.programs[0].command.is_lab;
         if !fails_at_limits && let Some(undecided) = reached_limit(world) {
             return Some(undecided);
         }
@@ -344,7 +381,7 @@ fn reached_limit(world: &World<AnyNode>) -> Option<Failure> {
     let mut nodes = world.up().filter_map(|(_, member)| member.process());
     let node = nodes.find(|node| node.breach.as_ref().is_some_and(|it| it.is_at_limit))?;
     let breach = node.breach.clone()?;
-    let found = match node.run.program.command.library() {
+    let found = match node.program().command.library() {
         Some(library) => {
             violation(node.id, world.when(), library.explain(node, breach).1.with_key(), "")
         }
@@ -375,7 +412,7 @@ fn unfinished_start(world: WorldRef<'_, Member>) -> Option<Failure> {
     let kind = greeting.as_ref().and_then(|body| body["type"].as_str()).unwrap_or("init");
     let breach = Breach::new(format!("has still not answered `{kind}`"), format!("`{kind}_ok`"));
     let mut violation = violation(node.id, world.now(), breach, "");
-    if node.run.program.command.library().is_some() {
+    if node.program().command.library().is_some() {
         violation.rule = failure::VALID_REPLIES;
         violation.source = failure::SOURCE;
     }

@@ -26,6 +26,8 @@ pub(crate) struct Judges {
     /// The workload, if there is one.
     pub test: Option<Test>,
     pub checker: Option<Checker>,
+    /// Election Safety does not apply to them.
+    pub groups_with_own_leader: Vec<String>,
     pub replies: Replies,
 }
 

@@ -34,6 +34,7 @@ mod effects;
 mod figure;
 mod fingerprint;
 mod from_replies;
+mod groups;
 mod host;
 mod judges;
 #[doc(hidden)]

@@ -39,7 +39,8 @@ pub(crate) type Ctx<'a> = Context<'a, Lines>;
 
 /// What all nodes of one run share.
 pub(crate) struct Run {
-    pub program: Arc<Program>,
+    /// One for each node but that of the services. The nodes of a group share theirs.
+    pub programs: Vec<Arc<Program>>,
     pub names: Names,
     pub judges: Judges,
     /// The `config` of `init`, for each node that runs the program.
@@ -48,6 +49,12 @@ pub(crate) struct Run {
     pub conversations: Vec<Mutex<Conversation>>,
     /// After a run in real time: the longest that an event was overdue.
     pub lag: OnceLock<Duration>,
+}
+
+impl Run {
+    pub(crate) fn is_real_time(&self) -> bool {
+        self.programs.iter().any(|program| program.is_real_time())
+    }
 }
 
 /// The configuration of a node. No two are equal, so that the explorer never treats nodes as interchangeable: it cannot
@@ -176,8 +183,8 @@ impl Member {
     fn on_connection(&mut self, kind: &str, peer: NodeId, ctx: &mut Ctx<'_>) {
         let Self::Process(node) = self else { return };
         node.begin_event();
-        let Run { names, program, .. } = &*node.run;
-        if peer != names.services() && !program.is_real_time() {
+        let names = &node.run.names;
+        if peer != names.services() && !node.program().is_real_time() {
             let body = json!({"type": kind, "peer": names.of(peer)});
             node.deliver(ORRERY, &body.to_string(), ctx);
         }

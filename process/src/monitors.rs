@@ -3,18 +3,21 @@
 use std::fmt::Display;
 
 use orrery_harness::Case;
+use orrery_harness::case::StateCheck;
 use orrery_harness::report::{is_same_rule, verbatim};
 use orrery_sim::client::HistoryKind;
 use orrery_sim::election::{Elections, Rival};
+use orrery_sim::groups::Groups;
 use orrery_sim::{Monitor, NodeId, Step, Violation, WorldRef};
 use serde::Serialize;
 
 use crate::body::Body;
 use crate::breach::{Breach, shortened};
 use crate::clients::request_before;
-use crate::judges::ProgramNode;
+use crate::judges::{Judges, ProgramNode};
 use crate::libraries::failure;
-use crate::member::{Lines, Member, Run};
+use crate::member::{Lines, Member};
+use crate::node::ProcessNode;
 use crate::traces;
 
 /// The name of the invariant that no scenario can switch off.
@@ -46,7 +49,12 @@ pub(crate) struct NodeProtocol {
 }
 
 impl NodeProtocol {
-    fn malformed_reply(&mut self, run: &Run, world: WorldRef<'_, Member>) -> Option<Breach> {
+    fn malformed_reply(
+        &mut self,
+        node: &ProcessNode,
+        world: WorldRef<'_, Member>,
+    ) -> Option<Breach> {
+        let run = &node.run;
         if run.judges.test.is_none() && run.judges.replies.is_empty() {
             return None;
         }
@@ -57,7 +65,7 @@ impl NodeProtocol {
             let request = request_before(history, place, entry.operation)?;
             let reply = reply.0;
             let breach = run.judges.check_reply(request, &reply)?;
-            let library = run.program.command.library();
+            let library = node.program().command.library();
             let shown =
                 |body: &Body| library.map_or_else(|| body.text().into(), |it| it.body(body));
             Some(breach.quoting("reply", shown(&reply)).quoting("request", shown(request)))
@@ -74,12 +82,11 @@ impl Monitor<Member> for NodeProtocol {
         let Some(node) = step.handled_by.and_then(|id| world.node(id)?.process()) else {
             return Ok(());
         };
-        let Some(mut breach) =
-            node.breach.clone().or_else(|| self.malformed_reply(&node.run, world))
+        let Some(mut breach) = node.breach.clone().or_else(|| self.malformed_reply(node, world))
         else {
             return Ok(());
         };
-        let Some(library) = node.run.program.command.library() else {
+        let Some(library) = node.program().command.library() else {
             if node.breach.is_some() {
                 breach = breach.quoting("last input", &node.input);
             }
@@ -117,13 +124,36 @@ pub(crate) fn violation(
     }
 }
 
+/// The groups for which `case` checks the elections of a leader apart, such as shards.
+pub(crate) fn groups_with_own_leader(case: &Case) -> Vec<String> {
+    let of_leader = StateCheck::OnePerEpoch("leader".into());
+    let groups = case.checks.state_checks().into_iter().filter_map(|check| match check {
+        StateCheck::InGroup(group, check) if *check == of_leader => Some(group),
+        _ => None,
+    });
+    groups.collect()
+}
+
 /// The rule for elections, as every program gets it for the role `leader`.
 #[derive(Clone, Serialize)]
-pub(crate) struct ElectionSafety(Elections);
+pub(crate) struct ElectionSafety {
+    elections: Elections,
+    #[serde(skip)]
+    exempt_groups: Vec<String>,
+}
 
-impl Default for ElectionSafety {
-    fn default() -> Self {
-        Self(Elections::of("leader").exempting_default())
+impl ElectionSafety {
+    /// The monitor of a run with these judges. There is none if each of the `groups` has its own leader.
+    pub(crate) fn of<N: ProgramNode>(
+        judges: Option<&Judges>,
+        groups: &Groups,
+    ) -> Option<Box<dyn Monitor<N>>> {
+        let exempt_groups = judges.map(|it| it.groups_with_own_leader.clone()).unwrap_or_default();
+        if !groups.is_empty() && exempt_groups.len() == groups.all().len() {
+            return None;
+        }
+        let elections = Elections::of("leader").exempting_default();
+        Some(Box::new(Self { elections, exempt_groups }))
     }
 }
 
@@ -134,21 +164,33 @@ impl<N: ProgramNode> Monitor<N> for ElectionSafety {
 
     fn after(&mut self, step: &Step<N::Protocol>, world: WorldRef<'_, N>) -> Result<(), Violation> {
         let Some(id) = step.handled_by else { return Ok(()) };
-        let Err(Rival { epoch, first, since, .. }) = self.0.observe(id, world) else {
+        let group = world.groups().of(id).map(|group| &group.name);
+        if group.is_some_and(|name| self.exempt_groups.contains(name)) {
+            return Ok(());
+        }
+        let Err(Rival { epoch, first, since, .. }) = self.elections.observe(id, world) else {
             return Ok(());
         };
         let fact = |node, time| format!("{node} became leader of epoch {epoch} at {time}");
+        let mut facts = vec![fact(first, since), fact(id, step.when())];
+        if let Some(name) = group
+            && world.groups().of(first) != world.groups().of(id)
+        {
+            facts.push(format!(
+                "if this group elects its own leader, write `check.groups.{name}.one_per_epoch = \"leader\"`"
+            ));
+        }
         Err(Violation {
             rule: ELECTION_SAFETY,
             source: "Raft, figure 3",
-            facts: vec![fact(first, since), fact(id, step.when())],
+            facts,
             nodes: vec![first, id],
         })
     }
 
     fn why_not_checked(&self, _: WorldRef<'_, N>) -> Option<String> {
-        if self.0.has_judged() {
-            return self.0.why_not_held();
+        if self.elections.has_judged() {
+            return self.elections.why_not_held();
         }
         Some("no node reported the role `leader` with an epoch".into())
     }

@@ -15,6 +15,7 @@ use crate::conversation::{Conversation, Position};
 use crate::lock;
 use crate::member::{Ctx, Lines, Message, Run, Timer};
 use crate::names::Address;
+use crate::program::Program;
 use crate::wire::{self, GREETING, ORRERY, Offer, Output, SETUP, Stamp};
 
 /// A `draw` is below this, so that languages whose numbers are floats read it exactly.
@@ -117,7 +118,7 @@ impl ProcessNode {
             position: None,
             turns: (start.incarnation, 0),
         };
-        let offer = (!run.program.is_real_time()).then(|| Offer {
+        let offer = (!node.program().is_real_time()).then(|| Offer {
             journal: start.journal.records().map(|record| &*record.0).collect(),
             restarts: start.incarnation,
             config: &run.configs[start.id.index()],
@@ -125,6 +126,10 @@ impl ProcessNode {
         node.deliver(SETUP, &wire::init(&node.name, &run.names.all(), offer), ctx);
         node.continue_start(ctx);
         node
+    }
+
+    pub(crate) fn program(&self) -> &Program {
+        &self.run.programs[self.id.index()]
     }
 
     /// Forgets what belongs to the last event.
@@ -209,7 +214,7 @@ impl ProcessNode {
             return;
         }
         self.turns.1 += 1;
-        if self.run.program.is_real_time() {
+        if self.program().is_real_time() {
             return self.post(src, body);
         }
         let stamp = self.stamp(ctx);

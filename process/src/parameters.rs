@@ -13,6 +13,8 @@ use serde_json::{Map, Value as Json};
 
 use crate::clients::RequestValues;
 use crate::from_replies::FromReplies;
+use crate::groups::{ALL_GROUPS, Group, OWN_GROUP};
+use crate::names::Names;
 use crate::phases::{Distribution, Nemesis};
 use crate::program::Command;
 
@@ -42,6 +44,9 @@ pub(crate) struct Parameters {
     pub command: Option<Words>,
     /// The folder in which the files of the command are; that of the scenario if absent.
     pub folder: Option<String>,
+    /// The groups of nodes, each with its own program and faults. The first one begins at n1.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub groups: Vec<Group>,
     /// Any table. Nodes in turns get it with `init`.
     pub config: Option<Map<String, Json>>,
     /// Tables for n1, n2 and so on, whose keys replace those of `config`. A list that is too short is repeated.
@@ -69,7 +74,7 @@ pub(crate) struct Parameters {
     pub memory_limit: Option<u32>,
     /// The CPU time of a process in one run, in seconds.
     pub cpu_limit: Option<u32>,
-    /// The only paths that a node may read, besides installed software; any path if absent.
+    /// The only paths that a node may read, besides installed software and the folder of its group; any path if absent.
     pub readable: Option<Vec<PathBuf>>,
     /// The same for the checker.
     pub checker_readable: Option<Vec<PathBuf>>,
@@ -157,10 +162,21 @@ fn seconds(number: Option<Millionths>) -> Duration {
 }
 
 impl Parameters {
-    /// The `config` that a node gets with `init`.
+    /// The `config` that the scenario gives a node.
     pub(crate) fn config_of(&self, node: NodeId) -> Json {
         let own = self.node_configs.iter().flatten().cycle().nth(node.index());
-        self.config.iter().chain(own).flat_map(Map::clone).collect()
+        let of_group = self.group_of(node).and_then(|group| group.config.as_ref());
+        self.config.iter().chain(own).chain(of_group).flat_map(Map::clone).collect()
+    }
+
+    /// The `config` of `init`. It also has the groups, so that every library passes them on.
+    pub(crate) fn config_of_init(&self, node: NodeId, names: &Names) -> Json {
+        let mut config = self.config_of(node);
+        if let Some(group) = self.group_of(node) {
+            config[OWN_GROUP] = group.name.as_str().into();
+            config[ALL_GROUPS] = self.members(|id| names.of(id)).into_iter().collect();
+        }
+        config
     }
 
     pub(crate) fn lab_part(&self) -> Option<crate::lab::Part> {
@@ -170,6 +186,7 @@ impl Parameters {
     /// Reads and checks the parameters. The command may still be missing.
     pub(crate) fn read(json: &Json) -> Result<Self, String> {
         let parameters = Self::deserialize(json).map_err(|error| error.to_string())?;
+        parameters.check_groups()?;
         parameters.nemeses()?;
         parameters.is_from_zero()?;
         parameters.distribution()?;
@@ -235,20 +252,32 @@ impl Parameters {
         Ok(Some(test))
     }
 
-    pub(crate) fn command(&self) -> Result<Command, String> {
-        let words = self.command.as_ref().ok_or(
+    pub(crate) fn command(&self, node: NodeId) -> Result<Command, String> {
+        let (words, folder) = self.program_of(node);
+        let group = self.group_of(node);
+        if let (None, Some(Group { name, .. })) = (words, group) {
+            return Err(format!(
+                "the group `{name}` has no program: give it one, as in `command = \"python3 {name}.py\"`"
+            ));
+        }
+        let words = words.ok_or(
             "this scenario runs a program of yours: name it, as in `--command \"python3 node.py\"`. \
              `orrery new node mine --in python` writes one",
         )?;
-        let words = words.as_command(self.folder.as_deref())?;
+        let words = words.as_command(folder)?;
+        let mut readable = self.readable.clone();
+        // In an assignment, the lecturer's program for a group is outside of the submission.
+        if let Some(readable) = &mut readable {
+            readable.extend(group.and_then(|it| std::path::absolute(it.folder.as_ref()?).ok()));
+        }
         if self.turns != Some(true) {
-            return Ok(self.command_of(words, &[], self.readable.as_deref()));
+            return Ok(self.command_of(words, &[], readable.as_deref()));
         }
         let words = match &words[..] {
             [go, run, sources @ ..] if go == "go" && run == "run" => sources.to_vec(),
             _ => words,
         };
-        let mut command = self.command_of(words, &ADAPTER, self.readable.as_deref());
+        let mut command = self.command_of(words, &ADAPTER, readable.as_deref());
         // Node.js finds the adapter by its name, because a path in its options would need quoting.
         let node = [
             ("NODE_PATH", "{files}{inherited}"),

@@ -5,6 +5,8 @@ use std::str::FromStr;
 
 use orrery_harness::Case;
 use orrery_maelstrom::Test;
+use orrery_sim::groups::Groups;
+use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, Cut, Item, Target, Trigger};
 use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
 use orrery_sim::{ClientId, Duration, DurationRange, Law, NodeId, SimTime};
@@ -24,7 +26,8 @@ pub(crate) fn write_into(
     test: Option<&Test>,
 ) -> Result<(), String> {
     for nemesis in parameters.nemeses()? {
-        nemesis.plan(case, parameters.interval());
+        let victims = nemesis.victims(case.nodes, &parameters.node_groups())?;
+        nemesis.plan(case, &victims, parameters.interval());
     }
     if let Some(distribution) = parameters.distribution()? {
         distribution.apply(&mut case.links.default.latency);
@@ -69,8 +72,26 @@ impl FromStr for Nemesis {
 }
 
 impl Nemesis {
+    /// The nodes that it may strike.
+    fn victims(self, nodes: u32, groups: &Groups) -> Result<Vec<NodeId>, String> {
+        let family = match self {
+            Self::Partition => Family::Partition,
+            Self::Kill => Family::Crash,
+            Self::Pause => Family::Pause,
+        };
+        let victims: Vec<_> =
+            NodeId::all(nodes).filter(|id| groups.tolerates(*id, family)).collect();
+        if victims.is_empty() {
+            let word = family.name();
+            return Err(format!(
+                "the nemesis can strike no node: add `{word}` to the `faults` of a group"
+            ));
+        }
+        Ok(victims)
+    }
+
     /// Adds its faults to the plan. They end when the clients stop. Even a short run has one.
-    pub(crate) fn plan(self, case: &mut Case, interval: Duration) {
+    pub(crate) fn plan(self, case: &mut Case, victims: &[NodeId], interval: Duration) {
         let stream = StreamId::new(Domain::Config, STREAM, self as u32);
         let draw = &mut Randomness::new(case.seed).at(stream, 0);
         let end = case.clients.until.min(case.stop_at).as_nanos();
@@ -82,7 +103,7 @@ impl Nemesis {
                 break;
             }
             let name = format!("nemesis-{}", case.plan.items.len() + 1);
-            let (fault, repair) = self.fault(case.nodes, &name, draw);
+            let (fault, repair) = self.fault(victims, &name, draw);
             for (name, action) in [(Some(name), fault), (None, repair)] {
                 case.plan.items.push(item(name, SimTime::from_nanos(time.min(end)), action));
                 time = time.saturating_add(around(interval.as_nanos(), draw));
@@ -91,8 +112,14 @@ impl Nemesis {
     }
 
     /// A fault, and the action that ends it.
-    fn fault(self, nodes: u32, name: &str, draw: &mut Draw<'_>) -> (Action<Json>, Action<Json>) {
-        let node = Target::Node(NodeId::from_index(draw.below(nodes.into()) as usize));
+    fn fault(
+        self,
+        victims: &[NodeId],
+        name: &str,
+        draw: &mut Draw<'_>,
+    ) -> (Action<Json>, Action<Json>) {
+        let nodes = victims.len() as u64;
+        let node = Target::Node(victims[draw.below(nodes) as usize]);
         match self {
             Self::Kill => {
                 (Action::Crash { node: node.clone(), after_effects: None }, Action::Restart(node))
@@ -100,7 +127,7 @@ impl Nemesis {
             Self::Pause => (Action::Pause(node.clone()), Action::Resume(node)),
             Self::Partition => {
                 // A minority needs three nodes, and a ring cuts nothing among fewer than four.
-                let cut = match draw.below(nodes.min(4).into()) {
+                let cut = match draw.below(nodes.min(4)) {
                     0 => Cut::Isolate(node),
                     1 => Cut::Halves,
                     2 => Cut::Minority,

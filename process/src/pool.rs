@@ -6,6 +6,7 @@ use std::sync::atomic::Ordering;
 use orrery_harness::definition::erased;
 use orrery_harness::{Case, CaseError, Registry, RunOptions, Runner, Subject};
 use orrery_sim::context::Effect;
+use orrery_sim::ledger::Family;
 use orrery_sim::step::{Event, Outcome};
 use orrery_sim::{Duration, NodeId};
 
@@ -105,7 +106,7 @@ impl Pool {
         registry
     }
 
-    /// The events of a run in which a node writes or syncs, or its disk answers. Each comes with its node.
+    /// The events of a run in which a node that may crash writes or syncs, or its disk answers. Each comes with its node.
     ///
     /// # Errors
     /// If the case cannot be run.
@@ -123,6 +124,7 @@ impl Pool {
                 events.extend(step.event.node().map(|node| (step.number, node)));
             }
         }
+        events.retain(|(_, node)| runner.world().groups().tolerates(*node, Family::Crash));
         Ok(events)
     }
 }

@@ -18,15 +18,18 @@ const SURVIVAL: Duration = Duration::from_millis(300);
 /// The most requests to services that are answered before `init_ok`.
 const REQUESTS: usize = 1_000;
 
-/// Starts the program as the first of these nodes, and offers it turns.
-pub(crate) fn program(command: Command, names: &Names, config: &Json) -> Program {
-    let mut answer = offer_turns(&command, names, config);
+/// Starts the program as this node, and offers it turns.
+pub(crate) fn program(command: Command, node: NodeId, names: &Names, config: &Json) -> Program {
+    let mut answer = offer_turns(&command, node, names, config);
     // Some programs for Maelstrom exit, complain or stay silent at a key that they do not know. Unlike an accident, that
     // happens every time. Silence takes too long to be tried twice.
     // A library knows the keys, so its failure is the user's own.
-    if answer.is_refusal && command.library().is_none() && starts_without_offer(&command, names) {
+    if answer.is_refusal
+        && command.library().is_none()
+        && starts_without_offer(&command, node, names)
+    {
         if !answer.has_timed_out() {
-            answer = offer_turns(&command, names, config);
+            answer = offer_turns(&command, node, names, config);
         }
         if answer.is_refusal {
             answer.mode = Mode::RealTime;
@@ -53,7 +56,7 @@ impl Answer {
     }
 }
 
-fn offer_turns(command: &Command, names: &Names, config: &Json) -> Answer {
+fn offer_turns(command: &Command, node: NodeId, names: &Names, config: &Json) -> Answer {
     let broken =
         |output, is_refusal| Answer { mode: Mode::Broken(output), is_refusal, reusable: None };
     let mut process = match command.start() {
@@ -61,7 +64,7 @@ fn offer_turns(command: &Command, names: &Names, config: &Json) -> Answer {
         Err(breach) => return broken(Output::of_breach(breach), false),
     };
     let offer = Offer { journal: vec![], restarts: 0, config };
-    let (output, has_served) = initialize(command, &mut process, names, Some(offer));
+    let (output, has_served) = initialize(command, &mut process, node, names, Some(offer));
     if output.breach.is_some() {
         return broken(output, true);
     }
@@ -88,13 +91,13 @@ fn mode(process: &mut Process, mut output: Output, has_served: bool) -> Mode {
     if output.breach.is_some() { Mode::Broken(output) } else { Mode::Turns(features) }
 }
 
-fn starts_without_offer(command: &Command, names: &Names) -> bool {
+fn starts_without_offer(command: &Command, node: NodeId, names: &Names) -> bool {
     let names = Names { is_from_zero: true, ..names.clone() };
     // A second start is quick, and a program that never answers has been waited for already.
     let turn_limit = Duration::from_nanos(command.turn_limit.as_nanos() / 2);
     let command = &Command { turn_limit, ..command.clone() };
     command.start().is_ok_and(|mut process| {
-        let (output, _) = initialize(command, &mut process, &names, None);
+        let (output, _) = initialize(command, &mut process, node, &names, None);
         // An adapter takes turns unasked. The offer is then not what made the program fail.
         let end = output.lines.last().and_then(|line| line.read::<TurnEnd>().ok());
         let takes_turns = end.is_some_and(|end| end.turns.is_some());
@@ -110,11 +113,12 @@ fn ends(process: &mut Process, within: Duration) -> bool {
 fn initialize(
     command: &Command,
     process: &mut Process,
+    node: NodeId,
     names: &Names,
     offer: Option<Offer<'_>>,
 ) -> (Output, bool) {
     let is_for_service = |line: &&Line| Services::NAMES.contains(&line.dest.as_str());
-    let (name, stamp) = (names.of(NodeId(1)), offer.as_ref().map(|_| Stamp::default()));
+    let (name, stamp) = (names.of(node), offer.as_ref().map(|_| Stamp::default()));
     process.send(&wire::input(SETUP, &name, stamp, 0, &wire::init(&name, &names.all(), offer)));
     let mut services = Services::default();
     for served in 0..REQUESTS {
@@ -124,7 +128,7 @@ fn initialize(
         let Some(request) = output.lines.last().filter(is_for_service) else {
             return (output, 0 < served);
         };
-        let reply = serve(&mut services, &request.dest, NodeId(1), &request.body, &mut |_| 0);
+        let reply = serve(&mut services, &request.dest, node, &request.body, &mut |_| 0);
         process.send(&wire::input(&request.dest, &name, stamp, 0, reply.text()));
     }
     (Output::default(), true)

@@ -13,7 +13,7 @@ use orrery_sim::{NodeId, SimTime, World};
 
 use crate::breach::Breach;
 use crate::member::{Member, Timer};
-use crate::program::{Command, RUN_BYTES};
+use crate::program::{Command, Program, RUN_BYTES};
 use crate::wire::{Line, Output};
 
 /// The most lines of one process in one event, so that no process keeps the others waiting.
@@ -30,7 +30,8 @@ pub fn cancellation() -> Arc<AtomicBool> {
 }
 
 pub(crate) struct RealTime<'a> {
-    command: &'a Command,
+    /// One for each node.
+    programs: &'a [Arc<Program>],
     /// The moment that is time 0 of the run. The time that processes need to start does not count.
     origin: Instant,
     /// The nodes that are up, each with its process unless that broke the protocol.
@@ -114,11 +115,11 @@ impl Running {
 }
 
 impl<'a> RealTime<'a> {
-    pub(crate) fn new(command: &'a Command, lag_limit: orrery_sim::Duration) -> Self {
+    pub(crate) fn new(programs: &'a [Arc<Program>], lag_limit: orrery_sim::Duration) -> Self {
         let (origin, nodes) = (Instant::now(), BTreeMap::new());
         let lag = orrery_sim::Duration::ZERO;
         Self {
-            command,
+            programs,
             origin,
             nodes,
             outputs: vec![],
@@ -131,7 +132,8 @@ impl<'a> RealTime<'a> {
 
     /// Starts a process, and waits for its first line.
     fn start(&mut self, node: NodeId, init: &str) {
-        let (command, begun) = (self.command, Instant::now());
+        let command = &self.programs[node.index()].command;
+        let begun = Instant::now();
         let output = command.start().map_or_else(Output::of_breach, |mut process| {
             process.send(init);
             let output = command.read(&mut process, "init_ok", command.start_limit(), |_| true);
@@ -167,7 +169,7 @@ impl<'a> RealTime<'a> {
         };
         for node in due {
             if let Some(Some(running)) = self.nodes.get_mut(&node) {
-                let output = running.read(self.command);
+                let output = running.read(&self.programs[node.index()].command);
                 self.report(node, output);
             }
         }

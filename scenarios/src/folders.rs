@@ -7,10 +7,13 @@ use orrery_harness::Case;
 use serde_json::{Map, Value as Json};
 
 use crate::command::{COMMAND, COMMANDS, PROGRAMS};
+use crate::groups::GROUPS;
 use crate::tree::{Table, Text, Tree, Value};
 
 /// The key by which a file says that its folders are relative to it, and not to the current folder.
 pub(crate) const RELATIVE_FOLDERS: &str = "relative_folders";
+/// The keys of a group's command and of its folder.
+const OF_GROUP: (&str, &str) = (COMMAND, "folder");
 
 /// The case with its folders relative to the scenario `file`. `None` on a system without folders.
 pub(crate) fn relative_to(file: &str, case: &Case) -> Option<Case> {
@@ -27,6 +30,13 @@ pub(crate) fn relative_to(file: &str, case: &Case) -> Option<Case> {
         if let Some(new) = &mut new_version {
             let folder = folder_of(&new.parameters, folder_key).unwrap_or(folder);
             make_relative(&mut new.parameters, keys, &folder, &base)?;
+        }
+    }
+    let versions = new_version.iter_mut().map(|new| &mut new.parameters).chain([&mut parameters]);
+    for group in versions.filter_map(|it| it.get_mut(GROUPS)?.as_array_mut()).flatten() {
+        let group = group.as_object_mut()?;
+        if let Some(folder) = folder_of(group, OF_GROUP.1) {
+            make_relative(group, OF_GROUP, &folder, &base)?;
         }
     }
     let mut case = Case { parameters: parameters.into(), ..case.clone() };
@@ -120,6 +130,14 @@ pub(crate) fn resolve(document: &mut Tree, file: &str, is_saved: bool) {
         if let ("parameters" | "new_version", Value::Table(parameters)) =
             (entry.key.as_str(), &mut entry.value.value)
         {
+            if let Some(Value::List(groups)) =
+                parameters.get_mut(GROUPS).map(|it| &mut it.value.value)
+            {
+                for group in groups {
+                    let Value::Table(group) = &mut group.value else { continue };
+                    resolve_one(group, OF_GROUP, parent(file), is_relative);
+                }
+            }
             // These two share their folder.
             let unused = if parameters.get(COMMANDS).is_some() { COMMAND } else { COMMANDS };
             for keys in PROGRAMS.into_iter().filter(|(key, _)| *key != unused) {

@@ -20,6 +20,7 @@ mod expression;
 mod fitted;
 mod folders;
 mod golden;
+mod groups;
 mod installed;
 mod knobs;
 pub mod lesson;

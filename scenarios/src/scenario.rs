@@ -220,6 +220,14 @@ impl Scenario {
         let (document, subject) = self.changed(registry, overrides, bugs, &mut problems);
         let of_test = self.saved_failure().filter(|saved| saved.is_of_test());
         let mut ready = prepare(&document, &mut problems);
+        if let Some((document, subject)) = ready.as_mut().zip(subject) {
+            let known = problems.len();
+            crate::groups::move_to_parameters(document, &self.name, subject, &mut problems);
+            // Without its groups, each name of a node would be a further error.
+            if problems.len() > known {
+                ready = None;
+            }
+        }
         if let Some(ready) = &mut ready {
             experiment::complete(ready, subject, &mut problems);
         }

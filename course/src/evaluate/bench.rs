@@ -11,7 +11,7 @@ use super::source::Source;
 use super::{Observer, Options};
 use crate::assignment::Answer;
 use crate::build::relative;
-use crate::{Assignment, Built, Error, Failure, Requirement};
+use crate::{Assignment, Built, Error, Failure, Language, Requirement};
 
 /// The state that the requirements of one evaluation share.
 pub(super) struct Bench<'a> {
@@ -74,13 +74,28 @@ impl Bench<'_> {
         for seed in (self.options.seeds)(requirement) {
             for scenario in scenarios {
                 let recipe = Recipe { scenario, seed, overrides: requirement.set.clone() };
-                recipes.push(recipe.with("command", command));
+                recipes.push(self.with_programs(recipe, command));
             }
         }
         if recipes.is_empty() {
             return Err(Error::Other(format!("`{}` needs at least one seed", requirement.name)));
         }
         Ok(recipes)
+    }
+
+    /// A group without a command runs the submission's Python file of its name. All other nodes without one run `command`.
+    fn with_programs<'s>(&self, mut recipe: Recipe<'s>, command: &str) -> Recipe<'s> {
+        let groups = recipe.scenario.groups_without_command();
+        let mut needs_command = groups.is_empty();
+        for name in groups {
+            let file = format!("{name}.py");
+            if command == Language::Python.command() && self.built.files.contains_key(&file) {
+                recipe = recipe.with(&format!("groups.{name}.command"), &format!("python3 {file}"));
+            } else {
+                needs_command = true;
+            }
+        }
+        if needs_command { recipe.with("command", command) } else { recipe }
     }
 
     pub(super) fn case(&self, recipe: &Recipe<'_>) -> Result<Case, Error> {
@@ -105,6 +120,15 @@ impl Bench<'_> {
             let folder =
                 case.parameters[key].as_str().map_or_else(|| root.into(), |path| root.join(path));
             case.parameters[key] = folder.display().to_string().into();
+        }
+        let groups = case.parameters.get_mut("groups").and_then(|it| it.as_array_mut());
+        for group in groups.into_iter().flatten() {
+            let folder = match group["folder"].as_str() {
+                None => continue,
+                Some(".") => of_node.into(),
+                Some(of_lecturer) => self.tests.join(of_lecturer),
+            };
+            group["folder"] = folder.display().to_string().into();
         }
         Ok(case)
     }

@@ -269,15 +269,22 @@ fn for_working_folder(bench: &Bench<'_>, case: &Case, text: &str) -> Option<Stri
         key != VERIFY && bench.options.overrides.iter().all(|setting| setting.key != key)
     });
     let has_relative_folders = text.lines().any(|line| line == "relative_folders = true");
-    for (key, value) in table {
-        let toml::Value::String(text) = value else { continue };
-        *text = bench.relative(case.parameters[key].as_str().unwrap_or(text));
-        if has_relative_folders
-            && ["folder", "client_folder", "checker_folder"].contains(&key.as_str())
-        {
-            // The file will be one level below the working folder.
-            *text = if text == "." { "..".into() } else { format!("../{text}") };
+    let make_relative = |table: &mut toml::Table, of_case: &serde_json::Value| {
+        for (key, value) in table {
+            let toml::Value::String(text) = value else { continue };
+            *text = bench.relative(of_case[key].as_str().unwrap_or(text));
+            if has_relative_folders
+                && ["folder", "client_folder", "checker_folder"].contains(&key.as_str())
+            {
+                // The file will be one level below the working folder.
+                *text = if text == "." { "..".into() } else { format!("../{text}") };
+            }
         }
+    };
+    make_relative(table, &case.parameters);
+    let groups = table.get_mut("groups").and_then(toml::Value::as_array_mut);
+    for (index, group) in groups.into_iter().flatten().enumerate() {
+        make_relative(group.as_table_mut()?, &case.parameters["groups"][index]);
     }
     Some(text.replacen(line, &format!("{START}{parameters}"), 1))
 }

@@ -8,9 +8,9 @@ use super::explain::{self, Lost, Origin};
 use super::fairness::judges_any_run;
 use super::replies::{self, REPLIES};
 use super::trials;
-use crate::SavedRun;
 use crate::assignment::{Kind, Spec};
 use crate::submission::FAILURES;
+use crate::{Language, SavedRun};
 
 /// The failure, if the saved run still violates its rule of safety. Otherwise the requirement's own runs decide.
 pub(super) fn replay(bench: &Bench<'_>, spec: &Spec) -> Option<Lost> {
@@ -21,8 +21,10 @@ pub(super) fn replay(bench: &Bench<'_>, spec: &Spec) -> Option<Lost> {
     let scenario = Scenario::from_text(&path, &text).ok()?;
     let recipe = Recipe { scenario: &scenario, seed: scenario.default_seed(), overrides: vec![] };
     let (saved, mut case) = (scenario.saved_failure()?, bench.case(&recipe).ok()?);
+    // Without `command`, each group has its own Python file.
+    let command = case.parameters["command"].as_str().unwrap_or(Language::Python.command());
     // The form of a reply alone costs no points.
-    if case.parameters["command"] != bench.built.command || !case.parameters[REPLIES].is_null() {
+    if command != bench.built.command || !case.parameters[REPLIES].is_null() {
         return None;
     }
     case.parameters[explain::VERIFY] = false.into();

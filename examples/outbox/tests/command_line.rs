@@ -57,7 +57,7 @@ fn a_scenario_names_nodes() {
 #[test]
 fn a_misspelt_name_is_no_pass() {
     for (right, wrong, advice) in [
-        ("worker1", "worker", "from `worker1` to `worker2`"),
+        ("worker1", "workers", "from `worker1` to `worker2`"),
         ("worker2", "worker3", "from `worker1` to `worker2`"),
         ("carrier", "carier", "did you mean `carrier`?"),
         ("Ship", "Shipp", "did you mean `Ship`?"),

@@ -133,6 +133,14 @@ impl Checks {
         self.always = selection.encode();
     }
 
+    /// Removes the invariants over fields, and returns them.
+    pub(crate) fn take_state_checks(&mut self) -> Vec<StateCheck> {
+        let mut selection = Selection::decode(self);
+        let checks = std::mem::take(&mut selection.state);
+        self.always = selection.encode();
+        checks
+    }
+
     /// What must never happen. It is checked in addition to [`invariants`](Self::invariants).
     pub fn never(&self) -> Vec<Never> {
         Selection::decode(self).never

@@ -27,6 +27,7 @@ use crate::run::history::{Judgement, MODELS};
 use crate::run::kernel;
 use crate::run::model::Judge;
 use crate::run::reads::Reads;
+use crate::run::scoped::Scoped;
 use crate::run::test_settings::TestSettings;
 
 /// Draws a part of a case.
@@ -181,8 +182,15 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
         Ok(self.configs(self.upgraded.as_ref().ok_or("the test has no `.upgrade_to`")?, nodes))
     }
     fn monitors(&self, _: u32) -> Box<dyn Panel<N>> {
-        let watched = self.monitors.iter().map(|monitor| Box::new(Watched(monitor.copy())) as _);
-        Box::new(watched.collect::<Monitors<N>>())
+        let mut monitors = vec![];
+        for (index, monitor) in self.monitors.iter().enumerate() {
+            let mut monitor: Box<dyn Monitor<N>> = Box::new(Watched(monitor.copy()));
+            if let Some(group) = self.design.group_of_monitor(index) {
+                monitor = Box::new(Scoped::new(group, monitor).expect("a test has few names"));
+            }
+            monitors.push(monitor);
+        }
+        Box::new(monitors.into_iter().collect::<Monitors<N>>())
     }
     fn measure(
         &self,

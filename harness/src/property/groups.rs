@@ -2,6 +2,8 @@
 //!
 //! The numbers of nodes in the groups are the parameters of such a test. So shrinking and `--set` can change them.
 
+use std::ops::Range;
+
 use serde::de::DeserializeOwned;
 use serde_json::{Value as Json, json};
 
@@ -67,6 +69,42 @@ impl<P: Protocol<Operation: DeserializeOwned>> PropertyTest<Member<P>> {
         self.claims.design.faults.push((group, faults));
         self
     }
+
+    /// Applies the invariants that `add` states to one group. They see neither the nodes of other groups nor their events, so
+    /// each shard can have its own leader and its own log.
+    ///
+    /// ```text
+    /// .in_group("east", |test| test.one_per_epoch("leader").durable(["term"]))
+    /// ```
+    pub fn in_group(mut self, group: &'static str, add: impl FnOnce(Self) -> Self) -> Self {
+        let earlier_checks = self.case.checks.take_state_checks();
+        let earlier_monitors = self.claims.monitors.len();
+        let earlier_scopes = self.claims.design.scopes.len();
+        let others = self.case.checks.clone();
+
+        let mut test = add(self);
+        let checks = &mut test.case.checks;
+        let added = checks.take_state_checks().into_iter().map(|check| check.in_group(group));
+        let scopes = &mut test.claims.design.scopes;
+        scopes.push(Scope {
+            group,
+            monitors: earlier_monitors..test.claims.monitors.len(),
+            has_only_invariants: *checks == others && scopes.len() == earlier_scopes,
+        });
+        for check in earlier_checks.into_iter().chain(added) {
+            checks.add_state_check(check);
+        }
+        test
+    }
+}
+
+/// A call of [`PropertyTest::in_group`].
+#[derive(Clone)]
+struct Scope {
+    group: &'static str,
+    /// The indices of the monitors that it has added.
+    monitors: Range<usize>,
+    has_only_invariants: bool,
 }
 
 /// What a test says about its groups. Most tests have none.
@@ -75,6 +113,7 @@ pub(super) struct Design {
     declared: Vec<Declared>,
     asked: Vec<&'static str>,
     faults: Vec<(&'static str, Faults)>,
+    scopes: Vec<Scope>,
 }
 
 #[derive(Clone)]
@@ -98,6 +137,11 @@ impl Design {
 
     fn faults_of<'a>(&'a self, name: &str, common: &'a Faults) -> &'a Faults {
         self.faults.iter().rfind(|(group, _)| *group == name).map_or(common, |(_, own)| own)
+    }
+
+    /// The group of the monitor with this index, if it has one.
+    pub(super) fn group_of_monitor(&self, index: usize) -> Option<&'static str> {
+        self.scopes.iter().find(|scope| scope.monitors.contains(&index)).map(|scope| scope.group)
     }
 
     pub(super) fn types(&self) -> Vec<MemberType> {
@@ -211,6 +255,14 @@ impl Design {
         groups.check()?;
         for name in &self.asked {
             groups.named(name).map_err(|problem| format!("in `.clients_ask`, {problem}"))?;
+        }
+        for Scope { group, has_only_invariants, .. } in &self.scopes {
+            groups.named(group).map_err(|problem| format!("in `.in_group`, {problem}"))?;
+            if !has_only_invariants {
+                return Err(format!(
+                    "`.in_group({group:?}, ..)` takes only invariants: move the rest out, and read the group with `w.group({group:?})`"
+                ));
+            }
         }
         for (name, faults) in &self.faults {
             let checked = groups.named(name).and_then(|_| faults.check_within(common));

@@ -111,6 +111,11 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
     fn groups(&self) -> Groups {
         self.node_kind().groups().clone()
     }
+    /// Writes into `parameters` that a group has so many nodes.
+    #[doc(hidden)]
+    fn resize_group(&self, parameters: &mut Json, group: &str, count: u32) {
+        parameters[group] = count.into();
+    }
     /// Gives the configuration of each node the type of its group.
     #[doc(hidden)]
     fn assign_types(&self, _configs: &mut [AnyConfig]) {}
@@ -538,6 +543,9 @@ impl<N: Testable> Definition for AnyDefinition<N> {
     fn node_kind(&self) -> NodeKind {
         // A definition that was written for release 0.1.5 may define `groups` alone.
         self.0.node_kind().with_groups(self.0.groups())
+    }
+    fn resize_group(&self, parameters: &mut Json, group: &str, count: u32) {
+        self.0.resize_group(parameters, group, count);
     }
     fn monitors(&self, nodes: u32) -> Box<dyn Panel> {
         erased::panel(self.0.monitors(nodes), self.0.summarize())

@@ -49,7 +49,7 @@ pub fn refuse_traced(definition: &dyn Definition, search: &str) -> Result<(), Ca
     }
     Err(CaseError(format!(
         "{search} copies its nodes thousands of times, and the programs of `{}` cannot be copied: \
-         give the scenario a `swarm`, and use `orrery sweep`",
+         give the scenario a `swarm`, and use `orrery sweep` or `orrery hunt`",
         definition.name()
     )))
 }

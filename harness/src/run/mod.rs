@@ -24,6 +24,7 @@ mod replies;
 pub mod report;
 pub mod runner;
 pub(crate) mod sample;
+pub(crate) mod scoped;
 pub mod service;
 pub(crate) mod state_checks;
 pub mod statistics;

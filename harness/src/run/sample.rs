@@ -17,8 +17,9 @@ pub(crate) fn failing_run(
     seeds: impl IntoIterator<Item = u64>,
     record: &mut dyn FnMut(&Runner),
 ) -> Result<Option<(Case, Report)>, CaseError> {
-    let mut left =
-        if definition.node_kind().has_slow_events() { EVENTS_OF_PROGRAMS } else { EVENTS };
+    let kind = definition.node_kind();
+    let start = if kind.has_slow_starts() { kind.start_cost() } else { 0 };
+    let mut left = if kind.has_slow_events() { EVENTS_OF_PROGRAMS } else { EVENTS };
     for seed in seeds {
         let case = Case { seed, ..case.clone() };
         let mut runner = Runner::new(definition, &case, &RunOptions::default())?;
@@ -31,7 +32,7 @@ pub(crate) fn failing_run(
         if report.reached_limit().is_some() {
             break;
         }
-        let Some(rest) = left.checked_sub(report.events.max(1)) else { break };
+        let Some(rest) = left.checked_sub(start + report.events.max(1)) else { break };
         left = rest;
     }
     Ok(None)

@@ -121,7 +121,7 @@ pub(super) fn set_up(
         }
     }
     let configs = new.set_up_upgraded(case.nodes).map_err(wrong)?;
-    let shape = |it: &dyn Definition| (it.parts(), it.host().and_then(Host::workload));
+    let shape = |it: &dyn Definition| (it.parts(), it.groups(), it.host().and_then(Host::workload));
     if configs.len() != world.node_count() as usize || shape(old) != shape(&*new) {
         return Err(wrong("it must have the nodes and the workload of the old version".into()));
     }

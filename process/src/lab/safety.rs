@@ -283,7 +283,7 @@ fn one_vote(memory: &mut Memory, turn: &Turn<'_>) -> Checked {
 fn durable_vote(memory: &mut Memory, turn: &Turn<'_>) -> Checked {
     let ProcessNode { id, name, run, checkpoint, .. } = turn.node;
     let (Some((vote, _)), Some((rival, request)), Some(module)) =
-        (turn.votes().last(), &turn.server.rival, &run.program.embedded)
+        (turn.votes().last(), &turn.server.rival, &run.programs[0].embedded)
     else {
         return Ok(());
     };

@@ -20,7 +20,7 @@ use super::parameters::Parameters;
 use super::verdict::ProgramsDoNotFail;
 use crate::body::Body;
 use crate::clients;
-use crate::definition::{NODES, fault_model};
+use crate::definition::NODES;
 use crate::host::Shared;
 use crate::member::Config;
 use crate::monitors::ElectionSafety;
@@ -83,10 +83,11 @@ impl Definition<LinuxNode> for Machines {
     }
 
     fn node_kind(&self) -> NodeKind {
-        NodeKind::machines()
+        NodeKind::machines().with_groups(self.parameters.common.node_groups())
     }
 
     fn set_up(&self, nodes: u32) -> Result<Vec<Config<Run>>, String> {
+        self.parameters.common.check_node_count(nodes)?;
         if nodes > NODES {
             return Err(format!("{nodes} machines are too many for a run: write at most {NODES}"));
         }
@@ -95,8 +96,9 @@ impl Definition<LinuxNode> for Machines {
     }
 
     fn monitors(&self, _nodes: u32) -> Box<dyn Panel<LinuxNode>> {
-        let monitors: [Box<dyn Monitor<LinuxNode>>; 2] =
-            [Box::new(ProgramsDoNotFail), Box::new(ElectionSafety::default())];
+        let mut monitors: Vec<Box<dyn Monitor<LinuxNode>>> = vec![Box::new(ProgramsDoNotFail)];
+        monitors
+            .extend(ElectionSafety::of(self.run.as_ref().map(|run| &run.judges), &self.groups()));
         Box::new(monitors.into_iter().collect::<Monitors<_>>())
     }
 
@@ -122,11 +124,11 @@ impl Definition<LinuxNode> for Machines {
     }
 
     fn fault_model(&self, nodes: u32) -> FaultModel {
-        fault_model(nodes)
+        self.parameters.common.fault_model(nodes)
     }
 
     fn is_core(&self, nodes: u32, set: &[NodeId]) -> bool {
-        2 * set.len() > nodes as usize
+        self.parameters.common.is_core(nodes, set)
     }
 
     /// The faults of a swarm depend on the kind of the links.

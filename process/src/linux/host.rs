@@ -43,6 +43,7 @@ pub(super) struct Run {
     pub specs: Vec<Spec>,
     pub file_system: crash::FileSystem,
     pub roles: Vec<(&'static str, Regex)>,
+    pub fields: Vec<(&'static str, Regex)>,
     pub judges: Judges,
     pub is_grading: bool,
     pub execution: Mutex<Execution>,
@@ -75,6 +76,7 @@ impl Machines {
                 Some(FileSystem::Ext4) | None => crash::FileSystem::Ext4,
             },
             roles: parameters.role_patterns()?,
+            fields: super::fields::patterns(&parameters.fields)?,
             judges: shared.judges(&parameters.common, case)?,
             is_grading: shared.is_grading(),
             execution: Mutex::new(Execution::new(transcripts, shared.end.get().copied())),
@@ -99,15 +101,16 @@ impl Host for Machines {
         let parameters = &self.parameters;
         let mut commands = BTreeSet::new();
         for node in NodeId::all(case.nodes) {
-            commands.insert((parameters.command_of(node)?, &parameters.common.folder));
+            commands.insert((parameters.command_of(node)?, parameters.common.program_of(node).1));
         }
-        commands
-            .extend(parameters.client.clone().map(|client| (client, &parameters.client_folder)));
+        commands.extend(
+            parameters.client.clone().map(|client| (client, parameters.client_folder.as_deref())),
+        );
         let checker = parameters.common.checker()?;
         let mut digest = checker.map_or(0, |it| fingerprint::of_words(&it.launch.command));
         for (command, folder) in commands {
             let words = Words::List(software::words(&command).map(String::from).collect());
-            let mut words = words.as_command(folder.as_deref())?;
+            let mut words = words.as_command(folder)?;
             // An absolute path in the command itself, such as `/tmp`, is one of the machine.
             words.retain(|word| {
                 !(word.starts_with('/') && command.contains(word))
@@ -224,6 +227,10 @@ impl Host for Machines {
         if let Some(judges) = self.judges() {
             judges.observe::<LinuxNode>(world, observed);
         }
+    }
+
+    fn passed_states(&self, node: &AnyNode) -> Vec<AnyNode> {
+        node.get::<LinuxNode>().passed_states().into_iter().map(AnyNode::of).collect()
     }
 
     fn standstill(&self, world: &World<AnyNode>, _: u64) -> Option<String> {

@@ -7,6 +7,7 @@
 
 mod definition;
 mod execution;
+mod fields;
 mod host;
 mod node;
 mod parameters;

@@ -19,11 +19,12 @@ use serde::ser::SerializeStruct;
 use serde::{Serialize, Serializer};
 use serde_json::{Value as Json, json};
 
+use super::fields::{Fields, Values};
 use super::host::Run;
 use super::text::{self, plain};
 use super::transcript::Place;
 use super::verdict::{Halt, HaltKind};
-use crate::body::{Body, Reply};
+use crate::body::{Body, Reply, Shown};
 use crate::breach::shortened;
 use crate::judges::ProgramNode;
 use crate::member::Config;
@@ -60,6 +61,7 @@ pub(super) struct LinuxNode {
     place: Place,
     pub halt: Option<Halt>,
     roles: ReportedRoles,
+    fields: Fields,
     /// The requests that the client has yet to answer.
     requests: BTreeMap<OperationId, Body>,
     /// The client's last reply, if that was an error.
@@ -109,9 +111,27 @@ impl LinuxNode {
         turns.iter().flat_map(|taken| &taken.turn.denied).rev().take(NAMED).cloned().collect()
     }
 
+    /// The states that it has printed and left in the last event.
+    pub(super) fn passed_states(&self) -> Vec<Self> {
+        if self.fields.passed.is_empty() {
+            return vec![];
+        }
+        let blank = Self { fields: Fields::default(), ..self.clone() };
+        let with = |values: &Values| Self {
+            fields: Fields { values: values.clone(), passed: vec![] },
+            ..blank.clone()
+        };
+        self.fields.passed.iter().map(with).collect()
+    }
+
+    fn begin_event(&mut self) {
+        self.roles.begin_event();
+        self.fields.passed.clear();
+    }
+
     fn turn(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         self.printed.clear();
-        self.roles.begin_event();
+        self.begin_event();
         if self.halt.is_some() {
             return;
         }
@@ -164,6 +184,7 @@ impl LinuxNode {
             _ if text.is_empty() => return,
             Source::Command => {
                 self.take_role(&text);
+                self.fields.take_line(&text, &self.run.fields);
                 ctx.note(Body::of(json!({"type": PRINT, "text": text})));
             }
             Source::Client => self.printed.extend(["client: ", &text, "\n"]),
@@ -244,6 +265,7 @@ impl Node for LinuxNode {
             place,
             halt: None,
             roles: ReportedRoles::default(),
+            fields: Fields::default(),
             requests: BTreeMap::new(),
             error: None,
             output: VecDeque::new(),
@@ -276,14 +298,14 @@ impl Node for LinuxNode {
     }
 
     fn on_synced(&mut self, through: Position, ctx: &mut Ctx<'_>) {
-        self.roles.begin_event();
+        self.begin_event();
         if let Some(input) = self.driver.on_synced(through, ctx) {
             self.turn(input, ctx);
         }
     }
 
     fn on_sync_failed(&mut self, through: Position, error: DiskError, ctx: &mut Ctx<'_>) {
-        self.roles.begin_event();
+        self.begin_event();
         if let Some(input) = self.driver.on_sync_failed(through, error, ctx) {
             self.turn(input, ctx);
         }
@@ -347,6 +369,11 @@ impl Node for LinuxNode {
         if let Some(epoch @ 1..) = self.roles.epoch() {
             sketch = sketch.column("epoch", epoch.to_string());
         }
+        for (name, value) in &self.fields.values {
+            if !value.is_object() {
+                sketch = sketch.column(name, shortened(&value.to_string()));
+            }
+        }
         if let Some(line) = self.output.back() {
             // A line of a log begins with its time, so its end says more.
             let cut = line.ceil_char_boundary(line.len().saturating_sub(CELL));
@@ -376,8 +403,11 @@ impl Node for LinuxNode {
 
 impl Serialize for LinuxNode {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let mut state = serializer.serialize_struct("Machine", 2)?;
+        let mut state = serializer.serialize_struct("Machine", 2 + self.run.fields.len())?;
         state.serialize_field("epoch", &self.epoch())?;
+        for (name, _) in &self.run.fields {
+            state.serialize_field(name, &self.fields.values.get(name).map(|value| Shown(value)))?;
+        }
         state.serialize_field("last_line", &self.output.back())?;
         state.end()
     }

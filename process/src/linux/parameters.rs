@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
+use orrery_sim::groups::Groups;
 use orrery_sim::{Duration, NodeId};
 use regex_lite::Regex;
 use schemars::JsonSchema;
@@ -16,6 +17,7 @@ use crate::parameters::{Parameters as Common, Words};
 const COMMON: &[&str] = &[
     "command",
     "folder",
+    "groups",
     "memory_limit",
     "cpu_limit",
     "unreadable",
@@ -64,6 +66,9 @@ pub(super) struct Parameters {
     pub readable: Option<Vec<PathBuf>>,
     /// For each role, a regular expression. A node takes the role when it prints a matching line. The first group is the epoch.
     pub roles: Option<BTreeMap<String, String>>,
+    /// For each field of the state, a regular expression that captures its value in a printed line, or a key and a value.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub fields: BTreeMap<String, String>,
     /// The rules for what survives a power failure; ext4 if absent.
     pub file_system: Option<FileSystem>,
     /// Whether a read of TCP may return only a part of what has arrived; false if absent.
@@ -99,6 +104,16 @@ impl Parameters {
         if parameters.commands.is_some() && parameters.common.command.is_some() {
             return Err("`command` contradicts `commands`: leave one of them out".into());
         }
+        let groups = &parameters.common.groups;
+        if parameters.commands.is_some() && !groups.is_empty() {
+            return Err("`commands` contradicts `groups`: give each group a `command`".into());
+        }
+        if let Some(group) = groups.iter().find(|group| group.config.is_some()) {
+            return Err(format!(
+                "the machines of `{}` get no `config`: pass its values in the command",
+                group.name
+            ));
+        }
         if parameters.client.as_ref().is_some_and(|client| client.trim().is_empty()) {
             return Err("`client` is empty: write a command such as `python3 client.py`".into());
         }
@@ -114,6 +129,7 @@ impl Parameters {
             ));
         }
         parameters.role_patterns()?;
+        super::fields::patterns(&parameters.fields)?;
         Ok(parameters)
     }
 
@@ -121,7 +137,10 @@ impl Parameters {
         let common = serde_json::to_value(&self.common).map_err(|error| error.to_string())?;
         let mut all = serde_json::to_value(self).map_err(|error| error.to_string())?;
         for key in COMMON {
-            all[key] = common[key].clone();
+            // An empty list of groups is left out, and null would be no list.
+            if *key != "groups" || !self.common.groups.is_empty() {
+                all[key] = common[key].clone();
+            }
         }
         Ok(all)
     }
@@ -142,7 +161,7 @@ impl Parameters {
 
     /// The line that the shell of a node runs.
     pub(super) fn command_of(&self, node: NodeId) -> Result<String, String> {
-        let command = match (&self.commands, &self.common.command) {
+        let command = match (&self.commands, self.common.program_of(node).0) {
             (Some(commands), _) => commands.get(node.index()).cloned().ok_or_else(|| {
                 format!("`commands` has none for {node}: write one for each node, and `true` for a node that only runs the client")
             })?,
@@ -152,13 +171,15 @@ impl Parameters {
             }
             (None, None) => String::new(),
         };
+        let groups = self.common.node_groups();
         if command.trim().is_empty() {
+            let node = groups.name_of(node);
             return Err(format!(
                 "{node} has no command: write one such as `command = \"python3 server.py\"`. `orrery new server mine` writes an example"
             ));
         }
         let line = format!("{} {}", command.trim(), self.arguments.as_deref().unwrap_or_default());
-        Ok(for_node(line.trim_end(), node))
+        Ok(for_node(line.trim_end(), node, &groups))
     }
 
     pub(super) fn role_patterns(&self) -> Result<Vec<(&'static str, Regex)>, String> {
@@ -173,9 +194,11 @@ impl Parameters {
     }
 }
 
-/// Replaces `{n}` by the number of the node. `${n}` belongs to the shell.
-pub(super) fn for_node(command: &str, node: NodeId) -> String {
-    let parts = command.split("${n}").map(|part| part.replace("{n}", &node.0.to_string()));
+/// Replaces `{n}` by the number of the node, which counts within its group. `${n}` belongs to the shell.
+pub(super) fn for_node(command: &str, node: NodeId, groups: &Groups) -> String {
+    let first = groups.of(node).and_then(|group| group.nodes().next()).unwrap_or(NodeId(1));
+    let number = (node.0 - first.0 + 1).to_string();
+    let parts = command.split("${n}").map(|part| part.replace("{n}", &number));
     parts.collect::<Vec<_>>().join("${n}")
 }
 

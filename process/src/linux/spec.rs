@@ -1,5 +1,6 @@
 //! What each machine runs and sees.
 
+use std::collections::btree_map::{BTreeMap, Entry};
 use std::fs;
 use std::path::{Component, Path, PathBuf};
 
@@ -35,7 +36,34 @@ pub(super) fn of_nodes(
     nodes: u32,
     shims: &Shims,
 ) -> Result<Vec<Spec>, String> {
-    let folder = real_folder(parameters.common.folder.as_deref())?;
+    let groups = parameters.common.node_groups();
+    let mut of_folders = BTreeMap::new();
+    let mut specs = vec![];
+    for node in NodeId::all(nodes) {
+        let (_, folder) = parameters.common.program_of(node);
+        let mut spec = match of_folders.entry(folder) {
+            Entry::Occupied(known) => Spec::clone(known.get()),
+            Entry::Vacant(new) => new.insert(of_folder(folder, parameters, nodes, shims)?).clone(),
+        };
+        spec.command = parameters.command_of(node)?;
+        spec.client = spec.client.map(|client| for_node(&client, node, &groups));
+        spec.environment.push(("ORRERY_NODE".into(), groups.name_of(node)));
+        if let Some(group) = groups.of(node) {
+            spec.environment.push(("ORRERY_GROUP".into(), group.name.clone()));
+        }
+        specs.push(spec);
+    }
+    Ok(specs)
+}
+
+/// What the machines have in common whose commands are in the `written` folder.
+fn of_folder(
+    written: Option<&str>,
+    parameters: &Parameters,
+    nodes: u32,
+    shims: &Shims,
+) -> Result<Spec, String> {
+    let folder = real_folder(written)?;
     let mut spec = Spec::default();
     spec.mounts.push((HOME.into(), folder.clone()));
     for path in parameters.readable.iter().flatten() {
@@ -56,7 +84,7 @@ pub(super) fn of_nodes(
             mount_client(client, &own, &mut spec)
         });
     }
-    for node in NodeId::all(nodes) {
+    for node in NodeId::all(nodes).filter(|id| parameters.common.program_of(*id).1 == written) {
         software.add(&parameters.command_of(node)?, &folder)?;
     }
     spec.software = software.paths();
@@ -65,10 +93,18 @@ pub(super) fn of_nodes(
     spec.hidden = unreadable.chain(std::env::current_exe()).flat_map(fs::canonicalize).collect();
     spec.environment = software.variables();
     spec.environment.extend(VARIABLES.map(|(name, value)| (name.into(), value.into())));
-    let names: Vec<_> = NodeId::all(nodes).map(|node| node.to_string()).collect();
+    let groups = parameters.common.node_groups();
+    let names: Vec<_> = NodeId::all(nodes).map(|node| groups.name_of(node)).collect();
     spec.environment.push(("ORRERY_NODES".into(), names.join(",")));
     spec.hosts = parameters.hosts.clone().unwrap_or_default();
     spec.hosts.resize(nodes as usize, vec![]);
+    if !groups.is_empty() {
+        spec.hosts.iter_mut().zip(names).for_each(|(hosts, name)| hosts.push(name));
+    }
+    for (group, members) in parameters.common.members(|node| groups.name_of(node)) {
+        spec.environment
+            .push((format!("ORRERY_NODES_{}", group.to_uppercase()), members.join(",")));
+    }
     spec.ports = parameters.ports.clone().unwrap_or_default();
     spec.ports.resize(nodes as usize, vec![]);
     spec.has_short_reads = parameters.short_reads == Some(true);
@@ -83,14 +119,7 @@ pub(super) fn of_nodes(
     if let Some(limit) = parameters.spin_limit {
         spec.spin_limit = std::time::Duration::from_nanos(limit.as_nanos());
     }
-    let of_node = |node| {
-        let mut spec = spec.clone();
-        spec.command = parameters.command_of(node)?;
-        spec.client = spec.client.map(|client| for_node(&client, node));
-        spec.environment.push(("ORRERY_NODE".into(), node.to_string()));
-        Ok(spec)
-    };
-    NodeId::all(nodes).map(of_node).collect()
+    Ok(spec)
 }
 
 /// Where `path` leads on a machine.

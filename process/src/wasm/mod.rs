@@ -32,6 +32,7 @@ const GO: &[u8] = b"Go cmd/compile";
 /// The program of a command that names a module or the sources of a Go program.
 pub(crate) fn program(
     command: &Command,
+    node: NodeId,
     names: &Names,
     config: &Json,
 ) -> Result<Option<Program>, String> {
@@ -61,7 +62,7 @@ pub(crate) fn program(
         has_constant_pid: is_prebuilt && bytes.windows(GO.len()).any(|name| name == GO),
         cache: Mutex::default(),
     };
-    let features = if command.is_lab { None } else { offer_turns(&shared, names, config) };
+    let features = if command.is_lab { None } else { offer_turns(&shared, node, names, config) };
     shared.knows_turns = features.is_some();
     let mut program = Program::new(command.clone(), Mode::Turns(features.unwrap_or_default()));
     program.embedded = Some(Arc::new(shared));
@@ -94,8 +95,8 @@ fn has_extension(path: &Path, extension: &str) -> bool {
 }
 
 /// The features of a module that accepts turns, except for those that only make processes faster.
-fn offer_turns(shared: &Shared, names: &Names, config: &Json) -> Option<Vec<String>> {
-    let (name, offer) = (names.of(NodeId(1)), Offer { journal: vec![], restarts: 0, config });
+fn offer_turns(shared: &Shared, node: NodeId, names: &Names, config: &Json) -> Option<Vec<String>> {
+    let (name, offer) = (names.of(node), Offer { journal: vec![], restarts: 0, config });
     let init = wire::init(&name, &names.all(), Some(offer));
     let init = wire::input(SETUP, &name, Some(Stamp::default()), 0, &init);
     let output = Node::start(shared, &init).ok()?.turn(shared, &init);

@@ -82,6 +82,15 @@ fn lines(document: &Tree) -> Vec<String> {
                 let items: Vec<String> = items.iter().map(write::json).collect();
                 lines.push(format!("{key} = [\n  {},\n]", items.join(",\n  ")));
             }
+            // JSON would sort the groups, whose order gives the nodes their ids.
+            _ if let Some(groups) = entry.value.as_table()
+                && key == crate::groups::GROUPS =>
+            {
+                for group in &groups.0 {
+                    let value = write::json(&group.value.to_json());
+                    lines.push(format!("{key}.{} = {value}", group.key));
+                }
+            }
             // Unlike a table in braces, dotted keys leave room for more.
             Json::Object(values) if key == "parameters" => {
                 lines.extend(

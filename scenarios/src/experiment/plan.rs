@@ -2,6 +2,7 @@
 
 use orrery_harness::Subject;
 use orrery_sim::base::Base;
+use orrery_sim::groups::Groups;
 use orrery_sim::{Duration, NodeId};
 use serde_json::{Value as Json, json};
 
@@ -21,6 +22,7 @@ type Planned<T> = Result<T, Box<Problem>>;
 struct Planner {
     base: Option<&'static Base>,
     nodes: Option<u32>,
+    groups: Groups,
     /// The trigger of a fault without a time.
     at_work: Json,
     outage: Duration,
@@ -49,6 +51,7 @@ pub(super) fn add(
     let mut planner = Planner {
         base,
         nodes: document.at("nodes").and_then(Tree::as_count).filter(|nodes| *nodes <= NODES_MAX),
+        groups: crate::groups::of(document, subject),
         at_work: at_work(document, base, end),
         outage: OUTAGE.min(Duration::from_nanos(end.as_nanos() / 3)),
         items: document.items("plan").to_vec(),
@@ -284,6 +287,14 @@ impl Planner {
         let aliases = self.base.map_or(&[][..], |base| base.aliases);
         let mut targets = vec![];
         for word in list.split(',').map(str::trim) {
+            if let Ok(group) = self.groups.named(word) {
+                targets.extend(group.nodes().map(|id| id.to_string()));
+                continue;
+            }
+            if let Some(id) = self.groups.node_named(word) {
+                targets.push(id.to_string());
+                continue;
+            }
             if number_of_node(word).is_some() {
                 return Err(numbered(fault).into());
             }
@@ -303,10 +314,11 @@ impl Planner {
     /// The numbers of the nodes in a range or a share. A share has the last nodes, because `n1` often has a special task.
     fn range(&self, word: &str) -> Option<std::ops::RangeInclusive<u32>> {
         if let Some((first, last)) = word.split_once("..").or(word.split_once('-')) {
-            let first = first.parse::<NodeId>().ok()?.0;
+            let id = |word: &str| self.groups.node_named(word).or_else(|| word.parse().ok());
+            let first = id(first)?.0;
             // One node too many is enough for an error.
             let limit = first.max(self.nodes.unwrap_or(NODES_MAX) + 1);
-            return Some(first..=last.parse::<NodeId>().ok()?.0.min(limit));
+            return Some(first..=id(last)?.0.min(limit));
         }
         let nodes = self.nodes.filter(|nodes| *nodes > 0)?;
         let count = match word.to_lowercase().as_str() {

@@ -61,7 +61,7 @@ pub(super) fn checks(
             .filter_map(|tree| suspect(tree, problems))
             .for_each(|kind| checks.add_harmless_suspect(kind));
     }
-    for check in super::state_checks::state_checks(&mut fields, problems) {
+    for check in super::state_checks::all(&mut fields, around.parts.groups(), problems) {
         checks.add_state_check(check);
     }
     add_never(fields.get("never"), &mut checks, around, problems);

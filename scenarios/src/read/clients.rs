@@ -12,8 +12,9 @@ use crate::error::Problems;
 use crate::property_test::{MIX_OF_TEST, case_of};
 use crate::tree::Tree;
 
-use super::fields::{Fields, duration, list, millionths, node, time, whole};
+use super::fields::{Fields, duration, list, millionths, time, whole};
 use super::law::law;
+use super::parts::Parts;
 
 /// The pause at a rate of 0: about thirty years.
 const NEVER: Duration = Duration::from_secs(1_000_000_000);
@@ -22,6 +23,7 @@ const NEVER: Duration = Duration::from_secs(1_000_000_000);
 pub(super) fn clients(
     tree: Option<&Tree>,
     nodes: Option<u32>,
+    parts: &Parts,
     subject: Option<&dyn Subject>,
     problems: &mut Problems,
 ) -> Clients {
@@ -53,8 +55,17 @@ pub(super) fn clients(
             let help = "name at least one node, or leave `entries` out to let clients ask all";
             problems.push(tree.problem("the clients have no node to ask").help(help));
         }
-        entries.iter().filter_map(|tree| node(tree, nodes, problems)).collect()
+        entries.iter().flat_map(|tree| parts.nodes(tree, nodes, problems)).collect()
     });
+    // A test says this itself.
+    if let [first, _, ..] = parts.groups().all()
+        && clients.workload.is_some()
+        && clients.entries.is_none()
+        && subject.and_then(case_of).is_none()
+    {
+        let help = format!("add `entries = [\"{}\"]`", first.name);
+        problems.push(tree.problem("`clients` does not say which groups they ask").help(help));
+    }
     if let Some(until) = fields.get("until").and_then(|tree| time(tree, problems)) {
         clients.until = until;
     }

@@ -67,6 +67,11 @@ impl<'t> Fields<'t> {
         let problem = Problem::at(&entry.key_place, format!("{} has no key `{key}`", self.what));
         let faults = FaultKind::OF_NODES.map(FaultKind::word);
         if self.what != SCENARIO {
+            if key == "group"
+                && ["`check`", "`agree`", "`leader_has_committed`"].contains(&&*self.what)
+            {
+                return problem.help("write the invariants of a group below `[check.groups.NAME]`");
+            }
             if faults.contains(&key)
                 || short::path_of(key).is_some() && meant(key, &self.asked).is_none()
             {

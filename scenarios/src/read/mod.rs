@@ -33,6 +33,7 @@ use orrery_sim::{Predicate, TiePolicy, Vocabulary, vocabulary};
 use crate::command::{CHECKER, CLIENT, COMMAND, COMMANDS};
 use crate::error::{Problem, Problems};
 use crate::experiment::{FaultKind, RANDOM_FAULTS, short};
+use crate::groups::GROUPS;
 use crate::plan_file::PlanFile;
 use crate::tree::{Tree, Value};
 use orrery_sim::suggest::did_you_mean;
@@ -241,6 +242,7 @@ pub(crate) fn case(
         problems
             .push(Problem::at(&entry.key_place, message).help("write `protocol = \"process\"`"));
     }
+    fields.get(GROUPS);
     // Only the protocol knows whether it has these.
     if subject.is_none() {
         fields.get(COMMANDS);
@@ -252,8 +254,12 @@ pub(crate) fn case(
         None => subject.and_then(|subject| Parts::of_groups(&*subject.definition()?)),
     };
     // The parameters may define the nodes. Until they can be read, errors about nodes could be false.
-    if let Some(entry) = entry.filter(|_| parts.is_none() && fields.get("nodes").is_none()) {
-        parameters::parameters(Some(entry), Some((1, &entry.value)), subject, problems);
+    if let Some(entry) = entry
+        && parts.is_none()
+        && (fields.get("nodes").is_none() || entry.value.at(GROUPS).is_some())
+    {
+        let nodes = fields.get("nodes").and_then(Tree::as_count).unwrap_or(1);
+        parameters::parameters(Some(entry), Some((nodes, &entry.value)), subject, problems);
         if !problems.is_empty() {
             return None;
         }
@@ -283,7 +289,7 @@ pub(crate) fn case(
         links::links(links, fields.get("link"), fields.get("links"), nodes, parts, problems);
     let clocks = machines::clocks(fields.get("clocks"), nodes, parts, problems);
     let disk = machines::disk(fields.get("disk"), problems);
-    let clients = clients::clients(fields.get("clients"), nodes, subject, problems);
+    let clients = clients::clients(fields.get("clients"), nodes, parts, subject, problems);
     let swarm = swarm::swarm(fields.get("swarm"), nodes, stop_at, problems);
     let liveness = swarm::liveness(fields.get("liveness"), swarm.as_ref(), stop_at, problems);
     let has_drawn = swarm.is_some() || liveness.is_some();

@@ -11,7 +11,7 @@ use crate::tree::Tree;
 
 use super::fields::{node, one_or_more};
 
-/// The name and the number of nodes of each part. The groups of a test are parts whose nodes have names too.
+/// The name and the number of nodes of each part. Groups are parts whose nodes have names too.
 pub(crate) struct Parts(Vec<(String, u32)>, Groups);
 
 impl Parts {
@@ -53,7 +53,8 @@ impl Parts {
     /// What to write for a name that no part has, if there are parts.
     pub(super) fn hint(&self, written: &str) -> Option<String> {
         let names: Vec<&str> = self.0.iter().map(|(name, _)| name.as_str()).collect();
-        (!names.is_empty()).then(|| did_you_mean(written, &names, "parts"))
+        let what = if self.1.is_empty() { "parts" } else { "groups" };
+        (!names.is_empty()).then(|| did_you_mean(written, &names, what))
     }
 
     /// The nodes that `tree` names; `None` if it names no part. A wrong number is reported, and names no node.

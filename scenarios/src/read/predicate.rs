@@ -35,6 +35,10 @@ pub(super) fn predicate(
             }
             // As in `role = "worker"`, which means no node.
             Who::Role(role) if written.contains(&format!("{role:?}")) => {}
+            // As in `deliver to worker`, which means any node of the group.
+            Who::Role(role)
+                if around.parts.groups().named(role).is_ok()
+                    && !written.contains(&format!("{role}.")) => {}
             Who::Role(role) if let Some(help) = around.parts.groups().correction_of(role) => {
                 problems.push(problem(format!("`{role}` is not a node")).help(help));
             }
@@ -65,8 +69,13 @@ pub(super) fn never(
     problems: &mut Problems,
 ) -> Option<Never> {
     let nodes = around.nodes.unwrap_or(u32::MAX);
-    let written = around.parts.groups().with_padded_ids(text(tree, problems)?);
-    let read = Never::parse(&written, around.vocabulary().as_ref(), nodes, around.clients);
+    let written = text(tree, problems)?;
+    let groups = around.parts.groups();
+    let parse =
+        |text: &str| Never::parse(text, around.vocabulary().as_ref(), nodes, around.clients);
+    // Only an error needs the columns of the file. The text of a rule becomes its name.
+    let read =
+        parse(&groups.with_ids(written)).or_else(|_| parse(&groups.with_padded_ids(written)));
     read.map_err(|error| report(error, tree, problems)).ok()
 }
 

@@ -1,15 +1,29 @@
 //! Reads the invariants that take one line, such as `check.agree`. Only a run knows whether the nodes have these fields.
 
 use orrery_harness::case::{LogFields, StateCheck};
+use orrery_sim::groups::Groups;
 
 use super::fields::{Fields, one_or_more, text, whole};
-use crate::error::Problems;
-use crate::tree::Tree;
+use crate::error::{Problem, Problems};
+use crate::groups::GROUPS;
+use crate::tree::{Entry, Tree};
 
 const LOG_KEYS: [&str; 4] = ["log", "committed", "compacted", "first_index"];
 
 /// Reads their keys among the `fields` of `check`.
-pub(super) fn state_checks(fields: &mut Fields<'_>, problems: &mut Problems) -> Vec<StateCheck> {
+pub(super) fn all(
+    fields: &mut Fields<'_>,
+    groups: &Groups,
+    problems: &mut Problems,
+) -> Vec<StateCheck> {
+    let mut checks = state_checks(fields, problems);
+    if let Some(tree) = fields.get(GROUPS) {
+        checks.extend(of_groups(tree, groups, problems));
+    }
+    checks
+}
+
+fn state_checks(fields: &mut Fields<'_>, problems: &mut Problems) -> Vec<StateCheck> {
     let mut checks = vec![];
     for tree in fields.get("agree").map(one_or_more).unwrap_or_default() {
         checks.extend(agreement(tree, problems));
@@ -29,9 +43,34 @@ pub(super) fn state_checks(fields: &mut Fields<'_>, problems: &mut Problems) -> 
     checks
 }
 
+/// Reads `check.groups`, which has the same keys for each group.
+fn of_groups(tree: &Tree, groups: &Groups, problems: &mut Problems) -> Vec<StateCheck> {
+    let Some(table) = tree.as_table() else {
+        let help = "write `[check.groups.NAME]`, and below it the invariants of that group";
+        problems.push(tree.problem("`check.groups` has a table for each group").help(help));
+        return vec![];
+    };
+    let known: Vec<&str> = groups.all().iter().map(|group| group.name.as_str()).collect();
+    let mut checks = vec![];
+    for Entry { key: name, key_place, value } in &table.0 {
+        let problem = Problem::at(key_place, format!("there is no group `{name}`"));
+        if known.is_empty() {
+            problems.push(problem.help(format!("declare it with `[groups.{name}]`")));
+        } else if !known.contains(&name.as_str()) {
+            problems.push(problem.suggest(name, &known, "groups"));
+        } else if let Some(mut fields) = Fields::of(value, "the check of a group", problems) {
+            let own = state_checks(&mut fields, problems);
+            checks.extend(own.into_iter().map(|check| check.in_group(name)));
+            fields.finish(problems);
+        }
+    }
+    checks
+}
+
 /// The key of `check` that states an invariant.
 pub(super) const fn key(check: &StateCheck) -> &'static str {
     match check {
+        StateCheck::InGroup(..) => GROUPS,
         StateCheck::Durable(_) => "durable",
         StateCheck::OnePerEpoch(_) => "one_per_epoch",
         StateCheck::LeaderHasCommitted(_) => "leader_has_committed",

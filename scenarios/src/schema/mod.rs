@@ -1,5 +1,6 @@
 //! The JSON Schema of scenario files, for editors: `#:schema scenarios/schema.json` in the first line.
 
+mod groups;
 mod plan;
 mod world;
 
@@ -28,6 +29,7 @@ pub fn schema(registry: &Registry) -> Json {
     }
     let mut properties = map(properties(&protocols));
     properties.extend(short_keys());
+    properties.insert("groups".into(), groups::declarations());
     json!({
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": "Orrery scenario",
@@ -106,7 +108,7 @@ fn properties(protocols: &[&str]) -> Json {
         "commands": { "type": "array", "items": { "type": "string" }, "description": "One command for each node of the protocol `linux`." },
         "client": text("The program that carries out the requests of the protocol `linux`."),
         "checker": { "type": ["string", "array"], "items": { "type": "string" }, "description": "A program that judges each run of the protocol `process` or `linux`." },
-        "nodes": whole("How many nodes: n1 to nN. A file with `format` needs it, unless the parameters list parts."),
+        "nodes": whole("How many nodes: n1 to nN. A file with `format` needs it, unless it has groups, or the parameters list parts."),
         "seed": whole("The default seed. It determines all random values."),
         "one_seed": flag("Whether only the run of `seed` must have the expected verdict."),
         "stop_at": described("duration", "The end of the run, in simulated time."),
@@ -291,6 +293,7 @@ fn definitions(models: &[String]) -> Map<String, Json> {
     all.extend(world::definitions());
     all.extend(client_definitions());
     all.extend(check_definitions(models));
+    groups::add_checks(&mut all["check"]["properties"]);
     all.extend(plan::definitions());
     all
 }

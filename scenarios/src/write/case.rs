@@ -306,7 +306,7 @@ fn checks(case: &Case) -> String {
     lines.extend(checks.has_oracles().then(|| String::from("oracles = true")));
     let suspects = Some(checks.harmless_suspects()).filter(|kinds| !kinds.is_empty());
     lines.extend(suspects.map(|kinds| format!("harmless_suspects = {}", names(&kinds))));
-    state_checks(checks, &mut lines);
+    state_checks(checks.state_checks(), &mut lines);
     // A run that was shrunk for another failure may lack a node or client that a rule names.
     let mut never = checks.never();
     never.retain(|rule| Never::parse(rule.text(), None, case.nodes, case.clients.count).is_ok());
@@ -340,14 +340,21 @@ fn checks(case: &Case) -> String {
     lines.join("\n")
 }
 
-fn state_checks(checks: &Checks, lines: &mut Vec<String>) {
+fn state_checks(checks: Vec<StateCheck>, lines: &mut Vec<String>) {
+    let mut of_groups: Vec<(String, Vec<StateCheck>)> = vec![];
     let mut agreements = vec![];
     let mut durable = vec![];
     let mut roles = vec![];
     let mut complete_logs = vec![];
     let mut monotonic = vec![];
-    for check in checks.state_checks() {
+    for check in checks {
         match check {
+            StateCheck::InGroup(group, check) => {
+                match of_groups.iter_mut().find(|(known, _)| *known == group) {
+                    Some((_, checks)) => checks.push(*check),
+                    None => of_groups.push((group, vec![*check])),
+                }
+            }
             StateCheck::Durable(field) => durable.push(quoted(&field)),
             StateCheck::AgreedValue(field) => agreements.push(table(&[("value", quoted(&field))])),
             StateCheck::AgreedLog(log) => agreements.push(log_fields(log)),
@@ -368,6 +375,11 @@ fn state_checks(checks: &Checks, lines: &mut Vec<String>) {
         if !names.is_empty() {
             lines.push(format!("{key} = {}", list(names)));
         }
+    }
+    for (group, checks) in of_groups {
+        let mut own = vec![];
+        state_checks(checks, &mut own);
+        lines.extend(own.iter().map(|line| format!("groups.{group}.{line}")));
     }
 }
 

@@ -134,12 +134,14 @@ pub(super) fn numbers(
         sim_ms / 1_000,
         sim_ms % 1_000
     ))?;
+    let groups = resolved.subject.groups(&resolved.case);
     let of_kind = |kind| properties.iter().filter(move |result| result.kind == kind);
     for (label, status) in
         [("  violated: ", PropertyStatus::Violated), ("  held:     ", PropertyStatus::Held)]
     {
         let results = of_kind(PropertyKind::Invariant).filter(|result| result.status == status);
-        let mut names: Vec<String> = results.map(|result| result.name.clone()).collect();
+        let mut names: Vec<String> =
+            results.map(|result| groups.with_names(&result.name).into()).collect();
         names.sort_unstable();
         if output.screen().is_some() && status == PropertyStatus::Held && NAMED < names.len() {
             names = vec![format!("{} invariants", names.len())];

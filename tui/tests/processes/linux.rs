@@ -65,9 +65,6 @@ fn each_end_of_a_program_has_its_verdict() {
         write_scenario(&folder, command, rest);
         folder.run("orrery run s.toml", code, &parts);
     }
-    for search in ["hunt", "explore"] {
-        folder.run(&format!("orrery {search} scenario.toml"), 2, &["cannot be copied"]);
-    }
 }
 
 #[test]

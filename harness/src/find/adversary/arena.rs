@@ -168,7 +168,7 @@ impl Arena {
     }
 
     /// Whether the nodes may rely on the requests of the plan, with their order and their clients.
-    fn keeps_requests(&self) -> bool {
+    const fn keeps_requests(&self) -> bool {
         self.kind.is_external() && self.operations.is_scripted()
     }
 

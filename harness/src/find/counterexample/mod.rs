@@ -134,6 +134,15 @@ impl Counterexample {
         }
     }
 
+    /// The report whose rule has the names of nodes. Its own has their ids, by which failures are compared.
+    fn shown_report(&self) -> Report {
+        let mut report = self.report.clone();
+        if let Some(failure) = &mut report.violation {
+            failure.rule = self.groups.with_names(&failure.rule).into();
+        }
+        report
+    }
+
     /// The failing run.
     pub const fn case(&self) -> &Case {
         &self.case

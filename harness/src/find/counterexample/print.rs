@@ -70,7 +70,7 @@ impl Counterexample {
         let marks = verdict::marks(&self.facts, &self.story);
         let verdict = match &self.sought {
             Some(sought) => verdict::titled("yes", sought, &self.facts, &marks, style.width),
-            None => verdict::rows(&self.report, &self.facts, &marks, style.width),
+            None => verdict::rows(&self.shown_report(), &self.facts, &marks, style.width),
         };
         let mut story = [self.heading(style.width), self.table(style, &marks, paint)].concat();
         let figure = self.figure(style.width);

@@ -131,7 +131,6 @@ impl<'a> Search<'a> {
         mut self,
         watch: &mut dyn FnMut(&Coverage) -> ControlFlow<()>,
     ) -> Result<(Coverage, Option<Found>), CaseError> {
-        crate::run::kernel::refuse_traced(self.definition, "a hunt")?;
         let mut coverage = std::mem::take(&mut self.coverage);
         if self.methods.as_ref().is_some_and(|methods| !methods.contains(&Method::Runs)) {
             self.survey = self.survey.without_sweep();

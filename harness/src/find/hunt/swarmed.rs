@@ -59,11 +59,8 @@ pub(super) fn run(
     let initial = definition.with(&case.parameters).map_err(CaseError)?;
     let model = crate::run::upgrade::fault_model(&*initial, case);
     let start = |case: &Case| Runner::new(definition, case, &RunOptions::default());
-    // Further faults would exceed the swarm of a test, or end an outage early.
-    let settings = definition.test_settings();
-    let is_fixed = settings.has_own_swarm || settings.has_shortest_outage();
-    let styles: &[Style] = if is_fixed { &[Style::Plain] } else { &STYLES };
-    for style in styles.iter().copied().cycle() {
+    let kind = initial.node_kind();
+    for style in styles(&*initial, case).iter().copied().cycle() {
         if !campaign.goes_on() {
             break;
         }
@@ -80,6 +77,9 @@ pub(super) fn run(
         // Where the adversary can play, the checks are right for a run that stops anywhere.
         let stop = arena.map(|arena| if is_unfair { arena.horizon } else { SimTime::MAX });
         advance(&mut runner, stop, campaign);
+        if kind.has_slow_starts() {
+            campaign.budget = campaign.budget.saturating_sub(kind.start_cost());
+        }
         if is_unfair || !runner.has_ended() {
             runner.check_history();
             if runner.failure().is_none() {
@@ -119,6 +119,21 @@ pub(super) fn run(
         }
     }
     Ok(None)
+}
+
+/// The styles of consecutive runs of `case`.
+fn styles(definition: &dyn Definition, case: &Case) -> &'static [Style] {
+    // Further faults would exceed the swarm of a test, or end an outage early.
+    let settings = definition.test_settings();
+    if settings.has_own_swarm || settings.has_shortest_outage() {
+        return &[Style::Plain];
+    }
+    if definition.node_kind().can_be_copied() {
+        return &STYLES;
+    }
+    // No adversary knows what these nodes tolerate, and aimed faults include crashes.
+    let has_crashes = case.swarm.as_ref().is_some_and(|swarm| swarm.count(Family::Crash) > 0);
+    if has_crashes { &[Style::Plain, Style::Aimed] } else { &[Style::Plain] }
 }
 
 /// Adds the faults of a style. Without an arena, a harsh run is an aimed one.

@@ -6,9 +6,28 @@ use orrery_sim::plan::{Cut, MessageFilter, PartMut, Target};
 
 use super::edit::with_nodes;
 use crate::run::case::Case;
+use crate::run::definition::Definition;
+use crate::run::never::Never;
+
+/// Whether a check names this node or a later one. Without the node, it would be about another.
+pub(super) fn is_needed_by_check(case: &Case, id: NodeId) -> bool {
+    let rules = case.checks.never();
+    let of_goals = case.checks.goals.iter().filter_map(|goal| goal.when.clone());
+    rules.iter().flat_map(Never::steps).chain(of_goals).any(|predicate| {
+        let mut words = predicate.text().split(|sign: char| !sign.is_alphanumeric());
+        words.any(|word| {
+            word.starts_with('n') && word.parse::<NodeId>().is_ok_and(|named| named >= id)
+        })
+    })
+}
 
 /// The case without the node `removed` of `group`. Ids in operations and predicates stay, so the result may not fail.
-pub(super) fn without_node(case: &Case, group: &NodeGroup, removed: NodeId) -> Case {
+pub(super) fn without_node(
+    definition: &dyn Definition,
+    case: &Case,
+    group: &NodeGroup,
+    removed: NodeId,
+) -> Case {
     // The node becomes the last one, which is then cut off.
     let renumber = |id: &mut NodeId| {
         if *id == removed {
@@ -33,7 +52,7 @@ pub(super) fn without_node(case: &Case, group: &NodeGroup, removed: NodeId) -> C
     if removed.index() < moved.wall_clocks.len() {
         moved.wall_clocks.remove(removed.index());
     }
-    moved.parameters[&group.name] = (group.count - 1).into();
+    definition.resize_group(&mut moved.parameters, &group.name, group.count - 1);
     with_nodes(&moved, case.nodes - 1)
 }
 

@@ -32,7 +32,7 @@ use super::edit::{self, groups, until, with_nodes, without};
 use super::end_after;
 use super::episodes::LONG_PLAN;
 use super::explicit::time_of;
-use super::groups::without_node;
+use super::groups::{is_needed_by_check, without_node};
 use super::search::Search;
 use super::values::raise_loss;
 use crate::run::case::Case;
@@ -283,8 +283,10 @@ impl Search<'_> {
         for id in NodeId::all(self.best.nodes).rev() {
             if let Some(group) = self.subject.groups(&self.best).of(id)
                 && group.count > 1
+                && !is_needed_by_check(&self.best, id)
+                && let Some(definition) = self.subject.definition()
             {
-                let mut candidate = without_node(&self.best, group, id);
+                let mut candidate = without_node(&*definition, &self.best, group, id);
                 // Nodes with other ids draw other delays, so the failure may come later.
                 candidate.stop_at = candidate.stop_at.saturating_add(candidate.clients.timeout);
                 self.attempt_fewer_nodes(candidate);

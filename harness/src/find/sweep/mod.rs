@@ -219,6 +219,9 @@ impl<'a> Sweep<'a> {
                 let run = subject.run_with_progress(&case, &RunOptions { check_purity });
                 let outcome = run.map(|(report, checklist, progress)| {
                     let of_faults = faults::results(&case, is_test, &report);
+                    let is_failed = report.violation.is_some();
+                    let report =
+                        if is_failed { report.with_names(&subject.groups(&case)) } else { report };
                     let outcome = Outcome::of(&header, report, &checklist, token);
                     let progress = progress.map(|progress| progress.status);
                     let mut results = checklist.into_results();

@@ -85,6 +85,12 @@ pub trait Host {
     /// Adds what [`judge`](Self::judge) must know about the last event.
     fn observe(&self, world: &World<AnyNode>, observed: &mut Observed);
 
+    /// The states that a node has shown and left within its last event, in order.
+    #[doc(hidden)]
+    fn passed_states(&self, _node: &AnyNode) -> Vec<AnyNode> {
+        vec![]
+    }
+
     /// Why a run must end without a verdict, now that events of one instant have caused `reactions` more in that instant.
     fn standstill(&self, _world: &World<AnyNode>, _reactions: u64) -> Option<String> {
         None

@@ -136,7 +136,6 @@ pub(super) fn add(
     definition: &dyn Definition,
     case: &Case,
     world: &World<AnyNode>,
-    runs_programs: bool,
 ) -> Result<Box<dyn Panel>, CaseError> {
     let mut monitors: Vec<Box<dyn Monitor<AnyNode>>> = vec![];
     for rule in case.checks.never() {
@@ -146,7 +145,7 @@ pub(super) fn add(
             monitor.watch_names();
         }
         // A program or a new version may show a field only later.
-        if !runs_programs
+        if definition.node_kind().has_typed_state()
             && case.new_version().is_none()
             && let Some(started) = fields::started(monitor.fields(), world)
         {

@@ -174,16 +174,10 @@ impl Runner {
             properties: vec![],
             checklist: Checklist::default(),
         };
-        let runs_programs = !runner.definition.node_kind().has_typed_state();
         runner.monitors =
-            state_checks::add(runner.monitors, &runner.case, &runner.world, runs_programs)?;
-        runner.monitors = never::add(
-            runner.monitors,
-            &*runner.definition,
-            &runner.case,
-            &runner.world,
-            runs_programs,
-        )?;
+            state_checks::add(runner.monitors, &runner.case, &runner.world, &runner.definition)?;
+        runner.monitors =
+            never::add(runner.monitors, &*runner.definition, &runner.case, &runner.world)?;
         runner.review_assertions();
         Ok(runner)
     }

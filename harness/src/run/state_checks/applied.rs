@@ -34,7 +34,7 @@ struct LastRead {
 pub(super) struct EqualStates {
     state: &'static str,
     applied: &'static str,
-    runs_programs: bool,
+    shows_json: bool,
     /// Copies of a run share them.
     first: Arc<BTreeMap<i128, Arc<First>>>,
     /// The number of elements in the latest of these states.
@@ -47,8 +47,8 @@ pub(super) struct EqualStates {
 }
 
 impl EqualStates {
-    pub(super) fn new(state: &'static str, applied: &'static str, runs_programs: bool) -> Self {
-        Self { state, applied, runs_programs, ..Self::default() }
+    pub(super) fn new(state: &'static str, applied: &'static str, shows_json: bool) -> Self {
+        Self { state, applied, shows_json, ..Self::default() }
     }
 
     fn can_skip(&mut self, id: NodeId, position: i128) -> bool {
@@ -71,7 +71,7 @@ impl EqualStates {
         node: &AnyNode,
         world: WorldRef<'_, AnyNode>,
     ) -> Result<Option<Conflict>, String> {
-        let Some(shown) = Shown::of(node, self.runs_programs) else { return Ok(None) };
+        let Some(shown) = Shown::of(node, self.shows_json) else { return Ok(None) };
         let Some(position) = fields::number(self.applied, &shown.value(self.applied)?)? else {
             return Ok(None);
         };
@@ -79,12 +79,12 @@ impl EqualStates {
             return Ok(None);
         }
         let fingerprint =
-            if self.runs_programs { None } else { Some(Fingerprint::of(node, self.state)) };
+            if self.shows_json { None } else { Some(Fingerprint::of(node, self.state)) };
         let incarnation = world.incarnation(id);
         let when = world.when();
         let Some(first) = self.first.get(&position) else {
             let state = fields::sorted(shown.value(self.state)?);
-            if self.runs_programs && self.opaque.is_none() {
+            if self.shows_json && self.opaque.is_none() {
                 self.opaque = fields::why_opaque(self.state, &state);
             }
             self.size = elements(&state);
@@ -150,7 +150,7 @@ impl Invariant for EqualStates {
     }
 
     fn defer(&mut self) -> bool {
-        if self.size > LONG && !self.runs_programs {
+        if self.size > LONG && !self.shows_json {
             self.last_reads = Some(BTreeMap::new());
         }
         self.last_reads.is_some()

@@ -37,7 +37,7 @@ struct Commit {
 pub(super) struct Completeness {
     log: Arc<LogFields>,
     origin: Origin,
-    runs_programs: bool,
+    shows_json: bool,
     /// In the order of their positions.
     commits: Log<Arc<Commit>>,
     /// The epoch of each leader whose log was compared.
@@ -50,11 +50,11 @@ pub(super) struct Completeness {
 }
 
 impl Completeness {
-    pub(super) fn new(log: LogFields, origin: Origin, runs_programs: bool) -> Self {
+    pub(super) fn new(log: LogFields, origin: Origin, shows_json: bool) -> Self {
         Self {
             log: Arc::new(log),
             origin,
-            runs_programs,
+            shows_json,
             commits: Log::new(),
             leaders: BTreeMap::new(),
             latest_epoch: None,
@@ -66,7 +66,7 @@ impl Completeness {
 
     /// Records the entries that `node` is the first to commit.
     fn record(&mut self, id: NodeId, node: &AnyNode, when: EventTime) -> Result<(), String> {
-        let Some(shown) = Shown::of(node, self.runs_programs) else { return Ok(()) };
+        let Some(shown) = Shown::of(node, self.shows_json) else { return Ok(()) };
         let span = Span::of(&self.log, self.origin, &|path| shown.value(path))?;
         let last = self.commits.iter().next_back();
         let next = last.map_or(0, |commit| commit.position.saturating_add(1));
@@ -77,7 +77,7 @@ impl Completeness {
             node.epoch().max(self.latest_epoch.unwrap_or(0))
         };
         for (position, entry) in span.entries_from(next, &self.log.entries, &shown)? {
-            if self.runs_programs && self.opaque.is_none() {
+            if self.shows_json && self.opaque.is_none() {
                 self.opaque = fields::why_opaque(&self.log.entries, &entry);
             }
             let follows_election = self.latest_epoch.is_some() || is_leader(node);
@@ -136,7 +136,7 @@ impl Completeness {
         position: i128,
         node: &AnyNode,
     ) -> Option<(Span, BTreeMap<i128, Value>)> {
-        let shown = Shown::of(node, self.runs_programs)?;
+        let shown = Shown::of(node, self.shows_json)?;
         let span = Span::of(&self.log, self.origin, &|path| shown.value(path)).ok()?;
         let entries =
             span.with_uncommitted().entries_from(position, &self.log.entries, &shown).ok()?;

@@ -52,7 +52,7 @@ type Entries = Vec<(Slot, Value)>;
 /// A check of agreement, and what the start of the run has shown about it.
 pub(super) struct Decided {
     pub check: StateCheck,
-    pub runs_programs: bool,
+    pub shows_json: bool,
     pub origin: Origin,
 }
 
@@ -204,7 +204,7 @@ impl Decided {
         decisions: &mut Decisions<Slot, Value>,
     ) -> Result<(), Violation> {
         let scope = decisions.scope;
-        let entries = if self.runs_programs {
+        let entries = if self.shows_json {
             let state = fields::state(node, &self.check.paths());
             if fields::is_unshown(&state) {
                 decisions.await_start();
@@ -221,9 +221,7 @@ impl Decided {
         });
         for (slot, entry) in entries.into_iter().filter(|(_, entry)| *entry != Value::Null) {
             let entry = sorted(entry);
-            if self.runs_programs
-                && decisions.opaque.is_none()
-                && decisions.is_evidence(&slot, &entry)
+            if self.shows_json && decisions.opaque.is_none() && decisions.is_evidence(&slot, &entry)
             {
                 decisions.opaque = fields::why_opaque(self.check.paths()[0], &entry);
             }

@@ -26,6 +26,7 @@ mod hashes;
 mod invariant;
 mod monotonic;
 mod panel;
+mod printed;
 
 use std::sync::Arc;
 
@@ -35,18 +36,21 @@ use orrery_sim::erased::AnyNode;
 use orrery_sim::{Digest, Monitor, Panel, Value, World};
 
 use crate::run::case::{Case, CaseError};
+use crate::run::definition::Definition;
 use crate::run::panics;
+use crate::run::scoped::{self, Scoped};
 use crate::support::names::constant;
 
 use agreement::{Agreement, Decisions};
 use applied::EqualStates;
 use completeness::Completeness;
 use decided::{Decided, Origin, Slot};
-use durable::{Copies, Restarts};
+use durable::{Copies, Prints, Restarts};
 use election::OnePerEpoch;
 use invariant::Invariant;
 use monotonic::Monotonic;
 pub(super) use panel::Joined;
+use printed::EachState;
 
 /// An invariant over fields of the state that nodes show. A dot leads to an inner field: `acceptor.promised`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -71,6 +75,8 @@ pub enum StateCheck {
     LeaderHasCommitted(LogFields),
     /// This field never decreases between two starts of its node. With `.elementwise` after it, none of its elements does.
     NeverDecreases(String),
+    /// The invariant holds among the nodes of the group with this name.
+    InGroup(String, Box<Self>),
 }
 
 /// The fields that make up a node's log.
@@ -110,6 +116,7 @@ impl StateCheck {
     /// Its name in reports, such as `durable (term)`.
     pub fn name(&self) -> String {
         match self {
+            Self::InGroup(group, check) => scoped::name_in(&check.name(), group),
             Self::Durable(field) => format!("durable ({field})"),
             Self::AgreedValue(field) => format!("agreement ({field})"),
             Self::AgreedLog(LogFields { entries, committed: None, .. }) => {
@@ -125,8 +132,15 @@ impl StateCheck {
         }
     }
 
+    /// The same invariant among the nodes of one group.
+    #[must_use]
+    pub fn in_group(self, group: &str) -> Self {
+        Self::InGroup(group.into(), Box::new(self))
+    }
+
     fn paths(&self) -> Vec<&str> {
         match self {
+            Self::InGroup(_, check) => check.paths(),
             Self::OnePerEpoch(_) => vec![],
             Self::Durable(field) | Self::AgreedValue(field) | Self::NeverDecreases(field) => {
                 vec![field]
@@ -145,57 +159,73 @@ impl StateCheck {
     fn monitor(
         self,
         started: &[&AnyNode],
-        runs_programs: bool,
+        shows_json: bool,
     ) -> Result<Box<dyn Monitor<AnyNode>>, String> {
         let name = constant(&self.name())?;
         let origin = |log: &LogFields| {
             started.iter().find_map(|node| Origin::of(log, node)).unwrap_or_default()
         };
         Ok(match &self {
-            Self::Durable(field) if runs_programs => {
-                Box::new(Restarts::new(name, constant(field)?))
-            }
+            Self::InGroup(..) => return Err("an invariant has at most one group".into()),
+            Self::Durable(field) if shows_json => Box::new(Restarts::new(name, constant(field)?)),
             Self::Durable(field) => Box::new(Copies::new(name, constant(field)?)),
-            Self::AgreedValue(_) => self.agreement(name, Origin::default(), runs_programs),
-            Self::AgreedLog(log) => self.agreement(name, origin(log), runs_programs),
+            Self::AgreedValue(_) => self.agreement(name, Origin::default(), shows_json),
+            Self::AgreedLog(log) => self.agreement(name, origin(log), shows_json),
             Self::AgreedState { state, applied } => {
-                EqualStates::new(constant(state)?, constant(applied)?, runs_programs).named(name)
+                EqualStates::new(constant(state)?, constant(applied)?, shows_json).named(name)
             }
             Self::OnePerEpoch(role) => OnePerEpoch::new(constant(role)?).named(name),
             Self::LeaderHasCommitted(log) => {
-                Completeness::new(log.clone(), origin(log), runs_programs).named(name)
+                Completeness::new(log.clone(), origin(log), shows_json).named(name)
             }
-            Self::NeverDecreases(field) => {
-                Monotonic::new(constant(field)?, runs_programs).named(name)
-            }
+            Self::NeverDecreases(field) => Monotonic::new(constant(field)?, shows_json).named(name),
         })
+    }
+
+    /// The same for nodes whose state is what they print.
+    fn monitor_of_prints(
+        self,
+        started: &[&AnyNode],
+        definition: &Arc<dyn Definition>,
+    ) -> Result<Box<dyn Monitor<AnyNode>>, String> {
+        let monitor: Box<dyn Monitor<AnyNode>> = match &self {
+            Self::Durable(field) if field != "epoch" => {
+                Box::new(Prints::new(constant(&self.name())?, constant(field)?))
+            }
+            Self::NeverDecreases(field) if field != "epoch" => self.monitor(started, true)?,
+            Self::AgreedValue(_) | Self::AgreedLog(_) => self.monitor(started, true)?,
+            // Each role and epoch is reported anyway. Fields that belong together may come from several lines.
+            _ => return self.monitor(started, true),
+        };
+        Ok(Box::new(EachState { definition: Arc::clone(definition), monitor }))
     }
 
     fn agreement(
         &self,
         name: &'static str,
         origin: Origin,
-        runs_programs: bool,
+        shows_json: bool,
     ) -> Box<dyn Monitor<AnyNode>> {
-        let decided = Decided { check: self.clone(), runs_programs, origin };
+        let decided = Decided { check: self.clone(), shows_json, origin };
         let read =
             move |node: &AnyNode, decisions: &mut Decisions<_, _>| decided.compare(node, decisions);
         Box::new(Agreement::new(name, Arc::new(read), Slot::tree, Value::clone))
     }
 
     /// Refuses a check that fits the state of none of these nodes. Nodes with different roles may have different fields.
-    fn validate(&self, started: &[&AnyNode], runs_programs: bool) -> Result<(), String> {
+    fn validate(&self, started: &[&AnyNode], shows_json: bool) -> Result<(), String> {
         let mut first_problem = None;
         for node in started {
-            let Err(problem) = self.validate_node(node, runs_programs) else { return Ok(()) };
+            let Err(problem) = self.validate_node(node, shows_json) else { return Ok(()) };
             first_problem.get_or_insert(problem);
         }
         first_problem.map_or(Ok(()), Err)
     }
 
-    fn validate_node(&self, node: &AnyNode, runs_programs: bool) -> Result<(), String> {
-        let decided = |check| Decided { check, runs_programs, origin: Origin::default() };
+    fn validate_node(&self, node: &AnyNode, shows_json: bool) -> Result<(), String> {
+        let decided = |check| Decided { check, shows_json, origin: Origin::default() };
         match self {
+            Self::InGroup(_, check) => check.validate_node(node, shows_json),
             Self::Durable(_) | Self::AgreedValue(_) | Self::AgreedLog(_) => {
                 decided(self.clone()).validate(node)
             }
@@ -218,25 +248,42 @@ pub(super) fn add(
     of_protocol: Box<dyn Panel>,
     case: &Case,
     world: &World<AnyNode>,
-    runs_programs: bool,
+    definition: &Arc<dyn Definition>,
 ) -> Result<Box<dyn Panel>, CaseError> {
     let checks = case.checks.state_checks();
     if checks.is_empty() {
         return Ok(of_protocol);
     }
+    let kind = definition.node_kind();
+    let shows_json = !kind.has_typed_state();
     let copy = after_start(world, case);
-    let started: Vec<&AnyNode> = copy.iter().flat_map(World::up).map(|(_, node)| node).collect();
+    let all: Vec<_> = copy.iter().flat_map(World::up).collect();
     // A new version, or a node that is down, may bring the field.
-    let knows_all_fields =
-        case.new_version().is_none() && started.len() == world.node_count() as usize;
+    let knows_all_fields = case.new_version().is_none() && all.len() == world.node_count() as usize;
     let mut monitors = vec![];
     for check in checks {
         let name = check.name();
         let error = |problem| CaseError(format!("`{name}` cannot be checked: {problem}"));
+        let (group, check) = match check {
+            StateCheck::InGroup(group, check) => {
+                (Some(world.groups().named(&group).map_err(error)?), *check)
+            }
+            check => (None, check),
+        };
+        let members = all.iter().filter(|(id, _)| group.is_none_or(|group| group.contains(*id)));
+        let started: Vec<&AnyNode> = members.map(|(_, node)| *node).collect();
         if knows_all_fields {
-            check.validate(&started, runs_programs).map_err(error)?;
+            check.validate(&started, shows_json).map_err(error)?;
         }
-        monitors.push(check.monitor(&started, runs_programs).map_err(error)?);
+        let mut monitor = if kind.has_printed_state() {
+            check.monitor_of_prints(&started, definition).map_err(error)?
+        } else {
+            check.monitor(&started, shows_json).map_err(error)?
+        };
+        if let Some(group) = group {
+            monitor = Box::new(Scoped::new(&group.name, monitor).map_err(error)?);
+        }
+        monitors.push(monitor);
     }
     Ok(Box::new(Joined::new(of_protocol, monitors)))
 }

@@ -15,7 +15,7 @@ use super::invariant::{Conflict, Invariant};
 pub(super) struct Monotonic {
     field: &'static str,
     is_elementwise: bool,
-    runs_programs: bool,
+    shows_json: bool,
     /// The value of each node, and the event that set it.
     last: BTreeMap<NodeId, (Value, EventTime)>,
     has_increased: bool,
@@ -25,9 +25,9 @@ pub(super) struct Monotonic {
 }
 
 impl Monotonic {
-    pub(super) fn new(field: &'static str, runs_programs: bool) -> Self {
+    pub(super) fn new(field: &'static str, shows_json: bool) -> Self {
         let (field, is_elementwise) = split(field);
-        Self { field, is_elementwise, runs_programs, ..Self::default() }
+        Self { field, is_elementwise, shows_json, ..Self::default() }
     }
 
     /// Compares the next value of a node with its last one.
@@ -129,7 +129,7 @@ impl Invariant for Monotonic {
         world: WorldRef<'_, AnyNode>,
     ) -> Result<(), Conflict> {
         let field = self.field;
-        let Some(shown) = Shown::of(node, self.runs_programs) else { return Ok(()) };
+        let Some(shown) = Shown::of(node, self.shows_json) else { return Ok(()) };
         let value = match shown.value(field) {
             Ok(value) => value,
             Err(problem) => {

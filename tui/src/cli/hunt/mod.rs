@@ -27,6 +27,8 @@ use progress::Progress;
 
 /// The events of a hunt without `--time` and `--events`.
 const EVENTS: u64 = 10_000_000;
+/// The same for nodes that start slowly. It allows about 100 short runs.
+const EVENTS_OF_MACHINES: u64 = 200_000;
 /// So many kinds of suspect are shown with a run, and the others in one line each.
 const EXAMPLES: usize = 5;
 
@@ -201,7 +203,8 @@ fn search(
     let definition = definition.ok_or_else(|| CaseError(format!("`{name}` cannot be hunted")))?;
     let shard = sweep::shard(arguments.shard, arguments.quiet)?;
     let time = arguments.time.map(|time| Duration::from_nanos(time.as_nanos()));
-    let events = arguments.events.unwrap_or(if time.is_some() { u64::MAX } else { EVENTS });
+    let usual = if definition.node_kind().has_slow_starts() { EVENTS_OF_MACHINES } else { EVENTS };
+    let events = arguments.events.unwrap_or(if time.is_some() { u64::MAX } else { usual });
     let mut progress = Progress::open(cli, ground, arguments, shard)?;
 
     // The bar counts thousandths of the limit that is nearer.

@@ -4,6 +4,7 @@
 
 mod acknowledgements;
 mod copies;
+mod prints;
 mod restarts;
 mod samples;
 
@@ -13,6 +14,7 @@ use orrery_sim::journal::Change;
 use orrery_sim::{NodeId, OperationId, Violation, WorldRef};
 
 pub(super) use copies::Copies;
+pub(super) use prints::Prints;
 pub(super) use restarts::Restarts;
 
 /// Why a value must survive a crash.
