@@ -8,6 +8,7 @@ mod experiments;
 mod export;
 mod exported;
 mod names;
+mod nodes;
 mod pasted;
 mod processes;
 #[cfg(unix)]

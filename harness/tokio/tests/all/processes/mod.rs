@@ -4,6 +4,7 @@ mod calls;
 mod disks;
 mod groups;
 mod lifetime;
+mod nodes;
 mod reports;
 mod saved;
 mod starts;
