@@ -157,7 +157,8 @@ impl Progress {
                 return true;
             }
             *self = Self { step: self.step + 1, ..Self::default() };
-            if step.event.is_none() {
+            // `send Vote then send Vote` means two votes, and not one broadcast.
+            if step.event.is_none() || step.event == motif.steps[self.step].event {
                 break;
             }
         }
