@@ -73,7 +73,10 @@ impl Failing {
         let mut counterexample = Counterexample::of(subject, &small, &came_to)?;
         // The sentence about shrinking has them.
         counterexample.tells_size = runs == 0;
-        let story = counterexample.story();
+        let mut story = counterexample.story();
+        if came_to.violation.as_ref().is_some_and(Failure::is_goal) {
+            story.extend(counterexample.figure(Style::PLAIN.width()));
+        }
         let report = counterexample.report().clone();
         let failing = Self { seed: case.seed, token, case: small, report, size, runs, story };
         Ok(Smallest { failing, counterexample, is_spent })

@@ -82,7 +82,7 @@ fn examine_run(
     detail: Detail,
 ) -> Result<Examined, String> {
     let administrative = definition.administrative();
-    if model == "kv" && definition.host().is_some() {
+    if model == "kv" && !definition.node_kind().has_typed_state() {
         return examine_records(model, None, records(history, administrative), detail);
     }
     examine(model, history, administrative, detail)

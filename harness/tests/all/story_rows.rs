@@ -119,8 +119,8 @@ fn in_one_line(found: &Counterexample) -> String {
 fn a_round_has_one_row_without_what_it_undoes_or_has_shown() {
     let page = fails_at_request(3).page(Style::screen(240, 99).ascii()).to_string();
     let text = page.split_whitespace().collect::<Vec<_>>().join(" ");
-    let round = "n1 -> n2 n3 Store key=2 parcel=(weight=70 length=90): Stored parcels[2] = parcel, \
-        parcels[1] removed (was parcel); n1 done 1 -> 2, waiting c1.2 -> None";
+    let round = "n1 -> n2 n3 Store key=2 parcel=(weight=70 length=90): Stored parcels[2] = input.parcel, \
+        parcels[1] removed (was input.parcel); n1 done 1 -> 2, waiting c1.2 -> None";
     assert!(text.contains(round), "{text}");
     assert!(!text.contains("replies +=") && !text.contains("quorum"), "{text}");
 }

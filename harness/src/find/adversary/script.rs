@@ -74,7 +74,7 @@ impl Script {
 
     /// The limit at which a program has ended the episode, if that is no failure of an ordinary run.
     pub(in crate::find) fn reached_limit(&self) -> Result<Option<String>, CaseError> {
-        if self.arena.definition.host().is_none() || self.failure.is_of_history() {
+        if !self.arena.kind.is_external() || self.failure.is_of_history() {
             return Ok(None);
         }
         Ok(self.run(&self.as_case()?.0)?.reached_limit())

@@ -139,7 +139,7 @@ impl Counterexample {
     }
 
     /// The figure after an empty row; nothing if the nodes show no state.
-    fn figure(&self, width: usize) -> Vec<String> {
+    pub(crate) fn figure(&self, width: usize) -> Vec<String> {
         let lines = self.story.figure().text_within(&[], width - 2);
         let indented = lines.iter().map(|line| format!("  {}", shown(line)).trim_end().into());
         lines.first().map(|_| String::new()).into_iter().chain(indented).collect()

@@ -125,7 +125,9 @@ fn shown_part(value: &Value, notation: Notation, input: &str) -> Option<(String,
     let text = notation.write(value);
     match input.split_once(&format!("={text}")) {
         _ if text.len() <= SHORT_LIST => None,
-        Some((before, _)) => Some((words(before).last().filter(|it| is_name(it))?.into(), text)),
+        Some((before, _)) => {
+            Some((format!("input.{}", words(before).last().filter(|it| is_name(it))?), text))
+        }
         None if let Some(kind) = value.kind()
             && input.ends_with(&default_label(value.clone())) =>
         {

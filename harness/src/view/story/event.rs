@@ -97,6 +97,8 @@ pub(super) struct Event {
     pub timers: Vec<&'static str>,
     /// The operations that it has ended.
     pub answers: Vec<OperationId>,
+    /// Those of them that have succeeded.
+    pub results: Vec<OperationId>,
     pub has_redirected: bool,
     pub has_notes: bool,
     pub has_printed: bool,
@@ -169,6 +171,9 @@ impl Event {
 
     pub(super) fn add_answer<O>(&mut self, operation: OperationId, ending: &Ending<O>) {
         self.scalars.insert(operation.to_string());
+        if matches!(ending, Ending::Ok(_)) {
+            self.results.push(operation);
+        }
         match ending {
             Ending::Elsewhere(_) | Ending::HandedOver(_) => self.has_redirected = true,
             Ending::Ok(_) | Ending::Fail | Ending::Unknown => self.answers.push(operation),

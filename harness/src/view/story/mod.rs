@@ -67,6 +67,7 @@ struct Kind {
     is_shrunk: bool,
     is_episode: bool,
     is_stall: bool,
+    has_workload: bool,
     is_narrated: bool,
     /// A program on a simulated kernel also fails by an error, an exit or a refused call.
     has_kernel: bool,
@@ -135,6 +136,7 @@ impl Story {
             is_shrunk: case.is_episode() || case.swarm.is_none() && lists_requests,
             is_episode: case.is_episode(),
             is_stall: failure.is_some_and(Failure::is_goal),
+            has_workload: case.clients.workload.is_some(),
             is_narrated: extras == Extras::Narration,
             has_kernel: definition.node_kind().has_kernel(),
             is_traced: definition.node_kind().has_printed_state(),

@@ -132,6 +132,6 @@ const fn is_plain_message(event: &Event) -> bool {
 }
 
 fn is_close(writer: &Writer<'_>, first: &Event, event: &Event) -> bool {
-    let repeats = |it: &Event| writer.selection.stuck_after.is_some_and(|last| it.number > last);
+    let repeats = |it: &Event| writer.selection.stuck_after().is_some_and(|last| it.number > last);
     event.time.since(first.time) <= SPAN && repeats(first) == repeats(event)
 }

@@ -40,8 +40,7 @@ pub(super) struct Selection<'a> {
     pub shown: BTreeSet<u64>,
     /// The event with which the faults of an episode end.
     pub end_of_moves: Option<u64>,
-    /// The event after which a stalled run only repeats itself.
-    pub stuck_after: Option<u64>,
+    pub stall: Option<Stall>,
     groups: BTreeMap<Group, Vec<u64>>,
 }
 
@@ -51,7 +50,7 @@ impl<'a> Selection<'a> {
             trace,
             shown: slice.evidence.clone(),
             end_of_moves: if kind.is_episode { end_of_moves(trace) } else { None },
-            stuck_after: None,
+            stall: None,
             groups: BTreeMap::new(),
         };
         for event in &trace.events {
@@ -78,12 +77,19 @@ impl<'a> Selection<'a> {
 
     fn add_run(&mut self, slice: &Slice, kind: Kind) {
         if kind.is_stall {
-            let stall = Stall::of(self.trace);
-            self.stuck_after = Some(stall.stuck_after.max(self.end_of_moves.unwrap_or(0)));
-            self.shown.extend(stall.events);
+            self.stall = Some(Stall::of(self.trace, kind.has_workload));
         }
         self.shown.extend(self.end_of_moves);
         let mut events = self.whole_run(kind);
+        if let Some(stall) = &self.stall {
+            self.shown.extend(&stall.events);
+            // Shrinking leaves the time after the faults as it is, so that counts as a run of its own.
+            let end = stall.last_fault.max(self.end_of_moves.unwrap_or(0));
+            let shrunk = events.partition_point(|event| event.number <= end);
+            if kind.has_workload && events.len() - shrunk > SHORT {
+                events.truncate(shrunk);
+            }
+        }
         let most = if kind.is_shrunk { WHOLE } else { SHORT };
         if events.len() > most {
             self.add_nearest(slice);
@@ -97,13 +103,18 @@ impl<'a> Selection<'a> {
         self.shown.extend(events.iter().map(|event| event.number));
     }
 
+    /// The event after which a stalled run only repeats itself.
+    pub(super) fn stuck_after(&self) -> Option<u64> {
+        Some(self.stall.as_ref()?.stuck_after.max(self.end_of_moves.unwrap_or(0)))
+    }
+
     fn is_move(&self, event: &Event, kind: Kind) -> bool {
         kind.is_episode && self.end_of_moves.is_none_or(|end| event.number < end)
     }
 
     /// The events up to the failure or the stuck state.
     fn events(&self) -> &'a [Event] {
-        &self.trace.events[..self.stuck_after.unwrap_or(self.trace.last()) as usize]
+        &self.trace.events[..self.stuck_after().unwrap_or(self.trace.last()) as usize]
     }
 
     /// All events that tell something. A routine one is told again only after its node has got a new role or epoch, or a fault.

@@ -93,16 +93,16 @@ impl Writer<'_> {
                 entries[place].request = None;
             }
         }
-        if let Some(stuck_after) = self.selection.stuck_after
+        if let Some(stuck_after) = self.selection.stuck_after()
             && let Some(place) = entries.iter().rposition(|it| it.events[0] <= stuck_after)
         {
             let is_last = place + 1 == entries.len();
             entries[place].request = None;
-            entries[place].then = Some(String::from(if is_last {
-                "Then nothing happens until the run ends."
-            } else {
-                "Then only events like these happen until the run ends:"
-            }));
+            let has_service = self.selection.stall.as_ref().is_some_and(|it| it.has_service);
+            let then = if has_service { "Then some requests succeed. Otherwise," } else { "Then" };
+            let rest =
+                if is_last { "nothing more happens." } else { "only events like these happen:" };
+            entries[place].then = Some(format!("{then} {rest}"));
         }
         entries
     }
@@ -190,14 +190,35 @@ impl Writer<'_> {
                 parts.push(Part::new(&clipped(answer, 2 * WIDTH)));
             }
             self.add_sends(&mut parts, event, has_figure);
-            // A message that keeps putting off a timeout can be all that is wrong.
-            let is_stuck = self.selection.stuck_after.is_some_and(|it| event.number > it);
-            if is_stuck && !has_kernel && event.peer().is_some() {
-                let texts = event.timers.iter().map(|timer| format!("set timer {timer}"));
-                parts.list.extend(texts.map(|text| Part::new(text.trim_end())));
+            if self.kind.is_stall && !has_kernel {
+                self.add_timers(&mut parts, event);
             }
         }
+        let is_ignored = |it: &Event| {
+            it.is_handled && it.is_silent() && it.sent.is_empty() && it.timers.is_empty()
+        };
+        let is_request = turn[0].event.peer().is_some() && !turn[0].event.is_reply;
+        if is_request
+            && !has_kernel
+            && parts.list.is_empty()
+            && turn.iter().all(|it| is_ignored(it.event))
+        {
+            parts.push(Part::new("sends nothing").optional_if(true));
+        }
         parts.list
+    }
+
+    /// A stall can come from a timer that a restart forgets, or that a message keeps putting off.
+    fn add_timers(&self, parts: &mut Parts, event: &Event) {
+        let is_restart = event.input == Input::Fault(Some(ActionKind::Restart)) && event.is_handled;
+        let is_stuck = self.selection.stuck_after().is_some_and(|it| event.number > it);
+        if is_restart && event.timers.is_empty() {
+            parts.push(Part::new("sets no timer"));
+        } else if is_restart || is_stuck && event.peer().is_some() {
+            for timer in &event.timers {
+                parts.push(Part::new(format!("sets timer {timer}").trim_end()));
+            }
+        }
     }
 
     /// Adds the notes, and the cells and fields that differ between the start of a row and its end.
