@@ -12,7 +12,9 @@ pub(super) const MEASURE: &str = "ORRERY_MEASURE";
 pub(super) const NO_NOTES: &str = "ORRERY_NO_NOTES";
 
 /// A file, a text that occurs once in it, and what is inserted after that text. An empty text is the end of the file.
-const INSERTIONS: [(&str, &str, &str); 10] = [
+const INSERTIONS: [(&str, &str, &str); 11] = [
+    // A user's bug has no control run.
+    ("harness/src/find/shrink/mod.rs", "if knowledge.lacks_control", " || true"),
     (
         "harness/src/view/story/mod.rs",
         "",
