@@ -72,7 +72,10 @@ pub(crate) fn failure_in(
     let scenario = Scenario::from_text(&run.path, &run.text)?;
     let recipe = Recipe { scenario: &scenario, seed: scenario.default_seed(), overrides: vec![] };
     let mut case = bench.case(&recipe)?;
-    case.parameters["command"] = built.command.clone().into();
+    // It is absent if each group has a file of its own, which every solution names alike.
+    if !case.parameters["command"].is_null() {
+        case.parameters["command"] = built.command.clone().into();
+    }
     case.parameters[explain::VERIFY] = false.into();
     let subject = bench.subject(&case);
     let report = match scenario.saved_failure() {

@@ -109,7 +109,7 @@ impl Explored {
             let seeds = std::iter::once(case.seed).chain(seeds);
             if let Some((case, report)) =
                 sample::failing_run(definition, case, seeds, &mut |run| {
-                    limit = run.reached_limit()
+                    limit = run.reached_limit();
                 })?
             {
                 self.fail(Counterexample::of_run(case, report, vec![]));

@@ -61,7 +61,9 @@ fn put_short_fields_first(value: &mut Value) {
         Value::Struct(_, fields) => {
             fields.retain(|(_, field)| *field != Value::Null && !field.is_empty());
             fields.sort_by_key(|(_, field)| is_collection(field));
-            fields.iter_mut().for_each(|(_, field)| put_short_fields_first(field));
+            for (_, field) in fields {
+                put_short_fields_first(field);
+            }
         }
         Value::Map(entries) => entries.sort_by_key(|(_, entry)| is_collection(entry)),
         Value::List(items) => items.iter_mut().for_each(put_short_fields_first),

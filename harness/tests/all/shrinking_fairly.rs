@@ -64,7 +64,7 @@ impl Node for Server {
         ctx.set_timer((), ms(50));
         let mistake = *start.config;
         let is_recovering =
-            mistake == Mistake::StaysRecovering && start.journal.records().len() > 0;
+            mistake == Mistake::StaysRecovering && start.journal.records().next().is_some();
         Self {
             mistake,
             is_primary: start.id == PRIMARY,
@@ -98,7 +98,7 @@ impl Node for Server {
                 ctx.complete(id, ());
             }
             Beat if self.mistake == Mistake::AddsUpSilence => {
-                self.silence = self.silence.saturating_sub(1)
+                self.silence = self.silence.saturating_sub(1);
             }
             Beat => self.silence = 0,
             _ => {}

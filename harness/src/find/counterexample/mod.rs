@@ -104,7 +104,7 @@ impl Counterexample {
         story.entries.iter_mut().for_each(|entry| entry.use_names(&groups));
         let found = Self::new(case, &report.with_names(&groups), story);
         let legend = legend(definition.as_deref(), case, report);
-        Ok(Self { parameters, groups, legend, ..found })
+        Ok(Self { groups, parameters, legend, ..found })
     }
 
     /// With events that the caller has selected, in their order.

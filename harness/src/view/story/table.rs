@@ -191,7 +191,9 @@ impl Table<'_> {
             std::cmp::Ordering::Equal => {}
         };
         for from in &senders {
-            receivers.iter().for_each(|to| arrow(*from, *to));
+            for to in &receivers {
+                arrow(*from, *to);
+            }
             entry.repliers.iter().filter_map(place).for_each(|replier| arrow(replier, *from));
         }
         for from in senders {

@@ -136,7 +136,9 @@ impl Writer<'_> {
                     None => entry.parts.push(Part { nodes: Vec::from_iter(node), ..part }),
                 }
             }
-            turn.iter().for_each(|scene| self.add_below(&mut entry, scene));
+            for scene in turn {
+                self.add_below(&mut entry, scene);
+            }
         }
         // What all nodes have done comes first.
         entry.parts.sort_by_key(|it| (it.nodes != entry.nodes, it.nodes.clone(), it.is_remark()));

@@ -38,7 +38,7 @@ const NO_SETTINGS: [&str; 11] = [
 ];
 
 /// The modules `groups` and `own_models` cross these with the searches, because they need other nodes.
-const ELSEWHERE: [&str; 4] = ["group", "clients_ask", "faults_of", "reads"];
+const ELSEWHERE: [&str; 5] = ["group", "in_group", "clients_ask", "faults_of", "reads"];
 
 /// The names of the public methods of `PropertyTest` in the sources below `folder`.
 fn methods(folder: &Path, names: &mut BTreeSet<String>) {

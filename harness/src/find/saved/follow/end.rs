@@ -21,6 +21,7 @@ const EVENTS_PER_SECOND: u64 = 1_000;
 const FINAL_READS: Duration = Duration::from_secs(1);
 
 /// The result of following the saved events in one way.
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(in crate::find::saved) struct Attempt {
     pub case: Case,
     pub events: u64,
