@@ -16,7 +16,6 @@ const SHARED: &[&str] = &[
     "figure",
     "kit",
     "kv",
-    "undisturbed",
     "number",
     "permutation",
     "planted",

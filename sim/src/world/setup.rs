@@ -149,6 +149,7 @@ impl<N: Node> World<N> {
     ///
     /// # Errors
     /// If the setup or an item is invalid.
+    #[expect(clippy::too_many_lines, reason = "it lists the fields of a world")]
     pub fn with_items(
         mut setup: Setup<N::Protocol>,
         extra: Vec<EngineItem<<N::Protocol as Protocol>::Operation>>,

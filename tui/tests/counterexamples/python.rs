@@ -108,7 +108,7 @@ fn each_command_tells_and_saves_each_mistake() {
         for (way, code, file) in WAYS {
             install(&wrong);
             let text = folder.run(way, code, &["| reading"]);
-            check(way, mistake, &text.replace("None", "null"));
+            check(way, mistake, &text);
             let Some(file) = file else { continue };
 
             let again = format!("cd store && orrery run ../{file}");

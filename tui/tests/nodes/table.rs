@@ -8,6 +8,7 @@ use orrery::prelude::*;
 pub(super) type Cell = Result<(), String>;
 
 /// Tries each tool that the manual names in the row of `node`.
+#[expect(clippy::print_stdout, reason = "the output of a failed test names its cell")]
 pub(super) fn check_row(node: &str, try_tool: impl Fn(&str) -> Cell) {
     let page = std::fs::read_to_string(format!("{}/test/fit.md", super::MANUAL)).unwrap();
     let row = |first: &str| {

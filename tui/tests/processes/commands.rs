@@ -270,8 +270,8 @@ class Usurper(Node):
         self.role, self.epoch = "leader", 3
 
     def show(self) -> Any:
-        disk = {"vote": 1, "log": {"base": 0, "entries": [{"add": 55}]}}
-        return {"next": [1], "match": [0], "disk": disk, "wide": "x" * 30, "wider": "x" * 40}
+        disk = {"vote": 1, "log": {"base": 0, "entries": [{"add": 52 + self.epoch}]}}
+        return {"next": [1], "match": [0], "disk": disk, "wide": str(self.epoch) * 30, "wider": str(self.epoch) * 40}
 
 run(Usurper)
 "#,
@@ -289,7 +289,7 @@ parameters = { config = { batch = { most = 8 } }, verify = false }
     );
     let story = [
         "With config.batch.most = 8.",
-        "  epoch 2\n",
+        "  epoch 2,",
         r#"g=0 msg_id=9 entries=[{"term": 3, "op": "#,
         "..2",
         "is now leader in epoch 3",

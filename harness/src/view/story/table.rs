@@ -100,7 +100,11 @@ impl Table<'_> {
             let is_long = |entry: &Entry| self.input(entry).width() + GAP > *column;
             rows.iter().map(|(entry, lines)| 2 * lines.len() + usize::from(is_long(entry))).sum()
         };
-        self.column = (self.room() / 4..=self.room() * 3 / 5).min_by_key(cost).unwrap_or(0);
+        // Inputs that begin with the names of their nodes need more room.
+        let longest = entries.iter().map(|entry| self.input(entry).width() + GAP).max();
+        let wanted = if self.lanes.is_empty() && self.format.wraps_inputs { longest } else { None };
+        let least = wanted.unwrap_or(0).clamp(self.room() / 4, self.room() / 2);
+        self.column = (least..=self.room() * 3 / 5).min_by_key(cost).unwrap_or(0);
 
         let paint = self.format.paint;
         let indent = " ".repeat(self.stamp_width());

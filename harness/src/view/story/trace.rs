@@ -283,5 +283,21 @@ impl Trace {
 
 /// The state of a node. `None` if its `Serialize` panics.
 pub(super) fn fields_of(node: &AnyNode) -> Option<Value> {
-    panics::catch(|| Value::brief(node, COMPARED_ELEMENTS)).ok()
+    let mut state = panics::catch(|| Value::brief(node, COMPARED_ELEMENTS)).ok()?;
+    // The variables of a script for Maelstrom include those of its main loop, which only repeat the input.
+    if let Value::Map(variables) = &mut state {
+        let messages = variables.iter().map(|(_, value)| value).filter(|it| is_message(it));
+        let bodies: Vec<_> = messages.filter_map(|it| it.field("body")).cloned().collect();
+        variables.retain(|(_, value)| !is_message(value) && !bodies.contains(value));
+    }
+    Some(state)
+}
+
+/// Whether a value is a whole message of Maelstrom, as an object or as its line.
+fn is_message(value: &Value) -> bool {
+    let has = |key: &str| match value {
+        Value::Text(line) => line.starts_with('{') && line.contains(&format!("\"{key}\":")),
+        _ => value.field(key).is_some(),
+    };
+    ["src", "dest", "body"].into_iter().all(has) && value.field("type").is_none()
 }

@@ -270,7 +270,7 @@ impl Writer<'_> {
             parts.push(Part { with_old, ..Part::new(&text) });
         }
         if changes.len() > PARTS {
-            parts.push(Part::new(&format!("and {} more changes", changes.len() - PARTS)));
+            parts.push(Part::new(&format!("and {} more", changes.len() - PARTS)));
         }
     }
 
