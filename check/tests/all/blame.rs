@@ -130,6 +130,8 @@ fn first_wrong<'a>(
 fn expects_right_responses(machine: &Machine, history: &History<u64, u64>, fact: &Fact) {
     let text = fact.to_string();
     let (_, remark) = text.split_once(". ").unwrap();
+    // That sentence counts writes, and names no response.
+    let remark = remark.split(" That follows from ").next().unwrap();
     let numbers: Vec<u64> =
         remark.split([' ', ',', '.']).filter_map(|word| word.parse().ok()).collect();
     assert!(!numbers.is_empty(), "{text}\n{history:?}");
