@@ -285,7 +285,7 @@ impl Trace {
 pub(super) fn fields_of(node: &AnyNode) -> Option<Value> {
     let mut state = panics::catch(|| Value::brief(node, COMPARED_ELEMENTS)).ok()?;
     // The variables of a script for Maelstrom include those of its main loop, which only repeat the input.
-    if let Value::Map(variables) = &mut state {
+    if let Value::Struct(_, variables) = &mut state {
         let messages = variables.iter().map(|(_, value)| value).filter(|it| is_message(it));
         let bodies: Vec<_> = messages.filter_map(|it| it.field("body")).cloned().collect();
         variables.retain(|(_, value)| !is_message(value) && !bodies.contains(value));
@@ -297,7 +297,7 @@ pub(super) fn fields_of(node: &AnyNode) -> Option<Value> {
 fn is_message(value: &Value) -> bool {
     let has = |key: &str| match value {
         Value::Text(line) => line.starts_with('{') && line.contains(&format!("\"{key}\":")),
-        _ => value.field(key).is_some(),
+        _ => matches!(value.field("src"), Some(Value::Text(_))) && value.field(key).is_some(),
     };
     ["src", "dest", "body"].into_iter().all(has) && value.field("type").is_none()
 }
