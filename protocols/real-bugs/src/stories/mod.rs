@@ -5,13 +5,6 @@
 //! Each story is printed for a screen of 80 by 24, with the protocol's labels for messages. Its rows include the verdict
 //! and the command. A wrong step's value counts as shown if the step's rows, or those in which its messages arrive, have a
 //! word that only the bug has produced. That misses a value in other units, and a small number can match by chance.
-//!
-//! With at most six seconds of shrinking for each bug, on a Xeon at 2 GHz:
-//!
-//! | 241 planted bugs | a wrong step | with its value | median rows | nine of ten, at most |
-//! |---|---|---|---|---|
-//! | with notes and figures | 233 | 210 | 23 | 40 |
-//! | without them | 232 | 216 | 23 | 45 |
 
 mod sample;
 mod score;
