@@ -22,6 +22,7 @@ mod folders;
 mod golden;
 mod groups;
 mod installed;
+mod kernel;
 mod knobs;
 pub mod lesson;
 mod notes;

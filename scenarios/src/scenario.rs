@@ -5,6 +5,7 @@ use std::sync::Arc;
 use orrery_harness::Case;
 use orrery_harness::saved::SavedFailure;
 use orrery_harness::subject::{Registry, Subject};
+use serde_json::Value as Json;
 
 use crate::catalogue::is_builtin;
 use crate::command;
@@ -285,6 +286,12 @@ impl Scenario {
         if known.iter().any(|name| name == command::COMMAND) {
             crate::folders::resolve(&mut document, &self.name, self.saved.is_some());
             command::move_to_parameters(&mut document, &self.name, overrides, &known);
+        }
+        if self.saved.is_some()
+            && document.at("parameters.kernel_revision").is_none()
+            && let Some(kernel) = Override::of_stored_kernel(self.protocol(), &Json::Null)
+        {
+            kernel.apply(&mut document, subject, problems);
         }
         let size = document.at("nodes").and_then(Tree::as_text).and_then(sole_knob);
         let size = size.map(|knob| format!("knobs.{knob}"));

@@ -3,7 +3,7 @@
 use orrery_sim::groups::Groups;
 use orrery_sim::{NodeId, Position};
 
-use crate::{Clocks, Kernel, Recovered};
+use crate::{Clocks, Kernel, Recovered, Revision};
 
 /// What a node starts with, apart from its configuration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,9 +17,7 @@ pub struct Boot {
     pub recovered: Recovered,
     /// The last position of the engine's journal.
     pub written: Position,
-    /// Whether the kernel follows revision 1 of its rules for disks, clocks, pipes and preemption. These give each seed another run.
-    /// So `sweep` has revision 0, and so has the replay of a failure that was saved under it.
-    pub is_revised: bool,
+    pub revision: Revision,
 }
 
 impl Boot {
@@ -41,8 +39,6 @@ pub struct Options {
     pub has_threads: bool,
     /// Whether a read of TCP may return only a part of what has arrived.
     pub has_short_reads: bool,
-    /// Whether the kernel also follows the rules that would give the seeds of `orrery-tokio` other runs.
-    pub is_traced: bool,
 }
 
 impl Options {
@@ -54,7 +50,6 @@ impl Options {
             handles_disk_errors: false,
             has_threads: true,
             has_short_reads,
-            is_traced: true,
         }
     }
 }

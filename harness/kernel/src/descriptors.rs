@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::io;
 
 use crate::range_locks::Owner;
-use crate::{Cause, Errno, Kernel, wakeups};
+use crate::{Cause, Errno, Kernel, Revision, wakeups};
 
 pub type Fd = i32;
 
@@ -95,7 +95,7 @@ impl Kernel {
             wakeups::signal(Cause::FileLock);
         }
         self.pollables.remove(fd);
-        if self.options.is_traced {
+        if self.revision >= Revision::TRACER {
             self.remove_from_epolls(fd);
         }
         if let Some(socket) = self.sockets.remove(fd) {

@@ -8,7 +8,7 @@ use orrery_sim::Position;
 use crate::disk::Synced;
 use crate::sectors::PAGE;
 use crate::wire::{Item, Record};
-use crate::{Effect, Entry, Errno, Fd, Kernel};
+use crate::{Effect, Entry, Errno, Fd, Kernel, Revision};
 
 #[derive(Default)]
 pub(crate) struct DiskErrors {
@@ -34,7 +34,7 @@ impl DiskErrors {
 impl Kernel {
     /// Takes the disk's answer to a sync.
     pub(crate) fn synced(&mut self, through: Position, result: Synced) {
-        let has_failed = result.is_err() && self.is_revised;
+        let has_failed = result.is_err() && self.revision >= Revision::PROCESSES;
         let errors = &mut self.disk_errors;
         while let Some((position, entry)) =
             errors.open_syncs.pop_front_if(|(position, _)| *position <= through)

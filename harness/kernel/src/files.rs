@@ -7,7 +7,7 @@ use std::path::Path;
 use crate::sectors::SECTOR;
 use crate::tree::{Entry, FILE_MODE, Found, ROOT};
 use crate::wire::{Bytes, Inode, Item, Record};
-use crate::{Cause, Effect, Errno, Fd, Kernel, wakeups};
+use crate::{Cause, Effect, Errno, Fd, Kernel, Revision, wakeups};
 
 /// The length of the longest file. Files are kept in memory.
 const LONGEST: u64 = 1 << 30;
@@ -81,7 +81,7 @@ pub struct OpenFile {
 
 impl Kernel {
     pub(crate) fn change(&mut self, record: Record) {
-        if self.is_revised && self.rarity.count(&record, &self.tree) {
+        if self.revision >= Revision::PROCESSES && self.rarity.count(&record, &self.tree) {
             self.outbox.push(Effect::RareChange);
         }
         self.record(record);
@@ -98,8 +98,8 @@ impl Kernel {
     }
 
     /// The mode of a new file or folder. A traced process has applied its own umask.
-    pub(crate) const fn permitted(&self, mode: u32) -> u32 {
-        mode & if self.options.is_traced { 0o7777 } else { PERMITTED }
+    pub(crate) fn permitted(&self, mode: u32) -> u32 {
+        mode & if self.revision >= Revision::TRACER { 0o7777 } else { PERMITTED }
     }
 
     /// How a record refers to `entry`, which was found at `path`.
@@ -260,7 +260,7 @@ impl Kernel {
         let end = range.end.min(self.length(fd)?) as usize;
         let start = range.start as usize;
         let mut parts = vec![];
-        if self.options.is_traced {
+        if self.revision >= Revision::TRACER {
             let stored = self.tree.content(self.files.get(fd)?.entry).parts(start, end);
             parts.extend(stored.map(|(offset, part)| (offset, part.len())));
         } else if start < end {

@@ -31,6 +31,7 @@ mod rarity;
 mod ready;
 pub mod real;
 mod recovery;
+mod revision;
 pub mod scheduler;
 mod sectors;
 mod sockets;
@@ -65,6 +66,7 @@ pub use front_end::{claim_thread, random, take_log};
 pub use hosts::{Hosts, ip};
 pub use ready::Ready;
 pub use recovery::Recovered;
+pub use revision::Revision;
 pub use sockets::{EPHEMERAL, Setting, State};
 pub use time::{Clocks, draw_delay, earlier, one_in};
 pub use tree::{Entry, Found, ROOT, Status, Tree};
@@ -113,8 +115,7 @@ pub struct Kernel {
     options: Options,
     /// See [`Options::is_like_linux`].
     pub is_like_linux: bool,
-    /// See [`Boot::is_revised`].
-    pub is_revised: bool,
+    pub revision: Revision,
     /// The process that makes the present call.
     pub process: i32,
     /// The monotonic clock.
@@ -150,12 +151,12 @@ pub struct Kernel {
 
 impl Kernel {
     fn new(boot: Boot, options: Options) -> Self {
-        let Boot { id, node_count, groups, incarnation, recovered, written, is_revised, .. } = boot;
+        let Boot { id, node_count, groups, incarnation, recovered, written, revision, .. } = boot;
         Self {
             hosts: Hosts { own: id, count: node_count, names: options.hosts, groups },
             options,
             is_like_linux: options.is_like_linux,
-            is_revised,
+            revision,
             process: 0,
             now: Duration::ZERO,
             wall: Duration::ZERO,
@@ -165,7 +166,7 @@ impl Kernel {
             last_port: incarnation as usize * 1_000,
             may_choose_port: Box::new(|_| true),
             sockets: Table::new(),
-            streams: Streams::new(incarnation, options),
+            streams: Streams::new(incarnation, options, revision),
             ends: unix::Ends::default(),
             files: Table::new(),
             lower_files: BTreeMap::new(),

@@ -14,7 +14,7 @@ use crate::datagrams::{Mailbox, is_group};
 use crate::streams::Key;
 use crate::unix::EndId;
 use crate::wire::Flow;
-use crate::{Errno, Fd, Kernel, Ready, Waiter, Waiters, front_end, ip};
+use crate::{Errno, Fd, Kernel, Ready, Revision, Waiter, Waiters, front_end, ip};
 
 /// The ports that the node chooses by itself (RFC 6335).
 pub const EPHEMERAL: RangeInclusive<u16> = 49152..=65535;
@@ -172,7 +172,7 @@ impl Kernel {
         let is_udp = socket.is_udp();
         let is_only_v6 = socket.has(Setting::OnlyV6);
         let is_shared = shares(socket);
-        let is_reused = self.options.is_traced && reuses(socket);
+        let is_reused = self.revision >= Revision::TRACER && reuses(socket);
         let conflicts = |other: &mut Socket| {
             let is_allowed = matches!(other.state, State::Stream(_))
                 || is_shared && shares(other)
@@ -237,7 +237,7 @@ impl Kernel {
         // Of the sockets that reuse an address, only one may listen.
         if matches!(socket.state, State::Fresh)
             && socket.has(Setting::ReuseAddress)
-            && self.options.is_traced
+            && self.revision >= Revision::TRACER
         {
             self.check_unused(fd, local)?;
         }
@@ -263,7 +263,7 @@ impl Kernel {
         let (fd, [local, peer]) = (self.socket(false, is_v6), self.streams.get(key).ends);
         let socket = self.sockets.get(fd)?;
         (socket.state, socket.local, socket.settings) = (State::Stream(key), local, settings);
-        if self.options.is_traced {
+        if self.revision >= Revision::TRACER {
             socket.other_options = other_options;
         }
         let peer = socket.shown(peer);
@@ -347,7 +347,7 @@ impl Kernel {
         self.close(listener);
         for end in [near, far] {
             if let State::Stream(key) = self.sockets.get(end)?.state {
-                self.streams.get(key).is_pipe = self.is_revised;
+                self.streams.get(key).is_pipe = self.revision >= Revision::PROCESSES;
             }
         }
         Ok([near, far])
@@ -408,7 +408,7 @@ impl Kernel {
             State::Stream(key) => {
                 let stream = self.streams.get(*key);
                 let mut ready = stream.readiness(waiter);
-                if self.options.is_traced && stream.is_shut_down() {
+                if self.revision >= Revision::TRACER && stream.is_shut_down() {
                     ready |= Ready::WRITE_CLOSED;
                 }
                 return Ok(ready);
@@ -419,7 +419,7 @@ impl Kernel {
             }
             State::Datagrams(mailbox) => mailbox.readiness(),
             State::Unix(id) => return Ok(self.ends.readiness(*id, waiter)),
-            State::Fresh if socket.is_shut_down || self.options.is_traced => {
+            State::Fresh if socket.is_shut_down || self.revision >= Revision::TRACER => {
                 Ready::WRITABLE | Ready::WRITE_CLOSED
             }
             _ => Ready::EMPTY,
@@ -490,7 +490,7 @@ impl Kernel {
             return Ok(());
         }
         // This wakes a reader even if the call then fails (`inet_shutdown` in `net/ipv4/af_inet.c` of Linux).
-        if self.options.is_traced && socket.is_udp() && how != Shutdown::Write {
+        if self.revision >= Revision::TRACER && socket.is_udp() && how != Shutdown::Write {
             socket.is_shut_down = true;
             socket.waiters.wake();
         }

@@ -72,7 +72,6 @@ pub(crate) fn install<A: App>(boot: Boot) {
         handles_disk_errors: A::HANDLES_DISK_ERRORS,
         has_threads: has_own_process(),
         has_short_reads: true,
-        is_traced: false,
     });
     for path in SYSTEM_FOLDERS.iter().chain(A::REAL_FILES).flat_map(std::path::absolute) {
         kernel.real.show(&path);

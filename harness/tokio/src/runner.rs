@@ -5,7 +5,7 @@ use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::time::Duration;
 
 use orrery::harness::property::kernel::NodeFailure;
-use orrery_kernel::{Boot, Clocks, Effect, Input};
+use orrery_kernel::{Boot, Clocks, Effect, Input, Revision};
 
 use crate::App;
 
@@ -13,8 +13,8 @@ use crate::App;
 pub(crate) trait Placement<A: App>: 'static {
     /// See [`App::LIKE_LINUX`].
     const IS_LIKE_LINUX: bool;
-    /// See [`Boot::is_revised`].
-    const IS_REVISED: bool = false;
+    /// The rules of the kernel, unless a saved failure has earlier ones.
+    const REVISION: Revision = Revision::FIRST;
 
     /// Starts a node. Its `main` begins in the first turn.
     fn start(boot: Boot, config: &A::Config) -> Result<Box<dyn Runner>, String>;

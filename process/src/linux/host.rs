@@ -10,7 +10,7 @@ use orrery_harness::motif::Motif;
 use orrery_harness::never::Never;
 use orrery_harness::report::{Failure, FailureKind};
 use orrery_harness::{Case, Definition, Report};
-use orrery_kernel::crash;
+use orrery_kernel::{Revision, crash};
 use orrery_linux::Spec;
 use orrery_maelstrom::Extent;
 use orrery_sim::borrowed::HistoryRef;
@@ -42,6 +42,7 @@ pub(super) struct Run {
     /// One for each node.
     pub specs: Vec<Spec>,
     pub file_system: crash::FileSystem,
+    pub revision: Revision,
     pub roles: Vec<(&'static str, Regex)>,
     pub fields: Vec<(&'static str, Regex)>,
     pub judges: Judges,
@@ -75,6 +76,7 @@ impl Machines {
                 Some(FileSystem::Posix) => crash::FileSystem::Posix,
                 Some(FileSystem::Ext4) | None => crash::FileSystem::Ext4,
             },
+            revision: parameters.revision(),
             roles: parameters.role_patterns()?,
             fields: super::fields::patterns(&parameters.fields)?,
             judges: shared.judges(&parameters.common, case)?,

@@ -7,7 +7,7 @@ use orrery_harness::report::verbatim;
 use orrery_harness::session::Row;
 use orrery_kernel::driver::{self, Driver, Rules};
 use orrery_kernel::wire::{Packet, Record, Wake};
-use orrery_kernel::{Effect, Input};
+use orrery_kernel::{Effect, Input, Revision};
 use orrery_linux::{Source, Turn};
 use orrery_maelstrom::numbers;
 use orrery_sim::election::ReportedRoles;
@@ -61,6 +61,8 @@ pub(super) struct LinuxNode {
     place: Place,
     pub halt: Option<Halt>,
     roles: ReportedRoles,
+    /// The epoch that recordings show.
+    epoch: u64,
     fields: Fields,
     /// The requests that the client has yet to answer.
     requests: BTreeMap<OperationId, Body>,
@@ -202,6 +204,9 @@ impl LinuxNode {
             let epoch =
                 groups.iter().skip(1).flatten().find_map(|group| group.as_str().parse().ok());
             self.roles.report(role, epoch);
+            // In earlier recordings, a role without a number has the epoch 0.
+            let is_kept = self.run.revision >= Revision::SERVERS;
+            self.epoch = epoch.unwrap_or(if is_kept { self.epoch } else { 0 });
         }
     }
 
@@ -256,7 +261,8 @@ impl Node for LinuxNode {
 
     fn on_start(start: Start<'_, Sockets>, ctx: &mut Ctx<'_>) -> Self {
         let run = &start.config.run;
-        let (driver, boot) = Driver::start(&start, Rules::traced(run.file_system), ctx);
+        let (driver, boot) =
+            Driver::start(&start, Rules::traced(run.file_system, run.revision), ctx);
         let losses = boot.recovered.losses.clone();
         let place = lock(&run.execution).transcripts.start(&run.specs[start.id.index()], boot);
         let mut node = Self {
@@ -265,6 +271,7 @@ impl Node for LinuxNode {
             place,
             halt: None,
             roles: ReportedRoles::default(),
+            epoch: 0,
             fields: Fields::default(),
             requests: BTreeMap::new(),
             error: None,
@@ -357,7 +364,7 @@ impl Node for LinuxNode {
     }
 
     fn epoch(&self) -> u64 {
-        self.roles.epoch().unwrap_or(0)
+        self.epoch
     }
 
     fn reported_roles(&self) -> Option<&ReportedRoles> {
@@ -366,8 +373,8 @@ impl Node for LinuxNode {
 
     fn sketch(&self) -> Option<Sketch> {
         let mut sketch = Sketch::new();
-        if let Some(epoch @ 1..) = self.roles.epoch() {
-            sketch = sketch.column("epoch", epoch.to_string());
+        if self.epoch > 0 {
+            sketch = sketch.column("epoch", self.epoch.to_string());
         }
         for (name, value) in &self.fields.values {
             if !value.is_object() {

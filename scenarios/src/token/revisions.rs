@@ -84,6 +84,10 @@ const REVISIONS: &[Change] = &[
         scope: Scope::Scenarios(has_gained_final_read),
         what: "`raft/figure-8` and `raft/unsynced-leader` end with a read by one more client",
     },
+    of(
+        &["linux"],
+        "the seed draws more of each machine and other faults; `--set kernel_revision=2` gives the earlier run",
+    ),
 ];
 
 /// Changes that were made before tokens had revisions. A token of revision 0 may be older or younger than they are.

@@ -238,7 +238,8 @@ pub(super) fn recorded(
             shell_path(path)
         )));
     };
-    let (scenario, overrides) = recorded_scenario(path, header, text)?;
+    let (scenario, mut overrides) = recorded_scenario(path, header, text)?;
+    overrides.extend(Override::of_stored_kernel(&header.protocol, &header.parameters));
     complete(cli, scenario, Some(header.seed), overrides, header.bugs.clone())
 }
 

@@ -17,6 +17,7 @@ use std::collections::BTreeMap;
 use orrery_sim::JournalRef;
 use orrery_sim::journal::Damage;
 
+use crate::Revision;
 use crate::recovery::{Recovered, listed};
 use crate::tree::Tree;
 use crate::wire::{Bytes, Item, Record};
@@ -45,7 +46,7 @@ struct Change<'a> {
 /// One failure of the machine.
 struct Crash<'a> {
     file_system: FileSystem,
-    is_traced: bool,
+    revision: Revision,
     /// Whether the disk was writing sectors in any order. Otherwise each file keeps its changes up to some point.
     is_unordered: bool,
     /// Draws a random number below its argument.
@@ -66,7 +67,7 @@ impl Crash<'_> {
         records: impl IntoIterator<Item = &'a Record>,
     ) {
         if let Some(records) = listed(records.into_iter()) {
-            let rules = if self.is_traced {
+            let rules = if self.revision >= Revision::TRACER {
                 String::new()
             } else {
                 format!("under `FILE_SYSTEM = {:?}`, ", self.file_system)
@@ -113,11 +114,11 @@ fn failed_syncs(changes: &[Change<'_>]) -> BTreeMap<usize, bool> {
 pub fn recover(
     journal: JournalRef<'_, Record>,
     file_system: FileSystem,
-    is_traced: bool,
+    revision: Revision,
     below: &mut dyn FnMut(u64) -> u64,
 ) -> Recovered {
     let is_damaged = journal.is_damaged();
-    let crash = Crash { file_system, is_traced, is_unordered: is_damaged, below, losses: vec![] };
+    let crash = Crash { file_system, revision, is_unordered: is_damaged, below, losses: vec![] };
     recover_changes(
         &changes(journal, file_system),
         journal.kept_unsynced_writes() && !is_damaged,
@@ -136,7 +137,13 @@ pub fn recover_undamaged(
         .enumerate()
         .map(|(place, record)| Change { place, record, damage: None })
         .collect();
-    let crash = Crash { file_system, is_traced: true, is_unordered: false, below, losses: vec![] };
+    let crash = Crash {
+        file_system,
+        revision: Revision::LATEST,
+        is_unordered: false,
+        below,
+        losses: vec![],
+    };
     recover_changes(&changes, false, crash)
 }
 
@@ -167,7 +174,8 @@ fn recover_changes(changes: &[Change<'_>], is_cached: bool, mut crash: Crash<'_>
     if is_certain {
         return Recovered { entries, tree, image: None, losses };
     }
-    let mut image = std::mem::take(&mut tree).image(moves.into_iter(), crash.is_traced);
+    let mut image =
+        std::mem::take(&mut tree).image(moves.into_iter(), crash.revision >= Revision::TRACER);
     for record in &image {
         tree.apply(record);
     }

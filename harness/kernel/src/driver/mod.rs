@@ -14,7 +14,7 @@ use orrery_sim::{
 
 use crate::crash::{self, FileSystem};
 use crate::wire::{Packet, Record, Scope, Wake};
-use crate::{Boot, Clocks, Effect, Input, recovery};
+use crate::{Boot, Clocks, Effect, Input, Revision, recovery};
 use probes::{
     DISK_CHANGE, LONG_PREEMPTION, RARE_DISK_CHANGE, SYNCED_CRASH, UNSYNCED_KILL,
     UNSYNCED_POWER_FAILURE,
@@ -32,24 +32,16 @@ impl<P: Protocol<Message = Packet, Timer = Wake, Record = Record>> Carrier for P
 
 /// How the disk of a node fails. See [`Options`](crate::Options) and [`Boot`].
 #[derive(Clone, Copy, Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Rules {
     pub file_system: FileSystem,
-    pub is_revised: bool,
+    pub revision: Revision,
     pub is_like_linux: bool,
     pub handles_disk_errors: bool,
-    pub is_traced: bool,
 }
 
 impl Rules {
-    pub const fn traced(file_system: FileSystem) -> Self {
-        Self {
-            file_system,
-            is_revised: true,
-            is_like_linux: true,
-            handles_disk_errors: false,
-            is_traced: true,
-        }
+    pub const fn traced(file_system: FileSystem, revision: Revision) -> Self {
+        Self { file_system, revision, is_like_linux: true, handles_disk_errors: false }
     }
 }
 
@@ -64,8 +56,7 @@ pub struct Driver {
     machine_survives: bool,
     /// Whether its files are in the page cache. The program's journal bypasses that.
     has_cache: bool,
-    /// See [`Boot::is_revised`].
-    is_revised: bool,
+    revision: Revision,
     /// What the kernel was last told.
     is_disk_full: bool,
     /// The program's last change of the disk, if no sync has followed it.
@@ -91,11 +82,11 @@ impl Driver {
         ctx: &mut Context<'_, P>,
     ) -> (Self, Boot) {
         let Start { id, incarnation, journal, .. } = *start;
-        let is_revised = rules.is_revised;
+        let revision = rules.revision;
         let seed = ctx.below(u64::MAX);
         let below = &mut |bound| ctx.below(bound);
-        let recovered = if is_revised {
-            crash::recover(journal, rules.file_system, rules.is_traced, below)
+        let recovered = if revision >= Revision::PROCESSES {
+            crash::recover(journal, rules.file_system, revision, below)
         } else {
             recovery::recover(journal, rules.is_like_linux, below)
         };
@@ -108,14 +99,14 @@ impl Driver {
             clocks: clocks(ctx),
             recovered,
             written: journal.written(),
-            is_revised,
+            revision,
         };
         let driver = Self {
             handles_disk_errors: rules.handles_disk_errors,
             deadline: None,
             machine_survives: ctx.below(2) == 0,
             has_cache: journal.as_written().any(is_of_file),
-            is_revised,
+            revision,
             is_disk_full: false,
             unsynced: None,
             blocked: None,
@@ -134,7 +125,7 @@ impl Driver {
         if self.is_blocked() {
             return None;
         }
-        if self.is_revised {
+        if self.revision >= Revision::PROCESSES {
             self.pass_on_faults(ctx);
         }
         Some(std::mem::take(&mut self.inputs))
@@ -195,7 +186,7 @@ impl Driver {
                 self.has_cache |= is_of_file(&record);
                 let is_sync = matches!(record, Record::Flush { .. });
                 let position = ctx.append(record);
-                if self.is_revised && !is_sync {
+                if self.revision >= Revision::PROCESSES && !is_sync {
                     self.unsynced = Some(position);
                     ctx.probe(DISK_CHANGE);
                 }
@@ -248,7 +239,7 @@ impl Driver {
         error: DiskError,
         ctx: &mut Context<'_, impl Carrier>,
     ) -> Option<Input> {
-        if !self.is_revised {
+        if self.revision == Revision::FIRST {
             self.has_cache = false;
             if !self.handles_disk_errors || self.is_blocked() {
                 self.stop(ctx);
@@ -268,7 +259,7 @@ impl Driver {
 
     pub fn crash_probe(&self) -> Option<&'static str> {
         match self.unsynced {
-            _ if !self.is_revised => None,
+            _ if self.revision == Revision::FIRST => None,
             None => Some(SYNCED_CRASH),
             Some(_) if self.keeps_unsynced_writes() => Some(UNSYNCED_KILL),
             Some(_) => Some(UNSYNCED_POWER_FAILURE),

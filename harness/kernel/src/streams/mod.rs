@@ -14,7 +14,7 @@ use std::time::Duration;
 use orrery_sim::NodeId;
 
 use crate::wire::{Bytes, Flow, Packet, Scope};
-use crate::{Effect, Errno, Options, Ready, Waiter, Waiters, one_in};
+use crate::{Effect, Errno, Options, Ready, Revision, Waiter, Waiters, one_in};
 use pipe::Pipe;
 
 /// How many bytes a writer may be ahead of the reader.
@@ -170,8 +170,8 @@ pub(crate) const fn reset((peer, flow): Key) -> Effect {
 }
 
 impl Streams {
-    pub(crate) fn new(incarnation: u32, options: Options) -> Self {
-        let window = if options.is_traced { TRACED_WINDOW } else { WINDOW };
+    pub(crate) fn new(incarnation: u32, options: Options, revision: Revision) -> Self {
+        let window = if revision >= Revision::TRACER { TRACED_WINDOW } else { WINDOW };
         Self {
             last: (incarnation, 0),
             has_short_reads: options.has_short_reads,

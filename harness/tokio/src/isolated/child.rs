@@ -7,7 +7,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use orrery_kernel::wire::Record;
-use orrery_kernel::{Cause, Clocks, Effect, Input, Kernel, earlier};
+use orrery_kernel::{Cause, Clocks, Effect, Input, Kernel, Revision, earlier};
 use orrery_seal::scheduler::Gate;
 use orrery_seal::system::bypass;
 use orrery_seal::template::{self, exit};
@@ -66,7 +66,7 @@ pub(super) fn main<A: Portable>(
     if let Err(reason) = template::install_filter(link().replies.as_raw_fd()) {
         reply(&Reply::NoFilter(reason));
     }
-    if boot.is_revised {
+    if boot.revision >= Revision::PROCESSES {
         orrery_seal::lead::switch_on();
     }
     // Reading the configuration may draw hash keys.

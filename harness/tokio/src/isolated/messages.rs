@@ -9,7 +9,7 @@ use orrery::sim::groups::{Groups, NodeGroup};
 use orrery::sim::journal::DiskError;
 use orrery::sim::{ClientId, Ending, NodeId, OperationId, Position};
 use orrery_kernel::wire::{Bytes, Flow, Inode, Item, Packet, Payload, Record, Scope};
-use orrery_kernel::{Boot, Clocks, Content, Effect, Entry, Input, Recovered, Tree};
+use orrery_kernel::{Boot, Clocks, Content, Effect, Entry, Input, Recovered, Revision, Tree};
 
 use super::codec::{Codec, by_conversion, for_enum, for_struct};
 use super::value::Value;
@@ -102,7 +102,7 @@ for_struct!(Boot {
     clocks,
     recovered,
     written,
-    is_revised
+    revision
 });
 for_struct!(Bytes { 0 });
 for_struct!(ClientId { 0 });
@@ -115,6 +115,7 @@ for_struct!(NodeId { 0 });
 for_struct!(OperationId { client, number });
 for_struct!(Position { 0 });
 for_struct!(Recovered { entries, tree, image, losses });
+for_struct!(Revision { 0 });
 for_struct!(Stack { 0 });
 for_struct!(Tree { names, folders, last_folder, contents, modes, times, whiteouts });
 for_struct!(Turn<Value> { effects, sleep, view, printed });

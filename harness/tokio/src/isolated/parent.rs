@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, Once, OnceLock, PoisonError, Weak};
 use std::thread::{self, ThreadId};
 use std::time::{Duration, Instant};
 
-use orrery_kernel::{Boot, Clocks, Input};
+use orrery_kernel::{Boot, Clocks, Input, Revision};
 use orrery_seal::template::{Child, Template};
 
 use super::messages::{self, Reply, Request};
@@ -111,7 +111,7 @@ pub struct OwnProcess;
 
 impl<A: Portable> Placement<A> for OwnProcess {
     const IS_LIKE_LINUX: bool = true;
-    const IS_REVISED: bool = true;
+    const REVISION: Revision = Revision::PROCESSES;
 
     fn start(boot: Boot, config: &A::Config) -> Result<Box<dyn Runner>, String> {
         let clock_offset = Duration::from_nanos(boot.seed % 1_000_000);

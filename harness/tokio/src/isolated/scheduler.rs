@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use orrery_kernel::preemption::{Point, Preemption};
 use orrery_kernel::scheduler::Scheduler as Order;
-use orrery_kernel::{Cause, Clocks};
+use orrery_kernel::{Cause, Clocks, Revision};
 use orrery_seal::scheduler::{Gate, Thread as Handle, Timeout};
 use orrery_seal::{lead, random};
 
@@ -127,7 +127,7 @@ impl Scheduler {
 
     /// For how long the running thread is preempted at this point, if at all.
     fn pause(&mut self, point: Point) -> Option<Duration> {
-        if matches!(point, Point::LogLine) && !self.preemption.is_revised {
+        if matches!(point, Point::LogLine) && self.preemption.revision == Revision::FIRST {
             return None;
         }
         let pause = self.preemption.count(point);
@@ -164,7 +164,7 @@ pub(super) fn start(gate: Arc<dyn Gate>) {
     SCHEDULER.with(|scheduler| {
         scheduler.last_id += i32::from(random() as u16);
         scheduler.add(None, gate);
-        scheduler.preemption.is_revised = child::with_kernel(|kernel| kernel.is_revised);
+        scheduler.preemption.revision = child::with_kernel(|kernel| kernel.revision);
         scheduler.begin_turn();
     });
 }

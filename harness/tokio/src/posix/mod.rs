@@ -21,7 +21,7 @@ use std::time::Duration;
 
 use orrery_kernel::posix::{errno, options, seek_target, set_flags};
 use orrery_kernel::preemption::Point;
-use orrery_kernel::{Errno, Fd, Kernel, Lock};
+use orrery_kernel::{Errno, Fd, Kernel, Lock, Revision};
 use orrery_seal::scheduler::Scheduler;
 use orrery_seal::system::{Place, RUNTIME, RangeLock, Refused, Status, System};
 
@@ -82,7 +82,7 @@ fn is_strict() -> bool {
 }
 
 fn is_revised() -> bool {
-    kernel::try_with(|kernel| kernel.is_revised).unwrap_or(false)
+    kernel::try_with(|kernel| kernel.revision >= Revision::PROCESSES).unwrap_or(false)
 }
 
 impl System for Posix {

@@ -88,7 +88,7 @@ impl Tracer {
             kernel.write_image(image);
         }
         let mut preemption = Preemption::new();
-        preemption.is_revised = true;
+        preemption.revision = kernel.revision;
         Self {
             spec,
             recovery: kernel.begun_sync.take(),

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use orrery_kernel::crash::{FileSystem, recover_undamaged};
 use orrery_kernel::wire::Record;
-use orrery_kernel::{Boot, Clocks, Effect, Input};
+use orrery_kernel::{Boot, Clocks, Effect, Input, Revision};
 use orrery_linux::{Cause, End, Machine, Source, Spec, Turn};
 use orrery_sim::erased::AnyData;
 use orrery_sim::groups::Groups;
@@ -57,7 +57,7 @@ impl Run {
             clocks,
             recovered,
             written,
-            is_revised: true,
+            revision: Revision::LATEST,
         };
         let mut machine = Machine::start(boot, spec).unwrap();
         let mut turns = vec![];

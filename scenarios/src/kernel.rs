@@ -1,0 +1,20 @@
+//! Recordings and saved failures of `linux` keep the revision of the simulated kernel that made them.
+
+use serde_json::Value as Json;
+
+use crate::overrides::Override;
+
+const KEY: &str = "kernel_revision";
+/// The revision of release 0.1.5, whose files name none.
+const UNNAMED: u64 = 2;
+
+impl Override {
+    /// The override that selects the kernel of a stored run with these `parameters`. `None` if its protocol has no choice.
+    #[doc(hidden)]
+    pub fn of_stored_kernel(protocol: &str, parameters: &Json) -> Option<Self> {
+        if protocol != "linux" {
+            return None;
+        }
+        format!("parameters.{KEY}={}", parameters[KEY].as_u64().unwrap_or(UNNAMED)).parse().ok()
+    }
+}
