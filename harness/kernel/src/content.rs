@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use crate::sectors::PAGE;
+
 const BLOCK: usize = 64 << 10;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -26,6 +28,28 @@ impl Content {
 
     pub const fn is_empty(&self) -> bool {
         self.length == 0
+    }
+
+    /// The bytes that are not in holes.
+    pub fn stored(&self) -> u64 {
+        self.blocks.values().map(|block| block.len() as u64).sum()
+    }
+
+    /// The first offset from `start` on that is in no hole.
+    pub fn next_data(&self, start: usize) -> Option<usize> {
+        self.parts(start, self.length).next().map(|(offset, _)| offset)
+    }
+
+    /// The first offset from `start` on that is in a hole. The end of the file counts as one.
+    pub fn next_hole(&self, start: usize) -> usize {
+        let mut end = start;
+        for (offset, part) in self.parts(start, self.length) {
+            if offset > end {
+                break;
+            }
+            end = (offset + part.len()).next_multiple_of(PAGE as usize);
+        }
+        end.min(self.length)
     }
 
     pub fn to_vec(&self) -> Vec<u8> {

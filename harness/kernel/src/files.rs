@@ -4,13 +4,13 @@ use std::io::{self, SeekFrom};
 use std::ops::Range;
 use std::path::Path;
 
+use crate::mounts::Mount;
 use crate::sectors::SECTOR;
+use crate::space::MOST_STORED;
 use crate::tree::{Entry, FILE_MODE, Found, ROOT};
 use crate::wire::{Bytes, Inode, Item, Record};
 use crate::{Cause, Effect, Errno, Fd, Kernel, Revision, wakeups};
 
-/// The length of the longest file. Files are kept in memory.
-const LONGEST: u64 = 1 << 30;
 /// The permissions that the usual umask leaves to a new file or folder.
 const PERMITTED: u32 = 0o7755;
 
@@ -81,7 +81,10 @@ pub struct OpenFile {
 
 impl Kernel {
     pub(crate) fn change(&mut self, record: Record) {
-        if self.revision >= Revision::PROCESSES && self.rarity.count(&record, &self.tree) {
+        if self.revision >= Revision::PROCESSES
+            && Mount::of_record(&record, self.revision).is_durable()
+            && self.rarity.count(&record, &self.tree)
+        {
             self.outbox.push(Effect::RareChange);
         }
         self.record(record);
@@ -189,14 +192,13 @@ impl Kernel {
 
     pub fn write(&mut self, fd: Fd, bytes: &[u8], at: Option<u64>) -> io::Result<usize> {
         let (file, open) = (self.writable(fd, Errno::BadDescriptor)?, self.files.get(fd)?);
-        let length = self.tree.content(open.entry).len() as u64;
+        let entry = open.entry;
+        let length = self.tree.content(entry).len() as u64;
         let offset = if open.flags.append { length } else { at.unwrap_or(open.position) };
         open.flags.check_alignment(offset, bytes.len())?;
         let bytes = &bytes[..self.room(length, offset, bytes.len())?];
         let end = offset.saturating_add(bytes.len() as u64);
-        if LONGEST < end {
-            return Errno::FileTooLarge.fail();
-        }
+        self.check_size(entry, end, bytes.len() as u64)?;
         if !bytes.is_empty() {
             if at.is_none() {
                 self.files.get(fd)?.position = end;
@@ -204,7 +206,7 @@ impl Kernel {
             self.change(Record::Write { file, offset, bytes: Bytes(bytes.to_vec()) });
         }
         if self.files.get(fd)?.flags.sync {
-            self.sync(fd)?;
+            self.sync_range(fd, offset..end)?;
         }
         Ok(bytes.len())
     }
@@ -224,9 +226,8 @@ impl Kernel {
 
     pub fn resize(&mut self, fd: Fd, length: u64) -> io::Result<()> {
         let file = self.writable(fd, Errno::Invalid)?;
-        if LONGEST < length {
-            return Errno::FileTooLarge.fail();
-        }
+        let entry = self.files.get(fd)?.entry;
+        self.check_size(entry, length, 0)?;
         self.change(Record::Resize { file, length });
         Ok(())
     }
@@ -247,11 +248,13 @@ impl Kernel {
     /// Makes a file at least so long, with blocks for its data.
     pub fn allocate(&mut self, fd: Fd, end: u64) -> io::Result<()> {
         let length = self.length(fd)?;
-        if end <= length {
-            return Ok(());
+        if end > length {
+            self.room(length, end - 1, 1)?;
+            self.resize(fd, end)?;
         }
-        self.room(length, end - 1, 1)?;
-        self.resize(fd, end)
+        let allocated = self.allocated.entry(self.files.get(fd)?.entry).or_default();
+        *allocated = end.max(*allocated);
+        Ok(())
     }
 
     /// Overwrites the part of a range that the file has with zeros.
@@ -260,7 +263,7 @@ impl Kernel {
         let end = range.end.min(self.length(fd)?) as usize;
         let start = range.start as usize;
         let mut parts = vec![];
-        if self.revision >= Revision::TRACER {
+        if self.revision >= Revision::TRACER || end as u64 > MOST_STORED {
             let stored = self.tree.content(self.files.get(fd)?.entry).parts(start, end);
             parts.extend(stored.map(|(offset, part)| (offset, part.len())));
         } else if start < end {
@@ -289,6 +292,9 @@ impl Kernel {
 
     /// A sync that blocks the calling thread. Without threads, that is the whole node.
     pub fn sync(&mut self, fd: Fd) -> io::Result<()> {
+        if !self.is_on_disk(fd)? {
+            return Ok(());
+        }
         self.flush(fd)?;
         if self.options.has_threads {
             self.begin_sync();
@@ -297,6 +303,31 @@ impl Kernel {
         self.outbox.push(Effect::BlockingSync(self.disk.written));
         self.is_blocked = true;
         Ok(())
+    }
+
+    /// The same for the pages with these bytes. Earlier revisions sync the whole file.
+    pub fn sync_range(&mut self, fd: Fd, range: Range<u64>) -> io::Result<()> {
+        if self.revision < Revision::SERVERS {
+            return self.sync(fd);
+        }
+        if range.is_empty() || !self.is_on_disk(fd)? {
+            return Ok(());
+        }
+        let found = self.opened(fd)?;
+        let entry = found.existing()?;
+        let file = self.inode(entry, found.path)?;
+        self.change(Record::FlushRange {
+            file,
+            offset: range.start,
+            length: range.end - range.start,
+        });
+        self.disk_errors.open_syncs.push_back((self.disk.written, entry));
+        self.begin_sync();
+        Ok(())
+    }
+
+    fn is_on_disk(&mut self, fd: Fd) -> io::Result<bool> {
+        Ok(Mount::of_path(&self.files.get(fd)?.path, self.revision).is_durable())
     }
 
     /// Begins a sync of each file and folder that has a name.

@@ -72,6 +72,11 @@ pub fn take_log() -> String {
 fn next_word() -> u64 {
     let word = ENTROPY.get().expect("the thread is claimed").wrapping_add(0x9e37_79b9_7f4a_7c15);
     ENTROPY.set(Some(word));
+    mix(word)
+}
+
+/// A permutation of all words that looks random.
+pub const fn mix(word: u64) -> u64 {
     let word = (word ^ word >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     let word = (word ^ word >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);
     word ^ word >> 31

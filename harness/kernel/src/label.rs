@@ -60,6 +60,9 @@ pub fn record(record: &Record) -> String {
         }
         Record::Resize { file, length } => format!("resize {} to {length}", file.path),
         Record::Flush { file } => format!("fsync {}", file.path),
+        Record::FlushRange { file, offset, length } => {
+            format!("sync {} from {offset} to {}", file.path, offset + length)
+        }
     }
 }
 

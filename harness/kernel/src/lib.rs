@@ -21,6 +21,7 @@ mod files;
 pub mod front_end;
 mod hosts;
 pub mod label;
+pub mod mounts;
 mod names;
 pub mod polling;
 #[cfg(target_os = "linux")]
@@ -35,6 +36,7 @@ mod revision;
 pub mod scheduler;
 mod sectors;
 mod sockets;
+mod space;
 mod streams;
 mod time;
 mod tree;
@@ -62,13 +64,13 @@ pub use descriptors::Fd;
 pub use disk::{SyncTicket, Synced};
 pub use errno::Errno;
 pub use files::{At, Flags, Lock};
-pub use front_end::{claim_thread, random, take_log};
+pub use front_end::{claim_thread, mix, random, take_log};
 pub use hosts::{Hosts, ip};
 pub use ready::Ready;
 pub use recovery::Recovered;
 pub use revision::Revision;
 pub use sockets::{EPHEMERAL, Setting, State};
-pub use time::{Clocks, draw_delay, earlier, one_in};
+pub use time::{Clocks, WallJump, draw_delay, earlier, one_in};
 pub use tree::{Entry, Found, ROOT, Status, Tree};
 pub use unix::Domain;
 pub use wakeups::{Cause, Waiter};
@@ -143,6 +145,8 @@ pub struct Kernel {
     /// Whether this turn has made a blocking sync.
     pub is_blocked: bool,
     pub tree: Tree,
+    /// Up to which offset `fallocate` has given each file blocks since the start.
+    allocated: BTreeMap<Entry, u64>,
     folder_times: time::FolderTimes,
     /// The effects of this event, in order.
     pub outbox: Vec<Effect>,
@@ -179,6 +183,7 @@ impl Kernel {
             begun_sync: None,
             is_blocked: false,
             tree: recovered.tree,
+            allocated: BTreeMap::new(),
             folder_times: time::FolderTimes::new(boot.clocks.wall),
             outbox: Vec::new(),
             operations: None,

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::io;
 use std::time::Duration;
 
-use crate::{Errno, Fd, Kernel, Ready, Waiter, Waiters};
+use crate::{Errno, Fd, Kernel, Ready, Waiter, Waiters, WallJump};
 
 const LARGEST_COUNT: u64 = u64::MAX - 1;
 /// How many epolls may watch each other in a chain (`epoll_ctl(2)`).
@@ -14,7 +14,19 @@ const DEEPEST: usize = 5;
 pub struct Pollable {
     kind: Kind,
     pub is_blocking: bool,
+    pub on_jump: OnJump,
+    /// Whether a jump has cancelled the timer, and no read has reported that.
+    is_cancelled: bool,
     waiters: Waiters,
+}
+
+/// What a jump of the wall clock does to a timer.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum OnJump {
+    Nothing,
+    Moves,
+    /// It moves, and the next read fails.
+    Cancels,
 }
 
 pub enum Kind {
@@ -69,7 +81,16 @@ impl Pollable {
 impl Kernel {
     pub fn add_pollable(&mut self, kind: Kind, is_blocking: bool) -> Fd {
         let fd = self.new_descriptor();
-        self.pollables.insert(fd, Pollable { kind, is_blocking, waiters: Waiters::default() });
+        self.pollables.insert(
+            fd,
+            Pollable {
+                kind,
+                is_blocking,
+                on_jump: OnJump::Nothing,
+                is_cancelled: false,
+                waiters: Waiters::default(),
+            },
+        );
         fd
     }
 
@@ -88,6 +109,7 @@ impl Kernel {
             Kind::Counter { count: 0, .. } => Ready::WRITABLE,
             Kind::Counter { count: LARGEST_COUNT, .. } => Ready::READABLE,
             Kind::Counter { .. } => Ready::READABLE | Ready::WRITABLE,
+            Kind::Timer { .. } if pollable.is_cancelled => Ready::READABLE,
             Kind::Timer { due: None, .. } => Ready::EMPTY,
             Kind::Timer { due: Some(due), .. } if *due <= self.now => Ready::READABLE,
             Kind::Timer { due: Some(due), .. } => {
@@ -197,6 +219,10 @@ impl Kernel {
     /// Reads a counter, or how often a timer has expired.
     pub fn take_count(&mut self, fd: Fd) -> io::Result<u64> {
         let pollable = self.pollables.get(fd)?;
+        if std::mem::take(&mut pollable.is_cancelled) {
+            pollable.waiters.wake();
+            return Errno::Cancelled.fail();
+        }
         match &mut pollable.kind {
             Kind::Epoll(_) => Errno::Invalid.fail(),
             Kind::Counter { count: 0, .. } => Errno::WouldBlock.fail(),
@@ -230,6 +256,17 @@ impl Kernel {
         Ok(())
     }
 
+    /// Moves the timers that are set to a time of the wall clock.
+    pub fn move_timers(&mut self, jump: WallJump) {
+        for pollable in self.pollables.all().filter(|it| it.on_jump != OnJump::Nothing) {
+            if let Kind::Timer { due: Some(due), .. } = &mut pollable.kind {
+                *due = jump.moved(*due);
+            }
+            pollable.is_cancelled = pollable.on_jump == OnJump::Cancels;
+            pollable.waiters.wake();
+        }
+    }
+
     /// The remaining time and the interval.
     pub fn timer(&mut self, fd: Fd) -> io::Result<[Duration; 2]> {
         let Kind::Timer { due, interval } = self.pollables.get(fd)?.kind else {
@@ -252,6 +289,7 @@ impl Kernel {
         let before = [due.unwrap_or_default().saturating_sub(self.now), *interval];
         *due = first.map(|first| self.now.saturating_add(first));
         *interval = then;
+        pollable.is_cancelled = false;
         pollable.waiters.wake();
         Ok(before)
     }

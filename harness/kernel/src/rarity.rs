@@ -37,7 +37,7 @@ fn kind(record: &Record, tree: &Tree) -> Kind {
             (if *offset < length as u64 { "overwrite" } else { "append" }, &file.path)
         }
         Record::Resize { file, .. } => ("resize", &file.path),
-        Record::Flush { file } => ("sync", &file.path),
+        Record::Flush { file } | Record::FlushRange { file, .. } => ("sync", &file.path),
         Record::Rename { to, .. } => ("rename", to),
         Record::Remove { path } => ("remove", path),
         Record::Create { file: Item::File(file) } => ("create", &file.path),

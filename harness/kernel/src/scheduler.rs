@@ -111,6 +111,12 @@ impl Scheduler {
         self.threads.iter().map(|thread| thread.deadline).fold(None, earlier)
     }
 
+    pub fn move_deadline(&mut self, id: i32, due: Duration) {
+        if let Some(Thread { deadline: Some(deadline), .. }) = self.get_mut(id) {
+            *deadline = due;
+        }
+    }
+
     pub fn deadline_of(&self, id: i32) -> Option<Duration> {
         self.get(id)?.deadline
     }

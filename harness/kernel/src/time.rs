@@ -19,6 +19,33 @@ impl Clocks {
     }
 }
 
+/// A change of the wall clock between two events.
+#[derive(Clone, Copy)]
+pub struct WallJump {
+    before: Clocks,
+    after: Clocks,
+}
+
+impl WallJump {
+    /// The engine rounds the readings of a drifting clock.
+    const ROUNDING: Duration = Duration::from_nanos(2);
+
+    /// `None` if both clocks have advanced equally.
+    pub fn between(before: Clocks, after: Clocks) -> Option<Self> {
+        let size = (before.wall + after.monotonic).abs_diff(after.wall + before.monotonic);
+        if size > Self::ROUNDING { Some(Self { before, after }) } else { None }
+    }
+
+    /// The new monotonic time of a deadline on the wall clock. One that had passed stays so.
+    pub fn moved(self, due: Duration) -> Duration {
+        let rest = due.saturating_sub(self.before.monotonic);
+        if rest.is_zero() {
+            return due;
+        }
+        (self.before.wall + rest + self.after.monotonic).saturating_sub(self.after.wall)
+    }
+}
+
 /// How long a file call or a blocking job takes. Half of them take no time, and a few take longer than most messages.
 pub fn draw_delay() -> Duration {
     let most = match crate::random() % 32 {

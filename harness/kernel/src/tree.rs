@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use crate::Errno;
 use crate::content::{self, Content};
+use crate::space::MOST_STORED;
 use crate::wire::{Bytes, Inode, Item, Record};
 
 /// The most bytes in a name and in a path, as on Linux.
@@ -83,6 +84,8 @@ pub struct Status {
     pub names: u32,
     /// In bytes.
     pub length: u64,
+    /// The bytes in its blocks. Holes have none.
+    pub space: u64,
     /// Since 1970.
     pub created: Duration,
     /// Since 1970.
@@ -190,7 +193,7 @@ impl Tree {
         })
     }
 
-    /// The metadata, without a device.
+    /// The metadata, without device and space.
     pub fn status(&self, entry: Entry) -> Status {
         let (mut status, kind) = (
             Status::default(),
@@ -267,6 +270,7 @@ impl Tree {
                 return None;
             }
             Record::Flush { .. }
+            | Record::FlushRange { .. }
             | Record::Entry(_)
             | Record::Create { file: Item::FailedSync { .. } } => return None,
         };
@@ -364,7 +368,7 @@ impl Tree {
             bytes: Bytes(bytes),
         };
         let mut records = vec![Record::Create { file: Item::File(created) }];
-        if keeps_holes {
+        if keeps_holes || content.len() as u64 > MOST_STORED {
             records.push(Record::Resize { file: file.clone(), length: content.len() as u64 });
             records
                 .extend(content.blocks.iter().map(|(offset, block)| write(*offset, block.clone())));

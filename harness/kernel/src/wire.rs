@@ -174,6 +174,40 @@ pub enum Record {
     Flush {
         file: Inode,
     },
+    /// It asked to sync only the pages with these bytes.
+    FlushRange {
+        file: Inode,
+        offset: u64,
+        length: u64,
+    },
+}
+
+impl Record {
+    /// A path of the file or folder that it concerns.
+    pub(crate) fn path(&self) -> Option<&str> {
+        match self {
+            Self::Entry(_) => None,
+            Self::CreateDir { path } | Self::Remove { path } | Self::Rename { to: path, .. } => {
+                Some(path)
+            }
+            Self::Write { file, .. }
+            | Self::Resize { file, .. }
+            | Self::Flush { file }
+            | Self::FlushRange { file, .. } => Some(&file.path),
+            Self::Create { file } => match file {
+                Item::FailedSync { .. } => None,
+                Item::Folder { path, .. } | Item::RealFolder { path } | Item::Whiteout { path } => {
+                    Some(path)
+                }
+                Item::Link { file, .. }
+                | Item::Mode { file, .. }
+                | Item::RealFile { file }
+                | Item::RealLink { file, .. }
+                | Item::Modified { file }
+                | Item::File(file) => Some(&file.path),
+            },
+        }
+    }
 }
 
 /// What [`Record::Create`] puts on the disk.

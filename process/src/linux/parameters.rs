@@ -78,7 +78,7 @@ pub(super) struct Parameters {
     pub show_calls: Option<bool>,
     /// The processor time for which a thread may run without a system call; 2s if absent.
     pub spin_limit: Option<Duration>,
-    /// The largest size of a file in MiB; 256 if absent.
+    /// The most MiB that a file stores, without its holes; 256 if absent.
     pub file_limit: Option<u32>,
     /// The most processes and threads of a machine; 1024 if absent.
     pub thread_limit: Option<u32>,

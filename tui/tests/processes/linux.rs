@@ -40,7 +40,7 @@ fn each_end_of_a_program_has_its_verdict() {
         ("echo no disk; exit 3", "", 1, ["Programs Do Not Fail", "output: no disk"]),
         ("echo 'order (#1).'; exit 3", "", 1, ["Programs Do Not Fail", "output: order (#1)."]),
         ("sh -c 'kill -SEGV $$' | cat", "", 3, ["sh ended with status 139", "SIGSEGV"]),
-        ("truncate -s 2M big", "parameters.file_limit = 1", 3, ["1 MiB", "`file_limit`"]),
+        ("head -c 2M /dev/zero >big", "parameters.file_limit = 1", 3, ["1 MiB", "`file_limit`"]),
         (
             "sleep 1 | cat | cat",
             "parameters.thread_limit = 2",

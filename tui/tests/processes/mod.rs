@@ -5,6 +5,7 @@ mod bad_nodes;
 mod commands;
 mod culprits;
 mod drawn_predicates;
+mod kernel;
 mod kv_labs;
 mod languages;
 mod linux;

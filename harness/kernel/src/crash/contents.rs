@@ -3,7 +3,7 @@
 //! The length is metadata, and reaches the disk apart from the data (ext4.rst, "Data Mode"). So a header can survive without the
 //! length that it names. Unless the file system orders the two, a length can also survive without its data (`data=writeback`).
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use orrery_sim::journal::Damage;
@@ -45,6 +45,16 @@ pub(super) struct Contents<'a> {
     /// How many steps a sync has covered, and how many have surely given the file their length.
     synced: usize,
     committed: usize,
+    /// For each page that the sync of a range has written, the number of steps at that time.
+    synced_pages: BTreeMap<u64, usize>,
+    /// The pages that the last such sync has left unwritten, and the number of steps at that time.
+    dirty_pages: BTreeSet<u64>,
+    examined: usize,
+}
+
+/// The numbers of the pages with these bytes.
+const fn pages_of(bytes: &Range<u64>) -> Range<u64> {
+    bytes.start / PAGE..bytes.end.div_ceil(PAGE)
 }
 
 impl<'a> Contents<'a> {
@@ -61,6 +71,40 @@ impl<'a> Contents<'a> {
     pub(super) fn sync_before(&mut self, place: usize) {
         self.synced = self.synced.max(self.steps.partition_point(|step| step.change.place < place));
         self.committed = self.committed.max(self.synced);
+    }
+
+    /// Such a sync writes whole pages, and the metadata that is needed to read them (msync(2), and `O_DSYNC` in open(2)).
+    pub(super) fn sync_range(&mut self, bytes: Range<u64>) {
+        if self.synced >= self.examined {
+            self.dirty_pages.clear();
+        }
+        for (index, step) in self.steps.iter().enumerate().skip(self.examined.max(self.synced)) {
+            self.dirty_pages.extend(pages_of(&step.range()));
+            if step.is_resize() {
+                self.committed = index + 1;
+            }
+        }
+        self.examined = self.steps.len();
+        for page in self.dirty_pages.extract_if(pages_of(&bytes), |_| true) {
+            self.synced_pages.insert(page, self.steps.len());
+        }
+        if self.dirty_pages.is_empty() {
+            self.sync_before(usize::MAX);
+        }
+    }
+
+    /// Adds to the surviving `parts` of a step those that the sync of a range has written.
+    fn add_synced_pages(&self, index: usize, parts: &mut Vec<Range<u64>>) {
+        let written = self.steps[index].range();
+        if parts.contains(&written) {
+            return;
+        }
+        let is_synced =
+            |page: u64| self.synced_pages.get(&page).is_some_and(|steps| index < *steps);
+        parts.retain(|part| !is_synced(part.start / PAGE));
+        for page in pages_of(&written).filter(|page| is_synced(*page)) {
+            parts.push((page * PAGE).max(written.start)..((page + 1) * PAGE).min(written.end));
+        }
     }
 
     pub(super) fn keep_resizes_before(&mut self, place: usize) {
@@ -102,14 +146,17 @@ impl<'a> Contents<'a> {
         };
         let steps = &self.steps[..begun];
         let (sized, limit) = self.draw_length(steps, crash);
-        let parts = self.draw_sectors(steps, (sized, limit), crash);
+        let mut parts = self.draw_sectors(steps, (sized, limit), crash);
+        parts.resize(self.steps.len(), vec![]);
         let mut dropped = vec![];
         let mut torn = vec![];
         let mut lost = vec![];
-        for (index, (step, parts)) in steps.iter().zip(parts).enumerate() {
+        for (index, (step, mut parts)) in self.steps.iter().zip(parts).enumerate() {
+            self.add_synced_pages(index, &mut parts);
             let record = step.change.record;
             let kept: u64 = parts.iter().map(|part| part.end - part.start).sum();
             match record {
+                _ if index >= begun && kept == 0 => lost.push(record),
                 Record::Write { file, offset, bytes } if kept < bytes.0.len() as u64 => {
                     if index < sized {
                         tree.apply(&Record::Resize { file: file.clone(), length: step.after });
@@ -135,7 +182,6 @@ impl<'a> Contents<'a> {
                 _ => drop(tree.apply(record)),
             }
         }
-        lost.extend(self.steps[begun..].iter().map(|step| step.change.record));
         crash.note_loss("lost", "a failed sync had dropped it", dropped);
         crash.note_loss("lost", "the file was not synced", lost);
         crash.note_loss("torn", "the file was not synced", torn);

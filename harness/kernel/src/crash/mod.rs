@@ -18,6 +18,7 @@ use orrery_sim::JournalRef;
 use orrery_sim::journal::Damage;
 
 use crate::Revision;
+use crate::mounts::Mount;
 use crate::recovery::{Recovered, listed};
 use crate::tree::Tree;
 use crate::wire::{Bytes, Item, Record};
@@ -88,7 +89,7 @@ fn changes(journal: JournalRef<'_, Record>, file_system: FileSystem) -> Vec<Chan
         match record {
             Record::Write { .. } | Record::Resize { .. } => {}
             // This sync has not ended.
-            Record::Flush { .. } if has_gap => continue,
+            Record::Flush { .. } | Record::FlushRange { .. } if has_gap => continue,
             // The copy of a real file gets its name only with its data.
             Record::Create { file: Item::RealFile { .. } } if has_gap => break,
             // ext4 commits names in order with lengths, and after the data of those (ext4.rst, `data=ordered`).
@@ -163,13 +164,23 @@ fn recover_changes(changes: &[Change<'_>], is_cached: bool, mut crash: Crash<'_>
         return Recovered { entries, tree, image: None, losses: String::new() };
     }
 
-    let (names, mut files) = follow(changes, crash.file_system, &mut tree);
-    let is_certain =
-        !crash.is_unordered && names.are_durable() && files.values().all(Contents::is_durable);
+    let is_on_disk =
+        |change: &Change<'_>| Mount::of_record(change.record, crash.revision).is_durable();
+    let (on_disk, in_memory): (Vec<_>, Vec<_>) = changes.iter().copied().partition(is_on_disk);
+    let (names, mut files) = follow(&on_disk, crash.file_system, &mut tree);
+    let is_certain = !crash.is_unordered
+        && in_memory.is_empty()
+        && names.are_durable()
+        && files.values().all(Contents::is_durable);
     let moves = names.survive(&mut crash, &mut files);
     for contents in files.values() {
         contents.survive(&mut crash, &mut tree);
     }
+    let created = in_memory
+        .iter()
+        .map(|change| change.record)
+        .filter(|record| matches!(record, Record::Create { file: Item::File(_) }));
+    crash.note_loss("lost", "its file system is in memory", created);
     let losses = crash.losses.concat();
     if is_certain {
         return Recovered { entries, tree, image: None, losses };
@@ -210,6 +221,11 @@ fn follow<'a>(
                         names.sync(file, contents.last_new_length(), tree);
                     }
                 }
+            }
+            Record::FlushRange { file, offset, length } if !failed.contains_key(&change.place) => {
+                let contents = files.entry(file.number).or_default();
+                contents.sync_range(*offset..offset + length);
+                names.sync(file, contents.last_new_length(), tree);
             }
             _ => names.add(*change, tree),
         }

@@ -13,6 +13,7 @@ use orrery_sim::{
 };
 
 use crate::crash::{self, FileSystem};
+use crate::mounts::Mount;
 use crate::wire::{Packet, Record, Scope, Wake};
 use crate::{Boot, Clocks, Effect, Input, Revision, recovery};
 use probes::{
@@ -184,9 +185,10 @@ impl Driver {
             Effect::Send(to, packet) => ctx.send(to, packet),
             Effect::Append(record) => {
                 self.has_cache |= is_of_file(&record);
-                let is_sync = matches!(record, Record::Flush { .. });
+                let is_sync = matches!(record, Record::Flush { .. } | Record::FlushRange { .. });
+                let is_on_disk = Mount::of_record(&record, self.revision).is_durable();
                 let position = ctx.append(record);
-                if self.revision >= Revision::PROCESSES && !is_sync {
+                if self.revision >= Revision::PROCESSES && is_on_disk && !is_sync {
                     self.unsynced = Some(position);
                     ctx.probe(DISK_CHANGE);
                 }

@@ -4,7 +4,7 @@ use std::io::{Error, Result, SeekFrom};
 use std::ops::Range;
 
 use crate::range_locks::RangeLock;
-use crate::{Errno, Fd, Kernel, Lock};
+use crate::{Errno, Fd, Kernel, Lock, Revision};
 
 /// The type, the start and the length of a `flock`.
 pub type Flock = (i32, i64, i64);
@@ -93,11 +93,20 @@ pub fn allocate(kernel: &mut Kernel, fd: Fd, mode: i32, range: Range<u64>) -> Re
     if mode & libc::FALLOC_FL_KEEP_SIZE == 0 { kernel.allocate(fd, end) } else { Ok(()) }
 }
 
-/// Where `lseek` leads. A file system need not report holes, apart from the one at the end.
+/// Where `lseek` leads. Earlier revisions report only the hole at the end, as a file system may.
 pub fn seek_target(kernel: &mut Kernel, fd: Fd, by: i64, from: i32) -> Result<SeekFrom> {
     match from {
         libc::SEEK_DATA | libc::SEEK_HOLE if by.cast_unsigned() >= kernel.length(fd)? => {
             Err(Error::from_raw_os_error(libc::ENXIO))
+        }
+        libc::SEEK_DATA | libc::SEEK_HOLE if kernel.revision >= Revision::SERVERS => {
+            let content = kernel.tree.content(kernel.files.get(fd)?.entry);
+            let offset = if from == libc::SEEK_HOLE {
+                content.next_hole(by as usize)
+            } else {
+                content.next_data(by as usize).ok_or(Error::from_raw_os_error(libc::ENXIO))?
+            };
+            Ok(SeekFrom::Start(offset as u64))
         }
         libc::SEEK_SET | libc::SEEK_DATA => Ok(SeekFrom::Start(by.cast_unsigned())),
         libc::SEEK_HOLE => Ok(SeekFrom::Start(kernel.length(fd)?)),

@@ -95,6 +95,9 @@ impl Kernel {
 
     pub fn remove_located(&mut self, located: &Located, is_folder: bool) -> io::Result<()> {
         located.existing()?;
+        if is_folder {
+            self.check_no_mount_point(&located.path)?;
+        }
         if self.has_children(located) {
             return if is_folder { Errno::NotEmpty.fail() } else { Errno::IsFolder.fail() };
         }
@@ -104,6 +107,9 @@ impl Kernel {
 
     pub fn rename_located(&mut self, from: &Located, to: &Located) -> io::Result<()> {
         let is_folder = from.existing()?.is_folder();
+        self.check_no_mount_point(&from.path)?;
+        self.check_no_mount_point(&to.path)?;
+        self.check_same_mount(&from.path, &to.path)?;
         if from.path != to.path && self.has_children(to) {
             return if is_folder { Errno::NotEmpty.fail() } else { Errno::IsFolder.fail() };
         }

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, UNIX_EPOCH};
 
+use crate::sectors::PAGE;
 use crate::{Entry, Errno, Fd, Status};
 
 /// When everything but installed software was modified: the beginning of 2025. So a fresh clone of a program has the same runs.
@@ -50,6 +51,7 @@ impl Lower {
             mode,
             names: 1,
             length,
+            space: length.next_multiple_of(PAGE),
             created: modified,
             modified,
         }

@@ -152,7 +152,7 @@ impl Kernel {
 
     /// A copy keeps the inode number of its original until the node restarts.
     pub fn status_of(&self, located: &Located) -> io::Result<Status> {
-        Ok(match located.existing()? {
+        let status = match located.existing()? {
             Target::Lower(lower) => lower.status(&located.path),
             Target::Own(entry) => {
                 let mut status = self.tree.status(*entry);
@@ -160,9 +160,11 @@ impl Kernel {
                     status.modified = self.folder_times.get(*folder);
                 }
                 status.inode = self.real.copies.get(entry).copied().unwrap_or(status.inode);
+                status.space = self.space_of(*entry);
                 status
             }
-        })
+        };
+        Ok(Status { device: self.mount_of(&located.path).device(), ..status })
     }
 
     /// What is in a folder, by name.

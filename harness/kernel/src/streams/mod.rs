@@ -4,6 +4,7 @@
 //! [lost](Phase::Lost). A program learns that when it writes, from keepalive, or from a peer that has survived.
 
 mod pipe;
+mod segments;
 mod timeouts;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,6 +17,7 @@ use orrery_sim::NodeId;
 use crate::wire::{Bytes, Flow, Packet, Scope};
 use crate::{Effect, Errno, Options, Ready, Revision, Waiter, Waiters, one_in};
 use pipe::Pipe;
+use segments::LOOPBACK_SEGMENT;
 
 /// How many bytes a writer may be ahead of the reader.
 const WINDOW: u64 = 64 << 10;
@@ -38,6 +40,7 @@ pub(crate) type Key = (NodeId, Flow);
 #[derive(Default)]
 pub(crate) struct Streams {
     now: Duration,
+    revision: Revision,
     has_short_reads: bool,
     window: u64,
     open: BTreeMap<Key, Stream>,
@@ -82,6 +85,8 @@ pub(crate) struct Stream {
     phase: Phase,
     window: u64,
     incoming: Pipe,
+    /// How many unread bytes the program knows of, from a peek or from `FIONREAD`.
+    known: usize,
     /// How many bytes were written, and how many of them the peer has read.
     written: u64,
     acknowledged: u64,
@@ -103,6 +108,7 @@ impl Stream {
             phase,
             window,
             incoming: Pipe::default(),
+            known: 0,
             written: 0,
             acknowledged: 0,
             heard: now,
@@ -126,7 +132,8 @@ impl Stream {
     }
 
     pub(crate) fn unread(&mut self) -> usize {
-        self.incoming.unread().len()
+        self.known = self.incoming.unread().len();
+        self.known
     }
 
     const fn room(&self) -> usize {
@@ -174,6 +181,7 @@ impl Streams {
         let window = if revision >= Revision::TRACER { TRACED_WINDOW } else { WINDOW };
         Self {
             last: (incarnation, 0),
+            revision,
             has_short_reads: options.has_short_reads,
             window,
             ..Self::default()
@@ -352,6 +360,7 @@ impl Streams {
         outbox: &mut Vec<Effect>,
     ) -> io::Result<(Vec<u8>, SocketAddr)> {
         let may_be_short = self.has_short_reads && !peeks;
+        let may_split = self.revision >= Revision::SERVERS && !peeks;
         let stream = self.get(key);
         let unread = stream.incoming.unread().len();
         if unread == 0 && !stream.incoming.is_complete() {
@@ -365,7 +374,13 @@ impl Streams {
             count = 1 + crate::random() as usize % count;
             // To the program, the rest arrives now.
             stream.waiters.wake();
+        } else if may_split && !stream.is_pipe && count > LOOPBACK_SEGMENT.max(stream.known) {
+            // Within a machine, no packets travel that could be split.
+            count = segments::draw_first_part(count, LOOPBACK_SEGMENT).max(stream.known);
+            stream.waiters.wake();
         }
+        stream.known =
+            if peeks { stream.known.max(count) } else { stream.known.saturating_sub(count) };
         let bytes = stream.incoming.unread()[..count].to_vec();
         if !peeks
             && let Some(offset) = stream.incoming.consume(count, stream.window)

@@ -194,6 +194,7 @@ for_enum!(Record {
     5 => Write { file, offset, bytes },
     6 => Resize { file, length },
     7 => Flush { file },
+    8 => FlushRange { file, offset, length },
 });
 for_enum!(Reply {
     0 => Turn(turn),

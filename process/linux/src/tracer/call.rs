@@ -82,6 +82,8 @@ pub(super) struct Call {
     /// When it first had to wait.
     pub waits_since: Option<Duration>,
     pub deadline: Option<Duration>,
+    /// Whether the deadline is a time of the wall clock, and moves when that jumps.
+    pub is_on_wall_clock: bool,
     /// How many bytes it has transferred.
     pub done: usize,
     /// How many messages `sendmmsg` or `recvmmsg` has transferred.

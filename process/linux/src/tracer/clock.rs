@@ -5,25 +5,36 @@
 
 use std::time::Duration;
 
-use orrery_kernel::{Clocks, random};
+use orrery_kernel::{Clocks, Revision, WallJump, random};
 
 use super::call::{Result, fail};
 use super::image::CLOCK_PAGE;
 use super::process::Id;
 use super::real::Tracee;
 
+/// What a reading adds, on average.
 const STEP: Duration = Duration::from_nanos(100);
-/// How often a process may read the clocks without a system call.
-const READINGS: u32 = 64;
+/// How often a process may read the clocks without a system call, on average.
+const READINGS: u64 = 64;
 /// The nanoseconds by which Linux may delay a timer, to wake several threads at once.
 const TIMER_SLACK: u128 = 50_000;
+/// The command starts up to so many microseconds after its machine.
+const LONGEST_BOOT: u64 = 50_000;
+
+/// Whether a clock shows the date, and so can jump.
+pub(super) const fn is_wall_clock(id: i32) -> bool {
+    matches!(id, libc::CLOCK_REALTIME | libc::CLOCK_REALTIME_COARSE | libc::CLOCK_TAI)
+}
 
 pub(super) struct Clock {
+    revision: Revision,
     event: Clocks,
     /// The kernel's clock with the lead.
     reached: Duration,
     /// The kernel's clock at the start.
     start: Duration,
+    /// The same when the command starts.
+    booted: Duration,
     /// The monotonic clock at the start. No two machines have the same, because programs seed their generators with it.
     uptime: Duration,
     /// The same for the last digits of the wall clock.
@@ -33,21 +44,40 @@ pub(super) struct Clock {
 }
 
 impl Clock {
-    pub(super) fn new(event: Clocks) -> Self {
+    pub(super) fn new(event: Clocks, revision: Revision) -> Self {
+        let boot = if revision >= Revision::SERVERS { random() % LONGEST_BOOT } else { 0 };
         Self {
+            revision,
             event,
             reached: event.monotonic,
             start: event.monotonic,
+            booted: event.monotonic + Duration::from_micros(boot),
             uptime: Duration::from_hours(24) + Duration::from_nanos(random() % (1 << 42)),
             wall_offset: Duration::from_nanos(random() % 500_000),
             published: None,
         }
     }
 
-    pub(super) fn set(&mut self, event: Clocks) {
-        self.event = event;
+    /// Begins an event. Returns the jump that deadlines must follow.
+    pub(super) fn set(&mut self, event: Clocks) -> Option<WallJump> {
+        let before = std::mem::replace(&mut self.event, event);
         self.reached = self.reached.max(event.monotonic);
         self.published = None;
+        if self.revision >= Revision::SERVERS { WallJump::between(before, event) } else { None }
+    }
+
+    /// When the command may start, unless that time has come.
+    pub(super) fn end_of_boot(&self) -> Option<Duration> {
+        if self.event.monotonic < self.booted { Some(self.booted) } else { None }
+    }
+
+    /// Draws between a half and one and a half of `mean`. With regular steps, a loop can miss each tick that it looks for.
+    fn draw_around(&self, mean: u64) -> u64 {
+        if self.revision >= Revision::SERVERS { mean / 2 + random() % mean } else { mean }
+    }
+
+    pub(super) fn draw_time_around(&self, mean: Duration) -> Duration {
+        Duration::from_nanos(self.draw_around(mean.as_nanos() as u64))
     }
 
     pub(super) fn lead(&self) -> Duration {
@@ -69,12 +99,12 @@ impl Clock {
 
     pub(super) fn peek(&self, id: i32) -> Result<Duration> {
         Ok(match id {
-            libc::CLOCK_REALTIME | libc::CLOCK_REALTIME_COARSE | libc::CLOCK_TAI => self.wall(),
+            _ if is_wall_clock(id) => self.wall(),
             libc::CLOCK_MONOTONIC
             | libc::CLOCK_MONOTONIC_RAW
             | libc::CLOCK_MONOTONIC_COARSE
             | libc::CLOCK_BOOTTIME => self.monotonic(),
-            ..0 | libc::CLOCK_PROCESS_CPUTIME_ID | libc::CLOCK_THREAD_CPUTIME_ID => {
+            ..=-1 | libc::CLOCK_PROCESS_CPUTIME_ID | libc::CLOCK_THREAD_CPUTIME_ID => {
                 self.since_start()
             }
             _ => return fail(libc::EINVAL),
@@ -82,7 +112,8 @@ impl Clock {
     }
 
     pub(super) fn read(&mut self, id: i32) -> Result<Duration> {
-        self.reached += STEP;
+        let step = self.draw_time_around(STEP);
+        self.reached += step;
         self.published = None;
         self.peek(id)
     }
@@ -107,11 +138,11 @@ impl Clock {
         if self.published.replace(process) == Some(process) {
             return;
         }
-        let [monotonic, wall, step] =
-            [self.monotonic(), self.wall(), STEP].map(|time| time.as_nanos() as u64);
+        let readings = self.draw_around(READINGS);
+        let [monotonic, wall, step] = [self.monotonic(), self.wall(), self.draw_time_around(STEP)]
+            .map(|time| time.as_nanos() as u64);
         // A program that has unmapped the page makes system calls.
-        let _ = tracee
-            .put(CLOCK_PAGE, &[monotonic, wall.wrapping_sub(monotonic), step, READINGS.into()]);
-        self.reached += STEP * READINGS;
+        let _ = tracee.put(CLOCK_PAGE, &[monotonic, wall.wrapping_sub(monotonic), step, readings]);
+        self.reached += Duration::from_nanos(step * readings);
     }
 }

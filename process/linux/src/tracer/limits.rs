@@ -4,8 +4,8 @@
 
 use std::time::{Duration, Instant};
 
-use orrery_kernel::Effect;
 use orrery_kernel::wire::Record;
+use orrery_kernel::{Effect, Entry, Revision};
 
 use super::Tracer;
 use super::call::Result;
@@ -74,18 +74,29 @@ impl Tracer {
         Ok(self.last_id)
     }
 
+    /// Holes do not count. They take time to find, so only a file that is longer than the limit is searched.
+    fn size_for_limit(&self, number: u64) -> u64 {
+        let content = self.kernel.tree.content(Entry::File(number));
+        let length = content.len() as u64;
+        if length > self.spec.limits.file_size { content.stored() } else { length }
+    }
+
     /// Counts the effects from this place in the outbox on.
     pub(super) fn count_effects(&mut self, from: usize) -> Result {
         let limits = self.spec.limits;
+        let counts_holes = self.kernel.revision < Revision::SERVERS;
         for effect in self.kernel.outbox.iter().skip(from) {
-            let (bytes, file_length) = match effect {
+            let (bytes, file_size) = match effect {
+                Effect::Append(Record::Write { file, bytes, .. }) if !counts_holes => {
+                    (bytes.0.len(), file.number.map_or(0, |number| self.size_for_limit(number)))
+                }
                 Effect::Append(Record::Write { offset, bytes, .. }) => {
                     (bytes.0.len(), offset + bytes.0.len() as u64)
                 }
-                Effect::Append(Record::Resize { length, .. }) => (0, *length),
+                Effect::Append(Record::Resize { length, .. }) if counts_holes => (0, *length),
                 _ => (0, 0),
             };
-            if file_length > limits.file_size {
+            if file_size > limits.file_size {
                 return exceeded(format!(
                     "a file grew beyond {} MiB (`file_limit`)",
                     limits.file_size >> 20

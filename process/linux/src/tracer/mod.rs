@@ -67,6 +67,8 @@ pub(crate) struct Tracer {
     devices: BTreeMap<Fd, Device>,
     mappings: calls::Mappings,
     futexes: Vec<calls::FutexWait>,
+    /// It decides the order in which folders are listed.
+    folder_seed: u64,
 
     /// The thread that runs, the real thread behind it, and the call that it makes.
     running: Id,
@@ -81,7 +83,8 @@ impl Tracer {
     /// The calling thread belongs to this machine from now on.
     pub(crate) fn new(mut boot: Boot, spec: Spec, watchdog: Arc<Watchdog>) -> Self {
         orrery_kernel::claim_thread(boot.seed);
-        let clock = clock::Clock::new(boot.clocks);
+        let clock = clock::Clock::new(boot.clocks, boot.revision);
+        let folder_seed = boot.seed;
         let image = boot.recovered.image.take();
         let mut kernel = boot.into_kernel(Options::traced(spec.has_short_reads));
         if let Some(image) = image {
@@ -108,6 +111,7 @@ impl Tracer {
             devices: BTreeMap::new(),
             mappings: calls::Mappings::default(),
             futexes: vec![],
+            folder_seed,
             running: 0,
             tracee: Tracee::default(),
             call: Call::default(),
@@ -117,7 +121,9 @@ impl Tracer {
     }
 
     pub(crate) fn turn(&mut self, clocks: Clocks, inputs: Vec<Input>) -> Turn {
-        self.clock.set(clocks);
+        if let Some(jump) = self.clock.set(clocks) {
+            self.move_deadlines(jump);
+        }
         self.kernel.now = clocks.monotonic;
         self.kernel.wall = clocks.wall;
         self.preemption.may_last_long = inputs.contains(&Input::LongPreemption);
@@ -151,7 +157,7 @@ impl Tracer {
         for line in orrery_kernel::take_log().lines() {
             self.add_line(Source::Orrery, line.into());
         }
-        self.turn.effects = std::mem::take(&mut self.kernel.outbox);
+        self.turn.effects = self.kernel.take_effects();
         std::mem::take(&mut self.turn)
     }
 
@@ -169,6 +175,9 @@ impl Tracer {
 
     fn run_until_all_wait(&mut self) -> Result {
         if self.command.is_none() {
+            if self.clock.end_of_boot().is_some() {
+                return Ok(());
+            }
             if self.recovery.is_some_and(|sync| self.kernel.sync_result(sync).is_none()) {
                 return Ok(());
             }

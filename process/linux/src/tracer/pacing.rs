@@ -6,13 +6,15 @@
 use std::time::Duration;
 
 use orrery_kernel::preemption::Point;
+use orrery_kernel::{Revision, random};
 
 use super::Tracer;
 use crate::Source;
 
 /// After so many calls that find nothing, a thread counts as polling.
 const POLLS: u32 = 16;
-/// Its pauses double, within these bounds.
+/// The mean of its pauses doubles after so many, within these bounds.
+const PAUSES_PER_DOUBLING: u32 = 4;
 const FIRST_PAUSE: Duration = Duration::from_micros(50);
 const LONGEST_PAUSE: Duration = Duration::from_millis(5);
 /// The pause of a spinning thread, which costs more to stop.
@@ -93,8 +95,7 @@ impl Tracer {
         if pace.is_polling()
             && (work == Work::Unlocking || is_idle && pace.polls.is_multiple_of(POLLS))
         {
-            let pause = FIRST_PAUSE * 2_u32.saturating_pow(pace.polls / POLLS - 1);
-            return self.pause_busy_thread(pause.min(LONGEST_PAUSE));
+            return self.pause_polling_thread();
         }
         if !is_idle {
             self.note_progress_of_thread();
@@ -103,6 +104,17 @@ impl Tracer {
             self.thread().pace.state = State::Preempted;
             self.scheduler.wait(self.running, &[], Some(self.kernel.now + pause));
         }
+    }
+
+    fn pause_polling_thread(&mut self) {
+        let mut doublings = self.thread().pace.polls / POLLS - 1;
+        if self.kernel.revision >= Revision::SERVERS {
+            doublings /= PAUSES_PER_DOUBLING;
+            // Otherwise each pause could come at the same place of a loop.
+            self.thread().pace.polls += random() as u32 % (POLLS / 4);
+        }
+        let pause = FIRST_PAUSE * 2_u32.saturating_pow(doublings);
+        self.pause_busy_thread(self.clock.draw_time_around(pause.min(LONGEST_PAUSE)));
     }
 
     fn draw_pause(&mut self, work: Work) -> Option<Duration> {

@@ -3,8 +3,9 @@
 use std::fmt::Write;
 use std::net::Ipv4Addr;
 
-use orrery_kernel::ip;
+use orrery_kernel::mounts::Mount;
 use orrery_kernel::real::Lower;
+use orrery_kernel::{Revision, ip};
 use orrery_sim::NodeId;
 
 use super::Tracer;
@@ -16,7 +17,7 @@ use crate::HOME;
 /// The memory that a machine seems to have. It has one processor, because only one thread runs at a time.
 pub(super) const MEMORY: u64 = 1 << 30;
 
-const TEXTS: [(&str, &str); 13] = [
+const TEXTS: [(&str, &str); 12] = [
     ("/etc/host.conf", "multi on\n"),
     ("/etc/nsswitch.conf", "hosts: files\npasswd: files\ngroup: files\n"),
     ("/etc/resolv.conf", ""),
@@ -28,7 +29,6 @@ const TEXTS: [(&str, &str); 13] = [
     ("/proc/stat", "cpu  0 0 0 0 0 0 0 0 0 0\ncpu0 0 0 0 0 0 0 0 0 0 0\nbtime 0\n"),
     ("/proc/sys/net/core/somaxconn", "1024\n"),
     ("/proc/sys/vm/overcommit_memory", "1\n"),
-    ("/proc/mounts", "disk / ext4 rw 0 0\n"),
     ("/sys/devices/system/cpu/online", "0\n"),
     ("/sys/devices/system/cpu/possible", "0\n"),
     ("/sys/devices/system/cpu/present", "0\n"),
@@ -46,6 +46,21 @@ const LINKS: [(&str, &str); 5] = [
 
 const FOLDERS: [&str; 6] =
     ["/dev/shm", "/run", "/sys/devices/system/cpu/cpu0", "/var/lib", "/var/log", "/var/tmp"];
+
+/// A line of `/proc/mounts`.
+fn line_of_mounts(Mount { source, path, kind, .. }: &Mount) -> String {
+    format!("{source} {path} {kind} rw,noatime 0 0\n")
+}
+
+/// A line of `/proc/self/mountinfo`.
+fn line_of_mountinfo(mount @ Mount { source, path, kind, major, minor, .. }: &Mount) -> String {
+    let (above, _) = path.rsplit_once('/').unwrap_or_default();
+    let parent = Mount::of_path(above, Revision::SERVERS).device();
+    format!(
+        "{} {parent} {major}:{minor} / {path} rw,noatime - {kind} {source} rw\n",
+        mount.device()
+    )
+}
 
 impl Tracer {
     fn generate(&mut self, path: &str, text: &str) {
@@ -95,6 +110,7 @@ impl Tracer {
             self.retain(fd);
             self.kernel.real.generate(&format!("/dev/{name}"), Lower::Descriptor(fd));
         }
+        self.add_mounts();
         let mut hosts = String::from("127.0.0.1 localhost\n");
         for node in NodeId::all(self.kernel.hosts.count) {
             let _ =
@@ -110,6 +126,14 @@ impl Tracer {
         let memory = ["MemTotal", "MemFree", "MemAvailable"]
             .map(|name| format!("{name}: {} kB\n", MEMORY >> 10));
         self.generate("/proc/meminfo", &memory.concat());
+    }
+
+    fn add_mounts(&mut self) {
+        if self.kernel.revision < Revision::SERVERS {
+            return self.generate("/proc/mounts", "disk / ext4 rw 0 0\n");
+        }
+        self.generate("/proc/mounts", &Mount::visible().map(line_of_mounts).collect::<String>());
+        self.kernel.real.generate("/etc/mtab", Lower::Link("/proc/mounts".into()));
     }
 
     /// Brings what a path needs of `/proc/self` up to date. Returns the path with `self` for the process's id.
@@ -128,6 +152,7 @@ impl Tracer {
         let process = &self.processes[&id];
         let name = &process.name;
         let parent = process.parent;
+        let has_mounts = self.kernel.revision >= Revision::SERVERS;
         let text = match path.strip_prefix("/proc/self/") {
             Some("stat") => format!(
                 "{id} ({name}) R {parent} {} {}{}\n",
@@ -142,6 +167,8 @@ impl Tracer {
             ),
             Some("cmdline") => String::from_utf8_lossy(&self.tracee.command_line()).into(),
             Some("comm") => format!("{name}\n"),
+            Some("mounts") if has_mounts => Mount::visible().map(line_of_mounts).collect(),
+            Some("mountinfo") if has_mounts => Mount::visible().map(line_of_mountinfo).collect(),
             Some("maps") => self
                 .tracee
                 .regions()

@@ -67,12 +67,13 @@ fn memory_and_processes_and_lines_are_limited() {
 
 #[test]
 #[ignore = "needs tracing"]
-fn the_size_of_files_is_limited() {
+fn the_stored_bytes_of_a_file_are_limited() {
     let folder = Folder::with("deeds");
     for way in 0..3 {
         let mut spec = folder.spec(&format!("./deeds grow {way}"));
-        assert_eq!(Run::of(spec.clone()).output(), ["67108864"]);
         spec.limits.file_size = 1 << 20;
+        assert_eq!(Run::of(spec.clone()).output(), ["67108864"]);
+        spec.command += "; head -c 2M /dev/zero >> large";
         Run::of(spec).assert_end(Cause::Limit, &["file"]);
     }
 }

@@ -7,4 +7,5 @@ mod engine;
 mod folder;
 mod isolation;
 mod limits;
+mod machine;
 mod repetition;

@@ -2,14 +2,13 @@
 
 use std::io::{self, ErrorKind};
 
-use orrery_kernel::{Cause as Wakeup, Domain, Entry, Fd, Lock, Status, posix};
+use orrery_kernel::mounts::{Mount, PROC};
+use orrery_kernel::{Cause as Wakeup, Entry, Fd, Lock, Revision, mix, posix};
 
-use super::time::Unit;
 use crate::tracer::Tracer;
 use crate::tracer::call::{Answer, Halt, OnSignal, Result, fail};
 use crate::tracer::pacing::Work;
-use crate::tracer::process::USER;
-use crate::tracer::real::{PAGE, bytes_of, pair};
+use crate::tracer::real::bytes_of;
 
 impl Tracer {
     /// Begins a call on the contents of a file on the disk.
@@ -55,6 +54,12 @@ impl Tracer {
     pub(super) fn lseek(&mut self, number: i32, by: i64, from: i32) -> Answer {
         let fd = self.fd(number)?;
         if self.kernel.files.has(fd) {
+            if matches!(from, libc::SEEK_DATA | libc::SEEK_HOLE)
+                && self.kernel.revision >= Revision::SERVERS
+            {
+                // A mapping may have filled a hole.
+                self.use_file(fd)?;
+            }
             return Ok(posix::seek(&mut self.kernel, fd, by, from)?);
         }
         if self.devices.get(&fd).is_some_and(|device| !device.is_terminal()) {
@@ -77,48 +82,6 @@ impl Tracer {
         Ok(file.position)
     }
 
-    pub(super) fn status_of_fd(&mut self, fd: Fd) -> Result<Status> {
-        let mode = match self.kernel.domain(fd) {
-            Some(Domain::Pipe) => libc::S_IFIFO | 0o600,
-            Some(_) => libc::S_IFSOCK | 0o777,
-            None if self.devices.contains_key(&fd) => libc::S_IFCHR | 0o666,
-            None if self.kernel.is_removed_folder(fd) => libc::S_IFDIR | 0o755,
-            None if self.kernel.pollables.has(fd) => 0o600,
-            None => {
-                let located = self.kernel.locate_open(fd)?;
-                return Ok(self.kernel.status_of(&located)?);
-            }
-        };
-        Ok(Status { mode, inode: fd as u64, names: 1, ..Status::default() })
-    }
-
-    pub(super) fn fstat(&mut self, number: i32, result: u64) -> Result {
-        let fd = self.fd(number)?;
-        let status = self.status_of_fd(fd)?;
-        self.put_status(result, &status)
-    }
-
-    /// Writes a `stat`.
-    pub(super) fn put_status(&self, address: u64, status: &Status) -> Result {
-        let device = 1;
-        let identity =
-            [device, status.inode, status.names.into(), pair(status.mode, USER), USER.into(), 0];
-        let size = [status.length, PAGE, status.length.next_multiple_of(PAGE) / 512];
-        let times = Unit::Nanos.encode(status.modified).repeat(3);
-        Ok(self
-            .tracee
-            .write(address, &bytes_of(&[&identity[..], &size, &times, &[0; 3]].concat()))?)
-    }
-
-    /// Writes a `statfs`.
-    pub(super) fn put_file_system(&self, address: u64) -> Result {
-        const EXT4: u64 = 0xef53;
-        const FREE: u64 = 1 << 24;
-        Ok(self
-            .tracee
-            .put(address, &[EXT4, PAGE, FREE, FREE, FREE, FREE, FREE, 0, 255, PAGE, 0])?)
-    }
-
     /// The position of a folder counts its entries.
     pub(super) fn getdents(&mut self, number: i32, result: u64, room: u32) -> Answer {
         let fd = self.fd(number)?;
@@ -128,11 +91,17 @@ impl Tracer {
             self.prepare_proc(folder.path.clone());
             let parent = self.kernel.locate(&format!("{}/..", folder.path), true)?;
             let children = self.kernel.children(&folder)?;
+            let is_shuffled = self.kernel.revision >= Revision::SERVERS
+                && *self.kernel.mount_of(&folder.path) != PROC;
             let mut entries = vec![];
             for (name, located) in
                 [(".".into(), folder), ("..".into(), parent)].into_iter().chain(children)
             {
                 entries.push((name, self.kernel.status_of(&located)?));
+            }
+            if is_shuffled {
+                // As with the hashes of ext4, two listings of a folder have the same order.
+                entries[2..].sort_by_key(|(_, status)| mix(status.inode ^ self.folder_seed));
             }
             self.about(fd).entries = entries;
         }
@@ -192,6 +161,16 @@ impl Tracer {
         self.call.work = Work::File;
         self.write_back_all()?;
         Ok(self.kernel.sync_all()?)
+    }
+
+    pub(super) fn syncfs(&mut self, number: i32) -> Result {
+        let fd = self.fd(number)?;
+        if self.kernel.revision >= Revision::SERVERS
+            && !Mount::of_device(self.status_of_fd(fd)?.device).is_durable()
+        {
+            return Ok(());
+        }
+        self.sync()
     }
 
     fn or_wait_for_lock<T>(

@@ -56,6 +56,7 @@ impl Tracer {
                     time = self.timeout(timeout, Unit::Nanos)?;
                     if has_bits && let Some(due) = time {
                         let is_wall = operation & libc::FUTEX_CLOCK_REALTIME != 0;
+                        self.call.is_on_wall_clock = is_wall;
                         time = Some(self.clock.until(
                             if is_wall { libc::CLOCK_REALTIME } else { libc::CLOCK_MONOTONIC },
                             due,

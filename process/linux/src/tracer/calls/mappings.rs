@@ -10,7 +10,7 @@ use std::os::unix::fs::{FileExt, MetadataExt};
 
 use orrery_kernel::real::{Lower, Target};
 use orrery_kernel::wire::Record;
-use orrery_kernel::{Effect, Entry, Fd, Flags};
+use orrery_kernel::{Effect, Entry, Fd, Flags, Revision};
 use rustix::fs::{MemfdFlags, SeekFrom, memfd_create, seek};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use syscalls::Sysno;
@@ -225,18 +225,25 @@ impl Tracer {
         self.real_call(Sysno::msync, &[address, length, libc::MS_ASYNC as u64]).map(drop)
     }
 
-    /// It syncs the whole file that is mapped at the address.
     pub(super) fn msync(&mut self, address: u64, length: u64, flags: i32) -> Result {
         self.check_mapped(address, length)?;
-        if flags & libc::MS_SYNC != 0
-            && let Some(region) = self.tracee.region_at(address)
-            && region.is_shared()
-            && let Some(copy) =
-                self.mappings.copies.values().find(|copy| copy.inode == region.inode)
-            && let Some(writer) = copy.writer
-        {
-            self.use_file(writer)?;
-            self.kernel.sync(writer)?;
+        if flags & libc::MS_SYNC == 0 {
+            return Ok(());
+        }
+        // Earlier revisions sync the file at the first address.
+        let length = if self.kernel.revision >= Revision::SERVERS { length } else { 1 };
+        for region in self.tracee.regions()? {
+            let start = region.addresses.start.max(address);
+            let end = region.addresses.end.min(address.saturating_add(length));
+            if start < end
+                && region.is_shared()
+                && let Some(copy) =
+                    self.mappings.copies.values().find(|copy| copy.inode == region.inode)
+                && let Some(writer) = copy.writer
+            {
+                self.use_file(writer)?;
+                self.kernel.sync_range(writer, region.offset_of(start)..region.offset_of(end))?;
+            }
         }
         Ok(())
     }

@@ -12,6 +12,7 @@ mod polling;
 mod processes;
 mod signals;
 mod sockets;
+mod status;
 mod system;
 mod time;
 mod transfer;
@@ -32,7 +33,7 @@ pub(super) use signals::{Action, Signal};
 pub(super) use time::Timer;
 
 /// Programs have a fallback for these calls, because older kernels and containers lack them.
-const MISSING: [Sysno; 19] = [
+const MISSING: [Sysno; 18] = [
     Sysno::capget,
     Sysno::clone3,
     Sysno::copy_file_range,
@@ -51,7 +52,6 @@ const MISSING: [Sysno; 19] = [
     Sysno::rseq,
     Sysno::sched_getattr,
     Sysno::set_mempolicy,
-    Sysno::statx,
 ];
 
 /// An argument of the type `int`. The upper half of its register may hold anything.
@@ -166,8 +166,9 @@ impl Tracer {
             Sysno::stat => self.fstatat((AT_FDCWD, a), b, 0),
             Sysno::lstat => self.fstatat((AT_FDCWD, a), b, AT_SYMLINK_NOFOLLOW),
             Sysno::newfstatat => self.fstatat((int(a), b), c, int(d)),
-            Sysno::statfs => self.existing((AT_FDCWD, a), 0).and_then(|_| self.put_file_system(b)),
-            Sysno::fstatfs => self.fd(int(a)).and_then(|_| self.put_file_system(b)),
+            Sysno::statfs => self.statfs(a, b),
+            Sysno::fstatfs => self.fstatfs(int(a), b),
+            Sysno::statx => self.statx((int(a), b), int(c), e),
             Sysno::access => self.faccessat((AT_FDCWD, a), int(b), 0),
             Sysno::faccessat => self.faccessat((int(a), b), int(c), 0),
             Sysno::faccessat2 => self.faccessat((int(a), b), int(c), int(d)),
@@ -206,7 +207,7 @@ impl Tracer {
             Sysno::fallocate => self.fallocate(int(a), int(b), c as i64, d as i64),
             Sysno::fsync | Sysno::fdatasync => self.fsync(int(a)),
             Sysno::sync => self.sync(),
-            Sysno::syncfs => self.fd(int(a)).and_then(|_| self.sync()),
+            Sysno::syncfs => self.syncfs(int(a)),
             Sysno::flock => self.flock(int(a), int(b)),
             // Neither promises that anything is durable.
             Sysno::fadvise64 | Sysno::readahead | Sysno::sync_file_range => {

@@ -153,26 +153,6 @@ impl Tracer {
         }
     }
 
-    pub(super) fn fstatat(
-        &mut self,
-        place @ (number, path): Place,
-        result: u64,
-        flags: i32,
-    ) -> Result {
-        if flags & libc::AT_EMPTY_PATH != 0
-            && number != libc::AT_FDCWD
-            && self.tracee.array(path)? == [0]
-        {
-            return self.fstat(number, result);
-        }
-        let located = self.locate(place, flags)?;
-        let status = match located.existing()? {
-            Target::Lower(Lower::Descriptor(fd)) => self.status_of_fd(*fd)?,
-            _ => self.kernel.status_of(&located)?,
-        };
-        self.put_status(result, &status)
-    }
-
     pub(super) fn faccessat(&mut self, place: Place, wanted: i32, flags: i32) -> Result {
         let located = self.locate(place, flags)?;
         if self.kernel.status_of(&located)?.mode & 0o111 == 0 && wanted & libc::X_OK != 0 {
@@ -246,6 +226,7 @@ impl Tracer {
             if flags & libc::AT_SYMLINK_FOLLOW == 0 { libc::AT_SYMLINK_NOFOLLOW } else { 0 },
         )?;
         let to = self.vacant(to)?;
+        self.kernel.check_same_mount(&from.path, &to.path)?;
         self.kernel.copy_up(&from)?;
         Ok(self.kernel.link(from.at(), to.at())?)
     }

@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
-use orrery_kernel::earlier;
-use orrery_kernel::polling::Kind;
+use orrery_kernel::polling::{Kind, OnJump};
+use orrery_kernel::{WallJump, earlier};
 
 use super::Signal;
 use crate::tracer::Tracer;
 use crate::tracer::call::{Answer, Halt, OnSignal, Result, fail};
+use crate::tracer::clock::is_wall_clock;
 use crate::tracer::pacing::Work;
 use crate::tracer::process::Id;
 
@@ -34,6 +35,11 @@ pub(super) fn millis(timeout: i32) -> Option<Duration> {
     timeout.try_into().ok().map(Duration::from_millis)
 }
 
+/// Only a time of the wall clock follows its jumps. A duration does not (`clock_settime(2)`).
+const fn follows_jumps(clock: i32, flags: i32) -> bool {
+    is_wall_clock(clock) && flags & libc::TIMER_ABSTIME != 0
+}
+
 /// A timer that sends a signal.
 #[derive(Clone)]
 pub(crate) struct Timer {
@@ -42,11 +48,19 @@ pub(crate) struct Timer {
     thread: Option<Id>,
     due: Option<Duration>,
     interval: Duration,
+    is_on_wall_clock: bool,
 }
 
 impl Timer {
     const fn new(clock: i32, signal: Signal) -> Self {
-        Self { clock, signal, thread: None, due: None, interval: Duration::ZERO }
+        Self {
+            clock,
+            signal,
+            thread: None,
+            due: None,
+            interval: Duration::ZERO,
+            is_on_wall_clock: false,
+        }
     }
 }
 
@@ -112,6 +126,7 @@ impl Tracer {
         let mut time = self.duration(time, Unit::Nanos)?;
         if is_absolute {
             time = self.clock.until(clock, time)?;
+            self.call.is_on_wall_clock = is_wall_clock(clock);
         }
         if self.is_over(Some(time)) {
             self.call.work =
@@ -171,6 +186,13 @@ impl Tracer {
             due.map(|due| due.saturating_sub(self.kernel.now)),
             interval,
         )?;
+        self.kernel.pollables.get(fd)?.on_jump = if !follows_jumps(clock, flags) {
+            OnJump::Nothing
+        } else if flags & libc::TFD_TIMER_CANCEL_ON_SET == 0 {
+            OnJump::Moves
+        } else {
+            OnJump::Cancels
+        };
         self.put_schedule(old, Unit::Nanos, before)
     }
 
@@ -205,6 +227,7 @@ impl Tracer {
         let timer = self.timer(id)?;
         timer.due = due;
         timer.interval = interval;
+        timer.is_on_wall_clock = follows_jumps(clock, flags);
         Ok(())
     }
 
@@ -265,12 +288,31 @@ impl Tracer {
         Ok(())
     }
 
+    /// Lets all that waits for a time of the wall clock follow its jump.
+    pub(crate) fn move_deadlines(&mut self, jump: WallJump) {
+        for (id, thread) in &mut self.threads {
+            if let Some(call) = &mut thread.call
+                && call.is_on_wall_clock
+                && let Some(due) = &mut call.deadline
+            {
+                *due = jump.moved(*due);
+                self.scheduler.move_deadline(*id, *due);
+            }
+        }
+        for timer in self.processes.values_mut().flat_map(|process| process.timers.values_mut()) {
+            if timer.is_on_wall_clock {
+                timer.due = timer.due.map(|due| jump.moved(due));
+            }
+        }
+        self.kernel.move_timers(jump);
+    }
+
     pub(crate) fn next_timer(&self) -> Option<Duration> {
         self.processes
             .values()
             .flat_map(|process| process.timers.values())
             .map(|timer| timer.due)
-            .fold(None, earlier)
+            .fold(self.clock.end_of_boot(), earlier)
     }
 
     pub(crate) fn fire_timers(&mut self) -> Result {
