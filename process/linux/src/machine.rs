@@ -4,10 +4,10 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, LazyLock};
 use std::thread::{Builder, JoinHandle};
 
-use orrery_kernel::{Boot, Clocks, Input};
+use orrery_kernel::{Boot, Clocks, Input, Revision};
 
 use crate::tracer::Tracer;
-use crate::tracer::real::{self, Processor, Watchdog};
+use crate::tracer::real::{self, Layout, Processor, Watchdog};
 use crate::{Cause, End, Spec, Turn};
 
 /// Checks that programs can be traced here.
@@ -15,12 +15,24 @@ use crate::{Cause, End, Spec, Turn};
 /// # Errors
 /// A sentence that says why not.
 pub fn check_system() -> Result<(), String> {
-    static RESULT: LazyLock<Result<(), String>> = LazyLock::new(|| {
-        let _allowed = orrery_sandbox::allow_tracing();
-        let trial = spawn(real::try_tracing)?;
-        trial.join().unwrap_or_else(|_| Err(String::from("the tracer has panicked")))
-    });
-    RESULT.clone()
+    available_layout(Layout::Placed).map(drop)
+}
+
+/// The preferred layout, or the other one if only that works here.
+fn available_layout(preferred: Layout) -> Result<Layout, String> {
+    static PLACED: LazyLock<Result<Layout, String>> = LazyLock::new(|| try_layout(Layout::Placed));
+    static NATIVE: LazyLock<Result<Layout, String>> = LazyLock::new(|| try_layout(Layout::Native));
+    if (preferred == Layout::Native || PLACED.is_err()) && NATIVE.is_ok() {
+        return Ok(Layout::Native);
+    }
+    PLACED.clone()
+}
+
+fn try_layout(layout: Layout) -> Result<Layout, String> {
+    let _allowed = orrery_sandbox::allow_tracing();
+    let trial = spawn(move || real::try_tracing(layout))?;
+    trial.join().unwrap_or_else(|_| Err(String::from("the tracer has panicked")))?;
+    Ok(layout)
 }
 
 fn spawn<T: Send + 'static>(
@@ -51,7 +63,10 @@ impl Machine {
     /// # Errors
     /// If programs cannot be traced here.
     pub fn start(boot: Boot, spec: Spec) -> Result<Self, String> {
-        check_system()?;
+        // A failure that was saved with Linux's own addresses may depend on them.
+        let preferred =
+            if boot.revision >= Revision::SERVERS { Layout::Placed } else { Layout::Native };
+        let layout = available_layout(preferred)?;
         let (requests, inbox) = channel();
         let (outbox, turns) = channel();
         let watchdog = Arc::new(Watchdog::default());
@@ -59,7 +74,7 @@ impl Machine {
         let processor = Processor::choose();
         let thread = spawn(move || {
             processor.pin_this_thread();
-            let mut tracer = Tracer::new(boot, spec, watched);
+            let mut tracer = Tracer::new(boot, spec, layout, watched);
             for request in inbox {
                 match request {
                     Request::Turn(clocks, inputs) => drop(outbox.send(tracer.turn(clocks, inputs))),

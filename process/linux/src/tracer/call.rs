@@ -119,6 +119,9 @@ impl Call {
 impl Tracer {
     pub(super) fn attempt(&mut self, call: Call) -> Result {
         self.call = call;
+        if self.call.is_first_attempt() && self.children.is_trapped(self.tracee) {
+            self.restore_action_after_trap()?;
+        }
         let rare_changes = self.kernel.rarity.rare_changes;
         let effects = self.kernel.outbox.len();
         let mut answer = self.answer_after_sync();
@@ -202,6 +205,6 @@ impl Tracer {
 
     /// Lets the running thread make a real call.
     pub(super) fn real_call(&mut self, name: Sysno, arguments: &[u64]) -> Answer {
-        Ok(self.children.call(self.tracee, &self.call.at, name, arguments)?)
+        Ok(self.children.call_for_program(self.tracee, &self.call.at, name, arguments)?)
     }
 }

@@ -1,4 +1,4 @@
-//! Takes from a new program what would differ between runs: its random bytes, its clocks, and some instructions.
+//! Takes from a new program what would differ between runs: its addresses, its random bytes, its clocks, and some instructions.
 
 use std::fs::File;
 use std::time::Duration;
@@ -10,14 +10,14 @@ use super::Tracer;
 use super::call::Result;
 use super::pacing::Work;
 use super::process::USER;
-use super::real::{self, PAGE, SYSCALL, VDSO};
+use super::real::{self, PAGE, VDSO};
 
 /// The tracer's pages in each process. Linux puts nothing here, and sanitizers take it for the program's memory.
 const VDSO_PAGE: u64 = 0x7ef0_0000_0000;
 pub(super) const CLOCK_PAGE: u64 = VDSO_PAGE + PAGE;
 /// The path by which the program was started.
 const NAME_PAGE: u64 = CLOCK_PAGE + PAGE;
-/// The path of a real call.
+/// The path or other argument of a real call.
 const PATH_PAGE: u64 = NAME_PAGE + PAGE;
 /// The arguments for the interpreter of a script.
 pub(super) const ARGUMENT_PAGES: std::ops::Range<u64> = PATH_PAGE + PAGE..PATH_PAGE + 64 * PAGE;
@@ -28,26 +28,18 @@ impl Tracer {
     /// Prepares the running thread, which stands before the first instruction of the `program` that it was started as `path`.
     pub(super) fn prepare_image(&mut self, path: &str, program: String) -> Result {
         let tracee = self.tracee;
-        let start = tracee.registers()?;
-        let code = tracee.word(start.rip)?;
-        tracee.patch(start.rip, u16::from_ne_bytes(SYSCALL).into())?;
-        let mut at = start;
-        at.rip += SYSCALL.len() as u64;
-        let access = libc::PROT_READ | libc::PROT_WRITE | libc::PROT_EXEC;
-        let flags = libc::MAP_PRIVATE | libc::MAP_ANONYMOUS | libc::MAP_FIXED;
-        self.children.call(
-            tracee,
-            &at,
-            Sysno::mmap,
-            &[VDSO_PAGE, ARGUMENT_PAGES.end - VDSO_PAGE, access as u64, flags as u64],
-        )?;
-        // Not every processor can trap `cpuid`. A program that then uses `rdrand` fails the repetition of its run.
-        let _ = self.children.call(tracee, &at, Sysno::arch_prctl, &[ARCH_SET_CPUID, 0]);
-        tracee.patch(start.rip, code)?;
-        tracee.set_registers(&start.returning(0))?;
+        let stack = self.children.place_image(tracee, |caller| {
+            let access = libc::PROT_READ | libc::PROT_WRITE | libc::PROT_EXEC;
+            let flags = libc::MAP_PRIVATE | libc::MAP_ANONYMOUS | libc::MAP_FIXED;
+            let length = ARGUMENT_PAGES.end - VDSO_PAGE;
+            caller.call(Sysno::mmap, &[VDSO_PAGE, length, access as u64, flags as u64])?;
+            // Not every processor can trap `cpuid`. A program that then uses `rdrand` fails the repetition of its run.
+            let _ = caller.call(Sysno::arch_prctl, &[ARCH_SET_CPUID, 0]);
+            Ok(caller.at.rsp)
+        })?;
         tracee.write(VDSO_PAGE, &VDSO)?;
         tracee.write(NAME_PAGE, path.as_bytes())?;
-        self.rewrite_auxiliary_vector(start.rsp)?;
+        self.rewrite_auxiliary_vector(stack)?;
 
         let name = path.rsplit('/').next().unwrap_or(path);
         self.thread().name = name.into();
@@ -88,6 +80,16 @@ impl Tracer {
         let opened = self.real_call(Sysno::open, &[PATH_PAGE, (access | libc::O_CLOEXEC) as u64]);
         self.tracee.write(PATH_PAGE, &vec![0; path.len()])?;
         Ok((opened?, PATH_PAGE))
+    }
+
+    /// To raise `SIGSYS` for a trapped call, Linux resets its action if the program blocks or ignores it.
+    pub(super) fn restore_action_after_trap(&mut self) -> Result {
+        if let Some(action) = self.process().actions.get(&libc::SIGSYS).copied() {
+            self.tracee.put(PATH_PAGE, &action.words)?;
+            let arguments = [libc::SIGSYS as u64, PATH_PAGE, 0, size_of::<u64>() as u64];
+            self.real_call(Sysno::rt_sigaction, &arguments)?;
+        }
+        Ok(())
     }
 
     /// Executes the instruction at which the thread has faulted, if it is `rdtsc`, `rdtscp` or `cpuid`.

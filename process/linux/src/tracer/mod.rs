@@ -81,7 +81,12 @@ pub(crate) struct Tracer {
 
 impl Tracer {
     /// The calling thread belongs to this machine from now on.
-    pub(crate) fn new(mut boot: Boot, spec: Spec, watchdog: Arc<Watchdog>) -> Self {
+    pub(crate) fn new(
+        mut boot: Boot,
+        spec: Spec,
+        layout: real::Layout,
+        watchdog: Arc<Watchdog>,
+    ) -> Self {
         orrery_kernel::claim_thread(boot.seed);
         let clock = clock::Clock::new(boot.clocks, boot.revision);
         let folder_seed = boot.seed;
@@ -98,7 +103,7 @@ impl Tracer {
             kernel,
             scheduler: Scheduler::new(),
             preemption,
-            children: Children::new(watchdog),
+            children: Children::new(layout, watchdog),
             clock,
             usage: limits::Usage::new(),
             processes: BTreeMap::new(),

@@ -3,6 +3,7 @@
 
 mod calls;
 mod clients;
+mod container;
 mod engine;
 mod folder;
 mod isolation;

@@ -161,7 +161,7 @@ impl Tracer {
         mapped
     }
 
-    /// The filter stops only the calls that allow writing.
+    /// The filter stops all calls that allow writing.
     pub(super) fn mprotect(&mut self, address: u64, length: u64, access: u64) -> Result {
         self.real_call(Sysno::mprotect, &[address, length, access])?;
         if self.mappings.copies.values().all(|copy| copy.may_differ || copy.writer.is_none()) {
@@ -250,7 +250,8 @@ impl Tracer {
 
     pub(super) fn madvise(&mut self, address: u64, length: u64, advice: i32) -> Result {
         match advice {
-            libc::MADV_DONTFORK
+            libc::MADV_NORMAL..=libc::MADV_DONTNEED
+            | libc::MADV_DONTFORK
             | libc::MADV_DOFORK
             | libc::MADV_WIPEONFORK
             | libc::MADV_KEEPONFORK => {

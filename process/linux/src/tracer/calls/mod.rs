@@ -103,6 +103,7 @@ impl Tracer {
                 Ok(std::mem::replace(&mut self.process().umask, a as u32 & 0o777).into())
             }
             Sysno::mmap => self.mmap(arguments),
+            Sysno::mremap | Sysno::munmap => self.real_call(name, &arguments),
 
             Sysno::socket => self.socket(int(a), int(b), int(c)),
             Sysno::accept => self.accept(int(a), (b, c), 0),

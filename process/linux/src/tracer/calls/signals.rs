@@ -19,6 +19,8 @@ const LONGEST_QUEUE: usize = 1024;
 pub(crate) struct Action {
     handler: u64,
     flags: i32,
+    /// The whole `sigaction`.
+    pub words: [u64; 4],
 }
 
 impl Action {
@@ -274,10 +276,10 @@ impl Tracer {
 
     pub(super) fn sigaction(&mut self, number: i32, new: u64, old: u64) -> Result {
         // The old action may overwrite the new one.
-        let given = self.tracee.words(new);
+        let given = self.tracee.words::<4>(new);
         self.real_call(Sysno::rt_sigaction, &[number as u64, new, old, size_of::<u64>() as u64])?;
-        if let Ok([handler, flags]) = given {
-            let action = Action { handler, flags: flags as i32 };
+        if let Ok(words @ [handler, flags, ..]) = given {
+            let action = Action { handler, flags: flags as i32, words };
             self.process().actions.insert(number, action);
             while action.ignores(number)
                 && let Some(signal) = self.first_pending(bit(number))

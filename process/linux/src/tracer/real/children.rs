@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use syscalls::Sysno;
 
-use super::confine::{FILTER, forbidden};
-use super::{Registers, Resume, Tracee, Watchdog, sys};
+use super::confine::forbidden;
+use super::{Layout, Registers, Resume, Tracee, Watchdog, sys};
 
 const OPTIONS: i32 = libc::PTRACE_O_EXITKILL
     | libc::PTRACE_O_TRACESECCOMP
@@ -20,6 +20,8 @@ const OPTIONS: i32 = libc::PTRACE_O_EXITKILL
 
 /// The error of a `clone` that a signal of the watchdog has met.
 const ERESTARTNOINTR: i32 = 513;
+/// The `si_code` of a `SIGSYS` that a filter has raised.
+const SYS_SECCOMP: i32 = 1;
 
 /// Why a thread has stopped.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -33,7 +35,22 @@ pub(crate) enum Stop {
     Ended(i32),
 }
 
+/// A thread that makes several real calls.
+pub(crate) struct Caller<'a> {
+    pub children: &'a mut Children,
+    pub tracee: Tracee,
+    /// The registers after any `syscall` instruction of the thread.
+    pub at: Registers,
+}
+
+impl Caller<'_> {
+    pub(crate) fn call(&mut self, call: Sysno, arguments: &[u64]) -> Result<u64> {
+        self.children.call(self.tracee, &self.at, call, arguments)
+    }
+}
+
 pub(crate) struct Children {
+    pub(super) layout: Layout,
     watchdog: Arc<Watchdog>,
     /// The process of each thread that was not reaped. Linux cannot give these ids to others.
     threads: BTreeMap<i32, i32>,
@@ -46,8 +63,9 @@ pub(crate) struct Children {
 }
 
 impl Children {
-    pub(crate) const fn new(watchdog: Arc<Watchdog>) -> Self {
+    pub(crate) const fn new(layout: Layout, watchdog: Arc<Watchdog>) -> Self {
         Self {
+            layout,
             watchdog,
             threads: BTreeMap::new(),
             early: BTreeSet::new(),
@@ -71,7 +89,7 @@ impl Children {
         for (name, value) in environment {
             variables.push(CString::new(format!("{name}={value}"))?);
         }
-        let tracee = sys::start(&words, &variables, &FILTER)?;
+        let tracee = sys::start(&words, &variables, self.layout)?;
         self.threads.insert(tracee.thread, tracee.process);
         let mut stop = self.wait_for(tracee)?;
         while stop != Stop::Call {
@@ -117,6 +135,7 @@ impl Children {
                     Stop::Call
                 }
                 (0, signal) if signal == libc::SIGTRAP | 0x80 => Stop::EndOfCall,
+                (0, libc::SIGSYS) if tracee.signal_info()?[2] == SYS_SECCOMP => Stop::Call,
                 (0, signal) => Stop::Signal(signal),
                 _ => Stop::Event,
             });
@@ -128,12 +147,28 @@ impl Children {
     /// A thread that is stopped before a call makes the one in its registers.
     pub(crate) fn run(&mut self, tracee: Tracee, how: Resume, signal: i32) -> Result<Stop> {
         self.calling.remove(&tracee.thread);
+        let blocked = if how == Resume::ToEndOfCall { 0 } else { tracee.blocked_signals()? };
         if how == Resume::ToNextCall {
             self.watchdog.watch(Some(tracee));
         }
         let stop = tracee.resume(how, signal).and_then(|()| self.wait_for(tracee));
         self.watchdog.watch(None);
-        stop
+        let stop = stop?;
+        if stop == Stop::Call && self.is_trapped(tracee) {
+            // Linux has unblocked the signal to raise it.
+            let unblocked = blocked & (1 << (libc::SIGSYS - 1));
+            tracee.set_blocked_signals(tracee.blocked_signals()? | unblocked)?;
+            // For Linux the call is over, so the signal of a single step is pending. The program must not get it.
+            if how == Resume::OneInstruction {
+                self.run_to(tracee, Stop::Signal(libc::SIGTRAP))?;
+            }
+        }
+        Ok(stop)
+    }
+
+    /// Whether the call at which a thread has just stopped has raised `SIGSYS`.
+    pub(crate) fn is_trapped(&self, tracee: Tracee) -> bool {
+        !self.calling.contains(&tracee.thread)
     }
 
     /// Runs a thread to a stop that is a few instructions away.

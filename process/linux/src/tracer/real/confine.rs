@@ -4,48 +4,14 @@
 //! would still lack descriptors and privileges, and Landlock would deny writes and TCP.
 
 use std::error::Error;
-use std::sync::{Arc, LazyLock};
+use std::io;
+use std::sync::Arc;
 
 use landlock::{ABI, Access, AccessFs, AccessNet, Ruleset, RulesetAttr, Scope};
 use rustix::thread::{self, CapabilitySet, CapabilitySets};
-use seccompiler::{
-    BackendError, BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCmpOp, SeccompCondition,
-    SeccompFilter, SeccompRule, TargetArch,
-};
+use syscalls::Sysno;
 
-use super::Children;
-
-pub(super) static FILTER: LazyLock<BpfProgram> =
-    LazyLock::new(|| filter().expect("the rules are constant and valid"));
-
-fn filter() -> Result<BpfProgram, BackendError> {
-    let rule = |argument, comparison, value: i32| {
-        SeccompRule::new(vec![SeccompCondition::new(
-            argument,
-            SeccompCmpArgLen::Dword,
-            comparison,
-            value as u64,
-        )?])
-    };
-    let kind =
-        SeccompCmpOp::MaskedEq((libc::MAP_ANONYMOUS | libc::MAP_TYPE | libc::MAP_HUGETLB) as u64);
-    let untraced = [
-        (libc::SYS_brk, vec![]),
-        (libc::SYS_madvise, vec![rule(2, SeccompCmpOp::Le, libc::MADV_DONTNEED)?]),
-        (libc::SYS_mmap, vec![rule(3, kind, libc::MAP_ANONYMOUS | libc::MAP_PRIVATE)?]),
-        (libc::SYS_mprotect, vec![rule(2, SeccompCmpOp::MaskedEq(libc::PROT_WRITE as u64), 0)?]),
-        (libc::SYS_mremap, vec![]),
-        (libc::SYS_munmap, vec![]),
-        (libc::SYS_sigaltstack, vec![]),
-    ];
-    SeccompFilter::new(
-        untraced.into(),
-        SeccompAction::Trace(0),
-        SeccompAction::Allow,
-        TargetArch::x86_64,
-    )?
-    .try_into()
-}
+use super::{Children, Layout, PAGE, Tracee};
 
 /// Restricts this thread for good, and the processes that it starts.
 pub(crate) fn confine_this_thread() -> Result<(), Box<dyn Error + Send + Sync>> {
@@ -59,7 +25,7 @@ pub(crate) fn confine_this_thread() -> Result<(), Box<dyn Error + Send + Sync>> 
     let held = thread::capabilities(None)?.effective;
     // Root may test the files of another user.
     let kept = held & (CapabilitySet::DAC_READ_SEARCH | CapabilitySet::DAC_OVERRIDE);
-    // Linux randomises the addresses of a program that could gain a capability, as those of root could within the bounding set.
+    // Even in the native layout, Linux randomises the addresses of a program that could gain a capability, as those of root could within the bounding set.
     if held.contains(CapabilitySet::SETPCAP) {
         for capability in (0..u64::BITS).map(|bit| CapabilitySet::from_bits_retain(1 << bit)) {
             if !kept.contains(capability) {
@@ -78,26 +44,45 @@ pub(crate) fn confine_this_thread() -> Result<(), Box<dyn Error + Send + Sync>> 
 pub(super) fn forbidden(need: &str) -> String {
     format!(
         "the protocol `linux` needs {need}, which this system forbids: run Orrery outside of debuggers, \
-         and start a container with `--security-opt seccomp=unconfined`"
+         and give a container the default seccomp profile of a current Docker"
     )
 }
 
-/// Starts a process on this thread, which is of no other use afterwards.
-pub(crate) fn try_tracing() -> Result<(), String> {
+/// Starts two processes on this thread, which is of no other use afterwards.
+pub(crate) fn try_tracing(layout: Layout) -> Result<(), String> {
     confine_this_thread().map_err(|error| forbidden(&format!("dropping privileges ({error})")))?;
-    let mut children = Children::new(Arc::default());
-    let mut start = || {
-        let tracee = children.start("", &[])?;
-        Ok((tracee, tracee.registers()?.rsp))
-    };
-    let explained = |error: std::io::Error| match error.raw_os_error() {
+    let mut children = Children::new(layout, Arc::default());
+    if try_process(&mut children)? != try_process(&mut children)? {
+        return Err(unplaced("its addresses stay random"));
+    }
+    Ok(())
+}
+
+fn unplaced(reason: &str) -> String {
+    format!(
+        "the protocol `linux` cannot place a program's memory here: {reason}. It needs `ulimit -v unlimited`, \
+         `vm.legacy_va_layout = 0`, and a kernel with `CONFIG_CHECKPOINT_RESTORE`"
+    )
+}
+
+fn try_process(children: &mut Children) -> Result<[u64; 4], String> {
+    let explained = |error: io::Error| match error.raw_os_error() {
         Some(_) => forbidden(&format!("a traced shell ({error})")),
         None => error.to_string(),
     };
-    let (tracee, stack) = start().map_err(explained)?;
-    if start().map_err(explained)?.1 != stack {
-        return Err(forbidden("fixed addresses"));
-    }
+    let tracee = children.start("", &[]).map_err(explained)?;
+    let stack = tracee.registers().map_err(explained)?.rsp;
     tracee.word(stack).map_err(|_| forbidden("reading a child's memory (`process_vm_readv`)"))?;
-    tracee.regions().map(drop).map_err(|_| forbidden("reading /proc"))
+    tracee.regions().map_err(|_| forbidden("reading /proc"))?;
+    sample_addresses(children, tracee).map_err(|error| unplaced(&error.to_string()))
+}
+
+/// The addresses of the code, the stack, the heap and a new mapping.
+fn sample_addresses(children: &mut Children, tracee: Tracee) -> io::Result<[u64; 4]> {
+    children.place_image(tracee, |caller| {
+        let flags = (libc::MAP_PRIVATE | libc::MAP_ANONYMOUS) as u64;
+        let heap = caller.call(Sysno::brk, &[])?;
+        let mapping = caller.call(Sysno::mmap, &[0, PAGE, 0, flags])?;
+        Ok([caller.at.rip, caller.at.rsp, heap, mapping])
+    })
 }

@@ -1,14 +1,27 @@
 //! Reads and writes the memory of a stopped thread. A bad address gives `EFAULT`.
 
+use std::fs::File;
 use std::io::{Error, Result};
+use std::os::unix::fs::FileExt;
 
 use super::Tracee;
 
 /// Texts are read in parts that never cross the end of a page.
 const PART: u64 = 256;
 
-fn whole(count: isize, wanted: usize) -> Result<()> {
-    if count == wanted as isize { Ok(()) } else { Err(Error::from_raw_os_error(libc::EFAULT)) }
+fn whole(count: &Result<usize>, wanted: usize) -> Result<()> {
+    if count.as_ref().is_ok_and(|count| *count == wanted) {
+        Ok(())
+    } else {
+        Err(Error::from_raw_os_error(libc::EFAULT))
+    }
+}
+
+/// The profile of Docker 20.10 allows `ptrace`, but not `process_vm_readv` and `process_vm_writev`.
+fn is_denied(count: &Result<usize>) -> bool {
+    count
+        .as_ref()
+        .is_err_and(|error| matches!(error.raw_os_error(), Some(libc::EPERM | libc::ENOSYS)))
 }
 
 pub(crate) fn bytes_of(words: &[u64]) -> Vec<u8> {
@@ -25,16 +38,62 @@ pub(crate) const fn pair(first: u32, second: u32) -> u64 {
 }
 
 impl Tracee {
+    fn fill(self, address: u64, bytes: &mut [u8]) -> Result<()> {
+        let mut count = self.read_into(address, bytes);
+        if is_denied(&count) {
+            count = self.read_slowly(address, bytes);
+        }
+        whole(&count, bytes.len())
+    }
+
+    /// How many of these bytes have the permission. The slow ways would ignore it.
+    fn permitted(self, address: u64, count: usize, permission: char) -> Result<usize> {
+        let mut end = address;
+        for region in self.regions()? {
+            if region.addresses.contains(&end) && region.permissions.contains(permission) {
+                end = region.addresses.end;
+            }
+        }
+        Ok(count.min((end - address) as usize))
+    }
+
+    fn memory_file(self) -> Result<File> {
+        File::open(format!("/proc/{}/mem", self.thread))
+    }
+
+    fn read_slowly(self, address: u64, bytes: &mut [u8]) -> Result<usize> {
+        let count = self.permitted(address, bytes.len(), 'r')?;
+        self.memory_file()?.read_exact_at(&mut bytes[..count], address)?;
+        Ok(count)
+    }
+
+    /// Writes word by word, because the tracer may open no file for writing.
+    fn write_slowly(self, address: u64, bytes: &[u8]) -> Result<usize> {
+        let count = self.permitted(address, bytes.len(), 'w')?;
+        if count == 0 {
+            return Ok(0);
+        }
+        let start = address / 8 * 8;
+        let offset = (address - start) as usize;
+        let mut words = vec![[0; 8]; (offset + count).div_ceil(8)];
+        self.memory_file()?.read_exact_at(words.as_flattened_mut(), start)?;
+        words.as_flattened_mut()[offset..offset + count].copy_from_slice(&bytes[..count]);
+        for (place, word) in (start..).step_by(8).zip(words) {
+            self.patch(place, u64::from_ne_bytes(word))?;
+        }
+        Ok(count)
+    }
+
     /// The caller bounds `count`.
     pub(crate) fn read(self, address: u64, count: usize) -> Result<Vec<u8>> {
         let mut bytes = vec![0; count];
-        whole(self.read_into(address, &mut bytes), count)?;
+        self.fill(address, &mut bytes)?;
         Ok(bytes)
     }
 
     pub(crate) fn array<const N: usize>(self, address: u64) -> Result<[u8; N]> {
         let mut bytes = [0; N];
-        whole(self.read_into(address, &mut bytes), N)?;
+        self.fill(address, &mut bytes)?;
         Ok(bytes)
     }
 
@@ -48,7 +107,7 @@ impl Tracee {
 
     pub(crate) fn words<const N: usize>(self, address: u64) -> Result<[u64; N]> {
         let mut words = [[0; 8]; N];
-        whole(self.read_into(address, words.as_flattened_mut()), 8 * N)?;
+        self.fill(address, words.as_flattened_mut())?;
         Ok(words.map(u64::from_ne_bytes))
     }
 
@@ -71,7 +130,11 @@ impl Tracee {
         if bytes.is_empty() {
             return Ok(());
         }
-        whole(self.write_from(address, bytes), bytes.len())
+        let mut count = self.write_from(address, bytes);
+        if is_denied(&count) {
+            count = self.write_slowly(address, bytes);
+        }
+        whole(&count, bytes.len())
     }
 
     /// Writes a result, unless the program has passed a null pointer for it.

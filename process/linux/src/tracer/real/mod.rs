@@ -2,15 +2,20 @@
 
 mod children;
 mod confine;
+mod filter;
+mod layout;
 mod memory;
 mod processor;
 mod procfs;
+mod reserve;
+mod stack;
 mod sys;
 mod watchdog;
 
 pub(super) use children::{Children, Stop};
 pub(super) use confine::confine_this_thread;
 pub(crate) use confine::try_tracing;
+pub(crate) use layout::Layout;
 pub(super) use memory::{bytes_of, pair};
 pub(crate) use processor::Processor;
 pub(super) use processor::cpuid;

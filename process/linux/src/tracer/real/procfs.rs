@@ -47,9 +47,11 @@ pub(crate) fn path_of_descriptor(file: &File) -> String {
 }
 
 impl Tracee {
+    /// The mappings that the program knows.
     pub(crate) fn regions(self) -> Result<Vec<Region>> {
         let maps = fs::read(format!("/proc/{}/maps", self.thread))?;
-        Ok(String::from_utf8_lossy(&maps).lines().filter_map(Region::parse).collect())
+        let maps = String::from_utf8_lossy(&maps);
+        Ok(maps.lines().filter_map(Region::parse).filter(|region| !region.is_reserve()).collect())
     }
 
     /// Its arguments, each with a zero after it.

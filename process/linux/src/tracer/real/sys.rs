@@ -6,7 +6,8 @@ use std::ffi::{CString, c_char, c_long};
 use std::io::{Error, ErrorKind, Result};
 use std::time::Duration;
 
-use seccompiler::BpfProgram;
+use super::Layout;
+use super::filter::filters;
 
 // SAFETY: The file defines only read-only data, in a section of its own. This process never executes it.
 std::arch::global_asm!(include_str!("vdso.s"), options(raw));
@@ -185,19 +186,25 @@ impl Tracee {
     }
 
     /// Returns how many bytes were read.
-    pub(super) fn read_into(self, address: u64, bytes: &mut [u8]) -> isize {
+    pub(super) fn read_into(self, address: u64, bytes: &mut [u8]) -> Result<usize> {
         let here = libc::iovec { iov_base: bytes.as_mut_ptr().cast(), iov_len: bytes.len() };
         let there = libc::iovec { iov_base: address as _, iov_len: bytes.len() };
         // SAFETY: It writes only to `bytes`.
-        unsafe { libc::process_vm_readv(self.thread, &raw const here, 1, &raw const there, 1, 0) }
+        let count = unsafe {
+            libc::process_vm_readv(self.thread, &raw const here, 1, &raw const there, 1, 0)
+        };
+        checked(count as c_long).map(|count| count as usize)
     }
 
     /// Returns how many bytes were written.
-    pub(super) fn write_from(self, address: u64, bytes: &[u8]) -> isize {
+    pub(super) fn write_from(self, address: u64, bytes: &[u8]) -> Result<usize> {
         let here = libc::iovec { iov_base: bytes.as_ptr().cast_mut().cast(), iov_len: bytes.len() };
         let there = libc::iovec { iov_base: address as _, iov_len: bytes.len() };
         // SAFETY: It reads `bytes`, and writes to a tracee, which shares no memory with this process.
-        unsafe { libc::process_vm_writev(self.thread, &raw const here, 1, &raw const there, 1, 0) }
+        let count = unsafe {
+            libc::process_vm_writev(self.thread, &raw const here, 1, &raw const there, 1, 0)
+        };
+        checked(count as c_long).map(|count| count as usize)
     }
 
     /// The processor time of its whole process.
@@ -238,17 +245,14 @@ pub(super) const NEEDS: [&str; 7] = [
     "running /bin/sh",
 ];
 
-/// Starts a traced process without descriptors. It stops itself, installs the filter, and executes the `words`.
-pub(super) fn start(
-    words: &[CString],
-    variables: &[CString],
-    filter: &BpfProgram,
-) -> Result<Tracee> {
+/// Starts a traced process without descriptors. It stops itself, installs the filters, and executes the `words`.
+pub(super) fn start(words: &[CString], variables: &[CString], layout: Layout) -> Result<Tracee> {
     let pointers = |texts: &[CString]| -> Vec<*const c_char> {
         texts.iter().map(|text| text.as_ptr()).chain([std::ptr::null()]).collect()
     };
     let words = pointers(words);
     let variables = pointers(variables);
+    let filters = filters(layout);
     let parent = std::process::id() as i32;
     // SAFETY: The child makes only system calls until it ends or executes. So it needs no lock that another thread holds.
     let child = checked(unsafe { libc::syscall(libc::SYS_fork) })? as i32;
@@ -286,11 +290,11 @@ pub(super) fn start(
         libc::setrlimit(libc::RLIMIT_CORE, &limit(0));
         need(libc::syscall(libc::SYS_close_range, 0, u32::MAX, 0) == 0);
         need(libc::setrlimit(libc::RLIMIT_STACK, &limit(super::STACK_LIMIT)) == 0);
-        need(libc::personality(libc::ADDR_NO_RANDOMIZE as _) >= 0);
+        need(layout == Layout::Placed || libc::personality(libc::ADDR_NO_RANDOMIZE as _) >= 0);
         need(Tracee::default().request(libc::PTRACE_TRACEME, 0, 0).is_ok());
         libc::kill(libc::syscall(libc::SYS_getpid) as i32, libc::SIGSTOP);
         need(libc::prctl(libc::PR_SET_TSC, c_long::from(libc::PR_TSC_SIGSEGV)) == 0);
-        need(seccompiler::apply_filter(filter).is_ok());
+        need(filters.iter().all(|filter| seccompiler::apply_filter(filter).is_ok()));
         libc::execve(words[0], words.as_ptr(), variables.as_ptr());
         libc::_exit(index)
     }
