@@ -54,6 +54,7 @@ errors! {
     SocketType ESOCKTNOSUPPORT Unsupported,
     TimedOut ETIMEDOUT TimedOut,
     WouldBlock EAGAIN WouldBlock,
+    WrongType EPROTOTYPE InvalidInput,
 }
 
 impl Errno {

@@ -168,7 +168,12 @@ impl Kernel {
     }
 
     pub fn set_mode(&mut self, found: Found, mode: u32) -> io::Result<()> {
-        let (entry, mode) = (found.existing()?, mode & 0o7777);
+        let entry = found.existing()?;
+        let mut mode = mode & 0o7777;
+        if self.revision >= Revision::SERVERS {
+            // A socket or a named pipe keeps its type.
+            mode |= self.tree.mode(entry) & !0o7777;
+        }
         if mode != self.tree.mode(entry) {
             let file = self.inode(entry, found.path)?;
             self.change(Record::Create { file: Item::Mode { file, mode } });

@@ -199,6 +199,8 @@ impl Tree {
             Status::default(),
             match entry {
                 Entry::Folder(_) => 0o04,
+                // The mode of a socket or a named pipe has its type.
+                Entry::File(_) if self.mode(entry) > 0o7777 => 0,
                 Entry::File(_) => 0o10,
                 Entry::Link(_) => 0o12,
             },

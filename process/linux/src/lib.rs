@@ -62,10 +62,44 @@ pub struct Turn {
     pub lines: Vec<Line>,
     /// What was denied with an error that a program may hide, for the first time since the start. Also the processes that have crashed.
     pub denied: Vec<String>,
+    /// The requests that were declined for the first time since the start.
+    pub declined: Vec<Declined>,
+    /// A sentence for each process that has died of a fault signal, unless it is the command's own.
+    pub crashes: Vec<String>,
+    /// The [handovers](End::handover) with which it was taken.
+    pub handovers: Vec<u64>,
     /// Whether the last process of the command has just ended. The machine goes on.
     pub has_finished: bool,
     /// After this, all turns are empty.
     pub end: Option<End>,
+}
+
+/// A request that is not simulated, and has got the error of a Linux that lacks the facility.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Declined {
+    /// The name of the program that has asked first.
+    pub program: String,
+    /// Its name, for a sentence.
+    pub request: String,
+    /// The name of the error.
+    pub error: &'static str,
+    /// How programs print that error.
+    pub message: &'static str,
+    /// What may follow from it.
+    pub risk: Risk,
+}
+
+/// What may follow from a declined request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Risk {
+    /// Any failure.
+    Unknown,
+    /// A program may refuse to work, but gives no wrong result.
+    Harmless,
+    /// The same, and common libraries ask for it in every program.
+    Routine,
 }
 
 /// A line of output.
@@ -100,6 +134,8 @@ pub struct End {
     pub reason: String,
     /// A place, or a remedy.
     pub facts: Vec<String>,
+    /// The step in which a thread may have begun a busy wait. A second machine can [let others run there](Machine::turn_with).
+    pub handover: Option<u64>,
 }
 
 /// The kinds of [`End`].

@@ -43,7 +43,7 @@ fn spawn<T: Send + 'static>(
 }
 
 enum Request {
-    Turn(Clocks, Vec<Input>),
+    Turn(Clocks, Vec<Input>, Vec<u64>),
     Threads(Sender<Vec<String>>),
     End,
 }
@@ -77,7 +77,9 @@ impl Machine {
             let mut tracer = Tracer::new(boot, spec, layout, watched);
             for request in inbox {
                 match request {
-                    Request::Turn(clocks, inputs) => drop(outbox.send(tracer.turn(clocks, inputs))),
+                    Request::Turn(clocks, inputs, handovers) => {
+                        drop(outbox.send(tracer.turn(clocks, inputs, handovers)));
+                    }
                     Request::Threads(reply) => drop(reply.send(tracer.describe_threads())),
                     Request::End => break,
                 }
@@ -90,12 +92,17 @@ impl Machine {
     ///
     /// An operation is a `String` with the line for the client, and its answer is one with the client's next line.
     pub fn turn(&mut self, clocks: Clocks, inputs: Vec<Input>) -> Turn {
+        self.turn_with(clocks, inputs, vec![])
+    }
+
+    /// The same, with the [handovers](End::handover) that earlier attempts at this turn have asked for.
+    pub fn turn_with(&mut self, clocks: Clocks, inputs: Vec<Input>, handovers: Vec<u64>) -> Turn {
         if self.has_ended {
             return Turn::default();
         }
         let _allowed = orrery_sandbox::allow_tracing();
         // If the tracer has panicked, the other channel is closed too.
-        let _ = self.requests.send(Request::Turn(clocks, inputs));
+        let _ = self.requests.send(Request::Turn(clocks, inputs, handovers));
         let turn = loop {
             match self.turns.recv_timeout(self.watchdog.interval()) {
                 Ok(turn) => break turn,

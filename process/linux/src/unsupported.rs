@@ -31,6 +31,11 @@ impl Machine {
         match self.0 {}
     }
 
+    /// The same, with handovers.
+    pub fn turn_with(&mut self, _: Clocks, _: Vec<Input>, _: Vec<u64>) -> Turn {
+        match self.0 {}
+    }
+
     /// Describes the threads.
     pub fn thread_waits(&mut self) -> Vec<String> {
         match self.0 {}

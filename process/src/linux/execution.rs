@@ -2,6 +2,7 @@
 #![expect(clippy::disallowed_types, reason = "a submission has a limit of real time")]
 
 use std::collections::BTreeMap;
+use std::iter::repeat;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
@@ -48,7 +49,12 @@ impl Execution {
             known
         } else {
             let mut machine = self.take_machine(before)?;
-            let turn = self.execute(&mut machine, clocks, &inputs)?;
+            let mut turn = self.execute(&mut machine, clocks, &inputs, &[])?;
+            while let Some(step) = turn.end.as_ref().and_then(|end| end.handover) {
+                turn.handovers.push(step);
+                machine = self.take_machine(before)?;
+                turn = self.execute(&mut machine, clocks, &inputs, &turn.handovers)?;
+            }
             let after = before.add(clocks, inputs, turn);
             self.machines.insert(boot.id, (after.clone(), machine));
             if !std::mem::replace(&mut self.has_added_turns, true) {
@@ -75,8 +81,13 @@ impl Execution {
 
     /// Whether the command of any node has printed a line.
     pub(super) fn has_printed(&self) -> bool {
-        let mut turns = self.latest.values().flat_map(Place::turns);
-        turns.any(|taken| taken.turn.lines.iter().any(|line| line.source == Source::Command))
+        let mut turns = self.all_turns();
+        turns.any(|(_, taken)| taken.turn.lines.iter().any(|line| line.source == Source::Command))
+    }
+
+    /// The turns of all starts, by node.
+    pub(super) fn all_turns(&self) -> impl Iterator<Item = (NodeId, Arc<Taken>)> {
+        self.latest.iter().flat_map(|((node, _), place)| repeat(*node).zip(place.turns()))
     }
 
     /// Takes all turns again on new machines. Returns the first node for which that fails.
@@ -109,7 +120,8 @@ impl Execution {
 
     fn replay(&self, machine: &mut Machine, turns: &[Arc<Taken>]) -> Result<(), Halt> {
         for taken in turns {
-            let mut again = self.execute(machine, taken.clocks, &taken.inputs)?;
+            let mut again =
+                self.execute(machine, taken.clocks, &taken.inputs, &taken.turn.handovers)?;
             // These hints depend on real files that no program sees.
             again.denied.clone_from(&taken.turn.denied);
             if again != taken.turn {
@@ -125,11 +137,12 @@ impl Execution {
         machine: &mut Machine,
         clocks: Clocks,
         inputs: &[Input],
+        handovers: &[u64],
     ) -> Result<Turn, Halt> {
         if self.end.is_some_and(|end| Instant::now() > end) {
             return Err(Halt::new(HaltKind::Limit, "the runs have used up their real time"));
         }
-        Ok(machine.turn(clocks, inputs.to_vec()))
+        Ok(machine.turn_with(clocks, inputs.to_vec(), handovers.to_vec()))
     }
 }
 

@@ -203,6 +203,23 @@ impl Host for Machines {
         }
     }
 
+    fn doubt(&self, world: &World<AnyNode>, failure: &Failure) -> Option<String> {
+        self.run.as_ref()?.suspect(world, failure)
+    }
+
+    fn note_on(&self, invariant: &str) -> Option<String> {
+        if invariant != PROGRAMS_DO_NOT_FAIL {
+            return None;
+        }
+        let groups = self.parameters.common.node_groups();
+        let mut notes = vec![];
+        for (text, nodes) in self.run.as_ref()?.incidents() {
+            let nodes: Vec<_> = nodes.iter().map(NodeId::to_string).collect();
+            notes.push(format!("on {}, {text}", groups.with_names(&nodes.join(" "))));
+        }
+        if notes.is_empty() { None } else { Some(notes.join("; ")) }
+    }
+
     fn workload(&self) -> Option<&'static str> {
         self.test().map(|test| test.workload.name())
     }
@@ -249,6 +266,10 @@ impl Host for Machines {
         if !observed.had_leader && !self.run.iter().flat_map(|run| &run.roles).any(counts_epochs) {
             report.invariants.remove(ELECTION_SAFETY);
         }
+        // A sweep lists its probes.
+        for (text, nodes) in self.run.iter().flat_map(|run| run.incidents()) {
+            report.probes.insert(text, nodes.len() as u64);
+        }
         let halted = halted(world);
         if halted.is_some_and(|(_, halt)| halt.kind == HaltKind::Limit)
             || self.judges().and_then(|it| it.checker.as_ref()).is_some_and(Checker::is_at_limit)
@@ -257,14 +278,12 @@ impl Host for Machines {
         }
         let Some(failure) = &mut report.violation else { return };
         let is_unknown = failure.kind() == FailureKind::Undecided;
-        // The hints are for programs that do not work at all.
-        let has_served =
-            world.history().iter().any(|entry| matches!(entry.what, HistoryKind::Ok(_)));
         match halted {
-            Some((node, halt)) if is_unknown => {
+            Some((node, halt)) if is_unknown && node.failure().is_none() => {
                 failure.facts.extend(halt.facts.iter().cloned().chain(node.last_output()));
             }
-            None if is_unknown && has_served => return,
+            // The hints are for programs that do not work at all.
+            None if is_unknown && has_served(world) => return,
             None if is_unknown => {
                 failure.facts.extend(hints(world, |node| Vec::from_iter(node.last_error())));
                 failure.facts.extend(hints(world, |node| Vec::from_iter(node.last_line())));
@@ -276,6 +295,11 @@ impl Host for Machines {
             failure.facts.extend(hints(world, LinuxNode::denials));
         }
     }
+}
+
+/// Whether any request of a client has succeeded.
+pub(super) fn has_served(world: &World<AnyNode>) -> bool {
+    world.history().iter().any(|entry| matches!(entry.what, HistoryKind::Ok(_)))
 }
 
 /// Whether a rule has a condition on printed lines.

@@ -5,6 +5,7 @@
 //! 3. `transcript` remembers all turns, and `execution` has the crate `orrery-linux` take those that are new.
 //! 4. `verdict` words the end of a machine, and `host` repeats and judges the run.
 
+mod declined;
 mod definition;
 mod execution;
 mod fields;

@@ -8,7 +8,7 @@ use orrery_harness::session::Row;
 use orrery_kernel::driver::{self, Driver, Rules};
 use orrery_kernel::wire::{Packet, Record, Wake};
 use orrery_kernel::{Effect, Input, Revision};
-use orrery_linux::{Source, Turn};
+use orrery_linux::{Risk, Source, Turn};
 use orrery_maelstrom::numbers;
 use orrery_sim::election::ReportedRoles;
 use orrery_sim::journal::{Damaged, DiskError};
@@ -162,6 +162,9 @@ impl LinuxNode {
         }
         for denial in &turn.denied {
             self.take_line(Source::Orrery, denial, ctx);
+        }
+        for declined in turn.declined.iter().filter(|it| it.risk != Risk::Routine) {
+            self.take_line(Source::Orrery, &super::declined::sentence(declined), ctx);
         }
         let mut effects = vec![];
         let mut replies = vec![];

@@ -211,3 +211,52 @@ fn the_sweep_of_the_manual_finds_the_lost_writes_of_redis() {
     let commands = blocks.iter().find(|block| block.contains("--redis")).unwrap();
     folder.run(commands, 1, &["is now leader", "add_ok"]);
 }
+
+#[test]
+#[ignore = "needs tracing"]
+fn a_declined_request_is_named_and_can_make_a_failure_unknown() {
+    let folder = folder("declined");
+    let program = r"
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+int main(int count, char **words) { syscall(atoi(words[1]), 0, 0); perror(0); }";
+    folder.write("ask.c", program);
+    folder.run("cc ask.c -o ask", 0, &[]);
+    for (command, code, part) in [
+        ("./ask 294", 0, "`inotify_init1`"),
+        ("./ask 294; echo bad", 3, "`inotify_init1`"),
+        ("./ask 252 2>log; exit 1", 3, "`ioprio_get`"),
+        ("./ask 252; echo bad", 1, "`ioprio_get`"),
+        ("./ask 425; exit 1", 3, "`io_uring_setup`"),
+        ("./ask 425 2>log; exit 1", 1, "Programs Do Not Fail"),
+        ("sh -c 'kill -SEGV $$' | cat; echo good", 0, "SIGSEGV"),
+    ] {
+        write_scenario(&folder, command, r#"check.never = ['note print where text ~ "bad"']"#);
+        folder.run("orrery run s.toml", code, &[part]);
+    }
+}
+
+#[test]
+#[ignore = "needs tracing"]
+fn a_busy_wait_that_counts_lets_the_other_thread_run_and_repeats() {
+    let folder = folder("handover");
+    let program = r#"
+#include <pthread.h>
+#include <stdio.h>
+#include <unistd.h>
+volatile long asked, answered, rounds;
+void *answer(void *unused) { for (;;) { usleep(200); answered = asked; } }
+int main(void) {
+    pthread_create(&(pthread_t){0}, 0, answer, 0);
+    while (++asked < 4) {
+        while (answered < asked) rounds++;
+        printf("answer %ld after %ld rounds\n", answered, rounds);
+    }
+}"#;
+    folder.write("wait.c", program);
+    let rest = r#"parameters = { spin_limit = '100ms', verify = true }
+        check.goals = [{ name = "third", when = 'note print where text ~ "answer 3"' }]"#;
+    write_scenario(&folder, "./wait", rest);
+    folder.run("cc -pthread wait.c -o wait && orrery run s.toml", 0, &["answer 3"]);
+}

@@ -9,8 +9,6 @@ use crate::{Entry, Errno, Flags, Kernel, ROOT};
 
 /// The most bytes that one call copies.
 const LARGEST_COPY: u64 = 256 << 20;
-/// The type in the mode of a Unix socket's file.
-const SOCKET: u32 = 0o140_000;
 
 impl Kernel {
     /// Copies what is at a path to the disk, with the folders above it. A folder comes without its contents.
@@ -139,13 +137,11 @@ impl Kernel {
         Ok(())
     }
 
-    /// Creates the file of a Unix socket.
-    pub fn create_socket_file(&mut self, located: &Located, mode: u32) -> io::Result<()> {
+    /// Creates the file of a Unix socket or a named pipe. Its type is in the mode.
+    pub fn create_special_file(&mut self, located: &Located, mode: u32) -> io::Result<()> {
         self.copy_up(located)?;
         let file = self.inode(Entry::File(self.tree.unused_number()), located.path.clone())?;
-        self.change(Record::Create {
-            file: Item::Mode { file: file.clone(), mode: SOCKET | mode },
-        });
+        self.change(Record::Create { file: Item::Mode { file: file.clone(), mode } });
         self.change(Record::Create { file: Item::File(file) });
         Ok(())
     }

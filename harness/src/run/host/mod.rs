@@ -65,6 +65,18 @@ pub trait Host {
         None
     }
 
+    /// A gap in the simulation that may have caused this failure. The run then has no verdict.
+    #[doc(hidden)]
+    fn doubt(&self, _world: &World<AnyNode>, _failure: &Failure) -> Option<String> {
+        None
+    }
+
+    /// What a report notes beside an invariant that has held.
+    #[doc(hidden)]
+    fn note_on(&self, _invariant: &str) -> Option<String> {
+        None
+    }
+
     /// The name of what the history is checked for; `None` if nothing is.
     fn workload(&self) -> Option<&'static str>;
 

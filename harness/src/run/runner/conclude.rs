@@ -36,10 +36,11 @@ impl Runner {
 
         // The checklist decides whether a run without a failure has checked enough to pass.
         self.properties = self.results(&judgements, early_end);
+        let facts_of_doubt = self.withdraw_doubtful_failure();
         self.checklist = self.filled_checklist();
         if let Some(reason) = self.checklist.why_unknown() {
             self.failure = Some(Failure {
-                facts: [vec![reason], facts_of_limit].concat(),
+                facts: [vec![reason], facts_of_limit, facts_of_doubt].concat(),
                 event: self.world.events(),
                 time_ns: self.world.now().as_nanos(),
                 ..Failure::new(FailureKind::Undecided, "no verdict", "unknown never counts as pass")
@@ -108,6 +109,28 @@ impl Runner {
                 Err(reason) => self.incomplete.push(reason),
             }
         }
+    }
+
+    /// Leaves the run without a verdict if a gap in the simulation may have caused its failure. Returns the facts of that failure.
+    fn withdraw_doubtful_failure(&mut self) -> Vec<String> {
+        let Some(failure) = &self.failure else { return vec![] };
+        let mut versions = std::iter::once(&self.definition).chain(&self.new_version);
+        let Some(gap) = versions.find_map(|version| version.host()?.doubt(&self.world, failure))
+        else {
+            return vec![];
+        };
+        let mut facts = vec![format!("that may have caused this failure: {}", failure.title())];
+        facts.extend_from_slice(&failure.facts);
+        for result in &mut self.properties {
+            if result.status == PropertyStatus::Violated {
+                let reason = "its failure may be due to the simulation";
+                *result = result.kind.undecided(&result.name, reason);
+            }
+        }
+        self.failure = None;
+        self.violated.clear();
+        self.incomplete.insert(0, gap);
+        facts
     }
 
     /// Why the run has ended before its time, if it has.

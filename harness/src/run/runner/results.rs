@@ -89,7 +89,8 @@ impl Runner {
             } else if let Some(Caveat::Vacuous(remark)) = caveats.get(&index) {
                 PropertyResult { reason: Some(remark.clone()), ..kind.held(name) }
             } else {
-                kind.held(name)
+                let reason = self.definition.host().and_then(|host| host.note_on(name));
+                PropertyResult { reason, ..kind.held(name) }
             });
         }
         for (name, has_held) in self.optional_checks() {

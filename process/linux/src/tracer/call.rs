@@ -90,6 +90,10 @@ pub(super) struct Call {
     pub messages: u64,
     /// The descriptor that it waits for. As on Linux, that stays open even if another thread closes its number.
     pub held: Option<(i32, Fd)>,
+    /// The passed descriptors that it has read. They are closed unless it gives them numbers.
+    pub received: Vec<Fd>,
+    /// How often the other side of its named pipe had been opened at its start, if that was closed.
+    pub past_partners: Option<u64>,
     /// The address of the signal mask that applies while it waits.
     pub mask: Option<u64>,
     /// The signals that it takes in place of their handlers.
@@ -151,6 +155,9 @@ impl Tracer {
             answer = self.interrupt_call(signal, on_signal);
         }
         if let Some((_, fd)) = self.call.held.take() {
+            self.release(fd);
+        }
+        for fd in std::mem::take(&mut self.call.received) {
             self.release(fd);
         }
         if self.kernel.outbox.len() > effects {

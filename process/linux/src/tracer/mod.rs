@@ -10,6 +10,7 @@ mod calls;
 mod clients;
 mod clock;
 mod describe;
+mod handover;
 mod image;
 mod limits;
 mod pacing;
@@ -29,10 +30,10 @@ use orrery_kernel::preemption::Preemption;
 use orrery_kernel::scheduler::Scheduler;
 use orrery_kernel::{Boot, Clocks, Fd, Input, Kernel, Options, SyncTicket, earlier, random};
 
-use crate::{Cause, End, Source, Spec, Turn};
+use crate::{Cause, End, Risk, Source, Spec, Turn};
 use call::{Call, Halt, Result};
 use process::{Id, Process, Thread};
-use real::{Children, Resume, Stop, Tracee, Watchdog};
+use real::{Children, Stop, Tracee, Watchdog};
 use terminal::Device;
 
 /// A longer sleep would overflow the engine's time. The node then wakes early, and sleeps again.
@@ -40,7 +41,7 @@ const LONGEST_SLEEP: Duration = Duration::from_hours(24 * 365);
 
 impl End {
     pub(crate) fn new(cause: Cause, reason: impl Into<String>) -> Self {
-        Self { cause, reason: reason.into(), facts: vec![] }
+        Self { cause, reason: reason.into(), facts: vec![], handover: None }
     }
 }
 
@@ -69,6 +70,10 @@ pub(crate) struct Tracer {
     futexes: Vec<calls::FutexWait>,
     /// It decides the order in which folders are listed.
     folder_seed: u64,
+    ipc: calls::Ipc,
+    /// Each with its set of signals.
+    signalfds: BTreeMap<Fd, u64>,
+    sigio_epoll: Option<Fd>,
 
     /// The thread that runs, the real thread behind it, and the call that it makes.
     running: Id,
@@ -77,6 +82,8 @@ pub(crate) struct Tracer {
 
     turn: Turn,
     denied: BTreeSet<String>,
+    declined: BTreeMap<Risk, BTreeSet<String>>,
+    handovers: handover::Handovers,
 }
 
 impl Tracer {
@@ -117,15 +124,21 @@ impl Tracer {
             mappings: calls::Mappings::default(),
             futexes: vec![],
             folder_seed,
+            ipc: calls::Ipc::default(),
+            signalfds: BTreeMap::new(),
+            sigio_epoll: None,
             running: 0,
             tracee: Tracee::default(),
             call: Call::default(),
             turn: Turn::default(),
             denied: BTreeSet::new(),
+            declined: BTreeMap::new(),
+            handovers: handover::Handovers::default(),
         }
     }
 
-    pub(crate) fn turn(&mut self, clocks: Clocks, inputs: Vec<Input>) -> Turn {
+    pub(crate) fn turn(&mut self, clocks: Clocks, inputs: Vec<Input>, handovers: Vec<u64>) -> Turn {
+        self.turn.handovers = handovers;
         if let Some(jump) = self.clock.set(clocks) {
             self.move_deadlines(jump);
         }
@@ -193,6 +206,7 @@ impl Tracer {
             self.fire_timers()?;
             self.feed_clients();
             self.kernel.loop_back();
+            self.send_sigio()?;
             self.scheduler.apply_signals(&mut self.kernel);
             match self.scheduler.choose(self.kernel.now) {
                 Some(thread) => self.run_thread(thread)?,
@@ -240,11 +254,7 @@ impl Tracer {
             return Ok(());
         }
         self.clock.publish(self.kernel.process, self.tracee);
-        let mut stop = self.children.run(self.tracee, Resume::ToNextCall, signal)?;
-        if self.is_interruption(stop)? {
-            let Some(next) = self.follow_long_run()? else { return Ok(()) };
-            stop = next;
-        }
+        let Some(stop) = self.run_to_stop(signal)? else { return Ok(()) };
         match stop {
             Stop::Call => self.attempt(Call::new(self.tracee.registers()?)),
             Stop::Signal(libc::SIGSEGV) if self.emulate_instruction()? => Ok(()),
@@ -274,7 +284,7 @@ impl Tracer {
         })
     }
 
-    /// Ends the machine, because the running program has done something that is not simulated.
+    /// Ends the machine, because the running program has done something that is not simulated, and that no Linux would decline.
     fn refusal(&mut self, deed: &str) -> Halt {
         End::new(
             Cause::NotSimulated,

@@ -7,6 +7,7 @@ use orrery_kernel::{Fd, posix};
 use super::Tracer;
 use super::call::{Call, Result};
 use super::calls::{Action, Signal, Timer};
+use super::handover::Slices;
 use super::pacing::Pace;
 use super::real::Tracee;
 use super::spinning::Spin;
@@ -35,6 +36,11 @@ pub(super) struct Descriptor {
 #[derive(Clone, Default)]
 pub(super) struct Process {
     pub parent: Id,
+    /// The thread that has started it, and the signal that it gets when that ends, or 0.
+    pub parent_thread: Id,
+    pub death_signal: i32,
+    /// Whether it adopts the orphans among its descendants.
+    pub is_subreaper: bool,
     pub group: Id,
     pub session: Id,
     /// The name by which its program was started, and the path of that.
@@ -72,6 +78,7 @@ pub(crate) struct Thread {
     pub robust_list: u64,
     pub(super) pace: Pace,
     pub(super) spin: Spin,
+    pub(super) slices: Slices,
 }
 
 /// How a process has ended, in words, and its status in a shell.
@@ -153,6 +160,7 @@ impl Tracer {
         let thread = self.threads.remove(&id)?;
         self.scheduler.remove(id);
         self.release_futexes(id, &thread);
+        self.leave_semop(id);
         if let Some((_, fd)) = thread.call.and_then(|call| call.held) {
             self.release(fd);
         }
@@ -193,9 +201,8 @@ impl Tracer {
         }
         self.kernel.process = caller;
 
-        for child in self.processes.values_mut().filter(|child| child.parent == id) {
-            child.parent = INIT;
-        }
+        self.undo_semops(id);
+        self.pass_on_children(id)?;
         self.processes.retain(|_, process| process.parent != INIT || process.status.is_none());
         if self.command == Some(id) && status != 0 {
             let (how, code) = ending(status);
@@ -203,7 +210,9 @@ impl Tracer {
         }
         // A pipe or `&` hides this from the status of the command.
         if libc::WIFSIGNALED(status) && FAULT_SIGNALS.contains(&libc::WTERMSIG(status)) {
-            self.note_hidden_error(format!("{name} {}", ending(status).0));
+            let text = format!("{name} {}", ending(status).0);
+            self.turn.crashes.push(text.clone());
+            self.note_hidden_error(text);
         }
         if !is_of_client && self.is_finished() {
             self.turn.has_finished = true;

@@ -2,7 +2,7 @@
 //!
 //! Preempting one after some real time would make runs differ. But a loop such as `while (!done);` changes nothing: its registers and
 //! memory repeat. Such a thread is stopped at the least state of its cycle, which is the same whenever the watchdog has come. It
-//! then waits for the others. Any other thread runs on, until its time is used up.
+//! then waits for the others. Any other thread runs on, until its time is used up. `handover` may then give it a second chance.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -18,7 +18,7 @@ const LONGEST_CYCLE: usize = 3_000;
 const FIRST_LOOK: Duration = Duration::from_millis(100);
 const DEFAULT_LIMIT: Duration = Duration::from_secs(2);
 
-const REMEDY: &str = "threads take turns at system calls, so no other one can end its loop: let the loop sleep. If the work is finite, raise `spin_limit`";
+const REMEDY: &str = "threads take turns at system calls, and a busy wait gets only half a second: let the loop sleep. If the work is finite, raise `spin_limit`";
 /// Until Java has compiled a loop, it counts its rounds. The compiler is another thread.
 const JAVA: &str = "a loop that only waits for a flag works with `java -Xbatch`";
 
@@ -47,34 +47,42 @@ impl Tracer {
             Duration::ZERO
         };
         let mut used = Duration::ZERO;
-        loop {
+        let stop = loop {
             self.check_limits()?;
             if used >= next_look {
                 match self.stop_in_cycle()? {
-                    None => return Ok(None),
-                    Some(Exit::Stopped(stop)) => return Ok(Some(stop)),
+                    None => break None,
+                    Some(Exit::Stopped(stop)) => break Some(stop),
                     Some(Exit::NoCycle) => next_look = (used * 2).max(Duration::from_millis(5)),
                 }
             }
             if used >= limit {
-                let reason = format!(
-                    "{} computed for {limit:?} without a system call",
-                    self.describe_thread(self.running)
-                );
-                let mut facts = vec![String::from(REMEDY)];
-                if self.process().name == "java" {
-                    facts.push(JAVA.into());
-                }
-                facts.splice(..0, self.place_of_thread());
-                return Err(End { facts, ..End::new(Cause::Spins, reason) }.into());
+                let handover = self.possible_handover();
+                return Err(End { handover, ..self.end_of_long_run(limit) }.into());
             }
             let before = self.tracee.processor_time();
             let stop = self.children.run(self.tracee, Resume::ToNextCall, 0)?;
             if !self.is_interruption(stop)? {
-                return Ok(Some(stop));
+                break Some(stop);
             }
             used += self.tracee.processor_time().saturating_sub(before);
+        };
+        // This was finite work. Whether it has got a handover depends on the speed of the computer, so the run must not go on.
+        if self.thread().slices.has_handed_over() && used > limit / 4 {
+            return Err(self.end_of_long_run(limit).into());
         }
+        Ok(stop)
+    }
+
+    fn end_of_long_run(&mut self, limit: Duration) -> End {
+        let thread = self.describe_thread(self.running);
+        let reason = format!("{thread} computed for {limit:?} without a system call");
+        let mut facts = vec![String::from(REMEDY)];
+        if self.process().name == "java" {
+            facts.push(JAVA.into());
+        }
+        facts.splice(..0, self.place_of_thread());
+        End { facts, ..End::new(Cause::Spins, reason) }
     }
 
     /// Executes so many instructions, unless the thread stops earlier.

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use orrery_kernel::wire::Record;
-use orrery_linux::Cause;
+use orrery_linux::{Cause, Risk};
 
 use crate::engine::Run;
 use crate::folder::Folder;
@@ -18,10 +18,16 @@ fn a_failed_command_has_its_status() {
 
 #[test]
 #[ignore = "needs tracing"]
-fn an_unknown_call_is_named() {
+fn an_unknown_call_is_declined_and_named() {
     let folder = Folder::with("deeds");
-    Run::of(folder.spec("./deeds unknown"))
-        .assert_end(Cause::NotSimulated, &["deeds", "`mq_getsetattr`"]);
+    let run = Run::of(folder.spec("./deeds unknown"));
+    assert_eq!(run.output(), ["Function not implemented", "Invalid argument"]);
+    let declined = run.turns.iter().flat_map(|turn| &turn.declined);
+    let listed = declined.filter(|it| it.risk != Risk::Routine);
+    assert_eq!(
+        listed.map(|it| (it.request.as_str(), it.risk)).collect::<Vec<_>>(),
+        [("`mq_getsetattr`", Risk::Unknown), ("`prctl(PR_GET_KEEPCAPS)`", Risk::Harmless)]
+    );
 }
 
 #[test]

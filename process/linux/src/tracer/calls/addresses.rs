@@ -29,6 +29,14 @@ pub(super) fn encode(address: SocketAddr) -> Vec<u8> {
     }
 }
 
+/// A `sockaddr_un`.
+pub(super) fn unix_address(mut name: Vec<u8>) -> Vec<u8> {
+    if name.first().is_some_and(|byte| *byte != 0) {
+        name.push(0);
+    }
+    [&family(libc::AF_UNIX)[..], &name].concat()
+}
+
 /// A `sockaddr_nl`.
 fn netlink_address(process: i32) -> Vec<u8> {
     [libc::AF_NETLINK, process, 0].map(i32::to_ne_bytes).concat()
@@ -200,11 +208,7 @@ impl Tracer {
         let bytes = if self.about(fd).netlink.is_some() {
             netlink_address(self.kernel.process)
         } else if self.kernel.domain(fd) == Some(Domain::Unix) {
-            let mut name = self.kernel.unix_name(fd, of_peer)?;
-            if name.first().is_some_and(|byte| *byte != 0) {
-                name.push(0);
-            }
-            [&family(libc::AF_UNIX)[..], &name].concat()
+            unix_address(self.kernel.unix_name(fd, of_peer)?)
         } else {
             let address = self.kernel.address(fd, of_peer)?;
             match self.about(fd).bound {

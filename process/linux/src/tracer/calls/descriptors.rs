@@ -4,25 +4,33 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::ops::RangeInclusive;
 
-use orrery_kernel::{Domain, Fd, Status, posix};
+use orrery_kernel::{Domain, Fd, Revision, Status, posix};
 
+use super::optional::FCNTL;
 use crate::tracer::Tracer;
 use crate::tracer::call::{Answer, Halt, Result, fail};
-use crate::tracer::process::Descriptor;
+use crate::tracer::process::{Descriptor, Id};
 use crate::tracer::real::pair;
 use crate::tracer::terminal::Device;
 
 /// The bytes in a pipe.
 const PIPE_SIZE: u64 = 64 << 10;
 
+const F_GETOWN_EX: i32 = 16;
+const F_OWNER_PID: u32 = 1;
+const F_OWNER_PGRP: u32 = 2;
+
 #[derive(Default)]
 pub(crate) struct Open {
     /// How many numbers, working directories and calls refer to it.
     users: usize,
     /// The access mode of a pipe's end.
-    access: Option<i32>,
+    pub(super) access: Option<i32>,
     /// Whether a file has `O_NONBLOCK`, which has no effect.
     is_nonblocking_file: bool,
+    /// Whether it has `O_ASYNC`, and the process that then gets `SIGIO`. A negative number is a group.
+    pub(super) is_async: bool,
+    pub(super) owner: Id,
     /// The entries of a folder, from when it was first read.
     pub(super) entries: Vec<(String, Status)>,
     /// The address of `localhost` that a socket was bound to, although other nodes can reach it.
@@ -67,8 +75,12 @@ impl Tracer {
         }
         self.finish_line(fd);
         self.devices.remove(&fd);
+        self.signalfds.remove(&fd);
         self.open.remove(&fd);
         self.kernel.close(fd);
+        for unread in self.kernel.take_unloaded() {
+            self.release(unread);
+        }
     }
 
     /// The descriptor by which epolls know a number.
@@ -187,7 +199,10 @@ impl Tracer {
         if let Ok(file) = self.kernel.files.get(fd) {
             return posix::bits(file.flags) | file_mode;
         }
-        let access = self.about(fd).access.unwrap_or(libc::O_RDWR);
+        let mut access = self.about(fd).access.unwrap_or(libc::O_RDWR);
+        if self.about(fd).is_async {
+            access |= libc::O_ASYNC;
+        }
         match posix::is_blocking(&mut self.kernel, fd) {
             Ok(true) => access,
             Ok(false) => access | libc::O_NONBLOCK,
@@ -214,10 +229,15 @@ impl Tracer {
                 self.descriptor(number)?.closes_on_exec = value & libc::FD_CLOEXEC != 0;
             }
             libc::F_GETFL => return Ok(self.status_flags(fd) as u64),
-            libc::F_SETFL if value & libc::O_ASYNC != 0 => {
-                return Err(self.refusal("called `fcntl` with `O_ASYNC`"));
+            libc::F_SETOWN => self.about(fd).owner = value,
+            libc::F_GETOWN => return Ok(self.about(fd).owner as u64),
+            F_GETOWN_EX => {
+                let owner = self.about(fd).owner;
+                let kind = if owner < 0 { F_OWNER_PGRP } else { F_OWNER_PID };
+                self.tracee.put(argument, &[pair(kind, owner.unsigned_abs())])?;
             }
             libc::F_SETFL => {
+                self.set_async(fd, value & libc::O_ASYNC != 0)?;
                 if let Ok(file) = self.kernel.files.get(fd) {
                     file.flags.append = value & libc::O_APPEND != 0;
                 }
@@ -238,9 +258,12 @@ impl Tracer {
             }
             libc::F_SETPIPE_SZ if value as u64 > PIPE_SIZE => return fail(libc::EPERM),
             libc::F_GETPIPE_SZ | libc::F_SETPIPE_SZ => return Ok(PIPE_SIZE),
+            libc::F_ADD_SEALS if self.kernel.revision >= Revision::SERVERS => {
+                return Err(self.decline_harmless("`fcntl(F_ADD_SEALS)`", libc::EINVAL));
+            }
             // Older kernels lack seals, and the hints after them.
             libc::F_ADD_SEALS.. => return fail(libc::EINVAL),
-            _ => return Err(self.refusal(&format!("called `fcntl` with the command {command}"))),
+            _ => return Err(self.decline_among(&FCNTL, command)),
         }
         Ok(0)
     }
@@ -254,7 +277,7 @@ impl Tracer {
             libc::FIONBIO => self.set_blocking(fd, self.tracee.int(argument)? == 0),
             libc::FIOCLEX => self.descriptor(number)?.closes_on_exec = true,
             libc::FIONCLEX => self.descriptor(number)?.closes_on_exec = false,
-            libc::FIOASYNC => return Err(self.refusal("called `ioctl` with `FIOASYNC`")),
+            libc::FIOASYNC => self.set_async(fd, self.tracee.int(argument)? != 0)?,
             libc::FIONREAD => {
                 let unread = self.unread(number)?;
                 self.tracee.put_int(argument, unread as i32)?;

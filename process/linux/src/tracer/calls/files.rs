@@ -195,7 +195,7 @@ impl Tracer {
         };
         if self.opened(number).is_err() {
             self.fd(number)?;
-            return Err(self.refusal("called `flock` on a device, a pipe or a socket"));
+            return Err(self.decline("`flock` on a device, a pipe or a socket", libc::ENOLCK));
         }
         let fd = self.own_file(number)?;
         let attempt = self.kernel.lock(fd, lock);

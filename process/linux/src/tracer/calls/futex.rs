@@ -103,7 +103,7 @@ impl Tracer {
                 }
                 Ok(count)
             }
-            _ => Err(self.refusal(&format!("called `futex` with the operation {command}"))),
+            _ => Err(self.decline_among(&super::optional::FUTEX, command)),
         }
     }
 

@@ -5,6 +5,7 @@ use std::net::{IpAddr, Ipv4Addr};
 use orrery_kernel::{Fd, ip};
 
 use super::addresses::encode;
+use super::optional::{NETLINK, SOCKET_IOCTL};
 use crate::tracer::Tracer;
 use crate::tracer::call::{Result, fail};
 
@@ -100,7 +101,7 @@ impl Tracer {
             }
             // All nodes are on one link, so there is no gateway.
             libc::RTM_GETADDR | libc::RTM_GETROUTE => {}
-            kind => return Err(self.refusal(&format!("sent the netlink request {kind}"))),
+            kind => return Err(self.decline_among(&NETLINK, kind.into())),
         }
         messages.push((libc::NLMSG_DONE as u16, vec![0; 4]));
         for (kind, body) in messages {
@@ -149,11 +150,7 @@ impl Tracer {
             libc::SIOCGIFHWADDR => {
                 |interface| [&interface.hardware.to_ne_bytes()[..], &interface.mac].concat()
             }
-            _ => {
-                return Err(self.refusal(&format!(
-                    "called `ioctl` on a socket with the request {request:#x}"
-                )));
-            }
+            _ => return Err(self.decline_among(&SOCKET_IOCTL, request as i32)),
         };
         let name = self.tracee.text(argument)?;
         let field = argument + NAME_BYTES as u64;

@@ -31,7 +31,7 @@ pub(crate) struct Mappings {
     /// By the numbers of the files.
     copies: BTreeMap<u64, FileCopy>,
     /// Whether processes may share any memory.
-    pub(super) is_any_shared: bool,
+    pub(crate) is_any_shared: bool,
 }
 
 struct FileCopy {

@@ -1,17 +1,24 @@
-//! The system calls. One that is not in this table ends the machine.
+//! The system calls. One that is not in this table is declined (`optional`).
 
 mod addresses;
+mod ancillary;
+mod buffers;
 mod descriptors;
 mod exec;
 mod files;
 mod futex;
 mod interfaces;
+mod ipc;
 mod mappings;
+mod optional;
 mod paths;
 mod polling;
 mod processes;
+mod sigio;
+mod signalfd;
 mod signals;
 mod sockets;
+mod special_files;
 mod status;
 mod system;
 mod time;
@@ -23,36 +30,15 @@ use syscalls::Sysno;
 use super::Tracer;
 use super::call::{Answer, Result, fail};
 use super::process::USER;
+use buffers::Buffers;
 use time::Unit::{Micros, Nanos};
-use transfer::Buffers;
 
 pub(super) use descriptors::Open;
 pub(super) use futex::FutexWait;
+pub(super) use ipc::Ipc;
 pub(super) use mappings::Mappings;
 pub(super) use signals::{Action, Signal};
 pub(super) use time::Timer;
-
-/// Programs have a fallback for these calls, because older kernels and containers lack them.
-const MISSING: [Sysno; 18] = [
-    Sysno::capget,
-    Sysno::clone3,
-    Sysno::copy_file_range,
-    Sysno::epoll_pwait2,
-    Sysno::fchmodat2,
-    Sysno::get_mempolicy,
-    Sysno::io_uring_setup,
-    Sysno::mbind,
-    Sysno::membarrier,
-    Sysno::memfd_create,
-    Sysno::openat2,
-    Sysno::pidfd_open,
-    Sysno::pkey_alloc,
-    Sysno::preadv2,
-    Sysno::pwritev2,
-    Sysno::rseq,
-    Sysno::sched_getattr,
-    Sysno::set_mempolicy,
-];
 
 /// An argument of the type `int`. The upper half of its register may hold anything.
 const fn int(argument: u64) -> i32 {
@@ -65,7 +51,8 @@ impl Tracer {
     /// Attempts the running thread's call.
     pub(super) fn answer(&mut self) -> Answer {
         let Some(name) = self.call.name() else {
-            return Err(self.refusal(&format!("made the system call {}", self.call.at.orig_rax)));
+            let request = format!("the system call {}", self.call.at.orig_rax);
+            return Err(self.decline(&request, libc::ENOSYS));
         };
         let arguments @ [a, b, c, d, e, f] = self.call.at.arguments();
         match name {
@@ -78,7 +65,7 @@ impl Tracer {
             Sysno::writev => self.write(int(a), &self.buffers(b, c)?, None),
             Sysno::pwritev => self.write(int(a), &self.buffers(b, c)?, Some(d)),
             Sysno::sendfile => self.sendfile(int(a), int(b), c, d as usize),
-            Sysno::sendto => self.sendto(int(a), &Buffers::one(b, c), int(d), (e, int(f))),
+            Sysno::sendto => self.sendto(int(a), &Buffers::one(b, c), int(d), (e, int(f)), vec![]),
             Sysno::recvfrom => self.recvfrom(int(a), &Buffers::one(b, c), int(d), (e, f)),
             Sysno::sendmsg => self.sendmsg(int(a), b, int(c)),
             Sysno::recvmsg => self.recvmsg(int(a), b, int(c)),
@@ -94,6 +81,7 @@ impl Tracer {
                 self.openat((AT_FDCWD, a), libc::O_CREAT | libc::O_WRONLY | libc::O_TRUNC, b as u32)
             }
             Sysno::openat => self.openat((int(a), b), int(c), d as u32),
+            Sysno::memfd_create => self.memfd_create(a, b as u32),
             Sysno::lseek => self.lseek(int(a), b as i64, int(c)),
             Sysno::getdents64 => self.getdents(int(a), b, c as u32),
             Sysno::readlink => self.readlinkat((AT_FDCWD, a), b, int(c)),
@@ -120,6 +108,13 @@ impl Tracer {
             Sysno::eventfd => self.eventfd(a as u32, 0),
             Sysno::eventfd2 => self.eventfd(a as u32, int(b)),
             Sysno::timerfd_create => self.timerfd_create(int(a), int(b)),
+            Sysno::signalfd => self.signalfd(int(a), b, c, 0),
+            Sysno::signalfd4 => self.signalfd(int(a), b, c, int(d)),
+
+            Sysno::shmget => self.shmget(int(a), b, int(c)),
+            Sysno::shmat => self.shmat(int(a), b, int(c)),
+            Sysno::semget => self.semget(int(a), int(b), int(c)),
+            Sysno::semctl => self.semctl(int(a), int(b), int(c), d),
 
             Sysno::futex => self.futex(arguments),
             Sysno::time => self.time(a),
@@ -142,7 +137,12 @@ impl Tracer {
             Sysno::getpgid => Ok(self.find_process(int(a))?.group as u64),
             Sysno::getsid => Ok(self.find_process(int(a))?.session as u64),
             Sysno::setsid => self.setsid(),
-            Sysno::getuid | Sysno::geteuid | Sysno::getgid | Sysno::getegid => Ok(USER.into()),
+            Sysno::getuid
+            | Sysno::geteuid
+            | Sysno::getgid
+            | Sysno::getegid
+            | Sysno::setfsuid
+            | Sysno::setfsgid => Ok(USER.into()),
             Sysno::getpriority => Ok(system::USUAL_PRIORITY),
             Sysno::sched_get_priority_max | Sysno::sched_get_priority_min => {
                 self.real_call(name, &[a])
@@ -177,6 +177,8 @@ impl Tracer {
             Sysno::fchdir => self.opened(int(a)).and_then(|folder| self.chdir(&folder)),
             Sysno::mkdir => self.mkdirat((AT_FDCWD, a), b as u32),
             Sysno::mkdirat => self.mkdirat((int(a), b), c as u32),
+            Sysno::mknod => self.mknodat((AT_FDCWD, a), b as u32),
+            Sysno::mknodat => self.mknodat((int(a), b), c as u32),
             Sysno::unlink => self.unlinkat((AT_FDCWD, a), 0),
             Sysno::rmdir => self.unlinkat((AT_FDCWD, a), AT_REMOVEDIR),
             Sysno::unlinkat => self.unlinkat((int(a), b), int(c)),
@@ -230,6 +232,11 @@ impl Tracer {
             Sysno::madvise => self.madvise(a, b, int(c)),
             Sysno::mincore => self.mincore(a, b, c),
 
+            Sysno::shmdt => self.shmdt(a),
+            Sysno::shmctl => self.shmctl(int(a), int(b), c),
+            Sysno::semop => self.semop(int(a), b, c as u32, 0),
+            Sysno::semtimedop => self.semop(int(a), b, c as u32, d),
+
             Sysno::socketpair => self.socketpair(int(a), int(b), d),
             Sysno::bind => self.bind(int(a), (b, int(c))),
             Sysno::listen => self.listen(int(a)),
@@ -266,6 +273,8 @@ impl Tracer {
             Sysno::rt_sigsuspend => self.sigsuspend(a),
             Sysno::pause => self.sigsuspend(0),
             Sysno::kill => self.kill(int(a), int(b)),
+            Sysno::rt_sigqueueinfo => self.sigqueue(int(a), None, int(b), c),
+            Sysno::rt_tgsigqueueinfo => self.sigqueue(int(a), Some(int(b)), int(c), d),
             Sysno::tkill => self.tgkill(None, int(a), int(b)),
             Sysno::tgkill => self.tgkill(Some(int(a)), int(b), int(c)),
 
@@ -290,6 +299,8 @@ impl Tracer {
             Sysno::sched_getparam => self.put_each(&[b], 0),
             Sysno::getresuid | Sysno::getresgid => self.put_each(&[a, b, c], USER),
             Sysno::setuid | Sysno::setgid => system::keep_user(&[a]),
+            Sysno::setreuid | Sysno::setregid => system::keep_user(&[a, b]),
+            Sysno::setgroups => fail(libc::EPERM),
             Sysno::setresuid | Sysno::setresgid => system::keep_user(&[a, b, c]),
             // The user has no further groups, and threads have the usual policy. Priorities and locked pages concern only speed.
             Sysno::getgroups
@@ -297,13 +308,14 @@ impl Tracer {
             | Sysno::sched_setscheduler
             | Sysno::sched_setaffinity
             | Sysno::setpriority
+            | Sysno::sched_setparam
             | Sysno::mlock
+            | Sysno::mlock2
             | Sysno::munlock
             | Sysno::mlockall
             | Sysno::munlockall => Ok(()),
 
-            _ if MISSING.contains(&name) => fail(libc::ENOSYS),
-            _ => Err(self.refusal(&format!("called `{name}`"))),
+            _ => Err(self.decline_call(name)),
         }
     }
 }

@@ -77,7 +77,7 @@ impl Tracer {
     }
 
     /// Prepares a new name.
-    fn vacant(&mut self, place: Place) -> Result<Located> {
+    pub(super) fn vacant(&mut self, place: Place) -> Result<Located> {
         let located = self.locate(place, libc::AT_SYMLINK_NOFOLLOW)?;
         if located.target.is_some() {
             return fail(libc::EEXIST);
@@ -107,6 +107,9 @@ impl Tracer {
     }
 
     pub(super) fn openat(&mut self, (folder, address): Place, flags: i32, mode: u32) -> Answer {
+        if let Some((_, fifo)) = self.call.held {
+            return self.await_partner(fifo, flags);
+        }
         let has = |flag| flags & flag == flag;
         if has(libc::O_TMPFILE) {
             return fail(libc::EOPNOTSUPP);
@@ -118,6 +121,9 @@ impl Tracer {
         let mode = mode & !self.process().umask;
         let located =
             self.kernel.locate(&path, !has(libc::O_NOFOLLOW) && !has(libc::O_CREAT | libc::O_EXCL));
+        if let Some(fifo) = located.as_ref().ok().and_then(|it| self.fifo_at(it, flags)) {
+            return self.open_fifo(fifo, flags);
+        }
         let fd = located
             .map_err(Halt::from)
             .and_then(|located| self.open_located(&located, flags, mode));
@@ -211,7 +217,7 @@ impl Tracer {
             0 => self.locate(to, libc::AT_SYMLINK_NOFOLLOW)?,
             libc::RENAME_NOREPLACE => self.vacant(to)?,
             libc::RENAME_EXCHANGE => {
-                return Err(self.refusal("called `renameat2` with `RENAME_EXCHANGE`"));
+                return Err(self.decline("`renameat2(RENAME_EXCHANGE)`", libc::EINVAL));
             }
             _ => return fail(libc::EINVAL),
         };

@@ -56,6 +56,7 @@ impl Tracer {
         if count > self.most_descriptors() as u32 {
             return fail(libc::EINVAL);
         }
+        self.update_signalfds()?;
         let mut bytes = self.tracee.read(list, count as usize * size_of::<libc::pollfd>())?;
         let mut causes = vec![];
         let mut found = 0;
@@ -97,6 +98,7 @@ impl Tracer {
         let highest =
             self.process().descriptors.keys().next_back().map_or(0, |number| *number as usize);
         let count = count.min((highest + 1).next_multiple_of(64));
+        self.update_signalfds()?;
         let mut results = vec![];
         let mut causes = vec![];
         let mut found = 0;
@@ -196,6 +198,7 @@ impl Tracer {
         }
         self.use_mask(mask)?;
         self.hold(number)?;
+        self.update_signalfds()?;
         self.scheduler.apply_signals(&mut self.kernel);
         let events = self.kernel.take_events(epoll, most as usize)?;
         self.wait_if_none(events.len() as u64, vec![Wakeup::Descriptor(epoll)], timeout)?;

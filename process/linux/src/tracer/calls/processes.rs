@@ -42,7 +42,7 @@ impl Tracer {
         let has = |flag| flags & flag != 0;
         let real_flags = flags & !EMULATED;
         if !matches!(real_flags & !libc::CLONE_SETTLS, 0 | libc::CLONE_VM | THREAD) {
-            return Err(self.refusal(&format!("called `clone` with the flags {flags:#x}")));
+            return Err(self.decline(&format!("`clone` with the flags {flags:#x}"), libc::EINVAL));
         }
         let id = self.new_id()?;
         // The program must not see that the real machine is short of something.
@@ -70,6 +70,9 @@ impl Tracer {
             thread.process = id;
             let process = Process {
                 parent: self.kernel.process,
+                parent_thread: self.running,
+                death_signal: 0,
+                is_subreaper: false,
                 signals: vec![],
                 timers: BTreeMap::new(),
                 holds_parent: has(libc::CLONE_VFORK),
@@ -93,6 +96,40 @@ impl Tracer {
     pub(super) fn end_thread(&mut self, id: Id) -> Result {
         if let Some(tracee) = self.remove_thread(id) {
             self.children.end_thread(tracee, &self.call.at)?;
+        }
+        let process = self.kernel.process;
+        for child in self.children_of(process) {
+            if self.processes.get(&child).is_some_and(|child| child.parent_thread == id) {
+                self.send_death_signal(child, process)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn children_of(&self, parent: Id) -> Vec<Id> {
+        self.processes.iter().filter(|(_, it)| it.parent == parent).map(|(id, _)| *id).collect()
+    }
+
+    fn send_death_signal(&mut self, child: Id, parent: Id) -> Result {
+        let number = self.processes.get(&child).map_or(0, |child| child.death_signal);
+        self.send_signal(child, None, Signal::new(number, libc::SI_USER, parent, 0))
+    }
+
+    /// Gives the children of a process that has ended to its nearest ancestor that asks for them, or else to `INIT`.
+    pub(crate) fn pass_on_children(&mut self, id: Id) -> Result {
+        let mut heir = id;
+        while let Some(process) = self.processes.get(&heir)
+            && (!process.is_subreaper || process.status.is_some())
+        {
+            heir = process.parent;
+        }
+        for child in self.children_of(id) {
+            let Some(process) = self.processes.get_mut(&child) else { continue };
+            process.parent = heir;
+            match process.status {
+                Some(status) => self.tell_parent(heir, child, status)?,
+                None => self.send_death_signal(child, id)?,
+            }
         }
         Ok(())
     }

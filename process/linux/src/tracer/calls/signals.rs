@@ -56,7 +56,7 @@ pub(crate) struct Signal {
     is_for_process: bool,
 }
 
-const fn bit(number: i32) -> u64 {
+pub(super) const fn bit(number: i32) -> u64 {
     1 << (number - 1)
 }
 
@@ -136,7 +136,7 @@ impl Tracer {
         {
             queue.push(Signal { is_for_process: only.is_none(), ..signal });
         }
-        Ok(())
+        self.wake_signalfds(id, signal.number)
     }
 
     pub(crate) fn tell_parent(&mut self, parent: Id, child: Id, status: i32) -> Result {
@@ -159,13 +159,13 @@ impl Tracer {
             .copied()
     }
 
-    fn first_pending(&self, among: u64) -> Option<Signal> {
+    pub(super) fn first_pending(&self, among: u64) -> Option<Signal> {
         self.pending()
             .filter(|signal| among & bit(signal.number) != 0)
             .min_by_key(|signal| signal.number)
     }
 
-    fn take_pending(&mut self, signal: Signal) {
+    pub(super) fn take_pending(&mut self, signal: Signal) {
         let queue = if self.thread().signals.contains(&signal) {
             &mut self.thread().signals
         } else {
@@ -248,6 +248,7 @@ impl Tracer {
     /// Ends the wait of a call, for the next signal.
     pub(crate) fn interrupt_call(&mut self, signal: Signal, on_signal: OnSignal) -> Answer {
         self.leave_futex(self.running);
+        self.leave_semop(self.running);
         let at = self.call.at;
         let registers = if self.call.messages > 0 {
             at.returning(self.call.messages)
@@ -358,6 +359,15 @@ impl Tracer {
             return fail(libc::ESRCH);
         }
         processes.into_iter().try_for_each(|process| self.send_signal(process, None, signal))
+    }
+
+    pub(super) fn sigqueue(&mut self, id: Id, only: Option<Id>, number: i32, info: u64) -> Result {
+        let [_, code, _, value] = self.tracee.words(info)?;
+        let signal = Signal { value, ..self.own_signal(number, code as i32)? };
+        if !self.processes.contains_key(&id) || only.is_some_and(|it| self.process_of(it) != id) {
+            return fail(libc::ESRCH);
+        }
+        self.send_signal(id, only, signal)
     }
 
     pub(super) fn tgkill(&mut self, process: Option<Id>, thread: Id, number: i32) -> Result {

@@ -54,8 +54,10 @@ impl Tracer {
                 return fail(libc::EPERM);
             }
             (libc::AF_INET | libc::AF_INET6, ..) => return fail(libc::EPROTONOSUPPORT),
-            (libc::AF_UNIX, libc::SOCK_STREAM, _) => self.kernel.unix_socket(libc::SOCK_STREAM)?,
-            // Libraries open one for `ioctl`, or to look for a logging service. It cannot get a name.
+            (libc::AF_UNIX, kind @ (libc::SOCK_STREAM | libc::SOCK_SEQPACKET), _) => {
+                self.kernel.unix_socket(kind)?
+            }
+            // A socket for datagrams begins like one whose peer is gone.
             (libc::AF_UNIX, kind, _) => {
                 let [near, far] = self.kernel.unix_pair(kind)?;
                 self.kernel.close(far);
@@ -106,21 +108,18 @@ impl Tracer {
         if self.about(fd).netlink.is_some() {
             return Ok(());
         }
-        let is_stream = options::get(&mut self.kernel, fd, (libc::SOL_SOCKET, libc::SO_TYPE))?
-            == libc::SOCK_STREAM.to_ne_bytes();
         match self.unix_name(address)? {
             // Linux chooses a name (unix(7), "Autobind feature").
             UnixName::Abstract(name) if name.is_empty() => {
                 let name = format!("\0{:05x}", fd & 0xf_ffff).into_bytes();
                 self.kernel.bind_unix(fd, &name, &name)?;
             }
-            _ if !is_stream => return Err(self.refusal("bound a Unix socket for datagrams")),
             UnixName::Abstract(name) => self.kernel.bind_unix(fd, &name, &name)?,
             UnixName::File(file, _) if file.target.is_some() => return fail(libc::EADDRINUSE),
             UnixName::File(file, name) => {
                 self.kernel.bind_unix(fd, file.path.as_bytes(), &name)?;
                 let mode = 0o777 & !self.process().umask;
-                self.kernel.create_socket_file(&file, mode)?;
+                self.kernel.create_special_file(&file, libc::S_IFSOCK | mode)?;
             }
         }
         Ok(())
@@ -147,14 +146,19 @@ impl Tracer {
         Ok(accepted)
     }
 
-    fn connect_unix(&mut self, fd: Fd, address: Given) -> Result {
-        let name = match self.unix_name(address)? {
+    /// The name by which the kernel knows the socket at this address.
+    pub(super) fn unix_destination(&mut self, address: Given) -> Result<Vec<u8>> {
+        Ok(match self.unix_name(address)? {
             UnixName::Abstract(name) => name,
             UnixName::File(file, _) => {
                 file.existing()?;
                 file.path.into()
             }
-        };
+        })
+    }
+
+    fn connect_unix(&mut self, fd: Fd, address: Given) -> Result {
+        let name = self.unix_destination(address)?;
         self.call.work = Work::Transfer;
         Ok(self.kernel.connect_unix(fd, &name)?)
     }

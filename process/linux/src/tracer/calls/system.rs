@@ -2,6 +2,7 @@
 
 use syscalls::Sysno;
 
+use super::optional::PRCTL;
 use super::time::Unit;
 use crate::tracer::Tracer;
 use crate::tracer::call::{Answer, Result, fail};
@@ -121,8 +122,21 @@ impl Tracer {
                 name.push(0);
                 self.tracee.write(argument, &name)?;
             }
+            libc::PR_SET_PDEATHSIG if argument > 64 => return fail(libc::EINVAL),
+            libc::PR_SET_PDEATHSIG => self.process().death_signal = argument as i32,
+            libc::PR_GET_PDEATHSIG => {
+                let signal = self.process().death_signal;
+                self.tracee.put_int(argument, signal)?;
+            }
+            libc::PR_SET_CHILD_SUBREAPER => self.process().is_subreaper = argument != 0,
+            libc::PR_GET_CHILD_SUBREAPER => {
+                let is_subreaper = self.process().is_subreaper;
+                self.tracee.put_int(argument, is_subreaper.into())?;
+            }
             // No process gains privileges or dumps its core anyway, and the others concern only speed.
+            libc::PR_GET_NO_NEW_PRIVS => return Ok(1),
             libc::PR_SET_NO_NEW_PRIVS
+            | libc::PR_GET_SECUREBITS
             | libc::PR_SET_DUMPABLE
             | libc::PR_GET_DUMPABLE
             | libc::PR_SET_THP_DISABLE
@@ -130,7 +144,7 @@ impl Tracer {
             libc::PR_CAPBSET_READ if argument <= 37 => {}
             // A kernel may lack these.
             libc::PR_CAPBSET_READ | libc::PR_GET_THP_DISABLE.. => return fail(libc::EINVAL),
-            _ => return Err(self.refusal(&format!("called `prctl` with the option {option}"))),
+            _ => return Err(self.decline_among(&PRCTL, option)),
         }
         Ok(0)
     }

@@ -245,7 +245,7 @@ impl Tracer {
 
     pub(super) fn getitimer(&mut self, which: i32, result: u64) -> Result {
         if which != libc::ITIMER_REAL {
-            return Err(self.refusal("used a timer of processor time"));
+            return Err(self.decline_harmless("a timer of processor time", libc::EINVAL));
         }
         self.alarm_timer();
         self.put_timer(ALARM, result, Unit::Micros)

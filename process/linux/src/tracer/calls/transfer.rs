@@ -5,14 +5,13 @@ use std::net::SocketAddr;
 
 use orrery_kernel::{Cause as Wakeup, Domain, Errno, Fd, Ready, posix};
 
-use super::addresses::{Given, Wanted};
+use super::addresses::{Given, Wanted, unix_address};
+use super::buffers::{Buffers, LONGEST};
 use crate::tracer::Tracer;
 use crate::tracer::call::{Answer, Halt, OnSignal, Result, fail};
 use crate::tracer::pacing::Work;
-use crate::tracer::real::Tracee;
 
-/// The most bytes that one call moves, and that a stream is offered at once.
-const LONGEST: usize = 256 << 20;
+/// The most bytes that a stream is offered at once.
 const PART: usize = 256 << 10;
 
 /// Offsets in a `msghdr`, and in an `mmsghdr`.
@@ -21,70 +20,26 @@ const CONTROL_LENGTH: u64 = 40;
 const FLAGS: u64 = 48;
 const MESSAGE_LENGTH: u64 = 56;
 
-/// Addresses in a process, each with a length.
-pub(super) struct Buffers(Vec<(u64, usize)>);
-
-impl Buffers {
-    pub(super) fn one(address: u64, length: u64) -> Self {
-        Self(vec![(address, LONGEST.min(length as usize))])
-    }
-
-    fn length(&self) -> usize {
-        LONGEST.min(self.0.iter().map(|(_, length)| length).sum())
-    }
-
-    /// The parts that hold up to `most` bytes after the `skipped` ones.
-    fn parts(&self, mut skipped: usize, mut most: usize) -> impl Iterator<Item = (u64, usize)> {
-        self.0.iter().map(move |&(address, length)| {
-            let start = skipped.min(length);
-            let count = most.min(length - start);
-            skipped -= start;
-            most -= count;
-            (address.wrapping_add(start as u64), count)
-        })
-    }
-
-    fn gather(&self, tracee: Tracee, skipped: usize, most: usize) -> io::Result<Vec<u8>> {
-        let mut bytes = vec![];
-        for (address, count) in self.parts(skipped, most) {
-            bytes.append(&mut tracee.read(address, count)?);
-        }
-        Ok(bytes)
-    }
-
-    /// Returns how many bytes have fitted.
-    fn scatter(&self, tracee: Tracee, skipped: usize, bytes: &[u8]) -> io::Result<usize> {
-        let mut done = 0;
-        for (address, count) in self.parts(skipped, bytes.len()) {
-            tracee.write(address, &bytes[done..done + count])?;
-            done += count;
-        }
-        Ok(done)
-    }
+/// What a call gives a socket beside the bytes.
+#[derive(Default)]
+struct Extras {
+    /// The destination of a datagram, for UDP or for a Unix socket.
+    address: Option<SocketAddr>,
+    name: Option<Vec<u8>>,
+    passed: Vec<Fd>,
 }
 
+#[derive(Default)]
 struct Received {
     /// What the call returns.
     count: u64,
     is_truncated: bool,
     /// That of a datagram.
     sender: Option<SocketAddr>,
+    sender_name: Vec<u8>,
 }
 
 impl Tracer {
-    /// An array of `iovec`.
-    pub(super) fn buffers(&self, list: u64, count: u64) -> Result<Buffers> {
-        if count > libc::UIO_MAXIOV as u64 {
-            return fail(libc::EINVAL);
-        }
-        let mut all = vec![];
-        for place in 0..count {
-            let [address, length] = self.tracee.words(list + 16 * place)?;
-            all.push((address, LONGEST.min(length as usize)));
-        }
-        Ok(Buffers(all))
-    }
-
     /// Turns `EAGAIN` into a wait if the descriptor blocks, until the time of this socket option is over.
     pub(super) fn or_wait<T>(
         &mut self,
@@ -128,6 +83,8 @@ impl Tracer {
         self.check_offset(fd, offset)?;
         let bytes = if let Some(device) = self.devices.get(&fd) {
             device.read(most)?
+        } else if let Some(set) = self.signalfds.get(&fd) {
+            self.read_signals(number, *set, most)?
         } else if self.kernel.sockets.has(fd) {
             return if most == 0 { Ok(0) } else { Ok(self.receive(number, buffers, 0)?.count) };
         } else if !self.kernel.pollables.has(fd) {
@@ -145,7 +102,7 @@ impl Tracer {
         let fd = self.fd(number)?;
         self.check_offset(fd, offset)?;
         if self.kernel.sockets.has(fd) {
-            return self.send(number, buffers, 0, None);
+            return self.send(number, buffers, 0, Extras::default());
         }
         let bytes = buffers.gather(self.tracee, 0, LONGEST)?;
         Ok(self.write_bytes(number, &bytes, offset)? as u64)
@@ -157,7 +114,7 @@ impl Tracer {
             self.write_device(fd, bytes)?;
             Ok(bytes.len())
         } else if self.kernel.sockets.has(fd) {
-            self.send_bytes(number, bytes, 0, None)
+            self.send_bytes(number, bytes, 0, &mut Extras::default())
         } else if self.kernel.pollables.has(fd) {
             let count = match bytes.first_chunk().copied().map(u64::from_ne_bytes) {
                 None | Some(u64::MAX) => return fail(libc::EINVAL),
@@ -201,13 +158,24 @@ impl Tracer {
         number: i32,
         bytes: &[u8],
         flags: i32,
-        to: Option<SocketAddr>,
+        extras: &mut Extras,
     ) -> Result<usize> {
         let fd = self.fd(number)?;
         if let Some(far) = self.about(fd).netlink {
             return self.answer_netlink(far, bytes);
         }
-        let sent = self.kernel.send(fd, bytes, to);
+        let sent = if self.kernel.domain(fd) == Some(Domain::Unix) {
+            let passed = extras.passed.clone();
+            let sent = self.kernel.send_unix(fd, bytes, extras.name.as_deref(), &mut extras.passed);
+            if extras.passed.is_empty() {
+                for fd in passed {
+                    self.retain(fd);
+                }
+            }
+            sent
+        } else {
+            self.kernel.send(fd, bytes, extras.address)
+        };
         if let Ok(count) = sent
             && self.kernel.domain(fd) == Some(Domain::Internet)
         {
@@ -222,16 +190,10 @@ impl Tracer {
     }
 
     /// A blocking stream takes all bytes, unless it fails meanwhile.
-    fn send(
-        &mut self,
-        number: i32,
-        buffers: &Buffers,
-        flags: i32,
-        to: Option<SocketAddr>,
-    ) -> Answer {
+    fn send(&mut self, number: i32, buffers: &Buffers, flags: i32, mut extras: Extras) -> Answer {
         loop {
             let bytes = buffers.gather(self.tracee, self.call.done, PART)?;
-            match self.send_bytes(number, &bytes, flags, to) {
+            match self.send_bytes(number, &bytes, flags, &mut extras) {
                 Err(Halt::Error(_)) if self.call.done > 0 => break,
                 sent => self.call.done += sent?,
             }
@@ -248,26 +210,34 @@ impl Tracer {
         buffers: &Buffers,
         flags: i32,
         to: Given,
+        passed: Vec<Fd>,
     ) -> Answer {
         let fd = self.socket_fd(number)?;
         if flags & libc::MSG_OOB != 0 {
-            return Err(self.refusal("sent urgent data (`MSG_OOB`)"));
+            return Err(self.decline("`send(MSG_OOB)`", libc::EOPNOTSUPP));
         }
-        let mut destination = None;
+        let mut extras = Extras::default();
+        // A call that has waited has sent the descriptors with its first bytes.
+        if self.call.done == 0 {
+            extras.passed = passed;
+        }
         if to.0 != 0 && self.is_udp(fd) {
-            destination = Some(self.destination(fd, to)?);
+            extras.address = Some(self.destination(fd, to)?);
+        } else if to.0 != 0
+            && to.1 > 0
+            && self.kernel.domain(fd) == Some(Domain::Unix)
+            && self.about(fd).netlink.is_none()
+        {
+            extras.name = Some(self.unix_destination(to)?);
         }
-        self.send(number, buffers, flags, destination)
+        self.send(number, buffers, flags, extras)
     }
 
     pub(super) fn sendmsg(&mut self, number: i32, header: u64, flags: i32) -> Answer {
         let [name, name_length, list, count, control, control_length] =
             self.tracee.words(header)?;
-        // The other levels only choose a packet's route and priority.
-        if control_length > 0 && self.tracee.int(control.wrapping_add(8))? == libc::SOL_SOCKET {
-            return Err(self.refusal("passed descriptors or credentials with `sendmsg`"));
-        }
-        self.sendto(number, &self.buffers(list, count)?, flags, (name, name_length as i32))
+        let passed = self.passed_descriptors(control, control_length)?;
+        self.sendto(number, &self.buffers(list, count)?, flags, (name, name_length as i32), passed)
     }
 
     pub(super) fn is_udp(&mut self, fd: Fd) -> bool {
@@ -304,10 +274,12 @@ impl Tracer {
             self.await_bytes(number, buffers.length(), flags)?;
         }
         let wants_all = flags & libc::MSG_WAITALL != 0 && !peeks && !is_udp;
-        let mut received = Received { count: 0, is_truncated: false, sender: None };
+        let mut received =
+            Received { sender_name: self.kernel.next_unix_sender(fd), ..Received::default() };
         loop {
             let room = buffers.length().saturating_sub(self.call.done);
             let attempt = self.kernel.receive(fd, room, peeks);
+            self.call.received.extend(self.kernel.take_unloaded());
             let (bytes, sender) = match self.or_wait(attempt, number, flags, libc::SO_RCVTIMEO) {
                 Err(Halt::Error(_)) if self.call.done > 0 => break,
                 result => result?,
@@ -318,7 +290,7 @@ impl Tracer {
             if is_udp {
                 received.sender = Some(sender);
             }
-            if !wants_all || bytes.is_empty() || copied == room {
+            if !wants_all || bytes.is_empty() || copied == room || !self.call.received.is_empty() {
                 break;
             }
         }
@@ -327,6 +299,13 @@ impl Tracer {
             self.call.work = Work::Polling;
         }
         Ok(received)
+    }
+
+    fn put_origin(&mut self, fd: Fd, received: &Received, result: Wanted) -> Result {
+        if received.sender_name.is_empty() {
+            return self.put_sender(fd, received.sender, result);
+        }
+        self.put_sized(&unix_address(received.sender_name.clone()), result)
     }
 
     pub(super) fn recvfrom(
@@ -338,18 +317,23 @@ impl Tracer {
     ) -> Answer {
         let fd = self.socket_fd(number)?;
         let received = self.receive(number, buffers, flags)?;
-        self.put_sender(fd, received.sender, sender)?;
+        self.put_origin(fd, &received, sender)?;
         Ok(received.count)
     }
 
     pub(super) fn recvmsg(&mut self, number: i32, header: u64, flags: i32) -> Answer {
         let fd = self.socket_fd(number)?;
-        let [name, _, list, count] = self.tracee.words(header)?;
+        let [name, _, list, count, control_address, room] = self.tracee.words(header)?;
         let received = self.receive(number, &self.buffers(list, count)?, flags)?;
-        self.put_sender(fd, received.sender, (name, header + NAME_LENGTH))?;
-        self.tracee.put(header + CONTROL_LENGTH, &[0])?;
-        self.tracee
-            .put_int(header + FLAGS, if received.is_truncated { libc::MSG_TRUNC } else { 0 })?;
+        self.put_origin(fd, &received, (name, header + NAME_LENGTH))?;
+        let control = self.received_control(fd, room as usize, flags)?;
+        self.tracee.write(control_address, &control.bytes)?;
+        self.tracee.put(header + CONTROL_LENGTH, &[control.bytes.len() as u64])?;
+        let mut result = if received.is_truncated { libc::MSG_TRUNC } else { 0 };
+        if control.is_truncated {
+            result |= libc::MSG_CTRUNC;
+        }
+        self.tracee.put_int(header + FLAGS, result)?;
         Ok(received.count)
     }
 
@@ -365,7 +349,7 @@ impl Tracer {
         let waits_again = flags & (libc::MSG_WAITFORONE | libc::MSG_DONTWAIT) == 0
             && *posix::is_blocking(&mut self.kernel, fd)?;
         if timeout != 0 && waits_again {
-            return Err(self.refusal("gave a timeout to a blocking `recvmmsg`"));
+            return Err(self.decline("a blocking `recvmmsg` with a timeout", libc::ENOSYS));
         }
         self.each_message(Self::recvmsg, number, headers, flags)
     }

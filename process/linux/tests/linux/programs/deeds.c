@@ -1,6 +1,7 @@
 #include "check.h"
 #include <netinet/in.h>
 #include <pthread.h>
+#include <sys/prctl.h>
 #include <sys/un.h>
 
 // The first argument names what this program does, and the others are these numbers.
@@ -39,6 +40,9 @@ void knock(void) {
 
 void call_unknown(void) {
     RAW(mq_getsetattr, CLOSED);
+    puts(strerror(errno));
+    RAW(prctl, PR_GET_KEEPCAPS);
+    puts(strerror(errno));
 }
 
 void count_for_ever(void) {

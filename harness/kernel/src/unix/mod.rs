@@ -1,12 +1,15 @@
 //! Pipes and Unix sockets, by pipe(7) and unix(7). A write puts its bytes straight into the other end.
 
+mod envelopes;
+mod fifos;
+
 use std::collections::{BTreeMap, VecDeque};
 use std::io;
 use std::net::Shutdown;
 
 use crate::sockets::BACKLOG;
 use crate::streams::ATOMIC_WRITE;
-use crate::{Errno, Fd, Kernel, Ready, State, Waiter, Waiters};
+use crate::{Errno, Fd, Kernel, Ready, Revision, State, Waiter, Waiters};
 
 /// How many unread bytes an end holds, by the defaults of Linux.
 const PIPE_CAPACITY: usize = 64 << 10;
@@ -55,6 +58,9 @@ pub(crate) struct End {
     unread: VecDeque<u8>,
     /// The lengths of the messages in these bytes.
     lengths: VecDeque<usize>,
+    /// How many bytes of a stream, or else messages, were read.
+    taken: usize,
+    envelopes: VecDeque<envelopes::Envelope>,
     is_read_closed: bool,
     is_write_closed: bool,
     waiters: Waiters,
@@ -64,6 +70,11 @@ impl End {
     fn room(&self) -> usize {
         let capacity = if self.kind.is_pipe() { PIPE_CAPACITY } else { SOCKET_CAPACITY };
         if self.lengths.len() < BACKLOG { capacity.saturating_sub(self.unread.len()) } else { 0 }
+    }
+
+    /// Whether others than its peer can send to it.
+    fn has_any_sender(&self) -> bool {
+        self.kind == Kind::Datagrams && !self.name.is_empty()
     }
 
     fn has_input(&self) -> bool {
@@ -82,6 +93,9 @@ pub(crate) struct Ends {
     open: BTreeMap<EndId, End>,
     names: BTreeMap<Vec<u8>, EndId>,
     last: EndId,
+    /// The open named pipes, by the numbers of their files.
+    fifos: BTreeMap<u64, fifos::Fifo>,
+    unloaded: Vec<Fd>,
 }
 
 impl Ends {
@@ -103,6 +117,12 @@ impl Ends {
     fn peer(&mut self, id: EndId) -> Option<&mut End> {
         let peer = self.get(id).peer?;
         self.open.get_mut(&peer)
+    }
+
+    fn wake_datagram_senders(&mut self) {
+        for end in self.open.values_mut().filter(|end| end.kind == Kind::Datagrams) {
+            end.waiters.wake();
+        }
     }
 
     fn join(&mut self, [one, other]: [EndId; 2]) {
@@ -131,6 +151,11 @@ impl Ends {
     }
 
     pub(crate) fn readiness(&mut self, id: EndId, waiter: Waiter<'_>) -> Ready {
+        let [reader, writer] = self.halves(id);
+        if reader != writer {
+            return self.readiness(reader, waiter) | self.readiness(writer, waiter);
+        }
+        let has_had_writer = self.fifo_of(id).is_none_or(|fifo| fifo.writing.openings > 0);
         let has_room = self.peer(id).is_none_or(|peer| peer.room() >= ATOMIC_WRITE);
         let end = self.get(id);
         end.waiters.add(waiter);
@@ -140,7 +165,9 @@ impl Ends {
         let closed = when(end.is_read_closed, Ready::READABLE | Ready::READ_CLOSED)
             | when(end.is_read_closed && end.is_write_closed, Ready::WRITE_CLOSED);
         match (end.kind, &end.backlog) {
-            (Kind::PipeReader, _) => readable | when(end.is_read_closed, Ready::WRITE_CLOSED),
+            (Kind::PipeReader, _) => {
+                readable | when(end.is_read_closed && has_had_writer, Ready::WRITE_CLOSED)
+            }
             (Kind::PipeWriter, _) => writable | when(end.is_write_closed, Ready::ERROR),
             (_, Some(backlog)) => closed | when(!backlog.is_empty(), Ready::READABLE),
             _ if end.peer.is_none() => writable | Ready::WRITE_CLOSED,
@@ -149,6 +176,7 @@ impl Ends {
     }
 
     pub(crate) fn unread(&mut self, id: EndId) -> io::Result<usize> {
+        let [id, _] = self.halves(id);
         let end = self.get(id);
         match end.kind {
             _ if end.backlog.is_some() => Errno::Invalid.fail(),
@@ -160,6 +188,7 @@ impl Ends {
 
     /// Up to `most` bytes, or a whole message.
     pub(crate) fn read(&mut self, id: EndId, most: usize, peeks: bool) -> io::Result<Vec<u8>> {
+        let [id, _] = self.halves(id);
         let end = self.get(id);
         if end.kind == Kind::PipeWriter {
             return Errno::BadDescriptor.fail();
@@ -175,12 +204,18 @@ impl Ends {
                 Errno::WouldBlock.fail()
             };
         }
-        let count = end.lengths.front().copied().unwrap_or(most.min(end.unread.len()));
+        let count = end.lengths.front().copied().unwrap_or(most.min(end.readable_at_once()));
         let bytes = end.unread.make_contiguous()[..count].to_vec();
         if !peeks {
             let was_full = end.room() < ATOMIC_WRITE;
             end.unread.drain(..count);
             end.lengths.pop_front();
+            let has_any_sender = end.has_any_sender();
+            let passed = end.advance(count);
+            self.unloaded.extend(passed);
+            if was_full && has_any_sender {
+                self.wake_datagram_senders();
+            }
             if was_full && let Some(peer) = self.peer(id) {
                 peer.waiters.wake();
             }
@@ -189,6 +224,7 @@ impl Ends {
     }
 
     pub(crate) fn write(&mut self, id: EndId, bytes: &[u8]) -> io::Result<usize> {
+        let [_, id] = self.halves(id);
         let end = self.get(id);
         let kind = end.kind;
         match kind {
@@ -231,7 +267,14 @@ impl Ends {
     }
 
     pub(crate) fn close(&mut self, id: EndId) {
+        if self.close_fifo(id) {
+            return;
+        }
         let Some(end) = self.open.remove(&id) else { return };
+        self.unloaded.extend(end.envelopes.iter().flat_map(|envelope| &envelope.descriptors));
+        if end.has_any_sender() && end.room() < ATOMIC_WRITE {
+            self.wake_datagram_senders();
+        }
         self.names.retain(|_, bound| *bound != id);
         if let Some(peer) = end.peer.and_then(|peer| self.open.get_mut(&peer)) {
             let is_connection = end.kind != Kind::Datagrams;
@@ -280,10 +323,13 @@ impl Kernel {
     }
 
     pub fn unix_socket(&mut self, kind: i32) -> io::Result<Fd> {
-        if kind != Kind::Stream as i32 {
+        let id = if kind == Kind::Stream as i32 {
+            self.ends.add(Kind::Stream)
+        } else if kind == Kind::Packets as i32 && self.revision >= Revision::TRACER {
+            self.ends.add(Kind::Packets)
+        } else {
             return Errno::SocketType.fail();
-        }
-        let id = self.ends.add(Kind::Stream);
+        };
         Ok(self.open_end(id))
     }
 
@@ -305,7 +351,18 @@ impl Kernel {
     pub fn connect_unix(&mut self, fd: Fd, name: &[u8]) -> io::Result<()> {
         let near = self.end_id(fd)?;
         let bound = *self.ends.names.get(name).ok_or(Errno::Refused)?;
+        let kind = self.ends.socket(near)?.kind;
         let listener = self.ends.get(bound);
+        if listener.kind != kind {
+            return Errno::WrongType.fail();
+        }
+        if kind == Kind::Datagrams {
+            let name = listener.name.clone();
+            let end = self.ends.get(near);
+            end.peer = Some(bound);
+            end.peer_name = name;
+            return Ok(());
+        }
         if listener.backlog.is_none() || listener.is_read_closed {
             return Errno::Refused.fail();
         }
@@ -314,7 +371,7 @@ impl Kernel {
             End { backlog: Some(_), .. } => return Errno::Invalid.fail(),
             _ => {}
         }
-        let far = self.ends.add(Kind::Stream);
+        let far = self.ends.add(kind);
         self.ends.get(far).name = self.ends.get(bound).name.clone();
         self.ends.join([near, far]);
         let listener = self.ends.get(bound);

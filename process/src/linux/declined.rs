@@ -1,0 +1,64 @@
+//! What a report says about declined requests and crashed processes, and which failures those requests make unknown.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use orrery_harness::report::{Failure, FailureKind};
+use orrery_kernel::Revision;
+use orrery_linux::{Declined, Risk};
+use orrery_sim::erased::AnyNode;
+use orrery_sim::{NodeId, World, WorldRef};
+
+use super::host::{Run, has_served};
+use super::node::LinuxNode;
+use crate::lock;
+use crate::monitors::PROGRAMS_DO_NOT_FAIL;
+
+pub(super) fn sentence(declined: &Declined) -> String {
+    let Declined { program, request, error, .. } = declined;
+    format!("{program} got {error} for {request}, which is not simulated")
+}
+
+impl Run {
+    /// The declined requests and the crashed processes of all starts, with their nodes.
+    pub(super) fn incidents(&self) -> BTreeMap<String, BTreeSet<NodeId>> {
+        let mut incidents: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+        for (node, taken) in lock(&self.execution).all_turns() {
+            let declined = taken.turn.declined.iter().filter(|it| it.risk != Risk::Routine);
+            for text in declined.map(sentence).chain(taken.turn.crashes.clone()) {
+                incidents.entry(text).or_default().insert(node);
+            }
+        }
+        incidents
+    }
+
+    /// The declined request that most likely has caused this failure, if any may have.
+    pub(super) fn suspect(&self, world: &World<AnyNode>, failure: &Failure) -> Option<String> {
+        if failure.kind() == FailureKind::Purity {
+            return None;
+        }
+        let does_not_work = failure.is_goal() || failure.rule == PROGRAMS_DO_NOT_FAIL;
+        let reads_output = self.revision >= Revision::SERVERS && !self.is_grading;
+        let is_quoted = |node, declined: &Declined| {
+            let node = WorldRef::from(world).known::<LinuxNode>().last_state(node);
+            let output = node.map(LinuxNode::last_output).unwrap_or_default().concat();
+            output.contains(declined.error)
+                || output.to_lowercase().contains(&declined.message.to_lowercase())
+        };
+        let mut suspects = vec![];
+        for (node, taken) in lock(&self.execution).all_turns() {
+            for declined in &taken.turn.declined {
+                let is_suspect = match declined.risk {
+                    Risk::Routine => does_not_work && reads_output && is_quoted(node, declined),
+                    Risk::Harmless => {
+                        does_not_work && (!has_served(world) || is_quoted(node, declined))
+                    }
+                    _ => true,
+                };
+                if is_suspect {
+                    suspects.push((declined.risk, format!("on {node}, {}", sentence(declined))));
+                }
+            }
+        }
+        suspects.into_iter().rev().min_by_key(|(risk, _)| *risk).map(|(_, text)| text)
+    }
+}
