@@ -138,6 +138,9 @@ impl Host for Machines {
         if self.parameters.common.bound_clients.unwrap_or(self.test().is_some()) {
             world.bind_clients();
         }
+        if self.parameters.revision() >= Revision::SERVERS {
+            world.wake_kernels_at_jumps();
+        }
         Tape::default()
     }
 

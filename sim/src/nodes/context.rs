@@ -193,6 +193,7 @@ pub(crate) struct SharedState {
 pub(crate) struct Machines {
     pub full_disks: Vec<NodeId>,
     pub kernel_revision: Option<u32>,
+    pub notices_jumps: bool,
 }
 
 crate::support::reuse::clone_by_fields!(SharedState: probes sites envelopes groups recent machines);

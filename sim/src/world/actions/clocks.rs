@@ -2,8 +2,8 @@
 
 use crate::nodes::node::Node;
 use crate::support::id::NodeId;
-use crate::time::Duration;
 use crate::time::queue::QueueError;
+use crate::time::{Duration, LocalTime, SimTime};
 use crate::world::actions::outcome;
 use crate::world::step::ActionOutcome;
 use crate::world::{Pending, QueuedEvent, World};
@@ -24,22 +24,46 @@ impl<N: Node> World<N> {
 
         // Deadlines are by the node's clock, so their true times change with its rate.
         let clock = slot.clock;
-        let (entries, moved) = slot.timers.remap(|deadline| clock.when(deadline, now));
+        let moved = self.move_timers(id, |deadline| clock.when(deadline, now))?;
         // If the new rate moved no timer yet, it may still affect timers that are set later.
-        slot.drift_was_effective = moved > 0;
-        for (time, order, entry) in entries {
-            let event = QueuedEvent::Timer { node: id, entry };
-            self.queue.push(time, order, Pending { cause: self.step.number, event })?;
-        }
+        self.nodes[id.index()].drift_was_effective = moved > 0;
         let detail = format!("{ppb} ppb, {moved} timers moved");
         Ok(ActionOutcome { detail, changed: moved > 0, ..outcome("clock", Some(id)) })
     }
 
-    pub(in crate::world) fn do_clock_jump(&mut self, id: NodeId, by: i64) -> ActionOutcome {
-        self.wall_clocks[id.index()].jump(by, self.now, &self.randomness);
+    /// Gives each timer of a node the true time for its deadline. Returns how many have moved.
+    fn move_timers(
+        &mut self,
+        id: NodeId,
+        when: impl Fn(LocalTime) -> Option<SimTime>,
+    ) -> Result<u64, QueueError> {
+        let (entries, moved) = self.nodes[id.index()].timers.remap(when);
+        for (time, order, entry) in entries {
+            let event = QueuedEvent::Timer { node: id, entry };
+            self.queue.push(time, order, Pending { cause: self.step.number, event })?;
+        }
+        Ok(moved)
+    }
+
+    /// Lets the timers of a node fire when its wall clock jumps. A simulated kernel then computes its deadlines again.
+    #[doc(hidden)]
+    pub const fn wake_kernels_at_jumps(&mut self) {
+        self.shared.machines.notices_jumps = true;
+    }
+
+    pub(in crate::world) fn do_clock_jump(
+        &mut self,
+        id: NodeId,
+        by: i64,
+    ) -> Result<ActionOutcome, QueueError> {
+        let now = self.now;
+        self.wall_clocks[id.index()].jump(by, now, &self.randomness);
+        if self.shared.machines.notices_jumps {
+            self.move_timers(id, |_| Some(now))?;
+        }
         let sign = if by < 0 { "-" } else { "+" };
         let detail = format!("{sign}{}", Duration::from_nanos(by.unsigned_abs()));
-        ActionOutcome { detail, changed: by != 0, ..outcome("jump", Some(id)) }
+        Ok(ActionOutcome { detail, changed: by != 0, ..outcome("jump", Some(id)) })
     }
 
     /// Fixes the current reading of all wall clocks, because past corrections were drawn from the old seed.

@@ -221,7 +221,7 @@ impl<N: Node> World<N> {
             Action::Moment => Some(self.do_moment(item)),
             Action::Delay { message, by } => Some(self.do_delay(*message, *by)?),
             Action::ClockJump { node, by } => {
-                self.resolve(node).map(|id| self.do_clock_jump(id, *by))
+                self.resolve(node).map(|id| self.do_clock_jump(id, *by)).transpose()?
             }
             // A disk fault counts itself, because one beyond its budget is not applied.
             Action::Disk { node, fault } => {
