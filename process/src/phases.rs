@@ -199,6 +199,24 @@ pub(crate) fn plan_final_reads(case: &mut Case, test: &Test) {
     }
 }
 
+/// Repeats the final reads, which are among the items from `first` on, until the run ends. A server may still be recovering from its
+/// faults, and a plan cannot wait for that.
+#[cfg(all(feature = "linux", not(target_family = "wasm")))]
+pub(crate) fn repeat_final_reads(case: &mut Case, first: usize) {
+    const MOST_ROUNDS: u64 = 8;
+    const SHORTEST_GAP: Duration = Duration::from_millis(500);
+
+    let mut reads = case.plan.items[first..].to_vec();
+    reads.retain(|item| matches!(item.action, Action::Request { .. }));
+    let Some(&Item { trigger: Trigger::At(start), .. }) = reads.first() else { return };
+    let rest = case.stop_at.since(start).as_nanos();
+    let rounds = (rest / SHORTEST_GAP.as_nanos()).min(MOST_ROUNDS);
+    for round in 1..rounds {
+        let at = start.saturating_add(Duration::from_nanos(rest / rounds * round));
+        case.plan.items.extend(reads.iter().map(|read| item(None, at, read.action.clone())));
+    }
+}
+
 /// Crashes `node` right after `event`, and restarts it a second later.
 pub(crate) fn plan_crash(case: &mut Case, event: u64, node: NodeId) {
     let (name, node) = (String::from("crash-point"), Target::Node(node));

@@ -21,6 +21,14 @@ pub const REDIS: [(&str, &str); 3] = [
     (Starter::SCENARIO, include_str!("../servers/redis/scenario.toml")),
 ];
 
+/// The same for an installed PostgreSQL with a replica.
+pub const POSTGRES: &[(&str, &str)] = &[
+    ("node.sh", include_str!("../servers/postgres/node.sh")),
+    ("settings.conf", include_str!("../servers/postgres/settings.conf")),
+    ("client.py", include_str!("../servers/postgres/client.py")),
+    (Starter::SCENARIO, include_str!("../servers/postgres/scenario.toml")),
+];
+
 /// A node to start from, in one language.
 #[derive(Clone, Copy, Debug)]
 pub struct Starter {

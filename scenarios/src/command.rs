@@ -13,6 +13,8 @@ pub(crate) const CHECKER: &str = "checker";
 pub(crate) const COMMANDS: &str = "commands";
 /// The key of the program that turns requests into calls of a server.
 pub(crate) const CLIENT: &str = "client";
+/// The key of the command that prepares the disks. It has no folder of its own.
+pub(crate) const SETUP: &str = "setup";
 /// The key of each program among the parameters, and that of its folder.
 pub(crate) const PROGRAMS: [(&str, &str); 4] = [
     (COMMAND, "folder"),
@@ -30,14 +32,17 @@ pub(crate) fn move_to_parameters(
     overrides: &[Override],
     known: &[String],
 ) {
-    for keys in PROGRAMS.into_iter().filter(|(key, _)| known.iter().any(|name| name == key)) {
+    let programs = PROGRAMS.into_iter().map(|(key, folder)| (key, Some(folder)));
+    for keys in
+        programs.chain([(SETUP, None)]).filter(|(key, _)| known.iter().any(|name| name == key))
+    {
         move_one(document, keys, file, overrides);
     }
 }
 
 fn move_one(
     document: &mut Tree,
-    (key, folder_key): (&str, &str),
+    (key, folder_key): (&str, Option<&str>),
     file: &str,
     overrides: &[Override],
 ) {
@@ -49,11 +54,12 @@ fn move_one(
     let parameters = table.get_mut(PARAMETERS).map(|entry| &mut entry.value.value);
     let Some(Value::Table(parameters)) = parameters else { return };
     if overrides.iter().any(|change| change.key.trim_start_matches("parameters.") == key) {
-        return parameters.0.retain(|entry| entry.key != folder_key);
+        return parameters.0.retain(|entry| Some(entry.key.as_str()) != folder_key);
     }
     parameters.0.extend(command);
     let folder = Path::new(file).parent().and_then(Path::to_str).unwrap_or_default();
     if let Some(command) = parameters.get(key)
+        && let Some(folder_key) = folder_key
         && !folder.is_empty()
         && parameters.get(folder_key).is_none()
     {

@@ -4,7 +4,7 @@
 //! An entry is selected by an override (`compare=NAME`), so tokens, the debugger and sweeps need no code for
 //! comparisons.
 
-use crate::command::{CHECKER, CLIENT, COMMAND, COMMANDS};
+use crate::command::{CHECKER, CLIENT, COMMAND, COMMANDS, SETUP};
 use crate::error::{Place, Problem, Problems};
 use crate::overrides::Override;
 use crate::read::ONE_SEED;
@@ -20,7 +20,7 @@ pub(crate) const PROTOCOL: &str = "protocol";
 const COMMON: [&str; 8] =
     ["format", "title", "about", "seed", ONE_SEED, SETTINGS, NUMBERS, COMPARE];
 /// The keys that do not apply to another protocol.
-const OF_PROTOCOL: [&str; 5] = ["parameters", COMMAND, COMMANDS, CLIENT, CHECKER];
+const OF_PROTOCOL: [&str; 6] = ["parameters", SETUP, COMMAND, COMMANDS, CLIENT, CHECKER];
 
 /// Reports errors in the list itself. The content of an entry is checked when the entry is selected.
 pub(crate) fn check(document: &Tree, problems: &mut Problems) {

@@ -2,11 +2,23 @@
 
 use serde_json::Value as Json;
 
+use crate::Scenario;
 use crate::overrides::Override;
 
 const KEY: &str = "kernel_revision";
 /// The revision of release 0.1.5, whose files name none.
 const UNNAMED: u64 = 2;
+
+impl Scenario {
+    /// The override that selects the kernel of files that name none. `None` if this one does, or has no choice.
+    #[doc(hidden)]
+    pub fn kernel_if_unnamed(&self) -> Option<Override> {
+        if self.document().at("parameters.kernel_revision").is_some() {
+            return None;
+        }
+        Override::of_stored_kernel(self.protocol(), &Json::Null)
+    }
+}
 
 impl Override {
     /// The override that selects the kernel of a stored run with these `parameters`. `None` if its protocol has no choice.

@@ -73,7 +73,10 @@ impl Bench<'_> {
         let mut recipes = Vec::new();
         for seed in (self.options.seeds)(requirement) {
             for scenario in scenarios {
-                let recipe = Recipe { scenario, seed, overrides: requirement.set.clone() };
+                // A newer kernel has faults that the author has never tried on a correct solution.
+                let mut overrides = Vec::from_iter(scenario.kernel_if_unnamed());
+                overrides.extend_from_slice(&requirement.set);
+                let recipe = Recipe { scenario, seed, overrides };
                 recipes.push(self.with_programs(recipe, command));
             }
         }

@@ -35,6 +35,7 @@ mod recovery;
 mod revision;
 pub mod scheduler;
 mod sectors;
+mod snapshot;
 mod sockets;
 mod space;
 mod streams;

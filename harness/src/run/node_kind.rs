@@ -8,7 +8,10 @@
 //!
 //! The clone of a single Rust node may [replay its calls](orrery_sim::Node::copies_by_replay), which only that node knows.
 
+use orrery_sim::Duration;
 use orrery_sim::groups::Groups;
+
+use super::case::Swarm;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Copying {
@@ -24,6 +27,14 @@ enum State {
     Printed,
 }
 
+/// What a swarm must know about nodes of which a sweep has only tens of runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct FewRuns {
+    pub has_leader: bool,
+    /// Whether a power failure may stop all nodes, beyond the limit of their fault model.
+    pub may_crash_all: bool,
+}
+
 /// The description of a protocol's nodes, which its [`Definition`](super::definition::Definition) gives.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeKind {
@@ -34,6 +45,7 @@ pub struct NodeKind {
     start_cost: u64,
     has_kernel: bool,
     has_own_tester: bool,
+    few_runs: Option<FewRuns>,
 }
 
 impl NodeKind {
@@ -47,6 +59,7 @@ impl NodeKind {
             start_cost: 0,
             has_kernel: false,
             has_own_tester: false,
+            few_runs: None,
         }
     }
 
@@ -87,6 +100,26 @@ impl NodeKind {
     #[must_use]
     pub fn with_own_tester(self) -> Self {
         Self { has_own_tester: true, ..self }
+    }
+
+    /// The same nodes, with random faults that suit tens of runs.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_few_runs(self, has_leader: bool, may_crash_all: bool) -> Self {
+        Self { few_runs: Some(FewRuns { has_leader, may_crash_all }), ..self }
+    }
+
+    pub(crate) const fn few_runs(&self) -> Option<FewRuns> {
+        self.few_runs
+    }
+
+    /// The longest outage of a swarm whose scenario states none.
+    #[doc(hidden)]
+    pub fn default_outage(&self, swarm: &Swarm) -> Duration {
+        if self.few_runs.is_none() {
+            return swarm.outage;
+        }
+        swarm.outage.max(Duration::from_nanos(swarm.until.since(swarm.from).as_nanos() / 3))
     }
 
     /// Their groups. Nodes that are all alike have none.

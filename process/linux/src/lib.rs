@@ -68,6 +68,8 @@ pub struct Turn {
     pub crashes: Vec<String>,
     /// The [handovers](End::handover) with which it was taken.
     pub handovers: Vec<u64>,
+    /// Whether the command itself has just ended. Processes that it has started may go on.
+    pub has_exited: bool,
     /// Whether the last process of the command has just ended. The machine goes on.
     pub has_finished: bool,
     /// After this, all turns are empty.

@@ -22,7 +22,9 @@ impl Run {
     /// The declined requests and the crashed processes of all starts, with their nodes.
     pub(super) fn incidents(&self) -> BTreeMap<String, BTreeSet<NodeId>> {
         let mut incidents: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
-        for (node, taken) in lock(&self.execution).all_turns() {
+        for (node, taken) in
+            lock(&self.execution).all_turns().chain(self.prepared.incidents.clone())
+        {
             let declined = taken.turn.declined.iter().filter(|it| it.risk != Risk::Routine);
             for text in declined.map(sentence).chain(taken.turn.crashes.clone()) {
                 incidents.entry(text).or_default().insert(node);
@@ -45,7 +47,9 @@ impl Run {
                 || output.to_lowercase().contains(&declined.message.to_lowercase())
         };
         let mut suspects = vec![];
-        for (node, taken) in lock(&self.execution).all_turns() {
+        for (node, taken) in
+            lock(&self.execution).all_turns().chain(self.prepared.incidents.clone())
+        {
             for declined in &taken.turn.declined {
                 let is_suspect = match declined.risk {
                     Risk::Routine => does_not_work && reads_output && is_quoted(node, declined),

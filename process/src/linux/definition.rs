@@ -83,7 +83,7 @@ impl Definition<LinuxNode> for Machines {
     }
 
     fn node_kind(&self) -> NodeKind {
-        NodeKind::machines().with_groups(self.parameters.common.node_groups())
+        self.parameters.node_kind()
     }
 
     fn set_up(&self, nodes: u32) -> Result<Vec<Config<Run>>, String> {
@@ -124,11 +124,13 @@ impl Definition<LinuxNode> for Machines {
     }
 
     fn fault_model(&self, nodes: u32) -> FaultModel {
-        self.parameters.common.fault_model(nodes)
+        self.parameters.fault_model(nodes)
     }
 
     fn is_core(&self, nodes: u32, set: &[NodeId]) -> bool {
+        let missing = nodes.saturating_sub(set.len() as u32);
         self.parameters.common.is_core(nodes, set)
+            && self.parameters.down_at_most.is_none_or(|limit| missing <= limit)
     }
 
     /// The faults of a swarm depend on the kind of the links.

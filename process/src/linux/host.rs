@@ -22,8 +22,10 @@ use serde_json::Value as Json;
 
 use super::definition::Machines;
 use super::execution::Execution;
+use super::faults::CrashKind;
 use super::node::{LinuxNode, PRINT, Sockets};
 use super::parameters::FileSystem;
+use super::setup::Prepared;
 use super::verdict::{Halt, HaltKind};
 use super::{MANUAL, software, spec};
 use crate::checker::Checker;
@@ -41,6 +43,9 @@ const HINTS: usize = 3;
 pub(super) struct Run {
     /// One for each node.
     pub specs: Vec<Spec>,
+    /// What `setup` has left. Empty without one.
+    pub prepared: Arc<Prepared>,
+    pub crash_kind: Option<CrashKind>,
     pub file_system: crash::FileSystem,
     pub revision: Revision,
     pub roles: Vec<(&'static str, Regex)>,
@@ -72,6 +77,8 @@ impl Machines {
         let transcripts = shared.linux.transcripts.of_seed(case.seed);
         Ok(Run {
             specs,
+            prepared: Arc::default(),
+            crash_kind: parameters.crash_kind,
             file_system: match parameters.file_system {
                 Some(FileSystem::Posix) => crash::FileSystem::Posix,
                 Some(FileSystem::Ext4) | None => crash::FileSystem::Ext4,
@@ -103,7 +110,9 @@ impl Host for Machines {
         let parameters = &self.parameters;
         let mut commands = BTreeSet::new();
         for node in NodeId::all(case.nodes) {
-            commands.insert((parameters.command_of(node)?, parameters.common.program_of(node).1));
+            let (_, folder) = parameters.common.program_of(node);
+            commands.insert((parameters.command_of(node)?, folder));
+            commands.extend(parameters.setup.clone().map(|setup| (setup, folder)));
         }
         commands.extend(
             parameters.client.clone().map(|client| (client, parameters.client_folder.as_deref())),
@@ -124,9 +133,20 @@ impl Host for Machines {
     }
 
     fn prepare(&self, case: &mut Case) -> Result<Arc<dyn Definition>, String> {
-        let run = self.run_of(case)?;
+        let mut run = self.run_of(case)?;
         let mut parameters = self.parameters.clone();
+        if let Some(setup) = &parameters.setup {
+            run.prepared = self.prepared_by(setup, self.run_of(case)?)?;
+        }
+        // A plan cannot give one crash a kind, so all crashes of this run get it.
+        if case.has_power_failure() {
+            run.crash_kind = Some(*parameters.crash_kind.get_or_insert(CrashKind::Power));
+        }
+        let planned = case.plan.items.len();
         phases::write_into(case, &mut parameters.common, run.judges.test.as_ref())?;
+        if run.revision >= Revision::SERVERS {
+            phases::repeat_final_reads(case, planned);
+        }
         require(case, PROGRAMS_DO_NOT_FAIL);
         connect(&mut case.links);
         case.set_initial_parameters(parameters.to_json()?);
@@ -255,6 +275,10 @@ impl Host for Machines {
         node.get::<LinuxNode>().passed_states().into_iter().map(AnyNode::of).collect()
     }
 
+    fn last_error(&self, world: &World<AnyNode>, kind: &str) -> Option<String> {
+        hints(world, |node| Vec::from_iter(node.last_error(kind))).into_iter().next()
+    }
+
     fn standstill(&self, world: &World<AnyNode>, _: u64) -> Option<String> {
         halted(world).map(|(node, halt)| format!("{}: {}", node.id(), halt.reason))
     }
@@ -285,10 +309,12 @@ impl Host for Machines {
             Some((node, halt)) if is_unknown && node.failure().is_none() => {
                 failure.facts.extend(halt.facts.iter().cloned().chain(node.last_output()));
             }
-            // The hints are for programs that do not work at all.
-            None if is_unknown && has_served(world) => return,
             None if is_unknown => {
-                failure.facts.extend(hints(world, |node| Vec::from_iter(node.last_error())));
+                failure.facts.extend(hints(world, |node| Vec::from_iter(node.latest_error())));
+                // The other hints are for programs that do not work at all.
+                if has_served(world) {
+                    return;
+                }
                 failure.facts.extend(hints(world, |node| Vec::from_iter(node.last_line())));
             }
             _ => {}

@@ -1,6 +1,6 @@
 //! The protocol `linux`: each node is a machine that runs a command, with simulated sockets, threads and files.
 //!
-//! 1. `parameters`, `software` and `spec` decide what a machine runs and sees.
+//! 1. `parameters`, `software` and `spec` decide what a machine runs and sees. `setup` prepares its disk, and `faults` limits its swarm.
 //! 2. `node` turns an event into the inputs of a turn, and the turn into effects and notes.
 //! 3. `transcript` remembers all turns, and `execution` has the crate `orrery-linux` take those that are new.
 //! 4. `verdict` words the end of a machine, and `host` repeats and judges the run.
@@ -8,10 +8,12 @@
 mod declined;
 mod definition;
 mod execution;
+mod faults;
 mod fields;
 mod host;
 mod node;
 mod parameters;
+mod setup;
 mod software;
 mod spec;
 mod text;
@@ -29,6 +31,7 @@ const MANUAL: &str = "docs/test/linux.md";
 /// What later runs use again.
 #[derive(Default)]
 pub(crate) struct Cache {
+    setups: setup::Setups,
     shims: software::Shims,
     transcripts: transcript::Recent,
 }

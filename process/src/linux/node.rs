@@ -7,7 +7,7 @@ use orrery_harness::report::verbatim;
 use orrery_harness::session::Row;
 use orrery_kernel::driver::{self, Driver, Rules};
 use orrery_kernel::wire::{Packet, Record, Wake};
-use orrery_kernel::{Effect, Input, Revision};
+use orrery_kernel::{Effect, Input, Recovered, Revision};
 use orrery_linux::{Risk, Source, Turn};
 use orrery_maelstrom::numbers;
 use orrery_sim::election::ReportedRoles;
@@ -19,6 +19,7 @@ use serde::ser::SerializeStruct;
 use serde::{Serialize, Serializer};
 use serde_json::{Value as Json, json};
 
+use super::faults::CrashKind;
 use super::fields::{Fields, Values};
 use super::host::Run;
 use super::text::{self, plain};
@@ -60,14 +61,16 @@ pub(super) struct LinuxNode {
     driver: Driver,
     place: Place,
     pub halt: Option<Halt>,
+    /// Whether its command has ended.
+    pub has_exited: bool,
     roles: ReportedRoles,
     /// The epoch that recordings show.
     epoch: u64,
     fields: Fields,
     /// The requests that the client has yet to answer.
     requests: BTreeMap<OperationId, Body>,
-    /// The client's last reply, if that was an error.
-    error: Option<Body>,
+    /// The client's last reply to each type of request, if that was an error. The latest comes first.
+    errors: Vec<(&'static str, Body)>,
     /// The last lines of the command and the client.
     output: VecDeque<Arc<str>>,
     /// The lines of the last event that are no notes.
@@ -101,10 +104,25 @@ impl LinuxNode {
         self.output.back().map(|line| format!("the last printed line is: {}", verbatim(line)))
     }
 
-    pub(super) fn last_error(&self) -> Option<String> {
-        self.error
-            .as_ref()
-            .map(|error| format!("the client last replied {}", shortened(error.text())))
+    pub(super) fn last_error(&self, kind: &str) -> Option<String> {
+        let (_, error) = self.errors.iter().find(|(other, _)| *other == kind)?;
+        Some(format!("the client last replied {} to `{kind}`", shortened(error.text())))
+    }
+
+    /// The error of the request that has failed last, unless a later one of its type has succeeded.
+    pub(super) fn latest_error(&self) -> Option<String> {
+        self.last_error(self.errors.first()?.0)
+    }
+
+    /// Its disk with all that it has written, if that was empty at its start.
+    pub(super) fn disk_after_shutdown(&self) -> Recovered {
+        let turns = self.place.turns();
+        let effects = turns.iter().flat_map(|taken| &taken.turn.effects);
+        let records = effects.filter_map(|effect| match effect {
+            Effect::Append(record) => Some(record),
+            _ => None,
+        });
+        Recovered::after_shutdown(records, self.run.revision)
     }
 
     /// What was denied since the start, the latest first.
@@ -157,6 +175,7 @@ impl LinuxNode {
         for line in &turn.lines {
             self.take_line(line.source, &line.text, ctx);
         }
+        self.has_exited |= turn.has_exited;
         if turn.has_finished {
             self.roles.report("finished", self.roles.epoch());
         }
@@ -241,8 +260,12 @@ impl LinuxNode {
                 breach.facts,
             ));
         }
-        self.error = if reply.kind == "error" { Some(reply.clone()) } else { None };
-        let code = self.error.as_ref().map(|error| error.json()["code"].as_i64().unwrap_or(0));
+        self.errors.retain(|(kind, _)| *kind != request.kind);
+        let mut code = None;
+        if reply.kind == "error" {
+            self.errors.insert(0, (request.kind, reply.clone()));
+            code = Some(reply.json()["code"].as_i64().unwrap_or(0));
+        }
         self.run.judges.end_operation(id, request.kind, false, reply, code, ctx);
         Ok(())
     }
@@ -264,8 +287,16 @@ impl Node for LinuxNode {
 
     fn on_start(start: Start<'_, Sockets>, ctx: &mut Ctx<'_>) -> Self {
         let run = &start.config.run;
-        let (driver, boot) =
+        let (mut driver, mut boot) =
             Driver::start(&start, Rules::traced(run.file_system, run.revision), ctx);
+        if let Some(kind) = run.crash_kind {
+            driver.set_machine_survives(kind == CrashKind::Kill);
+        }
+        if let Some(disk) = run.prepared.disks.get(start.id.index())
+            && start.journal.as_written().is_empty()
+        {
+            boot.recovered = disk.clone();
+        }
         let losses = boot.recovered.losses.clone();
         let place = lock(&run.execution).transcripts.start(&run.specs[start.id.index()], boot);
         let mut node = Self {
@@ -273,11 +304,12 @@ impl Node for LinuxNode {
             driver,
             place,
             halt: None,
+            has_exited: false,
             roles: ReportedRoles::default(),
             epoch: 0,
             fields: Fields::default(),
             requests: BTreeMap::new(),
-            error: None,
+            errors: vec![],
             output: VecDeque::new(),
             printed: String::new(),
         };

@@ -11,6 +11,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value as Json};
 
+use super::faults::CrashKind;
+use super::setup::LONGEST;
 use crate::body::intern;
 use crate::parameters::{Parameters as Common, Words};
 
@@ -55,6 +57,12 @@ pub(super) struct Parameters {
     pub commands: Option<Vec<String>>,
     /// Text that is added to each node's command. An assignment passes its arguments in this way.
     pub arguments: Option<String>,
+    /// A command that all machines run once, without faults. Each seed starts from the disks that it leaves.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub setup: Option<String>,
+    /// The simulated time that `setup` may take; 60s if absent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub setup_limit: Option<Duration>,
     /// The command of a program that reads requests and prints replies, one JSON body to a line.
     pub client: Option<String>,
     /// The folder in which the files of the client are; that of the scenario if absent.
@@ -70,6 +78,12 @@ pub(super) struct Parameters {
     /// For each field of the state, a regular expression that captures its value in a printed line, or a key and a value.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub fields: BTreeMap<String, String>,
+    /// How many machines random faults may take down at once. If absent, a minority, or all in a power failure.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub down_at_most: Option<u32>,
+    /// Whether each crash kills the processes or is a power failure. The seed decides if absent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub crash_kind: Option<CrashKind>,
     /// The rules for what survives a power failure; ext4 if absent.
     pub file_system: Option<FileSystem>,
     /// Whether a read of TCP may return only a part of what has arrived; false if absent.
@@ -119,6 +133,15 @@ impl Parameters {
         }
         if parameters.client.as_ref().is_some_and(|client| client.trim().is_empty()) {
             return Err("`client` is empty: write a command such as `python3 client.py`".into());
+        }
+        if parameters.setup.as_ref().is_some_and(|setup| setup.trim().is_empty()) {
+            return Err("`setup` is empty: write a command such as `sh setup.sh`".into());
+        }
+        if parameters.setup_limit.is_some_and(|limit| limit > LONGEST) {
+            return Err(format!("`setup_limit` is too long: write at most {LONGEST}"));
+        }
+        if parameters.down_at_most == Some(0) {
+            return Err("`down_at_most` rules out all crashes: write at least 1".into());
         }
         if let Some(port) = repeated(parameters.ports.as_deref()) {
             return Err(format!("the port {port} stands twice in `ports`: give it to one node"));

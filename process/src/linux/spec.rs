@@ -87,6 +87,9 @@ fn of_folder(
     for node in NodeId::all(nodes).filter(|id| parameters.common.program_of(*id).1 == written) {
         software.add(&parameters.command_of(node)?, &folder)?;
     }
+    if let Some(setup) = &parameters.setup {
+        software.add(setup, &folder)?;
+    }
     spec.software = software.paths();
     // Orrery's own program may embed tests and solutions.
     let unreadable = parameters.common.unreadable.iter().flatten().cloned();

@@ -30,7 +30,7 @@ use orrery_harness::subject::Subject;
 use orrery_sim::plan::{Item, Plan};
 use orrery_sim::{Predicate, TiePolicy, Vocabulary, vocabulary};
 
-use crate::command::{CHECKER, CLIENT, COMMAND, COMMANDS};
+use crate::command::{CHECKER, CLIENT, COMMAND, COMMANDS, SETUP};
 use crate::error::{Problem, Problems};
 use crate::experiment::{FaultKind, RANDOM_FAULTS, short};
 use crate::groups::GROUPS;
@@ -247,6 +247,7 @@ pub(crate) fn case(
     if subject.is_none() {
         fields.get(COMMANDS);
         fields.get(CLIENT);
+        fields.get(SETUP);
     }
     let entry = document.as_table().and_then(|table| table.get("parameters"));
     let parts = match entry {
@@ -349,6 +350,7 @@ pub(crate) fn case(
         narration,
         token: String::new(),
     };
+    swarm::fit_outage(&mut case, document, subject);
     if let Some(version) = new_version {
         case.set_new_version(&version);
     }

@@ -2,7 +2,8 @@
 
 use serde_json::Value as Json;
 
-use orrery_harness::case::{Liveness, Swarm};
+use orrery_harness::Subject;
+use orrery_harness::case::{Case, Liveness, Swarm};
 use orrery_sim::ledger::{Drawn, Family};
 use orrery_sim::plan::Item;
 use orrery_sim::{Duration, DurationRange, SimTime};
@@ -85,6 +86,17 @@ pub(super) fn swarm(
         problems.push(until_tree.unwrap_or(tree).problem(message).help(help));
     }
     Some(swarm)
+}
+
+/// Gives the swarm of `case` the outages that suit its nodes, unless the `document` states them.
+pub(super) fn fit_outage(case: &mut Case, document: &Tree, subject: Option<&dyn Subject>) {
+    if case.swarm.is_none() || document.at("swarm.outage").is_some() {
+        return;
+    }
+    let kind = subject.map(|subject| subject.node_kind(case));
+    if let Some((swarm, kind)) = case.swarm.as_mut().zip(kind) {
+        swarm.outage = kind.default_outage(swarm);
+    }
 }
 
 /// Reports a number of aimed faults that is too large, or missing beside `moments`.

@@ -106,6 +106,7 @@ fn properties(protocols: &[&str]) -> Json {
         "protocol": { "enum": protocols, "description": "The protocol that the nodes run." },
         "command": { "type": ["string", "array"], "items": { "type": "string" }, "description": "The program of the protocol `process` or `linux`, with paths relative to this file." },
         "commands": { "type": "array", "items": { "type": "string" }, "description": "One command for each node of the protocol `linux`." },
+        "setup": text("The command that prepares the disks of the protocol `linux`, once for all seeds."),
         "client": text("The program that carries out the requests of the protocol `linux`."),
         "checker": { "type": ["string", "array"], "items": { "type": "string" }, "description": "A program that judges each run of the protocol `process` or `linux`." },
         "nodes": whole("How many nodes: n1 to nN. A file with `format` needs it, unless it has groups, or the parameters list parts."),

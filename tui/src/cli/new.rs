@@ -34,7 +34,18 @@ pub(super) fn new(cli: &Cli, arguments: &New, output: &mut Output) -> Result<Exi
         #[cfg(feature = "builtin")]
         NewWhat::Node { name, language } => node(Path::new(name), *language, output)?,
         #[cfg(feature = "builtin")]
-        NewWhat::Server { name, redis } => server(Path::new(name), *redis, output)?,
+        NewWhat::Server { name, redis, postgres } => {
+            use orrery_process::starter::{POSTGRES, REDIS, STORE};
+
+            let files: &[_] = if *postgres {
+                POSTGRES
+            } else if *redis {
+                &REDIS
+            } else {
+                &STORE
+            };
+            server(Path::new(name), files, output)?;
+        }
         NewWhat::Protocol { name, git } => {
             let folder = Path::new(name);
             if folder.exists() {
@@ -108,13 +119,11 @@ fn node(
 }
 
 #[cfg(feature = "builtin")]
-fn server(folder: &Path, is_redis: bool, output: &mut Output) -> Result<(), CliError> {
-    use orrery_process::starter::{REDIS, STORE};
-
+fn server(folder: &Path, files: &[(&str, &str)], output: &mut Output) -> Result<(), CliError> {
     if folder.exists() {
         return Err(exists(folder));
     }
-    for (path, text) in if is_redis { REDIS } else { STORE } {
+    for (path, text) in files {
         write(&folder.join(path), text, output)?;
     }
     tell_commands(folder, 20, output)

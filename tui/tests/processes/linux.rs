@@ -3,11 +3,11 @@
 use super::support::{Folder, blocks, token};
 
 /// A folder with the files of `orrery new server`.
-fn folder(name: &str) -> Folder {
+pub(super) fn folder(name: &str) -> Folder {
     Folder::new(&format!("linux-{name}"), "process/servers/store")
 }
 
-fn write_scenario(folder: &Folder, command: &str, rest: &str) {
+pub(super) fn write_scenario(folder: &Folder, command: &str, rest: &str) {
     let head =
         "format = 1\ntitle = 'T'\nprotocol = 'linux'\nnodes = 2\nstop_at = '1s'\nknobs = false";
     folder.write("s.toml", &format!("{head}\ncommand = '''{command}'''\n{rest}"));
@@ -113,13 +113,11 @@ else:
 fn a_swarm_aims_crashes_at_writes_within_its_count() {
     let folder = folder("aimed");
     let rest = "swarm = { from = '0s', until = '1s', outage = '10ms', crashes = 1 }\ncheck.always = ['Programs Do Not Fail']";
-    write_scenario(&folder, "echo >a; sleep 0.9; echo >b; echo >c", rest);
+    write_scenario(&folder, "for f in a b c d e f g h; do echo >$f; sleep 0.1; done", rest);
     let mut aimed = 0;
     for seed in 0..6 {
-        let text = folder.run(&format!("orrery run s.toml --seed {seed}"), 0, &[]);
-        let planned = text.split_once("faults:   crash ").map_or("1/", |(_, counts)| counts);
-        assert!(planned.starts_with("1/"), "{text}");
-        aimed += text.matches("moment 1/1/1").count();
+        let text = folder.run(&format!("orrery run s.toml --seed {seed}"), 0, &["crash 1/1/"]);
+        aimed += text.matches("moment 2/2/").count();
     }
     assert!(aimed > 0);
 }

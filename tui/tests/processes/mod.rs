@@ -9,6 +9,7 @@ mod kernel;
 mod kv_labs;
 mod languages;
 mod linux;
+mod linux_faults;
 mod maelstrom;
 mod raft_lab;
 mod real;

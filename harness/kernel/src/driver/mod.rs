@@ -116,6 +116,11 @@ impl Driver {
         (driver, boot)
     }
 
+    /// Decides whether a crash ends only the processes, in place of the seed.
+    pub const fn set_machine_survives(&mut self, survives: bool) {
+        self.machine_survives = survives;
+    }
+
     /// The inputs for the program. `None` while the node [is blocked](Self::is_blocked).
     pub fn begin_turn(
         &mut self,

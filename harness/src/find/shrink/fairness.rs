@@ -1,6 +1,7 @@
 //! Keeps a smaller run within the faults of its test, so that correct nodes pass it. Tests, scenarios and assignments have this one rule.
 //!
 //! - No more nodes are down than in the first run, or than the fault model allows for the nodes that are left.
+//!   A power failure of all machines does not raise that limit for the other faults.
 //! - Faults keep the lengths that a test states.
 //! - A fault outlasts both its first length and the swarm's outages only if the violated rule bears any delay. Only then may
 //!   loss become more frequent, or an episode withhold messages.
@@ -13,7 +14,7 @@
 //! - It is a rule of a checker program, and no hunt of an assignment applies it.
 //! - A silent network alone violates it, as it does the accuracy of a failure detector.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{CrashLimit, Item, Plan, Trigger};
@@ -24,8 +25,8 @@ use super::edit::{self, down_at_once, lasting, lengths};
 use super::search::Search;
 use super::{Knowledge, unexplained};
 use crate::run::case::Case;
-use crate::run::panics;
 use crate::run::report::FailureKind;
+use crate::run::{kernel, panics};
 
 /// The run with a silent network has at most so many events more than twice those of the first run.
 const SILENT_EVENTS: u64 = 5_000;
@@ -35,7 +36,9 @@ pub(super) struct Limits {
     bears_any_delay: bool,
     /// The largest number of nodes that the plan of the first run kept down at one time.
     down_at_most: usize,
-    /// Whether the fault model allows that. A scenario's own plan may exceed it.
+    /// The addresses of the crashes of a swarm's power failure. They do not count for that number.
+    power_failure: BTreeSet<u32>,
+    /// Whether the fault model allows that number. A scenario's own plan may exceed it.
     keeps_to_model: bool,
     /// The limit of the swarm for nodes that are down, if the explicit run keeps to it.
     crash_limit: Option<u32>,
@@ -44,12 +47,24 @@ pub(super) struct Limits {
     shortest: BTreeMap<u32, Duration>,
 }
 
+/// The most nodes that are down at one time, without the items at these addresses.
+fn down_apart_from(case: &Case, addresses: &BTreeSet<u32>) -> usize {
+    if addresses.is_empty() {
+        return down_at_once(case);
+    }
+    down_at_once(&edit::without(case, |address, _| addresses.contains(&address)))
+}
+
 impl Search<'_> {
     /// Takes the limits from the `given` case, from the `first` run with its swarm drawn, and from the explicit run.
     pub(super) fn set_limits(&mut self, given: &Case, first: &Case, knowledge: Knowledge) {
+        let items = first.plan.items.iter().enumerate();
+        let crashes = items.filter(|(_, item)| kernel::is_power_failure(item));
+        let power_failure = crashes.map(|(place, _)| first.plan.address(place)).collect();
         let mut limits = Limits {
             bears_any_delay: self.rule_bears_any_delay(first, knowledge),
-            down_at_most: down_at_once(&self.best),
+            down_at_most: down_apart_from(&self.best, &power_failure),
+            power_failure,
             keeps_to_model: !self.exceeds_model(&self.best),
             crash_limit: first.plan.crash_limit.as_ref().map(|limit| limit.nodes),
             longest: BTreeMap::new(),
@@ -123,7 +138,7 @@ impl Search<'_> {
     /// Whether the plan of a candidate has too many nodes down, or a fault that has lost its end and can prevent the goal.
     pub(super) fn is_harsher(&self, candidate: &Case) -> bool {
         let Some(limits) = &self.limits else { return false };
-        if down_at_once(candidate) > limits.down_at_most {
+        if down_apart_from(candidate, &limits.power_failure) > limits.down_at_most {
             return true;
         }
         if limits.keeps_to_model

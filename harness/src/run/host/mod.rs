@@ -103,6 +103,12 @@ pub trait Host {
         vec![]
     }
 
+    /// A sentence that quotes an error with which the last operation of this kind has ended at some node.
+    #[doc(hidden)]
+    fn last_error(&self, _world: &World<AnyNode>, _kind: &str) -> Option<String> {
+        None
+    }
+
     /// Why a run must end without a verdict, now that events of one instant have caused `reactions` more in that instant.
     fn standstill(&self, _world: &World<AnyNode>, _reactions: u64) -> Option<String> {
         None

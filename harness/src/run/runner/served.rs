@@ -67,7 +67,7 @@ impl Runner {
             return vec![];
         }
         let requests = self.requests();
-        let of_kinds = results_of_kinds(&requests);
+        let of_kinds = results_of_kinds(&requests, |reason, kind| self.with_error(reason, kind));
         let mut results = vec![];
         let mut late = vec![];
         if let Some(check) = check
@@ -118,6 +118,14 @@ impl Runner {
             }
         }
         requests
+    }
+
+    /// Adds to `reason` what a client program has last said about an operation of this kind.
+    fn with_error(&self, reason: &str, kind: &str) -> String {
+        match self.definition.host().and_then(|host| host.last_error(&self.world, kind)) {
+            Some(error) => format!("{reason}; {error}"),
+            None => reason.into(),
+        }
     }
 
     fn has_healed(&self) -> bool {
@@ -195,10 +203,10 @@ impl Runner {
             let failed = asked.iter().rev().take_while(|it| !is_served(it)).count();
             let result = match asked.iter().filter(|it| is_late(it)).map(|it| is_served(it)).max() {
                 Some(true) => PropertyKind::Sometimes.held(&name),
-                Some(false) if !is_alive || failed >= IN_A_ROW => PropertyKind::Sometimes.not_checked(
-                    &name,
-                    "clients still asked for it in the last quarter, and it did not complete any more",
-                ),
+                Some(false) if !is_alive || failed >= IN_A_ROW => {
+                    let reason = "clients still asked for it in the last quarter, and it did not complete any more";
+                    PropertyKind::Sometimes.not_checked(&name, &self.with_error(reason, kind))
+                }
                 _ => continue,
             };
             results.push(PropertyResult { is_required: true, ..result });
@@ -246,7 +254,10 @@ impl Runner {
 }
 
 /// A result for each kind of operation, with the counts of its outcomes.
-fn results_of_kinds(requests: &[Request]) -> Vec<PropertyResult> {
+fn results_of_kinds(
+    requests: &[Request],
+    with_error: impl Fn(&str, &str) -> String,
+) -> Vec<PropertyResult> {
     let mut kinds: BTreeMap<&str, [u64; 3]> = BTreeMap::new();
     for request in requests {
         let [completed, refused, unanswered] = kinds.entry(request.kind).or_default();
@@ -262,8 +273,10 @@ fn results_of_kinds(requests: &[Request]) -> Vec<PropertyResult> {
         let mut result = if completed > 0 {
             PropertyKind::Operation.held(name)
         } else {
-            PropertyKind::Operation
-                .not_checked(name, "clients asked for it, and it never completed")
+            PropertyKind::Operation.not_checked(
+                name,
+                &with_error("clients asked for it, and it never completed", kind),
+            )
         };
         for (outcome, count) in
             [("completed", completed), ("refused", refused), ("unanswered", unanswered)]

@@ -105,6 +105,7 @@ pub(super) fn draw_case(
         // Further faults would exceed the swarm that a test states.
         aims_at_kernel: definition.node_kind().has_kernel() && !settings.has_own_swarm,
         keeps_to_swarm: !definition.is_property_test(),
+        few_runs: definition.node_kind().few_runs(),
     };
     let mut case = swarm::draw_with(&case, &limits, &names, &definition.groups(), upgrades)?;
     if settings.never_retries {

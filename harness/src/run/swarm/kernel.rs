@@ -5,7 +5,7 @@
 
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, Target, Trigger};
-use orrery_sim::predicate::{EventKind, EventPattern};
+use orrery_sim::predicate::{EventKind, EventPattern, Who};
 use orrery_sim::random::Draw;
 use orrery_sim::{Duration, DurationRange, Predicate, Probability, SimTime};
 
@@ -67,7 +67,8 @@ impl Faults<'_> {
     /// Aims those crashes that the swarm allows and has not drawn. Its items begin at `first`.
     pub(super) fn remaining_crashes_at_disk_calls(&mut self, first: usize) {
         let items = self.case.plan.items[first..].iter();
-        let drawn = items.filter(|item| matches!(item.action, Action::Crash { .. })).count();
+        let drawn = items.filter(|item| matches!(item.action, Action::Crash { .. })).count()
+            + usize::from(self.power_failure.is_some());
         let left = u64::from(self.swarm.count(Family::Crash)).saturating_sub(drawn as u64);
         let draw = &mut stream(self.randomness, purpose::DISK_CALLS);
         // Some bugs need a process that lives long.
@@ -76,6 +77,29 @@ impl Faults<'_> {
         }
         let count = 1 + draw.below(left.min(SERIES));
         self.spread_series(count, (left / count).min(CRASHES), draw);
+    }
+
+    /// Adds one crash, which is as long as `period`. It comes at the start of that, unless it has met a call before.
+    pub(super) fn crash_at_disk_call_or_later(&mut self, period: Window, draw: &mut Draw<'_>) {
+        let (start, end) = period;
+        let node = self.victim(Family::Crash, draw);
+        let mut call = disk_call(LATER, draw);
+        if let Some(event) = &mut call.event {
+            event.on = Some(Who::Node(node));
+        }
+        let delay = draw.between(DurationRange::new(Duration::ZERO, start.since(self.swarm.from)));
+        let from = self.swarm.from.saturating_add(delay);
+        self.wait("disk_call".into(), call, (from, start), Action::Moment);
+
+        // A condition is tested only after an event.
+        self.push(None, Trigger::At(start), Action::Moment);
+        let is_due = format!("disk_call.node > 0 or time >= {}ns", start.as_nanos());
+        let is_due = Predicate::parse(&is_due).expect("only its number varies");
+        let name = String::from("crash-1");
+        let crash = Action::Crash { node: Target::Node(node), after_effects: None };
+        self.wait(name.clone(), is_due, (from, end), crash);
+        let later = Trigger::After { item: name, delay: end.since(start) };
+        self.push(None, later, Action::Restart(Target::Node(node)));
     }
 
     /// Adds `count` series of at most so many `crashes`, each in its own part of the time of the faults.

@@ -5,6 +5,7 @@
 
 mod aims;
 mod core;
+mod few_runs;
 mod kernel;
 mod links;
 mod moments;
@@ -20,6 +21,7 @@ use orrery_sim::registration::FaultModel;
 use orrery_sim::{Clock, Duration, DurationRange, NodeId, Probability, SimTime};
 
 use crate::run::case::{Case, CaseError, Swarm};
+use crate::run::node_kind::FewRuns;
 
 pub(crate) use self::core::{outside, shut_out_by};
 use moments::Moments;
@@ -35,6 +37,8 @@ mod purpose {
     pub(super) const UPGRADES: u32 = 6;
     pub(super) const DISK_CALLS: u32 = 7;
     pub(super) const PREEMPTIONS: u32 = 8;
+    pub(super) const REQUIRED: u32 = 9;
+    pub(super) const POWER_FAILURE: u32 = 10;
     /// The stream of a family has this number plus the family's own, so switching off one family changes no other.
     pub(super) const FAMILIES: u32 = 16;
 }
@@ -82,8 +86,17 @@ pub(crate) fn draw_with(
         let chosen = drawn.take_moments();
         let (model, case) = (&limits.model, &mut drawn);
         let first = case.plan.items.len();
-        let mut faults =
-            Faults { swarm, case, model, groups, randomness: &randomness, switches, away: vec![] };
+        let mut faults = Faults {
+            swarm,
+            case,
+            model,
+            groups,
+            randomness: &randomness,
+            switches,
+            away: vec![],
+            few_runs: names.few_runs,
+            power_failure: None,
+        };
         faults.draw_all();
         faults.sites(limits.sites);
         if 0 < swarm.aimed() {
@@ -98,7 +111,9 @@ pub(crate) fn draw_with(
             faults.crashes_at_disk_calls();
             faults.long_preemptions();
         }
-        let items = first..drawn.plan.items.len();
+        let items = first..faults.case.plan.items.len();
+        // The crash limit does not apply to it.
+        faults.push_power_failure();
         drawn.plan.crash_limit = Some(CrashLimit { items, nodes: model.down_at_most });
     }
     match (case.liveness, &case.swarm) {
@@ -132,10 +147,16 @@ struct Faults<'a> {
     switches: u64,
     /// The periods in which a fault may take a node away.
     away: Vec<(Family, SimTime, SimTime)>,
+    few_runs: Option<FewRuns>,
+    /// When all machines are down.
+    power_failure: Option<aims::Window>,
 }
 
 impl Faults<'_> {
     fn draw_all(&mut self) {
+        if self.few_runs.is_some() {
+            self.require_a_family();
+        }
         for family in Swarm::COUNTED {
             if self.is_on(family) {
                 self.counted(family);

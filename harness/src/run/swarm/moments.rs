@@ -34,6 +34,7 @@ pub(crate) struct Names {
     pub aims_at_kernel: bool,
     /// Whether those faults stay within the counts and the time of the swarm.
     pub keeps_to_swarm: bool,
+    pub few_runs: Option<super::FewRuns>,
 }
 
 /// The moments that the faults of a run can wait for.

@@ -12,7 +12,7 @@ use orrery_sim::{Duration, DurationRange, Law, NodeId, SimTime};
 use super::{Faults, purpose, stream};
 
 /// How a fault ends.
-enum End {
+pub(super) enum End {
     /// By this action on the affected node.
     On(fn(Target) -> Action<Json>),
     /// By healing the item that began it.
@@ -24,12 +24,16 @@ enum End {
 impl Faults<'_> {
     /// Draws the faults of a family that is limited by a count.
     pub(super) fn counted(&mut self, family: Family) {
+        if let Some(rules) = self.few_runs {
+            return self.counted_for_few_runs(family, rules);
+        }
         let most = self.swarm.count(family);
         let draw = &mut self.stream(family);
         let count = draw.below(u64::from(most) + 1);
         for number in 1..=count {
             let (start, end) = self.interval(draw);
-            let Some((begin, ending)) = self.fault(family, draw, end) else { continue };
+            let node = self.target(family, draw);
+            let Some((begin, ending)) = self.fault(family, node, draw, end) else { continue };
             let end = if self.stays_down(family) { self.swarm.until } else { end };
             if family.traits().takes_node_away && !self.reserve(family, start, end) {
                 continue;
@@ -43,7 +47,7 @@ impl Faults<'_> {
         matches!(family, Family::Crash | Family::Amnesia) && !self.is_on(Family::Restart)
     }
 
-    fn push_fault(
+    pub(super) fn push_fault(
         &mut self,
         family: Family,
         number: u64,
@@ -62,13 +66,13 @@ impl Faults<'_> {
     }
 
     /// Draws a fault of `family` and its end. The number of draws is always the same.
-    fn fault(
+    pub(super) fn fault(
         &self,
         family: Family,
+        node: Target,
         draw: &mut Draw<'_>,
         end: SimTime,
     ) -> Option<(Action<Json>, End)> {
-        let node = self.target(family, draw);
         let disk = |fault| (Action::Disk { node: node.clone(), fault }, End::On(mend));
         Some(match family {
             Family::Crash => {
@@ -130,7 +134,9 @@ impl Faults<'_> {
     pub(super) fn swizzles(&mut self) {
         let draw = &mut stream(self.randomness, purpose::SWIZZLES);
         let mut number = 0;
-        for _ in 0..draw.below(u64::from(self.swarm.swizzles) + 1) {
+        let most = u64::from(self.swarm.swizzles);
+        let least = most.min(self.few_runs.is_some().into());
+        for _ in 0..draw.below(most + 1).max(least) {
             let (start, end) = self.interval(draw);
             let half = Duration::from_nanos(end.since(start).as_nanos() / 2 + 1);
             for node in NodeId::all(self.case.nodes) {

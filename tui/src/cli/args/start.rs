@@ -61,6 +61,9 @@ pub(in crate::cli) enum NewWhat {
         /// Test the installed Redis with Sentinel instead
         #[arg(long)]
         redis: bool,
+        /// Test the installed PostgreSQL with a replica instead
+        #[arg(long, conflicts_with = "redis")]
+        postgres: bool,
     },
 }
 
