@@ -70,6 +70,8 @@ pub struct Turn {
     pub handovers: Vec<u64>,
     /// Whether the command itself has just ended. Processes that it has started may go on.
     pub has_exited: bool,
+    /// A thread that is still in the loop for which it has got a handover.
+    pub busy_thread: Option<String>,
     /// Whether the last process of the command has just ended. The machine goes on.
     pub has_finished: bool,
     /// After this, all turns are empty.

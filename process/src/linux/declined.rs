@@ -33,10 +33,15 @@ impl Run {
         incidents
     }
 
-    /// The declined request that most likely has caused this failure, if any may have.
+    /// The declined request or busy wait that most likely has caused this failure, if any may have.
     pub(super) fn suspect(&self, world: &World<AnyNode>, failure: &Failure) -> Option<String> {
         if failure.kind() == FailureKind::Purity {
             return None;
+        }
+        if failure.is_goal()
+            && let Some(reason) = lock(&self.execution).open_busy_wait()
+        {
+            return Some(reason);
         }
         let does_not_work = failure.is_goal() || failure.rule == PROGRAMS_DO_NOT_FAIL;
         let reads_output = self.revision >= Revision::SERVERS && !self.is_grading;

@@ -85,6 +85,16 @@ impl Execution {
         turns.any(|(_, taken)| taken.turn.lines.iter().any(|line| line.source == Source::Command))
     }
 
+    /// Names a thread whose loop may be endless, because a crash or the end of the run has come first.
+    pub(super) fn open_busy_wait(&self) -> Option<String> {
+        self.latest.iter().find_map(|((node, _), place)| {
+            let thread = place.last_turn()?.turn.busy_thread.clone()?;
+            Some(format!(
+                "on {node}, {thread} exceeded `spin_limit`, and has made no system call since"
+            ))
+        })
+    }
+
     /// The turns of all starts, by node.
     pub(super) fn all_turns(&self) -> impl Iterator<Item = (NodeId, Arc<Taken>)> {
         self.latest.iter().flat_map(|((node, _), place)| repeat(*node).zip(place.turns()))

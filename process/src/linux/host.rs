@@ -199,6 +199,9 @@ impl Host for Machines {
     }
 
     fn why_incomplete(&self, case: &Case, observed: &Observed) -> Option<String> {
+        if let Some(reason) = lock(&self.run.as_ref()?.execution).open_busy_wait() {
+            return Some(reason);
+        }
         let checks = &case.checks;
         if let Some(rule) = checks.never().iter().find(|rule| reads_lines(rule))
             && !lock(&self.run.as_ref()?.execution).has_printed()

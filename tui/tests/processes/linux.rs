@@ -257,4 +257,6 @@ int main(void) {
         check.goals = [{ name = "third", when = 'note print where text ~ "answer 3"' }]"#;
     write_scenario(&folder, "./wait", rest);
     folder.run("cc -pthread wait.c -o wait && orrery run s.toml", 0, &["answer 3"]);
+    write_scenario(&folder, "sleep 0.98; while :; do i=$((i + 1)); done", rest);
+    folder.run("orrery run s.toml", 3, &["`spin_limit`"]);
 }

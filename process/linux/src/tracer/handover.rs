@@ -73,6 +73,13 @@ impl Tracer {
         }
     }
 
+    pub(super) fn busy_thread(&self) -> Option<String> {
+        let is_busy =
+            |slices: &Slices| slices.has_handed_over() && !matches!(slices.state, State::Free);
+        let (id, _) = self.threads.iter().find(|(_, thread)| is_busy(&thread.slices))?;
+        Some(self.describe_thread(*id))
+    }
+
     /// Lets the running thread go on, with this signal or 0. Returns its next stop, or `None` if it spins and now waits.
     pub(super) fn run_to_stop(&mut self, signal: i32) -> Result<Option<Stop>> {
         self.begin_step()?;

@@ -215,6 +215,7 @@ impl Tracer {
             }
         }
         self.note_rest();
+        self.turn.busy_thread = self.busy_thread();
         self.write_back_all()
     }
 

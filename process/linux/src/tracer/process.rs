@@ -215,7 +215,7 @@ impl Tracer {
             self.note_hidden_error(text);
         }
         self.turn.has_exited |= self.command == Some(id);
-        if !is_of_client && self.is_finished() {
+        if !is_of_client && !self.turn.has_finished && self.is_finished() {
             self.turn.has_finished = true;
             self.add_line(Source::Orrery, FINISHED.into());
         }

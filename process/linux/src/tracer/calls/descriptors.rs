@@ -65,6 +65,15 @@ impl Tracer {
     }
 
     pub(crate) fn release(&mut self, fd: Fd) {
+        // A socket that is closed may hold passed descriptors, and those further ones.
+        let mut released = vec![fd];
+        while let Some(fd) = released.pop() {
+            self.release_one(fd);
+            released.extend(self.kernel.take_unloaded());
+        }
+    }
+
+    fn release_one(&mut self, fd: Fd) {
         let open = self.about(fd);
         open.users -= 1;
         if open.users > 0 {
@@ -78,9 +87,6 @@ impl Tracer {
         self.signalfds.remove(&fd);
         self.open.remove(&fd);
         self.kernel.close(fd);
-        for unread in self.kernel.take_unloaded() {
-            self.release(unread);
-        }
     }
 
     /// The descriptor by which epolls know a number.

@@ -225,8 +225,8 @@ impl Tracer {
             | Sysno::flistxattr
             | Sysno::setxattr
             | Sysno::lsetxattr
-            | Sysno::fsetxattr => fail(libc::EOPNOTSUPP),
-            Sysno::splice => fail(libc::EINVAL),
+            | Sysno::fsetxattr => Err(self.decline_routine(&format!("`{name}`"), libc::EOPNOTSUPP)),
+            Sysno::splice => Err(self.decline_routine("`splice`", libc::EINVAL)),
             Sysno::mprotect => self.mprotect(a, b, c),
             Sysno::msync => self.msync(a, b, int(c)),
             Sysno::madvise => self.madvise(a, b, int(c)),

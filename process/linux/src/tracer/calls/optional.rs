@@ -46,10 +46,12 @@ const HARMLESS: &[Sysno] = &[
     Sysno::landlock_create_ruleset,
     Sysno::migrate_pages,
     Sysno::move_pages,
+    Sysno::mseal,
     Sysno::name_to_handle_at,
     Sysno::perf_event_open,
     Sysno::personality,
     Sysno::process_madvise,
+    Sysno::process_vm_readv,
     Sysno::ptrace,
     Sysno::quotactl,
     Sysno::sched_rr_get_interval,
@@ -166,6 +168,10 @@ impl Tracer {
 
     pub(super) fn decline_harmless(&mut self, request: &str, errno: i32) -> Halt {
         self.decline_with(request, errno, Risk::Harmless)
+    }
+
+    pub(super) fn decline_routine(&mut self, request: &str, errno: i32) -> Halt {
+        self.decline_with(request, errno, Risk::Routine)
     }
 
     pub(super) fn decline_call(&mut self, call: Sysno) -> Halt {

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use orrery_kernel::real::{Located, Lower, Target};
-use orrery_kernel::{Fd, Flags, Found};
+use orrery_kernel::{Fd, Flags, Found, Revision};
 
 use super::time::Unit;
 use crate::tracer::Tracer;
@@ -67,7 +67,12 @@ impl Tracer {
             return self.opened(folder);
         }
         let path = self.absolute(folder, path)?;
-        Ok(self.kernel.locate(&path, flags & libc::AT_SYMLINK_NOFOLLOW == 0)?)
+        let located = self.kernel.locate(&path, flags & libc::AT_SYMLINK_NOFOLLOW == 0);
+        // Servers look whether their installed data exist before they open them.
+        if located.is_err() && self.kernel.revision >= Revision::SERVERS {
+            self.note_missing(&path);
+        }
+        Ok(located?)
     }
 
     pub(super) fn existing(&mut self, place: Place, flags: i32) -> Result<Located> {
@@ -112,7 +117,7 @@ impl Tracer {
         }
         let has = |flag| flags & flag == flag;
         if has(libc::O_TMPFILE) {
-            return fail(libc::EOPNOTSUPP);
+            return Err(self.decline_routine("`open(O_TMPFILE)`", libc::EOPNOTSUPP));
         }
         let path = self.absolute(folder, self.tracee.text(address)?)?;
         if has(libc::O_CREAT) && path.ends_with('/') {

@@ -72,7 +72,8 @@ impl Tracer {
                 self.note_denial(&format!(
                     "could not open a socket of the address family {domain}, which nodes lack"
                 ));
-                return fail(libc::EAFNOSUPPORT);
+                let request = format!("a socket of the address family {domain}");
+                return Err(self.decline_routine(&request, libc::EAFNOSUPPORT));
             }
         };
         self.add_waitable(fd, flags)
