@@ -14,7 +14,7 @@ fn files_of_an_earlier_release_keep_their_rules() {
     folder.run("orrery replay linux-roles.orrery", 0, &["the same"]);
     folder.run("orrery run linux-devices.toml --record r.orrery", 1, &["Programs Do Not Fail"]);
     folder.run("orrery replay r.orrery", 0, &["the same", "verdict fail"]);
-    folder.run("orrery run linux-devices.toml --set kernel_revision=3", 0, &[]);
+    folder.run("orrery run linux-devices.toml --set kernel_revision=3 --set stop_at=1s", 0, &[]);
     folder.run(
         "orrery run linux-devices.toml --set kernel_revision=99",
         2,
