@@ -195,6 +195,18 @@ impl Tree {
 
     /// The metadata, without device and space.
     pub fn status(&self, entry: Entry) -> Status {
+        Status { names: self.count_names(entry), ..self.status_without_names(entry) }
+    }
+
+    /// It looks at all names of the disk.
+    pub(crate) fn count_names(&self, entry: Entry) -> u32 {
+        match entry {
+            Entry::Folder(_) => 1,
+            _ => self.names.values().filter(|other| **other == entry).count() as u32,
+        }
+    }
+
+    pub(crate) fn status_without_names(&self, entry: Entry) -> Status {
         let (mut status, kind) = (
             Status::default(),
             match entry {
@@ -208,10 +220,9 @@ impl Tree {
         (status.mode, status.length) =
             (kind << 12 | self.mode(entry), self.content(entry).len() as u64);
         match entry {
-            Entry::Folder(number) => (status.inode, status.names) = (2 * number as u64 + 2, 1),
+            Entry::Folder(number) => status.inode = 2 * number as u64 + 2,
             Entry::File(number) | Entry::Link(number) => {
                 status.inode = 2 * number + 3;
-                status.names = self.names.values().filter(|other| **other == entry).count() as u32;
                 [status.created, status.modified] = self.times[&number];
             }
         }

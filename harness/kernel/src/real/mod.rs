@@ -152,10 +152,19 @@ impl Kernel {
 
     /// A copy keeps the inode number of its original until the node restarts.
     pub fn status_of(&self, located: &Located) -> io::Result<Status> {
+        let mut status = self.listed_status_of(located)?;
+        if let Target::Own(entry) = located.existing()? {
+            status.names = self.tree.count_names(*entry);
+        }
+        Ok(status)
+    }
+
+    /// The same without the number of names, which would make the listing of a folder quadratic.
+    pub fn listed_status_of(&self, located: &Located) -> io::Result<Status> {
         let status = match located.existing()? {
             Target::Lower(lower) => lower.status(&located.path),
             Target::Own(entry) => {
-                let mut status = self.tree.status(*entry);
+                let mut status = self.tree.status_without_names(*entry);
                 if let Entry::Folder(folder) = entry {
                     status.modified = self.folder_times.get(*folder);
                 }

@@ -97,7 +97,7 @@ impl Tracer {
             for (name, located) in
                 [(".".into(), folder), ("..".into(), parent)].into_iter().chain(children)
             {
-                entries.push((name, self.kernel.status_of(&located)?));
+                entries.push((name, self.kernel.listed_status_of(&located)?));
             }
             if is_shuffled {
                 // As with the hashes of ext4, two listings of a folder have the same order.
