@@ -51,7 +51,7 @@ fn each_shard_can_have_its_own_leader() {
         "{HEAD}\ncommand = 'echo leads {{n}}'\ngroups = {{ east.count = 2, west.count = 2 }}"
     );
     folder.write("s.toml", &shards);
-    folder.run("orrery run s.toml", 1, &["west1 became leader", "check.groups.west"]);
+    folder.run("orrery run s.toml", 1, &["became leader", "write `check.groups."]);
     let checks = "[check.groups]\neast.one_per_epoch = 'leader'\nwest.one_per_epoch = 'leader'";
     folder.write("s.toml", &format!("{shards}\n{checks}"));
     folder.run("orrery run s.toml --json", 0, &["one leader per epoch in east"]);

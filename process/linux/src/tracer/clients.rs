@@ -1,5 +1,7 @@
 //! The processes that turn operations into requests. Each reads a line, and prints its reply.
 
+use std::time::Duration;
+
 use orrery_kernel::{Effect, Fd};
 use orrery_sim::erased::AnyData;
 use orrery_sim::{Ending, OperationId};
@@ -43,7 +45,15 @@ impl Clients {
 }
 
 impl Tracer {
+    /// Until when requests are kept back, if any are.
+    pub(super) fn requests_due(&self) -> Option<Duration> {
+        if self.clients.requests.is_empty() { None } else { self.clock.start_of_clients() }
+    }
+
     pub(super) fn assign_requests(&mut self) -> Result {
+        if self.requests_due().is_some() {
+            return Ok(());
+        }
         for (id, line) in std::mem::take(&mut self.clients.requests) {
             let Some(command) = self.spec.client.clone() else {
                 self.kernel.outbox.push(Effect::Answer(id, Ending::Elsewhere(None)));

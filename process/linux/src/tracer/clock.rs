@@ -71,6 +71,12 @@ impl Clock {
         if self.event.monotonic < self.booted { Some(self.booted) } else { None }
     }
 
+    /// The same for the clients. They wait as long again, so that requests from during the boot do not race with the server's start.
+    pub(super) fn start_of_clients(&self) -> Option<Duration> {
+        let start = self.booted + self.booted.saturating_sub(self.start);
+        if self.event.monotonic < start { Some(start) } else { None }
+    }
+
     /// Draws between a half and one and a half of `mean`. With regular steps, a loop can miss each tick that it looks for.
     fn draw_around(&self, mean: u64) -> u64 {
         if self.revision >= Revision::SERVERS { mean / 2 + random() % mean } else { mean }

@@ -312,7 +312,7 @@ impl Tracer {
             .values()
             .flat_map(|process| process.timers.values())
             .map(|timer| timer.due)
-            .fold(self.clock.end_of_boot(), earlier)
+            .fold(self.clock.end_of_boot().or(self.requests_due()), earlier)
     }
 
     pub(crate) fn fire_timers(&mut self) -> Result {
