@@ -1,9 +1,10 @@
-//! Checks that the steps in docs/test/first-protocol.md work.
+//! Checks that the steps in docs/test/first-protocol.md work, and so does the node in README.md.
 
 // The tests of the protocol at the end of the page, which are slow.
 #[cfg(feature = "thorough")]
 #[path = "../src/protocol.rs"]
 mod protocol;
+mod readme;
 mod support;
 
 use std::process::Command;
@@ -99,4 +100,11 @@ fn the_commands_work_on_the_test() {
         assert_eq!(output.status.code(), Some(code), "{arguments}");
         assert!(String::from_utf8_lossy(&output.stdout).contains(text), "{arguments}");
     }
+}
+
+#[test]
+fn the_readme_shows_the_node_that_is_tested() {
+    let (_comment, code) = include_str!("readme/mod.rs").split_once("\n\n").unwrap();
+    let block = format!("```rust\n{code}```");
+    assert!(include_str!("../../../README.md").contains(&block), "README.md lacks:\n{block}");
 }
