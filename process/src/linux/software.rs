@@ -3,7 +3,7 @@
 //! A variable or a failed search changes a program's calls, and so the run of a seed. So nodes do not get the user's `PATH`, but
 //! only those of its folders in which a named program is.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::iter::successors;
 use std::path::{Path, PathBuf};
@@ -186,6 +186,13 @@ impl<'a> Software<'a> {
             variables.push(("PYTHONUSERBASE".into(), base.display().to_string()));
         }
         variables
+    }
+
+    /// The data of the conda environments that the programs are in. Elsewhere, as in `~/.local`, `share` has private files.
+    pub(super) fn conda_data(&self) -> BTreeSet<PathBuf> {
+        let prefixes = self.programs.iter().filter_map(|program| program.parent()?.parent());
+        let of_conda = prefixes.filter(|prefix| prefix.join("conda-meta").is_dir());
+        of_conda.flat_map(|prefix| prefix.join("share").canonicalize()).collect()
     }
 
     /// The files and folders that nodes see.

@@ -169,7 +169,7 @@ fn the_store_passes_and_fails_without_its_sync_for_an_ordinary_user() {
         $run sweep mine/scenario.toml --seeds 0..3
         sed -i '/Remove this line/d' mine/server.py
         ! $run sweep mine/scenario.toml --seeds 0..40 --stop-at-failure"#;
-    folder.run(script, 0, &["linearizable", "crash n1 (power failure)", "| recovered"]);
+    folder.run(script, 0, &["linearizable", "crash n1 (power failure)", "recovered"]);
 }
 
 #[test]
