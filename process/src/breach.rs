@@ -5,6 +5,7 @@ use std::fmt::Display;
 use orrery_sandbox::{Process, Silence};
 use orrery_sim::Duration;
 
+use crate::program::Command;
 use crate::wire::Line;
 
 /// The largest number of characters of a line that a verdict quotes.
@@ -19,7 +20,7 @@ pub(crate) struct Breach {
     pub what: String,
     /// The lines in question, and what was expected.
     pub facts: Vec<String>,
-    /// Whether it used up its time or its memory.
+    /// Whether it used up its time, its memory or the room for its output.
     pub is_at_limit: bool,
     pub cause: Cause,
 }
@@ -38,6 +39,7 @@ pub(crate) enum Cause {
     Line(Box<Line>),
     /// Standard output had other text than JSON.
     Text,
+    TooMuchOutput,
     Other,
 }
 
@@ -60,6 +62,7 @@ impl Breach {
         match self.cause {
             Cause::Timeout { .. } => self.what.push_str("; if it needs more, raise `turn_limit`"),
             Cause::End => self.what.push_str("; see `memory_limit` and `cpu_limit`"),
+            Cause::TooMuchOutput => self.what.push_str("; this limit grows with `memory_limit`"),
             Cause::Line(_) | Cause::Text | Cause::Other => {}
         }
         self
@@ -92,18 +95,21 @@ impl Breach {
     }
 
     pub(crate) fn too_much_output(bytes: usize, when: &str) -> Self {
-        Self::new(format!("wrote too much {when}"), format!("at most {} MiB", bytes >> 20))
+        let breach =
+            Self::new(format!("wrote too much {when}"), format!("at most {} MiB", bytes >> 20));
+        Self { is_at_limit: true, ..breach.caused_by(Cause::TooMuchOutput) }
     }
 
     /// No line came from `process`, although `awaited` was due within `limit`.
     pub(crate) fn of_silence(
+        command: &Command,
         process: &Process,
         silence: Silence,
         awaited: &str,
         limit: Duration,
     ) -> Self {
-        let is_at_limit =
-            matches!(silence, Silence::Timeout { .. }) || process.has_exceeded_limit();
+        let is_at_limit = matches!(silence, Silence::Timeout { .. } | Silence::TooLong { .. })
+            || process.has_exceeded_limit();
         let breach = match silence {
             Silence::Timeout { partial } => Self::new(
                 format!("did not answer within {limit} of real time"),
@@ -113,7 +119,7 @@ impl Breach {
             .quoting(PARTIAL, partial),
             Silence::Ended { how, partial } => Self::ended(how).quoting(PARTIAL, partial),
             Silence::TooLong { start } => {
-                let limit = orrery_sandbox::Limits::default().line;
+                let limit = command.launch.limits.line;
                 Self::too_much_output(limit, "in one line").quoting("it wrote", start)
             }
             Silence::NotText { lossy } => Self::not_text(&lossy),

@@ -196,7 +196,8 @@ impl Checker {
         let answer = process.receive(self.program.command.deadline(limit));
         let printed = process.take_stderr();
         let line = answer.map_err(|silence| {
-            let breach = Breach::of_silence(&process, silence, "a verdict", limit);
+            let breach =
+                Breach::of_silence(&self.program.command, &process, silence, "a verdict", limit);
             self.is_at_limit.store(breach.is_at_limit, Ordering::Relaxed);
             traces::excerpt(&printed).fold(breach.what, |text, line| text + "\n" + &line)
         })?;

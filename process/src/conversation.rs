@@ -17,7 +17,7 @@ use orrery_sim::Digest;
 use crate::body::Raw;
 use crate::breach::Breach;
 use crate::libraries::Library;
-use crate::program::{Mode, Program, RUN_BYTES, TakeTurn};
+use crate::program::{Mode, Program, TakeTurn};
 use crate::wire::{self, Line, ORRERY, Output, SETUP, Stamp, TurnEnd};
 
 /// A replay sends this many turns at once, and saves the state after them.
@@ -120,8 +120,9 @@ impl Conversation {
             Err(breach) => Output::of_breach(breach),
         };
         bytes += output.size();
-        if RUN_BYTES < bytes {
-            output = Output::of_breach(Breach::too_much_output(RUN_BYTES, "since it started"));
+        let limit = self.program.command.run_bytes();
+        if bytes > limit {
+            output = Output::of_breach(Breach::too_much_output(limit, "since it started"));
         }
         for line in &output.lines {
             feed(&mut digest, &line.dest);

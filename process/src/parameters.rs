@@ -296,8 +296,12 @@ impl Parameters {
 
     pub(crate) fn limits(&self) -> Limits {
         let usual = Limits::default();
+        let memory = self.memory_limit.map_or(usual.memory, |limit| u64::from(limit) << 20);
+        // The limits of output grow in proportion to the memory, but never shrink with it.
+        let memory_per_byte = usual.memory / usual.line as u64;
         Limits {
-            memory: self.memory_limit.map_or(usual.memory, |limit| u64::from(limit) << 20),
+            memory,
+            line: usual.line.max((memory / memory_per_byte) as usize),
             cpu_seconds: self.cpu_limit.map_or(usual.cpu_seconds, u64::from),
             ..usual
         }

@@ -12,10 +12,6 @@ use crate::libraries::Library;
 use crate::lock;
 use crate::wire::{Line, Output};
 
-/// The most bytes that a node may write in one turn.
-const TURN_BYTES: usize = 32 << 20;
-/// The most bytes that a node may write between two starts. All of them stay in memory.
-pub(crate) const RUN_BYTES: usize = 256 << 20;
 /// The most digests of verified turns that are remembered.
 const VERIFIED: usize = 10_000;
 
@@ -47,6 +43,16 @@ impl Command {
         self.turn_limit.saturating_add(self.turn_limit)
     }
 
+    /// The most bytes that a node may write in one turn.
+    const fn turn_bytes(&self) -> usize {
+        self.launch.limits.line.saturating_mul(2)
+    }
+
+    /// The most bytes that a node may write between two starts. All of them stay in memory.
+    pub(crate) const fn run_bytes(&self) -> usize {
+        self.launch.limits.line.saturating_mul(16)
+    }
+
     /// The moment until which an answer may take `limit`.
     pub(crate) fn deadline(&self, limit: Duration) -> Instant {
         let due = deadline(limit);
@@ -73,8 +79,8 @@ impl Command {
         let (mut output, mut bytes, end) = (Output::default(), 0, self.deadline(limit));
         while output.breach.is_none() && !output.lines.last().is_some_and(is_last) {
             match process.receive(end) {
-                Ok(text) if TURN_BYTES < bytes => {
-                    let breach = Breach::too_much_output(TURN_BYTES, "in one turn");
+                Ok(text) if bytes > self.turn_bytes() => {
+                    let breach = Breach::too_much_output(self.turn_bytes(), "in one turn");
                     output = Output::of_breach(breach.quoting("it wrote", text));
                 }
                 Ok(text) => {
@@ -86,7 +92,8 @@ impl Command {
                     if matches!(silence, Silence::Timeout { .. }) {
                         output.lines.truncate(1);
                     }
-                    output.breach = Some(Breach::of_silence(process, silence, awaited, limit));
+                    output.breach =
+                        Some(Breach::of_silence(self, process, silence, awaited, limit));
                 }
             }
         }

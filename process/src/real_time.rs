@@ -13,7 +13,7 @@ use orrery_sim::{NodeId, SimTime, World};
 
 use crate::breach::Breach;
 use crate::member::{Member, Timer};
-use crate::program::{Command, Program, RUN_BYTES};
+use crate::program::{Command, Program};
 use crate::wire::{Line, Output};
 
 /// The most lines of one process in one event, so that no process keeps the others waiting.
@@ -71,18 +71,24 @@ impl Running {
                     break;
                 }
                 Err(silence) => {
-                    output.breach =
-                        Some(Breach::of_silence(&self.process, silence, "", command.turn_limit));
+                    output.breach = Some(Breach::of_silence(
+                        command,
+                        &self.process,
+                        silence,
+                        "",
+                        command.turn_limit,
+                    ));
                 }
             }
-            if output.breach.is_some() || RUN_BYTES < self.bytes {
+            if output.breach.is_some() || self.bytes > command.run_bytes() {
                 break;
             }
         }
         output.stderr.push_str(&self.process.take_stderr());
         self.bytes += output.stderr.len();
-        if RUN_BYTES < self.bytes {
-            output = Output::of_breach(Breach::too_much_output(RUN_BYTES, "since it started"));
+        if self.bytes > command.run_bytes() {
+            output =
+                Output::of_breach(Breach::too_much_output(command.run_bytes(), "since it started"));
         }
         self.remember(&output.stderr);
         if output.breach.is_some() {

@@ -73,7 +73,7 @@ impl Library {
                 );
                 breach.facts.truncate(1);
             }
-            Cause::Text | Cause::Other => {}
+            Cause::Text | Cause::TooMuchOutput | Cause::Other => {}
         }
         breach
             .facts

@@ -62,7 +62,7 @@ impl Instance {
         if let Some(compiled) = Compiled::new(module, arguments, seed, memory_limit) {
             return Ok(Self { runtime: Runtime::Compiled(Box::new(compiled)), steps: 0 });
         }
-        let system = System::new(arguments, seed, module.source.is_go);
+        let system = System::new(arguments, seed, module.source.is_go, memory_limit);
         let interpreted = Interpreted::new(&module.source, system, memory_limit)?;
         Ok(Self { runtime: Runtime::Interpreted(Box::new(interpreted)), steps: 0 })
     }

@@ -22,8 +22,9 @@ pub(crate) const STDERR: u64 = 2;
 const FIRST_PID: u64 = 1 << 23;
 /// The most buffers or subscriptions in one call, as `IOV_MAX` on Linux.
 pub(crate) const LONGEST_ARRAY: u64 = 1024;
-/// The most bytes of standard output that may wait for the caller.
+/// So many bytes of standard output may wait for the caller, or this share of a larger memory limit.
 const STDOUT_BYTES: usize = 32 << 20;
+const STDOUT_SHARE: u64 = 32;
 /// The last bytes of standard error that are kept.
 const STDERR_BYTES: usize = 8 << 10;
 /// The fuel that a system call costs, and each byte that it moves.
@@ -79,13 +80,14 @@ pub(crate) struct System {
     pub pid: u64,
     /// The monotonic time that the program waits for.
     deadline: Option<u64>,
+    stdout_limit: usize,
     remarks: BTreeSet<String>,
     arguments: Vec<String>,
     random: ChaCha8Rng,
 }
 
 impl System {
-    pub(crate) fn new(arguments: &[String], seed: u64, is_go: bool) -> Self {
+    pub(crate) fn new(arguments: &[String], seed: u64, is_go: bool, memory_limit: u64) -> Self {
         Self {
             clock: Clock::new(seed),
             stdin: VecDeque::new(),
@@ -97,6 +99,7 @@ impl System {
             files: Files::new(),
             pid: FIRST_PID + seed % FIRST_PID,
             deadline: None,
+            stdout_limit: STDOUT_BYTES.max((memory_limit / STDOUT_SHARE) as usize),
             remarks: BTreeSet::new(),
             arguments: arguments.to_vec(),
             random: ChaCha8Rng::seed_from_u64(seed),
@@ -159,7 +162,7 @@ impl System {
                 Ok(None)
             }
             Err(Interruption::Exit(code)) => Err(Stop::Exited(code)),
-            Err(Interruption::TooMuchOutput) => Err(Stop::TooMuchOutput(STDOUT_BYTES)),
+            Err(Interruption::TooMuchOutput) => Err(Stop::TooMuchOutput(self.stdout_limit)),
         }
     }
 
@@ -253,7 +256,7 @@ impl System {
         if file != STDOUT {
             self.stderr.extend(&bytes[bytes.len().saturating_sub(STDERR_BYTES)..]);
             self.stderr.drain(..self.stderr.len().saturating_sub(STDERR_BYTES));
-        } else if self.stdout.len() + bytes.len() <= STDOUT_BYTES {
+        } else if self.stdout.len() + bytes.len() <= self.stdout_limit {
             self.stdout.extend(bytes);
         } else {
             return Err(Interruption::TooMuchOutput);

@@ -6,12 +6,11 @@ const ECHO: &str =
     "orrery run maelstrom/echo --node-count 1 --time-limit 0.2 --rate 50 --set lag_limit=60s";
 
 /// Each mistake of `bad.py`, with what the verdict must say.
-const MISTAKES: [(&str, &[&str]); 9] = [
+const MISTAKES: [(&str, &[&str]); 8] = [
     ("exits", &["n1 exited with code 1", "stderr: out of ideas"]),
     ("panics", &["stderr: panic: no map at 0x..\n"]),
     ("nonsense", &["n1 wrote a line that is not a message", "it wrote: hello", "standard error"]),
     ("bytes", &["n1 wrote bytes that are not text"]),
-    ("gigabyte", &["n1 wrote too much in one line", "it wrote: xxx", "16 MiB"]),
     ("twice", &["n1 answered a request twice", "echo_ok"]),
     ("stranger", &["n1 wrote to an unknown address", r#""dest":"n9""#]),
     ("wrong-id", &["n1 answered a request that was never made", "101"]),
@@ -39,6 +38,24 @@ fn a_verdict_names_node_time_line_and_expectation_in_turns_and_in_real_time() {
     let passed = ["valid (echo)", "held:     Node Protocol\n"];
     let text = folder.run(&format!("{ECHO} --command 'python3 bad.py none'"), 0, &passed);
     assert!(!text.contains("lww_kv"), "{text}");
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn too_much_output_is_unknown_and_names_the_key_that_allows_more() {
+    let folder = Folder::python("output");
+    for (setting, limit) in [
+        ("real_time=false", "16 MiB"),
+        ("real_time=true", "16 MiB"),
+        ("memory_limit=1280", "20 MiB"),
+    ] {
+        let run = format!("{ECHO} --command 'python3 bad.py gigabyte' --set {setting}");
+        folder.run(
+            &run,
+            3,
+            &["n1 wrote too much in one line", "it wrote: xxx", "`memory_limit`", limit],
+        );
+    }
 }
 
 #[test]

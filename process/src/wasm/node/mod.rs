@@ -197,7 +197,7 @@ fn breach(shared: &Shared, stop: Stop) -> Breach {
                 "less, or a higher `memory_limit`",
             )
         }
-        Stop::TooMuchOutput(bytes) => return Breach::too_much_output(bytes, "in one turn"),
+        Stop::TooMuchOutput(bytes) => Breach::too_much_output(bytes, "in one turn"),
         _ => return Breach::ended(stop.to_string()),
     };
     Breach { is_at_limit: true, ..breach }

@@ -54,7 +54,7 @@ impl Compiled {
         memory_limit: u64,
     ) -> Option<Self> {
         let (code, source) = (module.machine_code.clone()?, module.source.clone());
-        let system = System::new(arguments, seed, source.is_go);
+        let system = System::new(arguments, seed, source.is_go, memory_limit);
         let shared = Arc::new(Mutex::new(Shared { system, fuel: 0, exit_code: None }));
         let mut execution: Execution =
             Box::pin(host::execute(code, Arc::clone(&shared), memory_limit));
@@ -103,7 +103,7 @@ impl Compiled {
     /// The same program in the interpreter, and its steps so far.
     pub(crate) fn replay(&mut self) -> Result<(Interpreted, u64), Stop> {
         self.state = State::Abandoned;
-        let system = System::new(&self.arguments, self.seed, self.source.is_go);
+        let system = System::new(&self.arguments, self.seed, self.source.is_go, self.memory_limit);
         let (mut program, mut used) =
             (Interpreted::new(&self.source, system, self.memory_limit)?, 0);
         for entry in &self.log {
