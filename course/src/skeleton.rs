@@ -134,6 +134,7 @@ impl Assignment {
     }
 
     /// Whether the answer is a whole program with sockets, which needs no library.
+    /// The name decides, because a system without that protocol must hand out the same files.
     pub(crate) fn is_for_servers(&self) -> bool {
         let mut names = self.requirements.iter().flat_map(|requirement| &requirement.scenarios);
         names

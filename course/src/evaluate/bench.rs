@@ -70,6 +70,16 @@ impl Bench<'_> {
         scenarios: &'s [Scenario],
         command: &str,
     ) -> Result<Vec<Recipe<'s>>, Error> {
+        for scenario in scenarios {
+            let protocol = scenario.protocol();
+            if self.registry.get(protocol).is_some_and(|subject| !subject.runs_programs()) {
+                return Err(Error::Other(format!(
+                    "{} cannot run a student's program, because the nodes of `{protocol}` are compiled in: \
+                     write `protocol = \"process\"` or `\"linux\"`",
+                    scenario.name()
+                )));
+            }
+        }
         let mut recipes = Vec::new();
         for seed in (self.options.seeds)(requirement) {
             for scenario in scenarios {

@@ -5,6 +5,7 @@
 
 mod fields;
 mod groups;
+mod lab;
 mod programs;
 mod rust;
 mod table;

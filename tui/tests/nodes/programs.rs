@@ -145,7 +145,13 @@ fn a_module() {
     let build = "cp -R \"$ROOT\"/process/libraries/go/. . && \
         GOOS=wasip1 GOARCH=wasm go build -trimpath -buildvcs=false -o node.wasm .";
     row.folder.run(build, 0, &[]);
-    check_row("WebAssembly", |tool| row.try_tool(tool));
+    check_row("WebAssembly", |tool| match tool {
+        "assignments" => {
+            let line = "orrery assignment start echo --in wasm";
+            Err(row.folder.run(line, 2, &["write python, java, go or rust"]))
+        }
+        _ => row.try_tool(tool),
+    });
 }
 
 #[test]
@@ -155,32 +161,4 @@ fn a_machine() {
         parameters.fields = { latest = 'version (\d+)', count = '(\d+) updates' }";
     let row = Row::new("linux", head, "python3 -S server.py");
     check_row("`linux`", |tool| row.try_tool(tool));
-}
-
-/// A lab has the interface of Raft, and so another node. With its third mistake, two servers lead.
-#[test]
-#[ignore = "needs Go"]
-fn a_go_lab() {
-    let folder = Folder::new("nodes-lab", "tui/tests/processes/go/lab");
-    let wrong = "twins.toml --set mistake=3";
-    let run = |line: String, code| folder.run(&line, code, &["Election Safety"]);
-    check_row("Go lab", |tool| {
-        match tool {
-            "sweep" => {
-                run(format!("orrery sweep {wrong} --seeds 0..1"), 1);
-                folder.run("orrery sweep twins.toml --seeds 0..1", 0, &[])
-            }
-            "shrink" => {
-                run(format!("orrery shrink {wrong} --max-runs 3 --out saved.toml"), 0);
-                run("orrery run saved.toml".into(), 1)
-            }
-            "debugger" => run(format!("orrery export screen {wrong} --keys '<Left><Right>'"), 0),
-            "groups" => {
-                let line = "orrery run twins.toml --set groups.east.count=3";
-                return Err(folder.run(line, 2, &["groups of its own"]));
-            }
-            _ => panic!("`{tool}` has no test"),
-        };
-        Ok(())
-    });
 }

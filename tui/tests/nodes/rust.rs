@@ -8,6 +8,7 @@ use orrery::prelude::*;
 use orrery::sim::Replayed;
 
 use super::table::{Cell, check_row, search, sweep};
+use crate::support::{err, has, program, scratch};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Versions;
@@ -79,6 +80,26 @@ fn groups<N: Testable<Protocol = Versions>>() -> Cell {
     })
 }
 
+/// An assignment takes no protocol that is compiled in, whatever its nodes are.
+fn assignment(row: &str) -> Cell {
+    let folder = scratch(&format!("nodes-{}", row.replace(['`', ' '], "")));
+    for (path, text) in [
+        ("assignment.toml", include_str!("fixtures/assignment.toml")),
+        ("handout.md", "Task"),
+        ("tests/s.toml", "protocol = 'ping'"),
+        ("solutions/reference.py", ""),
+        ("solutions/wrong.py", ""),
+    ] {
+        let path = folder.join(path);
+        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+        std::fs::write(path, text).unwrap();
+    }
+    let output = program().args(["new", "assignment", "--check"]).arg(folder).output().unwrap();
+    let reason = err(&output);
+    assert!(has(&reason, "the nodes of `ping` are compiled in"), "{reason}");
+    Err(reason)
+}
+
 fn row<N: Testable<Protocol = Versions>>(
     name: &str,
     test: fn(bool) -> PropertyTest<N>,
@@ -94,6 +115,7 @@ fn row<N: Testable<Protocol = Versions>>(
         "invariants" => sweep(|is_wrong| test(is_wrong).never_decreases(["latest"])),
         "groups" => groups(),
         "upgrades" => sweep(|is_wrong| checked(false).upgrade_to(is_wrong)),
+        "assignments" => assignment(name),
         _ => search(tool, checked),
     });
 }

@@ -1,7 +1,7 @@
 //! The table of nodes by tools in the manual, and its cells for property tests.
 
-use orrery::harness::Testable;
 use orrery::harness::saved::SavedFailure;
+use orrery::harness::{Testable, Verdict};
 use orrery::prelude::*;
 
 /// An error is the reason of a refusal. A tool that gives a wrong verdict panics.
@@ -47,6 +47,9 @@ pub(super) fn search<N: Testable>(tool: &str, test: impl Fn(bool) -> PropertyTes
                 format!("{:?}", session.view().nodes)
             });
             assert!(last != before && last == again, "{before}\n{last}\n{again}");
+            let right = test(false).built().0.open(&failing.case).unwrap();
+            assert_eq!(session.report().verdict, Verdict::Fail);
+            assert_ne!(right.report().verdict, Verdict::Fail);
         }
         "hunt" => {
             assert!(test(true).find_by_hunting(500).map_err(|it| it.0)?.is_some());
