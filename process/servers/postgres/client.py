@@ -1,4 +1,4 @@
-"""Inserts numbers on the primary, and reads them on this machine. It speaks PostgreSQL's protocol for simple queries."""
+"""Inserts numbers on the primary, and reads them on this machine, with PostgreSQL's protocol for simple queries."""
 
 from __future__ import annotations
 

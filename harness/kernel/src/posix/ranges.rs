@@ -101,10 +101,11 @@ pub fn seek_target(kernel: &mut Kernel, fd: Fd, by: i64, from: i32) -> Result<Se
         }
         libc::SEEK_DATA | libc::SEEK_HOLE if kernel.revision >= Revision::SERVERS => {
             let content = kernel.tree.content(kernel.files.get(fd)?.entry);
+            let start = by.cast_unsigned() as usize;
             let offset = if from == libc::SEEK_HOLE {
-                content.next_hole(by as usize)
+                content.next_hole(start)
             } else {
-                content.next_data(by as usize).ok_or(Error::from_raw_os_error(libc::ENXIO))?
+                content.next_data(start).ok_or(Error::from_raw_os_error(libc::ENXIO))?
             };
             Ok(SeekFrom::Start(offset as u64))
         }

@@ -36,8 +36,12 @@ impl Faults<'_> {
         let swarm = self.swarm;
         let has_share = swarm.shares.get(&family).is_some_and(|share| share.as_ppb() > 0);
         let is_named = match family {
-            Family::Moment | Family::TornWrite | Family::ReorderedWrites => false,
-            Family::LyingSync | Family::Rot | Family::Misdirection => false,
+            Family::Moment
+            | Family::TornWrite
+            | Family::ReorderedWrites
+            | Family::LyingSync
+            | Family::Rot
+            | Family::Misdirection => false,
             Family::Partition | Family::Clog if self.case.nodes < 2 => false,
             Family::Clog if swarm.swizzles > 0 => true,
             Family::Delay => swarm.delay > Duration::ZERO,
