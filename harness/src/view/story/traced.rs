@@ -48,12 +48,13 @@ pub(super) fn events(trace: &Trace, evidence: &BTreeSet<u64>) -> Vec<u64> {
         events.extend(messages_before(trace, trace.event(*number)));
     }
     // What a program prints after a restart often says what it has recovered.
-    let last_restart = trace.events.iter().rfind(|event| event.is_crash() && event.is_handled);
-    events.extend(last_restart.and_then(|restart| {
-        trace.events[restart.number as usize - 1..]
-            .iter()
-            .find(|it| it.node == restart.node && it.has_notes)
-    }));
+    let mut restarted = BTreeSet::new();
+    for restart in trace.events.iter().rev().filter(|event| event.is_crash() && event.is_handled) {
+        if restarted.insert(restart.node) {
+            let mut later = trace.events[restart.number as usize - 1..].iter();
+            events.extend(later.find(|it| it.node == restart.node && it.has_notes));
+        }
+    }
     if evidence.is_empty() {
         events.extend(trace.events.iter().rev().filter(|event| event.has_payload()).take(CARRIERS));
     }
@@ -113,6 +114,11 @@ pub(super) fn continues(trace: &Trace, earlier: u64, event: &Event) -> bool {
         && event.is_handled
         && event.time.since(first.time) < PREEMPTION
         && since.all(|it| it.input == Input::Timer)
+}
+
+/// The label of a write begins with its path. Those of other calls have their own verbs.
+pub(super) fn with_verb(label: String) -> String {
+    if label.starts_with('/') { format!("write {label}") } else { label }
 }
 
 /// Leaves out the node's one timer and the records of its journal, which a program does not know.

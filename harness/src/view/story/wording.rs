@@ -334,8 +334,7 @@ impl Writer<'_> {
         let is_optional = has_figure && !is_lost && !is_snapshot && !parts.list.is_empty();
         // These records are calls such as `fsync`, so they say themselves what is durable.
         if self.kind.is_traced {
-            let verb = if texts[0].starts_with('/') { "write " } else { "" };
-            let text = format!("{verb}{}", listed(&texts, ", ", WIDTH));
+            let text = traced::with_verb(listed(&texts, ", ", WIDTH));
             return parts.push(Part::new(&text).optional_if(is_optional));
         }
         parts.push(
@@ -458,6 +457,9 @@ impl Writer<'_> {
     fn loss(&self, effect: &Effect<AnyProtocol>) -> Option<String> {
         match effect {
             Effect::Write(Write::Checkpoint(_)) => Some(String::from("checkpoint")),
+            Effect::Write(Write::Append(record)) if self.kind.is_traced => {
+                Some(traced::with_verb(self.words.of(Labelled::Record(record))))
+            }
             Effect::Sync { .. } => Some(String::from("sync")),
             Effect::Write(_) | Effect::Send { .. } | Effect::Complete { .. } => {
                 Some(self.words.effect(effect))
