@@ -62,6 +62,8 @@ pub struct Turn {
     pub lines: Vec<Line>,
     /// What was denied with an error that a program may hide, for the first time since the start. Also the processes that have crashed.
     pub denied: Vec<String>,
+    /// The paths of those denials that the real machine has, and that could be made readable.
+    pub hidden_paths: Vec<String>,
     /// The requests that were declined for the first time since the start.
     pub declined: Vec<Declined>,
     /// A sentence for each process that has died of a fault signal, unless it is the command's own.

@@ -33,7 +33,7 @@ impl Run {
         incidents
     }
 
-    /// The declined request or busy wait that most likely has caused this failure, if any may have.
+    /// The declined request, hidden file or busy wait that most likely has caused this failure, if any may have.
     pub(super) fn suspect(&self, world: &World<AnyNode>, failure: &Failure) -> Option<String> {
         if failure.kind() == FailureKind::Purity {
             return None;
@@ -45,9 +45,12 @@ impl Run {
         }
         let does_not_work = failure.is_goal() || failure.rule == PROGRAMS_DO_NOT_FAIL;
         let reads_output = self.revision >= Revision::SERVERS && !self.is_grading;
-        let is_quoted = |node, declined: &Declined| {
+        let output_of = |node| {
             let node = WorldRef::from(world).known::<LinuxNode>().last_state(node);
-            let output = node.map(LinuxNode::last_output).unwrap_or_default().concat();
+            node.map(LinuxNode::last_output).unwrap_or_default().concat()
+        };
+        let is_quoted = |node, declined: &Declined| {
+            let output = output_of(node);
             output.contains(declined.error)
                 || output.to_lowercase().contains(&declined.message.to_lowercase())
         };
@@ -55,6 +58,13 @@ impl Run {
         for (node, taken) in
             lock(&self.execution).all_turns().chain(self.prepared.incidents.clone())
         {
+            for path in &taken.turn.hidden_paths {
+                if does_not_work && reads_output && output_of(node).contains(path) {
+                    let text =
+                        format!("on {node}, a program did not find {path}, which `readable` lacks");
+                    suspects.push((Risk::Routine, text));
+                }
+            }
             for declined in &taken.turn.declined {
                 let is_suspect = match declined.risk {
                     Risk::Routine => does_not_work && reads_output && is_quoted(node, declined),

@@ -69,6 +69,27 @@ fn each_end_of_a_program_has_its_verdict() {
 
 #[test]
 #[ignore = "needs tracing"]
+fn a_failure_at_a_hidden_file_is_unknown() {
+    let folder = folder("hidden");
+    let outside = Folder::new("linux-hidden-outside", "process/servers/store");
+    let path = outside.run("mkdir -p state && pwd", 0, &[]);
+    let path = path.trim();
+    let check = "check.always = ['Programs Do Not Fail']";
+    for command in ["cat PATH/server.py", "ls PATH/state", "cd PATH/state"] {
+        let command = command.replace("PATH", path);
+        write_scenario(&folder, &command, check);
+        folder.run("orrery run s.toml", 3, &["`readable`"]);
+        write_scenario(&folder, &command, &format!("{check}\nparameters.readable = ['{path}']"));
+        folder.run("orrery run s.toml", 0, &[]);
+    }
+    for command in ["cat PATH/absent", "test -e PATH/server.py; echo broken; exit 1"] {
+        write_scenario(&folder, &command.replace("PATH", path), check);
+        folder.run("orrery run s.toml", 1, &["Programs Do Not Fail"]);
+    }
+}
+
+#[test]
+#[ignore = "needs tracing"]
 fn a_run_depends_neither_on_the_terminal_nor_on_files_of_orrery() {
     let folder = folder("stable");
     write_scenario(&folder, "echo *; export -p", "check.always = ['Programs Do Not Fail']");
@@ -169,7 +190,7 @@ fn the_store_passes_and_fails_without_its_sync_for_an_ordinary_user() {
         $run sweep mine/scenario.toml --seeds 0..3
         sed -i '/Remove this line/d' mine/server.py
         ! $run sweep mine/scenario.toml --seeds 0..40 --stop-at-failure"#;
-    folder.run(script, 0, &["linearizable", "crash n1 (power failure)", "recovered"]);
+    folder.run(script, 0, &["linearizable", "crash n1 (power failure)", "| recovered"]);
 }
 
 #[test]

@@ -216,7 +216,7 @@ impl Tracer {
         }
         self.note_rest();
         self.turn.busy_thread = self.busy_thread();
-        self.write_back_all()
+        self.write_back_named()
     }
 
     fn switch_to(&mut self, id: Id) {

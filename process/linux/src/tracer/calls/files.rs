@@ -159,7 +159,7 @@ impl Tracer {
 
     pub(super) fn sync(&mut self) -> Result {
         self.call.work = Work::File;
-        self.write_back_all()?;
+        self.write_back_named()?;
         Ok(self.kernel.sync_all()?)
     }
 

@@ -215,7 +215,18 @@ impl Tracer {
         Ok(())
     }
 
-    pub(crate) fn write_back_all(&mut self) -> Result {
+    /// Leaves out the files without a name, which end with their processes. Compilers keep megabytes of code in such files.
+    pub(crate) fn write_back_named(&mut self) -> Result {
+        if self.kernel.revision < Revision::SERVERS {
+            return self.write_back_all();
+        }
+        let changing = self.mappings.copies.iter().filter(|(_, copy)| copy.may_differ);
+        let mut numbers: Vec<_> = changing.map(|(number, _)| *number).collect();
+        numbers.retain(|number| self.kernel.tree.status(Entry::File(*number)).names > 0);
+        numbers.into_iter().try_for_each(|number| self.write_back(number))
+    }
+
+    fn write_back_all(&mut self) -> Result {
         let numbers: Vec<_> = self.mappings.copies.keys().copied().collect();
         numbers.into_iter().try_for_each(|number| self.write_back(number))
     }

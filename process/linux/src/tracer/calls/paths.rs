@@ -102,12 +102,21 @@ impl Tracer {
             && !self.kernel.real.shows(path)
             && (is_of_process || Path::new(path).exists())
         {
-            let remedy = if path.starts_with("/proc") || path.starts_with("/dev") {
-                ""
+            let deed = format!("did not find {path}, which nodes do not see");
+            if path.starts_with("/proc") || path.starts_with("/dev") {
+                return self.note_denial(&deed);
+            }
+            // Recordings contain the sentence.
+            let remedy = if self.kernel.revision >= Revision::SERVERS {
+                "if it is needed, add it or its folder to `readable`"
             } else {
-                ": add it to `readable`"
+                "add it to `readable`"
             };
-            self.note_denial(&format!("did not find {path}, which nodes do not see{remedy}"));
+            let known = self.denied.len();
+            self.note_denial(&format!("{deed}: {remedy}"));
+            if self.denied.len() > known {
+                self.turn.hidden_paths.push(path.into());
+            }
         }
     }
 
@@ -227,7 +236,7 @@ impl Tracer {
             _ => return fail(libc::EINVAL),
         };
         self.call.work = Work::File;
-        self.write_back_all()?;
+        self.write_back_named()?;
         Ok(self.kernel.rename_located(&from, &to)?)
     }
 

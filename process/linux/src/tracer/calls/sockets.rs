@@ -181,7 +181,16 @@ impl Tracer {
             self.kernel.loop_back();
             let is_refused = self.kernel.poll(fd)?.contains(orrery_kernel::Ready::ERROR);
             if is_refused && !self.spec.ports.iter().flatten().any(|port| *port == to.port()) {
-                self.note_denial(&format!("found no listener at port {} of its own node: `ports` leads such a port to another node", to.port()));
+                // Recordings contain the sentence.
+                let advice = if self.kernel.revision >= orrery_kernel::Revision::SERVERS {
+                    "the server does not listen yet, or it runs on another node and needs `ports`"
+                } else {
+                    "`ports` leads such a port to another node"
+                };
+                let port = to.port();
+                self.note_denial(&format!(
+                    "found no listener at port {port} of its own node: {advice}"
+                ));
             }
             if !is_blocking && !self.is_udp(fd) {
                 return fail(libc::EINPROGRESS);
