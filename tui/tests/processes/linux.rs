@@ -74,16 +74,18 @@ fn a_failure_at_a_hidden_file_is_unknown() {
     let outside = Folder::new("linux-hidden-outside", "process/servers/store");
     let path = outside.run("mkdir -p state && pwd", 0, &[]);
     let path = path.trim();
+    // A path in the command itself would be shown to the machine.
+    folder.write("where", path);
     let check = "check.always = ['Programs Do Not Fail']";
     for command in ["cat PATH/server.py", "ls PATH/state", "cd PATH/state"] {
-        let command = command.replace("PATH", path);
+        let command = command.replace("PATH", "`cat where`");
         write_scenario(&folder, &command, check);
         folder.run("orrery run s.toml", 3, &["`readable`"]);
         write_scenario(&folder, &command, &format!("{check}\nparameters.readable = ['{path}']"));
         folder.run("orrery run s.toml", 0, &[]);
     }
     for command in ["cat PATH/absent", "test -e PATH/server.py; echo broken; exit 1"] {
-        write_scenario(&folder, &command.replace("PATH", path), check);
+        write_scenario(&folder, &command.replace("PATH", "`cat where`"), check);
         folder.run("orrery run s.toml", 1, &["Programs Do Not Fail"]);
     }
 }
