@@ -1,6 +1,7 @@
 //! An assignment: `assignment.toml` and the files beside it. `docs/teach/assignments.md` describes the format.
 
 mod builtin;
+mod edition;
 mod handed_out;
 mod hidden;
 mod requirement;
@@ -78,6 +79,9 @@ pub struct Assignment {
     hidden: BTreeMap<String, Vec<String>>,
     #[serde(skip)]
     unused_files: Vec<String>,
+    /// The edition of a built-in assignment, unless it is the newest.
+    #[serde(skip)]
+    earlier_edition: Option<u32>,
 }
 
 /// The kind of answer that students submit.

@@ -67,6 +67,7 @@ struct WrittenCourse {
 #[serde(deny_unknown_fields)]
 struct WrittenUnit {
     name: Spanned<String>,
+    edition: Option<Spanned<u32>>,
     weight: Option<u32>,
     due: Option<Moment>,
     #[serde(default)]
@@ -106,12 +107,14 @@ impl Course {
         let mut text =
             include_str!("templates/course.toml").replace("@SECRET@", &secret::generate()?);
         for name in assignments {
-            let name = if Assignment::load(name)?.is_builtin {
+            let assignment = Assignment::load(name)?;
+            let name = if assignment.is_builtin {
                 name.clone()
             } else {
                 dunce::canonicalize(name).map_err(failed)?.display().to_string()
             };
             text += &include_str!("templates/unit.toml")
+                .replace("@EDITION@", &assignment.edition_line())
                 .replace("@NAME@", &toml::Value::from(name).to_string());
         }
         for unit in Self::parse(&path, &text)?.units {
@@ -176,11 +179,16 @@ impl Course {
             );
             return Err(at(of_secret, &why));
         }
-        for WrittenUnit { name, weight, due, reveal, column } in written.assignments {
-            let assignment = course.open(path, name.get_ref()).map_err(|error| match error {
-                Error::Other(why) => at(name.span(), &why),
-                located => located,
-            })?;
+        for WrittenUnit { name, edition, weight, due, reveal, column } in written.assignments {
+            let mut assignment =
+                course.open(path, name.get_ref()).map_err(|error| match error {
+                    Error::Other(why) => at(name.span(), &why),
+                    located => located,
+                })?;
+            if let Some(edition) = edition {
+                let chosen = assignment.in_edition(*edition.get_ref());
+                assignment = chosen.map_err(|error| at(edition.span(), &error.to_string()))?;
+            }
             if course.unit(&assignment.name).is_ok() {
                 return Err(at(
                     name.span(),
@@ -201,10 +209,10 @@ impl Course {
         Ok(course)
     }
 
-    /// Loads a built-in assignment, or a folder relative to the course `file`.
+    /// Loads the first edition of a built-in assignment, or a folder relative to the course `file`.
     fn open(&mut self, file: &Path, name: &str) -> Result<Assignment, Error> {
         if Assignment::builtin_names().contains(&name) {
-            return Assignment::load(name);
+            return Assignment::load(name)?.in_edition(Assignment::FIRST_EDITION);
         }
         let folder = file.with_file_name(name);
         self.paths.push(folder.clone());

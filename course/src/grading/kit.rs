@@ -155,7 +155,8 @@ impl Kit<'_> {
             );
         }
         let name = toml::Value::from(name);
-        let course = format!("format = 1\n{settings}\n\n[[assignments]]\nname = {name}\n");
+        let edition = self.assignment.edition_line();
+        let course = format!("format = 1\n{settings}\n\n[[assignments]]\nname = {name}\n{edition}");
         files.insert(Course::FILE.into(), course.into());
         files
     }

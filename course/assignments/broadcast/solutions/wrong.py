@@ -99,6 +99,17 @@ class BatchesTooLong(CausalBroadcast):
         super().set_timer(name, 1)
 
 
+class ForgetsOldValues(CausalBroadcast):
+    def store(self, entry: Entry, source: str) -> None:
+        super().store(entry, source)
+        if len(self.entries) > 128:
+            del self.holders[self.entries.pop(0).value]
+
+    def add_holder(self, value: int, node: str) -> None:
+        if value in self.holders:
+            super().add_holder(value, node)
+
+
 MISTAKES: dict[str, type[Node]] = {
     "skips-itself": SkipsItself,
     "delivers-every-copy": DeliversEveryCopy,
@@ -116,6 +127,7 @@ MISTAKES: dict[str, type[Node]] = {
     "waits-for-an-equal-clock": WaitsForAnEqualClock,
     "sends-the-whole-history": SendsTheWholeHistory,
     "batches-too-long": BatchesTooLong,
+    "forgets-old-values": ForgetsOldValues,
 }
 
 if __name__ == "__main__":

@@ -115,6 +115,45 @@ class PresumesAbortForPeers(Commit):
             self.send(message.src, {"type": "decision", "txn": txn, "committed": False})
 
 
+class AbortsForPeersWithoutSync(Commit):
+    def on_message(self, message: Message) -> None:
+        super().on_message(message)
+        txn = message["txn"]
+        if self.id != COORDINATOR and txn not in self.prepared and txn not in self.outcomes:
+            self.refuse(txn)
+
+
+class TimesOutWithoutSync(Commit):
+    def give_up(self, txn: str) -> None:
+        self.decide(txn, False, force=False)
+
+
+class KeepsOnlyRecentOutcomes(Commit):
+    def learn(self, txn: str, committed: bool, force: bool = False) -> None:
+        super().learn(txn, committed, force)
+        if len(self.outcomes) > 256:
+            oldest = next(iter(self.outcomes))
+            del self.outcomes[oldest]
+            self.prepared.discard(oldest)
+
+
+class GivesUpInTheEnd(Commit):
+    attempts = 0
+
+    def inquire(self, txn: str) -> None:
+        self.attempts += 1
+        if self.attempts < 500:
+            super().inquire(txn)
+
+
+class CompactsAwayItsVotes(Commit):
+    def learn(self, txn: str, committed: bool, force: bool = False) -> None:
+        super().learn(txn, committed, force)
+        if len(self.outcomes) % 100 == 0:
+            self.checkpoint([{"txn": own, "committed": outcome} for own, outcome in self.outcomes.items()])
+            self.sync()
+
+
 MISTAKES: dict[str, type[Commit]] = {
     "always-aborts": AlwaysAborts,
     "ignores-own-vote": IgnoresOwnVote,
@@ -134,6 +173,11 @@ MISTAKES: dict[str, type[Commit]] = {
     "asks-only-the-coordinator": AsksOnlyTheCoordinator,
     "forces-every-outcome": ForcesEveryOutcome,
     "presumes-abort-for-peers": PresumesAbortForPeers,
+    "aborts-for-peers-without-sync": AbortsForPeersWithoutSync,
+    "times-out-without-sync": TimesOutWithoutSync,
+    "keeps-only-recent-outcomes": KeepsOnlyRecentOutcomes,
+    "gives-up-in-the-end": GivesUpInTheEnd,
+    "compacts-away-its-votes": CompactsAwayItsVotes,
 }
 
 if __name__ == "__main__":

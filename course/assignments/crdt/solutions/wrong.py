@@ -103,6 +103,13 @@ class SendsTheWholeState(Replica):
         self.store(message["entries"])
 
 
+class BoundsItsBacklog(Replica):
+    def on_timer(self, name: str) -> None:
+        for peer, entries in self.unacknowledged.items():
+            self.unacknowledged[peer] = dict(list(entries.items())[-32:])
+        super().on_timer(name)
+
+
 MISTAKES: dict[str, type[Node]] = {
     "ignores-the-delta": IgnoresTheDelta,
     "merges-totals": MergesTotals,
@@ -119,6 +126,7 @@ MISTAKES: dict[str, type[Node]] = {
     "never-syncs": NeverSyncs,
     "reuses-tags": ReusesTags,
     "sends-the-whole-state": SendsTheWholeState,
+    "bounds-its-backlog": BoundsItsBacklog,
 }
 
 if __name__ == "__main__":

@@ -90,6 +90,16 @@ class RetriesTooSoon(Link):
         super().set_timer(name, 0.04)
 
 
+class ForgetsOldNumbers(Link):
+    def is_new(self, number: int) -> bool:
+        return super().is_new(number) or number < self.expected - 128
+
+
+class WrapsItsNumbers(Link):
+    def transmit(self, number: int, value: int) -> None:
+        super().transmit(number % 256, value)
+
+
 MISTAKES: dict[str, type[Node]] = {
     "delivers-at-the-sender": DeliversAtTheSender,
     "trusts-the-network": TrustsTheNetwork,
@@ -104,6 +114,8 @@ MISTAKES: dict[str, type[Node]] = {
     "always-gives-the-strongest": AlwaysGivesTheStrongest,
     "acknowledges-only-once": AcknowledgesOnlyOnce,
     "retries-too-soon": RetriesTooSoon,
+    "forgets-old-numbers": ForgetsOldNumbers,
+    "wraps-its-numbers": WrapsItsNumbers,
 }
 
 if __name__ == "__main__":

@@ -87,6 +87,15 @@ class JoinsTheDigits(Reference):
         return f"{self.id}{self.restarts}{self.count}"
 
 
+class UsesTheSecondOfItsStart(Reference):
+    def on_start(self, journal: list[Any]) -> None:
+        super().on_start(journal)
+        self.started = round(self.now % 60, 6)
+
+    def current_id(self) -> str:
+        return f"{self.id}-{self.started}-{self.count}"
+
+
 MISTAKES: dict[str, type[Node]] = {
     "echoes-the-whole-body": EchoesTheWholeBody,
     "echoes-as-text": EchoesAsText,
@@ -101,6 +110,7 @@ MISTAKES: dict[str, type[Node]] = {
     "gives-up-after-a-restart": GivesUpAfterARestart,
     "draws-from-a-million": DrawsFromAMillion,
     "joins-the-digits": JoinsTheDigits,
+    "uses-the-second-of-its-start": UsesTheSecondOfItsStart,
 }
 
 if __name__ == "__main__":

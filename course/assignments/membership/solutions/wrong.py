@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+from typing import Any
 
 from reference import Status, Swim
 
@@ -86,6 +87,29 @@ class SendsTheWholeTable(Swim):
         return self.node_ids
 
 
+class ComparesIncarnationsAsText(Swim):
+    def is_news(self, node: str, status: Status) -> bool:
+        known = self.statuses[node]
+        return (str(status.incarnation), status.suspected) > (str(known.incarnation), known.suspected)
+
+
+class GrowsEverMorePatient(Swim):
+    def set_timer(self, name: str, after: float) -> None:
+        if name.startswith("remove:"):
+            after += 3 * self.statuses[name.partition(":")[2]].incarnation
+        super().set_timer(name, after)
+
+
+class BuriesSilentNodes(Swim):
+    def on_start(self, journal: list[Any]) -> None:
+        super().on_start(journal)
+        self.last_seen = dict.fromkeys(self.node_ids, self.now)
+
+    def is_news(self, node: str, status: Status) -> bool:
+        self.last_seen.update(dict.fromkeys(self.members, self.now))
+        return self.now - self.last_seen[node] < 120 and super().is_news(node, status)
+
+
 MISTAKES: dict[str, type[Swim]] = {
     "never-removes": NeverRemoves,
     "renews-suspicions": RenewsSuspicions,
@@ -100,6 +124,9 @@ MISTAKES: dict[str, type[Swim]] = {
     "sends-heartbeats-to-all": SendsHeartbeatsToAll,
     "reports-to-one-node": ReportsToOneNode,
     "sends-the-whole-table": SendsTheWholeTable,
+    "compares-incarnations-as-text": ComparesIncarnationsAsText,
+    "grows-ever-more-patient": GrowsEverMorePatient,
+    "buries-silent-nodes": BuriesSilentNodes,
 }
 
 if __name__ == "__main__":

@@ -141,6 +141,40 @@ class AdoptsTheLargestValue(Paxos):
         return max(proposal["value"] for proposal in accepted)
 
 
+class GivesUpInTheEnd(Paxos):
+    attempts = 0
+
+    def on_timer(self, name: str) -> None:
+        self.attempts += 1
+        if self.attempts < 1000:
+            super().on_timer(name)
+
+
+class AdoptsByText(Paxos):
+    def adopt(self, accepted: list[Body]) -> Any:
+        return max(accepted, key=lambda proposal: str(proposal["ballot"]))["value"]
+
+
+class PromisesExpire(Paxos):
+    last_asked = 0.0
+
+    def answer(self, question: Body) -> Body:
+        if self.now - self.last_asked > 120:
+            self.promised = [0, ""]
+        self.last_asked = self.now
+        return super().answer(question)
+
+
+class RetiresAfterTheChoice(Paxos):
+    def on_message(self, message: Message) -> None:
+        if self.chosen is None or self.now < self.learned_at + 60:
+            super().on_message(message)
+
+    def learn(self, value: int) -> None:
+        self.learned_at: float = self.now
+        super().learn(value)
+
+
 MISTAKES: dict[str, type[Paxos]] = {
     "replies-with-own-value": RepliesWithOwnValue,
     "replies-with-the-round": RepliesWithTheRound,
@@ -163,6 +197,10 @@ MISTAKES: dict[str, type[Paxos]] = {
     "counts-old-promises": CountsOldPromises,
     "counts-old-acceptances": CountsOldAcceptances,
     "adopts-the-largest-value": AdoptsTheLargestValue,
+    "gives-up-in-the-end": GivesUpInTheEnd,
+    "adopts-by-text": AdoptsByText,
+    "promises-expire": PromisesExpire,
+    "retires-after-the-choice": RetiresAfterTheChoice,
 }
 
 if __name__ == "__main__":

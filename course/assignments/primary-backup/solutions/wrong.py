@@ -181,6 +181,21 @@ class TakesOldConfirmations(Server):
         return super().is_current(message) or (message.type, self.node.role) == ("confirmed", "primary")
 
 
+class ComparesViewsAsText(Server):
+    def on_view(self, view: Body) -> None:
+        if str(view["number"]) > str(self.view["number"]):
+            super().on_view(view)
+
+
+class BuriesSilentServers(ViewService):
+    def ping(self, server: str, acknowledged: int) -> Body:
+        name = server.partition(".")[0]
+        times = [time for own, time in self.heard.items() if own.partition(".")[0] == name]
+        if times and self.node.now - max(times) > 60:
+            return {"type": "ping_ok", **self.view}
+        return super().ping(server, acknowledged)
+
+
 MISTAKES: dict[str, type[ViewService] | type[Server]] = {
     "picks-dead-spares": PicksDeadSpares,
     "keeps-dead-backup": KeepsDeadBackup,
@@ -207,6 +222,8 @@ MISTAKES: dict[str, type[ViewService] | type[Server]] = {
     "keeps-its-name": KeepsItsName,
     "accepts-older-views": AcceptsOlderViews,
     "takes-old-confirmations": TakesOldConfirmations,
+    "compares-views-as-text": ComparesViewsAsText,
+    "buries-silent-servers": BuriesSilentServers,
 }
 
 if __name__ == "__main__":

@@ -138,6 +138,17 @@ class LeaderSkipsSync(Store):
             super().sync()
 
 
+class SessionsExpire(Store):
+    def is_new(self, command: Body) -> bool:
+        session = self.sessions.get(command["client"], {})
+        return super().is_new(command) or self.now - session["time"] > 60
+
+    def answer(self, client: str) -> None:
+        if client in self.sessions:
+            self.sessions[client]["time"] = int(self.now)
+        super().answer(client)
+
+
 MISTAKES: dict[str, type[Node]] = {
     "append-overwrites": AppendOverwrites,
     "never-forwards": NeverForwards,
@@ -157,6 +168,7 @@ MISTAKES: dict[str, type[Node]] = {
     "counts-duplicate-votes": CountsDuplicateVotes,
     "votes-before-sync": VotesBeforeSync,
     "leader-skips-sync": LeaderSkipsSync,
+    "sessions-expire": SessionsExpire,
 }
 
 if __name__ == "__main__":

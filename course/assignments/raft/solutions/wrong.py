@@ -303,6 +303,29 @@ class NextIndexSticks(Adder):
         super().on_rejected(peer, max(next_index, self.log.base + 1))
 
 
+class ComparesTermsAsText(Adder):
+    def is_up_to_date(self, last_term: int, last_index: int) -> bool:
+        return (str(last_term), last_index) >= (str(self.log.term(self.log.last)), self.log.last)
+
+
+class WaitsEverLonger(Adder):
+    def reset_election_timer(self) -> None:
+        failed_terms = self.epoch - self.log.term(self.log.last)
+        self.set_timer("election", self.random.uniform(0.15, 0.3) * 1.5 ** max(0, failed_terms - 30))
+
+
+class WrapsTheIndexOfReplies(Adder):
+    def reply(self, request: Message, body: Body) -> None:
+        if "index" in body:
+            body = {**body, "index": body["index"] % 1024}
+        super().reply(request, body)
+
+
+class ReadsOnlyPartOfTheJournal(Adder):
+    def on_start(self, journal: list[Any]) -> None:
+        super().on_start(journal[:128])
+
+
 MISTAKES: dict[str, type[Node]] = {
     "fixed-timeout": FixedTimeout,
     "one-heartbeat": OneHeartbeat,
@@ -347,6 +370,10 @@ MISTAKES: dict[str, type[Node]] = {
     "checks-term-of-one-follower": ChecksTermOfOneFollower,
     "keeps-match-index": KeepsMatchIndex,
     "next-index-sticks": NextIndexSticks,
+    "compares-terms-as-text": ComparesTermsAsText,
+    "waits-ever-longer": WaitsEverLonger,
+    "wraps-the-index-of-replies": WrapsTheIndexOfReplies,
+    "reads-only-part-of-the-journal": ReadsOnlyPartOfTheJournal,
 }
 
 if __name__ == "__main__":

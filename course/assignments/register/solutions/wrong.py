@@ -101,6 +101,11 @@ class ReusesNames(Register):
         return f"{self.id}.{self.serial}"
 
 
+class WrapsItsCounter(Register):
+    def successor(self, newest: Version, put: Message) -> Version:
+        return super().successor(newest, put)._replace(counter=(newest.counter + 1) % 256)
+
+
 MISTAKES: dict[str, type[Register]] = {
     "ignores-keys": IgnoresKeys,
     "never-replicates": NeverReplicates,
@@ -119,6 +124,7 @@ MISTAKES: dict[str, type[Register]] = {
     "always-writes-back": AlwaysWritesBack,
     "takes-empty-for-absent": TakesEmptyForAbsent,
     "reuses-names": ReusesNames,
+    "wraps-its-counter": WrapsItsCounter,
 }
 
 if __name__ == "__main__":

@@ -189,6 +189,15 @@ class LeaderReadsLocally(Member):
             super().propose(command)
 
 
+class GivesUpOnMoves(Member):
+    attempts = 0
+
+    def hand_over(self) -> None:
+        self.attempts = self.attempts + 1 if any(self.leaving) else 0
+        if self.attempts < 300:
+            super().hand_over()
+
+
 MISTAKES: dict[str, type[Controller] | type[Member]] = {
     "deals-anew": DealsAnew,
     "shares-by-name": SharesByName,
@@ -218,6 +227,7 @@ MISTAKES: dict[str, type[Controller] | type[Member]] = {
     "stops-during-moves": StopsDuringMoves,
     "keeps-old-shards": KeepsOldShards,
     "leader-reads-locally": LeaderReadsLocally,
+    "gives-up-on-moves": GivesUpOnMoves,
 }
 
 if __name__ == "__main__":

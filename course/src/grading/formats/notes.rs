@@ -83,6 +83,7 @@ impl Marks<'_> {
             let (name, Some(standings)) = (&unit.assignment.name, self.standings(unit)) else {
                 continue;
             };
+            notes.extend(unit.assignment.note_on_edition());
             notes.extend(standings.notes.iter().map(|note| format!("{name}: {note}")));
             notes.extend(unit.assignment.why_no_solutions().map(|why| {
                 format!("{name}: copies of the reference are not found, because {why}")

@@ -4,6 +4,7 @@ mod bad_input;
 mod class;
 mod corrections;
 mod decisions;
+mod editions;
 mod groups;
 mod marks;
 mod platforms;

@@ -1,0 +1,140 @@
+//! The editions of built-in assignments. Tests that can change marks come as a new edition, so that a running course
+//! keeps its own. The folders have the newest edition, and the first is derived from it.
+
+use std::ops::Range;
+use std::path::Path;
+
+use orrery_scenarios::read_text;
+use serde::Deserialize;
+use toml::de::{DeTable, DeValue};
+use toml::{Table, Value};
+
+use super::{Assignment, HANDOUT, MANIFEST, builtin};
+use crate::{Error, Marker, files};
+
+/// The key of a marker's file for which [`Marker`] has no field.
+#[derive(Deserialize)]
+struct Recorded {
+    edition: Option<u32>,
+}
+
+impl Assignment {
+    /// The edition of a course or a working folder that names none.
+    pub(crate) const FIRST_EDITION: u32 = 1;
+
+    /// The edition of a built-in assignment, counted from 1.
+    pub fn edition(&self) -> Option<u32> {
+        self.is_builtin.then(|| self.earlier_edition.unwrap_or_else(|| newest(&self.name)))
+    }
+
+    /// The newest edition, if this is an earlier one.
+    pub fn newer_edition(&self) -> Option<u32> {
+        self.earlier_edition.map(|_| newest(&self.name))
+    }
+
+    /// Tells a lecturer how to take the newest edition, if this is an earlier one.
+    pub fn note_on_edition(&self) -> Option<String> {
+        let name = &self.name;
+        let own = self.earlier_edition?;
+        let newest = newest(name);
+        Some(format!(
+            "{name}: the course keeps edition {own} of the tests. Edition {newest} is stricter, and can change marks: \
+             to take it, write `edition = {newest}` below `name = \"{name}\"` in the course file. \
+             Students name the course's edition in `orrery assignment start {name} --edition N`"
+        ))
+    }
+
+    /// The same built-in assignment in this edition.
+    ///
+    /// # Errors
+    /// Returns an error if the assignment is not built in, or has no such edition.
+    pub fn in_edition(&self, edition: u32) -> Result<Self, Error> {
+        let name = &self.name;
+        if !self.is_builtin {
+            return Err(Error::Other(format!(
+                "`{name}` is a folder, and only built-in assignments have editions: leave out the edition"
+            )));
+        }
+        let newest = newest(name);
+        if edition == newest {
+            return Self::load(name);
+        }
+        match first_values(name) {
+            Some(values) if edition == Self::FIRST_EDITION => Self::first_edition(name, &values),
+            _ => Err(Error::Other(format!(
+                "`{name}` has no edition {edition} in this release: take {newest}, which is its newest, or install a newer Orrery"
+            ))),
+        }
+    }
+
+    /// The same built-in assignment in the edition that a working folder has.
+    ///
+    /// # Errors
+    /// Returns an error if the folder's marker is missing or invalid, and those of [`in_edition`](Self::in_edition).
+    pub fn in_edition_of(&self, folder: &Path) -> Result<Self, Error> {
+        let file = folder.join(Marker::FILE);
+        let text = read_text(&file).map_err(|error| Error::io("read", &file, &error))?;
+        let recorded: Recorded =
+            toml::from_str(&text).map_err(|error| Error::toml(Marker::FILE, &text, &error))?;
+        self.in_edition(recorded.edition.unwrap_or(Self::FIRST_EDITION))
+    }
+
+    /// The line that records the edition in a file. The first needs none, so earlier releases can read that file.
+    pub(crate) fn edition_line(&self) -> String {
+        match self.edition() {
+            None | Some(Self::FIRST_EDITION) => String::new(),
+            Some(edition) => format!("edition = {edition}\n"),
+        }
+    }
+
+    fn first_edition(name: &str, values: &Table) -> Result<Self, Error> {
+        let mut files = builtin::files(name);
+        let mut handout = files::text(&files, HANDOUT).unwrap_or_default();
+        remove_section(&mut handout, "\n## Long runs", "\n## ");
+        files.insert(HANDOUT.into(), handout.into());
+
+        let mut manifest = files::text(&files, MANIFEST).unwrap_or_default();
+        remove_section(&mut manifest, "\n[[requirements]]\nname = \"old-age\"", "\n[rules");
+        for (requirement, keys) in values {
+            for (key, value) in keys.as_table().into_iter().flatten() {
+                let place = place_of(&manifest, requirement, key).expect("both editions have it");
+                manifest.replace_range(place, &value.to_string());
+            }
+        }
+        files.insert(MANIFEST.into(), manifest.into());
+
+        let mut first = Self::parse(name, Path::new(name), files)?;
+        let unused: Vec<_> = first.unused_scenarios().into_iter().map(String::from).collect();
+        first.files.retain(|path, _| !unused.contains(path));
+        Ok(Self { is_builtin: true, earlier_edition: Some(Self::FIRST_EDITION), ..first })
+    }
+}
+
+fn newest(name: &str) -> u32 {
+    if first_values(name).is_some() { 2 } else { Assignment::FIRST_EDITION }
+}
+
+/// The values that differ in the first edition, by requirement, if the assignment has a second one.
+fn first_values(name: &str) -> Option<Table> {
+    let all: Table = include_str!("first-edition.toml").parse().expect("the file is TOML");
+    all.get(name).and_then(Value::as_table).cloned()
+}
+
+/// Removes the text from the `heading` up to the `next` one, or up to the end.
+fn remove_section(text: &mut String, heading: &str, next: &str) {
+    let Some(start) = text.find(heading) else { return };
+    let body = start + heading.len();
+    let end = text[body..].find(next).map_or(text.len(), |length| body + length);
+    text.replace_range(start..end, "");
+}
+
+/// Where the manifest has the value of a requirement's key.
+fn place_of(manifest: &str, requirement: &str, key: &str) -> Option<Range<usize>> {
+    let document = DeValue::Table(DeTable::parse(manifest).ok()?.into_inner());
+    for table in document.get("requirements")?.get_ref().as_array()? {
+        if table.get_ref().get("name")?.get_ref().as_str() == Some(requirement) {
+            return Some(table.get_ref().get(key)?.span());
+        }
+    }
+    None
+}
