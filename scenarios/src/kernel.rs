@@ -18,6 +18,16 @@ impl Scenario {
         }
         Override::of_stored_kernel(self.protocol(), &Json::Null)
     }
+
+    /// The override that isolates the client of `linux`, unless the scenario decides that itself.
+    #[doc(hidden)]
+    pub fn isolation_if_unnamed(&self) -> Option<Override> {
+        const PATH: &str = "parameters.isolate_client";
+        if self.protocol() != "linux" || self.document().at(PATH).is_some() {
+            return None;
+        }
+        format!("{PATH}=true").parse().ok()
+    }
 }
 
 impl Override {

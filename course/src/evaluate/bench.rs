@@ -85,6 +85,7 @@ impl Bench<'_> {
             for scenario in scenarios {
                 // A newer kernel has faults that the author has never tried on a correct solution.
                 let mut overrides = Vec::from_iter(scenario.kernel_if_unnamed());
+                overrides.extend(scenario.isolation_if_unnamed());
                 overrides.extend_from_slice(&requirement.set);
                 let recipe = Recipe { scenario, seed, overrides };
                 recipes.push(self.with_programs(recipe, command));

@@ -19,6 +19,8 @@ pub use machine::{Machine, check_system};
 
 /// The working directory of all commands.
 pub const HOME: &str = "/app";
+/// Where the files of the client are, if it has another folder than the nodes.
+pub const CLIENT: &str = "/client";
 
 /// What a machine runs and sees.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -28,6 +30,8 @@ pub struct Spec {
     pub command: String,
     /// The same for the client. Each operation that is open at one time has a process, which is used again.
     pub client: Option<String>,
+    /// Whether the client's files and processes are out of the reach of the command.
+    pub isolates_client: bool,
     /// All variables.
     pub environment: Vec<(String, String)>,
     /// Installed files and folders, which are seen at their own paths. A symbolic link leads only to what is seen.

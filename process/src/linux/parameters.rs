@@ -67,6 +67,9 @@ pub(super) struct Parameters {
     pub client: Option<String>,
     /// The folder in which the files of the client are; that of the scenario if absent.
     pub client_folder: Option<String>,
+    /// Whether a client from another folder is out of the reach of the node's processes. If absent, it is only in assignments.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub isolate_client: Option<bool>,
     /// For each node, the ports of `localhost` that lead to it.
     pub ports: Option<Vec<Vec<u16>>>,
     /// For each node, its further host names or IPv4 addresses.

@@ -5,14 +5,12 @@ use std::fs;
 use std::path::{Component, Path, PathBuf};
 
 use orrery_harness::sweep::is_progress;
-use orrery_linux::{HOME, Spec};
+use orrery_linux::{CLIENT, HOME, Spec};
 use orrery_sim::NodeId;
 
 use super::parameters::{Parameters, for_node};
 use super::software::{Shims, Software, words};
 
-/// Where the files of the client are, if it has another folder than the nodes.
-const CLIENT: &str = "/client";
 const VARIABLES: [(&str, &str); 6] = [
     ("HOME", HOME),
     ("LANG", "C.UTF-8"),
@@ -81,6 +79,7 @@ fn of_folder(
         spec.client = Some(if own == folder {
             client.clone()
         } else {
+            spec.isolates_client = parameters.isolate_client == Some(true);
             mount_client(client, &own, &mut spec)
         });
     }

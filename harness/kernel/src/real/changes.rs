@@ -14,6 +14,7 @@ impl Kernel {
     /// Copies what is at a path to the disk, with the folders above it. A folder comes without its contents.
     pub fn copy_up(&mut self, located: &Located) -> io::Result<()> {
         let path = &located.path;
+        self.isolation.check_change(path)?;
         if matches!(located.target, Some(Target::Own(_))) || self.tree.entry(path).is_some() {
             return Ok(());
         }
@@ -63,8 +64,10 @@ impl Kernel {
 
     /// Lets the descriptors of an original refer to its copy.
     fn reopen(&mut self, path: &str) -> io::Result<()> {
-        let originals: Vec<_> =
-            self.lower_files.extract_if(.., |_, open| open.path == path).collect();
+        let originals: Vec<_> = self
+            .lower_files
+            .extract_if(.., |_, open| open.path == path && !open.keeps_original)
+            .collect();
         for (fd, original) in originals {
             let copy =
                 self.open((ROOT, path.as_ref()), Flags { read: true, ..Flags::default() })?;
@@ -93,6 +96,7 @@ impl Kernel {
 
     pub fn remove_located(&mut self, located: &Located, is_folder: bool) -> io::Result<()> {
         located.existing()?;
+        self.isolation.check_removal(&located.path)?;
         if is_folder {
             self.check_no_mount_point(&located.path)?;
         }
@@ -100,11 +104,15 @@ impl Kernel {
             return if is_folder { Errno::NotEmpty.fail() } else { Errno::IsFolder.fail() };
         }
         self.take_over(located, &mut { LARGEST_COPY })?;
-        self.remove(located.at(), is_folder)
+        self.remove(located.at(), is_folder)?;
+        self.isolation.temporary.remove(&located.path);
+        Ok(())
     }
 
     pub fn rename_located(&mut self, from: &Located, to: &Located) -> io::Result<()> {
         let is_folder = from.existing()?.is_folder();
+        self.isolation.check_removal(&from.path)?;
+        self.isolation.check_removal(&to.path)?;
         self.check_no_mount_point(&from.path)?;
         self.check_no_mount_point(&to.path)?;
         self.check_same_mount(&from.path, &to.path)?;
@@ -114,11 +122,14 @@ impl Kernel {
         let mut room = LARGEST_COPY;
         self.take_over(from, &mut room)?;
         self.take_over(to, &mut room)?;
-        self.rename(from.at(), to.at())
+        self.rename(from.at(), to.at())?;
+        self.isolation.temporary.remove(&from.path);
+        Ok(())
     }
 
     /// The file or folder on the disk, which is copied there if necessary.
     pub fn own(&mut self, located: &Located) -> io::Result<Entry> {
+        self.isolation.check_change(&located.path)?;
         if let Target::Own(entry) = located.existing()? {
             return Ok(*entry);
         }

@@ -3,6 +3,7 @@
 //! Paths here are absolute. They are followed name by name, so a symbolic link leads only to what the node sees anyway.
 
 mod changes;
+mod isolation;
 mod lower;
 
 use std::collections::BTreeSet;
@@ -11,6 +12,7 @@ use std::io;
 use crate::tree::{LONGEST_NAME, MOST_LINKS};
 use crate::{Entry, Errno, Fd, Kernel, ROOT, Status};
 
+pub use isolation::Isolation;
 pub use lower::{Lower, RealFiles};
 
 /// What a path names.
@@ -50,6 +52,8 @@ pub struct OpenLower {
     pub path: String,
     pub lower: Lower,
     pub position: u64,
+    /// Whether its process is isolated from such a copy.
+    keeps_original: bool,
 }
 
 fn joined(folder: &str, name: &str) -> String {
@@ -59,6 +63,9 @@ fn joined(folder: &str, name: &str) -> String {
 impl Kernel {
     fn child(&mut self, folder: &Located, name: &str) -> Located {
         let path = joined(&folder.path, name);
+        if self.isolation.hides_changes(&path) {
+            return Located { target: self.real.get(&path).map(Target::Lower), path };
+        }
         if let Some(Target::Own(Entry::Folder(folder))) = folder.target
             && let Some(entry) = self.tree.child(folder, name)
         {
@@ -91,6 +98,7 @@ impl Kernel {
         let mut here = root();
         let mut above = vec![];
         let mut links = 0;
+        let mut is_distrusted = false;
         while let Some(name) = names.pop() {
             if !here.existing()?.is_folder() {
                 return Errno::NotFolder.fail();
@@ -104,9 +112,13 @@ impl Kernel {
                 _ if name.len() > LONGEST_NAME => return Errno::NameTooLong.fail(),
                 _ => self.child(&here, &name),
             };
+            if is_distrusted {
+                self.isolation.check_link_target(&next.path)?;
+            }
             match self.link_of(&next) {
                 Some(link) if follows || wants_folder || !names.is_empty() => {
                     links += 1;
+                    is_distrusted |= self.isolation.distrusts(&next.path);
                     if links > MOST_LINKS {
                         return Errno::Loop.fail();
                     }
@@ -197,7 +209,8 @@ impl Kernel {
 
     pub fn open_lower(&mut self, path: String, lower: Lower) -> Fd {
         let fd = self.new_descriptor();
-        self.lower_files.insert(fd, OpenLower { path, lower, position: 0 });
+        let keeps_original = self.isolation.hides_changes(&path);
+        self.lower_files.insert(fd, OpenLower { path, lower, position: 0, keeps_original });
         fd
     }
 }

@@ -76,6 +76,7 @@ impl Tracer {
         let [far, input] = self.kernel.pipe()?;
         let output = self.add_terminal(None);
         let errors = self.add_terminal(Some(Source::Client));
+        self.set_isolated(self.spec.isolates_client);
         let process = self.start_process(command, [far, output, errors])?;
         self.retain(far);
         Ok(Client {

@@ -12,6 +12,7 @@ mod clock;
 mod describe;
 mod handover;
 mod image;
+mod isolation;
 mod limits;
 mod pacing;
 mod place;
@@ -182,6 +183,9 @@ impl Tracer {
     fn start_command(&mut self) -> Result {
         real::confine_this_thread().map_err(io::Error::other)?;
         self.add_system_files();
+        if self.spec.isolates_client {
+            self.isolate_client();
+        }
         self.divide_ports();
         // Nobody types, but the input does not end: many servers would take that as the order to stop.
         let [input, _] = self.kernel.pipe()?;
@@ -223,6 +227,8 @@ impl Tracer {
         self.running = id;
         self.tracee = self.thread().tracee;
         self.kernel.process = self.thread().process;
+        let is_isolated = self.process().is_isolated;
+        self.set_isolated(is_isolated);
     }
 
     fn thread(&mut self) -> &mut Thread {

@@ -11,7 +11,7 @@ use super::handover::Slices;
 use super::pacing::Pace;
 use super::real::Tracee;
 use super::spinning::Spin;
-use crate::{Cause, End, HOME, Source};
+use crate::{Cause, End, Source};
 
 /// The simulated id of a process or a thread.
 pub(super) type Id = i32;
@@ -43,6 +43,8 @@ pub(super) struct Process {
     pub is_subreaper: bool,
     pub group: Id,
     pub session: Id,
+    /// Whether it is an isolated client, or descends from one.
+    pub is_isolated: bool,
     /// The name by which its program was started, and the path of that.
     pub name: String,
     pub program: String,
@@ -106,13 +108,14 @@ impl Tracer {
     /// Starts a shell with these standard streams.
     pub(super) fn start_process(&mut self, command: &str, streams: [Fd; 3]) -> Result<Id> {
         let id = self.new_id()?;
-        let tracee = self.children.start(command, &self.spec.environment)?;
+        let tracee = self.children.start(command, &self.first_environment())?;
         posix::set_flags(&mut self.kernel, streams[0], 0)?;
-        let home = self.kernel.locate(HOME, true)?;
+        let home = self.kernel.locate(self.first_working_directory(), true)?;
         let process = Process {
             parent: INIT,
             group: id,
             session: id,
+            is_isolated: self.is_isolated(),
             descriptors: (0..)
                 .zip(streams.map(|fd| Descriptor { fd, closes_on_exec: false }))
                 .collect(),

@@ -118,14 +118,18 @@ impl Tracer {
         }
         self.generate("/etc/hosts", &hosts);
         self.generate("/etc/hostname", &(self.host_name() + "\n"));
-        self.generate(
-            "/etc/passwd",
-            &format!("root:x:0:0::/root:/bin/sh\nuser:x:{USER}:{USER}::{HOME}:/bin/sh\n"),
-        );
+        self.add_users(HOME);
         self.generate("/etc/group", &format!("root:x:0:\nuser:x:{USER}:\n"));
         let memory = ["MemTotal", "MemFree", "MemAvailable"]
             .map(|name| format!("{name}: {} kB\n", MEMORY >> 10));
         self.generate("/proc/meminfo", &memory.concat());
+    }
+
+    pub(super) fn add_users(&mut self, home: &str) {
+        self.generate(
+            "/etc/passwd",
+            &format!("root:x:0:0::/root:/bin/sh\nuser:x:{USER}:{USER}::{home}:/bin/sh\n"),
+        );
     }
 
     fn add_mounts(&mut self) {

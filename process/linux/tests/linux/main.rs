@@ -6,6 +6,7 @@ mod clients;
 mod container;
 mod engine;
 mod folder;
+mod isolated_clients;
 mod isolation;
 mod limits;
 mod machine;

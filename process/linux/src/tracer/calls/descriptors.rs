@@ -31,6 +31,8 @@ pub(crate) struct Open {
     /// Whether it has `O_ASYNC`, and the process that then gets `SIGIO`. A negative number is a group.
     pub(super) is_async: bool,
     pub(super) owner: Id,
+    /// Whether an isolated client has chosen that owner. Only then does it get the signal itself.
+    pub(super) may_signal_client: bool,
     /// The entries of a folder, from when it was first read.
     pub(super) entries: Vec<(String, Status)>,
     /// The address of `localhost` that a socket was bound to, although other nodes can reach it.
@@ -235,7 +237,10 @@ impl Tracer {
                 self.descriptor(number)?.closes_on_exec = value & libc::FD_CLOEXEC != 0;
             }
             libc::F_GETFL => return Ok(self.status_flags(fd) as u64),
-            libc::F_SETOWN => self.about(fd).owner = value,
+            libc::F_SETOWN => {
+                self.about(fd).owner = value;
+                self.about(fd).may_signal_client = self.is_isolated();
+            }
             libc::F_GETOWN => return Ok(self.about(fd).owner as u64),
             F_GETOWN_EX => {
                 let owner = self.about(fd).owner;

@@ -58,7 +58,7 @@ impl Tracer {
         if !path.starts_with('/') {
             path = format!("{}/{path}", self.opened(folder)?.path.trim_end_matches('/'));
         }
-        Ok(self.prepare_proc(path))
+        Ok(self.prepare_proc(self.leave_working_directory(path)))
     }
 
     fn locate(&mut self, (folder, address): Place, flags: i32) -> Result<Located> {
@@ -136,6 +136,7 @@ impl Tracer {
         let located =
             self.kernel.locate(&path, !has(libc::O_NOFOLLOW) && !has(libc::O_CREAT | libc::O_EXCL));
         if let Some(fifo) = located.as_ref().ok().and_then(|it| self.fifo_at(it, flags)) {
+            self.kernel.isolation.check_change(&located?.path)?;
             return self.open_fifo(fifo, flags);
         }
         let fd = located
@@ -167,8 +168,14 @@ impl Tracer {
             }
             _ => {
                 self.call.work = Work::File;
-                self.kernel.copy_up(located)?;
-                Ok(self.kernel.open(located.at(), flags)?)
+                if flags.write || flags.create || flags.truncate {
+                    self.kernel.copy_up(located)?;
+                }
+                let fd = self.kernel.open(located.at(), flags)?;
+                if flags.create_new {
+                    self.note_created(&located.path, mode);
+                }
+                Ok(fd)
             }
         }
     }
@@ -211,7 +218,9 @@ impl Tracer {
     pub(super) fn mkdirat(&mut self, place: Place, mode: u32) -> Result {
         let located = self.vacant(place)?;
         let mode = mode & !self.process().umask;
-        Ok(self.kernel.create_folder(located.at(), mode)?)
+        self.kernel.create_folder(located.at(), mode)?;
+        self.note_created(&located.path, mode);
+        Ok(())
     }
 
     pub(super) fn unlinkat(&mut self, place: Place, flags: i32) -> Result {

@@ -150,7 +150,7 @@ impl Tracer {
         };
         self.processes
             .iter()
-            .filter(|(id, process)| is_meant(**id, process))
+            .filter(|(id, process)| is_meant(**id, process) && self.sees_process(**id))
             .map(|(id, _)| *id)
             .collect()
     }
@@ -205,6 +205,9 @@ impl Tracer {
     /// Zero is the running process.
     pub(super) fn find_process(&mut self, id: Id) -> Result<&mut Process> {
         let id = if id == 0 { self.kernel.process } else { self.process_of(id) };
+        if !self.sees_process(id) {
+            return fail(libc::ESRCH);
+        }
         self.processes.get_mut(&id).ok_or(Halt::Error(libc::ESRCH))
     }
 

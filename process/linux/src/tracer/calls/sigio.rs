@@ -37,7 +37,8 @@ impl Tracer {
                 continue;
             }
             let owner = open.owner;
-            let all = self.processes.iter();
+            let may_signal_client = open.may_signal_client;
+            let all = self.processes.iter().filter(|(_, it)| may_signal_client || !it.is_isolated);
             let owners = all.filter(|(id, process)| owner == **id || owner == -process.group);
             for id in owners.map(|(id, _)| *id).collect::<Vec<_>>() {
                 self.send_signal(id, None, Signal::new(libc::SIGIO, libc::SI_KERNEL, 0, 0))?;

@@ -364,7 +364,7 @@ impl Tracer {
     pub(super) fn sigqueue(&mut self, id: Id, only: Option<Id>, number: i32, info: u64) -> Result {
         let [_, code, _, value] = self.tracee.words(info)?;
         let signal = Signal { value, ..self.own_signal(number, code as i32)? };
-        if !self.processes.contains_key(&id) || only.is_some_and(|it| self.process_of(it) != id) {
+        if !self.sees_process(id) || only.is_some_and(|it| self.process_of(it) != id) {
             return fail(libc::ESRCH);
         }
         self.send_signal(id, only, signal)
@@ -373,7 +373,9 @@ impl Tracer {
     pub(super) fn tgkill(&mut self, process: Option<Id>, thread: Id, number: i32) -> Result {
         let signal = self.own_signal(number, libc::SI_TKILL)?;
         match self.threads.get(&thread).map(|thread| thread.process) {
-            Some(owner) if process.is_none_or(|process| process == owner) => {
+            Some(owner)
+                if self.sees_process(owner) && process.is_none_or(|process| process == owner) =>
+            {
                 self.send_signal(owner, Some(thread), signal)
             }
             _ => fail(libc::ESRCH),

@@ -5,7 +5,7 @@ mod semaphores;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::tracer::call::{Halt, Result, fail};
+use crate::tracer::call::{Result, fail};
 use crate::tracer::process::{Id, USER};
 use crate::tracer::real::{Tracee, pair};
 
@@ -20,8 +20,17 @@ pub(crate) struct Ipc {
     done_before_removal: BTreeSet<Id>,
 }
 
+impl Ipc {
+    pub(crate) const fn set_isolated(&mut self, is_isolated: bool) {
+        self.segments.is_caller_isolated = is_isolated;
+        self.sets.is_caller_isolated = is_isolated;
+    }
+}
+
 struct Object<T> {
     key: i32,
+    /// Whether an isolated client has made it without a key.
+    is_isolated: bool,
     mode: i32,
     /// In seconds of the wall clock, like all times here.
     changed_at: u64,
@@ -44,11 +53,12 @@ impl<T> Object<T> {
 struct Table<T> {
     objects: BTreeMap<i32, Object<T>>,
     last_id: i32,
+    is_caller_isolated: bool,
 }
 
 impl<T> Default for Table<T> {
     fn default() -> Self {
-        Self { objects: BTreeMap::new(), last_id: 0 }
+        Self { objects: BTreeMap::new(), last_id: 0, is_caller_isolated: false }
     }
 }
 
@@ -69,12 +79,16 @@ impl<T> Table<T> {
 
     fn add(&mut self, key: i32, flags: i32, now: u64, content: T) -> u64 {
         self.last_id += 1;
-        let object = Object { key, mode: flags & 0o777, changed_at: now, content };
+        let is_isolated = self.is_caller_isolated && key == libc::IPC_PRIVATE;
+        let object = Object { key, is_isolated, mode: flags & 0o777, changed_at: now, content };
         self.objects.insert(self.last_id, object);
         self.last_id as u64
     }
 
     fn get(&mut self, id: i32) -> Result<&mut Object<T>> {
-        self.objects.get_mut(&id).ok_or(Halt::Error(libc::EINVAL))
+        match self.objects.get_mut(&id) {
+            Some(object) if self.is_caller_isolated || !object.is_isolated => Ok(object),
+            _ => fail(libc::EINVAL),
+        }
     }
 }
