@@ -5,8 +5,9 @@ use orrery_process::libraries::PYTHON_FILES;
 use serde::{Deserialize, Serialize};
 
 use crate::assignment::{Answer, SOLUTIONS};
-use crate::evaluate::failure_in;
+use crate::evaluate::{evaluate_until, failure_in};
 use crate::files::{self, Files};
+use crate::idle_faults::IdleFaults;
 use crate::submission::ANSWERS;
 use crate::{
     Assignment, Built, Error, Language, Mishap, Options, Outcome, Requirement, Results, Submission,
@@ -89,6 +90,19 @@ pub fn calibrate(
     assignment: &Assignment,
     options: &Options<'_>,
 ) -> Result<Calibration, Error> {
+    Ok(calibrate_with_problems(registry, assignment, options)?.0)
+}
+
+/// Like [`calibrate()`], and also returns all problems, with one for each planned fault that happens in no run of the reference.
+///
+/// # Errors
+/// Returns the same errors as [`calibrate()`].
+#[doc(hidden)]
+pub fn calibrate_with_problems(
+    registry: &Registry,
+    assignment: &Assignment,
+    options: &Options<'_>,
+) -> Result<(Calibration, Vec<String>), Error> {
     calibrate_with(registry, assignment, options, 0)
 }
 
@@ -104,8 +118,7 @@ pub fn calibrate_with_shown_runs(
     options: &Options<'_>,
 ) -> Result<(Calibration, Vec<String>), Error> {
     let stories = usize::from(assignment.answer == Answer::Node);
-    let calibration = calibrate_with(registry, assignment, options, stories)?;
-    let mut problems = calibration.problems();
+    let (calibration, mut problems) = calibrate_with(registry, assignment, options, stories)?;
     // A wrong reference says nothing about a run.
     if stories == 0 || calibration.reference.first_failing().is_some() {
         return Ok((calibration, problems));
@@ -132,12 +145,17 @@ fn calibrate_with(
     assignment: &Assignment,
     options: &Options<'_>,
     stories: usize,
-) -> Result<Calibration, Error> {
+) -> Result<(Calibration, Vec<String>), Error> {
     let whole = assignment.with_hidden_scenarios()?;
-    let mut reference = evaluate(registry, assignment, &assignment.reference()?, options)?;
+    let idle_faults = IdleFaults::default();
+    let try_reference = |tests: &Assignment| {
+        let built = assignment.reference()?;
+        evaluate_until(registry, tests, &built, options, None, &[], &idle_faults).map(Results::from)
+    };
+    let mut reference = try_reference(assignment)?;
     // A budget can hold for the mean of some scenarios and not for that of others, so both are tried.
     if assignment.has_hidden_scenarios() && reference.first_failing().is_none() {
-        reference = evaluate(registry, &whole, &assignment.reference()?, options)?;
+        reference = try_reference(&whole)?;
     }
     let public = Options {
         seeds: &Requirement::public_seeds,
@@ -168,7 +186,13 @@ fn calibrate_with(
             });
         }
     }
-    Ok(Calibration { reference, skeleton, wrong })
+    let calibration = Calibration { reference, skeleton, wrong };
+    let mut problems = calibration.problems();
+    // A run that fails ends before its later faults.
+    if calibration.reference.first_failing().is_none() {
+        problems.extend(idle_faults.problems());
+    }
+    Ok((calibration, problems))
 }
 
 impl Assignment {

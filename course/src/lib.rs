@@ -22,6 +22,7 @@ mod evaluate;
 #[doc(hidden)]
 pub mod files;
 pub mod grading;
+mod idle_faults;
 mod language;
 mod mutants;
 mod refresh;
@@ -34,7 +35,9 @@ pub mod zip;
 
 pub use assignment::{Assignment, Requirement};
 pub use build::Built;
-pub use calibrate::{Calibration, Rejection, calibrate, calibrate_with_shown_runs};
+pub use calibrate::{
+    Calibration, Rejection, calibrate, calibrate_with_problems, calibrate_with_shown_runs,
+};
 pub use error::Error;
 pub use evaluate::{Observer, Options, evaluate, evaluate_in_detail, evaluate_with_remarks};
 pub use language::Language;

@@ -44,7 +44,7 @@ pub(super) fn search(
         let definition = bench.subject(&world).definition().ok_or_else(|| {
             Error::Other(format!("`{}` cannot hunt in `{}`", requirement.name, world.protocol))
         })?;
-        let (coverage, found) = Search::new(&*definition, &|_| Ok(world.clone()))
+        let searched = Search::new(&*definition, &|_| Ok(world.clone()))
             .seed(first.seed.wrapping_add(place))
             .events(events)
             .methods(if hunt.methods.is_empty() { DEFAULT_METHODS } else { &hunt.methods })
@@ -53,7 +53,12 @@ pub(super) fn search(
             .run(&mut |_| {
                 bench.observer.hunt_continues();
                 ControlFlow::Continue(())
-            })?;
+            });
+        let (coverage, found) = match searched.map_err(|error| trials::blame(bench, &world, error))
+        {
+            Err(Error::Submission(why)) => return Ok(Some(Failure::saying(&why).into())),
+            other => other?,
+        };
         counts.states += coverage.events();
         if let Some(found) = found {
             let mut lost = lost(bench, requirement, found);

@@ -18,6 +18,7 @@ mod trials;
 use std::num::NonZero;
 
 use orrery_harness::Registry;
+use orrery_harness::sweep::PlannedFault;
 use orrery_process::Pool;
 use orrery_sandbox::Instant;
 use orrery_scenarios::Override;
@@ -81,6 +82,9 @@ impl Default for Options<'_> {
 pub trait Observer: Sync {
     /// A run begins, after so many of `all` others.
     fn run_begins(&self, _earlier: usize, _all: usize) {}
+    /// A run of `scenario` that had planned these faults counts for the points.
+    #[doc(hidden)]
+    fn run_has_planned(&self, _scenario: &str, _faults: &[PlannedFault]) {}
     /// A hunt has found nothing so far.
     fn hunt_continues(&self) {}
     /// A requirement has lost points, and its failure is about to be shrunk and told.

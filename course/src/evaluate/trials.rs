@@ -6,10 +6,12 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use orrery_harness::properties::Checklist;
 use orrery_harness::report::FailureKind;
-use orrery_harness::{Case, Report, RunOptions, Verdict};
+use orrery_harness::sweep::{PlannedFault, run_with_faults};
+use orrery_harness::{Case, CaseError, Report, RunOptions, Runner, Verdict};
 use orrery_process::{AT_LIMIT, is_breach};
 
 use super::bench::{Bench, Recipe};
+use crate::assignment::Answer;
 use crate::{Counts, Error, Mishap};
 
 /// The largest number of crash points in one run. If there are more, they are sampled evenly.
@@ -26,6 +28,7 @@ pub(super) struct Trial<'a> {
     pub mishap: Option<Mishap>,
     /// The digests of all runs.
     digests: Vec<String>,
+    faults: Vec<PlannedFault>,
 }
 
 impl<'a> Trial<'a> {
@@ -40,14 +43,15 @@ impl<'a> Trial<'a> {
                 "the node does not take turns, so its runs are not reproducible: use the library of the skeleton",
             )));
         }
-        let (report, checklist) =
-            bench.subject(&case).run_with_checklist(&case, &RunOptions::default())?;
+        let (report, checklist, faults) =
+            run_once(bench, &case).map_err(|error| blame(bench, &case, error))?;
         let mut trial = Self {
             recipe: recipe.clone(),
             digests: vec![report.digest.clone()],
             mishap: mishap(&case, &report),
             report,
             checklist,
+            faults,
         };
         if has_crash_points && trial.may_pass() {
             for recipe in crash_points(bench, recipe, &case)? {
@@ -82,6 +86,33 @@ impl<'a> Trial<'a> {
     /// Whether further runs are pointless: each would take as long, or could not be repeated.
     pub(super) fn ends_test(&self) -> bool {
         self.mishap.is_some_and(|mishap| mishap != Mishap::NoStart)
+    }
+}
+
+fn run_once(
+    bench: &Bench<'_>,
+    case: &Case,
+) -> Result<(Report, Checklist, Vec<PlannedFault>), CaseError> {
+    let subject = bench.subject(case);
+    let options = RunOptions::default();
+    let Some(definition) = subject.definition() else {
+        let (report, checklist) = subject.run_with_checklist(case, &options)?;
+        return Ok((report, checklist, vec![]));
+    };
+    Ok(run_with_faults(Runner::new(&*definition, case, &options)?, case))
+}
+
+/// The error of a case that cannot run. It is the submission's if only the rules on its state prevent that, as when it lacks a field.
+pub(super) fn blame(bench: &Bench<'_>, case: &Case, error: CaseError) -> Error {
+    let Some(definition) = bench.subject(case).definition() else { return error.into() };
+    let starts = |case: &Case| Runner::new(&*definition, case, &RunOptions::default()).is_ok();
+    let mut without_rules = case.clone();
+    without_rules.checks.always = None;
+    without_rules.checks.set_invariants(case.checks.invariants());
+    if bench.assignment.answer == Answer::Node && starts(&without_rules) && !starts(case) {
+        Error::Submission(error.0)
+    } else {
+        error.into()
     }
 }
 
@@ -142,6 +173,9 @@ pub(super) fn run<'a>(
     let trials = slots.into_iter().take(end.into_inner()).filter_map(OnceLock::into_inner);
     let mut trials = trials.collect::<Result<Vec<_>, _>>()?;
     share_evidence(&mut trials);
+    for trial in &trials {
+        bench.observer.run_has_planned(&trial.report.scenario, &trial.faults);
+    }
     Ok(trials)
 }
 

@@ -5,6 +5,7 @@ mod bad_nodes;
 mod commands;
 mod culprits;
 mod drawn_predicates;
+mod judging;
 mod kernel;
 mod kv_labs;
 mod languages;

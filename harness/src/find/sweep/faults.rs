@@ -46,7 +46,7 @@ pub(super) fn results(case: &Case, is_property_test: bool, report: &Report) -> V
 }
 
 /// Whether a swarm can draw faults of this family.
-fn names(swarm: &Swarm, family: Family) -> bool {
+pub(super) fn names(swarm: &Swarm, family: Family) -> bool {
     let has_own_key = match family {
         Family::Delay => swarm.delay != Duration::ZERO,
         Family::Bandwidth => swarm.bandwidth.is_some(),

@@ -7,6 +7,7 @@ mod follow;
 mod groups;
 mod merge;
 mod outcome;
+mod planned;
 mod progress;
 mod properties;
 mod report;
@@ -32,6 +33,8 @@ pub use follow::Follower;
 pub use groups::FailureGroup;
 pub use merge::{merge, merge_results};
 pub use outcome::{Column, Outcome, SweepHeader, Unexpected};
+#[doc(hidden)]
+pub use planned::{PlannedFault, run_with_faults};
 pub use progress::{ProgressError, is_progress};
 pub use properties::PropertyOfRuns;
 pub use report::{FailedSeed, FamilyOfRuns, ProgressOfRuns, Reached, SweepReport, SweepResults};

@@ -63,8 +63,8 @@ fn all(
             stories: 0,
             ..Options::default()
         };
-        let calibration = orrery_course::calibrate(&cli.registry, &assignment, &options)?;
-        let mut problems = calibration.problems();
+        let (calibration, mut problems) =
+            orrery_course::calibrate_with_problems(&cli.registry, &assignment, &options)?;
         if let Some(course) = course.as_ref().filter(|course| course.has_hidden_test(&assignment)) {
             problems.extend(hidden_problem(cli, course, &assignment, options)?);
         }
