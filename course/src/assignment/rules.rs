@@ -2,8 +2,11 @@
 
 use serde::Deserialize;
 
-use super::Assignment;
-use crate::Outcome;
+use super::{Answer, Assignment, Kind};
+use crate::{Failure, Outcome};
+
+const UNSERVED: &str = "First make every request succeed: find the one with an error or without a reply, and follow it.";
+const UNDECIDED: &str = "First get a verdict: the lines above say what the run lacks.";
 
 /// An entry of `rules` in `assignment.toml`.
 #[derive(Clone, Debug, Deserialize)]
@@ -35,7 +38,27 @@ impl Assignment {
 
     /// The hint of the violated rule, if the requirement's own hints are about another one.
     pub fn hint_of_rule(&self, outcome: &Outcome) -> Option<&str> {
-        let rule = self.rules.get(outcome.failure.as_ref()?.rule.as_ref()?)?;
+        let failure = outcome.failure.as_ref()?;
+        let Some(rule) = failure.rule.as_ref().and_then(|name| self.rules.get(name)) else {
+            return self.hint_of_progress(&outcome.name, failure);
+        };
         if rule.except.contains(&outcome.name) { None } else { Some(&rule.hint) }
+    }
+
+    /// The hint for a node that serves no requests, in a requirement that is about the content or the cost of replies.
+    fn hint_of_progress(&self, name: &str, failure: &Failure) -> Option<&'static str> {
+        let place = self.requirements.iter().position(|it| it.name == name)?;
+        if self.answer != Answer::Node || self.requirements[place].kind == Kind::Liveness {
+            return None;
+        }
+        if failure.is_unknown {
+            return Some(UNDECIDED);
+        }
+        // The hints of the first requirement tell how to answer at all.
+        if place > 0 && failure.rule.as_deref() == Some("availability") {
+            Some(UNSERVED)
+        } else {
+            None
+        }
     }
 }

@@ -311,6 +311,8 @@ export interface Requirement {
   };
   tried: string;
   isSlip: boolean;
+  /** A free hint, if those of the requirement are about another rule. */
+  hintOfRule: string | null;
   /** The last lines that the nodes printed in the failing run. */
   printed: string[];
 }

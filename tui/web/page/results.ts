@@ -21,7 +21,7 @@ function row({ outcome: { verdict, name, title, points, possible }, tried }: Req
   return html("tr", {}, html("td", { class: verdict }, verdict), ...cells.map((text) => html("td", {}, text)));
 }
 
-function explain({ outcome, isSlip, printed }: Requirement, failure: Failure, actions: Actions): Element {
+function explain({ outcome, isSlip, hintOfRule, printed }: Requirement, failure: Failure, actions: Actions): Element {
   const details = [...failure.facts, "", ...failure.story].join("\n").replace(/^\n+|\n+$/g, "");
   const buttons = html("p", { class: "bar" });
   const whole = html("div", { class: "failure" }, html("h2", {}, `${outcome.name}: ${outcome.title}`));
@@ -33,6 +33,10 @@ function explain({ outcome, isSlip, printed }: Requirement, failure: Failure, ac
   if (failure.saved || failure.token) buttons.append(button("Show the run", () => actions.debug(failure)));
   // The hints are about other mistakes than a crash or a common mistake.
   if (isSlip) return whole;
+  if (hintOfRule) {
+    buttons.after(html("p", {}, hintOfRule));
+    return whole;
+  }
   const list = html("ol", {});
   const more = button("", () => {
     actions.useHint(outcome.name);

@@ -73,6 +73,7 @@ impl Work {
                 "outcome": outcome,
                 "tried": tried(outcome),
                 "isSlip": is_slip,
+                "hintOfRule": assignment.hint_of_rule(outcome),
                 "printed": failure.and_then(|it| self.printed(registry, it)).unwrap_or_default(),
             })
         };
