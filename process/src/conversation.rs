@@ -16,6 +16,7 @@ use orrery_sim::Digest;
 
 use crate::body::Raw;
 use crate::breach::Breach;
+use crate::conversions::Conversion;
 use crate::libraries::Library;
 use crate::program::{Mode, Program, TakeTurn};
 use crate::wire::{self, Line, ORRERY, Output, SETUP, Stamp, TurnEnd};
@@ -153,6 +154,17 @@ impl Conversation {
 
     pub(crate) fn stamp(&self, at: Position) -> Stamp {
         self.turns[at.0].stamp
+    }
+
+    /// The inputs of the turns from the `first` on, in the order in which they were first taken.
+    pub(crate) fn inputs_from(&self, first: usize) -> impl Iterator<Item = &str> {
+        self.turns.iter().skip(first).map(|turn| turn.input.as_str())
+    }
+
+    /// Asks the Python library what JSON has converted. That of an earlier release answers with nothing.
+    pub(crate) fn conversions(&mut self, at: Position) -> Result<Vec<Conversion>, Breach> {
+        self.seek(at)?;
+        Ok(self.ask(at, r#"{"type":"conversions"}"#)?.conversions)
     }
 
     /// The state for display, if the program has the feature `show`.

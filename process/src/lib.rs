@@ -29,6 +29,8 @@ mod breach;
 mod checker;
 mod clients;
 mod conversation;
+#[doc(hidden)]
+pub mod conversions;
 mod definition;
 mod effects;
 mod figure;
@@ -53,6 +55,8 @@ mod pool;
 mod probe;
 mod program;
 mod real_time;
+#[doc(hidden)]
+pub mod replay;
 mod replies;
 mod silence;
 mod slips;

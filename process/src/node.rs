@@ -12,6 +12,7 @@ use serde_json::{Map, Value as Json, json};
 use crate::body::{Body, Raw, Shown, intern};
 use crate::breach::Breach;
 use crate::conversation::{Conversation, Position};
+use crate::conversions::Conversion;
 use crate::lock;
 use crate::member::{Ctx, Lines, Message, Run, Timer};
 use crate::names::Address;
@@ -265,6 +266,10 @@ impl ProcessNode {
         lock(&self.run.conversations[self.id.index()])
     }
 
+    pub(crate) fn conversions(&self) -> Vec<Conversion> {
+        self.position.and_then(|at| self.conversation().conversions(at).ok()).unwrap_or_default()
+    }
+
     /// The fields that people and predicates see.
     fn fields(&self) -> Map<String, Json> {
         let state = match self.position.map_or(Ok(None), |at| self.conversation().show(at)) {
@@ -278,6 +283,20 @@ impl ProcessNode {
     }
 }
 
+/// A `Value` has floats as texts, in which 2.0 would become "2" and look like a string.
+fn keep_decimal_points(json: &mut Json) {
+    match json {
+        Json::Array(items) => items.iter_mut().for_each(keep_decimal_points),
+        Json::Object(fields) => fields.values_mut().for_each(keep_decimal_points),
+        Json::Number(number) if number.is_f64() => {
+            if let Some(whole) = number.as_f64().filter(|it| it.fract() == 0.0) {
+                *json = format!("{whole:.1}").into();
+            }
+        }
+        _ => {}
+    }
+}
+
 impl Serialize for ProcessNode {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         if !serializer.is_human_readable() {
@@ -286,7 +305,8 @@ impl Serialize for ProcessNode {
             let state = (self.stage, self.role, self.epoch, &self.requests, self.breach.is_some());
             return (program, state).serialize(serializer);
         }
-        let fields = self.fields();
+        let mut fields = self.fields();
+        fields.values_mut().for_each(keep_decimal_points);
         let mut shown = serializer.serialize_struct("Process", fields.len())?;
         for (name, value) in &fields {
             shown.serialize_field(intern(name), &Shown(value))?;

@@ -316,6 +316,8 @@ impl Parameters {
     ) -> Command {
         // Otherwise the order of Python's sets differs between processes.
         let mut environment = vec![(String::from("PYTHONHASHSEED"), String::from("0"))];
+        // pdb would read the lines of the protocol as its commands.
+        environment.push((String::from("PYTHONBREAKPOINT"), String::from("0")));
         if !modules.is_empty() {
             environment.push((String::from("PYTHONPATH"), String::from("{files}{inherited}")));
         }

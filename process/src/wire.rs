@@ -157,6 +157,7 @@ pub(crate) struct TurnEnd {
     pub epoch: Option<u64>,
     pub state: Option<Raw>,
     pub saved: Option<Raw>,
+    pub conversions: Vec<crate::conversions::Conversion>,
     /// Whether an adapter has answered `init` for a program that has not.
     pub starting: bool,
     pub raft_lab: Option<crate::lab::Server>,

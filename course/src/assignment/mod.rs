@@ -242,7 +242,11 @@ impl Assignment {
     }
 
     /// Loads one of the assignment's scenario files, or a built-in scenario.
-    pub(crate) fn scenario(&self, name: &str) -> Result<Scenario, Error> {
+    ///
+    /// # Errors
+    /// Returns an error if it is missing or invalid.
+    #[doc(hidden)]
+    pub fn scenario(&self, name: &str) -> Result<Scenario, Error> {
         if (is_public(name) || name.starts_with(HIDDEN))
             && let Some(text) = files::text(&self.files, name)
         {

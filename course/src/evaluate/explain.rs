@@ -109,6 +109,9 @@ pub(super) fn complete(bench: &Bench<'_>, judged: &mut Judged) -> Result<(), Err
             slips.extend(bench.pool.slips(&run.case, bench.assignment.needs_roles())?);
         }
     }
+    if slips.is_empty() && failure.mishap.is_none() {
+        doubt = doubt.or(super::conversions::remark(bench, &run.case)?);
+    }
     if !bench.is_in_time() {
         return Ok(());
     }

@@ -3,6 +3,7 @@
 
 mod bench;
 mod budget;
+mod conversions;
 mod detection;
 mod explain;
 mod exploration;

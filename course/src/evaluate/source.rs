@@ -19,7 +19,7 @@ const NAMED: usize = 2;
 pub(super) struct Source {
     pub library: Library,
     /// The lines that are no comments, each after its place, such as `node.py:7`.
-    lines: Vec<(String, String)>,
+    pub lines: Vec<(String, String)>,
 }
 
 /// A string or the name of a function.

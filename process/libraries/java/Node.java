@@ -20,6 +20,8 @@ public abstract class Node {
 
     private static final PrintStream OUT = new PrintStream(new FileOutputStream(FileDescriptor.out));
     static { System.setOut(System.err); } // Standard output belongs to the protocol.
+    /** The number of the current event in a replay, for the conditions of breakpoints. */
+    public static long replayEvent;
 
     protected String id, role = "";
     protected List<String> nodeIds, peers;
@@ -102,11 +104,16 @@ public abstract class Node {
             error.printStackTrace();
             System.exit(1);
         });
-        var inputs = new BufferedReader(new InputStreamReader(System.in, UTF_8)).lines().iterator();
+        var inputs = new BufferedReader(new InputStreamReader(input(), UTF_8)).lines().iterator();
         var inbox = new LinkedBlockingQueue<Optional<Object>>();
         Node node = null;
         while ((node == null || node.turns) && inputs.hasNext()) {
             Object line = new Json(inputs.next()).read();
+            String title = field(line, "title");
+            if (title != null) {
+                replayEvent = field(line, "event");
+                System.err.println(title);
+            }
             var message = new Message(field(line, "src"), field(line, "body"));
             if (message.type.equals("init") && message.src.startsWith("c")) (node = create.get()).start(line, message);
             else if (node != null) node.turn(line);
@@ -114,6 +121,14 @@ public abstract class Node {
         }
         if (node != null && !node.turns) node.runInRealTime(inputs, inbox);
         System.exit(0);
+    }
+
+    /** Standard input, or the file that `orrery replay --debug` has written. */
+    private static InputStream input() {
+        String path = System.getenv("ORRERY_REPLAY");
+        try {
+            return path == null ? System.in : new FileInputStream(path);
+        } catch (FileNotFoundException error) { throw new UncheckedIOException(error); }
     }
 
     private void checkMessage(String dest, Map<String, ?> body) {

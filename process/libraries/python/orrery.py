@@ -132,6 +132,8 @@ class Node:
 
     def append(self, record: Any) -> None:
         """Appends a JSON value to the journal. A crash may lose it until `sync`."""
+        if isinstance(record, dict):
+            self._runtime.latest[None] = record
         self.send("orrery", {"type": "append", "record": record})
 
     def checkpoint(self, records: list[Any]) -> None:
@@ -181,6 +183,7 @@ class _Runtime:
         self.lines: list[str] = []
         self.calls: dict[int, tuple[str, Callable[[Message], None], float]] = {}
         self.deadlines: dict[str, float] = {}
+        self.latest: dict[str | None, Body] = {}  # The last message of each type, and the last record.
         self.reported = ("", 0)
         self.names: tuple[str, ...] = tuple(init["node_ids"])
         node = self.node = node_class.__new__(node_class)
@@ -204,6 +207,7 @@ class _Runtime:
         if dest in self.names:
             if not isinstance(body.get("type"), str):
                 raise ValueError(f'a body needs a string as its "type", but this one is {body!r}')
+            self.latest[body["type"]] = body
         elif not isinstance(dest, str) or (self.turns and not _CLIENT_OR_SERVICE.fullmatch(dest)):
             raise ValueError(f"the destination must be the name of one node, such as {self.names[0]!r}, not {dest!r}")
 
@@ -256,6 +260,14 @@ class _Runtime:
                 done["state"] = _plain(node.show(), (id(node),))
             except Exception as error:  # Looking at a node must not change the run.
                 done["state"] = {"error": f"show raised {type(error).__name__}"}
+        elif event.type == "conversions":
+            done["conversions"] = [
+                {"message": kind, "field": str(field), "is_tuple": converted is tuple}
+                for kind, body in self.latest.items()
+                for field, value in body.items()
+                for converted in set(_converted(value))
+            ]
+            self.latest.clear()
         elif event.type == "save" and not self.calls and (saved := node.save()) is not None:
             done["saved"] = [node.role, node.epoch, self.last_id, saved]
         elif event.type == "load":
@@ -334,6 +346,17 @@ def _replace_clock_and_random() -> None:
         for name, value in list(getattr(module, "__dict__", {}).items()):
             if id(value) in new:
                 setattr(module, name, new[id(value)])
+
+
+def _converted(value: Any) -> Iterator[type]:
+    """The types of the parts that JSON changes: tuples, and dicts with other keys than strings."""
+    if isinstance(value, tuple):
+        yield tuple
+    elif isinstance(value, dict) and not all(isinstance(key, str) for key in value):
+        yield dict
+    if isinstance(value, (dict, list, tuple)):
+        for item in value.values() if isinstance(value, dict) else value:
+            yield from _converted(item)
 
 
 def _plain(value: Any, parents: tuple[int, ...]) -> Any:

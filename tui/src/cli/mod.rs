@@ -38,6 +38,8 @@ mod question;
 #[cfg(feature = "real")]
 mod real;
 mod replay;
+#[cfg(feature = "builtin")]
+mod replay_node;
 mod resolve;
 mod run;
 mod saved;

@@ -13,6 +13,9 @@ use super::{Cli, CliError, Exit, run};
 
 pub(super) fn replay(cli: &Cli, arguments: &Replay, output: &mut Output) -> Result<Exit, CliError> {
     let what = &arguments.what;
+    if arguments.debug {
+        return debug(cli, arguments, output);
+    }
     if is_recording(cli, what) {
         return recording(cli, arguments, output);
     }
@@ -39,6 +42,20 @@ pub(super) fn replay(cli: &Cli, arguments: &Replay, output: &mut Output) -> Resu
         output.fit_screen();
     }
     run::execute(cli, &resolved, &run, output)
+}
+
+#[cfg(feature = "builtin")]
+fn debug(cli: &Cli, arguments: &Replay, output: &mut Output) -> Result<Exit, CliError> {
+    let which = Which { what: arguments.what.clone(), ..Which::default() };
+    let resolved = resolve(cli, &which)?.repeatable()?.announced();
+    super::replay_node::replay(&resolved, arguments, output)
+}
+
+#[cfg(not(feature = "builtin"))]
+fn debug(_: &Cli, _: &Replay, _: &mut Output) -> Result<Exit, CliError> {
+    Err(CliError::Input(String::from(
+        "the nodes are a part of this program: leave `--debug` out, and start it in your debugger",
+    )))
 }
 
 /// The first difference between two runs.
@@ -124,7 +141,31 @@ fn difference(
             Difference { event: None, recorded, now }
         }
     };
-    (!is_same_event(&found.recorded, &found.now)).then_some(found)
+    let is_same = is_same_event(&found.recorded, &found.now)
+        || is_same_event(
+            &without_zero_fractions(&found.recorded),
+            &without_zero_fractions(&found.now),
+        );
+    if is_same { None } else { Some(found) }
+}
+
+/// Earlier releases recorded the number 2.0 in the state of a program as "2".
+fn without_zero_fractions(line: &Json) -> Json {
+    fn shorten(json: &mut Json) {
+        match json {
+            Json::Array(items) => items.iter_mut().for_each(shorten),
+            Json::Object(fields) => fields.values_mut().for_each(shorten),
+            Json::String(text) if text.parse::<f64>().is_ok() => {
+                *text = text.trim_end_matches(".0").into();
+            }
+            _ => {}
+        }
+    }
+    let mut line = line.clone();
+    if let Some(nodes) = line.pointer_mut("/change/nodes") {
+        shorten(nodes);
+    }
+    line
 }
 
 /// What a line says about the run. The wording of its narration may differ between releases.

@@ -20,6 +20,7 @@ from typing import Any, NoReturn
 FOLDERS = ("/work/", "/files/")
 ENTROPY = os.urandom
 sys.dont_write_bytecode = True
+os.environ["PYTHONBREAKPOINT"] = "0"
 sys.stdout = sys.stderr  # Both libraries keep standard output for their answers.
 
 

@@ -50,6 +50,9 @@ type saver interface {
 	Load(saved any)
 }
 
+// ReplayEvent is the number of the current event in a replay, for the conditions of breakpoints.
+var ReplayEvent int
+
 var stdout, inbox = os.Stdout, make(chan Message) // Only real time uses the inbox.
 
 func init()                               { os.Stdout = os.Stderr } // Standard output belongs to the protocol.
@@ -146,8 +149,12 @@ func Run(create func() Handlers) {
 			os.Exit(1)
 		}
 	}()
+	source := os.Stdin
+	if path := os.Getenv("ORRERY_REPLAY"); path != "" { // `orrery replay --debug` writes this file.
+		source = must(os.Open(path))
+	}
 	var h Handlers
-	for input := json.NewDecoder(os.Stdin); input.More(); {
+	for input := json.NewDecoder(source); input.More(); {
 		if m := read(input); m.Type == "init" && m.Src[0] == 'c' {
 			h = create()
 			if h.node().start(h, m); !h.node().turns {
@@ -301,10 +308,19 @@ func (s *splitMix64) Int63() int64 {
 	z = (z ^ z>>27) * 0x94d049bb133111eb
 	return int64((z ^ z>>31) >> 1)
 }
-func read(input *json.Decoder) (m Message) {
-	err := input.Decode(&m)
-	m.Type, _ = m.Body["type"].(string)
-	return must(m, err)
+func read(input *json.Decoder) Message {
+	var line struct {
+		Message
+		Event int
+		Title string
+	}
+	err := input.Decode(&line)
+	if line.Title != "" {
+		ReplayEvent = line.Event
+		fmt.Fprintln(os.Stderr, line.Title)
+	}
+	line.Type, _ = line.Body["type"].(string)
+	return must(line.Message, err)
 }
 func with(body Body, key string, value any) Body {
 	result := Body{}

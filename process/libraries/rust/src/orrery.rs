@@ -6,7 +6,8 @@
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Debug, Display, Write as _};
-use std::io::{self, Write as _};
+use std::fs::File;
+use std::io::{self, BufRead, BufReader, Write as _};
 use std::ops::{Index, IndexMut, Range};
 use std::time::Duration;
 
@@ -87,6 +88,8 @@ pub struct Context<N> {
     pub role: String,
     /// The term of the role.
     pub epoch: i64,
+    /// The number of the current event in a replay, for the conditions of breakpoints.
+    pub replay_event: i64,
     /// A copy of `node_ids`, which the node may change.
     names: Vec<String>,
     reported: (String, i64),
@@ -201,7 +204,7 @@ impl<N> Context<N> {
 /// Runs the node until its input ends.
 pub fn run<N: Node>() {
     let mut running: Option<(N, Context<N>)> = None;
-    for line in io::stdin().lines().map_while(Result::ok) {
+    for line in input().lines().map_while(Result::ok) {
         let mut line = Json::parse(&line).expect("each line of input is JSON");
         let message =
             Message { src: line["src"].text().into(), body: std::mem::take(&mut line["body"]) };
@@ -227,6 +230,12 @@ pub fn run<N: Node>() {
     }
 }
 
+/// Standard input, or the file that `orrery replay --debug` has written.
+fn input() -> Box<dyn BufRead> {
+    let Some(path) = std::env::var_os("ORRERY_REPLAY") else { return Box::new(io::stdin().lock()) };
+    Box::new(BufReader::new(File::open(path).expect("ORRERY_REPLAY must name a file")))
+}
+
 impl<N: Node> Context<N> {
     fn new(init: &Message) -> Self {
         let id = init["node_id"].text();
@@ -241,6 +250,7 @@ impl<N: Node> Context<N> {
             now: 0,
             role: String::new(),
             epoch: 0,
+            replay_event: 0,
             reported: (String::new(), 0),
             draw: 0,
             // Each start has its own range of ids.
@@ -251,6 +261,10 @@ impl<N: Node> Context<N> {
     }
 
     fn begin_turn(&mut self, line: &Json) {
+        if let Some(title) = line.get("title") {
+            self.replay_event = line["event"].int();
+            eprintln!("{}", title.text());
+        }
         self.now = line.get("now").map_or(self.now, Json::int);
         self.draw = line.get("draw").map_or(0, Json::int).unsigned_abs();
     }

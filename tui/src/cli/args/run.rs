@@ -36,6 +36,7 @@ pub(in crate::cli) struct Run {
 }
 
 #[derive(Debug, Args)]
+#[expect(clippy::struct_excessive_bools, reason = "they are switches of a command line")]
 pub(in crate::cli) struct Replay {
     /// The token of a run, or a recording made by `run --record`
     #[arg(value_name = "TOKEN|FILE")]
@@ -49,6 +50,15 @@ pub(in crate::cli) struct Replay {
     /// On a terminal, print all that a pipe gets: the nodes, every check and statistic, the faults and the digest
     #[arg(long, short, conflicts_with = "quiet")]
     pub verbose: bool,
+    /// Give one node its inputs again in an ordinary process, where breakpoints work. It must use one of Orrery's libraries
+    #[arg(long, conflicts_with_all = ["json", "quiet", "verbose"])]
+    pub debug: bool,
+    /// The node to debug [default: the one of --at, or the one at which the failure shows]
+    #[arg(long, requires = "debug")]
+    pub node: Option<String>,
+    /// The event to debug. A node in Python stops there in pdb
+    #[arg(long, requires = "debug", value_name = "EVENT")]
+    pub at: Option<u64>,
 }
 
 /// Which runs are compared.

@@ -3,6 +3,7 @@
 pub(super) mod args;
 mod assignment;
 pub(super) mod author;
+mod breakpoints;
 mod hand_in;
 mod hint;
 mod lab;

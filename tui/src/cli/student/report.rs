@@ -6,6 +6,7 @@ use orrery_course::{Assignment, Outcome, Remark, Verdict};
 use orrery_harness::counterexample::Counterexample;
 use orrery_harness::text::one_line;
 
+use super::breakpoints::Advice;
 use crate::cli::counterexample::{self, COMMAND_ROWS};
 use crate::cli::environment;
 use crate::cli::output::{Output, Tone};
@@ -42,21 +43,23 @@ pub(super) fn failure_with_commands(
     assignment: &Assignment,
     outcome: &Outcome,
     found: Option<&Counterexample>,
+    advice: &Advice,
     output: &mut Output,
 ) -> io::Result<()> {
     let (Some(found), Some(lost)) = (found, &outcome.failure) else {
         failure(assignment, outcome, output)?;
-        return commands(outcome, output);
+        return commands(outcome, advice, output);
     };
     heading(assignment, outcome, output)?;
-    counterexample::print(found, COMMAND_ROWS + 1, output)?;
+    counterexample::print(found, COMMAND_ROWS + advice.rows() + 1, output)?;
     if output.screen().is_none() {
         output.line("")?;
-        return commands(outcome, output);
+        return commands(outcome, advice, output);
     }
     if let Some(token) = lost.saved.as_ref().map(|run| &run.token).or(lost.token.as_ref()) {
         counterexample::step_it(token, output)?;
     }
+    advice.print(9, output)?;
     output.line(format!("  a hint:   {} hint {}", environment::command(), outcome.name))
 }
 
@@ -80,7 +83,7 @@ pub(super) fn remarks(remarks: &[Remark], output: &mut Output) -> io::Result<()>
 }
 
 /// The commands that help with a failure.
-fn commands(outcome: &Outcome, output: &mut Output) -> io::Result<()> {
+fn commands(outcome: &Outcome, advice: &Advice, output: &mut Output) -> io::Result<()> {
     let Some(failure) = &outcome.failure else { return Ok(()) };
     let command = environment::command();
     let at = if failure.rule.is_some() { " --at violation" } else { "" };
@@ -88,6 +91,7 @@ fn commands(outcome: &Outcome, output: &mut Output) -> io::Result<()> {
     for (label, token) in ["debug it:", "whole run:"].into_iter().zip(tokens) {
         output.line(format!("  {label:<11} {command} tui {token}{at}"))?;
     }
+    advice.print(11, output)?;
     output.line(format!("  a hint:     {command} hint {}\n", outcome.name))
 }
 

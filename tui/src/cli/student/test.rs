@@ -14,6 +14,7 @@ use orrery_process::lab::Layout;
 use serde::Serialize;
 
 use super::args::Test;
+use super::breakpoints::Advice;
 use super::{order, report, with_progress};
 use crate::cli::output::{Output, Tone};
 use crate::cli::{Cli, CliError, Exit, environment};
@@ -141,8 +142,12 @@ fn once(
             tell_points(&folder.assignment, &results, arguments, output)?;
             output.line("")?;
         }
+        let advice = Advice::of(folder, &results);
         if let Some(outcome) = first {
-            report::failure_with_commands(&folder.assignment, outcome, found, output)?;
+            report::failure_with_commands(&folder.assignment, outcome, found, &advice, output)?;
+        } else if advice.note.is_some() {
+            advice.print("replay:".len(), output)?;
+            output.line("")?;
         }
         if !is_last {
             tell_points(&folder.assignment, &results, arguments, output)?;

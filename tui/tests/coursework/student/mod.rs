@@ -2,6 +2,7 @@
 
 mod authoring;
 mod beginners;
+mod debugging;
 mod files;
 mod kinds;
 mod pages;

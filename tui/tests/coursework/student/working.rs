@@ -16,6 +16,12 @@ fn skeleton_runs_and_tokens_rebuild_it(language: Language) {
     assert!(failure["story"].to_string().contains("echo is not written yet"), "{failure}");
     desk.replays(&failure["token"], "availability");
     desk.replays(&failure["saved"]["token"], "availability");
+    let debug = format!("replay {} --debug", failure["saved"]["token"].as_str().unwrap());
+    desk.says(&debug, 0, "n1 handles `echo ");
+    if language == Language::Go {
+        desk.edit("orrery/orrery.go", "ORRERY_REPLAY", "ANOTHER");
+        desk.says(&debug, 2, "orrery/orrery.go is from an earlier release");
+    }
     if language == Language::Rust {
         desk.write(language.main_file(), "nonsense");
         desk.says(&format!("replay {}", failure["token"].as_str().unwrap()), 2, "does not compile");
@@ -149,9 +155,9 @@ fn a_test_that_is_killed_leaves_no_folder() {
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_hand_in_repeats_and_has_the_sources_and_the_hints() {
     let desk = Desk::new().start("echo");
-    desk.says("hint unique --again", 0, "0 of 4");
+    desk.says("hint echo --again", 0, "0 of 4");
     for used in [1, 2, 3, 4, 4] {
-        desk.says("hint unique", 0, &format!("{used} of 4"));
+        desk.says("hint echo", 0, &format!("{used} of 4"));
     }
     let [first, second] = ["a.zip", "b.zip"].map(|name| {
         desk.run(&format!("hand-in --out {name}"), 0);
@@ -160,7 +166,7 @@ fn a_hand_in_repeats_and_has_the_sources_and_the_hints() {
     assert_eq!(first, second);
     let submission = Submission::open(&desk.current.join("a.zip")).unwrap();
     assert!(submission.files.keys().eq(["node.py", "orrery.py", "submission.toml"]));
-    assert_eq!(submission.marker.unwrap().hints["unique"], 4);
+    assert_eq!(submission.marker.unwrap().hints["echo"], 4);
 }
 
 #[test]
