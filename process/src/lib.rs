@@ -63,6 +63,8 @@ mod slips;
 #[doc(hidden)]
 pub mod starter;
 #[doc(hidden)]
+pub mod symptoms;
+#[doc(hidden)]
 pub mod traces;
 #[doc(hidden)]
 pub mod traffic;
@@ -86,6 +88,10 @@ pub use wasm::has_printed;
 
 /// The probe of a run in which a node or the checker used up its time or its memory.
 pub const AT_LIMIT: &str = orrery_harness::host::AT_LIMIT;
+
+/// The probe of a run in which machines have sent more messages than they may.
+#[doc(hidden)]
+pub const FLOODED: &str = "the budget of messages was spent";
 
 /// The protocol `process`, for a [`Registry`](orrery_harness::Registry). Its processes end when it is dropped.
 pub fn subject() -> Arc<dyn Subject> {

@@ -11,6 +11,7 @@ use orrery_sim::step::{Event, Outcome};
 use orrery_sim::{Duration, NodeId};
 
 use crate::definition::Processes;
+use crate::symptoms::Symptoms;
 use crate::{slips, traffic};
 
 /// The processes of some runs. They end when the pool and its subjects are dropped.
@@ -68,6 +69,22 @@ impl Pool {
     #[doc(hidden)]
     pub fn flood(&self, case: &Case) -> Result<Option<String>, CaseError> {
         self.diagnose(case, traffic::flood)
+    }
+
+    /// The symptoms of a run of machines. `missed` is its verdict's sentence on the operations that have not completed.
+    ///
+    /// # Errors
+    /// If the case cannot be run.
+    #[doc(hidden)]
+    pub fn symptoms(&self, case: &Case, missed: Option<&str>) -> Result<Symptoms, CaseError> {
+        let runner = self.tracing(case)?;
+        #[cfg(all(feature = "linux", not(target_family = "wasm")))]
+        if runner.definition().node_kind().has_kernel() {
+            return Ok(crate::linux::symptoms(&runner, missed));
+        }
+        // A build without machines has no use for these.
+        drop((runner, missed));
+        Ok(Symptoms::default())
     }
 
     /// Looks for mistakes in the handlers of a node. A traced program has none, and its replies are those of the scenario's client.

@@ -1,9 +1,11 @@
 //! Recordings and saved failures of `linux` keep the revision of the simulated kernel that made them.
 
+use orrery_harness::Case;
 use serde_json::Value as Json;
 
 use crate::Scenario;
 use crate::overrides::Override;
+use crate::read::EVENT_BUDGET;
 
 const KEY: &str = "kernel_revision";
 /// The revision of release 0.1.5, whose files name none.
@@ -31,6 +33,20 @@ impl Scenario {
 }
 
 impl Override {
+    /// The overrides with which the `event_budget` that a case of machines states counts only their messages.
+    #[doc(hidden)]
+    pub fn for_budget_of_messages(case: &Case) -> Vec<Self> {
+        let set = |key: &str, value: u64| Self { key: key.into(), value: value.to_string() };
+        let mut overrides = vec![];
+        if case.event_budget < EVENT_BUDGET {
+            overrides.push(set("event_budget", EVENT_BUDGET));
+        }
+        if case.event_budget != EVENT_BUDGET && case.parameters["message_budget"].is_null() {
+            overrides.push(set("message_budget", case.event_budget));
+        }
+        overrides
+    }
+
     /// The override that selects the kernel of a stored run with these `parameters`. `None` if its protocol has no choice.
     #[doc(hidden)]
     pub fn of_stored_kernel(protocol: &str, parameters: &Json) -> Option<Self> {

@@ -88,7 +88,13 @@ impl Bench<'_> {
                 overrides.extend(scenario.isolation_if_unnamed());
                 overrides.extend_from_slice(&requirement.set);
                 let recipe = Recipe { scenario, seed, overrides };
-                recipes.push(self.with_programs(recipe, command));
+                let mut recipe = self.with_programs(recipe, command);
+                if scenario.protocol() == "linux" {
+                    // A program that polls makes an event each time that it wakes.
+                    let case = self.case(&recipe)?;
+                    recipe.overrides.extend(Override::for_budget_of_messages(&case));
+                }
+                recipes.push(recipe);
             }
         }
         if recipes.is_empty() {
@@ -149,6 +155,11 @@ impl Bench<'_> {
 
     pub(super) fn subject(&self, case: &Case) -> &dyn Subject {
         self.registry.get(&case.protocol).expect("the case was made with this registry").as_ref()
+    }
+
+    /// Whether the nodes are machines with whole programs.
+    pub(super) fn has_machines(&self, case: &Case) -> bool {
+        self.subject(case).node_kind(case).has_kernel()
     }
 
     /// Rewrites the paths in the text to those of a working folder.

@@ -6,13 +6,15 @@ use std::time::Duration;
 
 use orrery_harness::counterexample::Counterexample;
 use orrery_harness::hunt::Found;
+use orrery_harness::report::{self, FailureKind};
 use orrery_harness::shrink::{self, Knowledge, ShrinkOptions};
 use orrery_harness::{Case, Report, RunOptions, Verdict};
-use orrery_process::is_breach;
+use orrery_process::{FLOODED, is_breach};
 use orrery_sandbox::Instant;
 use orrery_scenarios::{Scenario, Token, write_case};
 
 use super::bench::Bench;
+use super::diagnosis::Diagnosis;
 use super::fairness::judges_any_run;
 use super::trials::Trial;
 use crate::assignment::Answer;
@@ -71,13 +73,20 @@ impl Lost {
         failure.mishap = trial.mishap;
         failure.seed = Some(trial.recipe.seed);
         failure.token = Some(trial.recipe.token());
-        if trial.mishap == Some(Mishap::EventBudget) {
-            failure.facts.extend(bench.pool.flood(&bench.case(&trial.recipe)?)?);
-        }
-        if trial.ends_test() {
+        let case = bench.case(&trial.recipe)?;
+        if trial.report.probes.contains_key(FLOODED) {
+            // The debugger has no default budget of messages, and would go on with the storm.
+            if case.parameters["message_budget"].is_null() {
+                let events = trial.report.events.to_string();
+                failure.token = Some(trial.recipe.clone().with("event_budget", &events).token());
+            }
+        } else if trial.ends_test() {
+            if trial.mishap == Some(Mishap::EventBudget) {
+                failure.facts.extend(bench.pool.flood(&case)?);
+            }
             return Ok(failure.into());
         }
-        Ok(Self::new(failure, bench.case(&trial.recipe)?, trial.report.clone(), Origin::Run))
+        Ok(Self::new(failure, case, trial.report.clone(), Origin::Run))
     }
 
     pub(super) fn with_remark(mut self, remark: String) -> Self {
@@ -94,6 +103,11 @@ pub(super) fn complete(bench: &Bench<'_>, judged: &mut Judged) -> Result<(), Err
     let (Some(run), Some(failure)) = (judged.run.take(), &mut judged.outcome.failure) else {
         return Ok(());
     };
+    if bench.has_machines(&run.case) {
+        let requirement = bench.assignment.requirement(&judged.outcome.name)?;
+        judged.counterexample = complete_for_machines(bench, requirement, run, failure)?;
+        return Ok(());
+    }
     let mut slips = bench.source.map(|it| it.mistakes(bench.assignment)).unwrap_or_default();
     let mut doubt = None;
     if !failure.is_cut_short() && bench.assignment.answer == Answer::Node {
@@ -145,6 +159,59 @@ pub(super) fn complete(bench: &Bench<'_>, judged: &mut Judged) -> Result<(), Err
     failure.saved = saved.or(failure.saved.take());
     judged.counterexample = Some(found);
     Ok(())
+}
+
+/// Adds the diagnosis of a program with sockets to its failure. Returns the story, if that is wanted.
+fn complete_for_machines(
+    bench: &Bench<'_>,
+    requirement: &Requirement,
+    run: FailedRun,
+    failure: &mut Failure,
+) -> Result<Option<Counterexample>, Error> {
+    let mut diagnosis = Diagnosis::of(bench, &run.case, &run.report, failure)?;
+    if !bench.is_in_time() {
+        return Ok(None);
+    }
+    let mut told = failure.clone();
+    diagnosis.add_to(failure);
+    if bench.options.stories == 0 {
+        return Ok(None);
+    }
+    let remark = run.remark.clone();
+    let (case, mut report, saved) =
+        if run.report.verdict == Verdict::Fail && diagnosis.events().is_empty() {
+            smallest(bench, requirement, run)
+        } else {
+            (run.case, run.report, None)
+        };
+    if saved.is_some() {
+        let Failure { sentence, facts, .. } = of_report(&report);
+        told = Failure { sentence, facts, saved, ..told };
+        told.facts.extend(remark.clone());
+        diagnosis = Diagnosis::of(bench, &case, &report, &told)?;
+    }
+    // A run can pass by itself, while no run of its scenario has checked a property.
+    if report.violation.is_none() {
+        let mut doubt = report::Failure::new(
+            FailureKind::Undecided,
+            "no verdict",
+            "unknown never counts as pass",
+        );
+        doubt.facts.push(told.sentence.clone());
+        report.violation = Some(doubt);
+        report.verdict = Verdict::Unknown;
+    }
+    let mut found = diagnosis.counterexample(bench, &case, &report)?;
+    if !bench.is_in_time() {
+        return Ok(None);
+    }
+    found.rewrite(&|text| bench.stable(text));
+    if let Some(remark) = remark {
+        found.add_fact(&remark);
+    }
+    diagnosis.add_to(&mut told);
+    *failure = Failure { story: found.story(), ..told };
+    Ok(Some(found))
 }
 
 /// The report with the student's code beside each call, and with values in their language.

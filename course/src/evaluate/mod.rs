@@ -5,6 +5,8 @@ mod bench;
 mod budget;
 mod conversions;
 mod detection;
+mod diagnosis;
+mod exceptions;
 mod explain;
 mod exploration;
 mod fairness;

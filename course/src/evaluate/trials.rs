@@ -8,7 +8,7 @@ use orrery_harness::properties::Checklist;
 use orrery_harness::report::FailureKind;
 use orrery_harness::sweep::{PlannedFault, run_with_faults};
 use orrery_harness::{Case, CaseError, Report, RunOptions, Runner, Verdict};
-use orrery_process::{AT_LIMIT, is_breach};
+use orrery_process::{AT_LIMIT, FLOODED, is_breach};
 
 use super::bench::{Bench, Recipe};
 use crate::assignment::Answer;
@@ -122,7 +122,7 @@ pub(super) fn mishap(case: &Case, report: &Report) -> Option<Mishap> {
         Some(Mishap::NotDeterministic)
     } else if report.probes.contains_key(AT_LIMIT) {
         Some(Mishap::Limit)
-    } else if case.event_budget <= report.events {
+    } else if case.event_budget <= report.events || report.probes.contains_key(FLOODED) {
         Some(Mishap::EventBudget)
     } else {
         (is_breach(&failure.found_by) && failure.time_ns == 0).then_some(Mishap::NoStart)

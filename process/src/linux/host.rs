@@ -52,6 +52,8 @@ pub(super) struct Run {
     pub fields: Vec<(&'static str, Regex)>,
     pub judges: Judges,
     pub is_grading: bool,
+    pub event_budget: u64,
+    pub message_budget: Option<u64>,
     pub execution: Mutex<Execution>,
 }
 
@@ -88,6 +90,8 @@ impl Machines {
             fields: super::fields::patterns(&parameters.fields)?,
             judges: shared.judges(&parameters.common, case)?,
             is_grading: shared.is_grading(),
+            event_budget: case.event_budget,
+            message_budget: parameters.message_budget,
             execution: Mutex::new(Execution::new(transcripts, shared.end.get().copied())),
         })
     }
@@ -283,7 +287,10 @@ impl Host for Machines {
     }
 
     fn standstill(&self, world: &World<AnyNode>, _: u64) -> Option<String> {
-        halted(world).map(|(node, halt)| format!("{}: {}", node.id(), halt.reason))
+        match halted(world) {
+            Some((node, halt)) => Some(format!("{}: {}", node.id(), halt.reason)),
+            None => self.run.as_ref()?.spent_budget(world),
+        }
     }
 
     fn judge(&self, world: &World<AnyNode>, observed: &Observed) -> Judgement {
@@ -306,9 +313,13 @@ impl Host for Machines {
         {
             report.probes.insert(String::from(AT_LIMIT), 1);
         }
+        if let Some(run) = &self.run {
+            run.report_flood(world, halted.map(|(_, halt)| halt.kind), report);
+        }
         let Some(failure) = &mut report.violation else { return };
         let is_unknown = failure.kind() == FailureKind::Undecided;
         match halted {
+            Some((_, halt)) if halt.kind == HaltKind::Flood => {}
             Some((node, halt)) if is_unknown && node.failure().is_none() => {
                 failure.facts.extend(halt.facts.iter().cloned().chain(node.last_output()));
             }

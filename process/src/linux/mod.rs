@@ -4,12 +4,14 @@
 //! 2. `node` turns an event into the inputs of a turn, and the turn into effects and notes.
 //! 3. `transcript` remembers all turns, and `execution` has the crate `orrery-linux` take those that are new.
 //! 4. `verdict` words the end of a machine, and `host` repeats and judges the run.
+//! 5. `flood` ends a storm of messages, and `unserved` follows a request for a student.
 
 mod declined;
 mod definition;
 mod execution;
 mod faults;
 mod fields;
+mod flood;
 mod host;
 mod node;
 mod parameters;
@@ -18,6 +20,7 @@ mod software;
 mod spec;
 mod text;
 mod transcript;
+mod unserved;
 mod verdict;
 
 use std::sync::Arc;
@@ -25,6 +28,8 @@ use std::sync::Arc;
 use orrery_harness::Subject;
 
 use crate::host::Shared;
+
+pub(crate) use unserved::symptoms;
 
 const MANUAL: &str = "docs/test/linux.md";
 

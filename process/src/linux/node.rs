@@ -21,6 +21,7 @@ use serde_json::{Value as Json, json};
 
 use super::faults::CrashKind;
 use super::fields::{Fields, Values};
+use super::flood::Allowance;
 use super::host::Run;
 use super::text::{self, plain};
 use super::transcript::Place;
@@ -57,9 +58,10 @@ type Ctx<'a> = Context<'a, Sockets>;
 
 #[derive(Clone)]
 pub(super) struct LinuxNode {
-    run: Arc<Run>,
+    pub run: Arc<Run>,
     driver: Driver,
     place: Place,
+    allowance: Allowance,
     pub halt: Option<Halt>,
     /// Whether its command has ended.
     pub has_exited: bool,
@@ -162,6 +164,9 @@ impl LinuxNode {
                 let taken = place.last_turn().expect("a turn has led here");
                 self.place = place;
                 self.carry_out(&taken.turn, ctx);
+                if self.halt.is_none() {
+                    self.halt = self.allowance.spend(&self.run, &taken);
+                }
             }
             Err(halt) => self.halt = Some(halt),
         }
@@ -303,6 +308,7 @@ impl Node for LinuxNode {
             run: Arc::clone(run),
             driver,
             place,
+            allowance: Allowance::default(),
             halt: None,
             has_exited: false,
             roles: ReportedRoles::default(),

@@ -99,6 +99,9 @@ pub(super) struct Parameters {
     pub file_limit: Option<u32>,
     /// The most processes and threads of a machine; 1024 if absent.
     pub thread_limit: Option<u32>,
+    /// More messages than this make the verdict unknown. If absent, an assignment limits their rate.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub message_budget: Option<u64>,
     /// Whether each run is repeated and compared, or none. If absent, failures and the first seed of a sweep are.
     pub verify: Option<bool>,
     /// The revision of the simulated kernel's rules; the latest if absent. Recordings and saved failures keep theirs.

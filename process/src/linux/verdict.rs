@@ -22,6 +22,8 @@ pub(super) enum HaltKind {
     Failure,
     /// It has used more time or memory than Orrery allows. That is its fault only in grading.
     Limit,
+    /// It has sent more messages than an assignment allows by default.
+    Flood,
     /// The program may be correct, but the run cannot go on.
     Unknown,
     /// A second machine has taken a turn in another way.

@@ -10,6 +10,7 @@ mod kernel;
 mod kv_labs;
 mod languages;
 mod linux;
+mod linux_diagnoses;
 mod linux_faults;
 mod maelstrom;
 mod raft_lab;

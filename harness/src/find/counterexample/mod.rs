@@ -8,12 +8,13 @@ mod verdict;
 
 use std::cell::RefCell;
 
+use orrery_sim::EventTime;
 use orrery_sim::groups::Groups;
 
 use crate::find::subject::Subject;
 use crate::run::case::{Case, CaseError};
 use crate::run::definition::Definition;
-use crate::run::report::{Failure, Report};
+use crate::run::report::{Failure, FailureKind, Report};
 use crate::support::text::one_line;
 use crate::view::figure::Figure;
 use crate::view::story::{self, Entry, Extras, LONGEST_TRACE, Notation, Outline, Story};
@@ -83,6 +84,31 @@ impl Counterexample {
         notation: Option<Notation>,
     ) -> Result<Self, CaseError> {
         Self::told(subject, case, report, Extras::None, notation)
+    }
+
+    /// Like [`of`](Self::of), with these `facts`. If there are `events`, the story is about them, and ends with the last one.
+    ///
+    /// # Errors
+    /// If the case cannot be run.
+    #[doc(hidden)]
+    pub fn around(
+        subject: &dyn Subject,
+        case: &Case,
+        report: &Report,
+        events: &[EventTime],
+        facts: Vec<String>,
+    ) -> Result<Self, CaseError> {
+        let mut told = report.clone();
+        if let Some(last) = events.iter().max() {
+            // A story shows the events that its failure cites.
+            told.violation = Some(Failure {
+                facts: events.iter().map(|event| format!("at {event}")).collect(),
+                event: last.number(),
+                ..Failure::new(FailureKind::Undecided, "", "")
+            });
+        }
+        let found = Self::of(subject, case, &told)?;
+        Ok(Self { report: report.with_names(&found.groups), facts, ..found })
     }
 
     fn told(
