@@ -1,18 +1,12 @@
 //! Tests an assignment with its own solutions.
 
 use orrery_harness::Registry;
-use orrery_process::libraries::PYTHON_FILES;
 use serde::{Deserialize, Serialize};
 
-use crate::assignment::{Answer, SOLUTIONS};
+use crate::assignment::Answer;
 use crate::evaluate::{evaluate_until, failure_in};
-use crate::files::{self, Files};
 use crate::idle_faults::IdleFaults;
-use crate::submission::ANSWERS;
-use crate::{
-    Assignment, Built, Error, Language, Mishap, Options, Outcome, Requirement, Results, Submission,
-    evaluate,
-};
+use crate::{Assignment, Error, Mishap, Options, Outcome, Requirement, Results, evaluate};
 
 /// The results of an assignment's own solutions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -164,13 +158,7 @@ fn calibrate_with(
         stop_at_first: false,
         ..*options
     };
-    let skeleton = Submission::from_files(&assignment.working_files(Language::Python)?);
-    let skeleton = evaluate(
-        registry,
-        assignment,
-        &skeleton.build(assignment)?,
-        &Options { only: &[], ..public },
-    )?;
+    let skeleton = assignment.evaluate_skeleton(registry, &Options { only: &[], ..public })?;
     let mut wrong = Vec::new();
     for Outcome { name, .. } in &reference.requirements {
         let options = Options { only: std::slice::from_ref(name), stories, ..public };
@@ -193,59 +181,4 @@ fn calibrate_with(
         problems.extend(idle_faults.problems());
     }
     Ok((calibration, problems))
-}
-
-impl Assignment {
-    /// The solution that earns all points.
-    ///
-    /// # Errors
-    /// Returns an error if its file is missing.
-    pub fn reference(&self) -> Result<Built, Error> {
-        if let Some(why) = self.why_no_solutions() {
-            return Err(Error::Other(why));
-        }
-        match self.answer {
-            Answer::Run => Built::temporary(String::new(), self.solutions()),
-            Answer::Node | Answer::Checker => self.program("reference.py", ""),
-        }
-    }
-
-    /// The wrong solution with this name.
-    ///
-    /// # Errors
-    /// Returns an error if its file is missing.
-    pub fn wrong(&self, name: &str) -> Result<Built, Error> {
-        if self.answer != Answer::Run {
-            return self.program("wrong.py", &format!(" {name}"));
-        }
-        let mut files = self.solutions();
-        files.retain(|path, _| !path.starts_with(ANSWERS));
-        let found = files::below(&files, &format!("wrong/{name}.")).pop_first();
-        let (extension, content) =
-            found.ok_or_else(|| self.lacks(&format!("wrong/{name}.toml")))?;
-        for requirement in &self.requirements {
-            files.insert(format!("{ANSWERS}{}.{extension}", requirement.name), content.clone());
-        }
-        Built::temporary(String::new(), files)
-    }
-
-    pub(crate) fn solutions(&self) -> Files {
-        files::below(&self.files, SOLUTIONS)
-    }
-
-    /// A solution in Python, together with the library, its examples and the starter files.
-    fn program(&self, file: &str, arguments: &str) -> Result<Built, Error> {
-        let (mut files, solutions) = (files::of_texts(PYTHON_FILES), self.solutions());
-        if !solutions.contains_key(file) {
-            return Err(self.lacks(file));
-        }
-        files.extend(self.starter_files(Language::Python));
-        files.extend(solutions);
-        Built::temporary(format!("python3 {file}{arguments}"), files)
-    }
-
-    fn lacks(&self, file: &str) -> Error {
-        let advice = || format!("`{}` lacks a solution: write solutions/{file}", self.name);
-        Error::Other(self.why_no_solutions().unwrap_or_else(advice))
-    }
 }

@@ -151,18 +151,33 @@ pub(crate) fn has_extension(path: &str, extensions: &[&str]) -> bool {
     path.rsplit_once('.').is_some_and(|(_, end)| extensions.contains(&&*end.to_lowercase()))
 }
 
-/// Writes the files below `root`, and creates their folders.
+/// Writes the files below `root`, and creates their folders. A file that begins with `#!` is executable.
 ///
 /// # Errors
 /// Returns an error if a file cannot be written.
 pub fn write(root: &Path, files: &Files) -> Result<(), Error> {
-    for (path, bytes) in files {
-        let path = root.join(path);
-        fs::create_dir_all(path.parent().unwrap_or(root))
-            .and_then(|()| fs::write(&path, bytes))
-            .map_err(|error| Error::io("write", &path, &error))?;
+    files.iter().try_for_each(|(path, bytes)| write_file(&root.join(path), bytes))
+}
+
+pub(crate) fn write_file(path: &Path, bytes: &[u8]) -> Result<(), Error> {
+    fs::create_dir_all(path.parent().unwrap_or(path))
+        .and_then(|()| fs::write(path, bytes))
+        .map_err(|error| Error::io("write", path, &error))?;
+    if bytes.starts_with(b"#!") {
+        make_executable(path);
     }
     Ok(())
+}
+
+/// Lets those execute a file who can read it. Some file systems have no modes, so a failure is no error.
+#[cfg_attr(not(unix), expect(unused_variables, reason = "only Unix has modes"))]
+pub(crate) fn make_executable(path: &Path) {
+    #[cfg(unix)]
+    if let Ok(metadata) = path.metadata() {
+        use std::os::unix::fs::PermissionsExt;
+        let mode = metadata.permissions().mode();
+        let _ = fs::set_permissions(path, fs::Permissions::from_mode(mode | ((mode & 0o444) >> 2)));
+    }
 }
 
 /// A private temporary folder. It is removed when this is dropped, and also after Ctrl-C or a crash.

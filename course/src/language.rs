@@ -5,7 +5,7 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
-/// A programming language. It alone determines how a submission is built and started.
+/// A programming language. It gives the defaults of an assignment's `build` and `command`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Language {
@@ -40,6 +40,18 @@ impl Language {
             Self::Java => "Main.java",
             Self::Go => "main.go",
             Self::Rust => "src/main.rs",
+        }
+    }
+
+    /// The command that builds a node in its folder, if one is needed.
+    pub(crate) const fn build(self) -> Option<&'static str> {
+        match self {
+            Self::Python => None,
+            Self::Java => Some("javac -proc:none -encoding UTF-8 -cp . -d build Main.java"),
+            Self::Go => Some("go build -buildvcs=false -o build/node ."),
+            Self::Rust => Some(
+                "rustc --edition 2021 -C opt-level=1 -C overflow-checks -A warnings -o build/node src/main.rs",
+            ),
         }
     }
 

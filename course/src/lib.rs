@@ -25,9 +25,11 @@ pub mod grading;
 mod idle_faults;
 mod language;
 mod mutants;
+mod project;
 mod refresh;
 mod results;
 mod skeleton;
+mod solutions;
 mod submission;
 mod working_folder;
 #[doc(hidden)]

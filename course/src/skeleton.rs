@@ -4,6 +4,7 @@ use orrery_process::{libraries, starter};
 use serde_json::{Map, Value as Json};
 
 use crate::assignment::{Answer, Note, Request};
+use crate::build::Stamp;
 use crate::files::{self, Files};
 use crate::submission::{ANSWERS, BUILD, CHECKER_FILE, FAILURES, REPLACED};
 use crate::{Assignment, Error, Language, Marker, Requirement};
@@ -135,7 +136,7 @@ impl Assignment {
 
     /// Whether the answer is a whole program with sockets, which needs no library.
     /// The name decides, because a system without that protocol must hand out the same files.
-    pub(crate) fn is_for_servers(&self) -> bool {
+    pub fn is_for_servers(&self) -> bool {
         let mut names = self.requirements.iter().flat_map(|requirement| &requirement.scenarios);
         names
             .find_map(|name| self.scenario(name).ok())
@@ -149,6 +150,8 @@ impl Assignment {
     pub fn working_files(&self, language: Language) -> Result<Files, Error> {
         let mut files = self.public_files();
         files.extend(match (self.answer, language) {
+            // Only the starter files can have the layout that the command expects.
+            (Answer::Node, _) if self.command.is_some() => self.library(Some(language)),
             (Answer::Node, _) if self.is_for_servers() => server(self, language),
             (Answer::Node, _) => node(self, language),
             (Answer::Run, _) => self.requirements.iter().map(empty_plan).collect(),
@@ -166,8 +169,11 @@ impl Assignment {
             language: (self.answer != Answer::Run).then_some(language),
             hints: [].into(),
         };
-        let ignored =
+        let mut ignored =
             format!("/{BUILD}\n/{FAILURES}\n/{REPLACED}\n/target/\n/*.zip\n__pycache__/\n");
+        if self.takes_projects() {
+            ignored.extend(["/", Stamp::FILE, "\n"]);
+        }
         files.extend(files::of_texts(&[
             (Marker::FILE, &marker.text(self)),
             (".gitignore", &ignored),
@@ -178,6 +184,7 @@ impl Assignment {
     /// The library that a solution in this language needs.
     pub(crate) fn library(&self, language: Option<Language>) -> Files {
         files::of_texts(match (self.answer, language) {
+            (Answer::Node, _) if self.build.is_some() && self.is_for_servers() => &[],
             (Answer::Node, Some(language)) if self.is_for_servers() => {
                 dialect(language).manifests()
             }
@@ -190,6 +197,7 @@ impl Assignment {
     /// The file or folder that a student edits.
     pub const fn answer_path(&self, language: Language) -> &'static str {
         match self.answer {
+            Answer::Node if self.command.is_some() => "",
             Answer::Node => language.main_file(),
             Answer::Run => ANSWERS,
             Answer::Checker => CHECKER_FILE,

@@ -7,8 +7,9 @@ use std::path::Path;
 use orrery_scenarios::read_text;
 use serde::{Deserialize, Serialize};
 
-use crate::assignment::{HIDDEN, Hints, STARTER, is_public};
+use crate::assignment::{HIDDEN, Hints, RUNNING, STARTER, is_public};
 use crate::files::{self, Files, Links, MOST_BYTES};
+use crate::project::{self, Keep};
 use crate::{Assignment, Error, Language, zip};
 
 /// The file of a student's checker.
@@ -94,7 +95,7 @@ impl Submission {
     /// # Errors
     /// Returns [`Error::Submission`] if the submission is unreadable, damaged or too large.
     pub fn open(path: &Path) -> Result<Self, Error> {
-        Ok(Self::from_files(&read(path)?))
+        Ok(Self::from_files(&read_wanted(path, is_source)?))
     }
 
     /// Finds the submission among these files.
@@ -104,9 +105,30 @@ impl Submission {
         Self::at(files, root.unwrap_or_default())
     }
 
+    /// The same in the layout of this assignment, if [`all_in`](Self::all_in) has found none.
+    pub(crate) fn among(files: &Files, assignment: &Assignment) -> Self {
+        if assignment.takes_projects() {
+            project::unwrapped(files, assignment)
+        } else {
+            Self::from_files(files)
+        }
+    }
+
+    /// The submission that has exactly these files at its top.
+    pub(crate) fn in_folder(files: &Files, assignment: &Assignment) -> Self {
+        if assignment.takes_projects() {
+            project::at(files, "", assignment)
+        } else {
+            Self::at(files, "")
+        }
+    }
+
     /// The solutions that are nearest to the top among these files, each with its place. Those that were started for
     /// the `assignment` rule out the others.
-    pub(crate) fn all_in(files: &Files, assignment: &str) -> Vec<(String, Self)> {
+    pub(crate) fn all_in(files: &Files, assignment: &Assignment) -> Vec<(String, Self)> {
+        if assignment.takes_projects() {
+            return project::all_in(files, assignment);
+        }
         let roots: BTreeSet<&str> = files.keys().filter_map(|path| root_of(path)).collect();
         let depth = |root: &str| root.matches('/').count();
         let least = roots.iter().map(|root| depth(root)).min();
@@ -128,7 +150,7 @@ impl Submission {
             all.extend(others);
         }
         let is_for = |submission: &Self| {
-            submission.marker.as_ref().map(|marker| marker.assignment == assignment)
+            submission.marker.as_ref().map(|marker| marker.assignment == assignment.name)
         };
         if all.iter().any(|(_, submission)| is_for(submission) == Some(true)) {
             all.retain(|(_, submission)| is_for(submission) != Some(false));
@@ -149,7 +171,10 @@ impl Submission {
         self.files.remove(Marker::FILE);
         if self.command(assignment).is_ok() {
             let mut given = assignment.library(self.language);
-            given.extend(assignment.starter_files(self.language.unwrap_or(Language::Python)));
+            // A Makefile would also compile a starter file that the student has deleted.
+            if !assignment.takes_projects() {
+                given.extend(assignment.starter_files(self.language.unwrap_or(Language::Python)));
+            }
             given.retain(|path, _| files::has_room(&self.files, path));
             self.files.extend(given);
         }
@@ -174,6 +199,10 @@ impl Submission {
     fn at(files: &Files, root: &str) -> Self {
         let mut files = files::below(files, root);
         files.retain(|path, _| is_source(path));
+        Self::of(files)
+    }
+
+    pub(crate) fn of(files: Files) -> Self {
         let marker = files::text(&files, Marker::FILE).and_then(|text| Marker::parse(&text).ok());
         let marked = marker.as_ref().and_then(|marker| marker.language);
         let language = marked
@@ -184,13 +213,31 @@ impl Submission {
     }
 }
 
-/// The source files in a folder or a zip file.
-pub(crate) fn read(path: &Path) -> Result<Files, Error> {
-    read_wanted(path, is_source)
+/// The files in a folder or a zip file that count for this assignment.
+pub(crate) fn read(path: &Path, assignment: &Assignment) -> Result<Files, Error> {
+    if path.is_file() {
+        let archive = files::read_limited(path, MOST_ARCHIVE).map_err(unreadable)?;
+        unpack(&archive, assignment).map_err(unreadable)
+    } else if assignment.takes_projects() {
+        project::read_folder(path, Keep::of(assignment)).map_err(unreadable)
+    } else {
+        read_wanted(path, is_source)
+    }
+}
+
+fn unpack(archive: &[u8], assignment: &Assignment) -> Result<Files, String> {
+    if assignment.takes_projects() {
+        project::read_archive(archive, Keep::of(assignment))
+    } else {
+        zip::unpack(archive, is_source)
+    }
 }
 
 /// The path and the source files of each zip file inside a folder or a zip file.
-pub(crate) fn read_nested(path: &Path) -> Result<Vec<(String, Files)>, Error> {
+pub(crate) fn read_nested(
+    path: &Path,
+    assignment: &Assignment,
+) -> Result<Vec<(String, Files)>, Error> {
     /// An archive can contain itself.
     const MOST_ARCHIVES: usize = 8;
     let is_zip =
@@ -200,10 +247,9 @@ pub(crate) fn read_nested(path: &Path) -> Result<Vec<(String, Files)>, Error> {
         if found.len() == MOST_ARCHIVES {
             return Err(unreadable(format!("it has over {MOST_ARCHIVES} zip files")));
         }
-        let unpack = |is_wanted| {
-            zip::unpack(&archive, is_wanted).map_err(|why| unreadable(format!("{name}: {why}")))
-        };
-        let (files, inner) = (unpack(is_source)?, unpack(is_zip)?);
+        let damaged = |why| unreadable(format!("{name}: {why}"));
+        let files = unpack(&archive, assignment).map_err(damaged)?;
+        let inner = zip::unpack(&archive, is_zip).map_err(damaged)?;
         archives
             .extend(inner.into_iter().map(|(path, content)| (format!("{name}/{path}"), content)));
         found.push((name, files));
@@ -227,7 +273,8 @@ pub(crate) fn unreadable(why: impl Display) -> Error {
 }
 
 pub(crate) fn is_source(path: &str) -> bool {
-    let is_given = is_public(path) || path.starts_with(BUILD) || path.starts_with(FAILURES);
+    let is_given =
+        is_public(path) || path == RUNNING || path.starts_with(BUILD) || path.starts_with(FAILURES);
     !is_given && path.rsplit_once('.').is_some_and(|(_, extension)| SOURCES.contains(&extension))
 }
 
@@ -240,6 +287,9 @@ pub(crate) fn is_generated(path: &str) -> bool {
 
 /// The files of an uploaded folder or zip file that are the student's, but that no test or requirement uses.
 pub(crate) fn ignored_files(upload: &Path, assignment: &Assignment) -> Vec<String> {
+    if assignment.takes_projects() {
+        return Vec::new();
+    }
     let paths = if upload.is_dir() {
         files::paths(upload)
     } else {
@@ -252,6 +302,7 @@ pub(crate) fn ignored_files(upload: &Path, assignment: &Assignment) -> Vec<Strin
     let is_expected = |path: &str| {
         let mut asked_for = assignment.manual_requirements.iter().flat_map(|manual| &manual.files);
         is_public(path)
+            || path == RUNNING
             || is_generated(path)
             || files::is_of_system(path)
             || assignment.files.contains_key(path)

@@ -6,9 +6,9 @@ use std::path::{Path, PathBuf};
 use orrery_harness::sim::Digest;
 use orrery_scenarios::read_text;
 
-use crate::build::compile;
+use crate::build::{build_in_place, compile};
 use crate::files::{Files, Links};
-use crate::submission::{BUILD, FAILURES, is_generated};
+use crate::submission::{self, BUILD, FAILURES, is_generated};
 use crate::{Assignment, Built, Error, Language, Marker, Requirement, Results, Submission, files};
 
 /// The file in `failures/` with the name of the requirement that failed last.
@@ -61,14 +61,34 @@ impl WorkingFolder {
         Ok(Self { path: path.into(), assignment, marker })
     }
 
+    /// Reads the student's work.
+    ///
+    /// # Errors
+    /// Returns [`Error::Submission`] if the folder is unreadable or too large.
+    pub fn submission(&self) -> Result<Submission, Error> {
+        let files = submission::read(&self.path, &self.assignment)?;
+        Ok(Submission::in_folder(&files, &self.assignment))
+    }
+
+    /// Whether this is the assignment's own `command`.
+    pub fn is_started_by(&self, command: &str) -> bool {
+        self.assignment.command.as_deref().map(str::trim) == Some(command)
+    }
+
     /// Builds the work in this folder, where tokens expect it, unless it is unchanged since the last build.
     ///
     /// # Errors
     /// Returns the same errors as [`Submission::build`].
     pub fn build(&self) -> Result<Built, Error> {
-        let submission = Submission::open(&self.path)?;
+        let submission = self.submission()?;
         let command = submission.command(&self.assignment)?;
-        if let Some(compiler) = submission.compiler(&self.assignment) {
+        if self.assignment.takes_projects() {
+            build_in_place(
+                &self.path,
+                &submission.clone().with_given_files(&self.assignment),
+                &self.assignment,
+            )?;
+        } else if let Some(compiler) = submission.build_command(&self.assignment) {
             let digest = Digest::of(&(&compiler, &submission.files))
                 .expect("bytes have a digest")
                 .to_string();
@@ -76,7 +96,7 @@ impl WorkingFolder {
             if !fs::read_to_string(self.path.join(&stamp)).is_ok_and(|last| last == digest) {
                 // A build that fails may have replaced some of the old files.
                 self.write(&stamp, "")?;
-                compile(&compiler, &self.path)?;
+                compile(compiler, &self.path)?;
                 self.write(&stamp, &digest)?;
             }
         }
@@ -136,7 +156,7 @@ impl WorkingFolder {
     /// Returns an error if the folder is unreadable or too large.
     pub fn hand_in(&self) -> Result<HandIn, Error> {
         let assignment = &self.assignment;
-        let mut submission = Submission::open(&self.path)?;
+        let mut submission = self.submission()?;
         submission.remove_given(assignment);
         let mut files = submission.files;
         files.insert(Marker::FILE.into(), self.marker.text(assignment).into());
@@ -147,6 +167,12 @@ impl WorkingFolder {
             files::read(&self.path, Links::Follow, |path| missing.iter().any(|file| file == path));
         files.extend(asked_for.map_err(|error| Error::io("read", &self.path, &error))?);
         missing.retain(|path| !files.contains_key(path));
+
+        if assignment.takes_projects() {
+            // The student's build may need own files in `tests/`. Grading replaces those of the lecturer.
+            files.extend(assignment.test_programs());
+            return Ok(HandIn { files, left_out: Vec::new(), missing });
+        }
 
         // Grading adds the starter files that a hand-in lacks.
         let mut given = assignment.starter_files(submission.language.unwrap_or(Language::Python));

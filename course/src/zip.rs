@@ -50,7 +50,7 @@ pub fn pack(files: &Files) -> Vec<u8> {
 pub fn unpack(archive: &[u8], is_wanted: fn(&str) -> bool) -> Result<Files, String> {
     let (mut files, mut room) = (Files::new(), MOST_BYTES);
     for entry in entries(archive)?.iter().filter(|entry| is_wanted(&entry.path)) {
-        let cost = entry.size.max(entry.packed.len());
+        let cost = entry.cost();
         if room < cost || files.len() == MOST_FILES {
             return Err(files::too_large());
         }
@@ -62,9 +62,17 @@ pub fn unpack(archive: &[u8], is_wanted: fn(&str) -> bool) -> Result<Files, Stri
     if files.keys().any(is_in_file) { Err(DAMAGED.into()) } else { Ok(files) }
 }
 
-/// A regular file in an archive.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum EntryKind {
+    File,
+    Folder,
+    Link,
+}
+
+/// An entry of an archive.
 pub(crate) struct Entry<'a> {
     pub path: String,
+    pub kind: EntryKind,
     pub size: usize,
     method: CompressionMethod,
     checksum: u32,
@@ -72,6 +80,11 @@ pub(crate) struct Entry<'a> {
 }
 
 impl Entry<'_> {
+    /// The bytes that unpacking reads or writes.
+    pub(crate) fn cost(&self) -> usize {
+        self.size.max(self.packed.len())
+    }
+
     /// Unpacks at most one byte more than the size that the archive states.
     pub(crate) fn content(&self) -> Result<Vec<u8>, String> {
         let content = match self.method {
@@ -97,20 +110,39 @@ impl Entry<'_> {
 
 /// The regular files, without hidden ones, virtual environments and paths that leave the folder.
 pub(crate) fn entries(bytes: &[u8]) -> Result<Vec<Entry<'_>>, String> {
+    let mut entries = all_entries(bytes)?;
+    entries.retain(|entry| {
+        entry.kind == EntryKind::File && !entry.path.split('/').any(files::is_litter)
+    });
+    Ok(entries)
+}
+
+/// The entries without virtual environments and paths that leave the folder.
+pub(crate) fn all_entries(bytes: &[u8]) -> Result<Vec<Entry<'_>>, String> {
     let (archive, mut entries) = (ZipArchive::from_slice(bytes).map_err(|_| DAMAGED)?, Vec::new());
     let is_plain = |name: &str| {
-        (1..256).contains(&name.len()) && !files::is_litter(name) && !name.contains('\0')
+        (1..256).contains(&name.len())
+            && !name.trim_matches(['.', ' ']).is_empty()
+            && !name.contains('\0')
     };
     for record in archive.entries() {
         let record = record.map_err(|_| DAMAGED)?;
         let path = String::from_utf8_lossy(record.file_path().as_bytes()).replace('\\', "/");
-        let path = path.trim_start_matches("./");
-        if !record.mode().is_symlink() && path.len() < 768 && path.split('/').all(is_plain) {
+        let kind = if path.ends_with('/') {
+            EntryKind::Folder
+        } else if record.mode().is_symlink() {
+            EntryKind::Link
+        } else {
+            EntryKind::File
+        };
+        let path = path.trim_start_matches("./").trim_end_matches('/');
+        if path.len() < 768 && path.split('/').all(is_plain) {
             let local = archive.get_entry(record.wayfinder()).map_err(|_| DAMAGED)?;
             let (start, end) = local.compressed_data_range();
             entries.push(Entry {
                 // On Windows, a colon would name a drive or a stream.
                 path: path.replace(':', "_"),
+                kind,
                 size: usize::try_from(record.uncompressed_size_hint()).unwrap_or(usize::MAX),
                 method: record.compression_method(),
                 checksum: record.crc32(),

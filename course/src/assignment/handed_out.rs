@@ -2,7 +2,7 @@
 
 use orrery_process::libraries;
 
-use super::{Answer, Assignment, MANIFEST, STARTER, is_private, is_public};
+use super::{Answer, Assignment, MANIFEST, RUNNING, STARTER, is_private, is_public};
 use crate::Language;
 use crate::files::{self, Files};
 
@@ -32,6 +32,7 @@ impl Assignment {
         if self.has_hidden_scenarios() {
             files.insert(MANIFEST.into(), self.public_manifest().into());
         }
+        files.extend(self.running_page().map(|text| (RUNNING.into(), text.into())));
         if self.answer == Answer::Checker {
             files.insert("tests/orrery.py".into(), libraries::PYTHON.into());
         }
@@ -44,7 +45,7 @@ impl Assignment {
         let own = files::below(&files, &format!("{language}/"));
         for any in Language::ALL {
             files.retain(|path, _| !path.starts_with(&format!("{any}/")));
-            if any != language {
+            if any != language && self.command.is_none() {
                 files.remove(any.main_file());
             }
         }

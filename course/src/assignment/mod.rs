@@ -6,6 +6,7 @@ mod handed_out;
 mod hidden;
 mod requirement;
 mod rules;
+mod systems;
 mod validate;
 mod version;
 
@@ -22,6 +23,7 @@ use crate::files::{self, Files, Links};
 
 pub use requirement::{Band, Bounds, Hints, Kind, ManualRequirement, Requirement, Task};
 pub(crate) use requirement::{Hunt, Spec};
+pub(crate) use systems::RUNNING;
 
 pub(crate) const MANIFEST: &str = "assignment.toml";
 pub(crate) const HANDOUT: &str = "handout.md";
@@ -53,6 +55,13 @@ pub struct Assignment {
     /// The kind of answer that students submit.
     #[serde(default)]
     pub answer: Answer,
+    /// The shell command that builds a submission. Its language gives the default.
+    pub(crate) build: Option<String>,
+    /// The command that starts a submission. Its language gives the default.
+    pub(crate) command: Option<String>,
+    /// The packages of Ubuntu that students and grading services install.
+    #[serde(default)]
+    pub(crate) packages: Vec<String>,
     /// The requests that a node must answer.
     #[serde(default)]
     pub requests: Vec<Request>,

@@ -48,6 +48,7 @@ pub(super) fn assignment(assignment: &Assignment) -> Result<(), Mistake> {
     ensure(files.contains_key(HANDOUT), "title", "the task is missing: write it in handout.md")?;
     ensure(!requirements.is_empty(), "requirements", "write at least one requirement")?;
     shared_files(assignment)?;
+    commands(assignment)?;
     if assignment.answer == Answer::Checker {
         let has_nodes =
             files.contains_key("tests/reference.py") && files.contains_key("tests/wrong.py");
@@ -91,6 +92,21 @@ pub(super) fn assignment(assignment: &Assignment) -> Result<(), Mistake> {
     }
     manual_requirements(assignment)?;
     starter_files(assignment)
+}
+
+fn commands(assignment: &Assignment) -> Result<(), Mistake> {
+    for (key, value) in [("build", &assignment.build), ("command", &assignment.command)] {
+        let message = "this is for the program of a node: leave it out";
+        ensure(value.is_none() || assignment.answer == Answer::Node, key, message)?;
+    }
+    if let Some(command) = &assignment.command {
+        ensure(!command.trim().is_empty(), "command", "write a command such as `./server`")?;
+        let is_variable = |rest: &str| rest.starts_with(|it: char| it.is_alphabetic() || it == '_');
+        let message = "`$NAME` is a variable of a scenario: write the shell's as `${NAME}`";
+        ensure(!command.split('$').skip(1).any(is_variable), "command", message)?;
+    }
+    let are_names = assignment.packages.iter().all(|name| is_name(&name.replace(['+', '.'], "-")));
+    ensure(are_names, "packages", "write the names of Ubuntu's packages, such as `python3-flask`")
 }
 
 fn manual_requirements(assignment: &Assignment) -> Result<(), Mistake> {

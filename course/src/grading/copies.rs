@@ -12,7 +12,9 @@ use orrery_harness::text::{one_line, shown};
 use orrery_process::libraries::PYTHON_FILES;
 
 use super::Graded;
+use crate::assignment::SOLUTIONS;
 use crate::files::{self, Files};
+use crate::solutions::REFERENCE;
 use crate::{Assignment, Language};
 
 /// The tokens in a run.
@@ -50,15 +52,12 @@ struct Code {
 impl Code {
     fn of(files: &Files, skeleton: &BTreeSet<u64>) -> Self {
         let mut code = Self::default();
-        let is_code = |path: &&String| {
-            [".py", ".java", ".go", ".rs"].iter().any(|extension| path.ends_with(extension))
-        };
         // A library in a subfolder must not use up the tokens.
-        let mut paths: Vec<_> = files.keys().filter(is_code).collect();
+        let mut paths: Vec<_> = files.keys().filter(|path| is_code(path, &files[*path])).collect();
         paths.sort_by_key(|path| path.matches('/').count());
         for path in paths {
             let text = files::text(files, path).unwrap_or_default();
-            let mut words = tokens(&text, path.rsplit('.').next() == Some("py"));
+            let mut words = tokens(&text, has_hash_comments(path, &text));
             words.truncate(MOST_TOKENS - code.places.len());
             let runs = (code.places.len()..).zip(hashes(&words));
             code.runs.extend(runs.filter(|(_, hash)| !skeleton.contains(hash)));
@@ -117,6 +116,26 @@ impl Code {
         }
         text
     }
+}
+
+/// Whether this is a source file or a script, outside of the usual folders for other people's code.
+fn is_code(path: &str, content: &[u8]) -> bool {
+    const EXTENSIONS: &[&str] = &[
+        "c", "cc", "cjs", "cpp", "cs", "cxx", "go", "h", "hpp", "java", "js", "kt", "mjs", "py",
+        "rb", "rs", "scala", "ts",
+    ];
+    const FOREIGN: [&str; 5] = ["node_modules", "third_party", "vendor", "gradlew", "mvnw"];
+    // Students write no such file, but several may use the same library of one header.
+    let is_library = files::has_extension(path, &["h", "hpp"]) && content.len() > 100 << 10;
+    (files::has_extension(path, EXTENSIONS) || content.starts_with(b"#!"))
+        && !is_library
+        && !path.split('/').any(|name| FOREIGN.contains(&name))
+}
+
+fn has_hash_comments(path: &str, text: &str) -> bool {
+    let first = text.lines().next().unwrap_or_default();
+    files::has_extension(path, &["py", "rb"])
+        || (first.starts_with("#!") && !first.contains("node"))
 }
 
 /// The line and the text of each token, without comments and Python's long strings.
@@ -214,7 +233,13 @@ fn references(assignment: &Assignment) -> Vec<(String, Files)> {
     let all = solutions
         .chain(examples)
         .filter(|(path, _)| !path.contains("/wrong") && !path.contains("/orrery"));
-    all.map(|(path, text)| (format!("the reference {path}"), [(path, text)].into())).collect()
+    let folder = format!("{SOLUTIONS}{REFERENCE}");
+    let (whole, single): (Vec<_>, Vec<_>) = all.partition(|(path, _)| path.starts_with(&folder));
+    let mut references = vec![(format!("the reference {folder}"), Files::from_iter(whole))];
+    for (path, text) in single {
+        references.push((format!("the reference {path}"), [(path, text)].into()));
+    }
+    references
 }
 
 /// Whether nine tenths of a file are in the skeleton, as with the library of another release.

@@ -14,7 +14,7 @@ use super::uploads::{ANONYMOUS, Listing, Upload, children, is_archive, name_of};
 use super::{Course, Unit};
 use crate::files::{self, Files, MOST_BYTES};
 use crate::submission::{self, is_source};
-use crate::{Error, Marker, Submission};
+use crate::{Assignment, Error, Marker, Submission};
 
 /// The submission of one student for one assignment.
 #[derive(Clone, Debug)]
@@ -35,13 +35,17 @@ pub struct Entry<'c> {
 impl Entry<'_> {
     /// The different solutions among the uploads, each with its place. There is at least one.
     pub(super) fn solutions(&self) -> Vec<(String, Result<Submission, Error>)> {
+        let assignment = &self.unit.assignment;
+        let is_wanted = |name: &str| {
+            is_source(name) || (assignment.takes_projects() && !name.trim_matches('.').is_empty())
+        };
         let (mut sources, mut loose) = (Vec::new(), vec![Loose::new()]);
         for Upload { path, file_name, .. } in &self.uploads {
             if path.is_symlink() {
                 let why = "the submission is a symbolic link: hand in the files themselves";
                 sources.push((name_of(path), Err(Error::Submission(why.into()))));
-            } else if path.is_dir() || is_archive(path) || !is_source(file_name) {
-                sources.extend(read(path));
+            } else if path.is_dir() || is_archive(path) || !is_wanted(file_name) {
+                sources.extend(read(path, assignment));
             } else {
                 match files::read_limited(path, MOST_BYTES) {
                     Ok(content) => add_loose(&mut loose, file_name, path, content),
@@ -59,18 +63,18 @@ impl Entry<'_> {
         sources.extend(loose.into_iter().filter(|group| !group.is_empty()).map(named));
         if sources.is_empty() {
             // This reads a zip file with another ending, or says that the file is none.
-            sources.push((String::new(), submission::read(&self.uploads[0].path)));
+            sources.push((String::new(), submission::read(&self.uploads[0].path, assignment)));
         }
         let mut solutions = self.solutions_in(&sources);
         if solutions.is_empty() {
             let paths = self.uploads.iter().map(|upload| &upload.path);
             let packed = paths.filter(|path| path.is_dir() || is_archive(path));
-            sources.extend(packed.flat_map(|path| read_nested(path)));
+            sources.extend(packed.flat_map(|path| read_nested(path, assignment)));
             solutions = self.solutions_in(&sources);
         }
         if solutions.is_empty() {
             let all: Files = sources.into_iter().flat_map(|(_, files)| files).flatten().collect();
-            solutions.push((String::new(), Ok(Submission::from_files(&all))));
+            solutions.push((String::new(), Ok(Submission::among(&all, assignment))));
         }
         solutions
     }
@@ -88,7 +92,7 @@ impl Entry<'_> {
                     continue;
                 }
             };
-            for (place, found) in Submission::all_in(files, &self.unit.assignment.name) {
+            for (place, found) in Submission::all_in(files, &self.unit.assignment) {
                 if !solutions.iter().any(|(_, solution)| {
                     solution.as_ref().is_ok_and(|submission| submission.is_like(&found))
                 }) {
@@ -133,24 +137,28 @@ impl Entry<'_> {
 }
 
 /// The sources of a zip file, or of a folder and the zip files in it. Other files have none.
-fn read(path: &Path) -> Vec<(String, Result<Files, Error>)> {
+fn read(path: &Path, assignment: &Assignment) -> Vec<(String, Result<Files, Error>)> {
     if !path.is_dir() {
-        return Vec::from_iter(is_archive(path).then(|| (name_of(path), submission::read(path))));
+        return Vec::from_iter(
+            is_archive(path).then(|| (name_of(path), submission::read(path, assignment))),
+        );
     }
-    let mut sources = vec![(name_of(path), submission::read(path))];
-    // A working folder holds the zip file of an earlier hand-in.
-    if !path.join(Marker::FILE).exists() {
+    let mut sources = vec![(name_of(path), submission::read(path, assignment))];
+    // A working folder or a project holds the zip file of an earlier hand-in.
+    if !path.join(Marker::FILE).exists() && !assignment.takes_projects() {
         let archives =
             children(path).unwrap_or_default().into_iter().filter(|child| is_archive(child));
         let name = |archive: &PathBuf| format!("{}/{}", name_of(path), name_of(archive));
-        sources.extend(archives.map(|archive| (name(&archive), submission::read(&archive))));
+        sources.extend(
+            archives.map(|archive| (name(&archive), submission::read(&archive, assignment))),
+        );
     }
     sources
 }
 
-fn read_nested(path: &Path) -> Vec<(String, Result<Files, Error>)> {
+fn read_nested(path: &Path, assignment: &Assignment) -> Vec<(String, Result<Files, Error>)> {
     let named = |(name, files)| (format!("{}/{name}", name_of(path)), Ok(files));
-    match submission::read_nested(path) {
+    match submission::read_nested(path, assignment) {
         Ok(archives) => archives.into_iter().map(named).collect(),
         Err(error) => vec![(name_of(path), Err(error))],
     }
@@ -187,7 +195,7 @@ pub fn find<'c>(
     let chosen = assignment.map(|name| course.unit(name)).transpose()?;
     let mut listings = Vec::new();
     for (unit, path) in places(course, folder, chosen, &advice)? {
-        let listing = Listing::of(&path, &roster)?;
+        let listing = Listing::of(&path, &roster, &unit.assignment)?;
         let sheets = standings::sheets(course, &listing)?;
         listings.push((unit, listing.uploads, sheets));
     }

@@ -10,10 +10,12 @@ use orrery_harness::Registry;
 use orrery_sandbox::Instant;
 
 use super::copies::{self, Resemblance};
-use super::isolation::{Isolation, ToolFailure};
+use super::isolation::Isolation;
+use super::progress::{AfterEach, Progress};
 use super::record::{self, Inputs, Known, Record};
 use super::{Course, Entry};
 use crate::assignment::{Answer, Spec};
+use crate::build::Builder;
 use crate::evaluate::evaluate_until;
 use crate::files::Files;
 use crate::submission::ignored_files;
@@ -24,6 +26,9 @@ use crate::{
 
 /// The folder of saved results, inside the folder of the marks.
 pub(super) const SAVED: &str = "saved-results";
+
+/// Is called with the name of each step of a submission.
+type OnStep<'a> = &'a (dyn Fn(&str) + Sync);
 
 /// A submission with its results.
 #[derive(Debug)]
@@ -122,12 +127,24 @@ impl<'c> Grader<'c> {
         jobs: usize,
         progress: &(dyn Fn() + Sync),
     ) -> Vec<Graded<'c>> {
+        self.grade_with_progress(entries, jobs, &AfterEach(progress))
+    }
+
+    /// Like [`grade`](Self::grade), and also reports the steps within a submission.
+    pub fn grade_with_progress(
+        &self,
+        entries: &[Entry<'c>],
+        jobs: usize,
+        progress: &dyn Progress,
+    ) -> Vec<Graded<'c>> {
         let slots: Vec<_> = entries.iter().map(|entry| (entry, OnceLock::new())).collect();
         let next = AtomicUsize::new(0);
         let work = || {
             while let Some((entry, slot)) = slots.get(next.fetch_add(1, Ordering::Relaxed)) {
-                slot.get_or_init(|| self.grade_one(entry));
-                progress();
+                let label = entry.label();
+                let on_step = |step: &str| progress.step_begins(&label, step);
+                let graded = slot.get_or_init(|| self.grade_one(entry, &on_step));
+                progress.submission_ends(&label, &graded.summary());
             }
         };
         std::thread::scope(|scope| {
@@ -150,7 +167,7 @@ impl<'c> Grader<'c> {
         graded
     }
 
-    fn grade_one(&self, entry: &Entry<'c>) -> Graded<'c> {
+    fn grade_one(&self, entry: &Entry<'c>, on_step: OnStep<'_>) -> Graded<'c> {
         let assignment = &entry.unit.assignment;
         let untested = |record| Graded {
             is_resumed: false,
@@ -183,10 +200,11 @@ impl<'c> Grader<'c> {
         let tests_version = submission.tests_version();
         let submission = submission.with_given_files(assignment);
         let fingerprint = record::name(assignment, &submission);
-        let (record, tested) = match self.updated_record(assignment, &submission, &fingerprint) {
-            Ok((record, tested)) => (Ok(record.with_titles(assignment)), tested),
-            Err(error) => (Err(error), Some(0)),
-        };
+        let (record, tested) =
+            match self.updated_record(assignment, &submission, &fingerprint, on_step) {
+                Ok((record, tested)) => (Ok(record.with_titles(assignment)), tested),
+                Err(error) => (Err(error), Some(0)),
+            };
         let uploads = entry.uploads.iter().filter(|upload| !upload.path.is_symlink());
         Graded {
             is_resumed: tested.is_none(),
@@ -210,6 +228,7 @@ impl<'c> Grader<'c> {
         assignment: &Assignment,
         submission: &Submission,
         name: &str,
+        on_step: OnStep<'_>,
     ) -> Result<(Record, Option<usize>), Error> {
         let path = self.saved.join(format!("{name}.json"));
         let inputs = Inputs::of(self.course, assignment);
@@ -218,13 +237,21 @@ impl<'c> Grader<'c> {
             .or_else(|| record::load_released(&self.saved, self.course, assignment, submission))
             .filter(|record| record.reached_limit.is_none_or(|reached| reached == limit));
         let saved = match saved {
+            // The lecturer may have installed what the project lacked.
+            Some(saved)
+                if assignment.takes_projects()
+                    && saved.public.points() == 0
+                    && saved.reached_limit.is_none() =>
+            {
+                None
+            }
             Some(saved) if saved.inputs == inputs => {
                 return Ok((record::save(saved, &path)?, None));
             }
             other => other,
         };
         let known = saved.as_ref().map(|saved| saved.known(&inputs)).unwrap_or_default();
-        let mut record = Record { inputs, ..self.record(assignment, submission, &known)? };
+        let mut record = Record { inputs, ..self.record(assignment, submission, &known, on_step)? };
         // The known outcomes may come from a machine with less isolation.
         if let Some(mut saved) = saved
             && !known.public.is_empty()
@@ -242,12 +269,14 @@ impl<'c> Grader<'c> {
         assignment: &Assignment,
         submission: &Submission,
         known: &Known,
+        on_step: OnStep<'_>,
     ) -> Result<Record, Error> {
-        let record = match self.test(assignment, submission, known) {
+        let record = match self.test(assignment, submission, known, on_step) {
             Err(Error::Submission(why)) => Record::refused(assignment, why),
             other => other?,
         };
         let language = match assignment.answer {
+            Answer::Node if assignment.build.is_some() => None,
             Answer::Node => submission.language,
             Answer::Checker => Some(Language::Python),
             Answer::Run => None,
@@ -265,14 +294,17 @@ impl<'c> Grader<'c> {
         assignment: &Assignment,
         submission: &Submission,
         known: &Known,
+        on_step: OnStep<'_>,
     ) -> Result<Record, Error> {
         let end = Instant::now() + self.course.time_limit();
         let limit = self.course.time_limit().as_millis() as u64;
-        let built = match self.isolation.build(submission, assignment, end)? {
+        on_step("the build");
+        let builder = Builder { private: &self.isolation.private, end: Some(end) };
+        let built = match builder.build(submission, assignment)? {
             Ok(built) => built,
-            Err(ToolFailure { output, is_timeout }) => {
-                let why = format!("the program does not compile:\n{output}");
-                let reached_limit = is_timeout.then_some(limit);
+            Err(failure) => {
+                let why = failure.refusal();
+                let reached_limit = failure.is_timeout.then_some(limit);
                 return Ok(Record { reached_limit, ..Record::refused(assignment, why) });
             }
         };
@@ -281,8 +313,10 @@ impl<'c> Grader<'c> {
         let parts = if has_hidden_test { 1 + self.course.hidden_factor.max(1) as u32 } else { 1 };
         let public_end = Instant::now() + end.saturating_duration_since(Instant::now()) / parts;
         let overrides = self.isolation.overrides(assignment, &built);
+        let progress = |requirement: &Requirement| on_step(&format!("`{}`", requirement.name));
         // With one job, even a node with global variables always sees its runs in the same order.
-        let options = Options { overrides: &overrides, jobs: 1, ..Options::default() };
+        let options =
+            Options { overrides: &overrides, jobs: 1, progress: &progress, ..Options::default() };
         let public = evaluate_until(
             self.registry,
             assignment,

@@ -4,7 +4,7 @@ use orrery_harness::sim::Duration;
 use orrery_harness::text::shell_word;
 
 use super::Course;
-use crate::assignment::{HIDDEN, MANIFEST};
+use crate::assignment::{HIDDEN, MANIFEST, RUNNING};
 use crate::files::Files;
 use crate::{Assignment, Error, Language, zip};
 
@@ -78,7 +78,8 @@ impl Kit<'_> {
                 );
             }
         }
-        files.insert("setup.sh".into(), include_str!("templates/setup.sh").into());
+        files.insert("setup.sh".into(), self.filled(include_str!("templates/setup.sh")).into());
+        files.extend(self.assignment.running_page().map(|text| (RUNNING.into(), text.into())));
         files.insert(
             "run_autograder".into(),
             self.filled(include_str!("templates/run_autograder")).into(),
@@ -107,7 +108,7 @@ impl Kit<'_> {
         );
         files.insert(
             ".github/workflows/tests.yml".into(),
-            include_str!("templates/actions.yml").into(),
+            self.filled(include_str!("templates/actions.yml")).into(),
         );
         Ok(files)
     }
@@ -185,6 +186,14 @@ impl Kit<'_> {
     }
 
     fn filled(&self, template: &str) -> String {
-        template.replace("@ASSIGNMENT@", &shell_word(&self.assignment.name))
+        let packages = self.assignment.packages.join(" ");
+        let mut lines: Vec<_> = template.split_inclusive('\n').collect();
+        if packages.is_empty() {
+            lines.retain(|line| !line.contains("@PACKAGES@"));
+        }
+        lines
+            .concat()
+            .replace("@PACKAGES@", &packages)
+            .replace("@ASSIGNMENT@", &shell_word(&self.assignment.name))
     }
 }

@@ -3,6 +3,7 @@
 //! [`find`] lists the submissions to a [`Course`]. A [`Grader`] tests them in isolation and saves each result. [`Marks`]
 //! applies weights and deductions, so a change to those needs no new tests.
 
+mod alarms;
 mod by_hand;
 mod changes;
 mod copies;
@@ -16,6 +17,7 @@ mod isolation;
 mod kit;
 mod lateness;
 mod marks;
+mod progress;
 mod record;
 mod roster;
 mod secret;
@@ -33,4 +35,5 @@ pub use grader::{Graded, Grader};
 pub use isolation::gaps;
 pub use kit::{Installation, Kit};
 pub use marks::Marks;
+pub use progress::Progress;
 pub(crate) use secret::fingerprint;

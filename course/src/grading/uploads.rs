@@ -10,7 +10,8 @@ use super::roster::Roster;
 use super::student::{Student, printable};
 use crate::files::{self, Files, MOST_BYTES, Scratch};
 use crate::submission::{MOST_ARCHIVE, is_source};
-use crate::{Error, zip};
+use crate::zip::{self, EntryKind};
+use crate::{Assignment, Error};
 
 /// The file that Gradescope adds to an export.
 const METADATA: &str = "submission_metadata.yml";
@@ -47,19 +48,22 @@ pub(super) struct Listing {
     pub uploads: Vec<Upload>,
     /// The CSV files beside the uploads, each with whether it is inside an unpacked download.
     pub sheets: Vec<(PathBuf, bool)>,
+    /// Whether the assignment uses all files of a submission.
+    has_projects: bool,
 }
 
 impl Listing {
     /// Lists a folder or a zip file. A student of the `roster` cannot pass a submission off as a download.
-    pub(super) fn of(path: &Path, roster: &Roster) -> Result<Self, Error> {
-        let mut listing = Self::default();
+    pub(super) fn of(path: &Path, roster: &Roster, assignment: &Assignment) -> Result<Self, Error> {
+        let mut listing = Self { has_projects: assignment.takes_projects(), ..Self::default() };
         listing.add(path, roster, false)?;
         Ok(listing)
     }
 
     /// Adds the uploads in `path`. Unless it `is_inner`, it also adds those of the downloads in it.
     fn add(&mut self, path: &Path, roster: &Roster, is_inner: bool) -> Result<(), Error> {
-        let download = path.is_file().then(|| unpack(path).map(Arc::new)).transpose()?;
+        let download =
+            path.is_file().then(|| unpack(path, self.has_projects).map(Arc::new)).transpose()?;
         let folder = download.as_ref().map_or(path, |unpacked| unpacked.path());
         let mut paths = self.without_sheets(folder, is_inner, download.as_ref().map(|_| path))?;
         if let [wrapper] = &paths[..]
@@ -179,7 +183,7 @@ fn is_download(path: &Path) -> bool {
 }
 
 /// Unpacks a download. A file that no test reads is left empty, and one that is too large is cut off after its limit.
-fn unpack(path: &Path) -> Result<Scratch, Error> {
+fn unpack(path: &Path, has_projects: bool) -> Result<Scratch, Error> {
     let invalid = |why: String| Error::Other(format!("cannot read {}: {why}", path.display()));
     let too_large = || invalid(format!("it has over {} GiB: unpack it", MOST_DOWNLOAD >> 30));
     if is_too_large(path) {
@@ -187,8 +191,13 @@ fn unpack(path: &Path) -> Result<Scratch, Error> {
     }
     let archive = fs::read(path).map_err(|error| invalid(error.to_string()))?;
     let (scratch, mut room) = (Scratch::with(&Files::new())?, MOST_DOWNLOAD);
-    for entry in zip::entries(&archive).map_err(invalid)? {
-        let is_large = ends_with(&entry.path, ".zip") || entry.path.ends_with(METADATA);
+    let entries = if has_projects { zip::all_entries(&archive) } else { zip::entries(&archive) };
+    for entry in entries.map_err(invalid)? {
+        if entry.kind != EntryKind::File {
+            continue;
+        }
+        let is_large =
+            has_projects || ends_with(&entry.path, ".zip") || entry.path.ends_with(METADATA);
         let most = if is_large { MOST_ARCHIVE } else { MOST_BYTES };
         let content = match (is_large || is_source(&entry.path), most < entry.size) {
             (false, _) => Vec::new(),

@@ -40,6 +40,11 @@ impl Change {
 
 /// The changes of the reference. If it has no code of its own, they are those of the modules that it imports.
 pub(super) fn of(reference: &Built) -> Result<Vec<Change>, Error> {
+    if !reference.files.contains_key(REFERENCE) {
+        return Err(Error::Other(format!(
+            "mutants are made of solutions/{REFERENCE}: for a reference in a folder, write wrong solutions and use `--check`"
+        )));
+    }
     let Module { mut changes, imports } = parse(&reference.files, REFERENCE)?;
     if changes.is_empty() {
         for name in imports.iter().filter(|name| !name.starts_with("orrery")) {

@@ -76,6 +76,10 @@ pub(super) fn words(command: &str) -> impl Iterator<Item = &str> {
     command.split(is_separator).filter(|word| !word.is_empty())
 }
 
+fn is_script(word: &str) -> bool {
+    word.starts_with("./") || Path::new(word).extension().is_some_and(|it| it == "sh")
+}
+
 /// The programs of some commands.
 pub(super) struct Software<'a> {
     shims: &'a Shims,
@@ -102,8 +106,15 @@ impl<'a> Software<'a> {
             if (word.starts_with('/') || virtual_environment(&path).is_some()) && path.is_file() {
                 self.add_program(path.clone());
             }
-            if word.starts_with("./") || path.extension().is_some_and(|it| it == "sh") {
-                self.add_script(&path);
+            if is_script(word) {
+                // An assignment's script in `tests` starts those of the submission.
+                let is_starter = word.trim_start_matches("./").starts_with("tests/");
+                let named = self.add_script(&path);
+                if is_starter {
+                    for inner in named.iter().filter(|it| is_script(it)) {
+                        self.add_script(&folder.join(inner));
+                    }
+                }
             }
         }
         Ok(())
@@ -130,10 +141,10 @@ impl<'a> Software<'a> {
         self.searched.iter().position(|folder| folder.join(name).is_file())
     }
 
-    /// Only names count, so that a script cannot make other files visible.
-    fn add_script(&mut self, path: &Path) {
+    /// Only names count, so that a script cannot make other files visible. Returns the script's words.
+    fn add_script(&mut self, path: &Path) -> Vec<String> {
         if !path.metadata().is_ok_and(|file| file.is_file() && file.len() <= SCRIPT_BYTES) {
-            return;
+            return vec![];
         }
         let text = fs::read_to_string(path).unwrap_or_default();
         let shebang = text.lines().next().filter(|line| line.starts_with("#!"));
@@ -143,9 +154,11 @@ impl<'a> Software<'a> {
         {
             lines.extend(text.lines().filter(|line| !line.trim_start().starts_with('#')));
         }
-        for word in lines.into_iter().flat_map(words) {
+        let all: Vec<String> = lines.into_iter().flat_map(words).map(String::from).collect();
+        for word in &all {
             self.add_name(word);
         }
+        all
     }
 
     fn add_name(&mut self, name: &str) {

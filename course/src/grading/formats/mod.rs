@@ -19,6 +19,8 @@ use super::student::file_name;
 use crate::Error;
 use crate::files::{self, Files};
 
+pub(super) use notes::brief;
+
 impl Marks<'_> {
     /// Writes all formats into `out`, replacing earlier files.
     ///
@@ -47,13 +49,15 @@ impl Marks<'_> {
     }
 
     fn files(&self) -> Files {
+        let mut notes = self.alarms();
+        notes.push(self.notes(true));
         let mut files = files::of_texts(&[
             ("marks.csv", &table::csv(&self.rows())),
             ("canvas.csv", &gradebooks::canvas(self)),
             ("copies.txt", &self.copies()),
             ("requirements.csv", &table::requirements_csv(self)),
             ("junit.xml", &junit::report(self)),
-            ("notes.txt", &self.notes(true)),
+            ("notes.txt", &notes.join("\n")),
         ]);
         files.insert("marks.xlsx".into(), gradebooks::workbook(self));
         files.extend(gradebooks::moodle(self).map(|text| ("moodle.csv".into(), text.into())));

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use orrery_harness::text::{one_line, shell_word};
 
+use crate::build::is_error;
 use crate::grading::decisions::Decision;
 use crate::grading::grader::SAVED;
 use crate::grading::marks::{Item, Mark};
@@ -213,8 +214,13 @@ fn loss(outcome: &Outcome, hidden: Option<&str>, is_private: bool) -> Option<Str
     Some(parts.join(": "))
 }
 
-fn brief(text: &str) -> String {
-    let line = one_line(&text.lines().take(2).collect::<Vec<_>>().join(" "));
+pub(in crate::grading) fn brief(text: &str) -> String {
+    let mut lines: Vec<_> = text.lines().take(2).collect();
+    // A build prints its commands and warnings first.
+    if let Some(error) = text.lines().skip(1).find(|line| is_error(line)) {
+        lines[1] = error;
+    }
+    let line = one_line(&lines.join(" "));
     match line.char_indices().nth(QUOTED) {
         Some((end, _)) => format!("{}...", &line[..end]),
         None => line,

@@ -13,6 +13,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - run: sudo apt-get update && sudo apt-get install --yes @PACKAGES@
       - id: cache
         uses: actions/cache/restore@v5
         with:

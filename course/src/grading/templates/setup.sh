@@ -7,6 +7,7 @@ export DEBIAN_FRONTEND=noninteractive PATH=$PATH:/opt/rust/bin
 apt-get update
 apt-get install --yes --no-install-recommends \
   build-essential ca-certificates curl default-jdk-headless git golang-1.22-go python3 python3-pip
+apt-get install --yes --no-install-recommends @PACKAGES@
 # The compilers are for the submissions.
 if ! command -v rustc >/dev/null; then
   # Compilers run as other users, who cannot enter /root.

@@ -73,6 +73,16 @@ pub(super) fn export(arguments: &ExportCourse, output: &mut Output) -> Result<Ex
         "wrote {}: the same for GitHub Classroom, which GitHub retired on 28 August 2026",
         classroom.display()
     ))?;
+    if let Some(system) = assignment.needed_system() {
+        output.line(format!(
+            "Students and the services need {system}, as RUNNING.md in each kit says."
+        ))?;
+    }
+    if assignment.is_for_servers() {
+        output.line(
+            "A service must also allow `ptrace`: submit the reference there before students do.",
+        )?;
+    }
     Ok(Exit::AsExpected)
 }
 

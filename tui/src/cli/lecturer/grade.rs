@@ -7,7 +7,8 @@ use serde_json::json;
 use unicode_width::UnicodeWidthStr;
 
 use super::args::Grade;
-use crate::cli::output::{Output, bar};
+use super::progress::Display;
+use crate::cli::output::{Output, Tone};
 use crate::cli::{Cli, CliError, Exit, sweep};
 
 pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result<Exit, CliError> {
@@ -34,10 +35,9 @@ pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result
         grader.check_secrecy()?;
     }
 
-    let bar =
-        bar(entries.len() as u64, "{bar:30} {pos}/{len} submissions  {eta} left", arguments.json);
-    let graded = grader.grade(&entries, super::jobs(arguments.jobs), &|| bar.inc(1));
-    bar.finish_and_clear();
+    let progress = Display::new(entries.len() as u64);
+    let graded = grader.grade_with_progress(&entries, super::jobs(arguments.jobs), &progress);
+    progress.finish();
     let resumed = graded.iter().filter(|submission| submission.is_resumed).count();
     let tested: usize = graded.iter().map(|submission| submission.tested_requirements).sum();
     Output::aside(&format!(
@@ -46,6 +46,8 @@ pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result
     ));
 
     let marks = Marks::new(&course, &graded);
+    let alarms = if shard.is_whole() { marks.alarms() } else { Vec::new() };
+    let is_as_expected = marks.are_certain() && alarms.is_empty();
     let changes = if shard.is_whole() { marks.changes(out) } else { Vec::new() };
     if shard.is_whole() {
         marks.write(out)?;
@@ -62,10 +64,10 @@ pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result
     if arguments.json {
         let notes = marks.notes(false);
         output.json(&json!({
-            "as_expected": marks.are_certain(), "out": out.display().to_string(),
+            "as_expected": is_as_expected, "out": out.display().to_string(),
             "shard": (!shard.is_whole()).then(|| shard.to_string()),
             "submissions": graded.len(), "resumed": resumed, "tested_requirements": tested,
-            "changes": changes,
+            "changes": changes, "alarms": alarms,
             "students": shard.is_whole().then(|| marks.json()),
             "notes": notes.lines().collect::<Vec<_>>(),
         }))?;
@@ -77,7 +79,7 @@ pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result
             out.display()
         ))?;
     }
-    Ok(if marks.are_certain() { Exit::AsExpected } else { Exit::Unknown })
+    Ok(if is_as_expected { Exit::AsExpected } else { Exit::Unknown })
 }
 
 fn tell(
@@ -86,6 +88,10 @@ fn tell(
     out: &Path,
     output: &mut Output,
 ) -> std::io::Result<()> {
+    let alarms = marks.alarms();
+    for alarm in &alarms {
+        output.line(format!("{}\n", output.paint(Tone::Bad, alarm)))?;
+    }
     table(&marks.rows(), output)?;
     output.line(format!("\n{}", marks.notes(false)))?;
     if !changes.is_empty() {
@@ -101,7 +107,12 @@ fn tell(
         "wrote into {}: {}, notes.txt, copies.txt, and the pages in students",
         out.display(),
         books.join(", ")
-    ))
+    ))?;
+    // The table of a large class pushes the first lines off the screen.
+    for headline in alarms.iter().filter_map(|alarm| alarm.lines().next()) {
+        output.line(output.paint(Tone::Bad, headline))?;
+    }
+    Ok(())
 }
 
 fn check_isolation(is_waived: bool) -> Result<(), CliError> {

@@ -4,6 +4,7 @@ pub(super) mod args;
 pub(super) mod calibrate;
 mod course;
 mod grade;
+mod progress;
 
 use std::num::NonZero;
 

@@ -121,6 +121,9 @@ fn start(arguments: &Start, output: &mut Output) -> Result<(), CliError> {
         assignment.title,
         assignment.points()
     ))?;
+    if let Some(system) = assignment.needed_system() {
+        output.line(format!("  needs: {system}; see {}", folder.join("RUNNING.md").display()))?;
+    }
     output.line(format!("  read:  {}", folder.join("handout.md").display()))?;
     output.line(format!("  edit:  {}", folder.join(assignment.answer_path(language)).display()))?;
     Ok(output.line(format!(

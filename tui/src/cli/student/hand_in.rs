@@ -1,6 +1,6 @@
 //! `orrery hand-in`: packs the work into one zip file.
 
-use orrery_course::{Submission, WorkingFolder, zip};
+use orrery_course::{WorkingFolder, zip};
 
 use super::args::HandIn;
 use crate::cli::output::Output;
@@ -36,9 +36,8 @@ pub(super) fn hand_in(
         output.line(format!("The assignment also asks for {}.", work.missing.join(", ")))?;
     }
     // The file is written in any case, because a deadline may be near.
-    if let Err(error) = Submission::open(&folder.path)?
-        .with_given_files(&folder.assignment)
-        .build(&folder.assignment)
+    if let Err(error) =
+        folder.submission()?.with_given_files(&folder.assignment).build(&folder.assignment)
     {
         output.line(format!("These files cannot be tested: {error}"))?;
         return Ok(Exit::NotAsExpected);

@@ -51,8 +51,11 @@ pub(super) fn build_for(case: &Case) -> Result<(), CliError> {
         Language::ALL.iter().any(|language| case.parameters["command"] == language.command());
     let folder = Path::new(case.parameters["folder"].as_str().unwrap_or("."));
     let working = [folder, Path::new(".")].into_iter().find(|it| it.join(Marker::FILE).is_file());
-    if is_own && let Some(folder) = working {
-        WorkingFolder::around(folder)?.build()?;
+    let Some(working) = working else { return Ok(()) };
+    let working = WorkingFolder::around(working);
+    let command = case.parameters["command"].as_str().unwrap_or_default();
+    if is_own || working.as_ref().is_ok_and(|it| it.is_started_by(command)) {
+        working?.build()?;
     }
     Ok(())
 }

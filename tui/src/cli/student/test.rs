@@ -5,8 +5,7 @@ use std::time::Duration;
 use crossterm::cursor::MoveTo;
 use crossterm::terminal::{Clear, ClearType};
 use orrery_course::{
-    Assignment, DetailedResults, Marker, Options, Remark, Results, Submission, Verdict,
-    WorkingFolder,
+    Assignment, DetailedResults, Marker, Options, Remark, Results, Verdict, WorkingFolder,
 };
 use orrery_harness::Registry;
 use orrery_harness::text::shell_path;
@@ -48,7 +47,7 @@ pub(super) fn test(
     }
     output.fit_screen();
     let sources = || {
-        let mut files = Submission::open(&folder.path).ok()?.files;
+        let mut files = folder.submission().ok()?.files;
         files.remove(Marker::FILE);
         Some(files)
     };

@@ -73,7 +73,7 @@ fn submissions_reach_only_their_own_files() {
     );
     class.write("in/invariants/checker/check.py", reading("course.toml"));
 
-    let printed = class.shell("orrery grade in --assignment mini");
+    let printed = class.exits(3, "orrery grade in --assignment mini");
     if grading::gaps().iter().any(|gap| gap.contains("reads") || gap.contains("network")) {
         return assert_has(&printed, "warning: this system does not isolate");
     }
@@ -143,7 +143,7 @@ fn names_are_only_text() {
     for name in names {
         class.write(&format!("in/mini/{name}.zip"), "");
     }
-    assert!(!class.grade().contains('\u{1b}'));
+    assert!(!class.exits(3, "orrery grade in").contains('\u{1b}'));
     for cell in ["'=1+1", r#""a;'@b""#, r#""Doe, ""J""""#, r"two\nlines\x1b"] {
         assert_has(&class.read("marks/marks.csv"), &format!("\n{cell},0,0\r\n"));
     }

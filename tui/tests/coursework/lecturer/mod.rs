@@ -8,6 +8,7 @@ mod editions;
 mod groups;
 mod marks;
 mod platforms;
+mod projects;
 mod services;
 
 use class::Class;

@@ -1,12 +1,19 @@
-//! Builds submissions. A submission cannot choose the commands that are run.
+//! Builds submissions. A build that can run a submission's own commands is always isolated.
+
+mod commands;
+mod in_place;
+mod isolated;
 
 use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use crate::assignment::Answer;
 use crate::files::{Files, Scratch};
-use crate::submission::{BUILD, CHECKER_FILE};
-use crate::{Assignment, Error, Language, Submission};
+use crate::submission::BUILD;
+use crate::{Assignment, Error, Submission};
+
+pub(crate) use commands::INSTEAD;
+pub(crate) use in_place::{Stamp, build_in_place};
+pub(crate) use isolated::{Builder, ToolFailure, is_error};
 
 /// The maximum number of lines of compiler output that an error quotes.
 pub(crate) const QUOTED: usize = 40;
@@ -55,51 +62,27 @@ impl Submission {
     /// Returns [`Error::Submission`] if the main file is missing or does not compile, and another error if the compiler
     /// is missing.
     pub fn build(&self, assignment: &Assignment) -> Result<Built, Error> {
+        if assignment.takes_projects() {
+            let built = Builder::default().build(self, assignment)?;
+            return built.map_err(|failure| Error::Submission(failure.refusal()));
+        }
         let built = Built::temporary(self.command(assignment)?, self.files.clone())?;
-        if let Some(compiler) = self.compiler(assignment) {
-            compile(&compiler, built.folder())?;
+        if let Some(compiler) = self.build_command(assignment) {
+            compile(compiler, built.folder())?;
             orrery_sandbox::share(built.folder());
         }
         Ok(built)
     }
-
-    pub(crate) fn command(&self, assignment: &Assignment) -> Result<String, Error> {
-        let expected = match (assignment.answer, self.language) {
-            (Answer::Run, _) => return Ok(String::new()),
-            (Answer::Node, Some(language)) => return Ok(language.command().into()),
-            (Answer::Checker, _) if self.files.contains_key(CHECKER_FILE) => {
-                return Ok(format!("python3 {CHECKER_FILE}"));
-            }
-            (Answer::Checker, _) => CHECKER_FILE.into(),
-            (Answer::Node, None) => Language::ALL.map(Language::main_file).join(" or "),
-        };
-        let names: Vec<&str> = self.files.keys().take(8).map(String::as_str).collect();
-        let found = if names.is_empty() { "no source files".into() } else { names.join(", ") };
-        Err(Error::Submission(format!(
-            "the main file is missing: it must be {expected}, and the submission has {found}"
-        )))
-    }
-
-    /// The command that compiles the submission in its folder, if one is needed.
-    pub(crate) fn compiler(&self, assignment: &Assignment) -> Option<Vec<&'static str>> {
-        let line = match self.language.filter(|_| assignment.answer == Answer::Node)? {
-            Language::Python => return None,
-            Language::Java => "javac -proc:none -encoding UTF-8 -cp . -d build Main.java",
-            Language::Go => "go build -buildvcs=false -o build/node .",
-            Language::Rust => {
-                "rustc --edition 2021 -C opt-level=1 -C overflow-checks -A warnings -o build/node src/main.rs"
-            }
-        };
-        Some(line.split(' ').collect())
-    }
 }
 
-/// Runs a compiler in `folder`. It writes to the subfolder [`BUILD`].
-pub(crate) fn compile(compiler: &[&str], folder: &Path) -> Result<(), Error> {
-    let (program, out) = (compiler[0], folder.join(BUILD));
+/// Runs the compiler of a language in `folder`, without a shell, which Windows lacks. It writes to the subfolder [`BUILD`].
+pub(crate) fn compile(compiler: &str, folder: &Path) -> Result<(), Error> {
+    let mut words = compiler.split(' ');
+    let program = words.next().unwrap_or_default();
+    let out = folder.join(BUILD);
     std::fs::create_dir_all(&out).map_err(|error| Error::io("create", &out, &error))?;
     let output = Command::new(program)
-        .args(&compiler[1..])
+        .args(words)
         .envs(ENVIRONMENT)
         .current_dir(folder)
         .stdin(Stdio::null())

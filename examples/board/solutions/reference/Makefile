@@ -1,0 +1,2 @@
+board: board.c
+	$(CC) -Wall -o board board.c

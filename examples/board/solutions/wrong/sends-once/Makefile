@@ -1,0 +1,2 @@
+board: board.c
+	$(CC) -Wall -DSENDS_ONCE -o board board.c
