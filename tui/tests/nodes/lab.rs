@@ -4,9 +4,9 @@
 use super::table::check_row;
 use crate::processes::support::Folder;
 
-/// Writes `right.toml` and `wrong.toml`. The second runs a copy of the solution in which every server leads.
+/// Writes `right.toml` and `wrong.toml`. The second runs a copy of the solution in which every server with an entry leads.
 /// Without `one_seed`, many ordinary runs would follow an exploration.
-const TWINS: &str = "cp -R raft wrong && sed 's/rf.mistake == allLead/true/' raft/raft.go > wrong/raft.go &&
+const TWINS: &str = "cp -R raft wrong && sed 's/rf.mistake == allLead/rf.own.end() > 0/' raft/raft.go > wrong/raft.go &&
     (echo one_seed = true; cat twins.toml) > right.toml && sed 's|./raft|./wrong|' right.toml > wrong.toml";
 
 #[test]
@@ -23,7 +23,7 @@ fn a_go_lab() {
         match tool {
             "sweep" => twins("sweep --seeds 0..1", 0),
             "hunt" => twins("hunt --events 30 --vary stop_at=14s,15s", 3),
-            "explore" => twins("explore --timers 0 --depth 3", 0),
+            "explore" => twins("explore --timers 1 --depth 4", 0),
             "shrink" => {
                 catches("orrery shrink wrong.toml --max-runs 3 --out saved.toml", 0);
                 catches("orrery run saved.toml", 1);
