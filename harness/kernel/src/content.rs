@@ -1,8 +1,10 @@
 //! The bytes of a file. Holes take no memory, because stores allocate large files ahead.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use crate::sectors::PAGE;
+use crate::wire::Bytes;
 
 const BLOCK: usize = 64 << 10;
 
@@ -10,7 +12,7 @@ const BLOCK: usize = 64 << 10;
 pub struct Content {
     pub length: usize,
     /// The beginning of each block that was written, by its offset. All other bytes are zeros.
-    pub blocks: BTreeMap<usize, Vec<u8>>,
+    pub blocks: BTreeMap<usize, Arc<Bytes>>,
 }
 
 pub(crate) static EMPTY: Content = Content { length: 0, blocks: BTreeMap::new() };
@@ -32,7 +34,7 @@ impl Content {
 
     /// The bytes that are not in holes.
     pub fn stored(&self) -> u64 {
-        self.blocks.values().map(|block| block.len() as u64).sum()
+        self.blocks.values().map(|block| block.0.len() as u64).sum()
     }
 
     /// The first offset from `start` on that is in no hole.
@@ -61,8 +63,8 @@ impl Content {
         let blocks = self.blocks.range(start - start % BLOCK..end.max(start));
         blocks.filter_map(move |(&offset, block)| {
             let from = start.max(offset);
-            let to = end.min(offset + block.len());
-            if from < to { Some((from, &block[from - offset..to - offset])) } else { None }
+            let to = end.min(offset + block.0.len());
+            if from < to { Some((from, &block.0[from - offset..to - offset])) } else { None }
         })
     }
 
@@ -79,7 +81,7 @@ impl Content {
         while !bytes.is_empty() {
             let start = offset % BLOCK;
             let count = bytes.len().min(BLOCK - start);
-            let block = self.blocks.entry(offset - start).or_default();
+            let Bytes(block) = Arc::make_mut(self.blocks.entry(offset - start).or_default());
             // Unoptimised, `Vec::resize` writes byte by byte.
             block.append(&mut vec![0; (start + count).saturating_sub(block.len())]);
             block[start..start + count].copy_from_slice(&bytes[..count]);
@@ -88,11 +90,21 @@ impl Content {
         }
     }
 
+    /// Like [`Self::write`], but a new block shares the memory of `bytes`. So all runs can use the disks of one setup.
+    pub(crate) fn write_shared(&mut self, offset: usize, bytes: &Arc<Bytes>) {
+        let is_one_block = offset.is_multiple_of(BLOCK) && (1..=BLOCK).contains(&bytes.0.len());
+        if !is_one_block || self.blocks.contains_key(&offset) {
+            return self.write(offset, &bytes.0);
+        }
+        self.length = self.length.max(offset + bytes.0.len());
+        self.blocks.insert(offset, Arc::clone(bytes));
+    }
+
     pub(crate) fn resize(&mut self, length: usize) {
         self.length = length;
         self.blocks.split_off(&length);
         if let Some((offset, block)) = self.blocks.iter_mut().next_back() {
-            block.truncate(length - offset);
+            Arc::make_mut(block).0.truncate(length - offset);
         }
     }
 }
@@ -112,7 +124,7 @@ mod tests {
         for byte in 1..100 {
             let offset = near_a_border();
             let bytes = vec![byte; near_a_border()];
-            content.write(offset, &bytes);
+            content.write_shared(offset, &Bytes(bytes.clone()).into());
             plain.extend_from_slice(&vec![0; 7 * BLOCK]);
             plain[offset..][..bytes.len()].copy_from_slice(&bytes);
             let length = near_a_border();

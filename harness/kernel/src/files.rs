@@ -208,7 +208,7 @@ impl Kernel {
             if at.is_none() {
                 self.files.get(fd)?.position = end;
             }
-            self.change(Record::Write { file, offset, bytes: Bytes(bytes.to_vec()) });
+            self.change(Record::Write { file, offset, bytes: Bytes(bytes.to_vec()).into() });
         }
         if self.files.get(fd)?.flags.sync {
             self.sync_range(fd, offset..end)?;
@@ -275,7 +275,7 @@ impl Kernel {
             parts.push((start, end - start));
         }
         for (offset, count) in parts {
-            let bytes = Bytes(vec![0; count]);
+            let bytes = Bytes(vec![0; count]).into();
             self.change(Record::Write { file: file.clone(), offset: offset as u64, bytes });
         }
         Ok(())

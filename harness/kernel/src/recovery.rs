@@ -86,7 +86,7 @@ pub(crate) fn recover(
                 tree.apply(&Record::Write {
                     file: file.clone(),
                     offset: *offset,
-                    bytes: Bytes(part),
+                    bytes: Bytes(part).into(),
                 });
             }
             (_, Some(_)) => {}

@@ -43,7 +43,11 @@ pub(crate) fn remains(
                 let from = (sector * SECTOR).max(*offset);
                 let to = ((sector + 1) * SECTOR).min(end);
                 let part = bytes.0[(from - offset) as usize..(to - offset) as usize].to_vec();
-                parts.push(Record::Write { file: file.clone(), offset: from, bytes: Bytes(part) });
+                parts.push(Record::Write {
+                    file: file.clone(),
+                    offset: from,
+                    bytes: Bytes(part).into(),
+                });
             }
         }
         remains.insert(place, parts);

@@ -16,7 +16,7 @@ impl Recovered {
         let moves: Vec<_> = on_disk.filter_map(|record| written.apply(record)).collect();
         // Databases fill their logs with zeros ahead of time. As holes, these cost the runs nothing.
         for content in written.contents.values_mut() {
-            content.blocks.retain(|_, block| *block != vec![0; block.len()]);
+            content.blocks.retain(|_, block| block.0 != vec![0; block.0.len()]);
         }
         let image = written.image(moves.into_iter(), true);
         let mut tree = Tree::default();

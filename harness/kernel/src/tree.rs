@@ -230,7 +230,7 @@ impl Tree {
     }
 
     pub(crate) fn target(&self, link: Entry) -> &str {
-        let bytes = self.content(link).blocks.get(&0).map_or(&[][..], Vec::as_slice);
+        let bytes = self.content(link).blocks.get(&0).map_or(&[][..], |block| &block.0);
         str::from_utf8(bytes).expect("a target is stored as text")
     }
 
@@ -275,7 +275,7 @@ impl Tree {
             Record::Rename { from, to } => (self.entry(from)?, Some(from), Some(to)),
             Record::Remove { path } => (self.entry(path)?, Some(path), None),
             Record::Write { file, offset, bytes } => {
-                self.modify(file)?.write(*offset as usize, &bytes.0);
+                self.modify(file)?.write_shared(*offset as usize, bytes);
                 return None;
             }
             Record::Resize { file, length } => {
@@ -378,7 +378,7 @@ impl Tree {
         let write = |offset: usize, bytes| Record::Write {
             file: file.clone(),
             offset: offset as u64,
-            bytes: Bytes(bytes),
+            bytes,
         };
         let mut records = vec![Record::Create { file: Item::File(created) }];
         if keeps_holes || content.len() as u64 > MOST_STORED {
@@ -386,7 +386,7 @@ impl Tree {
             records
                 .extend(content.blocks.iter().map(|(offset, block)| write(*offset, block.clone())));
         } else {
-            records.push(write(0, content.to_vec()));
+            records.push(write(0, Bytes(content.to_vec()).into()));
         }
         records.push(Record::Flush { file: file.clone() });
         records.extend(

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::marker::PhantomData;
 use std::net::IpAddr;
+use std::sync::Arc;
 use std::time::Duration;
 
 use orrery_sim::{Data, Protocol};
@@ -164,7 +165,7 @@ pub enum Record {
     Write {
         file: Inode,
         offset: u64,
-        bytes: Bytes,
+        bytes: Arc<Bytes>,
     },
     Resize {
         file: Inode,
@@ -249,7 +250,7 @@ pub struct Inode {
 }
 
 /// Bytes that people see as text with escapes.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, Default, PartialEq, Eq)]
 pub struct Bytes(pub Vec<u8>);
 
 impl fmt::Debug for Bytes {

@@ -31,7 +31,7 @@ impl Step<'_> {
     }
 
     /// The bytes that it writes.
-    const fn range(&self) -> Range<u64> {
+    fn range(&self) -> Range<u64> {
         match self.change.record {
             Record::Write { offset, bytes, .. } => *offset..*offset + bytes.0.len() as u64,
             _ => 0..0,
@@ -169,7 +169,7 @@ impl<'a> Contents<'a> {
                         tree.apply(&Record::Write {
                             file: file.clone(),
                             offset: part.start,
-                            bytes,
+                            bytes: bytes.into(),
                         });
                     }
                     match kept {

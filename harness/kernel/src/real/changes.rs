@@ -55,7 +55,7 @@ impl Kernel {
             file: Item::Mode { file: file.clone(), mode: status.mode & 0o7777 },
         });
         if !bytes.0.is_empty() {
-            self.record(Record::Write { file: file.clone(), offset: 0, bytes });
+            self.record(Record::Write { file: file.clone(), offset: 0, bytes: bytes.into() });
             self.record(Record::Flush { file: file.clone() });
         }
         self.record(Record::Create { file: Item::RealFile { file } });

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+use std::sync::Arc;
 
 use orrery::harness::property::kernel::NodeFailure;
 use orrery::sim::erased::AnyData;
@@ -61,6 +62,7 @@ pub(super) fn convert_outputs(effects: &mut [Effect], convert: Convert) -> Resul
 }
 
 by_conversion!(AnyData, |data| data.get::<Value>(), |value| Self::new::<Value>(value));
+by_conversion!(Arc<Bytes>, |bytes| bytes.as_ref(), |bytes| Self::new(bytes));
 by_conversion!(Groups, |groups| groups.all().to_vec(), |all| <Self as From<Vec<NodeGroup>>>::from(
     all
 ));

@@ -41,6 +41,8 @@ struct FileCopy {
     writer: Option<Fd>,
     /// Whether such a mapping has been writable. Only then must the copy be compared with the file.
     may_differ: bool,
+    /// Whether the file had a name when it was first mapped.
+    had_name: bool,
 }
 
 /// Raises Orrery's limit of open files as far as it may, and returns the number of copies that a machine can then have.
@@ -75,6 +77,7 @@ impl Tracer {
                     memory,
                     writer: None,
                     may_differ: false,
+                    had_name: self.kernel.tree.status(Entry::File(number)).names > 0,
                 },
             );
         }
@@ -220,9 +223,8 @@ impl Tracer {
         if self.kernel.revision < Revision::SERVERS {
             return self.write_back_all();
         }
-        let changing = self.mappings.copies.iter().filter(|(_, copy)| copy.may_differ);
-        let mut numbers: Vec<_> = changing.map(|(number, _)| *number).collect();
-        numbers.retain(|number| self.kernel.tree.status(Entry::File(*number)).names > 0);
+        let named = self.mappings.copies.iter().filter(|(_, copy)| copy.had_name);
+        let numbers: Vec<_> = named.map(|(number, _)| *number).collect();
         numbers.into_iter().try_for_each(|number| self.write_back(number))
     }
 
