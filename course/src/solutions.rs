@@ -97,7 +97,8 @@ impl Assignment {
 
     /// A solution in Python, together with the library, its examples and the starter files.
     fn program(&self, file: &str, arguments: &str) -> Result<Built, Error> {
-        let (mut files, solutions) = (files::of_texts(PYTHON_FILES), self.solutions());
+        let mut files = files::of_texts(PYTHON_FILES);
+        let solutions = self.solutions();
         if !solutions.contains_key(file) {
             return Err(self.lacks(file));
         }

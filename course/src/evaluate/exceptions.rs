@@ -239,7 +239,7 @@ mod tests {
     /// The messages and places in `printed`, for a submission whose only file has the lines `one` and `two`.
     fn told(path: &str, printed: &str) -> Vec<String> {
         let submitted = files::of_texts(&[(path, "one\n  two")]);
-        let all = find(&Vec::from_iter(printed.lines()));
+        let all = find(&printed.lines().collect::<Vec<_>>());
         all.iter()
             .flat_map(|it| [vec![it.message.into()], it.places(&submitted)].concat())
             .collect()

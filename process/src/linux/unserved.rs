@@ -182,7 +182,7 @@ impl Log {
     /// correct servers start.
     fn unserved(&self, missed: &str, end: SimTime) -> Option<&Request> {
         let is_named = |name: &str| missed.split([' ', '`', ',', ';']).any(|word| word == name);
-        let mut all = Vec::from_iter(self.requests.values());
+        let mut all: Vec<_> = self.requests.values().collect();
         all.sort_by_key(|request| request.start);
         if all.iter().any(|request| is_named(request.body.kind)) {
             all.retain(|request| is_named(request.body.kind));
