@@ -6,7 +6,10 @@ use std::time::Duration;
 
 use libc::{IPPROTO_IP, IPPROTO_IPV6, IPPROTO_TCP, IPPROTO_UDP, SOL_SOCKET};
 
-use crate::{Errno, Fd, Kernel, Setting, State};
+use crate::{Errno, Fd, Kernel, Revision, Setting, State};
+
+/// Linux counts the timeouts of sockets in ticks of its scheduler. Debian's kernel has 250 in a second.
+const TICK: Duration = Duration::from_millis(4);
 
 const fn setting(option: (i32, i32)) -> Option<Setting> {
     Some(match option {
@@ -109,5 +112,12 @@ pub fn timeout(kernel: &mut Kernel, fd: Fd, name: i32) -> Option<Duration> {
     let seconds = Duration::from_secs(u64::from_ne_bytes(*value.first_chunk()?));
     let timeout =
         seconds.saturating_add(Duration::from_micros(u64::from_ne_bytes(*value.last_chunk()?)));
-    (!timeout.is_zero()).then_some(timeout)
+    if timeout.is_zero() {
+        return None;
+    }
+    if kernel.revision < Revision::SERVERS {
+        return Some(timeout);
+    }
+    let nanos = timeout.as_nanos().next_multiple_of(TICK.as_nanos());
+    Some(Duration::from_nanos_u128(nanos.min(Duration::MAX.as_nanos())))
 }

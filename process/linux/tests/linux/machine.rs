@@ -34,6 +34,15 @@ fn only_the_disk_survives_a_power_failure() {
 
 #[test]
 #[ignore = "needs tracing"]
+fn the_timeout_of_a_socket_lasts_whole_ticks() {
+    let folder = Folder::with("ticks");
+    let run = Run::of(folder.spec("./ticks 10 4000 4001"));
+    let each: Vec<_> = run.output().iter().map(|it| it.parse::<u32>().unwrap() / 100).collect();
+    assert_eq!(each, [4, 4, 8]);
+}
+
+#[test]
+#[ignore = "needs tracing"]
 fn a_sparse_file_may_be_long() {
     let folder = Folder::with("machine");
     let run = Run::of(folder.spec("./machine sparse"));
