@@ -335,7 +335,8 @@ impl<'c> Grader<'c> {
         if has_hidden_test && !only.is_empty() {
             let seeds =
                 |requirement: &Requirement| self.course.hidden_seeds(&assignment, requirement);
-            let options = Options { seeds: &seeds, only: &only, ..options };
+            let progress = |_: &Requirement| on_step("the hidden test");
+            let options = Options { seeds: &seeds, only: &only, progress: &progress, ..options };
             let evaluation = evaluate_until(
                 self.registry,
                 &assignment,
