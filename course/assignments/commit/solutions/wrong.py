@@ -154,6 +154,29 @@ class CompactsAwayItsVotes(Commit):
             self.sync()
 
 
+class RecoversOnlyFromTheCoordinator(Commit):
+    def on_start(self, journal: list[Any]) -> None:
+        self.recovered = {record["txn"] for record in journal}
+        super().on_start(journal)
+
+    def inquire(self, txn: str) -> None:
+        self.send_vote(txn, [COORDINATOR] if txn in self.recovered else self.peers)
+
+
+class KeepsNoJournalAlone(Commit):
+    def append(self, record: Any) -> None:
+        if self.peers:
+            super().append(record)
+
+
+class WaitsForTheFirstParticipant(Commit):
+    def give_up(self, txn: str) -> None:
+        if self.votes[txn] == {self.id}:
+            self.set_timer(txn, 1.0)
+        else:
+            super().give_up(txn)
+
+
 MISTAKES: dict[str, type[Commit]] = {
     "always-aborts": AlwaysAborts,
     "ignores-own-vote": IgnoresOwnVote,
@@ -178,6 +201,9 @@ MISTAKES: dict[str, type[Commit]] = {
     "keeps-only-recent-outcomes": KeepsOnlyRecentOutcomes,
     "gives-up-in-the-end": GivesUpInTheEnd,
     "compacts-away-its-votes": CompactsAwayItsVotes,
+    "recovers-only-from-the-coordinator": RecoversOnlyFromTheCoordinator,
+    "keeps-no-journal-alone": KeepsNoJournalAlone,
+    "waits-for-the-first-participant": WaitsForTheFirstParticipant,
 }
 
 if __name__ == "__main__":

@@ -110,6 +110,50 @@ class BuriesSilentNodes(Swim):
         return self.now - self.last_seen[node] < 120 and super().is_news(node, status)
 
 
+class WatchesOnlyItsSavedView(Swim):
+    def on_start(self, journal: list[Any]) -> None:
+        super().on_start(journal)
+        self.watched: list[str] = journal[-1] if journal else self.node_ids
+
+    def set_members(self, members: set[str]) -> None:
+        if members != self.members:
+            self.append(sorted(members))
+            self.sync()
+        super().set_members(members)
+
+    def suspect(self, node: str) -> None:
+        if node in self.watched:
+            super().suspect(node)
+
+
+class RemovesOneAtATime(Swim):
+    last_removal = 0.0
+
+    def set_timer(self, name: str, after: float) -> None:
+        """The timeout of a suspect starts when that of the previous one ends."""
+        if name.startswith("remove:"):
+            if sum(self.statuses[node].suspected for node in self.members) > 1:
+                after += max(0.0, self.last_removal - self.now)
+            self.last_removal = self.now + after
+        super().set_timer(name, after)
+
+
+class AsksOnlyItsNeighbours(TrustsOnlyOwnLinks):
+    def probe_indirectly(self) -> None:
+        if self.target is not None:
+            place = self.node_ids.index(self.id)
+            ring = self.node_ids[place + 1 :] + self.node_ids[:place]
+            for helper in sorted({ring[0], ring[-1]} - {self.target}):
+                self.transmit("ping", [self.id, helper, self.target])
+
+
+class HurriesInSmallGroups(Swim):
+    def set_timer(self, name: str, after: float) -> None:
+        if name.startswith("remove:"):
+            after = min(after, len(self.peers) ** 2)
+        super().set_timer(name, after)
+
+
 MISTAKES: dict[str, type[Swim]] = {
     "never-removes": NeverRemoves,
     "renews-suspicions": RenewsSuspicions,
@@ -127,6 +171,10 @@ MISTAKES: dict[str, type[Swim]] = {
     "compares-incarnations-as-text": ComparesIncarnationsAsText,
     "grows-ever-more-patient": GrowsEverMorePatient,
     "buries-silent-nodes": BuriesSilentNodes,
+    "watches-only-its-saved-view": WatchesOnlyItsSavedView,
+    "removes-one-at-a-time": RemovesOneAtATime,
+    "asks-only-its-neighbours": AsksOnlyItsNeighbours,
+    "hurries-in-small-groups": HurriesInSmallGroups,
 }
 
 if __name__ == "__main__":

@@ -175,6 +175,44 @@ class RetiresAfterTheChoice(Paxos):
         super().learn(value)
 
 
+class AcceptsWithoutPromising(Paxos):
+    def answer(self, question: Body) -> Body:
+        promised = self.promised
+        answer = super().answer(question)
+        if question["type"] == "accept":
+            self.promised = promised
+        return answer
+
+
+class RestoresOnlyExplicitPromises(Paxos):
+    def on_start(self, journal: list[Any]) -> None:
+        super().on_start(journal)
+        explicit = [promised for promised, accepted in journal if not accepted or accepted["ballot"] != promised]
+        self.promised = max(explicit, default=[0, ""])
+
+
+class AdoptsTheCommonestValue(Paxos):
+    def adopt(self, accepted: list[Body]) -> Any:
+        values = [proposal["value"] for proposal in accepted]
+        return max(accepted, key=lambda proposal: (values.count(proposal["value"]), proposal["ballot"]))["value"]
+
+
+class KeepsNoJournalAlone(Paxos):
+    def append(self, record: Any) -> None:
+        if self.peers:
+            super().append(record)
+
+
+class NeverRetriesAfterRestart(Paxos):
+    def on_start(self, journal: list[Any]) -> None:
+        super().on_start(journal)
+        self.has_restarted = bool(journal)
+
+    def on_timer(self, name: str) -> None:
+        if self.question is None or not self.has_restarted:
+            super().on_timer(name)
+
+
 MISTAKES: dict[str, type[Paxos]] = {
     "replies-with-own-value": RepliesWithOwnValue,
     "replies-with-the-round": RepliesWithTheRound,
@@ -201,6 +239,11 @@ MISTAKES: dict[str, type[Paxos]] = {
     "adopts-by-text": AdoptsByText,
     "promises-expire": PromisesExpire,
     "retires-after-the-choice": RetiresAfterTheChoice,
+    "accepts-without-promising": AcceptsWithoutPromising,
+    "restores-only-explicit-promises": RestoresOnlyExplicitPromises,
+    "adopts-the-commonest-value": AdoptsTheCommonestValue,
+    "keeps-no-journal-alone": KeepsNoJournalAlone,
+    "never-retries-after-restart": NeverRetriesAfterRestart,
 }
 
 if __name__ == "__main__":
