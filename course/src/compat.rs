@@ -112,3 +112,11 @@ pub(crate) fn saved_result(bytes: &[u8]) -> Option<Json> {
     saved.entry("restricts_reads").or_insert(restricts_reads.into());
     Some(saved.into())
 }
+
+/// The released list of invariants also holds the rules on the nodes' state. This keeps only the protocol's own.
+pub(crate) fn without_rules_on_state(case: &orrery_harness::Case) -> orrery_harness::Case {
+    let mut plain = case.clone();
+    plain.checks.always = None;
+    plain.checks.set_invariants(case.checks.invariants());
+    plain
+}

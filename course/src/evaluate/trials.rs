@@ -106,9 +106,7 @@ fn run_once(
 pub(super) fn blame(bench: &Bench<'_>, case: &Case, error: CaseError) -> Error {
     let Some(definition) = bench.subject(case).definition() else { return error.into() };
     let starts = |case: &Case| Runner::new(&*definition, case, &RunOptions::default()).is_ok();
-    let mut without_rules = case.clone();
-    without_rules.checks.always = None;
-    without_rules.checks.set_invariants(case.checks.invariants());
+    let without_rules = crate::compat::without_rules_on_state(case);
     if bench.assignment.answer == Answer::Node && starts(&without_rules) && !starts(case) {
         Error::Submission(error.0)
     } else {
