@@ -94,6 +94,14 @@ pub fn set(kernel: &mut Kernel, fd: Fd, option: (i32, i32), value: &[u8]) -> Res
                 (number != Some(0) && value.ends_with(&[0; 4])).into(),
             );
         }
+        (SOL_SOCKET, libc::SO_RCVTIMEO | libc::SO_SNDTIMEO)
+            if kernel.revision >= Revision::SERVERS =>
+        {
+            let micros = u64::from_ne_bytes(*value.last_chunk().ok_or(Errno::Invalid)?);
+            if micros >= 1_000_000 {
+                return Err(Error::from_raw_os_error(libc::EDOM));
+            }
+        }
         // These would join and split datagrams.
         (IPPROTO_UDP, _) => return unknown(),
         _ => {}

@@ -36,9 +36,10 @@ fn only_the_disk_survives_a_power_failure() {
 #[ignore = "needs tracing"]
 fn the_timeout_of_a_socket_lasts_whole_ticks() {
     let folder = Folder::with("ticks");
-    let run = Run::of(folder.spec("./ticks 10 4000 4001"));
+    // Linux refuses a whole second of microseconds, and a negative number. The earlier timeout stays.
+    let run = Run::of(folder.spec("./ticks 10 4000 4001 1000000 -1"));
     let each: Vec<_> = run.output().iter().map(|it| it.parse::<u32>().unwrap() / 100).collect();
-    assert_eq!(each, [4, 4, 8]);
+    assert_eq!(each, [4, 4, 8, 8, 8]);
 }
 
 #[test]
