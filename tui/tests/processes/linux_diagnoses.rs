@@ -77,3 +77,21 @@ fn the_default_budget_ends_a_storm_but_spares_earlier_assignments() {
         test(&folder, &[part]);
     }
 }
+
+#[test]
+#[ignore = "needs tracing"]
+fn a_trace_shows_the_lost_datagrams_and_counts_those_that_it_leaves_out() {
+    let folder = folder("losses", &format!("link.loss = '100%'\n{READY}"));
+    let node = |count| {
+        format!(
+            "{UDP}\nfor n in range({count} * is_first): link.sendto(b'ACK %d' % n, peer); time.sleep(0.01)\n\
+             for _ in range(9): time.sleep(0.01); print('waiting', flush=True)\nif not is_first: link.recv(9); print('ready', flush=True)\ntime.sleep(9)"
+        )
+    };
+    folder.write("ada/node.py", &node(3));
+    let text =
+        test(&folder, &["[lost: ACK 0 to n2]", "[lost: ACK 1 to n2]", "[lost: ACK 2 to n2]"]);
+    assert!(!text.contains("lost datagram"), "{text}");
+    folder.write("ada/node.py", &node(20));
+    test(&folder, &["[lost: ACK 0 to n2]", "[lost: ACK 19 to n2]", "18 lost datagrams"]);
+}

@@ -94,6 +94,8 @@ pub(super) struct Event {
     pub writes: Vec<Write<<AnyProtocol as Protocol>::Record>>,
     pub durability: Durability,
     pub sent: Vec<Sent>,
+    /// How many of its datagrams a link lost. No crash or partition explains these, and the kernel does not repeat them.
+    pub lost_datagrams: usize,
     pub timers: Vec<&'static str>,
     /// The operations that it has ended.
     pub answers: Vec<OperationId>,

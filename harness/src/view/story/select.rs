@@ -233,12 +233,15 @@ impl<'a> Selection<'a> {
     /// A sentence about the changes and faults that have no row.
     pub(super) fn left_out(&self, kind: Kind) -> Option<String> {
         let hidden = self.events().iter().filter(|it| !self.shown.contains(&it.number));
+        let losses = hidden.clone().map(|it| it.lost_datagrams).sum();
         let hidden = hidden.filter(|it| it.is_telling() && !is_steering(it, kind));
         let faults = hidden.clone().filter(|it| it.is_fault()).count();
         let changes =
             hidden.filter(|it| !it.is_fault() && it.has_effect() && !it.is_routine()).count();
         let mut parts = vec![];
-        for (count, noun) in [(faults, "fault"), (changes, "state change")] {
+        for (count, noun) in
+            [(faults, "fault"), (losses, "lost datagram"), (changes, "state change")]
+        {
             if count > 0 {
                 parts.push(format!("{count} {noun}{}", if count == 1 { "" } else { "s" }));
             }

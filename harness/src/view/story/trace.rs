@@ -179,6 +179,9 @@ impl Trace {
                     let event = self.event_mut(origin);
                     add_scalars(&Value::of(payload), &mut event.scalars);
                     event.exchange.extend(Digest::of(payload).map(|it| it.bits()));
+                    if passage.is_lost() && kind.name == super::traced::DATAGRAM {
+                        event.lost_datagrams += 1;
+                    }
                     event.sent.push(Sent {
                         to: message.to,
                         kind: kind.name,

@@ -1,9 +1,9 @@
 //! Selects the events of [traced](crate::run::kernel::is_traced) programs.
 //!
 //! They have no state that a slice could follow, and most of their events only wake a thread or open a connection. So their story
-//! follows the cited operations, the values of those in messages, the roles, and the printed lines.
+//! follows the cited operations, the values of those in messages, the roles, the lost datagrams, and the printed lines.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::Duration;
 use orrery_sim::plan::ActionKind;
@@ -20,11 +20,14 @@ const PRINTING: usize = 5;
 const HOPS: usize = 2;
 /// The events with writes that are shown before a crash.
 const WRITES_BEFORE_CRASH: usize = 2;
+/// All events with lost datagrams are shown if there are at most so many.
+const LOSSES: usize = 8;
+pub(super) const DATAGRAM: &str = "Datagram";
 const PREEMPTION: Duration = Duration::from_millis(2);
 
 /// Whether a packet of this kind has bytes of a program.
 pub(super) fn has_payload(kind: &str) -> bool {
-    matches!(kind, "Data" | "Datagram")
+    matches!(kind, "Data" | DATAGRAM)
 }
 
 pub(super) fn events(trace: &Trace, evidence: &BTreeSet<u64>) -> Vec<u64> {
@@ -58,7 +61,22 @@ pub(super) fn events(trace: &Trace, evidence: &BTreeSet<u64>) -> Vec<u64> {
     if evidence.is_empty() {
         events.extend(trace.events.iter().rev().filter(|event| event.has_payload()).take(CARRIERS));
     }
+    events.extend(losses(trace));
     events.iter().map(|event| event.number).collect()
+}
+
+/// The events whose datagrams were lost. Of many, these are the first and the last of each node.
+fn losses(trace: &Trace) -> Vec<&Event> {
+    let all: Vec<_> = trace.events.iter().filter(|event| event.lost_datagrams > 0).collect();
+    if all.len() <= LOSSES {
+        return all;
+    }
+    let mut ends = BTreeMap::new();
+    for event in all {
+        let [_, last] = ends.entry(event.node).or_insert([event; 2]);
+        *last = event;
+    }
+    ends.into_values().flatten().collect()
 }
 
 /// Shows between which calls each crash has come. A program has no state from which the slice could tell that.

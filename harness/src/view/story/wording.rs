@@ -378,7 +378,9 @@ impl Writer<'_> {
         if row.number == self.trace.last() {
             lines.truncate(traceback::start(&lines).unwrap_or(lines.len()));
         }
-        let most = if self.kind.is_traced { LOGGED_LINES } else { PRINTED_LINES };
+        // The lines of a new role say why it came, as when a program ends.
+        let is_log = self.kind.is_traced && row.new_role.is_none();
+        let most = if is_log { LOGGED_LINES } else { PRINTED_LINES };
         let gap = format!(".. {} more lines", (lines.len() + 1).saturating_sub(most));
         if lines.len() > most {
             lines.splice(most - 2..lines.len() - 1, [gap.as_str()]);
@@ -406,7 +408,11 @@ impl Writer<'_> {
             add(format!("sent in #{}", row_of(sender)));
         }
         let lost = self.sent(event).filter(|sent| self.is_lost(sent));
-        let lost = by_text(lost.map(|sent| (sent.kind.to_string(), sent.to)));
+        let name = |sent: &Sent| match sent.kind {
+            traced::DATAGRAM => self.label(Labelled::Message(&sent.payload), WIDTH),
+            kind => kind.into(),
+        };
+        let lost = by_text(lost.map(|sent| (name(sent), sent.to)));
         if !lost.is_empty() {
             add(format!("lost: {}", listed(&lost, ", ", WIDTH / 2)));
         }
