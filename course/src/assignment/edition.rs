@@ -103,10 +103,10 @@ impl Assignment {
         }
         files.insert(MANIFEST.into(), manifest.into());
 
-        let mut first = Self::parse(name, Path::new(name), files)?;
+        let mut first = Self::parse(name, None, files)?;
         let unused: Vec<_> = first.unused_scenarios().into_iter().map(String::from).collect();
         first.files.retain(|path, _| !unused.contains(path));
-        Ok(Self { is_builtin: true, earlier_edition: Some(Self::FIRST_EDITION), ..first })
+        Ok(Self { earlier_edition: Some(Self::FIRST_EDITION), ..first })
     }
 }
 

@@ -140,11 +140,11 @@ impl Assignment {
     /// # Errors
     /// Returns an error if there is no such assignment, or if it is invalid.
     pub fn load(name_or_folder: &str) -> Result<Self, Error> {
-        let (names, folder) = (builtin::names(), Path::new(name_or_folder));
+        let names = builtin::names();
         if names.contains(&name_or_folder) {
-            let parsed = Self::parse(name_or_folder, folder, builtin::files(name_or_folder))?;
-            return Ok(Self { is_builtin: true, ..parsed });
+            return Self::parse(name_or_folder, None, builtin::files(name_or_folder));
         }
+        let folder = Path::new(name_or_folder);
         if !folder.is_dir() {
             let hint = did_you_mean(name_or_folder, &names, "built-in assignments");
             return Err(Error::Other(format!(
@@ -178,17 +178,22 @@ impl Assignment {
         let name = absolute.file_name().unwrap_or_default().to_string_lossy();
         let mut unused_files = files::paths(folder);
         unused_files.retain(|path| files::has_room(&files, path));
-        Ok(Self { unused_files, ..Self::parse(&name, folder, files)? })
+        Ok(Self { unused_files, ..Self::parse(&name, Some(folder), files)? })
     }
 
-    fn parse(name: &str, folder: &Path, files: Files) -> Result<Self, Error> {
-        let path = folder.join(MANIFEST).display().to_string();
+    /// A built-in assignment has no `folder`.
+    fn parse(name: &str, folder: Option<&Path>, files: Files) -> Result<Self, Error> {
+        let is_builtin = folder.is_none();
+        let path = folder.unwrap_or_else(|| Path::new(name)).join(MANIFEST).display().to_string();
         let text = files::text(&files, MANIFEST).unwrap_or_default();
         let parsed =
             Self::from_manifest(&text).map_err(|error| Error::toml(&path, &text, &error))?;
-        let mut assignment = Self { name: name.into(), files, ..parsed };
+        let mut assignment = Self { name: name.into(), files, is_builtin, ..parsed };
         assignment.add_shared_files();
-        validate::assignment(&assignment).map_err(|mistake| mistake.located(&path, &text))?;
+        // This reads every scenario, and a course loads all its assignments. A test validates the built-in ones.
+        if !is_builtin {
+            validate::assignment(&assignment).map_err(|mistake| mistake.located(&path, &text))?;
+        }
         assignment.separate_hidden_scenarios();
         Ok(assignment)
     }

@@ -188,6 +188,8 @@ impl Course {
             if let Some(edition) = edition {
                 let chosen = assignment.in_edition(*edition.get_ref());
                 assignment = chosen.map_err(|error| at(edition.span(), &error.to_string()))?;
+            } else if assignment.is_builtin {
+                assignment = assignment.in_edition(Assignment::FIRST_EDITION)?;
             }
             if course.unit(&assignment.name).is_ok() {
                 return Err(at(
@@ -209,10 +211,10 @@ impl Course {
         Ok(course)
     }
 
-    /// Loads the first edition of a built-in assignment, or a folder relative to the course `file`.
+    /// Loads a built-in assignment, or a folder relative to the course `file`.
     fn open(&mut self, file: &Path, name: &str) -> Result<Assignment, Error> {
         if Assignment::builtin_names().contains(&name) {
-            return Assignment::load(name)?.in_edition(Assignment::FIRST_EDITION);
+            return Assignment::load(name);
         }
         let folder = file.with_file_name(name);
         self.paths.push(folder.clone());

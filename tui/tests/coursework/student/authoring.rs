@@ -108,7 +108,7 @@ fn a_mutant_that_survives_needs_a_test_or_a_true_reason() {
 }
 
 #[test]
-fn built_in_assignments_equal_their_folders_and_use_every_wrong_solution() {
+fn built_in_assignments_are_valid_as_folders_and_use_every_wrong_solution() {
     for name in Assignment::builtin_names() {
         let assignment = Assignment::load(name).unwrap();
         let folder = format!("{}/../course/assignments/{name}", env!("CARGO_MANIFEST_DIR"));
