@@ -177,6 +177,14 @@ class WaitsForTheFirstParticipant(Commit):
             super().give_up(txn)
 
 
+class PresumesAbortWhileCounting(Commit):
+    def on_request(self, request: Message) -> None:
+        txn = request["txn"]
+        if request.type == "outcome" and self.id == COORDINATOR and txn not in self.outcomes:
+            self.give_up(txn)
+        super().on_request(request)
+
+
 MISTAKES: dict[str, type[Commit]] = {
     "always-aborts": AlwaysAborts,
     "ignores-own-vote": IgnoresOwnVote,
@@ -204,6 +212,7 @@ MISTAKES: dict[str, type[Commit]] = {
     "recovers-only-from-the-coordinator": RecoversOnlyFromTheCoordinator,
     "keeps-no-journal-alone": KeepsNoJournalAlone,
     "waits-for-the-first-participant": WaitsForTheFirstParticipant,
+    "presumes-abort-while-counting": PresumesAbortWhileCounting,
 }
 
 if __name__ == "__main__":
