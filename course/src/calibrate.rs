@@ -6,7 +6,9 @@ use serde::{Deserialize, Serialize};
 use crate::assignment::Answer;
 use crate::evaluate::{evaluate_until, failure_in};
 use crate::idle_faults::IdleFaults;
-use crate::{Assignment, Error, Mishap, Options, Outcome, Requirement, Results, evaluate};
+use crate::{
+    Assignment, Error, Mishap, Observer, Options, Outcome, Requirement, Results, evaluate,
+};
 
 /// The results of an assignment's own solutions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -97,7 +99,7 @@ pub fn calibrate_with_problems(
     assignment: &Assignment,
     options: &Options<'_>,
 ) -> Result<(Calibration, Vec<String>), Error> {
-    calibrate_with(registry, assignment, options, 0)
+    calibrate_with(registry, assignment, options, 0, &())
 }
 
 /// Like [`calibrate()`], and also gives the reference each run that is shown for a wrong solution. Returns all problems, with
@@ -110,9 +112,11 @@ pub fn calibrate_with_shown_runs(
     registry: &Registry,
     assignment: &Assignment,
     options: &Options<'_>,
+    observer: &dyn Observer,
 ) -> Result<(Calibration, Vec<String>), Error> {
     let stories = usize::from(assignment.answer == Answer::Node);
-    let (calibration, mut problems) = calibrate_with(registry, assignment, options, stories)?;
+    let (calibration, mut problems) =
+        calibrate_with(registry, assignment, options, stories, observer)?;
     // A wrong reference says nothing about a run.
     if stories == 0 || calibration.reference.first_failing().is_some() {
         return Ok((calibration, problems));
@@ -139,6 +143,7 @@ fn calibrate_with(
     assignment: &Assignment,
     options: &Options<'_>,
     stories: usize,
+    observer: &dyn Observer,
 ) -> Result<(Calibration, Vec<String>), Error> {
     let whole = assignment.with_hidden_scenarios()?;
     let idle_faults = IdleFaults::default();
@@ -159,10 +164,15 @@ fn calibrate_with(
         ..*options
     };
     let skeleton = assignment.evaluate_skeleton(registry, &Options { only: &[], ..public })?;
+    let mut all = 0;
+    for Outcome { name, .. } in &reference.requirements {
+        all += assignment.requirement(name)?.rejects.len();
+    }
     let mut wrong = Vec::new();
     for Outcome { name, .. } in &reference.requirements {
         let options = Options { only: std::slice::from_ref(name), stories, ..public };
         for solution in &assignment.requirement(name)?.rejects {
+            observer.wrong_solution_begins(solution, wrong.len(), all);
             let mut results =
                 evaluate(registry, assignment, &assignment.wrong(solution)?, &options)?;
             if assignment.has_hidden_scenarios() && results.first_failing().is_none() {

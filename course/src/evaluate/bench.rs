@@ -7,6 +7,7 @@ use orrery_harness::{Case, Registry, Subject};
 use orrery_process::{Pool, traces};
 use orrery_scenarios::{Override, Scenario, Token};
 
+use super::shared_runs::SharedRuns;
 use super::source::Source;
 use super::{Observer, Options};
 use crate::assignment::Answer;
@@ -18,6 +19,7 @@ pub(super) struct Bench<'a> {
     pub registry: Registry,
     /// The processes of that registry.
     pub pool: Pool,
+    pub shared_runs: SharedRuns,
     pub assignment: &'a Assignment,
     pub built: &'a Built,
     pub source: Option<&'a Source>,
@@ -52,7 +54,8 @@ impl Bench<'_> {
     /// A bench that shares no process with this one. A process that is reused keeps its code and its global variables.
     pub(super) fn with_new_processes(&self) -> Self {
         let pool = self.end.map_or_else(Pool::default, Pool::until).for_grading();
-        Self { registry: pool.add_to(self.registry.clone()), pool, ..*self }
+        let registry = pool.add_to(self.registry.clone());
+        Self { registry, pool, shared_runs: SharedRuns::default(), ..*self }
     }
 
     pub(super) fn is_in_time(&self) -> bool {

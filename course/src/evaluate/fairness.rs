@@ -5,6 +5,8 @@ use orrery_process::Pool;
 use orrery_scenarios::Scenario;
 
 use super::bench::{Bench, Recipe};
+use super::saved::is_long_without_failure;
+use super::shared_runs::SharedRuns;
 use super::{Options, explain};
 use crate::assignment::Spec;
 use crate::files::Scratch;
@@ -48,7 +50,7 @@ fn hunted_worlds(bench: &Bench<'_>, spec: &Spec) -> Option<Vec<Case>> {
     Some(worlds)
 }
 
-/// Why `built` fails the run that was saved for another solution, if it does. It is replayed as `orrery run` does.
+/// Why `built` fails the run that was saved for another solution, if it does. It is replayed as `orrery test` does.
 pub(crate) fn failure_in(
     run: &SavedRun,
     registry: &Registry,
@@ -61,6 +63,7 @@ pub(crate) fn failure_in(
     let bench = Bench {
         registry: pool.add_to(registry.clone()),
         pool,
+        shared_runs: SharedRuns::default(),
         assignment,
         built,
         source: None,
@@ -77,6 +80,9 @@ pub(crate) fn failure_in(
         case.parameters["command"] = built.command.clone().into();
     }
     case.parameters[explain::VERIFY] = false.into();
+    if is_long_without_failure(&bench, &case) {
+        return Ok(None);
+    }
     let subject = bench.subject(&case);
     let report = match scenario.saved_failure() {
         Some(saved) => saved.replay(subject, &case)?.report,

@@ -14,6 +14,7 @@ mod hunt;
 mod node;
 mod replies;
 mod saved;
+mod shared_runs;
 mod source;
 mod task;
 mod trials;
@@ -37,6 +38,7 @@ use crate::{
 use bench::Bench;
 pub(crate) use explain::FailedRun;
 pub(crate) use fairness::failure_in;
+use shared_runs::SharedRuns;
 use source::Source;
 
 /// Why a requirement earns nothing if the time limit ends before its test does.
@@ -88,6 +90,9 @@ pub trait Observer: Sync {
     /// A run of `scenario` that had planned these faults counts for the points.
     #[doc(hidden)]
     fn run_has_planned(&self, _scenario: &str, _faults: &[PlannedFault]) {}
+    /// The test of a wrong solution begins, after so many of `all` others.
+    #[doc(hidden)]
+    fn wrong_solution_begins(&self, _name: &str, _earlier: usize, _all: usize) {}
     /// A hunt has found nothing so far.
     fn hunt_continues(&self) {}
     /// A requirement has lost points, and its failure is about to be shrunk and told.
@@ -158,6 +163,7 @@ pub(crate) fn evaluate_until(
     let bench = Bench {
         registry: registry.clone(),
         pool: Pool::default(),
+        shared_runs: SharedRuns::default(),
         assignment,
         built,
         source: source.as_ref(),

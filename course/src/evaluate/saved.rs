@@ -1,6 +1,7 @@
 //! Replays the run that failed in a working folder last time. After an edit, the seeds may miss a bug that is still there.
 
 use orrery_harness::report::FailureKind;
+use orrery_harness::{Case, RunOptions, Verdict};
 use orrery_scenarios::{Scenario, read_text};
 
 use super::bench::{Bench, Recipe};
@@ -11,6 +12,9 @@ use super::trials;
 use crate::assignment::{Kind, Spec};
 use crate::submission::FAILURES;
 use crate::{Language, SavedRun};
+
+/// A replay makes about twenty runs near the saved one. With more events than these, that takes minutes.
+const LONG_RUN: u64 = 10_000;
 
 /// The failure, if the saved run still violates its rule of safety. Otherwise the requirement's own runs decide.
 pub(super) fn replay(bench: &Bench<'_>, spec: &Spec) -> Option<Lost> {
@@ -28,13 +32,16 @@ pub(super) fn replay(bench: &Bench<'_>, spec: &Spec) -> Option<Lost> {
         return None;
     }
     case.parameters[explain::VERIFY] = false.into();
+    let is_of_checker = saved.kind() == FailureKind::History;
+    if is_of_checker && !judges_any_run(bench, requirement, &case, saved.rule()) {
+        return None;
+    }
+    if is_long_without_failure(bench, &case) {
+        return None;
+    }
     let replay = saved.replay(bench.subject(&case), &case).ok()?;
     let (case, report) = (&replay.case, &replay.report);
-    let is_same = report.violation.as_ref().is_some_and(|it| {
-        saved.is_like(it)
-            && (it.kind() != FailureKind::History
-                || judges_any_run(bench, requirement, case, &it.rule))
-    });
+    let is_same = report.violation.as_ref().is_some_and(|it| saved.is_like(it));
     if !(is_same && replay.violates_safety(bench.subject(case)))
         || trials::mishap(case, report).is_some()
         || !replies::violated(bench, case).ok()?.is_empty()
@@ -45,4 +52,10 @@ pub(super) fn replay(bench: &Bench<'_>, spec: &Spec) -> Option<Lost> {
     let remark = format!("this is the run that failed before, from {path}");
     failure.saved = Some(SavedRun { token: recipe.token(), path, text });
     Some(Lost::new(failure, case.clone(), report.clone(), Origin::File).with_remark(remark))
+}
+
+/// Whether the saved `case` does not fail as it is written, and is too long for a search near it.
+pub(super) fn is_long_without_failure(bench: &Bench<'_>, case: &Case) -> bool {
+    let report = bench.subject(case).run(case, &RunOptions::default());
+    report.is_ok_and(|report| report.events > LONG_RUN && report.verdict != Verdict::Fail)
 }

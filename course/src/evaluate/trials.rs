@@ -11,6 +11,7 @@ use orrery_harness::{Case, CaseError, Report, RunOptions, Runner, Verdict};
 use orrery_process::{AT_LIMIT, FLOODED, is_breach};
 
 use super::bench::{Bench, Recipe};
+use super::shared_runs::Run;
 use crate::assignment::Answer;
 use crate::{Counts, Error, Mishap};
 
@@ -43,8 +44,8 @@ impl<'a> Trial<'a> {
                 "the node does not take turns, so its runs are not reproducible: use the library of the skeleton",
             )));
         }
-        let (report, checklist, faults) =
-            run_once(bench, &case).map_err(|error| blame(bench, &case, error))?;
+        let run = bench.shared_runs.get_or_make(bench.assignment, &case, || run_once(bench, &case));
+        let (report, checklist, faults) = run.map_err(|error| blame(bench, &case, error))?;
         let mut trial = Self {
             recipe: recipe.clone(),
             digests: vec![report.digest.clone()],
@@ -89,10 +90,7 @@ impl<'a> Trial<'a> {
     }
 }
 
-fn run_once(
-    bench: &Bench<'_>,
-    case: &Case,
-) -> Result<(Report, Checklist, Vec<PlannedFault>), CaseError> {
+fn run_once(bench: &Bench<'_>, case: &Case) -> Result<Run, CaseError> {
     let subject = bench.subject(case);
     let options = RunOptions::default();
     let Some(definition) = subject.definition() else {

@@ -237,7 +237,8 @@ impl SavedFailure {
         &self.rule
     }
 
-    pub(super) fn kind(&self) -> FailureKind {
+    /// The kind of check that found the failure.
+    pub fn kind(&self) -> FailureKind {
         let mut failure = Failure::new(FailureKind::Invariant, &self.rule, "");
         failure.found_by.clone_from(&self.found_by);
         failure.kind()

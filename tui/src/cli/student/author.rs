@@ -90,13 +90,15 @@ fn check(
 ) -> Result<(Exit, [serde_json::Value; 1]), CliError> {
     let assignment = load(&arguments.name)?;
     note_unused_files(&assignment);
-    let (calibration, problems) = with_progress(arguments.seeds, arguments.json, |usual, _| {
-        calibrate_with_shown_runs(
-            &cli.registry,
-            &assignment,
-            &Options { only: &arguments.only, ..usual },
-        )
-    })?;
+    let (calibration, problems) =
+        with_progress(arguments.seeds, arguments.json, |usual, progress| {
+            calibrate_with_shown_runs(
+                &cli.registry,
+                &assignment,
+                &Options { only: &arguments.only, ..usual },
+                progress,
+            )
+        })?;
     if let Some(outcome) = calibration.reference.first_failing() {
         report::failure(&assignment, outcome, output)?;
         if let Some(token) = outcome.failure.as_ref().and_then(|failure| failure.token.as_ref()) {

@@ -16,6 +16,8 @@ pub(super) struct Progress {
     bar: ProgressBar,
     is_silent: bool,
     last_line: Mutex<Instant>,
+    /// Names the solution under test, if there are several.
+    solution: Mutex<String>,
 }
 
 impl Progress {
@@ -24,11 +26,12 @@ impl Progress {
         if !bar.is_hidden() {
             bar.enable_steady_tick(Duration::from_secs(1));
         }
-        Self { bar, is_silent, last_line: Mutex::new(Instant::now()) }
+        Self { bar, is_silent, last_line: Mutex::new(Instant::now()), solution: Mutex::default() }
     }
 
     pub(super) fn begin(&self, requirement: &str) {
-        self.bar.set_prefix(format!("testing {requirement}"));
+        let solution = self.solution.lock().expect("printing does not panic");
+        self.bar.set_prefix(format!("testing {requirement}{solution}"));
         self.show(String::new());
     }
 
@@ -52,6 +55,11 @@ impl Progress {
 impl Observer for Progress {
     fn run_begins(&self, earlier: usize, all: usize) {
         self.show(format!(": run {} of {all}", earlier + 1));
+    }
+
+    fn wrong_solution_begins(&self, name: &str, earlier: usize, all: usize) {
+        *self.solution.lock().expect("printing does not panic") =
+            format!(" with wrong solution {} of {all}, `{name}`", earlier + 1);
     }
 
     fn hunt_continues(&self) {

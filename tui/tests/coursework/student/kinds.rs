@@ -48,6 +48,27 @@ fn a_node_that_reaches_a_limit_is_tried_once() {
 }
 
 #[test]
+fn a_budget_measures_the_same_after_another_requirement_with_its_scenario() {
+    let failure = |set: &str| {
+        let desk = Desk::with_template();
+        let budget = format!(
+            "kind = 'budget'\npoints = 6\nscenarios = ['tests/calm.toml']\nseeds = 2\nset = [{set}]\n\
+             bands = [{{ points = 6, most = {{ events = 1 }} }}]"
+        );
+        let old = "kind = \"safety\"\npoints = 6\nscenarios = [\"tests/crashes.toml\"]\nseeds = 10";
+        desk.edit("mine/assignment.toml", old, &budget);
+        let desk = desk.start("./mine");
+        desk.write("node.py", &desk.read("../mine/solutions/reference.py"));
+        let alone = desk.failing("restarts");
+        let all: serde_json::Value =
+            serde_json::from_str(&desk.run("test --all --json", 1)).unwrap();
+        assert_eq!(all["requirements"][1], alone);
+        alone["failure"]["sentence"].clone()
+    };
+    assert_ne!(failure(""), failure("'stop_at=1s'"));
+}
+
+#[test]
 fn a_budget_earns_its_best_band() {
     let bands = "[{ points = 4, most = { events = 1, forced_writes = 1.5 } }, { points = 1, most = { forced_writes = 99 } }]";
     let outcome =
