@@ -152,7 +152,7 @@ impl ElectionSafety {
         if !groups.is_empty() && exempt_groups.len() == groups.all().len() {
             return None;
         }
-        let elections = Elections::of("leader").exempting_default();
+        let elections = Elections::of_programs("leader").exempting_default();
         Some(Box::new(Self { elections, exempt_groups }))
     }
 }

@@ -67,6 +67,8 @@ pub struct Elections {
     role: &'static str,
     #[serde(skip)]
     exempts_default: bool,
+    #[serde(skip)]
+    counts_during_sync: bool,
     winners: Winners<u64>,
     /// A node whose role could not be judged, for want of an epoch.
     without_epoch: Option<NodeId>,
@@ -79,6 +81,11 @@ impl Elections {
     /// For this role, in any letter case.
     pub fn of(role: &'static str) -> Self {
         Self { role, ..Self::default() }
+    }
+
+    /// The same for programs. A program that reports the role `leader` has won its epoch, even if it crashes in the sync of that turn.
+    pub fn of_programs(role: &'static str) -> Self {
+        Self { counts_during_sync: is_same_role(role, "leader"), ..Self::of(role) }
     }
 
     /// Never blames a node for the default epoch. A rule that the user has not asked for must not.
@@ -106,7 +113,7 @@ impl Elections {
             return Ok(());
         }
         // A real node would still be inside its call of `sync`, and a crash undoes what the handler did after it.
-        if world.is_blocked_by_sync(id) {
+        if world.is_blocked_by_sync(id) && !self.counts_during_sync {
             if self.winners.0.get(&epoch).is_some_and(|(first, _)| *first != id) {
                 self.syncing = Some(id);
             }

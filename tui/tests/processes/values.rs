@@ -41,6 +41,27 @@ fn check(folder: &Folder, keys: &str, rows: &[Row<'_>]) {
 }
 
 #[test]
+fn a_leader_has_won_its_epoch_even_if_its_sync_never_ends() {
+    for (epoch, code) in [("1", 1), ("int(self.id[1])", 0)] {
+        let later =
+            format!("self.role = 'leader'; self.epoch = {epoch}; self.append(0); self.sync()");
+        let folder = python("syncing-leader", "pass", &later, &[]);
+        let rows = [
+            ("", code, "Election Safety"),
+            ("always = []\none_per_epoch = 'leader'", code, "one leader per epoch"),
+        ];
+        for interruption in [
+            "disk.sync = '50ms'\nplan = [{ at = '110ms', crash = 'n1' }]",
+            "disk.sync = '50ms'\nplan = [{ at = '310ms', crash = 'n2' }]",
+            "disk.sync = '5s'",
+        ] {
+            let keys = format!("protocol = 'process'\ncommand = 'python3 node.py'\n{interruption}");
+            check(&folder, &keys, &rows);
+        }
+    }
+}
+
+#[test]
 fn fractions_and_long_integers_are_numbers() {
     let rows = [
         ("never = 'any(x < -2.25)'", 1, "n1 has x = -2.5"),

@@ -13,8 +13,10 @@ pub(super) struct OnePerEpoch {
 }
 
 impl OnePerEpoch {
-    pub(super) fn new(role: &'static str) -> Self {
-        Self { role, elections: Elections::of(role) }
+    pub(super) fn new(role: &'static str, are_programs: bool) -> Self {
+        let elections =
+            if are_programs { Elections::of_programs(role) } else { Elections::of(role) };
+        Self { role, elections }
     }
 }
 

@@ -174,7 +174,7 @@ impl StateCheck {
             Self::AgreedState { state, applied } => {
                 EqualStates::new(constant(state)?, constant(applied)?, shows_json).named(name)
             }
-            Self::OnePerEpoch(role) => OnePerEpoch::new(constant(role)?).named(name),
+            Self::OnePerEpoch(role) => OnePerEpoch::new(constant(role)?, shows_json).named(name),
             Self::LeaderHasCommitted(log) => {
                 Completeness::new(log.clone(), origin(log), shows_json).named(name)
             }
