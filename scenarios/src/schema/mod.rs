@@ -4,6 +4,8 @@ mod groups;
 mod plan;
 mod world;
 
+use std::sync::LazyLock;
+
 use serde_json::{Map, Value as Json, json};
 
 use orrery_harness::history::{self, MODELS};
@@ -86,16 +88,24 @@ pub(crate) fn table(about: &str, required: &[&str], properties: Json) -> Json {
 
 /// The places of a scenario at which `key` can stand inside a table, such as `link.latency`.
 pub(crate) fn paths_to(key: &str) -> Vec<String> {
+    // The token of each run with a changed parameter comes here, and the schema is slow to build.
+    static KEYS: LazyLock<Vec<(String, String)>> = LazyLock::new(keys_of_tables);
+    let places = KEYS.iter().filter(|(_, inner)| inner == key);
+    places.map(|(table, _)| format!("{table}.{key}")).collect()
+}
+
+/// Pairs of a scenario's table and a key in it.
+fn keys_of_tables() -> Vec<(String, String)> {
     let definitions = definitions(&MODELS.map(String::from));
-    let mut paths = Vec::new();
+    let mut pairs = Vec::new();
     for (table, schema) in map(properties(&[])) {
         let target = schema["$ref"].as_str().and_then(|target| target.strip_prefix("#/$defs/"));
         let schema = target.and_then(|name| definitions.get(name)).unwrap_or(&schema);
-        if schema["properties"].get(key).is_some() {
-            paths.push(format!("{table}.{key}"));
+        if let Some(inner) = schema["properties"].as_object() {
+            pairs.extend(inner.keys().map(|key| (table.clone(), key.clone())));
         }
     }
-    paths
+    pairs
 }
 
 fn properties(protocols: &[&str]) -> Json {
