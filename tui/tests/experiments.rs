@@ -51,6 +51,8 @@ fn a_wrong_guess_gets_the_whole_command() {
     }
     let message = err(&orrery(&folder, "run gossip --colour red"));
     assert!(has(&message, "`--colour` is left out") && has(&message, "`distribute`"), "{message}");
+    let message = err(&orrery(&folder, "run raft --crash random"));
+    assert!(has(&message, "`--random-faults`") && !has(&message, "--crash n1"), "{message}");
     let message = err(&orrery(&folder, "run raft --no-fsync"));
     assert!(has(&message, "planted bug R") && has(&message, "run raft --bug R"), "{message}");
 }

@@ -92,6 +92,10 @@ fn no_node(tree: &Tree, written: &str, roles: &[&str], around: &Surroundings<'_>
         [] => String::from("this protocol has no roles: write a node, such as `n1`"),
         first => format!("write a node such as `n1`, or a role such as {}", quoted_list(first)),
     };
+    if ["random", "any"].contains(&written.to_lowercase().as_str()) {
+        return problem
+            .help(format!("{help}\n`--random-faults` draws the faults and their nodes instead"));
+    }
     problem.help(help).fix(written, "n1")
 }
 
