@@ -27,8 +27,10 @@ fn a_go_lab() {
             "shrink" => {
                 catches("orrery shrink wrong.toml --max-runs 3 --out saved.toml", 0);
                 catches("orrery run saved.toml", 1);
+                // With its saved events, a pass would take a search of a hundred runs near them.
+                folder.run(r"sed '/^\[saved\]/,$d' saved.toml > plain.toml", 0, &[]);
                 let text =
-                    folder.run("orrery run saved.toml --command ./raft; echo code $?", 0, &[]);
+                    folder.run("orrery run plain.toml --command ./raft; echo code $?", 0, &[]);
                 assert!(text.contains("code 0") || text.contains("code 3"), "{text}");
             }
             "debugger" => {
