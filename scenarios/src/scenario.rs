@@ -151,6 +151,12 @@ impl Scenario {
         plain(&document)
     }
 
+    /// Whether the variable `key` follows an override of `nodes`, because the file says `nodes = "$key"`.
+    pub(crate) fn counts_nodes_with(&self, key: &str) -> bool {
+        let nodes = self.document.at("nodes").and_then(Tree::as_text);
+        !self.is_as_released && nodes.and_then(sole_knob) == Some(key)
+    }
+
     /// The name of the protocol that runs with these overrides.
     pub(crate) fn protocol_with(&self, overrides: &[Override]) -> String {
         if overrides.is_empty() {

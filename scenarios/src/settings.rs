@@ -111,8 +111,12 @@ impl Scenario {
 
     pub(crate) fn setting(&self, offer: &Offer, overrides: &[Override]) -> Setting {
         let key = &offer.key.name;
-        let (own, others): (Vec<_>, Vec<_>) =
+        let (mut own, mut others): (Vec<_>, Vec<_>) =
             overrides.iter().cloned().partition(|change| change.sets(key));
+        // An override of `nodes` also sets the variable that counts them, and takes precedence.
+        if self.counts_nodes_with(key) {
+            own.extend(others.extract_if(.., |change| change.sets("nodes")));
+        }
         let mut values: Vec<String> = offer.values.iter().map(|value| value.0.clone()).collect();
         let default = self.written(key, &others).unwrap_or_else(|| values[0].clone());
         let now = own.last().map_or_else(|| default.clone(), Override::unquoted);

@@ -57,6 +57,18 @@ fn numbers_show_the_effect_of_a_setting() {
 }
 
 #[test]
+fn a_setting_that_counts_the_nodes_shows_and_replaces_their_number() {
+    for given in ["nodes=3", "servers=3", "nodes=3 servers=7", "servers=7 nodes=3"] {
+        let words: Vec<&str> = given.split(' ').collect();
+        assert_eq!(case("raft/election", &words).nodes, 3);
+        let settings = load("raft/election").settings(&overrides(given));
+        assert_eq!(settings[1].chosen().value, "3", "{given}");
+        assert_eq!(settings[1].next().overrides, overrides("servers=7"));
+        assert_eq!(settings[0].chosen().overrides, overrides(given));
+    }
+}
+
+#[test]
 fn wrong_settings_are_refused_in_their_line() {
     for (line, expected) in [
         ("settings = [{ key = 'pre_vot', values = [false, true] }]", "did you mean `pre_vote`"),
