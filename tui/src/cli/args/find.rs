@@ -52,7 +52,7 @@ pub(in crate::cli) struct Hunt {
     /// Stop after this long, such as 30s or 5min
     #[arg(long, value_name = "DURATION")]
     pub time: Option<orrery_sim::Duration>,
-    /// Stop after this many events; the result is the same on any number of cores [default without --time: 10000000; 200000 for Linux programs]
+    /// Stop after this many events, once the runs under way have ended; the result is the same on any number of cores [default without --time: 10000000; 200000 for Linux programs]
     #[arg(long, value_name = "N", value_parser = count)]
     pub events: Option<u64>,
     /// Give each configuration one of these values, such as nodes=3,4,5 (repeatable)
