@@ -3,6 +3,7 @@
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
+import { gzipAsync } from "@gfx/zopfli";
 import { build } from "esbuild";
 import { writeApi } from "./api.mjs";
 import { licences } from "./licences.mjs";
@@ -27,7 +28,10 @@ const { metafile } = await build({
   metafile: true,
 });
 copyFileSync("page/index.html", join(out, "index.html"));
-writeFileSync(join(out, "lab.wasm.gz"), gzipSync(readFileSync(module), { level: 9 }));
+const wasm = readFileSync(module);
+// Zopfli writes ordinary gzip. It takes minutes, and saves each visitor a twentieth of the download.
+const packed = process.env.ORRERY_SITE_UNOPTIMISED ? gzipSync(wasm) : await gzipAsync(wasm, { numiterations: 1 });
+writeFileSync(join(out, "lab.wasm.gz"), packed);
 for (const name of PYODIDE) copyFileSync(join("node_modules/pyodide", name), join(out, "pyodide", name));
 
 writeFileSync(join(out, "licences.txt"), licences(Object.keys(metafile.inputs)));
