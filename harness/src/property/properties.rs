@@ -99,8 +99,7 @@ impl<N: Testable> PropertyTest<N> {
         self
     }
 
-    /// Asserts that this becomes true in every run, within this time after the last fault has ended. The closure returns a
-    /// `bool`, or an `Err` that says what is missing.
+    /// Asserts that this becomes true in every run, within this time after the last fault has ended.
     ///
     /// ```
     #[doc = include_str!("example.txt")]
@@ -108,13 +107,23 @@ impl<N: Testable> PropertyTest<N> {
     ///     .run(0..1_000);
     /// # }
     /// ```
-    pub fn after_heal<H: Held>(
+    pub fn after_heal(
+        self,
+        name: &'static str,
+        within: Duration,
+        holds: impl Fn(&Seen<'_, N>) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        self.after_heal_with_reason(name, within, move |seen| holds(seen).held())
+    }
+
+    /// Like [`after_heal`](Self::after_heal), but an `Err` says what is missing.
+    pub fn after_heal_with_reason(
         mut self,
         name: &'static str,
         within: Duration,
-        holds: impl Fn(&Seen<'_, N>) -> H + Send + Sync + 'static,
+        holds: impl Fn(&Seen<'_, N>) -> Result<(), String> + Send + Sync + 'static,
     ) -> Self {
-        self.claims.sometimes.push((name, Arc::new(move |seen| holds(seen).held())));
+        self.claims.sometimes.push((name, Arc::new(holds)));
         self.case.checks.goals.push(Goal {
             name: name.to_string(),
             when: None,
@@ -126,25 +135,45 @@ impl<N: Testable> PropertyTest<N> {
 
     /// Like [`after_heal`](Self::after_heal), but it must be true at every moment from `within` after the faults on. So a
     /// stall is found even if it ends by itself.
-    pub fn stays_after_heal<H: Held>(
+    pub fn stays_after_heal(
+        self,
+        name: &'static str,
+        within: Duration,
+        holds: impl Fn(&Seen<'_, N>) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        self.stays_after_heal_with_reason(name, within, move |seen| holds(seen).held())
+    }
+
+    /// Like [`stays_after_heal`](Self::stays_after_heal), but an `Err` says what is missing.
+    pub fn stays_after_heal_with_reason(
         mut self,
         name: &'static str,
         within: Duration,
-        holds: impl Fn(&Seen<'_, N>) -> H + Send + Sync + 'static,
+        holds: impl Fn(&Seen<'_, N>) -> Result<(), String> + Send + Sync + 'static,
     ) -> Self {
         self.case.checks.set_lasting(name, Lasting::Stays);
-        self.after_heal(name, within, holds)
+        self.after_heal_with_reason(name, within, holds)
     }
 
     /// Like [`after_heal`](Self::after_heal), but it must become true again and again, each time within this time. The property
     /// sees only the responses since it was last true; [`Seen::world`] has the whole history.
-    pub fn recurs_after_heal<H: Held>(
+    pub fn recurs_after_heal(
+        self,
+        name: &'static str,
+        within: Duration,
+        holds: impl Fn(&Seen<'_, N>) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        self.recurs_after_heal_with_reason(name, within, move |seen| holds(seen).held())
+    }
+
+    /// Like [`recurs_after_heal`](Self::recurs_after_heal), but an `Err` says what is missing.
+    pub fn recurs_after_heal_with_reason(
         mut self,
         name: &'static str,
         within: Duration,
-        holds: impl Fn(&Seen<'_, N>) -> H + Send + Sync + 'static,
+        holds: impl Fn(&Seen<'_, N>) -> Result<(), String> + Send + Sync + 'static,
     ) -> Self {
         self.case.checks.set_lasting(name, Lasting::Recurs);
-        self.after_heal(name, within, holds)
+        self.after_heal_with_reason(name, within, holds)
     }
 }

@@ -237,24 +237,6 @@ impl Held for bool {
     }
 }
 
-/// Stable Rust can name the type `!` only as the result of a function.
-mod never {
-    pub trait Returns {
-        type Output;
-    }
-
-    impl<T> Returns for fn() -> T {
-        type Output = T;
-    }
-
-    /// For a property that only panics, such as `|_| todo!()`.
-    impl super::Held for <fn() -> ! as Returns>::Output {
-        fn held(self) -> Result<(), String> {
-            self
-        }
-    }
-}
-
 impl Held for Result<(), String> {
     fn held(self) -> Result<(), String> {
         self

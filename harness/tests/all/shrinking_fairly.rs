@@ -126,7 +126,7 @@ fn serving(mistake: Mistake) -> PropertyTest<Server> {
 }
 
 fn serves_again(mistake: Mistake) -> PropertyTest<Server> {
-    serving(mistake).after_heal("serves", secs(2), |w| {
+    serving(mistake).after_heal_with_reason("serves", secs(2), |w| {
         match w.history().answered_since_heal().count() {
             0 => Err(String::from("no new operation has its response")),
             _ => Ok(()),
@@ -233,4 +233,16 @@ fn a_smaller_cluster_has_no_more_crashes_than_it_tolerates() {
         .faults(faults::all().except(Message).except(Disk));
     let failing = test.always("n1 is up", |w| w.node(1).is_some()).find(0..50).unwrap().unwrap();
     assert_eq!(failing.case.nodes, 3);
+}
+
+#[test]
+fn a_goal_that_must_stay_or_recur_gives_its_reason() {
+    let test = || serving(Mistake::LeaksSlots).faults(faults::none());
+    let stays = test().stays_after_heal_with_reason("led", ms(100), |_| Err("no leader".into()));
+    let recurs = test().recurs_after_heal_with_reason("led", ms(100), |_| Err("no leader".into()));
+    for test in [stays, recurs] {
+        let (subject, case) = test.built();
+        let facts = subject.run(&case, &RunOptions::default()).unwrap().violation.unwrap().facts;
+        assert!(facts.contains(&String::from("no leader")), "{facts:?}");
+    }
 }

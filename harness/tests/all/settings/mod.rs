@@ -40,6 +40,10 @@ const NO_SETTINGS: [&str; 11] = [
 /// The modules `groups` and `own_models` cross these with the searches, because they need other nodes.
 const ELSEWHERE: [&str; 5] = ["group", "in_group", "clients_ask", "faults_of", "reads"];
 
+/// The methods without `_with_reason` call these, so their rows test both.
+const WITH_REASON: [&str; 3] =
+    ["after_heal_with_reason", "stays_after_heal_with_reason", "recurs_after_heal_with_reason"];
+
 /// The names of the public methods of `PropertyTest` in the sources below `folder`.
 fn methods(folder: &Path, names: &mut BTreeSet<String>) {
     for entry in std::fs::read_dir(folder).unwrap() {
@@ -69,7 +73,7 @@ fn each_method_has_its_row_here_and_in_the_manual() {
     let mut names = BTreeSet::new();
     methods(&harness.join("src"), &mut names);
     let known = ROWS.iter().map(|row| row.method).chain(NO_SETTINGS).chain(ELSEWHERE);
-    assert_eq!(names, known.map(String::from).collect());
+    assert_eq!(names, known.chain(WITH_REASON).map(String::from).collect());
 
     let manual = std::fs::read_to_string(harness.join("../docs/test/testing.md")).unwrap();
     let section =
