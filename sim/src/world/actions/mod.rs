@@ -378,3 +378,10 @@ pub(in crate::world) const fn outcome(word: &'static str, node: Option<NodeId>) 
         changed: true,
     }
 }
+
+fn events_waited(count: usize) -> String {
+    match count {
+        1 => String::from("1 event waited"),
+        _ => format!("{count} events waited"),
+    }
+}

@@ -198,7 +198,7 @@ impl<N: Node> World<N> {
     pub(in crate::world) fn do_resume(&mut self, id: NodeId) -> Result<ActionOutcome, QueueError> {
         let slot = &mut self.nodes[id.index()];
         let changed = std::mem::take(&mut slot.is_paused);
-        let detail = format!("{} events waited", slot.inbox.len());
+        let detail = super::events_waited(slot.inbox.len());
         slot.update_buffering();
 
         // A node that is also slow takes its time for each buffered event. Any other handles them at once.

@@ -113,9 +113,9 @@ impl<N: Node> World<N> {
         distribution: &Law,
     ) -> Result<ActionOutcome, QueueError> {
         if *distribution == Law::Constant(Duration::ZERO) {
-            let waited = self.nodes[id.index()].inbox.len();
+            let waited = super::events_waited(self.nodes[id.index()].inbox.len());
             let changed = self.speed_up(id);
-            let detail = format!("as fast as it was, {waited} events waited");
+            let detail = format!("as fast as it was, {waited}");
             return Ok(ActionOutcome { detail, changed, ..outcome("slow", Some(id)) });
         }
         let slot = &mut self.nodes[id.index()];
