@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Measures how long the tests of this folder need to find known bugs of published crates, and prints a table.
 
-It tests each version in a copy of this folder, on one core. It fails if a hunt misses a bug, or if a version fails that
-should pass. The output of each failing test is kept in target/libraries/found.
+It tests each version in a copy of this folder, on one core. It fails if a hunt misses a bug or needs too many events,
+or if a version fails that should pass. The output of each failing test is kept in target/libraries/found.
 """
 
 from __future__ import annotations
@@ -23,9 +23,7 @@ ROOT = HERE.parents[2]
 # As deep as the original, so that the paths in the manifest stay right.
 COPY = ROOT / "target" / "libraries" / "published"
 FOUND = COPY.parent / "found"
-# The processor seconds in which a bug must be found.
-LIMIT = 60
-# The budget of a hunt for a known bug. The tests' own budgets would end it long before LIMIT.
+# The budget of a hunt for a known bug. The tests' own budgets are too small for some bugs.
 EVENTS = 20_000_000
 
 
@@ -51,6 +49,8 @@ class Bug:
     fixed: str | None = None
     fixed_test: str | None = None
     repair: Repair | None = None
+    # The hunt must find the bug within so many events. Unlike its time, their number is the same on every machine.
+    max_events: int = 1_000_000
 
 
 LEADER_LOG = Repair(
@@ -65,7 +65,7 @@ SERVED = "clients are served"
 
 BUGS = [
     Bug("noraft", "vote-by-index", "under_faults", AGREE, "0.4.0", "0.6.0"),
-    Bug("noraft", "common-prefix", "under_faults", "never panics", "0.5.0", "0.6.0"),
+    Bug("noraft", "common-prefix", "under_faults", "never panics", "0.5.0", "0.6.0", max_events=12_000_000),
     Bug("noraft", "ignored-leader", "without_faults", "the leader stays", "0.5.0", "0.6.0"),
     Bug("omnipaxos", "sync-beyond-log", "under_faults", AGREE, "0.2.0", "0.2.1", "for_safety", LEADER_LOG),
     Bug("omnipaxos", "stale-leader-log", "under_faults", AGREE, "0.2.1"),
@@ -85,6 +85,8 @@ class Result:
     # What the test reported; empty if it passed.
     failure: str = ""
     story_lines: int = 0
+    # Only a hunt that has failed reports its events.
+    events: int | None = None
 
     def __str__(self) -> str:
         if not self.failure:
@@ -155,7 +157,9 @@ def run(program: str, test: str, log: Path, settings: dict[str, str]) -> Result:
         seconds = seconds_of(process.pid, started)
     if failure:
         log.write_text(output, encoding="utf-8")
-        return Result(found_after, failure, len(re.findall(r"(?m)^[ A-Z] +(?:\d+\.\d+s +)?#\d+", output)))
+        story = re.findall(r"(?m)^[ A-Z] +(?:\d+\.\d+s +)?#\d+", output)
+        events = re.search(r"The hunt found it after (\d+) event", output)
+        return Result(found_after, failure, len(story), int(events[1]) if events else None)
     if "1 passed" not in output:
         sys.exit(f"{test} neither passed nor found a failing run:\n{output}")
     return Result(seconds)
@@ -182,9 +186,11 @@ def measure(bug: Bug) -> bool:
     hunted, swept = (
         f"another bug: {it.failure}" if it.failure and bug.claim not in it.failure else it for it in (hunt, sweep)
     )
-    cells = [f"{bug.crate} {bug.buggy}: {bug.name}", hunted, hunt.story_lines or "", swept, fixed.strip()]
+    title = f"{bug.crate} {bug.buggy}: {bug.name}"
+    cells = [title, hunted, hunt.events or "", hunt.story_lines or "", swept, fixed.strip()]
     print("|", " | ".join(map(str, cells)), "|", flush=True)
-    return bug.claim in hunt.failure and hunt.seconds <= LIMIT and passes
+    is_within_limit = hunt.events is not None and hunt.events <= bug.max_events
+    return bug.claim in hunt.failure and is_within_limit and passes
 
 
 def main() -> None:
@@ -194,7 +200,7 @@ def main() -> None:
     only = parser.parse_args().only
     FOUND.mkdir(parents=True, exist_ok=True)
     print("Building the tests takes some minutes the first time.", file=sys.stderr)
-    print("| bug | hunt | lines of the story | sweep | fixed version |\n|---|---|---|---|---|", flush=True)
+    print("| bug | hunt | events | lines of the story | sweep | fixed version |\n|---|---|---|---|---|---|", flush=True)
     wrong = [bug.name for bug in BUGS if only in (None, bug.crate, bug.name) and not measure(bug)]
     if wrong:
         sys.exit(f"not as expected: {', '.join(wrong)}. The failing runs are in {FOUND}.")
