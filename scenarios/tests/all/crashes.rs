@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_harness::Case;
 use orrery_harness::marks::{Mark, MarkKind};
-use orrery_harness::session::Row;
+use orrery_harness::session::{Row, RowKind};
 use orrery_scenarios::{Catalogue, Golden, registry};
 use orrery_sim::plan::{Action, Item, Target, Trigger};
 use orrery_sim::{Duration, NodeId};
@@ -67,9 +67,27 @@ fn nodes_in(text: &str) -> impl Iterator<Item = NodeId> {
     words.filter_map(|word| word.strip_prefix('n')?.parse().ok().map(NodeId))
 }
 
-/// The sentences that say more than their event shows: they name another node, another fault, or a missing field.
-fn unfounded(row: &Row) -> impl Iterator<Item = &String> {
+fn is_narrated_or_fault(mark: &Mark) -> bool {
+    mark.is_narrated() || matches!(mark.kind, MarkKind::Fault(_))
+}
+
+/// The nodes of its event. The sentence on a cut describes the whole network, so the nodes of earlier cuts and clogs count too.
+fn involved(row: &Row, rows: &[Row]) -> BTreeSet<NodeId> {
     let event = format!("{:?}", Row { narration: vec![], ..row.clone() }).replace("NodeId(", "n");
+    let mut nodes: BTreeSet<NodeId> = nodes_in(&event).collect();
+    if matches!(row.kind, RowKind::Fault { word: "cut", .. }) {
+        for earlier in rows.iter().take_while(|other| other.number < row.number) {
+            if let RowKind::Fault { word: "cut" | "clog", pairs } = &earlier.kind {
+                nodes.extend(pairs.iter().flat_map(|(from, to)| [*from, *to]));
+            }
+        }
+    }
+    nodes
+}
+
+/// The sentences that say more than their event shows: they name another node, another fault, or a missing field.
+fn unfounded<'a>(row: &'a Row, rows: &[Row]) -> impl Iterator<Item = &'a String> {
+    let involved = involved(row, rows);
     row.narration.iter().filter(move |sentence| {
         // Bridges, and the links that are still cut, come from the state of the network.
         let of_event = match sentence.split_once(", with ") {
@@ -77,7 +95,7 @@ fn unfounded(row: &Row) -> impl Iterator<Item = &String> {
             Some((sides, _)) if sentence.ends_with("as a bridge") => sides,
             _ => sentence,
         };
-        nodes_in(of_event).any(|named| nodes_in(&event).all(|node| node != named))
+        nodes_in(of_event).any(|named| !involved.contains(&named))
             || (sentence.contains(" crashes") && !row.title.starts_with("crash"))
             || sentence.starts_with('{')
     })
@@ -104,17 +122,33 @@ fn no_crash_causes_a_runaway_or_an_unfounded_sentence() {
         let moments = [Some(usual / 3), tests_all().then_some(case.nodes.into())];
         for event in moments.into_iter().flatten() {
             for node in &nodes {
-                let (events, rows) = run(&with_crash(&case, *node, event), Mark::is_narrated);
+                let (events, rows) = run(&with_crash(&case, *node, event), is_narrated_or_fault);
                 let crash = format!("{}, {node} crashes behind event {event}", golden.name);
                 if case.event_budget <= events {
                     faults.push(format!("{crash}: a run of {usual} events has {events} or more"));
                 }
-                let later = rows.iter().filter(|row| event < row.number).flat_map(unfounded);
-                faults.extend(later.map(|sentence| format!("{crash}: {sentence}")));
+                let later = rows.iter().filter(|row| event < row.number);
+                let sentences = later.flat_map(|row| unfounded(row, &rows));
+                faults.extend(sentences.map(|sentence| format!("{crash}: {sentence}")));
             }
         }
     }
     assert!(faults.is_empty(), "{}", faults.join("\n"));
+}
+
+#[test]
+fn only_the_sentence_on_a_later_cut_may_name_the_nodes_of_a_cut() {
+    let (_, rows) = run(&case("replication/read-inversion", None), is_narrated_or_fault);
+    let may_name = |row: &Row, node: &str| {
+        let row = Row { narration: vec![format!("{node} is cut off")], ..row.clone() };
+        unfounded(&row, &rows).count() == 0
+    };
+    // The first cut is between n3 and n5, and the second between n1 and n6.
+    let cuts: Vec<&Row> = rows.iter().filter(|row| row.title.starts_with("cut")).collect();
+    assert!(may_name(cuts[1], "n5"));
+    assert!(!may_name(cuts[1], "n2"));
+    assert!(!may_name(cuts[0], "n6"));
+    assert!(!may_name(rows.last().unwrap(), "n5"));
 }
 
 /// Users also add crashes to the plan itself.
