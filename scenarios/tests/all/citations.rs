@@ -3,11 +3,8 @@
 use std::collections::BTreeSet;
 
 use orrery_harness::report::Failure;
-use orrery_scenarios::{Catalogue, Token, registry};
 
-use crate::support::run;
-
-const TOKENS: &str = include_str!("../../../tui/bug-tokens.txt");
+use crate::support::{PLANTED_RUNS, PlantedRun, bug_tokens, case_of_token, run};
 
 /// The rules that judge a state, which no single event has made.
 const OF_STATES: [&str; 9] = [
@@ -26,12 +23,6 @@ const OF_STATES: [&str; 9] = [
 const VERBS: &str = "accepted acknowledged admitted adopted applied became broadcast committed counted decided deleted \
                      delivered elected executed learned prepared proposed received sent served sold voted wrote";
 
-fn failure_of(token: &str) -> Failure {
-    let token: Token = token.parse().unwrap();
-    let (scenario, seed, overrides, bugs) = token.resolve(&Catalogue::builtin()).unwrap();
-    run(&scenario.case(&registry(), Some(seed), &overrides, &bugs).unwrap()).violation.unwrap()
-}
-
 fn is_about_an_event(fact: &str) -> bool {
     let verb = fact.split(' ').skip(1).find(|word| !["has", "had", "was"].contains(word));
     VERBS.split(' ').any(|known| Some(known) == verb)
@@ -39,8 +30,9 @@ fn is_about_an_event(fact: &str) -> bool {
 
 #[test]
 fn both_sides_of_a_conflict_are_cited() {
-    for bug in ["H1 ", "P3 ", "T20 ", "C14 ", "C39 ", "G7 ", "Y43 ", "Y60 "] {
-        let failure = failure_of(TOKENS.lines().find_map(|it| it.strip_prefix(bug)).unwrap());
+    for bug in ["H1", "P3", "T20", "C14", "C39", "G7", "Y43", "Y60"] {
+        let (_, token) = bug_tokens().find(|(id, _)| *id == bug).unwrap();
+        let failure = run(&case_of_token(token)).violation.unwrap();
         assert!(failure.cited_events().collect::<BTreeSet<_>>().len() >= 2, "{failure:?}");
     }
 }
@@ -49,8 +41,8 @@ fn both_sides_of_a_conflict_are_cited() {
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn each_fact_about_an_event_cites_it() {
     let mut uncited = vec![];
-    for (bug, token) in TOKENS.lines().filter_map(|line| line.split_once(' ')) {
-        let failure = failure_of(token);
+    for PlantedRun { bug, report, .. } in &*PLANTED_RUNS {
+        let failure = report.violation.as_ref().expect(bug);
         let needs_event = !failure.is_goal() && !OF_STATES.contains(&failure.rule.as_str());
         if needs_event && failure.cited_events().next().is_none() {
             uncited.push(format!("{bug}: {}", failure.rule));

@@ -4,9 +4,9 @@ use orrery_harness::shrink::{
     Fingerprint, Knowledge, ShrinkOptions, Shrunk, shrink, shrink_with, story,
 };
 use orrery_harness::{Case, Verdict};
-use orrery_scenarios::{Catalogue, Scenario, Token, registry, write_case};
+use orrery_scenarios::{Scenario, registry, write_case};
 
-use crate::support::{case, case_of, case_with, run};
+use crate::support::{PLANTED_RUNS, PlantedRun, case, case_of, case_with, run};
 
 /// Shrinks a run, writes the result and reads it back. The failure must be the same.
 fn shrunk(name: &str, seed: u64, bug: &str) -> Shrunk {
@@ -58,23 +58,19 @@ fn a_failure_that_is_shrunk_without_a_control_needs_its_planted_bug() {
 
 /// Shrinks the runs of planted bugs. Each result must fail with its bug, and only with it.
 fn expect_fair_runs(knowledge: Knowledge) {
-    let (registry, catalogue) = (registry(), Catalogue::builtin());
-    let tokens = concat!(env!("CARGO_MANIFEST_DIR"), "/../tui/bug-tokens.txt");
-    let tokens = std::fs::read_to_string(tokens).unwrap();
+    let registry = registry();
     let (mut protocols, mut wrong) = (std::collections::BTreeSet::new(), vec![]);
-    for line in tokens.lines() {
-        let token: Token = line.split_once(' ').unwrap().1.parse().unwrap();
-        let (scenario, seed, overrides, bugs) = token.resolve(&catalogue).unwrap();
-        let case = scenario.case(&registry, Some(seed), &overrides, &bugs).unwrap();
+    for PlantedRun { bug, case, report } in &*PLANTED_RUNS {
+        let line = format!("{bug} {}", report.token);
         // The sample has one bug of each protocol.
         if !protocols.insert(case.protocol.clone()) && !crate::tests_all() {
             continue;
         }
         let subject = registry.get(&case.protocol).unwrap();
         let events = if crate::tests_all() { 2_000_000 } else { 100_000 };
-        let runs = (events / run(&case).events).clamp(12, orrery_harness::shrink::RUNS);
+        let runs = (events / report.events).clamp(12, orrery_harness::shrink::RUNS);
         let options = ShrinkOptions { runs, ..ShrinkOptions::default() };
-        let small = shrink_with(&**subject, &case, &options, knowledge, &|| false)
+        let small = shrink_with(&**subject, case, &options, knowledge, &|| false)
             .unwrap_or_else(|e| panic!("{line}: {e}"));
         // People run the file.
         let text = write_case(&small.case, "small.toml", "small", &[], &registry);

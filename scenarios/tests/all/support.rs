@@ -1,10 +1,11 @@
 //! Loads, runs and sweeps scenarios of the built-in protocols.
 
 use std::ops::Range;
+use std::sync::LazyLock;
 
 use orrery_harness::sweep::{SweepOptions, SweepReport};
 use orrery_harness::{Case, Report, RunOptions};
-use orrery_scenarios::{Catalogue, Override, Scenario, registry};
+use orrery_scenarios::{Catalogue, Override, Scenario, Token, registry};
 
 /// A scenario of the catalogue, or a file.
 pub(crate) fn load(name: &str) -> Scenario {
@@ -46,6 +47,35 @@ pub(crate) fn seed_count() -> u64 {
 pub(crate) fn run(case: &Case) -> Report {
     registry().get(&case.protocol).unwrap().run(case, &RunOptions::default()).unwrap()
 }
+
+/// The id of each planted bug, and the committed token of a run that catches it.
+pub(crate) fn bug_tokens() -> impl Iterator<Item = (&'static str, &'static str)> {
+    let lines = include_str!("../../../tui/bug-tokens.txt").lines();
+    lines.map(|line| line.split_once(' ').expect(line))
+}
+
+pub(crate) fn case_of_token(token: &str) -> Case {
+    let token: Token = token.parse().unwrap();
+    let (scenario, seed, overrides, bugs) = token.resolve(&Catalogue::builtin()).unwrap();
+    scenario.case(&registry(), Some(seed), &overrides, &bugs).unwrap()
+}
+
+/// The run of a planted bug's token.
+pub(crate) struct PlantedRun {
+    pub(crate) bug: &'static str,
+    pub(crate) case: Case,
+    pub(crate) report: Report,
+}
+
+/// The runs of all tokens. They are made once, for all tests that read them.
+pub(crate) static PLANTED_RUNS: LazyLock<Vec<PlantedRun>> = LazyLock::new(|| {
+    let planted_run = |(bug, token)| {
+        let case = case_of_token(token);
+        let report = run(&case);
+        PlantedRun { bug, case, report }
+    };
+    bug_tokens().map(planted_run).collect()
+});
 
 pub(crate) fn sweep(case: &Case, seeds: Range<u64>) -> SweepReport {
     let options =
