@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
-use orrery_harness::RunOptions;
 use orrery_scenarios::{Catalogue, Golden, Override, Scenario, registry};
 use orrery_sim::Digest;
+
+use crate::conformance::run_as_expected;
 
 /// How to accept a change of the file.
 const HOW: &str = "if that is on purpose: UPDATE_GOLDEN=1 cargo thorough golden, \
@@ -36,16 +37,15 @@ fn current() -> String {
     lines
 }
 
-/// Runs the scenario with its own seed, which must give the expected verdict.
+/// Runs the scenario with its own seed, which must give the expected verdict. Conformance rules change no digest.
 fn line(scenario: &Scenario, overrides: &[Override]) -> String {
-    let registry = registry();
-    let case = scenario.case(&registry, None, overrides, &[]);
+    let case = scenario.case(&registry(), None, overrides, &[]);
     let case = case.unwrap_or_else(|errors| panic!("{}", errors.plain()));
-    let subject = registry.get(&case.protocol).expect("the case found it");
-    let report = subject.run(&case, &RunOptions::default()).expect("a case can be run");
-    let why = (&report.violation, &report.goals);
-    assert_eq!(report.verdict, report.expected, "{} {overrides:?}: {why:#?}", case.token);
-    Golden::result_of(&report)
+    Golden::result_of(&run_as_expected(&case))
+}
+
+pub(crate) fn events_of(golden: &Golden) -> u64 {
+    golden.result.split(' ').nth(2).unwrap().parse().unwrap()
 }
 
 /// The lines of `current` whose token named another run in `committed`.
@@ -81,8 +81,7 @@ fn every_golden_line_names_a_scenario_or_its_part() {
 #[cfg(not(feature = "thorough"))]
 fn the_shortest_run_of_each_protocol_comes_to_its_golden_digest() {
     let mut all: Vec<Golden> = Golden::all().collect();
-    let events = |golden: &Golden| golden.result.split(' ').nth(2).unwrap().parse::<u64>().unwrap();
-    all.sort_by_key(events);
+    all.sort_by_key(events_of);
     let registry = registry();
     let built_in = registry.all().filter(|subject| !subject.runs_programs());
     let mut missing: Vec<&str> = built_in.map(|subject| subject.name()).collect();
