@@ -133,12 +133,12 @@ pub use support::names::constant as intern;
 pub use support::text;
 #[doc(hidden)]
 pub use support::traceback;
-#[doc(hidden)]
-pub use view::progress;
 pub use view::{
     describe, figure, live, marks, play, recording, scan, scan as lookout, session, standing,
     story, why,
 };
+#[doc(hidden)]
+pub use view::{fault, progress, tell, words};
 
 pub use case::Case;
 pub use definition::{Definition, Testable};

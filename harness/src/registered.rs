@@ -15,7 +15,7 @@ use crate::explore::{self, Exploration, ExploreOptions};
 use crate::find::hunt::{self, Hunt, HuntOptions};
 use crate::find::saved::Replay;
 use crate::find::shrink::Witness;
-use crate::find::subject::{Subject, Summarised};
+use crate::find::subject::Subject;
 use crate::find::trace::{Trace, trace};
 use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::codec::{Codec, Transferable};
@@ -33,6 +33,7 @@ use crate::view::marks::Mark;
 use crate::view::progress::Progress;
 use crate::view::recording::{Line, Recorder, Source};
 use crate::view::session::{Header, Illustration, Row, Session};
+use crate::view::tell::Narrative;
 
 /// The subject of a protocol, with its default parameters, and the verdict of the saved failure that it shows.
 struct SubjectOf(Arc<dyn Definition>, Option<ReplayVerdict>);
@@ -97,7 +98,7 @@ impl Replay {
 }
 
 impl SubjectOf {
-    fn conclude(&self, mut runner: Runner) -> (Report, Vec<PropertyResult>) {
+    fn conclude(&self, runner: &mut Runner) -> (Report, Vec<PropertyResult>) {
         let mut report = runner.conclude();
         let mut properties = runner.properties().to_vec();
         if let Some(verdict) = &self.1 {
@@ -201,29 +202,17 @@ impl Subject for SubjectOf {
     ) -> Result<(Report, Vec<PropertyResult>), CaseError> {
         let mut runner = Runner::new(&*self.0, case, options)?;
         runner.run_to_end();
-        Ok(self.conclude(runner))
+        Ok(self.conclude(&mut runner))
     }
-    fn run_illustrated(
+    fn run_told(
         &self,
         case: &Case,
-        limit: u64,
-        wants: &dyn Fn(u64, &Mark) -> bool,
-        hear: &mut dyn FnMut(Row),
-    ) -> Result<(Report, Vec<PropertyResult>, Illustration), CaseError> {
-        let run = self.run_summarised(case, limit, wants, hear)?;
-        Ok((run.report, run.properties, run.illustration))
-    }
-    fn run_summarised(
-        &self,
-        case: &Case,
-        limit: u64,
-        wants: &dyn Fn(u64, &Mark) -> bool,
-        hear: &mut dyn FnMut(Row),
-    ) -> Result<Summarised, CaseError> {
-        let (runner, illustration) = live::run_described(&*self.0, case, limit, wants, hear)?;
-        let progress = Progress::of(&runner);
-        let (report, properties) = self.conclude(runner);
-        Ok(Summarised { report, properties, illustration, progress })
+        has_curves: bool,
+    ) -> Result<(Report, Vec<PropertyResult>, Option<Narrative>), CaseError> {
+        let runner = Runner::new(&*self.0, case, &RunOptions::default())?;
+        let mut narrative = Narrative::of(runner, has_curves);
+        let (report, properties) = self.conclude(narrative.runner());
+        Ok((report, properties, Some(narrative)))
     }
     fn run_with_checklist(
         &self,

@@ -5,7 +5,7 @@
 pub use crate::faults::groups;
 pub use crate::faults::{bug, buggify, ledger, plan, predicate, vocabulary};
 #[doc(hidden)]
-pub use crate::monitors::{base, election};
+pub use crate::monitors::{base, election, units};
 pub use crate::monitors::{monitor, registration};
 pub use crate::nodes::{alone, client, context, figure, foreign, node, replayed};
 pub use crate::randomness::{law, probability, random};

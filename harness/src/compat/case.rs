@@ -95,7 +95,8 @@ impl Case {
     }
 
     /// Whether the plan is an episode of the adversary.
-    pub(crate) fn is_episode(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_episode(&self) -> bool {
         let start = Self::start_of_episode();
         self.plan
             .items

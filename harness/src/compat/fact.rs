@@ -30,6 +30,8 @@ pub(crate) struct Fact {
     pub is_quotation: bool,
     /// Whether it is the checker's sentence about one operation.
     pub is_narration: bool,
+    /// Whether `text` has lost the time of its event.
+    pub had_time: bool,
 }
 
 impl Fact {
@@ -42,8 +44,9 @@ impl Fact {
             [only] => without(written, &only.place),
             _ => written.into(),
         };
+        let had_time = matches!(&citations[..], [only] if only.is_with_time);
         let events: Vec<u64> = citations.iter().map(|it| it.event).collect();
-        Self { text, is_quotation, is_narration: !has_time && !events.is_empty(), events }
+        Self { text, is_quotation, is_narration: !has_time && !events.is_empty(), had_time, events }
     }
 
     /// Its event, if it is about exactly one.
@@ -62,6 +65,8 @@ struct Citation {
     has_time: bool,
     /// The bytes that a sentence can do without.
     place: Range<usize>,
+    /// Whether these include its time.
+    is_with_time: bool,
 }
 
 fn citations(written: &str) -> Vec<Citation> {
@@ -85,7 +90,7 @@ fn citation_at(written: &str, start: usize) -> Option<Citation> {
     if has_time && words.rsplit(' ').next() == Some("at") {
         place.start = words.strip_suffix("at")?.trim_end_matches([' ', ',']).len();
     }
-    Some(Citation { event, has_time, place })
+    Some(Citation { event, has_time, is_with_time: place.start < start, place })
 }
 
 /// Whether a word has the form `0.456000s`.

@@ -1,5 +1,5 @@
 //! Recordings of the release 4f7eff06 show a restart count of `commit` as a posting to an account that no bank has.
-//! Older recordings may also have the released name of a renamed rule.
+//! Older recordings may also have the released name of a renamed rule, or the plural in "1 events waited".
 
 use serde_json::Value as Json;
 
@@ -16,12 +16,23 @@ pub fn is_same_event(recorded: &Json, now: &Json) -> bool {
     if recorded == now {
         return true;
     }
-    let recorded = &with_current_rule(recorded, now);
+    let recorded = &with_singular(with_current_rule(recorded, now));
     let text = now.to_string();
     if text.contains(r#""restarts""#) || text.contains(r#""is_refused""#) {
         return with_restarts(without_queues(recorded)) == without_queues(now);
     }
     with_restarts(recorded.to_string()) == text
+}
+
+/// Releases before 0.1.6 wrote the plural, in the titles of `resume` and `slow`.
+fn with_singular(mut line: Json) -> Json {
+    if let Some(Json::String(title)) = line.get_mut("event") {
+        for before in ["(", ", "] {
+            *title = title
+                .replace(&format!("{before}1 events waited)"), &format!("{before}1 event waited)"));
+        }
+    }
+    line
 }
 
 /// The line with the current name of the rule that its event violates.

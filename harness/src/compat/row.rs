@@ -1,8 +1,11 @@
 //! What a row carries in its texts.
 
+use orrery_sim::plan::ActionKind;
+
 use super::effect::EffectKind;
 use super::failure::without_source;
-use crate::view::describe::sides;
+use crate::view::fault::{Fault, FaultKind, Lasting, Links};
+use crate::view::recording::text::{UNCHANGED, sides};
 use crate::view::session::{Row, RowKind};
 
 const TIMER: &str = "timer ";
@@ -54,6 +57,30 @@ impl Row {
     #[doc(hidden)]
     pub fn clock_rate(&self) -> Option<i64> {
         self.fault_detail()?.split_once(" ppb")?.0.parse().ok()
+    }
+
+    /// The fault of a recorded row, among so many nodes. A recording has only the text, and no distributions or roles.
+    pub(crate) fn recorded_fault(&self, nodes: u32) -> Option<Fault> {
+        let RowKind::Fault { word, pairs } = &self.kind else { return None };
+        if self.fault_detail() == Some(UNCHANGED) {
+            return None;
+        }
+        let kind = match ActionKind::of_word(word)? {
+            ActionKind::Crash => FaultKind::Crash,
+            ActionKind::Restart => FaultKind::Restart,
+            ActionKind::Pause => FaultKind::Pause,
+            ActionKind::Resume => FaultKind::Resume,
+            ActionKind::Wipe => FaultKind::Wipe,
+            ActionKind::Calm => FaultKind::Calm,
+            ActionKind::ClockRate => FaultKind::ClockRate(self.clock_rate()?),
+            ActionKind::Cut | ActionKind::Flap => FaultKind::Cut(Links::of(pairs.clone(), nodes)?),
+            ActionKind::Heal if !pairs.is_empty() => {
+                FaultKind::Heal { ended: vec![Lasting::Partition], rest: None }
+            }
+            _ => return None,
+        };
+        // An action that has found no node waits for one.
+        (self.node.is_some() || !kind.is_of_node()).then(|| Fault::new(kind, self.node))
     }
 
     /// The title of the event in which a timer fires.

@@ -25,6 +25,7 @@ use crate::view::marks::Mark;
 use crate::view::progress::Progress;
 use crate::view::recording::{Line, Source};
 use crate::view::session::{Header, Illustration, Row, Session};
+use crate::view::tell::Narrative;
 
 /// A protocol of any type.
 pub trait Subject: Send + Sync {
@@ -244,8 +245,7 @@ pub trait Subject: Send + Sync {
         Ok(Illustration { header, figure: Figure::default(), curves: vec![] })
     }
 
-    /// [`run_with_properties`](Self::run_with_properties) and [`illustrate`](Self::illustrate) in one run. The illustration may end
-    /// after the limit of events.
+    /// [`run_with_properties`](Self::run_with_properties) and [`illustrate`](Self::illustrate). The limit has no effect.
     #[doc(hidden)]
     fn run_illustrated(
         &self,
@@ -268,7 +268,20 @@ pub trait Subject: Send + Sync {
         hear: &mut dyn FnMut(Row),
     ) -> Result<Summarised, CaseError> {
         let (report, properties, illustration) = self.run_illustrated(case, limit, wants, hear)?;
-        Ok(Summarised { report, properties, illustration, progress: None })
+        let (.., progress) = self.run_with_progress(case, &RunOptions::default())?;
+        Ok(Summarised { report, properties, illustration, progress })
+    }
+
+    /// Like [`run_with_properties`](Self::run_with_properties), with what a report tells about the run, if that is known.
+    /// With `has_curves`, its figure has curves.
+    #[doc(hidden)]
+    fn run_told(
+        &self,
+        case: &Case,
+        _has_curves: bool,
+    ) -> Result<(Report, Vec<PropertyResult>, Option<Narrative>), CaseError> {
+        let (report, properties) = self.run_with_properties(case, &RunOptions::default())?;
+        Ok((report, properties, None))
     }
 
     /// Like [`open`](Self::open), but with no events made yet. The viewer [makes](Session::advance) them step by step,
@@ -303,7 +316,7 @@ pub trait Subject: Send + Sync {
     }
 }
 
-/// All that the printed report of a run needs.
+/// A run with its last figure and its progress.
 #[doc(hidden)]
 #[non_exhaustive]
 pub struct Summarised {

@@ -146,7 +146,7 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
     fn base(&self) -> Option<&'static Base> {
         None
     }
-    /// As [`Registration::waits`].
+    /// Orrery does not call it, as it does not call [`Registration::waits`].
     #[doc(hidden)]
     fn waits(
         &self,
@@ -400,13 +400,6 @@ impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
     fn base(&self) -> Option<&'static Base> {
         R::BASE
     }
-    fn waits(
-        &self,
-        world: WorldRef<'_, R::Node>,
-        notes: &mut dyn Iterator<Item = NoteEntry<<R::Node as Node>::Protocol>>,
-    ) -> Vec<Wait> {
-        R::waits(world, notes)
-    }
     fn is_measured(&self, note: &<<R::Node as Node>::Protocol as Protocol>::Note) -> bool {
         R::is_measured(note)
     }
@@ -562,13 +555,6 @@ impl<N: Testable> Definition for AnyDefinition<N> {
     }
     fn base(&self) -> Option<&'static Base> {
         self.0.base()
-    }
-    fn waits(
-        &self,
-        world: WorldRef<'_, AnyNode>,
-        notes: &mut dyn Iterator<Item = NoteEntry<AnyProtocol>>,
-    ) -> Vec<Wait> {
-        self.0.waits(world.known(), &mut notes.map(|entry| erased::note(&entry)))
     }
     fn is_measured(&self, note: &AnyData) -> bool {
         self.0.is_measured(note.get())

@@ -1,6 +1,7 @@
 //! Viewing: describes a run as text, figures and files, and moves through it.
 
 pub mod describe;
+pub mod fault;
 pub mod figure;
 pub mod live;
 pub mod marks;
@@ -13,4 +14,6 @@ pub mod scan;
 pub mod session;
 pub mod standing;
 pub mod story;
+pub mod tell;
 pub mod why;
+pub mod words;

@@ -18,6 +18,10 @@ impl Cuts {
         Self(world.closed_pairs().into_iter().chain(world.clogged_pairs()).collect())
     }
 
+    pub(super) fn of_links(links: &[(NodeId, NodeId)]) -> Self {
+        Self(links.iter().copied().collect())
+    }
+
     pub(super) fn links(&self) -> Vec<(NodeId, NodeId)> {
         self.0.iter().copied().collect()
     }

@@ -4,12 +4,138 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use orrery_sim::client::HistoryKind;
-use orrery_sim::{ClientId, Duration, NodeId, SimTime};
+use orrery_sim::{ClientId, NodeId, SimTime};
 
+use crate::run::properties::{PropertyKind, PropertyResult, PropertyStatus};
+use crate::run::report::{Failure, FailureKind, Report, Verdict};
 use crate::run::runner::Runner;
 use crate::view::live;
-use crate::view::standing::{Obstacle, has_core, lasting_faults, listed, listed_as};
+use crate::view::standing::{Obstacle, has_core, lasting_faults};
+use crate::view::tell::Ending;
+use crate::view::tell::decision::{Decision, Finished};
+use crate::view::tell::service::Service;
+use crate::view::words::{listed, listed_clients};
+
+pub use crate::view::words::seconds;
+
+/// A question about a whole run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Question {
+    /// Did all invariants and checks of the history hold?
+    Safe,
+    /// Did the protocol choose its value, fill its log, or end its transactions?
+    Decided,
+    /// Do all running nodes have the latest updates?
+    Converged,
+    /// Did all running nodes notice each crash?
+    Detected,
+    /// Was no running node declared failed?
+    Accurate,
+    /// Did the clients' requests succeed?
+    Served,
+}
+
+impl Question {
+    /// How a report asks it.
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Safe => "Safe?",
+            Self::Decided => "Decided?",
+            Self::Converged => "Converged?",
+            Self::Detected => "Detected?",
+            Self::Accurate => "Accurate?",
+            Self::Served => "Served?",
+        }
+    }
+}
+
+/// The answer to a [`Question`], from the best to the worst.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Answer {
+    /// Without exception.
+    Yes,
+    /// Yes, but with long pauses.
+    WithGaps,
+    /// The run has ended too soon to say.
+    NotYet,
+    /// Something was not checked.
+    Unknown,
+    /// For some requests, transactions, updates or crashes, but not for others.
+    NotAll,
+    /// For a while, and then no more.
+    NotToTheEnd,
+    /// Never; or for safety and accuracy, not always.
+    No,
+}
+
+/// The answers of one run.
+pub type Answers = BTreeMap<Question, Answer>;
+
+impl Answer {
+    /// The answer as it stands in a sentence.
+    pub const fn words(self) -> &'static str {
+        match self {
+            Self::Yes => "yes",
+            Self::WithGaps => "with gaps",
+            Self::NotYet => "not yet",
+            Self::Unknown => "unknown",
+            Self::NotAll => "not all",
+            Self::NotToTheEnd => "not to the end",
+            Self::No => "no",
+        }
+    }
+
+    /// All answers of a run. After a violation, only that on safety counts.
+    pub(crate) fn of_run<'p>(
+        report: &Report,
+        properties: impl Iterator<Item = &'p PropertyResult>,
+        progress: Option<Progress>,
+    ) -> Answers {
+        let mut answers = match progress {
+            Some(progress) if Self::violation(report).is_none() => progress.answers,
+            _ => Answers::new(),
+        };
+        answers.insert(Question::Safe, Self::of_safety(report, properties));
+        answers
+    }
+
+    /// The failure of a run, unless it is only a missed goal or a doubt.
+    pub(crate) fn violation(report: &Report) -> Option<&Failure> {
+        let is_unsafe =
+            |it: &&Failure| !matches!(it.kind(), FailureKind::Goal | FailureKind::Undecided);
+        report.violation.as_ref().filter(is_unsafe)
+    }
+
+    /// Whether a run was safe. That needs a check that has held, and none that was left undecided.
+    pub(crate) fn of_safety<'p>(
+        report: &Report,
+        properties: impl Iterator<Item = &'p PropertyResult>,
+    ) -> Self {
+        if Self::violation(report).is_some() {
+            return if report.verdict == Verdict::Fail { Self::No } else { Self::Unknown };
+        }
+        // A history without a completed operation has nothing to decide.
+        let has_operations = report.stats.get("operations").is_some_and(|it| it.value > 0);
+        let mut has_held = false;
+        for result in properties {
+            let is_needed = match result.kind {
+                PropertyKind::Invariant => result.is_required,
+                PropertyKind::History => has_operations,
+                _ => continue,
+            };
+            if result.status == PropertyStatus::Held {
+                has_held = true;
+            } else if is_needed {
+                return Self::Unknown;
+            }
+        }
+        if has_held { Self::Yes } else { Self::Unknown }
+    }
+}
 
 /// The progress of a run in one word.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,6 +168,9 @@ pub struct Progress {
     pub waiting: Vec<Waiting>,
     /// Sentences on what is in their way.
     pub obstacles: Vec<String>,
+    /// The answers to the questions on progress.
+    #[serde(skip)]
+    pub answers: Answers,
 }
 
 /// The nodes or the clients that wait for the same thing.
@@ -59,44 +188,59 @@ pub struct Waiting {
 }
 
 impl Progress {
-    /// The progress of a run that has ended. `None` if it has ended early, or if nothing shows its progress.
+    /// The progress of a run that is not concluded yet. `None` if it has ended early, or if nothing shows its progress.
     pub(crate) fn of(runner: &Runner) -> Option<Self> {
-        if runner.failure().is_some() || runner.is_cut_short() {
+        if runner.has_ended_early() { None } else { Self::of_whole(runner) }
+    }
+
+    /// The progress of a run that has reached its end.
+    pub(crate) fn of_whole(runner: &Runner) -> Option<Self> {
+        let ending = Ending::of(runner, false);
+        let service = Service::of(runner, ending);
+        let decisions =
+            Finished { runner, lives: &runner.lives(), service: &service, ending }.decisions();
+        let mut answers: Answers = decisions.iter().map(|it| (it.question, it.answer)).collect();
+        answers.extend(service.answer().map(|answer| (Question::Served, answer)));
+        if answers.is_empty() {
             return None;
         }
-        let base = runner.definition().base();
-        let end = runner.case().stop_at;
-        let is_long = |from: SimTime, to: SimTime| to.since(from.min(to)) >= long_time(end);
-        let mut waits = runner.waits();
-        let is_done = waits.is_empty() && runner.world().up().next().is_some();
-        let achieved = if is_done { base.and_then(|base| base.achieves) } else { None };
-        waits.retain(|wait| is_long(wait.since, end));
-        let mut waiting = Waiting::of_nodes(waits);
 
-        let responses = Responses::of(runner);
-        if responses.silent_since.is_some_and(|since| is_long(since, end)) {
-            waiting.extend(Waiting::of_clients(&responses.unanswered, "a response"));
-        } else if responses.unsuccessful.values().any(|since| is_long(*since, end))
-            && is_long(responses.last_success, end)
-            && lacks_quorum(runner)
-        {
-            waiting.extend(Waiting::of_clients(&responses.unsuccessful, "a request to succeed"));
+        let mut waiting = Waiting::of_nodes(&decisions);
+        let is_done = waiting.is_empty() && runner.world().up().next().is_some();
+        let base = runner.definition().base();
+        let achieved = if is_done { base.and_then(|base| base.achieves) } else { None };
+        if service.silence.since.is_some_and(|since| ending.is_long_after(since)) {
+            waiting.extend(Waiting::of_clients(&service.unanswered(), "a response"));
+        } else if service.last_success.is_none_or(|last| ending.is_long_after(last)) {
+            let clients = service.unsuccessful();
+            let has_waited_long = clients.iter().any(|(_, since)| ending.is_long_after(*since));
+            if has_waited_long && (service.is_always_refused || lacks_quorum(runner)) {
+                waiting.extend(Waiting::of_clients(&clients, "a request to succeed"));
+            }
         }
-        let longest_gap = Some(responses.longest_gap).filter(|[from, to]| is_long(*from, *to));
+        let longest_gap =
+            Some(service.silence.longest).filter(|[from, to]| to.since(*from) >= ending.long);
         let status = match longest_gap {
             _ if !waiting.is_empty() => Status::Blocked,
             Some(_) => Status::Resumed,
-            None if responses.completed + responses.refused > 0 => Status::Steady,
-            None if achieved.is_some() => Status::Steady,
-            None => return None,
+            None => Status::Steady,
         };
         let obstacles = if status == Status::Blocked { obstacles(runner) } else { vec![] };
         let obstacles = obstacles.iter().map(Obstacle::to_string).collect();
-        let Responses { completed, refused, .. } = responses;
-        Some(Self { status, completed, refused, achieved, longest_gap, waiting, obstacles })
+        let Service { served: completed, refused, .. } = service;
+        Some(Self {
+            status,
+            completed,
+            refused,
+            achieved,
+            longest_gap,
+            waiting,
+            obstacles,
+            answers,
+        })
     }
 
-    /// What a report says about it.
+    /// The same in words.
     pub fn sentences(&self) -> Vec<String> {
         if self.status == Status::Blocked {
             let waiting = self.waiting.iter().map(Waiting::sentence);
@@ -119,49 +263,40 @@ impl Progress {
 }
 
 impl Waiting {
-    fn of_nodes(mut waits: Vec<orrery_sim::base::Wait>) -> Vec<Self> {
-        waits.sort_by_key(|wait| (wait.node, wait.since));
+    fn of_nodes(decisions: &[Decision]) -> Vec<Self> {
         let mut all: Vec<Self> = vec![];
-        for wait in waits {
-            match all.iter_mut().find(|it| it.what == wait.what) {
-                Some(same) if same.nodes.last() == Some(&wait.node) => {}
+        let mut stuck: Vec<_> = decisions.iter().flat_map(|decision| &decision.stuck).collect();
+        stuck.sort_by_key(|it| (it.node, it.since));
+        for it in stuck {
+            match all.iter_mut().find(|waiting| waiting.what == it.awaited) {
+                Some(same) if same.nodes.last() == Some(&it.node) => {}
                 Some(same) => {
-                    same.nodes.push(wait.node);
-                    same.since = same.since.max(wait.since);
+                    same.nodes.push(it.node);
+                    same.since = same.since.max(it.since);
                 }
                 None => all.push(Self {
-                    nodes: vec![wait.node],
+                    nodes: vec![it.node],
                     clients: vec![],
-                    what: wait.what,
-                    since: wait.since,
+                    what: it.awaited.into(),
+                    since: it.since,
                 }),
             }
         }
         all
     }
 
-    fn of_clients(since: &BTreeMap<ClientId, SimTime>, what: &str) -> Option<Self> {
-        let clients = since.keys().copied().collect();
-        Some(Self { nodes: vec![], clients, what: what.into(), since: *since.values().max()? })
+    fn of_clients(waiting: &[(ClientId, SimTime)], what: &str) -> Option<Self> {
+        let clients = waiting.iter().map(|(client, _)| *client).collect();
+        let since = waiting.iter().map(|(_, since)| *since).max()?;
+        Some(Self { nodes: vec![], clients, what: what.into(), since })
     }
 
     pub(super) fn sentence(&self) -> String {
-        let who = listed(&self.nodes) + &listed_as(&self.clients, "clients");
+        let who =
+            if self.nodes.is_empty() { listed_clients(&self.clients) } else { listed(&self.nodes) };
         let have = if self.nodes.len() + self.clients.len() == 1 { "has" } else { "have" };
         format!("{who} {have} waited for {} since {}", self.what, seconds(self.since))
     }
-}
-
-/// A time as a report has it, such as `2.35s`.
-pub fn seconds(time: SimTime) -> String {
-    let hundredths = time.as_nanos() / 10_000_000;
-    format!("{}.{:02}s", hundredths / 100, hundredths % 100)
-}
-
-/// From when on a wait is worth telling: a second, but between a twentieth and a half of the run.
-fn long_time(end: SimTime) -> Duration {
-    let run = end.as_nanos();
-    Duration::from_nanos(Duration::from_secs(1).as_nanos().clamp(run / 20, run / 2).max(1))
 }
 
 /// Whether the protocol says which nodes it needs, and these cannot work together.
@@ -178,64 +313,4 @@ pub(super) fn obstacles(runner: &Runner) -> Vec<Obstacle> {
         obstacles.push(Obstacle::TooFew(needs.map(String::from)));
     }
     obstacles
-}
-
-/// What the clients' history says about progress.
-#[derive(Default)]
-struct Responses {
-    completed: u64,
-    refused: u64,
-    last_success: SimTime,
-    longest_gap: [SimTime; 2],
-    /// Since when some client has waited, and none has had a response.
-    silent_since: Option<SimTime>,
-    /// Each client's first request since its last response.
-    unanswered: BTreeMap<ClientId, SimTime>,
-    /// Each client's first request since its last success.
-    unsuccessful: BTreeMap<ClientId, SimTime>,
-    /// The clients that have given up, and have not asked again.
-    gone: Vec<ClientId>,
-}
-
-impl Responses {
-    fn of(runner: &Runner) -> Self {
-        let mut responses = Self::default();
-        for entry in runner.world().history() {
-            let client = entry.operation.client;
-            match entry.what {
-                HistoryKind::Invoke(_) => {
-                    responses.gone.retain(|other| *other != client);
-                    responses.silent_since.get_or_insert(entry.time);
-                    responses.unanswered.entry(client).or_insert(entry.time);
-                    responses.unsuccessful.entry(client).or_insert(entry.time);
-                }
-                HistoryKind::Ok(_) => {
-                    responses.completed += 1;
-                    responses.last_success = entry.time;
-                    responses.unsuccessful.remove(&client);
-                    responses.answer(client, entry.time);
-                }
-                HistoryKind::Fail => {
-                    responses.refused += 1;
-                    responses.answer(client, entry.time);
-                }
-                HistoryKind::Info => responses.gone.push(client),
-            }
-        }
-        responses
-    }
-
-    fn answer(&mut self, client: ClientId, time: SimTime) {
-        let [from, to] = self.longest_gap;
-        if let Some(since) = self.silent_since
-            && time.since(since) > to.since(from)
-        {
-            self.longest_gap = [since, time];
-        }
-        // The service works again, so those that have given up are not blocked.
-        for client in self.gone.drain(..).chain([client]) {
-            self.unanswered.remove(&client);
-        }
-        self.silent_since = (!self.unanswered.is_empty()).then_some(time);
-    }
 }

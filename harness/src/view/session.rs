@@ -18,6 +18,7 @@ use crate::run::notation::Notation;
 use crate::run::properties::PropertyResult;
 use crate::run::report::Report;
 use crate::run::runner::Runner;
+use crate::view::fault::Fault;
 use crate::view::figure::{Curve, Figure};
 use crate::view::marks::{Mark, News};
 use crate::view::play::FreePlay;
@@ -130,6 +131,12 @@ pub trait Session {
     #[doc(hidden)]
     fn timer_causes(&self, _node: NodeId) -> &[u64] {
         &[]
+    }
+
+    /// The fault that an event is, if it has had an effect. By default, it is what a recording says about it.
+    #[doc(hidden)]
+    fn fault(&self, event: u64) -> Option<Fault> {
+        self.row(event)?.recorded_fault(self.header().nodes)
     }
 
     /// How much too fast a node's clock runs at the cursor, in parts per billion.

@@ -14,8 +14,8 @@ use crate::view::play::FreePlay;
 use crate::view::progress::{self, Progress, Waiting};
 use crate::view::session::{NodeView, Session, WorldView};
 
-/// The most nodes or groups that a sentence names.
-const NAMED: usize = 5;
+#[doc(hidden)]
+pub use crate::view::words::listed;
 
 /// Whether a run is safe, and whether it makes progress.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -225,14 +225,6 @@ impl fmt::Display for Obstacle {
             Self::Paused(nodes) => write!(f, "{} {} paused", listed(nodes), are(nodes)),
             Self::FaultyDisk(nodes) => write!(f, "The disk is faulty on {}", listed(nodes)),
             Self::Partition(groups) => match &groups[..] {
-                [one, other] if one.len().min(other.len()) > NAMED => {
-                    write!(
-                        f,
-                        "A partition separates {} from the other {}",
-                        listed(one),
-                        other.len()
-                    )
-                }
                 [one, other] => {
                     write!(f, "A partition separates {} from {}", listed(one), listed(other))
                 }
@@ -256,21 +248,6 @@ impl fmt::Display for Obstacle {
                 write!(f, "{client} has waited {time} for a response")
             }
         }
-    }
-}
-
-/// `n1, n2 and n3`, or `12 nodes`.
-#[doc(hidden)]
-pub fn listed(nodes: &[NodeId]) -> String {
-    listed_as(nodes, "nodes")
-}
-
-pub(super) fn listed_as(ids: &[impl ToString], plural: &str) -> String {
-    let names: Vec<String> = ids.iter().map(ToString::to_string).collect();
-    match &names[..] {
-        _ if NAMED < names.len() => format!("{} {plural}", names.len()),
-        [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
-        _ => names.concat(),
     }
 }
 

@@ -116,12 +116,8 @@ fn a_described_run_executes_its_nodes_once() {
     let (subject, case) = test.built();
     let plain = subject.run(&case, &RunOptions::default()).unwrap();
     let once = CHECKS.swap(0, Relaxed);
-    for limit in [5, plain.events] {
-        let mut rows = 0;
-        let (report, ..) =
-            subject.run_illustrated(&case, limit, &|_, _| true, &mut |_| rows += 1).unwrap();
-        assert_eq!((&report, rows, CHECKS.swap(0, Relaxed)), (&plain, limit, once));
-    }
+    let (report, _, narrative) = subject.run_told(&case, false).unwrap();
+    assert_eq!((&report, narrative.is_some(), CHECKS.swap(0, Relaxed)), (&plain, true, once));
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_harness::counterexample::Counterexample;
+use orrery_harness::fault::{Fault, FaultKind};
 use orrery_harness::report::Failure;
 use orrery_harness::session::{Row, RowKind};
 use orrery_harness::story::Entry;
@@ -65,7 +66,10 @@ impl Explanation {
         };
         let mut entries = vec![];
         for (event, told) in &selection {
-            entries.extend(session.row(*event).map(|row| entry(&row, &moments[event], told)));
+            let fault = session.fault(*event);
+            entries.extend(
+                session.row(*event).map(|row| entry(&row, fault.as_ref(), &moments[event], told)),
+            );
         }
         session.seek(session.events()).map_err(|error| CaseError(error.0))?;
         let report = Report { violation: Some(failure.clone()), ..session.report().clone() };
@@ -105,7 +109,7 @@ fn beyond_the_lab(moments: &Moments) -> Vec<&'static str> {
     found
 }
 
-fn entry(row: &Row, moment: &Moment, told: &Told) -> Entry {
+fn entry(row: &Row, fault: Option<&Fault>, moment: &Moment, told: &Told) -> Entry {
     let mut entry = Entry::of(row);
     for change in &told.changes {
         entry.add_change(change);
@@ -122,7 +126,7 @@ fn entry(row: &Row, moment: &Moment, told: &Told) -> Entry {
         entry.hide_input();
         return entry;
     }
-    entry.set_input(&input(row));
+    entry.set_input(&input(row, fault));
     if matches!(row.kind, RowKind::Arrive { is_copy: true, .. }) {
         entry.add_change("[duplicate]");
     } else if let Some(sent) = moment.late_since {
@@ -184,7 +188,16 @@ fn choose(moments: &Moments, failure: &Failure) -> BTreeSet<u64> {
     groups.into_iter().flatten().collect()
 }
 
-fn input(row: &Row) -> String {
+fn input(row: &Row, fault: Option<&Fault>) -> String {
+    // The titles of these faults do not say what they mean.
+    if let Some(fault) = fault
+        && matches!(
+            fault.kind,
+            FaultKind::Disturb(..) | FaultKind::Clog(_) | FaultKind::Heal { .. }
+        )
+    {
+        return fault.sentence();
+    }
     match &row.kind {
         RowKind::Arrive { .. } => {
             let words = row.payload.as_ref().unwrap_or(&row.title).split(' ');
@@ -192,20 +205,6 @@ fn input(row: &Row) -> String {
             words.collect::<Vec<_>>().join(" ")
         }
         RowKind::Timer => String::from("timer"),
-        RowKind::Fault { word: "disturb", .. } => {
-            let (title, fate) = row.title.split_once(" (").unwrap_or(("disturb", "disturbed"));
-            let selected = title.strip_prefix("disturb ").unwrap_or("all messages");
-            let which = match selected.strip_prefix("all messages") {
-                Some(direction) => direction.to_owned(),
-                None => format!(" of {selected}"),
-            };
-            let fate = fate.trim_end_matches(')');
-            format!("from now on, some messages{which} are {fate}")
-        }
-        _ if row.title == "heal" => String::from("a period of delay or loss ends"),
-        RowKind::Fault { word: "clog", .. } => {
-            format!("{} (messages wait until it heals)", row.title)
-        }
         _ => row.title.clone(),
     }
 }

@@ -1,14 +1,14 @@
-//! The base of two-phase commit between banks: its usual setting, its sentences, and what its nodes wait for.
+//! The base of two-phase commit between banks: its usual setting, and the sentences for stepping through a run.
 
-use orrery_sim::WorldRef;
-use orrery_sim::base::Importance::{Always, Detail, Once, PerNode};
-use orrery_sim::base::{Base, Sentence, Wait};
-use orrery_sim::registration::NoteEntry;
+use orrery_sim::base::Importance::{Always, Detail};
+use orrery_sim::base::{Base, Sentence};
 
-use super::{Commit, Note, Site};
+use super::units;
 
 pub(super) const BASE: Base = {
     let mut base = Base::new(SCENARIO, SENTENCES);
+    base.units = units::UNITS;
+    base.topic = units::topic;
     base.needs = Some("A transaction needs its coordinator and each of its banks");
     base.target = "coordinator";
     base.at_work = Some("note Counted");
@@ -26,48 +26,31 @@ clients = { count = 1, think = { uniform = "100ms..200ms" }, timeout = "1s", ret
 
 #[rustfmt::skip]
 const SENTENCES: &[Sentence] = &[
-    Once.at(r#"note Decided where node.role = "coordinator" and outcome = "commit""#, "Phase 2: {node} decides to commit"),
-    Once.at(r#"note Decided where node.role = "coordinator""#, "Phase 2: {node} decides to {outcome}"),
-    Once.at(r#"note Voted where vote = "No""#, "{node} votes no, and aborts"),
+    Detail.at(r#"note Decided where node.role = "coordinator" and outcome = "commit""#, "Phase 2: {node} decides to commit"),
+    Detail.at(r#"note Decided where node.role = "coordinator""#, "Phase 2: {node} decides to {outcome}"),
+    Detail.at(r#"note Voted where vote = "No""#, "{node} votes no, and aborts"),
     Always.at("note Heuristic", "{node} waits no longer, and decides alone to {outcome}"),
-    Once.at("note TookOver", "{node} takes over from the silent coordinator"),
-    Once.at("note Decided", "{node} carries out the {outcome}, and releases its locks")
+    Detail.at("note TookOver", "{node} takes over from the silent coordinator"),
+    Detail.at("note Decided", "{node} carries out the {outcome}, and releases its locks")
         .unless(&["T10"]),
-    Once.at("note Decided", "{node} carries out the {outcome}"),
+    Detail.at("note Decided", "{node} carries out the {outcome}"),
     // An abort can arrive before the vote is on disk.
-    PerNode.at(r#"note Prepared where node.role = "uncertain""#, "{node} has voted yes. It is uncertain, and may not decide alone")
+    Detail.at(r#"note Prepared where node.role = "uncertain""#, "{node} has voted yes. It is uncertain, and may not decide alone")
         .unless(&["T3", "T4"]),
-    PerNode.at(r#"note Prepared where node.role = "uncertain""#, "{node} has voted yes, and is uncertain"),
+    Detail.at(r#"note Prepared where node.role = "uncertain""#, "{node} has voted yes, and is uncertain"),
     Detail.at(r#"note Voted where vote = "Yes""#, "{node} can commit, and forces its vote to disk before it responds")
         .unless(&["T1", "T16"]),
-    Once.at("note Began", "Phase 1: the accounts are locked, and {node} asks for votes"),
+    Detail.at("note Began", "Phase 1: the accounts are locked, and {node} asks for votes"),
     Detail.at("note Counted", "{node} counts the vote of {from}: {vote}"),
     Detail.at("become participant", "{node} receives the decision")
         .unless(&["T3", "T4", "T9"]),
     Detail.at("note Waits", "The transfer waits at {node}: another one holds the lock"),
-    PerNode.at("send Inquiry", "{from} is blocked. It keeps its locks, and asks for the decision")
+    Detail.at("send Inquiry", "{from} is blocked. It keeps its locks, and asks for the decision")
         .unless(&["T10"]),
     Detail.at("complete Transfer", "{client} learns that its transfer has committed"),
-    Once.at("fail Transfer", "{client} learns that its transfer has aborted"),
+    Detail.at("fail Transfer", "{client} learns that its transfer has aborted"),
     Detail.at("invoke Transfer", "{client} asks {node} for a transfer"),
     Always.at("crash coordinator", "The coordinator {node} crashes. Only what is on its disk survives"),
     Always.at("crash", "{node} crashes. Only what is on its disk survives"),
     Always.at("restart", "{node} restarts, and reads its log"),
 ];
-
-/// A bank that has voted yes waits for the decision (Bernstein, Hadzilacos and Goodman, §7.4).
-pub(super) fn waits(
-    world: WorldRef<'_, Site>,
-    notes: &mut dyn Iterator<Item = NoteEntry<Commit>>,
-) -> Vec<Wait> {
-    let mut waits = vec![];
-    for NoteEntry { time, node, note, .. } in notes {
-        if let Note::Voted { tx, .. } = note
-            && let Some(bank) = world.node(node).and_then(|site| site.participant.as_ref())
-            && bank.prepared.contains_key(&tx)
-        {
-            waits.push(Wait::new(node, format!("the decision of {}", tx.coordinator), time));
-        }
-    }
-    waits
-}

@@ -81,6 +81,7 @@ pub mod sites;
 mod statistics;
 mod three_phase;
 mod topology;
+mod units;
 pub(crate) mod work;
 
 use std::collections::BTreeMap;

@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_sim::base::{Base, Wait};
+use orrery_sim::base::Base;
 use orrery_sim::buggify;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
@@ -270,13 +270,6 @@ impl Registration for Commit {
     /// All participants, because the accounts exist only there, and all coordinators, because only the coordinator of a
     /// transaction knows its outcome. Three-phase commit only needs one coordinator, as a contact for clients. Paxos
     /// Commit needs a majority of the acceptors.
-    fn waits(
-        world: WorldRef<'_, Site>,
-        notes: &mut dyn Iterator<Item = NoteEntry<Self>>,
-    ) -> Vec<Wait> {
-        super::base::waits(world, notes)
-    }
-
     fn is_core(parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {
         let Ok(settings) = parameters.settings(nodes) else { return false };
         let acceptors = settings.acceptors.iter().filter(|id| set.contains(id)).count();

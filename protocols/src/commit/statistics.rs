@@ -150,6 +150,15 @@ pub(super) fn of_run(world: WorldRef<'_, Site>, notes: &[NoteEntry<Commit>]) -> 
             | Note::Heuristic { .. } => {}
         }
     }
+    // A doubt that never ends lasts to the end of the run.
+    for ((node, operation), since) in doubts {
+        let bank = world.node(node).and_then(|site| site.participant.as_ref());
+        if bank
+            .is_some_and(|bank| bank.prepared.values().any(|it| it.branch.operation == operation))
+        {
+            in_doubt = in_doubt.max(Some(world.now().since(since).as_nanos()));
+        }
+    }
     let outcomes = |wanted| transactions.values().filter(move |seen| seen.outcome == Some(wanted));
     let kinds = world.counters().messages().filter(|(kind, _)| !WORK.contains(kind));
     let sent = kinds.map(|(_, count)| count.sent).sum();

@@ -1,16 +1,14 @@
-//! The base of Multi-Paxos: its usual setting, its sentences, and what its nodes wait for.
+//! The base of Multi-Paxos: its usual setting, and the sentences for stepping through a run.
 
-use orrery_sim::WorldRef;
-use orrery_sim::base::Importance::{Always, Detail, Once, PerNode};
-use orrery_sim::base::{Base, Sentence, Wait};
-use orrery_sim::registration::NoteEntry;
+use orrery_sim::base::Importance::{Always, Detail};
+use orrery_sim::base::{Base, Sentence};
 
-use crate::shared::base::{Election, waits_for_leader};
-
-use super::{MultiPaxos, Note, Server};
+use super::units;
 
 pub(super) const BASE: Base = {
     let mut base = Base::new(SCENARIO, SENTENCES);
+    base.units = units::UNITS;
+    base.topic = units::topic;
     base.history = Some("kv");
     base.needs = Some("Multi-Paxos needs a quorum that can communicate");
     base.target = "leader";
@@ -31,10 +29,10 @@ const SENTENCES: &[Sentence] = &[
     Always.at("note Adopted", "{node} has the promises of a quorum, and leads ballot {ballot}")
         .unless(&["P13"]),
     Always.at("note Adopted", "{node} leads ballot {ballot}"),
-    Once.at("note Scouting", "Phase 1: {node} asks for promises for ballot {ballot}"),
-    PerNode.at("note Preempted", "{node} learns of the higher ballot {by}, and gives up {ballot}"),
+    Detail.at("note Scouting", "Phase 1: {node} asks for promises for ballot {ballot}"),
+    Detail.at("note Preempted", "{node} learns of the higher ballot {by}, and gives up {ballot}"),
     Always.at("note Retired", "{node} is no acceptor any more, and steps down"),
-    Once.at("note Proposed where fills_gap", "{node} fills the gap at slot {slot} with a no-op"),
+    Detail.at("note Proposed where fills_gap", "{node} fills the gap at slot {slot} with a no-op"),
     Detail.at("note Proposed", "Phase 2: {node} proposes a command for slot {slot}"),
     Detail.at("note Chosen", "{node} learns that the command of slot {slot} is chosen"),
     Detail.at(r#"complete Get where payload ~ "(""#, "{client} reads {payload} from {node}"),
@@ -44,15 +42,3 @@ const SENTENCES: &[Sentence] = &[
     Always.at("crash leader where any(up)", "The leader {node} crashes. The others will notice only its silence"),
     Always.at("crash", "{node} crashes. What it has promised and accepted stays on disk"),
 ];
-
-pub(super) fn waits(
-    world: WorldRef<'_, Server>,
-    notes: &mut dyn Iterator<Item = NoteEntry<MultiPaxos>>,
-) -> Vec<Wait> {
-    let elections = notes.filter_map(|entry| match entry.note {
-        Note::Scouting { .. } => Some(Election::Begun(entry.time)),
-        Note::Adopted { .. } => Some(Election::Won),
-        _ => None,
-    });
-    waits_for_leader(world, elections)
-}

@@ -97,6 +97,7 @@ mod server;
 pub mod sites;
 mod slots;
 mod statistics;
+mod units;
 mod variants;
 
 pub use message::{Administration, Command, Message, PValue, Snapshot};

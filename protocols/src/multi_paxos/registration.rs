@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_sim::base::{Base, Wait};
+use orrery_sim::base::Base;
 use orrery_sim::buggify::Site;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
@@ -242,13 +242,6 @@ impl Registration for MultiPaxos {
             drift_ppb: if parameters.lease.is_some() { bound } else { 100_000_000 },
             bears_harsh: false,
         }
-    }
-
-    fn waits(
-        world: WorldRef<'_, Server>,
-        notes: &mut dyn Iterator<Item = NoteEntry<Self>>,
-    ) -> Vec<Wait> {
-        super::base::waits(world, notes)
     }
 
     fn is_core(parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {

@@ -1,14 +1,15 @@
-//! The base of Paxos: its usual setting, its sentences, and what its nodes wait for.
+//! The base of Paxos: its usual setting, and the sentences for stepping through a run.
 
-use orrery_sim::WorldRef;
-use orrery_sim::base::Importance::{Always, Detail, Once, PerNode};
-use orrery_sim::base::{Base, Sentence, Wait};
-use orrery_sim::registration::NoteEntry;
+use orrery_sim::base::Importance::{Always, Detail};
+use orrery_sim::base::{Base, Sentence};
 
-use super::{Note, Paxos, Process};
+use super::units;
 
 pub(super) const BASE: Base = {
     let mut base = Base::new(SCENARIO, SENTENCES);
+    base.units = units::UNITS;
+    base.topic = units::topic;
+    base.leader = "proposer";
     base.needs = Some("Paxos needs a majority that can communicate");
     base.target = "leader";
     base.at_work = Some("note Accepted");
@@ -27,14 +28,14 @@ clients = { count = 2, think = { uniform = "500ms..520ms" }, timeout = "300ms", 
 
 #[rustfmt::skip]
 const SENTENCES: &[Sentence] = &[
-    Once.at("note Learned", "{node} learns that {proposal.value} is chosen"),
-    Once.at("complete", "{node} tells {client} that {value} is chosen"),
-    Once.at("note Proposed where proposal.value != node.proposer.wish", "Phase 2: {node} must propose {proposal.value}, because an acceptor has reported it"),
-    Once.at("note Proposed", "Phase 2: {node} has the promises of a majority, and proposes {proposal.value}")
+    Detail.at("note Learned", "{node} learns that {proposal.value} is chosen"),
+    Detail.at("complete", "{node} tells {client} that {value} is chosen"),
+    Detail.at("note Proposed where proposal.value != node.proposer.wish", "Phase 2: {node} must propose {proposal.value}, because an acceptor has reported it"),
+    Detail.at("note Proposed", "Phase 2: {node} has the promises of a majority, and proposes {proposal.value}")
         .unless(&["P9"]),
-    Once.at("note Proposed", "Phase 2: {node} proposes {proposal.value}"),
-    PerNode.at("note GaveWay", "{node} sees a higher ballot, and gives up {ballot.round}.{ballot.proposer}"),
-    PerNode.at("note Began", "Phase 1: {node} asks for promises for ballot {ballot.round}.{ballot.proposer}"),
+    Detail.at("note Proposed", "Phase 2: {node} proposes {proposal.value}"),
+    Detail.at("note GaveWay", "{node} sees a higher ballot, and gives up {ballot.round}.{ballot.proposer}"),
+    Detail.at("note Began", "Phase 1: {node} asks for promises for ballot {ballot.round}.{ballot.proposer}"),
     Detail.at("note Accepted", "{node} accepts {proposal.value} in ballot {proposal.ballot.round}.{proposal.ballot.proposer}"),
     Detail.at("note Promised", "{node} promises to accept nothing below {ballot.round}.{ballot.proposer}"),
     Detail.at("send Nack", "{from} refuses ballot {ballot.round}.{ballot.proposer}: it has promised a higher one"),
@@ -45,23 +46,3 @@ const SENTENCES: &[Sentence] = &[
     Always.at("crash", "{node} crashes. What it has promised and accepted stays on disk")
         .unless(&["P1", "P2"]),
 ];
-
-/// Until some node has learned the value, a proposer has waited since its first ballot.
-pub(super) fn waits(
-    world: WorldRef<'_, Process>,
-    notes: &mut dyn Iterator<Item = NoteEntry<Paxos>>,
-) -> Vec<Wait> {
-    let mut waits: Vec<Wait> = vec![];
-    for NoteEntry { time, node, note, .. } in notes {
-        match note {
-            Note::Learned { .. } => return vec![],
-            // A crash ends the proposals of a node.
-            Note::Began { .. } if world.last_crash(node) >= Some(time) => {}
-            Note::Began { .. } if waits.iter().all(|wait| wait.node != node) => {
-                waits.push(Wait::new(node, "a majority", time));
-            }
-            _ => {}
-        }
-    }
-    waits
-}

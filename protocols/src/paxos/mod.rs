@@ -75,6 +75,7 @@ mod process;
 pub mod proposer;
 mod registration;
 mod statistics;
+mod units;
 mod variants;
 
 pub use ballot::{Ballot, Proposal};

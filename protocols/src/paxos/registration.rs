@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_sim::base::{Base, Wait};
+use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
@@ -223,13 +223,6 @@ impl Registration for Paxos {
     }
 
     /// A majority of the acceptors, and a proposer that may propose.
-    fn waits(
-        world: WorldRef<'_, Process>,
-        notes: &mut dyn Iterator<Item = NoteEntry<Self>>,
-    ) -> Vec<Wait> {
-        super::base::waits(world, notes)
-    }
-
     fn is_core(parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {
         let acceptors = listed(parameters.acceptors.as_ref(), nodes);
         let able = set.iter().filter(|id| acceptors.contains(id)).count();

@@ -1,16 +1,14 @@
-//! The base of Raft: its usual setting, its sentences, and what its nodes wait for.
+//! The base of Raft: its usual setting, and the sentences for stepping through a run.
 
-use orrery_sim::WorldRef;
-use orrery_sim::base::Importance::{Always, Detail, Once};
-use orrery_sim::base::{Base, Sentence, Wait};
-use orrery_sim::registration::NoteEntry;
+use orrery_sim::base::Importance::{Always, Detail};
+use orrery_sim::base::{Base, Sentence};
 
-use crate::shared::base::{Election, waits_for_leader};
-
-use super::{Note, Raft, Server};
+use super::units;
 
 pub(super) const BASE: Base = {
     let mut base = Base::new(SCENARIO, SENTENCES);
+    base.units = units::UNITS;
+    base.topic = units::topic;
     base.history = Some("kv");
     base.needs = Some("Raft needs a majority that can communicate");
     base.target = "leader";
@@ -30,11 +28,11 @@ const SENTENCES: &[Sentence] = &[
     Always.at("note Elected", "{node} wins a majority, and leads term {term}")
         .unless(&["R12", "R13", "R15", "R25"]),
     Always.at("note Elected", "{node} leads term {term}"),
-    Once.at("note BecameCandidate", "{node} times out, and asks for votes in term {term}"),
-    Once.at("note BecamePreCandidate", "{node} times out, and asks whether it could win an election"),
-    Once.at("note Truncated", "{node} deletes its log from entry {from} on: it conflicts with the leader's")
+    Detail.at("note BecameCandidate", "{node} times out, and asks for votes in term {term}"),
+    Detail.at("note BecamePreCandidate", "{node} times out, and asks whether it could win an election"),
+    Detail.at("note Truncated", "{node} deletes its log from entry {from} on: it conflicts with the leader's")
         .unless(&["R10", "R28"]),
-    Once.at("note Truncated", "{node} deletes its log from entry {from} on"),
+    Detail.at("note Truncated", "{node} deletes its log from entry {from} on"),
     Always.at("note SteppedDown where term < node.current_term", "{node} learns of a higher term, and steps down"),
     Always.at("note LostQuorum", "{node} has not heard from a majority, and steps down"),
     Always.at("note SteppedDown", "{node} steps down"),
@@ -60,17 +58,3 @@ const SENTENCES: &[Sentence] = &[
         .unless(&["R2", "R3", "R4", "R41"]),
     Always.at("restart", "{node} restarts as a follower, with what its disk has kept"),
 ];
-
-pub(super) fn waits(
-    world: WorldRef<'_, Server>,
-    notes: &mut dyn Iterator<Item = NoteEntry<Raft>>,
-) -> Vec<Wait> {
-    let elections = notes.filter_map(|entry| match entry.note {
-        Note::BecameCandidate { .. } | Note::BecamePreCandidate { .. } => {
-            Some(Election::Begun(entry.time))
-        }
-        Note::Elected { .. } => Some(Election::Won),
-        _ => None,
-    });
-    waits_for_leader(world, elections)
-}

@@ -145,6 +145,7 @@ mod snapshot;
 mod statistics;
 mod storage;
 mod transfer;
+mod units;
 mod variants;
 
 pub use administration::Operation;

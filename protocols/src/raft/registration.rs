@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_sim::base::{Base, Wait};
+use orrery_sim::base::Base;
 use orrery_sim::buggify::Site;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
@@ -324,13 +324,6 @@ impl Registration for Raft {
             },
             bears_harsh: parameters.pre_vote && parameters.check_quorum && parameters.sticky,
         }
-    }
-
-    fn waits(
-        world: WorldRef<'_, Server>,
-        notes: &mut dyn Iterator<Item = NoteEntry<Self>>,
-    ) -> Vec<Wait> {
-        super::base::waits(world, notes)
     }
 
     fn is_core(parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {

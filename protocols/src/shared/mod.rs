@@ -3,7 +3,6 @@
 #[doc(hidden)]
 pub mod assertion;
 pub mod bank;
-pub(crate) mod base;
 pub mod clocks;
 pub mod conformance;
 pub mod figure;

@@ -74,6 +74,7 @@ mod registration;
 mod statistics;
 mod suspicion;
 mod targets;
+mod units;
 
 pub use lifeguard::suspicion_timeout;
 pub use member::{Member, Note, Record, Settings, Swim, Targets, Timer};

@@ -4,7 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_sim::base::{Base, Wait};
+use orrery_sim::base::Base;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{Bug, Conformance, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef};
@@ -170,13 +170,6 @@ impl Registration for Swim {
     }
 
     /// A member can only be required to be seen alive by all if it is up and reachable.
-    fn waits(
-        world: WorldRef<'_, Member>,
-        notes: &mut dyn Iterator<Item = NoteEntry<Self>>,
-    ) -> Vec<Wait> {
-        super::base::waits(world, notes)
-    }
-
     fn is_core(_parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {
         set.len() == nodes as usize
     }

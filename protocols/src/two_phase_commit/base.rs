@@ -1,13 +1,14 @@
-//! The base of plain two-phase commit: its usual setting, its sentences, and what its nodes wait for.
+//! The base of plain two-phase commit: its usual setting, and the sentences for stepping through a run.
 
-use orrery_sim::base::Importance::{Always, Detail, Once, PerNode};
-use orrery_sim::base::{Base, Sentence, Wait};
-use orrery_sim::{SimTime, WorldRef};
+use orrery_sim::base::Importance::{Always, Detail};
+use orrery_sim::base::{Base, Sentence};
 
-use super::rules::{Site, State};
+use super::units;
 
 pub(super) const BASE: Base = {
     let mut base = Base::new(SCENARIO, SENTENCES);
+    base.units = units::UNITS;
+    base.topic = units::topic;
     base.needs = Some("An uncertain site must reach one that knows the decision");
     base.achieves = Some("every running site has decided");
     base.at_work = Some("deliver Vote");
@@ -27,21 +28,15 @@ const SENTENCES: &[Sentence] = &[
     Always.at("crash n1", "The coordinator n1 crashes. Only its log survives"),
     Always.at("crash", "{node} crashes. Only its log survives"),
     Always.at("restart", "{node} restarts, and reads its log"),
-    Once.at("send VoteReq", "Phase 1: {from} asks for votes"),
-    PerNode.at(r#"send Vote where vote = "No""#, "{from} votes No, and aborts"),
-    PerNode.at("send Vote", "{from} votes Yes, and must wait for the decision")
+    Detail.at("send VoteReq", "Phase 1: {from} asks for votes"),
+    Detail.at(r#"send Vote where vote = "No""#, "{from} votes No, and aborts"),
+    Detail.at("send Vote", "{from} votes Yes, and must wait for the decision")
         .unless(&["T21"]),
-    PerNode.at("send Vote", "{from} votes Yes"),
+    Detail.at("send Vote", "{from} votes Yes"),
     Detail.at("deliver Vote", "{to} receives the vote of {from}: {vote}"),
     Always.at("become committed on n1", "Phase 2: the coordinator decides Commit"),
     Always.at("become aborted on n1", "Phase 2: the coordinator decides Abort"),
-    PerNode.at("become committed", "{node} commits"),
-    PerNode.at("become aborted", "{node} aborts"),
-    PerNode.at("send DecisionReq", "{from} is uncertain, and asks all other sites for the decision"),
+    Detail.at("become committed", "{node} commits"),
+    Detail.at("become aborted", "{node} aborts"),
+    Detail.at("send DecisionReq", "{from} is uncertain, and asks all other sites for the decision"),
 ];
-
-/// The only transaction begins with the run, so an undecided site has waited since then.
-pub(super) fn waits(world: WorldRef<'_, Site>) -> Vec<Wait> {
-    let undecided = world.up().filter(|(_, site)| !matches!(site.state, State::Decided(_)));
-    undecided.map(|(id, _)| Wait::new(id, "the decision", SimTime::ZERO)).collect()
-}

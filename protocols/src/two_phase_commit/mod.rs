@@ -9,15 +9,16 @@ mod bugs;
 mod figure;
 mod invariants;
 mod rules;
+mod units;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_sim::base::{Base, Wait};
+use orrery_sim::base::Base;
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
-use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
+use orrery_sim::registration::{FaultModel, Statistic};
+use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary};
 
 use crate::kit::{check_durations, check_nodes, require};
 
@@ -94,13 +95,6 @@ impl Registration for TwoPhaseCommit {
     }
 
     /// AC5 promises a decision only when all failures are repaired.
-    fn waits(
-        world: WorldRef<'_, Site>,
-        _notes: &mut dyn Iterator<Item = NoteEntry<Self>>,
-    ) -> Vec<Wait> {
-        base::waits(world)
-    }
-
     fn is_core(_parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {
         set.len() == nodes as usize
     }

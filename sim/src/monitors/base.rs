@@ -1,5 +1,7 @@
 //! A protocol's base: what its runs have if no scenario says otherwise.
 
+use crate::faults::predicate::LEADER;
+use crate::monitors::units::{Fact, Topic, UnitKind};
 use crate::support::id::NodeId;
 use crate::time::SimTime;
 
@@ -9,13 +11,19 @@ use crate::time::SimTime;
 pub struct Base {
     /// Its nodes, links, disks and clients, as the keys of a scenario file.
     pub scenario: &'static str,
-    /// What is said about events. An event gets the first sentence that matches it.
+    /// What a person who steps through a run reads. An event gets the first sentence that matches it.
     pub sentences: &'static [Sentence],
+    /// The units in which a report tells a run.
+    pub units: &'static [UnitKind],
+    /// Which units a sent message is about.
+    pub topic: fn(&Fact<'_>) -> Option<Topic>,
+    /// What a report calls a node whose role is `leader`.
+    pub leader: &'static str,
     /// The model for which the clients' history is linearizable.
     pub history: Option<&'static str>,
     /// A sentence that says which nodes must work together for progress.
     pub needs: Option<&'static str>,
-    /// What is true if no node [waits](crate::Registration::waits).
+    /// What is true if no node waits.
     pub achieves: Option<&'static str>,
     /// The node or role that a fault hits if it names none.
     pub target: &'static str,
@@ -31,6 +39,9 @@ impl Base {
         Self {
             scenario,
             sentences,
+            units: &[],
+            topic: |_| None,
+            leader: LEADER,
             history: None,
             needs: None,
             achieves: None,
@@ -45,7 +56,7 @@ impl Base {
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct Sentence {
-    /// How often a summary tells it.
+    /// Whether it is a turning point.
     pub importance: Importance,
     /// A predicate with an event.
     pub when: &'static str,
@@ -63,17 +74,17 @@ impl Sentence {
     }
 }
 
-/// How often the summary of a run tells a sentence. Counts start again at each fault.
+/// Whether a sentence is a turning point. After each, the other sentences are told once more for each node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Importance {
-    /// Each time: it is a turning point.
+    /// It is one.
     Always,
-    /// Once for each of the first few nodes.
+    /// The same as `Detail`.
     PerNode,
-    /// Once.
+    /// The same as `Detail`.
     Once,
-    /// Never. Only a person who steps through the run reads it.
+    /// It is none.
     Detail,
 }
 

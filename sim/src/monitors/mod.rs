@@ -5,5 +5,6 @@ pub mod election;
 pub(crate) mod erased;
 pub mod monitor;
 pub mod registration;
+pub mod units;
 mod workload;
 pub(crate) mod world_ref;

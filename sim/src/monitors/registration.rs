@@ -122,7 +122,7 @@ pub trait Registration: Send + Sync + 'static {
         vec![]
     }
 
-    /// The running nodes that cannot go on by themselves at the end of a run. `notes` are the [measured](Self::is_measured) ones.
+    /// Orrery does not call it: the [units](Base::units) of a base say who waits.
     #[doc(hidden)]
     fn waits(
         _world: WorldRef<'_, Self::Node>,

@@ -181,6 +181,10 @@ impl<O> PlanState<O> {
         Arc::clone(&self.items)
     }
 
+    pub(super) fn borrowed_items(&self) -> &[EngineItem<O>] {
+        &self.items
+    }
+
     pub(super) const fn watching_mut(&mut self) -> &mut Vec<Watch> {
         &mut self.watching
     }

@@ -10,7 +10,6 @@ mod clocks;
 mod compare;
 mod counterexample;
 mod environment;
-mod experiment;
 mod explore;
 mod export;
 mod fingerprint;

@@ -7,7 +7,6 @@ use std::io::{self, BufWriter, IsTerminal, Write};
 
 use clap::builder::StyledStr;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
-use orrery_harness::counterexample::Style;
 use orrery_harness::text::{shown, shown_json};
 use serde::Serialize;
 
@@ -153,9 +152,9 @@ impl Output {
         self.line(self.wrapped(text, indent))
     }
 
-    /// Like [`prose`](Self::prose), but a pipe gets rows as wide as those of a counterexample.
+    /// Like [`prose`](Self::prose), but a pipe gets rows as wide as those of a report.
     pub(super) fn folded(&mut self, text: &str, indent: usize) -> io::Result<()> {
-        let width = self.screen.map_or(Style::PLAIN.width(), |(columns, _)| columns);
+        let width = self.screen.map_or(super::summary::PAGE.0, |(columns, _)| columns);
         self.line(wrap(text, width, indent))
     }
 

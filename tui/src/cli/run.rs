@@ -1,6 +1,5 @@
 //! `orrery run`: makes one run and describes it.
 
-use std::cell::RefCell;
 use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::path::Path;
@@ -10,21 +9,17 @@ use orrery_check::formats;
 use orrery_harness::progress::Progress;
 use orrery_harness::properties::PropertyResult;
 use orrery_harness::recording::{self, Recorder};
-use orrery_harness::session::{Row, RowKind};
 use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
-use orrery_harness::story::Highlights;
-use orrery_harness::subject::Summarised;
+use orrery_harness::tell::{Explained, Narrative};
 use orrery_harness::text::shell_path;
 use orrery_harness::{Report, RunOptions, Verdict};
 use serde::Serialize;
 
 use super::args::{Run, Tui};
-use super::experiment::Story;
 use super::output::Output;
 use super::resolve::{Resolved, TURNS, resolve};
 use super::settings::Baseline;
-use super::summary::Moments;
-use super::telling::Telling;
+use super::telling::{Telling, is_experiment};
 use super::{Cli, CliError, Exit, environment};
 use crate::ui::text::grouped;
 
@@ -36,6 +31,8 @@ struct Json<'a> {
     properties: &'a [PropertyResult],
     #[serde(skip_serializing_if = "Option::is_none")]
     progress: Option<Progress>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    answers: Vec<Explained>,
     stats: std::collections::BTreeMap<&'a str, f64>,
     wall_ns: u64,
     /// Whether the run cannot be reproduced from its seed.
@@ -88,26 +85,21 @@ pub(super) fn execute(
     output: &mut Output,
 ) -> Result<Exit, CliError> {
     let started = std::time::Instant::now();
-    let is_told = !(arguments.json || arguments.quiet);
     let (real_time, mut recording) = (resolved.is_real_time(), arguments.record.clone());
     cancel_on_interrupt(resolved)?;
     // In real time, the verdict does not wait for the recording.
     let mut later = recording.take_if(|_| real_time);
-    let mut story = None;
-    let mut progress = None;
+    let is_told = if arguments.json { !real_time } else { !arguments.quiet };
+    let has_figure = !arguments.json && (arguments.verbose || !is_experiment(resolved));
+    let tell = || resolved.subject.run_told(&resolved.case, has_figure);
+    let mut narrative = None;
     let (report, properties) = match &recording {
         Some(path) => record(resolved, path)?,
-        // Describing would slow down a run in real time.
+        // Telling would slow down a run in real time.
         None if is_told && !real_time => {
-            let (report, properties, moments) = run_with_moments(resolved, output)?;
-            story = Some(moments);
+            let (report, properties, told) = tell()?;
+            narrative = told;
             (report, properties)
-        }
-        None if arguments.json && !real_time => {
-            let run =
-                resolved.subject.run_summarised(&resolved.case, 0, &|_, _| false, &mut drop)?;
-            progress = run.progress;
-            (run.report, run.properties)
         }
         None => resolved.subject.run_with_properties(&resolved.case, &RunOptions::default())?,
     };
@@ -116,8 +108,8 @@ pub(super) fn execute(
         later =
             new.inspect_err(|error| Output::aside(&format!("note: no recording: {error}"))).ok();
     }
-    if is_told && story.is_none() {
-        story = Some(run_with_moments(resolved, output)?.2);
+    if is_told && (real_time || recording.is_some()) {
+        narrative = tell()?.2;
     }
     let wall_ns = u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX);
     let entries = arguments.history.as_deref().map(|path| write_history(resolved, path));
@@ -129,14 +121,15 @@ pub(super) fn execute(
             .json(&Json {
                 report: &report,
                 properties: &properties,
-                progress,
+                progress: narrative.as_ref().and_then(Narrative::progress),
+                answers: narrative.iter().flat_map(|it| it.answers(&report, &properties)).collect(),
                 stats,
                 wall_ns,
                 real_time,
                 recording,
             })
             .map_err(CliError::from)
-    } else if let Some(moments) = &story {
+    } else if is_told {
         let run = later.as_ref().map_or_else(|| report.token.clone(), shell_path);
         let history = arguments.history.as_deref().zip(entries);
         let baseline = output.screen().and_then(|_| Baseline::of(cli, resolved));
@@ -144,7 +137,7 @@ pub(super) fn execute(
             resolved,
             report: &report,
             properties: &properties,
-            moments,
+            narrative: narrative.as_ref(),
             baseline: baseline.as_ref(),
             run,
             is_verbose: arguments.verbose,
@@ -221,57 +214,6 @@ pub(super) fn cancel_on_interrupt(resolved: &Resolved) -> std::io::Result<()> {
 
 /// The default consistency of all models.
 const LINEARIZABLE: &str = "linearizable";
-
-/// The most events of a passing run that has a story. Describing a run takes three times as long as making it.
-const LONGEST_STORY: u64 = 500_000;
-
-pub(super) const fn has_story(report: &Report) -> bool {
-    report.events <= LONGEST_STORY
-}
-
-/// Whether it is an action that has changed nothing, or one of the connections below those of traced programs.
-fn is_routine(row: &Row) -> bool {
-    let RowKind::Fault { word, .. } = row.kind else { return false };
-    let is_idle =
-        ["(changed nothing)", "(0 events waited)"].iter().any(|end| row.title.ends_with(end));
-    row.narration.is_empty() && (is_idle || ["connected", "disconnected"].contains(&word))
-}
-
-/// Makes the run, and selects its main moments while it executes.
-fn run_with_moments(
-    resolved: &Resolved,
-    output: &Output,
-) -> Result<(Report, Vec<PropertyResult>, Moments), CliError> {
-    let highlights = RefCell::new(Highlights::of_case(&resolved.case));
-    let wants = |event, mark: &_| highlights.borrow().wants(event, mark);
-    // A swarm ends by repairing every node, whether or not it has a fault.
-    let hides_routine = resolved.subject.node_kind(&resolved.case).has_printed_state()
-        || resolved.case.swarm.is_some();
-    let has_base = resolved.subject.definition().is_some_and(|it| it.base().is_some());
-    let mut story = Story::default();
-    let mut hear = |row| {
-        story.add(&row, has_base);
-        if !(hides_routine && is_routine(&row)) {
-            highlights.borrow_mut().add(&row);
-        }
-    };
-    let Summarised { report, properties, illustration: told, progress, .. } =
-        resolved.subject.run_summarised(&resolved.case, LONGEST_STORY, &wants, &mut hear)?;
-    let mut moments = Moments {
-        header: told.header,
-        figure: vec![],
-        highlights: Highlights::default(),
-        story,
-        progress,
-        groups: resolved.subject.groups(&resolved.case),
-    };
-    if has_story(&report) {
-        let width = output.screen().map_or(usize::MAX, |(columns, _)| columns.max(40) - 4);
-        moments.figure = told.figure.text_within(&told.curves, width);
-        moments.highlights = highlights.into_inner();
-    }
-    Ok((report, properties, moments))
-}
 
 /// Makes the run again and writes the clients' history. Returns the number of entries.
 fn write_history(resolved: &Resolved, path: &Path) -> Result<usize, CliError> {

@@ -1,19 +1,18 @@
-//! Prints the summary of a run: its heading, story, verdict and numbers.
+//! Prints the parts of a report around its story: the heading, the verdict and the numbers.
 
 use std::io;
 
-use orrery_harness::progress::{Progress, Status};
 use orrery_harness::properties::{PropertyKind, PropertyResult, PropertyStatus};
 use orrery_harness::report::Failure;
 use orrery_harness::session::Header;
-use orrery_harness::story::Highlights;
 use orrery_harness::text::one_line;
 use orrery_harness::{Report, Verdict};
-use orrery_sim::groups::Groups;
 
 use super::output::{Output, Tone};
 use super::resolve::Resolved;
 use crate::ui::text::grouped;
+
+pub(super) use orrery_harness::words::counted;
 
 /// What is being told.
 pub(super) fn heading(header: &Header, output: &mut Output) -> io::Result<()> {
@@ -39,68 +38,68 @@ pub(super) fn title(header: &Header, output: &mut Output) -> io::Result<()> {
     output.line(format!("{name}  seed {seed}, {nodes} node{plural}{clients}{bugs}"))
 }
 
+/// The columns and rows of a report in a pipe.
+pub(super) const PAGE: (usize, usize) = (80, 24);
 /// The column at which the text after a label begins.
 pub(super) const INDENT: usize = 12;
-/// The column at which a moment of a story begins, after its time and its number.
-const STORY_INDENT: usize = 21;
 /// The most invariants that a screen names if they have held.
 const NAMED: usize = 4;
 /// The milliseconds from which the lag of a run in real time is reported.
 const NOTABLE_LAG: i64 = 50;
 
-/// What is told about a run that has not failed.
-pub(super) struct Moments {
-    pub(super) header: Header,
-    /// The figure after the last event.
-    pub(super) figure: Vec<String>,
-    pub(super) highlights: Highlights,
-    pub(super) story: super::experiment::Story,
-    pub(super) progress: Option<Progress>,
-    pub(super) groups: Groups,
-}
-
-/// The moments that matter.
-pub(super) fn events(moments: &Moments, output: &mut Output) -> io::Result<()> {
-    output.line("")?;
-    moments
-        .highlights
-        .lines()
-        .iter()
-        .try_for_each(|line| output.prose(&moments.groups.with_names(line), STORY_INDENT))
-}
-
-/// The nodes at the end of the run.
-pub(super) fn figure(moments: &Moments, output: &mut Output) -> io::Result<()> {
-    if !moments.figure.is_empty() {
-        output.line("")?;
-    }
-    moments.figure.iter().try_for_each(|line| output.line(format!("    {line}").trim_end()))
-}
-
 /// The verdict of a run without a counterexample, with its facts.
 pub(super) fn verdict(report: &Report, output: &mut Output) -> io::Result<()> {
+    verdict_line(
+        report,
+        &report.violation.as_ref().map(Failure::title).unwrap_or_default(),
+        output,
+    )?;
+    let mut facts = report.violation.iter().flat_map(Failure::plain_facts);
+    facts.try_for_each(|fact| output.prose(&format!("  - {fact}"), 4))
+}
+
+/// The word of the verdict, followed by `text`.
+pub(super) fn verdict_line(report: &Report, text: &str, output: &mut Output) -> io::Result<()> {
     let tone = match report.verdict {
         Verdict::Pass => Tone::Good,
         Verdict::Fail => Tone::Bad,
         Verdict::Unknown | Verdict::Error => Tone::Doubtful,
     };
-    let word = output.paint(tone, report.verdict.word());
-    let rule =
-        report.violation.as_ref().map_or(String::new(), |failure| format!("  {}", failure.title()));
-    output.line(format!("{word}{rule}"))?;
-    let mut facts = report.violation.iter().flat_map(Failure::plain_facts);
-    facts.try_for_each(|fact| output.prose(&format!("  - {fact}"), 4))
+    let word = report.verdict.word();
+    let line = output.wrapped(format!("{word}  {text}").trim_end(), word.len() + 2);
+    output.line(line.replacen(word, &output.paint(tone, word), 1))
 }
 
-/// Whether the run has made progress, and if not, who waits for what.
-pub(super) fn progress(moments: &Moments, output: &mut Output) -> io::Result<()> {
-    let Some(progress) = &moments.progress else { return Ok(()) };
-    let text = moments.groups.with_names(&progress.sentences().join(". ")).into_owned();
-    if progress.status == Status::Blocked {
-        output.labelled(Tone::Doubtful, "progress: blocked.", &text, INDENT)
-    } else {
-        output.prose(&format!("  progress: {text}"), INDENT)
+/// The properties that have held, in a few words.
+pub(super) fn held(properties: &[PropertyResult]) -> Vec<String> {
+    let of = |kind| {
+        properties.iter().filter(move |it| it.kind == kind && it.status == PropertyStatus::Held)
+    };
+    let mut parts = vec![];
+    match of(PropertyKind::Invariant).collect::<Vec<_>>()[..] {
+        [] => {}
+        [only] => parts.push(format!("{} holds", only.name)),
+        ref all => parts.push(format!("{} invariants hold", all.len())),
     }
+    parts.extend(of(PropertyKind::History).map(|it| format!("the history is {}", it.name)));
+    let goals = of(PropertyKind::Goal).count() as u64;
+    if goals > 0 {
+        parts.push(format!("{} reached", counted(goals, "goal")));
+    }
+    parts
+}
+
+/// The invariants that were not checked, in one line.
+pub(super) fn skipped(properties: &[PropertyResult], output: &mut Output) -> io::Result<()> {
+    let is_skipped = |it: &&PropertyResult| {
+        it.kind == PropertyKind::Invariant && it.status == PropertyStatus::NotChecked
+    };
+    let text = match properties.iter().filter(is_skipped).collect::<Vec<_>>()[..] {
+        [] => return Ok(()),
+        [only] => format!("{}: {}", only.name, only.reason.as_deref().unwrap_or_default()),
+        ref all => format!("{} invariants; --verbose says why", all.len()),
+    };
+    output.labelled(Tone::Doubtful, "not checked:", &text, INDENT)
 }
 
 /// Prints what was not checked. The further lines of a remark are to be copied, so they stay whole.
@@ -141,7 +140,7 @@ pub(super) fn numbers(
     {
         let results = of_kind(PropertyKind::Invariant).filter(|result| result.status == status);
         let mut names: Vec<String> =
-            results.map(|result| groups.with_names(&result.name).into()).collect();
+            results.map(|result| groups.with_names(rule_of(result, report)).into()).collect();
         names.sort_unstable();
         if output.screen().is_some() && status == PropertyStatus::Held && NAMED < names.len() {
             names = vec![format!("{} invariants", names.len())];
@@ -167,7 +166,25 @@ pub(super) fn numbers(
         let text = format!("  history:  {operations} operations completed{others}, {how}");
         output.prose(&text, INDENT)?;
     }
-    for result in of_kind(PropertyKind::NewVersion).filter(|result| !result.counts.is_empty()) {
+    measurements(report, properties, resolved, output)?;
+    goals(report, properties, output)?;
+    if output.screen().is_some() {
+        return Ok(());
+    }
+    faults(report, output)?;
+    output.line(format!("  digest:   {}", report.digest))
+}
+
+/// What the scenario has asked to be measured.
+pub(super) fn measurements(
+    report: &Report,
+    properties: &[PropertyResult],
+    resolved: &Resolved,
+    output: &mut Output,
+) -> io::Result<()> {
+    for result in
+        properties.iter().filter(|it| it.kind == PropertyKind::NewVersion && !it.counts.is_empty())
+    {
         output.prose(&format!("  versions: {}", counts(result)), INDENT)?;
     }
     statistics(report, resolved, output)?;
@@ -178,12 +195,20 @@ pub(super) fn numbers(
         );
         output.line(output.paint(Tone::Doubtful, &text))?;
     }
-    goals(report, properties, output)?;
-    if output.screen().is_some() {
-        return Ok(());
+    Ok(())
+}
+
+/// The name of a property. One monitor can check several rules, and the failure names the one that was violated.
+fn rule_of<'a>(result: &'a PropertyResult, report: &'a Report) -> &'a str {
+    match &report.violation {
+        Some(failure)
+            if result.status == PropertyStatus::Violated
+                && result.reason == Some(failure.facts.join("; ")) =>
+        {
+            &failure.rule
+        }
+        _ => &result.name,
     }
-    faults(report, output)?;
-    output.line(format!("  digest:   {}", report.digest))
 }
 
 /// The operations that have not completed, as in `, 2 refused, 1 unanswered`.
@@ -270,7 +295,7 @@ pub(super) fn wrapped(label: &str, parts: &[String], output: &mut Output) -> io:
         return Ok(());
     }
     let mut line = String::from(label);
-    let width = output.screen().map_or(98, |(columns, _)| columns - 1);
+    let width = output.screen().map_or(PAGE.0, |(columns, _)| columns) - 1;
     for (place, part) in parts.iter().enumerate() {
         let comma = if place + 1 < parts.len() { ", " } else { "" };
         if 0 < place && width < line.chars().count() + part.chars().count() {
@@ -281,9 +306,4 @@ pub(super) fn wrapped(label: &str, parts: &[String], output: &mut Output) -> io:
         line.push_str(comma);
     }
     output.prose(&line, label.len())
-}
-
-/// `1 run`, `2,000 runs`.
-pub(super) fn counted(count: u64, noun: &str) -> String {
-    format!("{} {noun}{}", grouped(count), if count == 1 { "" } else { "s" })
 }

@@ -1,29 +1,37 @@
-//! Arranges the description of a run: all of it for a pipe, and what matters most for a screen.
+//! Arranges the report of a run: its story, the answers, the verdict, and what to type next.
+//!
+//! A person's own experiment gets only these. A scenario with a script also shows its nodes and settings, and in a pipe or with
+//! `--verbose` all its numbers.
 
 use std::io;
 
 use orrery_harness::counterexample::Counterexample;
+use orrery_harness::progress::{Answer, Question};
 use orrery_harness::properties::PropertyResult;
 use orrery_harness::report::{Failure, FailureKind};
 use orrery_harness::session::Header;
 use orrery_harness::standing::{Obstacle, Stall};
+use orrery_harness::tell::{self, Narrative, Page};
 use orrery_harness::{Report, Verdict};
 
 use super::counterexample::{self, COMMAND_ROWS};
 use super::output::{Output, Tone};
 use super::resolve::{REAL_TIME, Resolved, TURNS};
 use super::settings::{self, Baseline};
-use super::summary::{self, Moments};
+use super::summary::{self, PAGE};
 use super::{CliError, environment, history_picture, parts};
 
 /// The rows of a screen that the command and the next prompt take.
-pub(super) const PROMPTS: usize = 2;
+const PROMPTS: usize = 2;
 /// The largest number of lines of a drawing.
 const PICTURE: usize = 28;
 /// The scenario that the README begins with, and the run to look at next.
 const FIRST_RUN: (&str, &str) = ("raft/leader-crash", "raft/figure-8 --bug R1");
 
-/// What a screen shows of a passing run only if it has room.
+/// The fewest rows that a story and its answers get, however small the screen is.
+const FEWEST_ROWS: usize = 14;
+
+/// What a screen shows of a scenario only if it has room.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Extra {
     About,
@@ -35,105 +43,176 @@ pub(super) struct Telling<'a> {
     pub resolved: &'a Resolved,
     pub report: &'a Report,
     pub properties: &'a [PropertyResult],
-    pub moments: &'a Moments,
+    pub narrative: Option<&'a Narrative>,
     pub baseline: Option<&'a Baseline>,
     /// What the debugger opens: a token or a recording.
     pub run: String,
     pub is_verbose: bool,
 }
 
+/// Whether the run is a protocol's base with a person's own options.
+pub(super) fn is_experiment(resolved: &Resolved) -> bool {
+    let Resolved { scenario, case, .. } = resolved;
+    scenario.starts_from_base()
+        && scenario.settings(&[]).is_empty()
+        && !scenario.has_numbers()
+        && case.expect == Verdict::Pass
+        && !resolved.is_real_time()
+}
+
 impl Telling<'_> {
     pub(super) fn print(&self, output: &mut Output) -> Result<(), CliError> {
-        let Resolved { scenario, case, .. } = self.resolved;
-        let is_experiment = scenario.starts_from_base()
-            && scenario.settings(&[]).is_empty()
-            && !scenario.has_numbers()
-            && case.expect == Verdict::Pass
-            && !self.resolved.is_real_time();
-        match self.report.verdict {
-            Verdict::Pass | Verdict::Unknown if is_experiment && !self.is_verbose => {
-                self.experiment(output)?;
-            }
-            Verdict::Pass => self.fitted_pass(output)?,
-            Verdict::Fail if output.screen().is_some() => self.failure_on_screen(output)?,
-            Verdict::Fail => {
-                counterexample::print(&self.counterexample()?, 0, output)?;
-                if let Some(picture) = history_picture::of(self.resolved, self.report)? {
-                    output.line("")?;
-                    for line in picture.lines().take(PICTURE) {
-                        output.line(format!("  {line}").trim_end())?;
-                    }
+        if self.report.verdict == Verdict::Fail && !self.is_told_by_units() {
+            return self.failure(output);
+        }
+        if is_experiment(self.resolved) && !self.is_verbose {
+            output.fit_page(PAGE);
+        }
+        let (width, height) = output.screen().unwrap_or(PAGE);
+        // The title of a scenario and its numbers can scroll away, but the story and the verdict should fit together.
+        let around = match output.screen() {
+            Some(_) => output.rows_of(|trial| self.with_page(None, &[], trial))?,
+            None => 0,
+        };
+        let rows = height.saturating_sub(around + PROMPTS + 1).max(FEWEST_ROWS);
+        let page = self.narrative.map(|it| it.page(self.report, self.properties, (width, rows)));
+        let mut extras = vec![];
+        if output.screen().is_none() {
+            extras.push(Extra::Figure);
+        } else if !is_experiment(self.resolved) {
+            for extra in [Extra::About, Extra::Figure] {
+                extras.push(extra);
+                if output.rows_of(|trial| self.with_page(page.as_ref(), &extras, trial))? + PROMPTS
+                    > height
+                {
+                    extras.pop();
                 }
-                self.details(output)?;
             }
-            Verdict::Unknown | Verdict::Error => {
-                summary::verdict(self.report, output)?;
-                self.remarks(output)?;
-                summary::events(self.moments, output)?;
-                summary::figure(self.moments, output)?;
-                self.details(output)?;
-            }
+        }
+        self.with_page(page.as_ref(), &extras, output)?;
+        if self.report.verdict == Verdict::Fail && self.is_verbose {
+            output.line("")?;
+            self.trace(output)?;
         }
         Ok(())
     }
 
-    fn fitted_pass(&self, output: &mut Output) -> io::Result<()> {
-        let Some((_, height)) = output.screen() else { return self.pass(&[Extra::Figure], output) };
-        let mut extras = Vec::new();
-        for extra in [Extra::About, Extra::Figure] {
-            extras.push(extra);
-            if height < output.rows_of(|trial| self.pass(&extras, trial))? + PROMPTS {
-                extras.pop();
-            }
-        }
-        self.pass(&extras, output)
+    /// Whether the protocol's units tell this failure. Otherwise only its trace shows the cause. So does that of a run which a
+    /// search has found, because its few events were selected for that.
+    fn is_told_by_units(&self) -> bool {
+        let Resolved { scenario, case, fit, .. } = self.resolved;
+        let is_found = case.is_episode() || fit.is_some() || scenario.saved_failure().is_some();
+        let kind = self.report.violation.as_ref().map(Failure::kind);
+        self.narrative.is_some_and(Narrative::has_own_units)
+            && !is_found
+            && !matches!(kind, Some(FailureKind::Panic | FailureKind::Purity))
     }
 
-    fn pass(&self, extras: &[Extra], output: &mut Output) -> io::Result<()> {
-        let (Self { resolved, report, moments, run, .. }, command) = (self, environment::command());
-        self.heading(output)?;
+    /// Prints the report around `page`.
+    fn with_page(
+        &self,
+        page: Option<&Page>,
+        extras: &[Extra],
+        output: &mut Output,
+    ) -> io::Result<()> {
+        let Self { resolved, report, .. } = self;
+        let (width, _) = output.screen().unwrap_or(PAGE);
+        let is_brief = is_experiment(resolved) && !self.is_verbose;
+        if is_brief {
+            summary::title(&self.header(), output)?;
+        } else {
+            self.heading(output)?;
+        }
         if extras.contains(&Extra::About) {
             settings::about(&resolved.scenario, output)?;
         }
-        summary::events(moments, output)?;
-        if !super::run::has_story(report) {
-            output.line("  The story of a run this long is left out. The debugger shows it.")?;
+        if let Some(page) = page.filter(|page| !page.story.is_empty()) {
+            output.line("")?;
+            for (tone, row) in &page.story {
+                output.line(if *tone == tell::Tone::Fault {
+                    output.paint(Tone::Fault, row)
+                } else {
+                    row.clone()
+                })?;
+            }
         }
-        if extras.contains(&Extra::Figure) {
-            summary::figure(moments, output)?;
+        let figure = if extras.contains(&Extra::Figure) { self.narrative } else { None };
+        let columns = if self.is_verbose { usize::MAX } else { width.max(40) - 4 };
+        for (place, row) in figure.iter().flat_map(|it| it.figure(columns)).enumerate() {
+            output.line(format!("{}    {row}", if place == 0 { "\n" } else { "" }).trim_end())?;
         }
         parts::table(report, resolved, output)?;
         output.line("")?;
-        summary::verdict(report, output)?;
-        self.remarks(output)?;
-        self.results(output)?;
-        if output.screen().is_some() {
-            output.line("  more:     --verbose shows all checks, the nodes and the digest")?;
+        if let Some(page) = page {
+            answers(page, width, output)?;
         }
-        output.line(format!("  step it:  {command} tui {run}"))?;
-        let is_first = moments.header.scenario == FIRST_RUN.0;
-        let next = is_first.then(|| format!("{command} run {}", FIRST_RUN.1));
+        self.verdict(output)?;
+        self.remarks(output)?;
+        if output.screen().is_some() && report.verdict == Verdict::Pass {
+            summary::skipped(self.properties, output)?;
+        }
+        if !is_brief {
+            self.results(output)?;
+        }
+        self.next_commands(is_brief, output)?;
+        if is_brief { Ok(()) } else { self.expectation(output) }
+    }
+
+    /// The word of the verdict, with what was checked or what has failed. The answer on safety has the facts of a violation.
+    fn verdict(&self, output: &mut Output) -> io::Result<()> {
+        let Self { resolved, report, properties, .. } = self;
+        let groups = resolved.subject.groups(&resolved.case);
+        match &report.violation {
+            None => summary::verdict_line(
+                report,
+                &groups.with_names(&summary::held(properties).join("; ")),
+                output,
+            ),
+            Some(failure) if report.verdict == Verdict::Fail && !failure.is_goal() => {
+                summary::verdict_line(report, &failure.title(), output)
+            }
+            Some(_) => summary::verdict(report, output),
+        }
+    }
+
+    fn next_commands(&self, is_brief: bool, output: &mut Output) -> io::Result<()> {
+        let Self { resolved, report, .. } = self;
+        let command = environment::command();
+        let has_failed = report.verdict == Verdict::Fail;
+        let at = if has_failed { " --at violation" } else { "" };
+        let run = if is_brief { resolved.arguments(report.seed) } else { self.run.clone() };
+        if has_failed && !self.is_verbose {
+            output.line("  trace:    --verbose shows the events that led to it")?;
+        }
+        if has_failed && output.screen().is_none() {
+            output.line(format!("  smaller:  {command} shrink {run}"))?;
+        }
+        let line = format!("  step it:  {command} tui {run}{at}");
+        if is_brief && output.screen().is_some_and(|(width, _)| line.chars().count() > width) {
+            return output.line("  step it:  the same command, with `tui` for `run`");
+        }
+        output.line(line)?;
+        if is_brief || report.verdict != Verdict::Pass {
+            return Ok(());
+        }
+        let next = (resolved.case.scenario == FIRST_RUN.0)
+            .then(|| format!("{command} run {}", FIRST_RUN.1));
         let (label, next) = match output.screen() {
             Some(_) => ("try:     ", next.or_else(|| settings::suggestion(resolved))),
             None => ("break it:", next),
         };
-        if let Some(next) = next {
-            output.line(format!("  {label} {next}"))?;
-        }
-        self.expectation(output)
+        next.map_or(Ok(()), |next| output.line(format!("  {label} {next}")))
     }
 
-    /// What stands beside the verdict: the progress, and what the run has not checked.
-    pub(super) fn remarks(&self, output: &mut Output) -> io::Result<()> {
-        let Self { resolved, report, moments, .. } = self;
-        // A script that goes as it was written tells its progress itself.
+    /// What the run has not checked.
+    fn remarks(&self, output: &mut Output) -> io::Result<()> {
+        let Self { resolved, report, .. } = self;
         let is_scripted = resolved.scenario.is_script()
             && resolved.overrides.is_empty()
             && resolved.scenario.plan_file().is_none();
-        if is_scripted {
+        if is_scripted || report.verdict == Verdict::Fail {
             return Ok(());
         }
-        summary::progress(moments, output)?;
         let mut remarks = resolved.unchecked(report.messages == 0);
         for family in ["crash", "partition", "pause", "clock", "clock-jump"] {
             let tally = report.ledger.get(family);
@@ -144,6 +223,27 @@ impl Telling<'_> {
             }
         }
         summary::unchecked(&remarks, output)
+    }
+
+    /// A failure as its counterexample.
+    fn failure(&self, output: &mut Output) -> Result<(), CliError> {
+        if output.screen().is_some() {
+            return self.failure_on_screen(output);
+        }
+        self.trace(output)?;
+        Ok(self.details(output)?)
+    }
+
+    /// The events that led to the failure, and the picture of a wrong history.
+    fn trace(&self, output: &mut Output) -> Result<(), CliError> {
+        counterexample::print(&self.counterexample()?, 0, output)?;
+        if let Some(picture) = history_picture::of(self.resolved, self.report)? {
+            output.line("")?;
+            for line in picture.lines().take(PICTURE) {
+                output.line(format!("  {line}").trim_end())?;
+            }
+        }
+        Ok(())
     }
 
     fn counterexample(&self) -> Result<Counterexample, CliError> {
@@ -177,17 +277,15 @@ impl Telling<'_> {
         Ok(counterexample::step_it(&self.run, output)?)
     }
 
-    /// The commands and the numbers of a run that has not passed.
+    /// The commands and the numbers below a counterexample.
     fn details(&self, output: &mut Output) -> io::Result<()> {
         let Self { resolved, report, run, .. } = self;
         let command = environment::command();
-        let has_failed = report.verdict == Verdict::Fail;
-        let at = if has_failed { " --at violation" } else { "" };
-        output.line(format!("\n  see why:  {command} tui {run}{at}\n"))?;
+        output.line(format!("\n  see why:  {command} tui {run} --at violation\n"))?;
         self.heading(output)?;
         self.results(output)?;
         let is_pure = report.violation.as_ref().is_some_and(|it| it.kind() != FailureKind::Purity);
-        if has_failed && is_pure && !resolved.is_real_time() {
+        if is_pure && !resolved.is_real_time() {
             output.line(format!("  smaller:  {command} shrink {run}"))?;
         }
         self.expectation(output)
@@ -197,10 +295,11 @@ impl Telling<'_> {
         summary::heading(&self.header(), output)
     }
 
-    pub(super) fn header(&self) -> Header {
+    fn header(&self) -> Header {
+        let case = &self.resolved.case;
         // The node that runs services for programs is not one of those that the user asked for.
-        let nodes = self.moments.header.nodes.min(self.resolved.case.nodes);
-        let mut header = Header { nodes, ..self.moments.header.clone() };
+        let nodes = self.narrative.map_or(case.nodes, Narrative::nodes).min(case.nodes);
+        let mut header = Header::of(case, nodes);
         if header.title == self.resolved.scenario.title() {
             header.title = self.resolved.scenario.title_with(&self.resolved.overrides);
         }
@@ -210,11 +309,16 @@ impl Telling<'_> {
     /// The checks, the settings with their effect, and how to reproduce the run.
     fn results(&self, output: &mut Output) -> io::Result<()> {
         let Self { resolved, report, run, .. } = self;
-        summary::numbers(report, self.properties, resolved, output)?;
+        // On a screen, the answers and the verdict have the counts and the checks.
+        if output.screen().is_some() {
+            summary::measurements(report, self.properties, resolved, output)?;
+        } else {
+            summary::numbers(report, self.properties, resolved, output)?;
+        }
         self.settings(output)?;
         if resolved.is_real_time() {
             output.line(format!("  again:    {REAL_TIME}.\n            {TURNS}"))?;
-        } else if output.screen().is_none() || report.verdict != Verdict::Pass {
+        } else if output.screen().is_none() {
             output.line(format!("  again:    {} replay {run}", environment::command()))?;
         }
         Ok(())
@@ -240,4 +344,19 @@ impl Telling<'_> {
         }
         Ok(())
     }
+}
+
+/// Prints the answers and the cost. The word of each answer has a colour.
+fn answers(page: &Page, width: usize, output: &mut Output) -> io::Result<()> {
+    for answer in &page.answers {
+        let tone = match (answer.question, answer.answer) {
+            (_, Answer::Yes) => Tone::Good,
+            (Question::Safe, Answer::No) => Tone::Bad,
+            _ => Tone::Doubtful,
+        };
+        let word = format!("{}.", answer.headline);
+        let rows = answer.rows(width).join("\n");
+        output.line(rows.replacen(&word, &output.paint(tone, &word), 1))?;
+    }
+    output.line(page.cost_rows(width).join("\n"))
 }

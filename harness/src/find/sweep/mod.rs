@@ -24,6 +24,7 @@ use crate::find::subject::Subject;
 use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::properties::PropertyKind;
 
+use crate::view::progress::Answer;
 use progress::Writer;
 use properties::Run;
 use report::Totals;
@@ -37,7 +38,9 @@ pub use outcome::{Column, Outcome, SweepHeader, Unexpected};
 pub use planned::{PlannedFault, run_with_faults};
 pub use progress::{ProgressError, is_progress};
 pub use properties::PropertyOfRuns;
-pub use report::{FailedSeed, FamilyOfRuns, ProgressOfRuns, Reached, SweepReport, SweepResults};
+pub use report::{
+    AnswerOfRuns, FailedSeed, FamilyOfRuns, ProgressOfRuns, Reached, SweepReport, SweepResults,
+};
 pub use shard::Shard;
 pub use summary::Summary;
 
@@ -222,14 +225,15 @@ impl<'a> Sweep<'a> {
                 let run = subject.run_with_progress(&case, &RunOptions { check_purity });
                 let outcome = run.map(|(report, checklist, progress)| {
                     let of_faults = faults::results(&case, is_test, &report);
+                    let status = progress.as_ref().map(|progress| progress.status);
+                    let answers = Answer::of_run(&report, checklist.results(), progress);
                     let is_failed = report.violation.is_some();
                     let report =
                         if is_failed { report.with_names(&subject.groups(&case)) } else { report };
                     let outcome = Outcome::of(&header, report, &checklist, token);
-                    let progress = progress.map(|progress| progress.status);
                     let mut results = checklist.into_results();
                     results.extend(of_faults);
-                    Run { progress, ..Run::new(outcome, results) }
+                    Run { progress: status, answers, ..Run::new(outcome, results) }
                 });
                 // A thread panics while it holds the lock only because of a bug, and then the panic reports it.
                 let mut order = order.lock().unwrap_or_else(PoisonError::into_inner);

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::Outcome;
 use crate::compat::rules::is_same_rule;
 use crate::run::properties::{PropertyResult, PropertyStatus};
-use crate::view::progress::Status;
+use crate::view::progress::{Answers, Status};
 
 /// A run with the results of its properties. It is a line of a progress file.
 #[derive(Serialize, Deserialize)]
@@ -20,11 +20,19 @@ pub(super) struct Run {
     pub repeated: Option<usize>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub progress: Option<Status>,
+    #[serde(default, skip_serializing_if = "Answers::is_empty")]
+    pub answers: Answers,
 }
 
 impl Run {
     pub(super) const fn new(outcome: Outcome, properties: Vec<PropertyResult>) -> Self {
-        Self { outcome, properties: Some(properties), repeated: None, progress: None }
+        Self {
+            outcome,
+            properties: Some(properties),
+            repeated: None,
+            progress: None,
+            answers: Answers::new(),
+        }
     }
 
     /// Turns the `results` of the run before into those of this one.

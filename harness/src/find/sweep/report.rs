@@ -8,7 +8,7 @@ use orrery_sim::ledger::Family;
 
 use crate::run::properties::Checklist;
 use crate::run::report::Verdict;
-use crate::view::progress::Status;
+use crate::view::progress::{Answer, Question, Status};
 
 use super::groups::{self, FailureGroup};
 use super::properties::{PropertyOfRuns, PropertyTotals, Run};
@@ -114,6 +114,19 @@ pub struct SweepResults {
     pub distribution: BTreeMap<i64, u64>,
     /// How often runs made no progress.
     pub progress: ProgressOfRuns,
+    /// How many runs gave each answer to each question.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub answers: BTreeMap<Question, BTreeMap<Answer, AnswerOfRuns>>,
+}
+
+/// The runs that gave one answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct AnswerOfRuns {
+    /// Their number.
+    pub runs: u64,
+    /// The seed of the first.
+    pub first: u64,
 }
 
 /// The progress of the runs that have reached their end, and had work to do.
@@ -159,6 +172,7 @@ pub(super) struct Totals {
     pub(super) values: Vec<Distribution>,
     pub(super) properties: PropertyTotals,
     progress: ProgressOfRuns,
+    answers: BTreeMap<Question, BTreeMap<Answer, AnswerOfRuns>>,
     /// The number of runs.
     runs: u64,
     /// Has the runs that were not as expected.
@@ -191,6 +205,7 @@ impl Totals {
             values,
             properties: PropertyTotals::default(),
             progress: ProgressOfRuns::default(),
+            answers: BTreeMap::new(),
             runs: 0,
             checklist: Checklist::default(),
         }
@@ -208,6 +223,10 @@ impl Totals {
 
     pub(super) fn add(&mut self, header: &SweepHeader, run: Run) {
         self.progress.add(&run);
+        for (question, answer) in &run.answers {
+            let first = AnswerOfRuns { runs: 0, first: run.outcome.seed };
+            self.answers.entry(*question).or_default().entry(*answer).or_insert(first).runs += 1;
+        }
         let outcome = self.properties.add(run);
         let sum = &mut self.report;
         self.runs += 1;
@@ -287,6 +306,7 @@ impl Totals {
             failure_groups: self.groups,
             distribution: BTreeMap::new(),
             progress: self.progress,
+            answers: self.answers,
         }
     }
 }

@@ -7,6 +7,7 @@
 mod assertions;
 mod conclude;
 mod goals;
+pub(crate) mod lives;
 mod observe;
 mod results;
 mod served;
@@ -20,7 +21,6 @@ use std::sync::Arc;
 
 use serde_json::Value as Json;
 
-use orrery_sim::base::Wait;
 use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::plan::Item;
 use orrery_sim::real::Turn;
@@ -37,6 +37,7 @@ use crate::run::report::{self, Failure, Report, Verdict};
 use crate::run::{history, never, panics, state_checks, statistics, upgrade};
 
 use goals::GoalState;
+use lives::{Lives, Transition};
 use served::LastFault;
 use setup::typed_item;
 use stretches::Stretch;
@@ -92,6 +93,7 @@ pub struct Runner {
     /// The last note, measured or not.
     last_note: Option<NoteEntry<AnyProtocol>>,
     last_fault: Option<LastFault>,
+    transitions: Sequence<Transition>,
 
     // What the checks have found.
     failure: Option<Failure>,
@@ -111,7 +113,7 @@ pub struct Runner {
 
 orrery_sim::clone_by_fields! {
     Runner: definition new_version case world hosted monitors stretch membership conformance oracles
-    goals sometimes upgrades online check_linearizable notes last_note last_fault failure violated
+    goals sometimes upgrades online check_linearizable notes last_note last_fault transitions failure violated
     disabled_assertions incomplete has_ended has_panicked properties checklist
 }
 
@@ -165,6 +167,7 @@ impl Runner {
             notes: Sequence::new(),
             last_note: None,
             last_fault: None,
+            transitions: Sequence::new(),
             failure: None,
             violated: BTreeMap::new(),
             disabled_assertions: None,
@@ -264,6 +267,11 @@ impl Runner {
         self.has_ended = true;
     }
 
+    /// Whether a failure or a limit has ended the run before its time. It must not be concluded yet.
+    pub(crate) const fn has_ended_early(&self) -> bool {
+        self.failure.is_some() || self.is_cut_short()
+    }
+
     /// Whether the run ended without a verdict, so that nothing is known about its rest.
     pub(crate) const fn is_cut_short(&self) -> bool {
         !self.incomplete.is_empty()
@@ -306,9 +314,14 @@ impl Runner {
         }
     }
 
-    /// The running nodes that cannot go on by themselves.
-    pub(crate) fn waits(&self) -> Vec<Wait> {
-        self.definition.waits((&self.world).into(), &mut self.notes.iter().cloned())
+    /// The notes that are [measured](Definition::is_measured).
+    pub(crate) const fn notes(&self) -> &Sequence<NoteEntry<AnyProtocol>> {
+        &self.notes
+    }
+
+    /// When each node has crashed, restarted, paused and resumed so far.
+    pub(crate) fn lives(&self) -> Lives {
+        Lives::new(&self.transitions, self.world.node_count())
     }
 
     /// Goes on without the goals of the case.
@@ -332,11 +345,6 @@ impl Runner {
     /// Leaves a history that is not linearizable unexplained. The explanation can take longer than the run.
     pub(crate) fn skip_explanation(&mut self) {
         self.check_linearizable = history::find_nonlinearizable;
-    }
-
-    /// Undoes [`trace`](Self::trace).
-    pub(crate) fn stop_tracing(&mut self) {
-        self.world.set_tracing(setup::checks_need_tracing(&self.case));
     }
 
     /// Makes the turns of a real run the only events.

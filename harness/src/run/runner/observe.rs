@@ -8,6 +8,7 @@ use orrery_sim::step::Event;
 use orrery_sim::{SimTime, Violation};
 
 use super::Runner;
+use super::lives::Transition;
 use super::served::LastFault;
 use crate::run::panics;
 use crate::run::report::{Failure, FailureKind, verbatim};
@@ -24,6 +25,9 @@ impl Runner {
             if action.changed && action.client.is_none() {
                 self.last_fault =
                     Some(LastFault { event: self.world.events(), next_request: None });
+                if let Some(transition) = Transition::of(action, self.world.last()) {
+                    self.transitions.push(transition);
+                }
             }
             self.review_assertions();
         } else if let Event::Ask { .. } = self.world.last().event

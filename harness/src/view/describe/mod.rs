@@ -1,6 +1,5 @@
 //! Describes typed steps as text: the rows that users and files see.
 
-mod faults;
 mod general;
 mod narrator;
 mod sentence;
@@ -9,17 +8,18 @@ use std::sync::Arc;
 
 use orrery_sim::context::Effect;
 use orrery_sim::journal::{Change, Journal};
-use orrery_sim::plan::{Action, ActionKind, Item, Part, Target};
-use orrery_sim::predicate::{EventFacts, Occurrences};
-use orrery_sim::step::{ActionOutcome, Arrival, Event, Outcome};
+use orrery_sim::plan::{Action, Item, Part, Target};
+use orrery_sim::predicate::{EventFacts, LEADER, Occurrences};
+use orrery_sim::step::{ActionOutcome, Event, Outcome};
 use orrery_sim::world::{DiskCondition, facts};
-use orrery_sim::{Kind, Labelled, Node, NodeId, Protocol, Value, World};
+use orrery_sim::{Kind, Labelled, Node, Protocol, Value, World};
 
 use crate::run::case::Narration;
-use crate::run::host::OUTPUT;
 use crate::run::runner::Runner;
 use crate::run::words::{self, Words};
+use crate::view::fault::Fault;
 use crate::view::marks::{FaultWord, Mark, MarkKind};
+use crate::view::recording::text;
 use crate::view::session::{EffectKind, Row, RowKind, SentRow};
 
 use narrator::Narrator;
@@ -188,14 +188,12 @@ pub(crate) fn row_in<N: Node>(world: &World<N>, told: Told, words: &Words<'_, N:
         narration: told.narration,
         violation: None,
     };
-    event(&step.event, step.cause, words, &mut row);
-    if let Event::Deed(performed) = &step.event
-        && words.has_labels()
-        && performed.changed
-        && performed.kind() == Some(ActionKind::Disturb)
-        && let Some(messages) = world.last_disturbed()
+    text::event(&step.event, step.cause, words, &mut row);
+    // Whole values go with the text of recordings, and labels with today's words.
+    if words.has_labels()
+        && let Some(title) = Fault::of_last(world, LEADER).and_then(|fault| fault.title())
     {
-        row.title = format!("{} {messages} ({})", performed.word, performed.detail);
+        row.title = title;
     }
     let printed = step.handled_by.and_then(|id| world.node(id)).map_or("", Node::printed);
     row.effects.extend(printed.lines().map(|line| EffectKind::Print.line(line)));
@@ -213,87 +211,13 @@ pub fn mark<N: Node>(world: &World<N>, told: &Told) -> Mark {
         Event::SyncFailed { .. } => MarkKind::Fault(FaultWord::of("sync")),
         Event::Ask { .. } => MarkKind::Ask,
         Event::GiveUp { .. } => MarkKind::GiveUp,
-        Event::Deed(performed) => MarkKind::Fault(FaultWord::of(word(performed))),
+        Event::Deed(performed) => MarkKind::Fault(FaultWord::of(text::word(performed))),
     };
     let is_lost = |outcome: &Outcome<N::Protocol>| matches!(outcome, Outcome::Sent { passage, .. } if passage.is_lost());
     Mark::new(step.time, step.cause, step.event.node(), kind)
         .with_new_role(told.new_role)
         .with_narration(!told.narration.is_empty())
         .with_loss(step.outcomes.iter().any(is_lost))
-}
-
-/// Sets the row's kind, title and payload.
-fn event<P: Protocol>(event: &Event<P>, cause: Option<u64>, words: &Words<'_, P>, row: &mut Row) {
-    match event {
-        Event::Start { .. } => {
-            row.kind = RowKind::Start;
-            row.title = String::from("start");
-        }
-        Event::Arrive { message, kind, is_copy, arrival, payload } => {
-            let (sent_at, fate) = (cause.unwrap_or(0), *arrival);
-            row.kind = RowKind::Arrive { message: *message, sent_at, fate, is_copy: *is_copy };
-            row.title = kind.name.to_string();
-            row.payload = payload.as_ref().map(|payload| words.of(Labelled::Message(payload)));
-        }
-        Event::Timer { timer, is_waiting, .. } => {
-            row.kind = RowKind::Timer;
-            let waits = if *is_waiting { " (waits)" } else { "" };
-            let named = || Row::timer_title(&words.of(Labelled::Timer(timer)));
-            row.title = output::<P>(timer).unwrap_or_else(named) + waits;
-        }
-        Event::Synced { is_waiting, .. } => {
-            row.kind = RowKind::Synced;
-            row.title = String::from(if *is_waiting { "synced (waits)" } else { "synced" });
-        }
-        Event::SyncFailed { error, is_waiting, .. } => {
-            row.kind = RowKind::Fault { word: "sync", pairs: vec![] };
-            let waits = if *is_waiting { ", waits" } else { "" };
-            row.title = format!("sync failed ({error}{waits})");
-        }
-        Event::Ask { operation, attempt, arrival, payload, .. } => {
-            row.kind = RowKind::Ask { client: operation.client, attempt: *attempt };
-            let asked = payload.as_ref().map(|payload| words.of(Labelled::Operation(payload)));
-            let asked = asked.unwrap_or_default();
-            let lost = match arrival {
-                Arrival::Handled => "",
-                Arrival::Waits => " (waits)",
-                Arrival::Clogged => " (kept back)",
-                Arrival::Down | Arrival::CutOff | Arrival::Damaged => " (nobody there)",
-            };
-            let again = if 1 < *attempt { " again" } else { "" };
-            row.title = format!("{operation}{again} {asked}{lost}");
-            row.payload = Some(asked);
-        }
-        Event::GiveUp { operation } => {
-            row.kind = RowKind::GiveUp { client: operation.client };
-            row.title = format!("{operation} given up");
-        }
-        Event::Deed(performed) => {
-            row.kind = RowKind::Fault { word: word(performed), pairs: performed.pairs.clone() };
-            row.title = action_title(performed);
-        }
-    }
-}
-
-/// What a program in real time has written, if the timer stands for that.
-fn output<P: Protocol>(timer: &P::Timer) -> Option<String> {
-    if P::kind(timer).name == OUTPUT
-        && let Value::Variant(_, content) = Value::of(timer)
-        && let Value::Text(text) = *content
-    {
-        return Some(text);
-    }
-    None
-}
-
-/// The word of an action. A restart or an upgrade that fails gets a word of its own, because the node stays as it is.
-fn word(performed: &ActionOutcome) -> &'static str {
-    let installs = orrery_sim::plan::Version::of_action(performed.word).is_some();
-    if (installs || performed.kind() == Some(ActionKind::Restart)) && !performed.changed {
-        "refused"
-    } else {
-        performed.word
-    }
 }
 
 /// An intervention in a few words: `crash n2 (after event 17)`.
@@ -324,46 +248,6 @@ fn target(target: &Target) -> String {
         Target::Role(role) => role.clone(),
         Target::Item(name) => format!("the node of {name}"),
     }
-}
-
-fn action_title(performed: &ActionOutcome) -> String {
-    let mut parts = vec![String::from(performed.word)];
-    match (performed.message, performed.node) {
-        (Some(message), _) => parts.push(message.to_string()),
-        (None, Some(node)) => parts.push(node.to_string()),
-        (None, None) => {}
-    }
-    parts.extend(performed.client.map(|client| client.to_string()));
-    if performed.node.is_none() && !performed.pairs.is_empty() {
-        parts.push(sides(&performed.pairs));
-    }
-    if !performed.detail.is_empty() {
-        parts.push(format!("({})", performed.detail));
-    } else if !performed.changed {
-        parts.push(String::from("(changed nothing)"));
-    }
-    parts.join(" ")
-}
-
-/// Directed links in a few words. `n1 n2 | n3 n4` means both ways between two groups.
-pub(crate) fn sides(pairs: &[(NodeId, NodeId)]) -> String {
-    let mut left: Vec<NodeId> = pairs.iter().map(|(from, _)| *from).collect();
-    left.dedup();
-    let of = |from: NodeId| -> Vec<NodeId> {
-        pairs.iter().filter(|(sender, _)| *sender == from).map(|(_, to)| *to).collect()
-    };
-    let is_both_ways = pairs.iter().all(|(from, to)| pairs.contains(&(*to, *from)));
-    let names =
-        |nodes: &[NodeId]| nodes.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ");
-    if let (true, Some(first)) = (is_both_ways, left.first()) {
-        let other = of(*first);
-        let side: Vec<NodeId> = left.iter().copied().filter(|id| !other.contains(id)).collect();
-        if side.iter().all(|id| of(*id) == other) {
-            return format!("{} | {}", names(&side), names(&other));
-        }
-    }
-    let one = |from: &NodeId| format!("{from}>{}", names(&of(*from)).replace(' ', ","));
-    left.iter().map(one).collect::<Vec<_>>().join(" ")
 }
 
 fn sent<P: Protocol>(outcome: &Outcome<P>) -> Option<SentRow> {

@@ -3,24 +3,21 @@
 use std::sync::Arc;
 
 use orrery_sim::base::{Importance, Sentence};
+use orrery_sim::predicate::LEADER;
 use orrery_sim::step::Event;
 use orrery_sim::world::facts;
 use orrery_sim::{Node, NodeId, Predicate, World};
 
-use super::faults;
 use super::sentence::{fill, plain};
 use crate::run::runner::Runner;
+use crate::view::fault::Fault;
 
-/// The most nodes about which a summary repeats a sentence.
-const NODES_IN_SUMMARY: usize = 3;
-/// The same for a person who steps through the run.
-const NODES_IN_STEPS: usize = 16;
+/// The most nodes about which a sentence is repeated between two turning points.
+const NODES: usize = 16;
 
 /// How much of a run is told.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Pace {
-    /// The turning points, for a printed report.
-    Summary,
     /// After each turning point, what each node does for the first time.
     Steps,
     /// Every event that has a sentence.
@@ -32,17 +29,21 @@ pub(super) struct Narrator {
     sentences: Arc<[(Predicate, &'static Sentence)]>,
     /// The sentences that were told since the counts last started, by index and with their nodes.
     told: Vec<(usize, Option<NodeId>)>,
+    /// The protocol's word for a leader.
+    leader: &'static str,
 }
 
 impl Narrator {
     pub(super) fn of(runner: &Runner) -> Self {
-        let all = runner.definition().base().map_or(&[][..], |base| base.sentences);
+        let base = runner.definition().base();
+        let leader = base.map_or(LEADER, |base| base.leader);
+        let all = base.map_or(&[][..], |base| base.sentences);
         let bugs = &runner.case().bugs;
         let sentences = all
             .iter()
             .filter(|it| !bugs.iter().any(|bug| it.false_with.contains(&bug.as_str())))
             .map(|it| (Predicate::parse(it.when).expect("a base has valid predicates"), it));
-        Self { sentences: sentences.collect(), told: vec![] }
+        Self { sentences: sentences.collect(), told: vec![], leader }
     }
 
     /// Whether the protocol has sentences of its own. Otherwise only faults are told.
@@ -58,7 +59,8 @@ impl Narrator {
             if pace == Pace::Steps && action.changed {
                 self.told.clear();
             }
-            let general = faults::sentence(action, world)?;
+            let general =
+                Fault::of_last(world, self.leader).filter(|it| it.kind.is_lasting())?.sentence();
             self.told.clear();
             // Whatever else a restart does, the sentence must be about the fault.
             let own = self.first_match(world, |it| it.importance == Importance::Always);
@@ -69,9 +71,7 @@ impl Narrator {
             return (pace == Pace::FreePlay)
                 .then(|| format!("{client} gives up. Its request may or may not take effect"));
         }
-        let is_wanted =
-            |it: &Sentence| pace != Pace::Summary || it.importance != Importance::Detail;
-        let (index, text) = self.first_match(world, is_wanted)?;
+        let (index, text) = self.first_match(world, |_| true)?;
         self.is_news(index, event.node(), pace).then_some(text)
     }
 
@@ -100,18 +100,15 @@ impl Narrator {
 
     /// Counts a sentence about `node`. Returns whether it is told.
     fn is_news(&mut self, index: usize, node: Option<NodeId>, pace: Pace) -> bool {
-        let limit = match (pace, self.sentences[index].1.importance) {
-            (Pace::FreePlay, _) | (Pace::Summary, Importance::Always) => return true,
-            (Pace::Steps, Importance::Always) => {
-                self.told.clear();
-                return true;
-            }
-            (Pace::Steps, _) => NODES_IN_STEPS,
-            (Pace::Summary, Importance::PerNode) => NODES_IN_SUMMARY,
-            (Pace::Summary, _) => 1,
-        };
+        if pace == Pace::FreePlay {
+            return true;
+        }
+        if self.sentences[index].1.importance == Importance::Always {
+            self.told.clear();
+            return true;
+        }
         let times = self.told.iter().filter(|(told, _)| *told == index).count();
-        if times >= limit || self.told.contains(&(index, node)) {
+        if times >= NODES || self.told.contains(&(index, node)) {
             return false;
         }
         self.told.push((index, node));

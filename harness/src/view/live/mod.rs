@@ -35,6 +35,7 @@ use crate::run::properties::PropertyResult;
 use crate::run::replay_verdict::ReplayVerdict;
 use crate::run::report::Report;
 use crate::run::runner::Runner;
+use crate::view::fault::Fault;
 use crate::view::figure::{Curve, Figure, Sampler};
 use crate::view::marks::{Mark, News};
 use crate::view::play::FreePlay;
@@ -52,7 +53,7 @@ use trail::Trail;
 use traveller::Traveller;
 
 pub(crate) use trail::mark_violation;
-pub(crate) use traveller::{run_described, tell};
+pub(crate) use traveller::tell;
 pub use view::view;
 pub(crate) use view::{node_view, operations};
 
@@ -350,6 +351,10 @@ impl Session for LiveSession {
         self.scene.extras.timer_causes.get(node.index()).map_or(&[], Vec::as_slice)
     }
 
+    fn fault(&self, event: u64) -> Option<Fault> {
+        self.trail.fault(event).cloned()
+    }
+
     fn clock_rate(&self, node: NodeId) -> i64 {
         self.scene.extras.clock_rates.get(node.index()).copied().unwrap_or(0)
     }
@@ -436,6 +441,9 @@ impl Session for LiveSession {
             self.is_replayed |= first.is_some_and(Node::copies_by_replay);
             let step = ahead.runner.world().last();
             self.trail.push(ahead.mark(&told), self.routine.news(step));
+            if let Some(fault) = Fault::of_run(&ahead.runner) {
+                self.trail.add_fault(fault);
+            }
             if self.play.is_some() {
                 self.trail.trim();
                 self.case.stop_at = self.case.stop_at.max(step.time);

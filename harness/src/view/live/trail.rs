@@ -3,6 +3,7 @@
 use orrery_sim::Sequence;
 
 use crate::run::report::Report;
+use crate::view::fault::Fault;
 use crate::view::marks::{Mark, News};
 
 /// The number of events that free play keeps at least.
@@ -16,6 +17,8 @@ pub(super) struct Trail {
     pub(super) oldest: u64,
     pub(super) marks: Sequence<Mark>,
     news: Sequence<News>,
+    /// The faults among them, with their events.
+    faults: Sequence<(u64, Fault)>,
 }
 
 impl Trail {
@@ -41,11 +44,22 @@ impl Trail {
         self.news.push(news);
     }
 
+    pub(super) fn fault(&self, event: u64) -> Option<&Fault> {
+        let (at, fault) = self.faults.get(self.faults.partition_point(|(at, _)| *at < event))?;
+        (*at == event).then_some(fault)
+    }
+
+    /// Notes that the last event is this fault.
+    pub(super) fn add_fault(&mut self, fault: Fault) {
+        self.faults.push((self.oldest + self.marks.len() as u64, fault));
+    }
+
     /// Removes the events after `event`.
     pub(super) fn truncate(&mut self, event: u64) {
         self.oldest = self.oldest.min(event);
         self.marks.truncate((event - self.oldest) as usize);
         self.news.truncate(self.marks.len());
+        self.faults.truncate(self.faults.partition_point(|(at, _)| *at <= event));
     }
 
     /// Forgets the oldest events, if there are too many.
@@ -54,6 +68,7 @@ impl Trail {
             self.oldest += BATCH as u64;
             self.marks = self.marks.iter().skip(BATCH).copied().collect();
             self.news = self.news.iter().skip(BATCH).copied().collect();
+            self.faults = self.faults.iter().filter(|(at, _)| *at > self.oldest).cloned().collect();
         }
     }
 

@@ -96,19 +96,16 @@ impl Traveller {
         row
     }
 
-    /// Makes the events up to `last`, and describes the wanted ones.
+    /// Makes all events, and describes the wanted ones.
     fn describe(
         &mut self,
         case: &Case,
-        last: u64,
         has_labels: bool,
         wants: &dyn Fn(u64, &Mark) -> bool,
         hear: &mut dyn FnMut(Row),
     ) -> Illustration {
         let mut sampler = Sampler::new(case.nodes);
-        while self.event() < last
-            && let Some(told) = self.step()
-        {
+        while let Some(told) = self.step() {
             sampler.pass(self.runner.world());
             if wants(self.event(), &self.mark(&told)) {
                 hear(self.row(told, has_labels));
@@ -129,24 +126,7 @@ pub(crate) fn tell(
     wants: &dyn Fn(u64, &Mark) -> bool,
     hear: &mut dyn FnMut(Row),
 ) -> Result<Illustration, CaseError> {
-    Ok(Traveller::first(definition, case)?.describe(case, u64::MAX, has_labels, wants, hear))
-}
-
-/// Runs `case` to its end, and describes it with labels. Only the first `limit` events are described, because that is slow.
-pub(crate) fn run_described(
-    definition: &dyn Definition,
-    case: &Case,
-    limit: u64,
-    wants: &dyn Fn(u64, &Mark) -> bool,
-    hear: &mut dyn FnMut(Row),
-) -> Result<(Runner, Illustration), CaseError> {
-    let mut traveller = Traveller::first(definition, case)?;
-    traveller.describer.pace = Pace::Summary;
-    let illustration = traveller.describe(case, limit, true, wants, hear);
-    let mut runner = traveller.runner;
-    runner.stop_tracing();
-    runner.run_to_end();
-    Ok((runner, illustration))
+    Ok(Traveller::first(definition, case)?.describe(case, has_labels, wants, hear))
 }
 
 /// Continues a run up to the event `last`, which happens at `end`, and measures its statistics at even intervals.

@@ -14,6 +14,7 @@ mod patch;
 mod read;
 mod recorder;
 mod session;
+pub(crate) mod text;
 mod track;
 mod tree;
 

@@ -1,11 +1,11 @@
 //! What a story says in one row, before it is laid out.
 
 use orrery_sim::groups::Groups;
-use orrery_sim::step::Arrival;
 use orrery_sim::{ClientId, NodeId, SimTime};
 
 use crate::support::text::one_line;
 use crate::view::session::{Row, RowKind};
+use crate::view::words;
 
 /// Where the input of an event comes from.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -75,12 +75,8 @@ impl Entry {
     pub fn of(row: &Row) -> Self {
         let (origin, input) = match &row.kind {
             RowKind::Arrive { message, fate, .. } => {
-                let fate = match fate {
-                    Arrival::Handled => "",
-                    Arrival::Waits => " (waits)",
-                    Arrival::Damaged => " (damaged)",
-                    Arrival::Down | Arrival::CutOff | Arrival::Clogged => " (not delivered)",
-                };
+                let fate =
+                    words::short_fate(*fate).map(|it| format!(" ({it})")).unwrap_or_default();
                 let label = row.payload.as_ref().unwrap_or(&row.title);
                 (Origin::Peers(vec![message.from]), format!("{label}{fate}"))
             }

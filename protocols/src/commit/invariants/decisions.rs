@@ -53,16 +53,19 @@ struct Decision {
     outcome: Outcome,
     by: NodeId,
     at: EventTime,
+    /// The operation determines it, so it tells no states apart.
+    #[serde(skip)]
+    tx: TxId,
 }
 
 impl Decision {
     fn fact(self, operation: OperationId) -> String {
-        let Self { outcome, by, at } = self;
+        let Self { outcome, by, at, tx } = self;
         let word = match outcome {
             Outcome::Commit => "committed",
             Outcome::Abort => "aborted",
         };
-        format!("{by} {word} {operation} at {at}")
+        format!("{by} {word} {tx} ({operation}) at {at}")
     }
 }
 
@@ -205,7 +208,7 @@ impl Monitor<Site> for Decisions {
                     }
                 }
                 Note::Decided { tx, operation, outcome } => {
-                    let decision = Decision { outcome: *outcome, by, at: step.when() };
+                    let decision = Decision { outcome: *outcome, by, at: step.when(), tx: *tx };
                     self.decides((*tx, *operation), decision)?;
                 }
                 Note::Began { .. }

@@ -51,6 +51,7 @@ mod parameters;
 mod registration;
 mod site;
 mod space;
+mod units;
 
 pub use bugs::{BUGS, G7, G8, G9};
 pub use entry::{Entry, Item, Timestamp};

@@ -3,7 +3,7 @@
 use serde::Serialize;
 use strum::VariantNames;
 
-use orrery_sim::base::{Base, Wait};
+use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
@@ -143,13 +143,6 @@ impl Registration for Database {
     }
 
     /// All nodes, because all of them must agree.
-    fn waits(
-        world: WorldRef<'_, Site>,
-        notes: &mut dyn Iterator<Item = NoteEntry<Self>>,
-    ) -> Vec<Wait> {
-        super::base::waits(world, notes)
-    }
-
     fn is_core(_parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {
         set.len() as u32 == nodes
     }

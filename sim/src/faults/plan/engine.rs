@@ -26,6 +26,15 @@ pub enum EngineAction<O> {
 }
 
 impl<O> EngineAction<O> {
+    /// The action, if it is of a declared kind.
+    #[doc(hidden)]
+    pub const fn declared(&self) -> Option<&Action<O>> {
+        match self {
+            Self::Declared(action) => Some(action),
+            Self::Install { .. } => None,
+        }
+    }
+
     /// Its word in stories and digests.
     pub(crate) const fn word(&self) -> &'static str {
         match self {

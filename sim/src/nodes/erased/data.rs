@@ -72,6 +72,13 @@ impl AnyData {
         known_as(&*self.0)
     }
 
+    /// The data, if it has this type.
+    #[inline]
+    pub(crate) fn try_get<T: Data>(&self) -> Option<&T> {
+        let data: &dyn Any = &*self.0;
+        data.downcast_ref()
+    }
+
     /// The data with its type restored, copied if it is shared. Panics if it has another type.
     #[inline]
     pub fn into<T: Data>(self) -> T {
@@ -147,6 +154,11 @@ impl AnyConfig {
     /// The configuration with its type restored. Panics if it belongs to another protocol.
     pub fn get<N: Node>(&self) -> &<N::Protocol as Protocol>::Config {
         self.data.get()
+    }
+
+    /// The configuration, if it belongs to this protocol.
+    pub(crate) fn try_get<P: Protocol>(&self) -> Option<&P::Config> {
+        self.data.try_get()
     }
 
     pub(super) const fn maker(&self) -> &'static Maker {

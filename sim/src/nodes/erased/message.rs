@@ -77,6 +77,13 @@ impl AnyMessage {
         EnvelopePool::default().open(self)
     }
 
+    /// The message, if it has this type.
+    #[inline]
+    pub(crate) fn try_get<T: Data>(&self) -> Option<&T> {
+        let envelope: &dyn Any = &*self.0;
+        envelope.downcast_ref::<Option<T>>()?.as_ref()
+    }
+
     pub(super) fn data(&self) -> &dyn DynData {
         self.0.data()
     }

@@ -211,6 +211,13 @@ impl AnyNode {
         node.downcast_ref::<TypedNode<N>>().map_or_else(|| data::wrong::<N>(), |known| &known.node)
     }
 
+    /// The node, if it has this type.
+    #[doc(hidden)]
+    pub fn try_get<N: Node>(&self) -> Option<&N> {
+        let node: &dyn Any = &**self.0;
+        node.downcast_ref::<TypedNode<N>>().map(|known| &known.node)
+    }
+
     /// As [`Query::read`].
     #[doc(hidden)]
     pub fn read(&self, query: Query<'_>) -> Option<Reading> {

@@ -92,6 +92,23 @@ impl<N: Node> World<N> {
         Ok(())
     }
 
+    /// The items of the plan. [`ActionOutcome::item`] is a place among them.
+    #[doc(hidden)]
+    pub fn items(&self) -> &[EngineItem<<N::Protocol as Protocol>::Operation>] {
+        self.plan.borrowed_items()
+    }
+
+    /// Whether the last event reports that a node has stopped itself.
+    #[doc(hidden)]
+    pub fn has_stopped_itself(&self) -> bool {
+        // The crash of an upgrade is followed by its restart.
+        let is_upgrade = matches!(self.urgent.front(), Some(Urgent::Upgrading(_)));
+        matches!(self.step.event, Event::Deed(ActionOutcome { word: "crash", item: None, .. }))
+            && self.step.cause.is_some()
+            && !is_upgrade
+            && self.replay_log.is_none()
+    }
+
     /// Schedules the items that happen directly after the last event, before everything else that waits and in the
     /// plan's order.
     pub(in crate::world) fn schedule_after_event(&mut self) {

@@ -5,7 +5,10 @@ mod table;
 use std::collections::BTreeMap;
 
 use orrery_harness::Verdict;
-use orrery_harness::sweep::{Column, FailedSeed, Shard, Summary, Sweep, SweepOptions, SweepReport};
+use orrery_harness::progress::{Answer, Question};
+use orrery_harness::sweep::{
+    AnswerOfRuns, Column, FailedSeed, Shard, Summary, Sweep, SweepOptions, SweepReport,
+};
 use orrery_scenarios::Override;
 use serde::Serialize;
 
@@ -31,6 +34,8 @@ struct Row {
     as_expected: bool,
     /// Runs by verdict.
     counts: BTreeMap<&'static str, u64>,
+    /// Runs by their answers to each question.
+    answers: BTreeMap<Question, BTreeMap<Answer, AnswerOfRuns>>,
     /// Completed operations per second of simulated time.
     operations_per_s: Option<f64>,
     messages_per_operation: Option<f64>,
@@ -94,7 +99,8 @@ pub(super) fn compare(
         if this_exit != Exit::AsExpected && exit != Exit::NotAsExpected {
             exit = this_exit;
         }
-        rows.push(row(name, &resolved, &chosen, seeds.start, results.report));
+        let row = row(name, &resolved, &chosen, seeds.start, results.report);
+        rows.push(Row { answers: results.answers, ..row });
     }
     bar.finish_and_clear();
     if arguments.json {
@@ -224,6 +230,7 @@ fn row(
         bytes_per_operation: ratio(stats, "bytes", "operations"),
         forced_writes_per_operation: ratio(stats, "forced_writes", "operations"),
         known,
+        answers: BTreeMap::new(),
         counts: report.counts,
         stats: report.stats,
         failures: report.failures,
@@ -242,6 +249,18 @@ impl Row {
     /// The mean of a statistic; `None` if the runs do not have it.
     fn mean(&self, name: &str) -> Option<f64> {
         self.stats.get(name).map(|summary| summary.mean)
+    }
+
+    /// Its worst answer to a question, with the number of such runs if others differ.
+    fn answer(&self, question: Question) -> Option<String> {
+        let counts = self.answers.get(&question)?;
+        let (worst, AnswerOfRuns { runs, .. }) = counts.last_key_value()?;
+        let all: u64 = self.counts.values().sum();
+        Some(if *runs == all {
+            worst.words().into()
+        } else {
+            format!("{} {runs}/{all}", worst.words())
+        })
     }
 
     /// Its verdict, with the number of runs if they differ.

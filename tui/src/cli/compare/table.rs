@@ -1,8 +1,10 @@
 //! The table of a comparison, with one line per measure and one column per entry.
 
+use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::ops::Range;
 
+use orrery_harness::progress::Question;
 use orrery_harness::statistics::ENGINE;
 use orrery_harness::sweep::Column;
 use orrery_scenarios::significant;
@@ -86,7 +88,12 @@ fn blocks(rows: &[Row]) -> Vec<&[Row]> {
 
 /// Columns that each row needs.
 fn width(rows: &[Row]) -> usize {
-    let texts = rows.iter().map(|row| row.name.clone()).chain(rows.iter().filter_map(bottleneck));
+    let answers = rows.iter().flat_map(|row| row.answers.keys().filter_map(|it| row.answer(*it)));
+    let texts = rows
+        .iter()
+        .map(|row| row.name.clone())
+        .chain(rows.iter().filter_map(bottleneck))
+        .chain(answers);
     let longest = texts.map(|text| text.chars().count()).max().unwrap_or(0);
     (longest + 2).max(LEAST)
 }
@@ -105,8 +112,11 @@ fn lines(rows: &[Row]) -> Vec<Line> {
     let mean = |name: &'static str| move |row: &Row| row.mean(name).map(shown);
     // Only a run in which a client invoked something has this statistic.
     let has_clients = rows.iter().any(|row| row.mean("given_up").is_some());
-    let mut lines = vec![
-        line("verdict", |row| Some(row.verdict())),
+    let mut lines = vec![line("verdict", |row| Some(row.verdict()))];
+    let questions: BTreeSet<Question> =
+        rows.iter().flat_map(|row| row.answers.keys().copied()).collect();
+    lines.extend(questions.into_iter().map(|it| line(it.label(), move |row| row.answer(it))));
+    lines.extend([
         line("nodes", |row| Some(row.nodes.to_string())),
         line("operations completed", move |row| mean("operations")(row).filter(|_| has_clients)),
         line("  per second", move |row| row.operations_per_s.filter(|_| has_clients).map(shown)),
@@ -119,7 +129,7 @@ fn lines(rows: &[Row]) -> Vec<Line> {
         line("  forced writes", |row| row.forced_writes_per_operation.map(shown)),
         line("longest gap (ms)", mean("longest_gap")),
         line("served (% of 100 ms)", mean("served")),
-    ];
+    ]);
     if rows.iter().any(|row| row.mean(Statistic::ELECTIONS.name).is_some()) {
         lines.push(line("elections after first", mean(Statistic::ELECTIONS.name)));
     }
@@ -140,7 +150,11 @@ fn own(rows: &[Row]) -> Vec<Line> {
         }
     }
     let described = known.into_iter().map(|statistic| {
-        let label = plot::title(&statistic.name, &statistic.unit);
+        // The released name of this statistic suggests that it counts blocked transactions.
+        let counts_locks =
+            statistic.name == "blocked" && rows.iter().all(|row| row.protocol == "commit");
+        let name = if counts_locks { "waits for a lock" } else { &statistic.name };
+        let label = plot::title(name, &statistic.unit);
         line(&label, move |row| row.mean(&statistic.name).map(shown))
     });
     described.collect()

@@ -4,16 +4,18 @@ use std::io;
 
 use orrery_harness::Verdict;
 use orrery_harness::counterexample::Counterexample;
+use orrery_harness::progress::Answer;
 use orrery_harness::properties::{PropertyKind, PropertyStatus};
 use orrery_harness::sweep::{
-    FailedSeed, FailureGroup, ProgressOfRuns, PropertyOfRuns, SweepHeader, SweepReport,
-    SweepResults,
+    AnswerOfRuns, FailedSeed, FailureGroup, ProgressOfRuns, PropertyOfRuns, SweepHeader,
+    SweepReport, SweepResults,
 };
+use orrery_harness::tell::labelled;
 use orrery_scenarios::significant;
 
 use crate::cli::output::{Output, Tone};
 use crate::cli::resolve::Resolved;
-use crate::cli::summary::{counted, counts, wrapped};
+use crate::cli::summary::{PAGE, counted, counts, wrapped};
 use crate::cli::{CliError, counterexample, environment};
 use crate::ui::text::grouped;
 
@@ -69,7 +71,7 @@ pub(super) fn print(
             properties(results, output)?;
             rates(report, output)?;
         }
-        progress(results, resolved, output)?;
+        answers(results, resolved, output)?;
         if let (Some(found), Some(shortest)) = (found, shortest(results)) {
             // `merge` cannot repeat a run, and must print the same report.
             output.flush()?;
@@ -85,37 +87,55 @@ pub(super) fn print(
 /// What a screen shows of a sweep that is as expected.
 fn brief(results: &SweepResults, output: &mut Output) -> io::Result<()> {
     let all = results.properties.iter().map(|sum| sum.result.clone()).collect::<Vec<_>>();
-    wrapped("  held      ", &crate::cli::experiment::held(&all), output)?;
+    wrapped("  held      ", &crate::cli::summary::held(&all), output)?;
     let faults = results.report.ledger.iter().filter(|(_, family)| family.runs_effective > 0);
     wrapped("  faults    ", &faults.map(|(name, _)| name.clone()).collect::<Vec<_>>(), output)?;
     output.line("  more      --verbose shows statistics, faults and probes")
 }
 
-/// How often runs made no progress. A screen also gets the command for such a run.
-fn progress(
+/// How many runs gave each answer. A screen also gets the command for the worst run.
+fn answers(
     results: &SweepResults,
     resolved: Option<&Resolved>,
     output: &mut Output,
 ) -> io::Result<()> {
-    let ProgressOfRuns { steady, resumed, blocked, first_blocked, .. } = results.progress;
-    let runs = steady + resumed + blocked;
-    if runs == 0 {
-        return Ok(());
+    // Files of earlier releases have only this count.
+    let ProgressOfRuns { steady, resumed, blocked, .. } = results.progress;
+    if results.answers.is_empty() && steady + resumed + blocked > 0 {
+        let runs = counted(steady + resumed + blocked, "run");
+        return output.line(format!("  progress  {} of {runs} ended blocked", grouped(blocked)));
     }
-    let first = first_blocked.map(|seed| format!(" (first: seed {seed})")).unwrap_or_default();
-    let mut parts =
-        vec![format!("{} of {} ended blocked{first}", grouped(blocked), counted(runs, "run"))];
-    if resumed > 0 {
-        parts.push(format!("{} stalled and recovered", grouped(resumed)));
+    let (width, _) = output.screen().unwrap_or(PAGE);
+    let mut rows = vec![];
+    for (question, counts) in &results.answers {
+        let part = |(answer, runs): (&Answer, &AnswerOfRuns)| match answer {
+            Answer::Yes => format!("yes in {}", counted(runs.runs, "run")),
+            _ => format!(
+                "{} in {} (first: seed {})",
+                answer.words(),
+                counted(runs.runs, "run"),
+                runs.first
+            ),
+        };
+        let mut text = counts.iter().map(part).collect::<Vec<_>>().join(", ") + ".";
+        text[..1].make_ascii_uppercase();
+        rows.extend(labelled(question.label(), &text, width));
     }
-    if let (Some(seed), Some(resolved), Some(_)) = (first_blocked, resolved, output.screen()) {
-        output.line(format!(
-            "  see why   {} run {}",
-            environment::command(),
-            resolved.arguments(seed)
-        ))?;
+    if let Some(messages) = results.report.stats.get("messages").filter(|_| !rows.is_empty()) {
+        let text = format!("On average {} messages.", significant(messages.mean, 3, 0));
+        rows.extend(labelled("Cost", &text, width));
+        rows.insert(0, String::new());
     }
-    wrapped("  progress  ", &parts, output)
+    rows.iter().try_for_each(|row| output.line(row))?;
+    let worst =
+        results.answers.values().filter_map(|counts| counts.last_key_value()).max_by_key(|it| it.0);
+    match (worst, resolved, output.screen()) {
+        (Some((answer, runs)), Some(resolved), Some(_)) if *answer != Answer::Yes => {
+            let arguments = resolved.arguments(runs.first);
+            output.line(format!("  see why   {} run {arguments}", environment::command()))
+        }
+        _ => Ok(()),
+    }
 }
 
 /// The run that fails after the fewest events.

@@ -4,9 +4,9 @@ use std::ops::RangeInclusive;
 use std::rc::Rc;
 
 use orrery_harness::session::{EffectKind, Row, RowKind, SentRow, Session};
+use orrery_harness::words;
 use orrery_sim::NodeId;
 use orrery_sim::plan::ActionKind;
-use orrery_sim::step::Arrival;
 
 /// The kinds of messages and the first words of notes that are left out.
 #[derive(Clone, Copy)]
@@ -102,11 +102,7 @@ fn results(row: &Row, hidden: Hidden<'_>) -> Vec<String> {
     let responses = row.effects_of(EffectKind::Answer).map(|text| format!("response {text}"));
     let lost = hidden.sent(row).filter(|sent| sent.is_lost);
     let fate = match row.kind {
-        RowKind::Arrive { fate, .. } if !hidden.has(&row.title) => match fate {
-            Arrival::Handled => None,
-            Arrival::Waits | Arrival::Clogged => Some("the message waits"),
-            Arrival::Down | Arrival::CutOff | Arrival::Damaged => Some("the message is lost"),
-        },
+        RowKind::Arrive { fate, .. } if !hidden.has(&row.title) => words::fate(fate),
         _ => None,
     };
     notes

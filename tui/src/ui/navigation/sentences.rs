@@ -5,9 +5,9 @@ use std::ops::Range;
 use orrery_harness::report::{Failure, FailureKind};
 use orrery_harness::session::{Row, RowKind};
 use orrery_harness::standing::Standing;
+use orrery_harness::words;
 use orrery_harness::{Mark, MarkKind};
 use orrery_sim::plan::{Action as Intervention, ActionKind};
-use orrery_sim::step::Arrival;
 
 use super::place::Place;
 use crate::ui::panes::story::labels;
@@ -145,14 +145,6 @@ impl Model {
         let RowKind::Arrive { message, fate, .. } = &row.kind else {
             return (row.kind == RowKind::Timer).then(|| format!("{node}'s {} fires", row.title));
         };
-        let from = message.from;
-        let words = row.payload.as_ref().unwrap_or(&row.title);
-        Some(match fate {
-            Arrival::Handled => format!("{node} receives from {from}: {words}"),
-            Arrival::Down => format!("{node} is down, so it misses {from}'s {words}"),
-            Arrival::CutOff => format!("{node} is cut off, so it misses {from}'s {words}"),
-            Arrival::Damaged => format!("{node} discards a damaged message from {from}"),
-            Arrival::Waits | Arrival::Clogged => format!("{node} cannot yet take {from}'s {words}"),
-        })
+        Some(words::arrival(*message, row.payload.as_ref().unwrap_or(&row.title), *fate))
     }
 }

@@ -130,14 +130,7 @@ fn headline(model: &Model, row: &Row, theme: &Theme) -> String {
     match &row.kind {
         RowKind::Start => format!("{node} starts for the first time"),
         RowKind::Arrive { message, fate, is_copy, .. } => {
-            let fate = match fate {
-                Arrival::Handled => String::from("arrives"),
-                Arrival::Waits => format!("waits until {} resumes", message.to),
-                Arrival::Down => format!("is lost: {} is down", message.to),
-                Arrival::CutOff => String::from("is lost: the network is partitioned"),
-                Arrival::Clogged => String::from("waits: the way is clogged"),
-                Arrival::Damaged => String::from("is discarded: the link damaged it"),
-            };
+            let fate = orrery_harness::words::fate(*fate).unwrap_or("arrives");
             let copy = if *is_copy { " (a copy)" } else { "" };
             format!("{}{to}{} {}{copy} {fate}", message.from, message.to, row.title)
         }

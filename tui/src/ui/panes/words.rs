@@ -9,6 +9,7 @@ use orrery_harness::report::Verdict;
 use orrery_harness::session::{Row, RowKind, Session};
 use orrery_harness::standing::Standing;
 use orrery_harness::story::Notation;
+use orrery_harness::words;
 use orrery_sim::step::Arrival;
 use orrery_sim::{ClientId, Duration, NodeId, SimTime, Value};
 
@@ -72,7 +73,7 @@ pub fn row_line(row: &Row, nodes: u32, theme: &Theme, is_far: bool) -> Line {
             // A label is short, and says most. A whole value comes last, where it can be cut off.
             line.add(Tone::Plain, std::mem::take(&mut details));
         }
-        line.add(Tone::Lost, fate_words(*fate));
+        line.add(Tone::Lost, words::fate(*fate).map(|it| format!(" {it}")).unwrap_or_default());
         line.add(Tone::Faint, if *is_copy { " (a copy)" } else { "" });
     }
     if let Some(role) = &row.new_role {
@@ -87,9 +88,6 @@ pub fn row_line(row: &Row, nodes: u32, theme: &Theme, is_far: bool) -> Line {
 /// What the scenario did, with the links that it cut or healed where the title does not say.
 pub fn fault_words(row: &Row, nodes: u32, theme: &Theme) -> Option<String> {
     let RowKind::Fault { word, pairs } = &row.kind else { return None };
-    if let Some((node, rate)) = row.node.zip(row.clock_rate()) {
-        return Some(format!("{word} {node} ({})", clock_rate(rate)));
-    }
     let title = with_node(&row.title, row.node);
     if pairs.is_empty() || row.title != *word {
         return Some(title);
@@ -122,17 +120,6 @@ fn beyond_title<'a>(payload: &'a str, title: &str) -> &'a str {
     let rest = rest.trim();
     let unwrapped = rest.strip_prefix('{').and_then(|rest| rest.strip_suffix('}'));
     unwrapped.map_or(rest, str::trim)
-}
-
-const fn fate_words(fate: Arrival) -> &'static str {
-    match fate {
-        Arrival::Handled => "",
-        Arrival::Waits => " waits",
-        Arrival::Down => " lost: node is down",
-        Arrival::CutOff => " lost in the partition",
-        Arrival::Clogged => " waits at the clog",
-        Arrival::Damaged => " discarded: damaged",
-    }
 }
 
 /// The number and the words of an event, where another one refers to it.
@@ -173,22 +160,6 @@ pub fn rounded(duration: Duration) -> String {
     };
     let step = step.max(1);
     Duration::from_nanos(nanos / step * step).to_string()
-}
-
-/// The rate of a clock, from parts per billion: `20% fast`, `50ppm slow`, `stopped`.
-pub(super) fn clock_rate(ppb: i64) -> String {
-    let way = if ppb < 0 { "slow" } else { "fast" };
-    let tenths = (ppb.unsigned_abs() + 500_000) / 1_000_000;
-    match ppb {
-        0 => String::from("exact"),
-        ..=-1_000_000_000 => String::from("stopped"),
-        1_000_000_000.. if tenths.is_multiple_of(1_000) => {
-            format!("{}x as fast", tenths / 1_000 + 1)
-        }
-        -999_999..=999_999 => format!("{}ppm {way}", ppb.unsigned_abs().div_ceil(1_000)),
-        _ if tenths.is_multiple_of(10) => format!("{}% {way}", tenths / 10),
-        _ => format!("{}.{}% {way}", tenths / 10, tenths % 10),
-    }
 }
 
 /// How far `time` lies ahead of `now`: `+1.83ms`.

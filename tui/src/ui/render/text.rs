@@ -165,18 +165,7 @@ pub fn clip(text: &str, width: usize, ellipsis: &str) -> String {
     }
 }
 
-/// A number with separated thousands.
-pub fn grouped(number: u64) -> String {
-    let digits = number.to_string();
-    let mut text = String::new();
-    for (place, digit) in digits.chars().enumerate() {
-        if 0 < place && (digits.len() - place).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
-}
+pub use orrery_harness::words::grouped;
 
 /// Writes into one area of a buffer and nowhere else. Positions count from the area's corner.
 pub struct Pen<'a> {

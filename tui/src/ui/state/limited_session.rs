@@ -4,6 +4,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use orrery_harness::explore::{Exploration, ExploreOptions};
+use orrery_harness::fault::Fault;
 use orrery_harness::figure::{Curve, Figure};
 use orrery_harness::history::Record;
 use orrery_harness::marks::News;
@@ -140,6 +141,10 @@ impl Session for LimitedSession {
 
     fn timer_causes(&self, node: NodeId) -> &[u64] {
         self.session.timer_causes(node)
+    }
+
+    fn fault(&self, event: u64) -> Option<Fault> {
+        self.session.fault(event)
     }
 
     fn clock_rate(&self, node: NodeId) -> i64 {

@@ -1,9 +1,6 @@
 //! The words of the story for what the engine knows about an event.
 
-use orrery_harness::marks::FaultWord;
-use orrery_harness::session::{EffectKind, Row, RowKind};
-use orrery_harness::standing::Obstacle;
-use orrery_sim::plan::ActionKind;
+use orrery_harness::session::{EffectKind, Row};
 use orrery_sim::{NodeId, SimTime};
 
 use crate::ui::navigation::passage::Fold;
@@ -29,35 +26,10 @@ pub(in crate::ui) fn sentence(model: &Model, row: &Row) -> Option<String> {
     }
 }
 
-/// A common fault in plain words.
+/// A fault of nodes or links in plain words.
 pub(super) fn fault(model: &Model, row: &Row) -> Option<String> {
-    let RowKind::Fault { word, pairs } = &row.kind else { return None };
-    if row.fault_detail() == Some("changed nothing") {
-        return None;
-    }
-    let node = row.node;
-    Some(match FaultWord::of(word).kind()? {
-        ActionKind::Crash => format!("{} crashes", node?),
-        ActionKind::Restart => format!("{} restarts", node?),
-        ActionKind::Pause => format!("{} is paused", node?),
-        ActionKind::Resume => format!("{} resumes", node?),
-        ActionKind::Wipe => format!("{} loses its disk", node?),
-        ActionKind::ClockRate => {
-            format!("The clock of {} is now {}", node?, words::clock_rate(row.clock_rate()?))
-        }
-        ActionKind::ClockJump => {
-            format!("The wall clock of {} jumps by {}", node?, row.fault_detail()?)
-        }
-        ActionKind::Cut | ActionKind::Flap => {
-            Obstacle::Partition(words::groups(pairs, model.session().header().nodes)?).to_string()
-        }
-        ActionKind::Heal => {
-            words::groups(pairs, model.session().header().nodes)?;
-            String::from("The partition heals")
-        }
-        ActionKind::Calm => String::from("The faults end"),
-        _ => return None,
-    })
+    let fault = model.session().fault(row.number)?;
+    fault.kind.is_lasting().then(|| fault.sentence())
 }
 
 /// The text beside the sign or the arrow of an event.

@@ -191,7 +191,7 @@ fn clocks(model: &Model, is_roomy: bool) -> Vec<Option<Cell>> {
         // A rate below one percent matters only by the offset that it causes.
         let is_drifting = rate.unsigned_abs() >= 10_000_000;
         if is_drifting {
-            parts.push(words::clock_rate(rate));
+            parts.push(orrery_harness::words::clock_rate(rate));
         }
         if offset.unsigned_abs() >= SKEW && (is_roomy || !is_drifting) {
             let sign = if offset < 0 { '-' } else { '+' };

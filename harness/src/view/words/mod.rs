@@ -1,0 +1,149 @@
+//! The words for what happens in a run. Every view takes them from here. A recording has its own text, so these are free to change.
+
+mod faults;
+mod messages;
+
+use orrery_sim::{ClientId, Duration, NodeId, SimTime};
+
+pub use faults::clock_rate;
+pub use messages::{arrival, fate, short_fate};
+
+/// The most names and ranges in a list of nodes.
+const NAMED: usize = 6;
+/// The fewest neighbours that are written as a range.
+const SHORTEST_RANGE: usize = 4;
+
+/// A time, cut after the hundredths: `2.35s`.
+pub fn seconds(time: SimTime) -> String {
+    let hundredths = time.as_nanos() / 10_000_000;
+    format!("{}.{:02}s", hundredths / 100, hundredths % 100)
+}
+
+/// A number with commas: `12,345`.
+pub fn grouped(number: u64) -> String {
+    let digits = number.to_string();
+    let mut text = String::new();
+    for (place, digit) in digits.chars().enumerate() {
+        if place > 0 && (digits.len() - place).is_multiple_of(3) {
+            text.push(',');
+        }
+        text.push(digit);
+    }
+    text
+}
+
+/// `1 run`, `2,000 runs`. An irregular noun has both forms: `[entry|entries]`.
+pub fn counted(count: u64, noun: &str) -> String {
+    let ending = if count == 1 || noun.contains('[') { "" } else { "s" };
+    format!("{} {}{ending}", grouped(count), inflected(noun, count as usize))
+}
+
+/// Replaces each `[is|are]` by the form for `count`.
+pub(crate) fn inflected(template: &str, count: usize) -> String {
+    let mut text = String::new();
+    let mut rest = template;
+    while let Some((before, after)) = rest.split_once('[')
+        && let Some((forms, tail)) = after.split_once(']')
+        && let Some((singular, plural)) = forms.split_once('|')
+    {
+        text.extend([before, if count == 1 { singular } else { plural }]);
+        rest = tail;
+    }
+    text + rest
+}
+
+/// The text as the beginning of a sentence. A name such as `n1` keeps its letters.
+pub(crate) fn capitalised(text: &str) -> String {
+    let is_name = text.split(' ').next().is_some_and(|word| word.contains(char::is_numeric));
+    let mut letters = text.chars();
+    match letters.next() {
+        Some(first) if !is_name => first.to_uppercase().chain(letters).collect(),
+        _ => text.into(),
+    }
+}
+
+/// `a, b and c`, with this conjunction.
+pub(crate) fn joined<T: AsRef<str>>(parts: &[T], conjunction: &str) -> String {
+    let parts: Vec<&str> = parts.iter().map(AsRef::as_ref).collect();
+    match &parts[..] {
+        [first @ .., last] if !first.is_empty() => {
+            format!("{} {conjunction} {last}", first.join(", "))
+        }
+        _ => parts.concat(),
+    }
+}
+
+/// `n1, n2 and n3`, `n1..n4 and n7`, or `12 nodes`.
+pub fn listed(nodes: &[NodeId]) -> String {
+    listed_ids(nodes.iter().map(|node| node.0).collect(), 'n', "node")
+}
+
+/// The same for clients.
+pub(crate) fn listed_clients(clients: &[ClientId]) -> String {
+    listed_ids(clients.iter().map(|client| client.0).collect(), 'c', "client")
+}
+
+fn listed_ids(mut ids: Vec<u32>, letter: char, noun: &str) -> String {
+    ids.sort_unstable();
+    ids.dedup();
+    let mut parts = vec![];
+    for run in ids.chunk_by(|id, next| id + 1 == *next) {
+        match run {
+            [first, .., last] if run.len() >= SHORTEST_RANGE => {
+                parts.push(format!("{letter}{first}..{letter}{last}"));
+            }
+            _ => parts.extend(run.iter().map(|id| format!("{letter}{id}"))),
+        }
+    }
+    match parts.len() {
+        0 => format!("no {noun}"),
+        1..=NAMED => joined(&parts, "and"),
+        _ => counted(ids.len() as u64, noun),
+    }
+}
+
+/// The shortest and the longest of these durations, rounded: `22 ms`, `150 to 296 ms`, `0.80 to 1.25 s`.
+pub(crate) fn span(durations: impl IntoIterator<Item = Duration>) -> Option<String> {
+    let mut nanos = durations.into_iter().map(Duration::as_nanos);
+    let first = nanos.next()?;
+    let (low, high) = nanos.fold((first, first), |(low, high), it| (low.min(it), high.max(it)));
+    let millis = |nanos: u64| nanos.saturating_add(500_000) / 1_000_000;
+    let is_short = millis(high) < 1_000;
+    let number = |nanos: u64| match millis(nanos) {
+        0 if is_short && nanos > 0 => String::from("under 1"),
+        millis if is_short => millis.to_string(),
+        _ => {
+            let hundredths = nanos.saturating_add(5_000_000) / 10_000_000;
+            format!("{}.{:02}", hundredths / 100, hundredths % 100)
+        }
+    };
+    let unit = if is_short { "ms" } else { "s" };
+    if number(low) == number(high) {
+        Some(format!("{} {unit}", number(high)))
+    } else {
+        Some(format!("{} to {} {unit}", number(low), number(high)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn neighbours_become_ranges_and_scattered_nodes_a_count() {
+        let list = |ids: &[u32]| listed(&ids.iter().copied().map(NodeId).collect::<Vec<_>>());
+        assert_eq!(list(&[3, 1, 2, 1]), "n1, n2 and n3");
+        assert_eq!(list(&[1, 2, 3, 4, 7]), "n1..n4 and n7");
+        assert_eq!(list(&[1, 3, 5, 7, 9, 11, 13]), "7 nodes");
+        assert_eq!(list(&[]), "no node");
+    }
+
+    #[test]
+    fn a_span_keeps_both_ends_if_they_differ() {
+        let of = |micros: &[u64]| span(micros.iter().copied().map(Duration::from_micros)).unwrap();
+        assert_eq!(of(&[800_400, 801_600]), "800 to 802 ms");
+        assert_eq!(of(&[21_600, 22_400]), "22 ms");
+        assert_eq!(of(&[300]), "under 1 ms");
+        assert_eq!(of(&[999_700, 80_000]), "0.08 to 1.00 s");
+    }
+}

@@ -1,0 +1,144 @@
+//! The units in which a run of a commit protocol is told: transactions.
+
+use orrery_sim::erased::AnyNode;
+use orrery_sim::units::{Fact, Key, Purpose, Taken, Topic, UnitKind, UnitStep};
+
+use crate::shared::bank::TxId;
+
+use super::{Message, Note, Outcome, Record, Site, State, Vote};
+
+pub(super) const UNITS: &[UnitKind] =
+    &[UnitKind::new("transaction", "{key}", Purpose::Transaction, transaction)
+        .with_key(name)
+        .with_held(uncertain)
+        .or_else("[is|are] not decided")];
+
+fn key(tx: TxId) -> Key {
+    Key::group(u64::from(tx.incarnation) << 40 | tx.number).of(tx.coordinator)
+}
+
+fn name(key: Key) -> String {
+    let incarnation = (key.group >> 40) as u32;
+    TxId { coordinator: key.node, incarnation, number: key.group % (1 << 40) }.to_string()
+}
+
+static BEGUN: UnitStep = UnitStep::new("begun").opens().waits_for("the banks' work");
+static LOCKED: UnitStep = UnitStep::new("locked").explains("waited for a lock");
+static PREPARE: UnitStep = UnitStep::new("prepare")
+    .says("{who} asks {nodes} to vote on {unit}")
+    .opens()
+    .waits_for("the votes");
+static VOTED: UnitStep = UnitStep::new("voted")
+    .says("{who} [votes|vote] yes on {unit}, and may no longer decide alone")
+    .waits_for("the decision");
+static REFUSED: UnitStep =
+    UnitStep::new("refused").says("{who} [votes|vote] no on {unit}").refuses("voted no");
+static PRECOMMIT: UnitStep = UnitStep::new("precommit")
+    .says("{who} [sends|send] PreCommit for {unit}")
+    .waits_for("acknowledgements");
+static PRECOMMITTED: UnitStep = UnitStep::new("precommitted")
+    .says("{who} [is|are] pre-committed in {unit}")
+    .waits_for("the decision");
+static BLOCKED: UnitStep = UnitStep::new("blocked")
+    .says("{who} [asks|ask] for the decision on {unit}")
+    .waits_for("the decision")
+    .counted_as("kept a participant asking");
+static TAKEOVER: UnitStep = UnitStep::new("takeover")
+    .says("{who} [takes|take] over {unit}")
+    .waits_for("the states of the others")
+    .counted_as("taken over by a participant");
+static GUESSED: UnitStep = UnitStep::new("guessed")
+    .says("{who} [decides|decide] alone to {text} {unit}")
+    .counted_as("decided by a guess");
+static CANCELLED: UnitStep = UnitStep::new("cancelled")
+    .says("{who} cancels {unit} before the vote")
+    .fails("[is|are] cancelled before the vote");
+static ABORTED: UnitStep =
+    UnitStep::new("aborted").says("{who} [aborts|abort] {unit}").fails("[is|are] aborted");
+static COMMITTED: UnitStep =
+    UnitStep::new("committed").says("{who} [commits|commit] {unit}").succeeds("[is|are] committed");
+
+fn transaction(fact: &Fact<'_>) -> Option<Taken> {
+    if let Some(Record::PreCommitted { tx }) = fact.appended() {
+        return Some(PRECOMMITTED.of(key(*tx)));
+    }
+    if let Some(message) = fact.sent() {
+        return match message {
+            Message::Work { tx, .. } => Some(BEGUN.of(key(*tx))),
+            Message::Cancel { tx } => Some(CANCELLED.of(key(*tx))),
+            Message::PreCommit { tx } => Some(PRECOMMIT.of(key(*tx))),
+            Message::Inquiry { tx, .. } | Message::DecisionRequest { tx, .. } => {
+                Some(BLOCKED.of(key(*tx)))
+            }
+            _ => None,
+        };
+    }
+    Some(match fact.note()? {
+        Note::Waits { tx } => LOCKED.of(key(*tx)),
+        Note::Began { tx, participants, .. } => PREPARE.of(key(*tx)).nodes(participants),
+        // An abort can arrive before the vote is on disk.
+        Note::Prepared { tx, .. } if fact.state().is_none_or(|site| is_prepared(site, *tx)) => {
+            VOTED.of(key(*tx))
+        }
+        Note::Voted { tx, vote: Vote::No, .. } => REFUSED.of(key(*tx)),
+        Note::TookOver { tx, .. } => TAKEOVER.of(key(*tx)),
+        Note::Heuristic { tx, outcome: Outcome::Commit, .. } => GUESSED.of(key(*tx)).text("commit"),
+        Note::Heuristic { tx, outcome: Outcome::Abort, .. } => GUESSED.of(key(*tx)).text("abort"),
+        Note::Decided { tx, outcome: Outcome::Commit, .. } => COMMITTED.of(key(*tx)),
+        Note::Decided { tx, outcome: Outcome::Abort, .. } => ABORTED.of(key(*tx)),
+        _ => return None,
+    })
+}
+
+fn is_prepared(site: &Site, tx: TxId) -> bool {
+    site.participant.as_ref().is_some_and(|bank| bank.prepared.contains_key(&tx))
+}
+
+/// A bank that has voted yes waits for the decision (Bernstein, Hadzilacos and Goodman, §7.4).
+fn uncertain(node: &AnyNode) -> Vec<Taken> {
+    let bank = node.try_get::<Site>().and_then(|site| site.participant.as_ref());
+    bank.into_iter().flat_map(|bank| bank.prepared.keys()).map(|tx| VOTED.of(key(*tx))).collect()
+}
+
+pub(super) fn topic(fact: &Fact<'_>) -> Option<Topic> {
+    let message: &Message = fact.sent()?;
+    let (Message::Work { tx, .. }
+    | Message::Worked { tx, .. }
+    | Message::Cancel { tx }
+    | Message::Initiate { tx, .. }
+    | Message::Finished { tx, .. }
+    | Message::Prepare { tx, .. }
+    | Message::Vote { tx, .. }
+    | Message::PreCommit { tx }
+    | Message::PreCommitAck { tx }
+    | Message::Commit { tx }
+    | Message::Abort { tx }
+    | Message::Ack { tx }
+    | Message::Inquiry { tx, .. }
+    | Message::DecisionRequest { tx, .. }
+    | Message::DecisionReply { tx, .. }
+    | Message::StateRequest { tx, .. }
+    | Message::StateReport { tx, .. }
+    | Message::Phase1a { tx, .. }
+    | Message::Phase1b { tx, .. }
+    | Message::Nack { tx, .. }
+    | Message::Phase2a { tx, .. }
+    | Message::Phase2b { tx, .. }) = message;
+    let topic = Topic::of(key(*tx));
+    Some(match message {
+        Message::DecisionReply { state: State::Uncertain, .. }
+        | Message::StateReport { state: State::Uncertain, .. } => {
+            topic.refused("[was|were] uncertain too")
+        }
+        Message::Worked { .. }
+        | Message::Vote { .. }
+        | Message::PreCommitAck { .. }
+        | Message::Ack { .. }
+        | Message::DecisionReply { .. }
+        | Message::StateReport { .. }
+        | Message::Phase1b { .. }
+        | Message::Phase2b { .. } => topic.answered(),
+        Message::Nack { .. } => topic.refused("had promised a higher ballot"),
+        _ => topic,
+    })
+}

@@ -1,0 +1,48 @@
+//! The units in which a run of gossip is told: updates.
+
+use orrery_sim::Digest;
+use orrery_sim::erased::AnyNode;
+use orrery_sim::units::{Fact, Key, Need, Purpose, Taken, UnitKind, UnitStep};
+
+use super::{Entry, Means, Note, Site};
+
+pub(super) const UNITS: &[UnitKind] =
+    &[UnitKind::new("update", "update {number}", Purpose::Update, update)
+        .with_held(entries)
+        .or_else("[reaches|reach] only {reach}")];
+
+/// The updates of one database key are a group, in the order of their timestamps.
+fn key(name: &str, entry: &Entry) -> Key {
+    let group = Digest::of(name).map_or(0, |digest| digest.bits() as u64);
+    Key::group(group).at(entry.timestamp.time.abs_diff(i64::MIN)).of(entry.timestamp.site)
+}
+
+static WRITTEN: UnitStep = UnitStep::new("written").says("A client writes {unit} at {who}").opens();
+static DELETED: UnitStep =
+    UnitStep::new("deleted").says("A client writes {unit}, a deletion, at {who}").opens().deletes();
+static SPREAD: UnitStep = UnitStep::new("spread")
+    .says("{unit} has reached {all}, in {took}{tally}")
+    .needs(Need::All)
+    .succeeds("[reaches|reach] {all} in {took}");
+
+fn update(fact: &Fact<'_>) -> Option<Taken> {
+    match fact.note()? {
+        Note::Updated { key: name, entry, .. } => {
+            let step = if entry.is_death() { &DELETED } else { &WRITTEN };
+            Some(step.of(key(name, entry)))
+        }
+        Note::Adopted { key: name, entry, by, .. } => {
+            Some(SPREAD.of(key(name, entry)).text(match by {
+                Means::Mail => "by mail",
+                Means::Rumor => "by rumor",
+                Means::AntiEntropy => "by anti-entropy",
+            }))
+        }
+        Note::Expired { .. } | Note::Reactivated { .. } => None,
+    }
+}
+
+fn entries(node: &AnyNode) -> Vec<Taken> {
+    let entries = node.try_get::<Site>().into_iter().flat_map(|site| &site.entries);
+    entries.map(|(name, entry)| SPREAD.of(key(name, entry))).collect()
+}

@@ -1,0 +1,105 @@
+//! The units in which a run of Raft is told: pre-votes, elections and entries.
+
+use orrery_sim::units::{Fact, Key, Purpose, Scope, Taken, Topic, UnitKind, UnitStep};
+
+use super::message::Outcome;
+use super::{Message, Note, Record, Server};
+
+pub(super) const UNITS: &[UnitKind] = &[
+    UnitKind::new("pre-vote", "{owner}'s pre-vote", Purpose::Preparation, pre_vote)
+        .or_else("[fails|fail]")
+        .needs_quorum("votes", &["follower"]),
+    UnitKind::new("election", "the election of {owner} for term {key}", Purpose::Leader, election)
+        .or_else("[ends|end] without a winner")
+        .needs_quorum("votes", &["follower", "pre-candidate"]),
+    UnitKind::new("[entry|entries]", "{owner}'s entry {key}", Purpose::Log, entry)
+        .with_key(|key| key.index.to_string())
+        .decided_as("committed")
+        .or_else("[is|are] never committed")
+        .needs_quorum("acknowledgements", &["follower"]),
+];
+
+static PRE_CANDIDATE: UnitStep = UnitStep::new("pre-candidate").opens().waits_for("votes");
+static ENCOURAGED: UnitStep = UnitStep::new("encouraged").succeeds("");
+
+fn pre_vote(fact: &Fact<'_>) -> Option<Taken> {
+    match fact.note()? {
+        Note::BecamePreCandidate { term } => {
+            Some(PRE_CANDIDATE.of(Key::group(term.0).of(fact.node)))
+        }
+        Note::BecameCandidate { term } => Some(ENCOURAGED.of(Key::group(term.0).of(fact.node))),
+        _ => None,
+    }
+}
+
+static CANDIDATE: UnitStep = UnitStep::new("candidate").opens().waits_for("votes");
+static ELECTED: UnitStep = UnitStep::new("elected")
+    .says("{who} wins term {key} with the votes of {nodes}")
+    .succeeds("[is|are] won by {winners}");
+static DEPOSED: UnitStep = UnitStep::new("deposed")
+    .says("{who} steps down: {message} carries term {text}")
+    .counted_as("deposed by a higher term");
+static RESIGNED: UnitStep = UnitStep::new("resigned")
+    .says("{who} steps down: it has not heard from a majority")
+    .counted_as("given up for lack of a majority");
+
+fn election(fact: &Fact<'_>) -> Option<Taken> {
+    match fact.note()? {
+        Note::BecameCandidate { term } => Some(CANDIDATE.of(Key::group(term.0))),
+        Note::Elected { term, votes } => Some(ELECTED.of(Key::group(term.0)).nodes(votes)),
+        Note::LostQuorum { term } => Some(RESIGNED.of(Key::group(term.0))),
+        Note::SteppedDown { term } => {
+            let heard = fact.state::<Server>()?.current_term;
+            (heard > *term).then(|| DEPOSED.of(Key::group(term.0)).text(heard.0.to_string()))
+        }
+        _ => None,
+    }
+}
+
+static APPENDED: UnitStep = UnitStep::new("appended").opens().waits_for("a majority");
+static DELETED: UnitStep = UnitStep::new("deleted")
+    .fails("[is|are] never committed, and later deleted")
+    .applies_to(Scope::OwnFromIndex);
+static COMMITTED: UnitStep = UnitStep::new("committed").succeeds("[is|are] committed");
+
+fn entry(fact: &Fact<'_>) -> Option<Taken> {
+    if let Some(Record::Append { index, entry }) = fact.appended() {
+        let is_own = fact.state::<Server>()?.is_leader();
+        return is_own.then(|| APPENDED.of(Key::group(entry.term.0).at(index.0)));
+    }
+    match fact.note()? {
+        Note::Truncated { from } => Some(DELETED.of(Key::group(0).at(from.0))),
+        // One commit can cover several entries. Each of them is applied at once.
+        Note::Committed { index, term } | Note::Applied { index, term, .. } => {
+            Some(COMMITTED.of(Key::group(term.0).at(index.0)))
+        }
+        _ => None,
+    }
+}
+
+pub(super) fn topic(fact: &Fact<'_>) -> Option<Topic> {
+    let term = |term: u64| Topic::of(Key::group(term));
+    Some(match fact.sent()? {
+        Message::RequestVote(request) => term(request.term.0),
+        Message::RequestVoteResponse(response) if response.vote_granted => {
+            term(response.term.0).answered()
+        }
+        // §5.2 and §5.4.1 are the two reasons to refuse a vote in the candidate's own term.
+        Message::RequestVoteResponse(response) => match fact.state::<Server>()?.voted_for {
+            Some(_) => term(response.term.0).refused("had already voted"),
+            None => term(response.term.0).refused("had a more up-to-date log"),
+        },
+        Message::PreVote(request) => Topic::of(Key::group(request.term.0).of(fact.node)),
+        Message::PreVoteResponse(response) if response.would_vote => return None,
+        Message::PreVoteResponse(response) => term(response.term.0).refused("refused"),
+        Message::AppendEntries(request) => {
+            let last = request.prev_log_index.0 + request.entries.len() as u64;
+            term(request.term.0).at(1..=last)
+        }
+        Message::AppendEntriesResponse(response) => match response.outcome {
+            Outcome::Matched(index) => term(response.term.0).at(1..=index.0).answered(),
+            Outcome::Refused { .. } => term(response.term.0).refused("lacked earlier entries"),
+        },
+        _ => return None,
+    })
+}

@@ -1,0 +1,62 @@
+//! The unit in which a run of plain two-phase commit is told: its one transaction.
+
+use orrery_sim::erased::AnyNode;
+use orrery_sim::units::{Fact, FactKind, Key, Purpose, Taken, Topic, UnitKind, UnitStep};
+
+use super::rules::{Decision, Message, Site, State, Vote};
+
+pub(super) const UNITS: &[UnitKind] =
+    &[UnitKind::new("transaction", "the transaction", Purpose::Transaction, transaction)
+        .with_held(held)
+        .or_else("is not decided")];
+
+const ONLY: Key = Key::group(0);
+
+static READY: UnitStep = UnitStep::new("ready").opens().waits_for("the request to vote");
+static PREPARE: UnitStep =
+    UnitStep::new("prepare").says("{who} asks for votes").opens().waits_for("the votes");
+static VOTED: UnitStep = UnitStep::new("voted")
+    .says("{who} [votes|vote] yes, and may no longer decide alone")
+    .waits_for("the decision")
+    .explains("[was|were] uncertain too");
+static REFUSED: UnitStep =
+    UnitStep::new("refused").says("{who} [votes|vote] no").refuses("voted no");
+static BLOCKED: UnitStep = UnitStep::new("blocked")
+    .says("{who} [asks|ask] the others for the decision")
+    .waits_for("the decision");
+static ABORTED: UnitStep =
+    UnitStep::new("aborted").says("{who} [aborts|abort]").fails("is aborted");
+static COMMITTED: UnitStep =
+    UnitStep::new("committed").says("{who} [commits|commit]").succeeds("is committed");
+
+fn transaction(fact: &Fact<'_>) -> Option<Taken> {
+    let step = match (fact.kind, fact.sent()) {
+        (FactKind::Became("initial"), _) => &READY,
+        (FactKind::Became("aborted"), _) => &ABORTED,
+        (FactKind::Became("committed"), _) => &COMMITTED,
+        (_, Some(Message::VoteReq)) => &PREPARE,
+        (_, Some(Message::Vote { vote: Vote::Yes })) => &VOTED,
+        (_, Some(Message::Vote { vote: Vote::No })) => &REFUSED,
+        (_, Some(Message::DecisionReq)) => &BLOCKED,
+        _ => return None,
+    };
+    Some(step.of(ONLY))
+}
+
+fn held(node: &AnyNode) -> Vec<Taken> {
+    let step = node.try_get::<Site>().map(|site| match site.state {
+        State::Initial => &READY,
+        State::Collecting => &PREPARE,
+        State::Uncertain => &VOTED,
+        State::Decided(Decision::Abort) => &ABORTED,
+        State::Decided(Decision::Commit) => &COMMITTED,
+    });
+    step.map(|step| step.of(ONLY)).into_iter().collect()
+}
+
+pub(super) fn topic(fact: &Fact<'_>) -> Option<Topic> {
+    Some(match fact.sent()? {
+        Message::Vote { .. } => Topic::of(ONLY).answered(),
+        Message::VoteReq | Message::Decision { .. } | Message::DecisionReq => Topic::of(ONLY),
+    })
+}
