@@ -2,7 +2,7 @@
 
 use std::process::{Command, Output};
 
-use crate::support::{err, out, program, scratch};
+use crate::support::{err, has, out, program, scratch};
 
 fn orrery(arguments: &[&str]) -> Output {
     program().args(arguments).output().expect("the program starts")
@@ -15,12 +15,16 @@ fn json(arguments: &[&str]) -> serde_json::Value {
 }
 
 #[test]
-fn the_main_command_tells_its_story_in_forty_lines() {
+fn the_main_command_tells_its_story_in_eighty_columns() {
     let output = orrery(&["run", "raft/leader-crash"]);
     let text = out(&output);
     assert_eq!(output.status.code(), Some(0), "{text}{}", err(&output));
-    assert!(text.lines().count() <= 40, "{text}");
-    for part in ["crash", "leads", "linearizable", "digest", "replay raft/leader-crash@42~"] {
+    // The commands at the end begin with the path of the program.
+    let mut story = text.lines().take_while(|line| !line.starts_with("  again:"));
+    assert!(text.lines().count() <= 45 && story.all(|line| line.len() <= 80), "{text}");
+    for part in
+        ["crash", "leads", "Served?", "linearizable", "digest", "replay raft/leader-crash@42~"]
+    {
         assert!(text.contains(part), "no `{part}` in\n{text}");
     }
 }
@@ -30,9 +34,11 @@ fn a_planted_bug_fails_with_its_rule_its_facts_and_the_next_command() {
     let output = orrery(&["run", "raft/figure-8", "--bug", "R1"]);
     let text = out(&output);
     assert_eq!(output.status.code(), Some(1), "{text}");
-    let first: Vec<&str> = text.lines().take(3).collect();
-    assert!(first[0].starts_with("fail") && first[0].contains("5.4"), "{text}");
-    assert!(first[1].contains("i2") && first[2].contains("i2"), "{text}");
+    assert!(text.contains("\nfail  Leader Completeness (Raft, figure 3 and §5.4.3)"), "{text}");
+    assert!(has(&text, "NO. n1 committed i2 of t2") && has(&text, "and has i2 of t3"), "{text}");
+    assert!(!text.contains("what changed") && !text.contains("Served?"), "{text}");
+    let verbose = out(&orrery(&["run", "raft/figure-8", "--bug", "R1", "--verbose"]));
+    assert!(verbose.contains("Safe?       NO.") && verbose.contains(" of 141 events"), "{verbose}");
     assert!(text.contains("tui raft/figure-8@"), "{text}");
 }
 

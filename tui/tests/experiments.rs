@@ -17,9 +17,9 @@ fn the_experiments_of_the_readme_pass_and_fit_the_screen() {
         let line =
             readme.lines().find(|it| it.starts_with(&format!("orrery run {name} -"))).expect(name);
         let text = out(&orrery(&folder, &line["orrery".len()..]));
-        assert!(text.contains("\npass  ") && text.contains("\n  progress: "), "{text}");
-        assert!(!text.contains("left out"), "{text}");
-        assert!(text.lines().count() <= 22 && text.lines().all(|it| it.len() <= 80), "{text}");
+        assert!(text.contains("\npass  ") && text.contains("\nServed?     "), "{text}");
+        assert!(!text.contains("elections are won") && !text.contains("Faults:"), "{text}");
+        assert!(text.lines().count() <= 23 && text.lines().all(|it| it.len() <= 80), "{text}");
     }
 }
 
@@ -65,12 +65,12 @@ fn each_fault_begins_and_ends_at_its_time() {
         ("--partition n1->n2@1s..2s", "The link from n1 to n2 is cut", "The partition heals"),
         ("--wipe n1@1s..2s", "n1 loses its disk", "n1 restarts"),
         ("--crash n1@1s --restart +1s", "n1 crashes", "n1 restarts"),
-        ("--loss 10%@1s..2s", "A fault hits all messages: 10% lost", "A fault ends"),
-        ("--latency 9ms@1s..2s", "A fault hits all messages: delayed", "A fault ends"),
+        ("--loss 10%@1s..2s", "10% of messages are lost", "The loss ends"),
+        ("--latency 9ms@1s..2s", "Messages take 9ms longer", "The delay ends"),
     ] {
         let text = out(&orrery(&folder, &format!("run swim --duration 3s {option}")));
-        assert!(text.contains(&format!("1.00s  {first}")), "{text}");
-        assert!(text.contains(&format!("2.00s  {second}")), "{text}");
+        assert!(text.contains(&format!("1.00s       {first}")), "{text}");
+        assert!(text.contains(&format!("2.00s       {second}")), "{text}");
     }
 }
 
@@ -81,7 +81,7 @@ fn a_short_file_restarts_a_role_and_tells_a_bridge() {
         { at = '1s', crash = 'leader' }, { at = '2s', restart = 'leader' }, { at = '2.5s', cut = { bridge = 'n4' } }]\n";
     std::fs::write(folder.join("a.toml"), file).unwrap();
     let text = out(&orrery(&folder, "run a.toml"));
-    for told in ["The leader n5 crashes", "n5 restarts", "with n4 as a bridge"] {
+    for told in ["n5 (the leader) crashes", "n5 restarts", "with n4 as a bridge"] {
         assert!(has(&text, told), "{text}");
     }
     std::fs::write(folder.join("a.toml"), format!("{file}disk_delay = '5ms'\nfanout = 2")).unwrap();
@@ -90,16 +90,58 @@ fn a_short_file_restarts_a_role_and_tells_a_bridge() {
 }
 
 #[test]
-fn a_sweep_draws_faults_unless_some_are_given_and_counts_blocked_runs() {
+fn a_sweep_draws_faults_unless_some_are_given_and_counts_the_answers() {
     let folder = scratch("swept-names");
     let random = out(&orrery(&folder, "sweep two-phase-commit --seeds 0..30"));
     assert!(
-        random.contains("faults    partition") && random.contains("0 of 30 runs ended blocked"),
+        random.contains("faults    partition") && random.contains("Decided?    Yes in 30 runs."),
         "{random}"
     );
     let given = out(&orrery(&folder, "sweep 2pc --seeds 0..5 --crash coordinator"));
     assert!(given.starts_with("as expected") && !given.contains("faults    partition"), "{given}");
-    assert!(given.ends_with("5 of 5 runs ended blocked (first: seed 0)\n"), "{given}");
+    assert!(given.contains("Decided?    No in 5 runs (first: seed 0)."), "{given}");
+}
+
+#[test]
+fn every_command_says_that_three_phase_commit_decides_where_two_phase_commit_blocks() {
+    let folder = scratch("same-answers");
+    let text = |command: &str| out(&orrery(&folder, &format!("{command} --crash coordinator")));
+    let json = |command: &str| serde_json::from_str::<serde_json::Value>(&text(command)).unwrap();
+    for (name, decided) in [("2pc", "No"), ("3pc", "Yes")] {
+        let word = decided.to_lowercase();
+        let run = text(&format!("run {name}"));
+        assert!(run.contains(&format!("Decided?    {decided}. ")), "{run}");
+        assert!(run.contains("Safe?       Yes. ") && run.contains("Served?     No. "), "{run}");
+        let sweep = text(&format!("sweep {name} --seeds 1..2"));
+        assert!(sweep.contains(&format!("Decided?    {decided} in 1 run")), "{sweep}");
+
+        let answers = &json(&format!("run {name} --json"))["answers"];
+        assert_eq!([&answers[1]["question"], &answers[1]["answer"]], ["decided", &word]);
+        assert_eq!(
+            json(&format!("sweep {name} --seeds 1..2 --json"))["answers"]["decided"][&word]["runs"],
+            1
+        );
+    }
+    let table = text("compare 2pc 3pc");
+    assert!(has(&table, "Decided? no yes") && has(&table, "Served? no no"), "{table}");
+}
+
+#[test]
+fn a_violation_has_one_name() {
+    let folder = scratch("one-name");
+    let text = out(&orrery(&folder, "run raft --nodes 3 --wipe n1@1s --duration 2s --verbose"));
+    assert!(
+        text.contains("\nfail  Terms Increase") && text.contains("violated: Terms Increase"),
+        "{text}"
+    );
+    assert!(!text.contains("violated: One Vote"), "{text}");
+}
+
+#[test]
+fn a_run_without_any_success_is_not_steady() {
+    let text = out(&orrery(&scratch("no-success"), "run 2pc --loss 100% --json"));
+    let report: serde_json::Value = serde_json::from_str(&text).unwrap();
+    assert_eq!(report["progress"]["status"], "blocked");
 }
 
 #[test]
@@ -143,6 +185,6 @@ fn after_an_intervention_the_base_tells_the_run() {
     std::fs::write(folder.join("p.toml"), format!("{plan}goals = false")).unwrap();
     let output = orrery(&folder, "run paxos/first-decree --plan p.toml");
     let text = out(&output);
-    assert!(output.status.success() && text.contains("n3 learns that blue is chosen"), "{text}");
+    assert!(output.status.success() && has(&text, "n3 learn that blue is chosen"), "{text}");
     assert!(text.contains("not checked: the scenario's goals"), "{text}");
 }

@@ -12,9 +12,10 @@ use orrery::ui::action::Action;
 use orrery::ui::keep::Keeper;
 use orrery::ui::model::{Model, Settings};
 use orrery::ui::update::update;
+use orrery_harness::recording::Reader;
 use orrery_harness::{Case, Registry, RunOptions, Verdict};
 use orrery_scenarios::{Catalogue, PlanFile, Scenario, Token, registry};
-use orrery_sim::plan::Item;
+use orrery_sim::plan::{ActionKind, Item};
 use serde_json::Value as Json;
 
 fn folder() -> PathBuf {
@@ -40,6 +41,23 @@ fn recordings_are_read_and_made_again() {
     let events = printed(&["export", "jsonl", "run.orrery"]);
     // A header, all events, and the result of the run.
     assert_eq!(events.lines().count(), 1 + 804 + 1);
+}
+
+/// A recording's text must never change. `actions` and `counts` are of release 0.1.6, and `plural` has the "1 events waited" of earlier ones.
+#[test]
+fn the_text_of_each_kind_of_action_is_replayed() {
+    let mut words = BTreeSet::new();
+    for name in ["actions.orrery", "counts.orrery", "plural.orrery"] {
+        printed(&["replay", name]);
+        let mut reader = Reader::open(&folder().join(name)).unwrap();
+        while let Some(event) = reader.next_event().unwrap() {
+            let line: Json = serde_json::from_str(&event.text).unwrap();
+            words.extend(line["event"].as_str().unwrap().split(' ').next().map(String::from));
+        }
+    }
+    for word in ActionKind::ALL.iter().map(|kind| kind.word()).chain(["upgrade", "rollback"]) {
+        assert!(words.contains(word), "store a recording with the action `{word}`");
+    }
 }
 
 /// The files `renamed-rule.*` are of release 0.1.3, in which Log before Send had the prefix AC5.
@@ -68,7 +86,7 @@ fn sweep_files_are_gone_on_with_and_merged() {
     let swept = printed(&["sweep", "ping/lossy", "--seeds", "0..40"]);
     let unrecorded =
         "  held      One Answer Each\n  requests  Greet: completed 2,528, unanswered 28\n";
-    let (swept, _) = swept.split_once("  progress  ").unwrap();
+    let (swept, _) = swept.split_once("\nSafe?").unwrap();
     assert_eq!(merged, swept.replace(unrecorded, ""));
 
     let copy = Path::new(env!("CARGO_TARGET_TMPDIR")).join("released.sweep");

@@ -11,10 +11,8 @@ use orrery_sim::step::{ActionOutcome, Event};
 use orrery_sim::{Duration, Law, Node, NodeId, Probability, World};
 
 use crate::run::runner::Runner;
+use crate::view::marks::leads;
 use crate::view::network::Cuts;
-
-/// The roles that the sentence of a fault mentions.
-const CHIEF_ROLES: [&str; 5] = [LEADER, "primary", "coordinator", "head", "tail"];
 
 /// A fault, or the end of one, that has changed something.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -168,7 +166,7 @@ impl Fault {
                 _ if has_stopped && outcome.node == Some(node) => world.last_state(node),
                 _ => world.node(node),
             };
-            if let Some(role) = state.map(Node::role).filter(|role| CHIEF_ROLES.contains(role)) {
+            if let Some(role) = state.map(Node::role).filter(|role| leads(role)) {
                 fault.chiefs.push(Chief { node, role: if role == LEADER { leader } else { role } });
             }
         }

@@ -19,7 +19,7 @@ use super::args::{Run, Tui};
 use super::output::Output;
 use super::resolve::{Resolved, TURNS, resolve};
 use super::settings::Baseline;
-use super::telling::{Telling, is_experiment};
+use super::telling::{self, Telling, is_experiment};
 use super::{Cli, CliError, Exit, environment};
 use crate::ui::text::grouped;
 
@@ -141,6 +141,7 @@ pub(super) fn execute(
             baseline: baseline.as_ref(),
             run,
             is_verbose: arguments.verbose,
+            stall: telling::stall(resolved, &report)?,
         }
         .print(output)
         .and_then(|()| tell_files(resolved, recording.as_deref(), history, output))

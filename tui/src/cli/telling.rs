@@ -48,6 +48,8 @@ pub(super) struct Telling<'a> {
     /// What the debugger opens: a token or a recording.
     pub run: String,
     pub is_verbose: bool,
+    /// What [`stall`] says.
+    pub stall: Option<String>,
 }
 
 /// Whether the run is a protocol's base with a person's own options.
@@ -58,6 +60,21 @@ pub(super) fn is_experiment(resolved: &Resolved) -> bool {
         && !scenario.has_numbers()
         && case.expect == Verdict::Pass
         && !resolved.is_real_time()
+}
+
+/// What is in the way of a run that has missed a goal. It repeats the run.
+pub(super) fn stall(resolved: &Resolved, report: &Report) -> Result<Option<String>, CliError> {
+    if !report.violation.as_ref().is_some_and(Failure::is_goal) || resolved.is_real_time() {
+        return Ok(None);
+    }
+    let Some(stall) = Stall::of_run(&*resolved.subject.begin(&resolved.case)?) else {
+        return Ok(None);
+    };
+    // The verdict has named the goal.
+    let others = stall.obstacles.iter().filter(|it| !matches!(it, Obstacle::MissedGoal(_)));
+    let mut sentences = vec![format!("{}.", stall.headline())];
+    sentences.extend(others.map(|obstacle| format!("{obstacle}.")));
+    Ok(Some(sentences.join(" ")))
 }
 
 impl Telling<'_> {
@@ -74,7 +91,8 @@ impl Telling<'_> {
             Some(_) => output.rows_of(|trial| self.with_page(None, &[], trial))?,
             None => 0,
         };
-        let rows = height.saturating_sub(around + PROMPTS + 1).max(FEWEST_ROWS);
+        // An empty line precedes the story, and the next prompt follows. The last line repeats the command.
+        let rows = height.saturating_sub(around + 2).max(FEWEST_ROWS);
         let page = self.narrative.map(|it| it.page(self.report, self.properties, (width, rows)));
         let mut extras = vec![];
         if output.screen().is_none() {
@@ -171,7 +189,12 @@ impl Telling<'_> {
             Some(failure) if report.verdict == Verdict::Fail && !failure.is_goal() => {
                 summary::verdict_line(report, &failure.title(), output)
             }
-            Some(_) => summary::verdict(report, output),
+            Some(_) => {
+                summary::verdict(report, output)?;
+                self.stall.iter().try_for_each(|text| {
+                    output.folded(&format!("  - {}", groups.with_names(text)), 4)
+                })
+            }
         }
     }
 
@@ -250,15 +273,8 @@ impl Telling<'_> {
         let Resolved { subject, case, fit, .. } = self.resolved;
         let tell = if fit.is_some() { Counterexample::of } else { Counterexample::narrated };
         let mut found = tell(&**subject, case, self.report)?;
-        if self.report.violation.as_ref().is_some_and(Failure::is_goal)
-            && !self.resolved.is_real_time()
-            && let Some(stall) = Stall::of_run(&*subject.begin(case)?)
-        {
-            // The verdict has named the goal.
-            let others = stall.obstacles.iter().filter(|it| !matches!(it, Obstacle::MissedGoal(_)));
-            let mut sentences = vec![format!("{}.", stall.headline())];
-            sentences.extend(others.map(|obstacle| format!("{obstacle}.")));
-            found.add_fact(&sentences.join(" "));
+        if let Some(stall) = &self.stall {
+            found.add_fact(stall);
         }
         Ok(found)
     }

@@ -152,7 +152,7 @@ fn why_folds_repeated_rounds() {
 
 #[test]
 fn a_wrong_history_names_clients_as_the_events_do() {
-    let arguments = ["run", "raft/stale-read", "--bug", "R18"];
+    let arguments = ["run", "raft/stale-read", "--bug", "R18", "--verbose"];
     let output = crate::support::program().args(arguments).output().unwrap();
     let text = String::from_utf8(output.stdout).unwrap();
     line(&text, &[r#"A  c2 wrote x = "new"."#]);

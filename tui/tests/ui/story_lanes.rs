@@ -87,7 +87,7 @@ fn a_run_without_a_script_shows_its_partition_its_losses_and_its_clocks() {
         "plan = [{ at = '1ms', cut = { isolate = 'n2' } }, { at = '2ms', clock = { node = 'n2', freeze = true } }]",
     );
     keys(model, "<Enter><Enter>");
-    assert_shows(model, &["A partition separates", "» The clock of n2 stops"]);
+    assert_shows(model, &["A partition cuts off n2", "» The clock of n2 stops"]);
     let election = model.session().rows().find(|row| row.new_role.as_deref() == Some("leader"));
     model.go(election.unwrap().number);
     let shown = screen(model, SIZE);

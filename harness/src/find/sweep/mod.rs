@@ -227,13 +227,14 @@ impl<'a> Sweep<'a> {
                     let of_faults = faults::results(&case, is_test, &report);
                     let status = progress.as_ref().map(|progress| progress.status);
                     let answers = Answer::of_run(&report, checklist.results(), progress);
+                    let messages = Some(report.messages);
                     let is_failed = report.violation.is_some();
                     let report =
                         if is_failed { report.with_names(&subject.groups(&case)) } else { report };
                     let outcome = Outcome::of(&header, report, &checklist, token);
                     let mut results = checklist.into_results();
                     results.extend(of_faults);
-                    Run { progress: status, answers, ..Run::new(outcome, results) }
+                    Run { progress: status, answers, messages, ..Run::new(outcome, results) }
                 });
                 // A thread panics while it holds the lock only because of a bug, and then the panic reports it.
                 let mut order = order.lock().unwrap_or_else(PoisonError::into_inner);

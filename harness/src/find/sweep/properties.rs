@@ -22,6 +22,9 @@ pub(super) struct Run {
     pub progress: Option<Status>,
     #[serde(default, skip_serializing_if = "Answers::is_empty")]
     pub answers: Answers,
+    /// All its messages. A protocol's statistic of that name may count only some.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub messages: Option<u64>,
 }
 
 impl Run {
@@ -32,6 +35,7 @@ impl Run {
             repeated: None,
             progress: None,
             answers: Answers::new(),
+            messages: None,
         }
     }
 

@@ -117,6 +117,8 @@ pub struct SweepResults {
     /// How many runs gave each answer to each question.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub answers: BTreeMap<Question, BTreeMap<Answer, AnswerOfRuns>>,
+    /// The messages of the runs that have answers.
+    pub messages: u64,
 }
 
 /// The runs that gave one answer.
@@ -173,6 +175,7 @@ pub(super) struct Totals {
     pub(super) properties: PropertyTotals,
     progress: ProgressOfRuns,
     answers: BTreeMap<Question, BTreeMap<Answer, AnswerOfRuns>>,
+    messages: u64,
     /// The number of runs.
     runs: u64,
     /// Has the runs that were not as expected.
@@ -206,6 +209,7 @@ impl Totals {
             properties: PropertyTotals::default(),
             progress: ProgressOfRuns::default(),
             answers: BTreeMap::new(),
+            messages: 0,
             runs: 0,
             checklist: Checklist::default(),
         }
@@ -223,6 +227,7 @@ impl Totals {
 
     pub(super) fn add(&mut self, header: &SweepHeader, run: Run) {
         self.progress.add(&run);
+        self.messages += run.messages.unwrap_or(0);
         for (question, answer) in &run.answers {
             let first = AnswerOfRuns { runs: 0, first: run.outcome.seed };
             self.answers.entry(*question).or_default().entry(*answer).or_insert(first).runs += 1;
@@ -307,6 +312,7 @@ impl Totals {
             distribution: BTreeMap::new(),
             progress: self.progress,
             answers: self.answers,
+            messages: self.messages,
         }
     }
 }

@@ -19,6 +19,8 @@ const FEW_ELECTIONS: usize = 4;
 const EXAMPLE: usize = 8;
 /// The rows that a scenario's own sentences leave to the rest, however many they are.
 const BESIDE_NOTES: usize = 8;
+/// A script that ends before this time is told in thousandths of a second.
+const SHORT_SCRIPT: SimTime = SimTime::from_nanos(1_000_000_000);
 
 /// How much is folded.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -29,7 +31,9 @@ enum Level {
     Routine,
     /// So are all units with the same outcome.
     Whole,
-    /// So are the faults.
+    /// The same, and a won election that has its own line gets no cause.
+    Terse,
+    /// The faults are one line too.
     Faults,
 }
 
@@ -81,10 +85,10 @@ pub(super) fn story(
 
     // The most important units are told step by step, unless the faults would have to be folded for that.
     let (needed, wanted) = selection.wanted(decisions);
-    let levels = [Level::BetweenFaults, Level::Routine, Level::Whole];
+    let levels = [Level::BetweenFaults, Level::Routine, Level::Whole, Level::Terse];
     let mut choices = levels.map(|level| (needed.clone(), level)).to_vec();
     // Otherwise all is folded, which leaves most room for some of them.
-    choices.push((vec![], Level::Whole));
+    choices.push((vec![], Level::Terse));
     let mut found = choices
         .into_iter()
         .filter_map(|(focus, level)| Some((fitting(&focus, level)?, focus, level)));
@@ -184,10 +188,13 @@ impl<'s, 'a> Selection<'s, 'a> {
         }
         let period = |event| if level < Level::Whole { self.period(event) } else { 0 };
         lines.extend(run.catch_up_lines(&self.units, period));
-        for unit in focus {
-            lines.extend(
-                run.steps(self.units[*unit]).into_iter().filter(|line| !run.is_noted(line.order.0)),
-            );
+        for unit in focus.iter().map(|unit| self.units[*unit]) {
+            let mut steps = run.steps(unit);
+            steps.retain(|line| !run.is_noted(line.order.0));
+            if level >= Level::Terse && unit.is_for(Purpose::Leader) {
+                steps.iter_mut().for_each(|line| line.cause.clear());
+            }
+            lines.extend(steps);
         }
         let groups = self.groups(focus, level);
         if lines.len() + groups.len() > most {
@@ -211,7 +218,7 @@ impl<'s, 'a> Selection<'s, 'a> {
             let class = self.classes[place];
             let (event, _) = self.run.beginning(unit);
             let part = match level {
-                Level::Whole | Level::Faults => 0,
+                Level::Whole | Level::Terse | Level::Faults => 0,
                 Level::Routine if self.is_routine[class] => 0,
                 _ if unit.is_success() => self.period(event),
                 _ => self.period(event) + elected.partition_point(|it| *it <= event),
@@ -382,7 +389,10 @@ impl<'s, 'a> Selection<'s, 'a> {
 
     /// Wraps the lines. A cause gets its own row if that costs no room.
     fn rows(&self, lines: &[Line]) -> Vec<(Tone, String)> {
-        let times: Vec<String> = lines.iter().map(when).collect();
+        // A short script has its moments within milliseconds of each other.
+        let last = lines.iter().filter_map(|line| line.times).flatten().max().unwrap_or_default();
+        let is_short = !self.run.log.notes.is_empty() && last < SHORT_SCRIPT;
+        let times: Vec<String> = lines.iter().map(|line| when(line, is_short)).collect();
         let column = times.iter().map(String::len).max().unwrap_or_default().max(INDENT - 1);
         let mut rows = vec![];
         for (line, time) in lines.iter().zip(times) {
@@ -454,8 +464,11 @@ fn told_steps(unit: &Unit<'_>) -> usize {
 }
 
 /// `2.21s`, or `2.21-4.98s`.
-fn when(line: &Line) -> String {
-    match line.times.map(|times| times.map(seconds)) {
+fn when(line: &Line, is_short: bool) -> String {
+    let text = |time: SimTime| {
+        if is_short { format!("0.{:03}s", time.as_nanos() / 1_000_000) } else { seconds(time) }
+    };
+    match line.times.map(|times| times.map(text)) {
         None => String::new(),
         Some([from, until]) if from == until => from,
         Some([from, until]) => format!("{}-{until}", from.trim_end_matches('s')),

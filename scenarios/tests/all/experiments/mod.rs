@@ -112,7 +112,7 @@ fn a_blocked_run_passes_and_says_who_waits() {
             "2pc",
             "coordinator",
             "n1@1s..1100ms",
-            "n2 and n3 have waited for the decision of n1 since 0.15s",
+            "n2 and n3 have waited for the decision since 0.15s",
         ),
         (
             "two-phase-commit",
@@ -158,8 +158,8 @@ fn gossip_need_not_converge_without_timely_messages() {
 #[test]
 fn faults_hit_whom_they_name() {
     for (faults, sentences) in [
-        (&["faults.partition=2/3@1s..1200ms"][..], &["separates n1 and n2 from", "heals"][..]),
-        (&["faults.partition=n1/n2..n3@1s"], &["into 3 groups"]),
+        (&["faults.partition=2/3@1s..1200ms"][..], &["cuts off n1 and n2", "heals"][..]),
+        (&["faults.partition=n1/n2..n3@1s"], &["3 sides: n1 | n2 and n3 | n4 and n5"]),
         (&["faults.crash=40%@1s"], &["n4 crashes", "n5 crashes"]),
         (
             &["faults.crash=n1@1s,n2@1100ms", "faults.restart=n2"],

@@ -121,8 +121,9 @@ fn answers(
         text[..1].make_ascii_uppercase();
         rows.extend(labelled(question.label(), &text, width));
     }
-    if let Some(messages) = results.report.stats.get("messages").filter(|_| !rows.is_empty()) {
-        let text = format!("On average {} messages.", significant(messages.mean, 3, 0));
+    let runs: u64 = results.answers.values().take(1).flatten().map(|(_, it)| it.runs).sum();
+    if let Some(mean) = (results.messages + runs / 2).checked_div(runs) {
+        let text = format!("On average {}.", counted(mean, "message"));
         rows.extend(labelled("Cost", &text, width));
         rows.insert(0, String::new());
     }
