@@ -198,6 +198,10 @@ impl Run<'_> {
             } else if let Some(end) = unit.reach(step, &self.lives) {
                 let needed: Vec<&Mark> =
                     marks.into_iter().filter(|it| it.event <= end.mark.event).collect();
+                // The writer of an update can be the only node that runs.
+                if needed.is_empty() {
+                    continue;
+                }
                 let line = self.step_line(unit, &needed, &[]);
                 lines.push(Line {
                     order: (end.event, Rank::Step),
@@ -206,8 +210,12 @@ impl Run<'_> {
                 });
             }
         }
-        let has_told_outcome =
-            matches!(unit.outcome, Outcome::Step(step) if step.sentence.is_some());
+        let has_told_outcome = match (unit.outcome, unit.end) {
+            (Outcome::Step(step), Some(end)) => {
+                step.sentence.is_some() && end.mark.taken.step == step
+            }
+            _ => false,
+        };
         if !has_told_outcome
             && [Purpose::Update, Purpose::Crash, Purpose::Suspicion].contains(&unit.kind.purpose)
         {
