@@ -331,6 +331,9 @@ impl Run<'_> {
         if let Some((kind, sender)) = self.informant(unit, first) {
             text = format!("{text}, on {kind} from {sender}");
         }
+        // A node decides once. Later it only reads the decision from its disk, or sends it again.
+        let is_decision = step.outcome.is_some() && unit.is_for(Purpose::Transaction);
+        let all = if is_decision { group } else { all };
         let repeated: Vec<&&Mark> = all.iter().filter(|mark| nodes.contains(&mark.node)).collect();
         if repeated.len() > group.len() {
             let in_all = if nodes.len() > 1 { " in all" } else { "" };
