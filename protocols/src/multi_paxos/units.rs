@@ -34,7 +34,7 @@ fn election(fact: &Fact<'_>) -> Option<Taken> {
         Note::Scouting { ballot } => Some(CANDIDATE.of(key(*ballot))),
         Note::Adopted { ballot, promises } => Some(ELECTED.of(key(*ballot)).nodes(promises)),
         Note::Preempted { ballot, by } if fact.former_role == "leader" => {
-            Some(DEPOSED.of(key(*ballot)).text(by.to_string()))
+            Some(DEPOSED.of(key(*ballot)).text(format!("{}.{}", by.round, by.leader)))
         }
         _ => None,
     }
