@@ -3,7 +3,7 @@
 use orrery_sim::erased::AnyNode;
 use orrery_sim::units::{Fact, FactKind, Key, Purpose, Taken, Topic, UnitKind, UnitStep};
 
-use super::rules::{Decision, Message, Site, State, Vote};
+use super::rules::{Decision, Message, Record, Site, State, Vote};
 
 pub(super) const UNITS: &[UnitKind] =
     &[UnitKind::new("transaction", "the transaction", Purpose::Transaction, transaction)
@@ -28,8 +28,13 @@ static ABORTED: UnitStep =
     UnitStep::new("aborted").says("{who} [aborts|abort]").fails("is aborted");
 static COMMITTED: UnitStep =
     UnitStep::new("committed").says("{who} [commits|commit]").succeeds("is committed");
+/// The site writes the decision to its log. It commits or aborts only once that is on disk.
+static LOGGED: UnitStep = UnitStep::new(UnitStep::LEARNED);
 
 fn transaction(fact: &Fact<'_>) -> Option<Taken> {
+    if let Some(Record::Decided(_)) = fact.appended() {
+        return Some(LOGGED.of(ONLY));
+    }
     let step = match (fact.kind, fact.sent()) {
         (FactKind::Became("initial"), _) => &READY,
         (FactKind::Became("aborted"), _) => &ABORTED,

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::predicate::LEADER;
-use orrery_sim::units::{Fact, FactKind, Key, Purpose, Taken, UnitKind};
+use orrery_sim::units::{Fact, FactKind, Key, Purpose, Taken, UnitKind, UnitStep};
 use orrery_sim::{Node, NodeId, SimTime};
 
 use super::Ending;
@@ -170,6 +170,8 @@ impl Finished<'_> {
     fn transactions(&self, decision: &mut Decision) -> Option<Answer> {
         let kind = decision.kind;
         let mut has_decided = self.marks(kind).any(|mark| mark.taken.step.outcome.is_some());
+        // Without notes, the decision of a node that is down shows only on its disk.
+        has_decided = has_decided || self.has_stored_outcome(kind);
         let mut open = vec![];
         for (node, held) in self.held(kind) {
             has_decided |= held.iter().any(|taken| taken.step.outcome.is_some());
@@ -196,6 +198,21 @@ impl Finished<'_> {
             (false, true) => self.undecided(began),
             (false, false) => Some(Answer::No),
         }
+    }
+
+    /// Whether any node has the outcome of a unit in its log.
+    fn has_stored_outcome(&self, kind: &UnitKind) -> bool {
+        let world = self.runner.world();
+        NodeId::all(world.node_count()).any(|node| {
+            let read = |record| {
+                (kind.read)(&Fact::new(node, FactKind::Appended(record), world.config(node)))
+            };
+            world
+                .journal(node)
+                .records()
+                .filter_map(read)
+                .any(|it| it.step.name == UnitStep::LEARNED)
+        })
     }
 
     fn updates(&self, decision: &mut Decision) -> Option<Answer> {
