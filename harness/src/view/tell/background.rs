@@ -10,7 +10,7 @@ use super::Run;
 use super::lines::{Line, Rank};
 use super::log::{NewRole, Timed};
 use super::units::{Unit, distinct, nodes_of};
-use crate::view::fault::Fault;
+use crate::view::fault::{Fault, FaultKind, Lasting};
 use crate::view::marks::leads;
 use crate::view::words::{counted, grouped, inflected, listed, seconds};
 
@@ -42,14 +42,33 @@ impl Run<'_> {
         self.log.notes.iter().map(line).collect()
     }
 
+    /// The faults, without the end of a partition that has cut no link, such as one with all nodes on one side.
+    fn told_faults(&self) -> Vec<&Timed<Fault>> {
+        let mut faults = vec![];
+        let mut is_cut = false;
+        for fault in &self.log.faults {
+            match &fault.what.kind {
+                FaultKind::Cut(_) => is_cut = true,
+                FaultKind::Heal { ended, rest } if *ended == [Lasting::Partition] => {
+                    if !is_cut {
+                        continue;
+                    }
+                    is_cut = rest.is_some();
+                }
+                _ => {}
+            }
+            faults.push(fault);
+        }
+        faults
+    }
+
     /// A line for each fault. The same fault of several nodes at one time is one.
     pub(super) fn fault_lines(&self) -> Vec<Line> {
         let mut merged: Vec<Timed<Fault>> = vec![];
         // The scenario's sentence may not say whom a fault of the network hits.
         for fault in self
-            .log
-            .faults
-            .iter()
+            .told_faults()
+            .into_iter()
             .filter(|it| !(self.is_noted(it.event) && it.what.kind.is_of_node()))
         {
             let mut recent = merged.iter_mut().rev().take_while(|it| it.time == fault.time);
@@ -65,9 +84,10 @@ impl Run<'_> {
 
     /// All faults in one line.
     pub(super) fn folded_faults(&self) -> Option<Line> {
-        let (first, last) = self.log.faults.first().zip(self.log.faults.last())?;
+        let faults = self.told_faults();
+        let (first, last) = faults.first().zip(faults.last())?;
         let mut kinds: Vec<(&str, u64, Vec<NodeId>)> = vec![];
-        for Timed { what: fault, .. } in &self.log.faults {
+        for Timed { what: fault, .. } in faults.iter().copied() {
             let noun = fault.kind.noun();
             let place = kinds.iter().position(|kind| kind.0 == noun).unwrap_or(kinds.len());
             if place == kinds.len() {
