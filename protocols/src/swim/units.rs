@@ -34,6 +34,8 @@ static KNOWN: UnitStep = UnitStep::new("known")
     .says("{subject} is declared failed by {all}, {took} after its crash")
     .needs(Need::All)
     .succeeds("[is|are] known to {all} after {took}");
+/// News that the member is alive can arrive after its crash.
+static TRUSTED: UnitStep = UnitStep::new("trusted").stops_waiting();
 
 fn crash(fact: &Fact<'_>) -> Option<Taken> {
     match (fact.kind, fact.note()) {
@@ -43,6 +45,7 @@ fn crash(fact: &Fact<'_>) -> Option<Taken> {
             Some(NOTICED.of(about(*member)))
         }
         (_, Some(Note::Confirms { member, .. })) => Some(KNOWN.of(about(*member))),
+        (_, Some(Note::Trusts { member, .. })) => Some(TRUSTED.of(about(*member))),
         _ => None,
     }
 }

@@ -19,7 +19,7 @@ pub(super) struct Unit<'a> {
     pub kind: &'a UnitKind,
     /// Its place among those of its kind, from 1.
     pub number: usize,
-    /// In order. The first one has opened it.
+    /// The first one has opened it. The others are in order, after the verdicts that a crash has found standing.
     pub marks: Vec<&'a Mark>,
     pub outcome: Outcome,
     /// Where it got its outcome.
@@ -87,6 +87,9 @@ pub(super) fn group<'a>(kind: &'a UnitKind, marks: &'a [Mark], lives: &Lives) ->
         }
     }
     for unit in &mut units {
+        if kind.purpose == Purpose::Crash {
+            unit.add_earlier_verdicts(marks, lives);
+        }
         unit.conclude(lives);
     }
     if kind.purpose == Purpose::Update {
@@ -179,6 +182,22 @@ impl<'a> Unit<'a> {
             }
     }
 
+    /// Adds the nodes that took the member for failed already when it crashed. They will not declare it again.
+    fn add_earlier_verdicts(&mut self, marks: &'a [Mark], lives: &Lives) {
+        let crash = self.first().event;
+        let mut verdicts: BTreeMap<NodeId, &Mark> = BTreeMap::new();
+        let earlier = marks.iter().take_while(|mark| mark.event < crash);
+        for mark in earlier.filter(|mark| mark.taken.key == self.key()) {
+            if self.spreads(mark) {
+                verdicts.insert(mark.node, mark);
+            } else if self.retracts(mark) {
+                verdicts.remove(&mark.node);
+            }
+        }
+        verdicts.retain(|_, mark| !self.is_forgotten(mark, crash, lives));
+        self.marks.splice(1..1, verdicts.into_values());
+    }
+
     /// Finds its outcome: the first success, or else the first failure. For a suspicion, a failure comes first.
     fn conclude(&mut self, lives: &Lives) {
         let preferred = !self.is_for(Purpose::Suspicion);
@@ -223,16 +242,22 @@ impl<'a> Unit<'a> {
         let mut running: BTreeSet<NodeId> = lives.running(opened).collect();
         let mut lacking = running.clone();
         let mut holders = BTreeSet::new();
-        let mut marks = self.marks.iter().copied().filter(|mark| self.spreads(mark)).peekable();
+        let is_news = |mark: &&Mark| self.spreads(mark) || self.retracts(mark);
+        let mut marks = self.marks.iter().copied().filter(is_news).peekable();
         let mut transitions = lives.all().iter().filter(|it| it.event > opened).peekable();
         let mut last = None;
         loop {
             let next_event = transitions.peek().map_or(u64::MAX, |it| it.event);
             let (event, time) = if let Some(mark) = marks.next_if(|mark| mark.event < next_event) {
+                if self.retracts(mark) {
+                    holders.remove(&mark.node);
+                    lacking.insert(mark.node);
+                    continue;
+                }
                 holders.insert(mark.node);
                 lacking.remove(&mark.node);
                 last = Some(mark);
-                (mark.event, mark.time)
+                (mark.event, mark.time).max((opened, self.first().time))
             } else {
                 let transition = transitions.next()?;
                 let node = transition.node;
@@ -268,6 +293,18 @@ impl<'a> Unit<'a> {
         step.need == Need::All || (step.is_opening && self.is_for(Purpose::Update))
     }
 
+    /// Whether the node of `mark` takes the crashed member for alive again.
+    fn retracts(&self, mark: &Mark) -> bool {
+        self.is_for(Purpose::Crash) && mark.taken.step.ends_wait
+    }
+
+    /// Whether the node of `mark` has lost its memory of it by `event`.
+    fn is_forgotten(&self, mark: &Mark, event: u64, lives: &Lives) -> bool {
+        let mut later =
+            lives.of(mark.node).iter().filter(|it| (mark.event..=event).contains(&it.event));
+        later.any(|it| self.forgets_at(it.kind))
+    }
+
     /// An update is on disk, and the news of a crash only in memory.
     fn forgets_at(&self, kind: ActionKind) -> bool {
         kind == ActionKind::Wipe || (kind == ActionKind::Crash && self.is_for(Purpose::Crash))
@@ -275,13 +312,15 @@ impl<'a> Unit<'a> {
 
     /// The nodes that hold it after `event`, also if they are down.
     pub(super) fn holders(&self, event: u64, lives: &Lives) -> BTreeSet<NodeId> {
-        let is_kept = |mark: &Mark| {
-            let mut later =
-                lives.of(mark.node).iter().filter(|it| (mark.event..=event).contains(&it.event));
-            !later.any(|it| self.forgets_at(it.kind))
-        };
-        let marks = self.marks.iter().filter(|mark| mark.event <= event && self.spreads(mark));
-        marks.filter(|mark| is_kept(mark)).map(|mark| mark.node).collect()
+        let mut holders = BTreeSet::new();
+        for mark in self.marks.iter().filter(|mark| mark.event <= event) {
+            if self.retracts(mark) {
+                holders.remove(&mark.node);
+            } else if self.spreads(mark) && !self.is_forgotten(mark, event, lives) {
+                holders.insert(mark.node);
+            }
+        }
+        holders
     }
 
     /// All nodes that have ever held it.
