@@ -140,7 +140,7 @@ fn fault(nodes: u32) -> impl Strategy<Value = String> {
     )
 }
 
-fn options() -> impl Strategy<Value = Vec<String>> {
+pub(super) fn options() -> impl Strategy<Value = Vec<String>> {
     let maybe = |values: &'static [&str]| prop::option::of(select(values).prop_map(String::from));
     (1..=9_u32).prop_flat_map(move |nodes| {
         let conditions = [

@@ -1,6 +1,7 @@
 //! A protocol's name or a short file, with the options of the command line.
 
 mod drawn;
+mod reports;
 
 use orrery_harness::progress::{Progress, Status};
 use orrery_harness::{Case, RunOptions, Verdict};

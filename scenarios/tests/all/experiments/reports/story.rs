@@ -1,0 +1,137 @@
+//! Reads a story line by line, and checks that it tells each fault and each unit once.
+
+use std::collections::BTreeSet;
+
+use super::english::Nodes;
+use super::events::Run;
+use super::folds::{Fold, is_name};
+use super::steps::{self, Claim};
+use super::units::Unit;
+use super::{Checked, Line, ensure, faults};
+
+/// What the lines so far have said about one unit.
+#[derive(Clone, Default)]
+struct Told {
+    /// The name of each step, with its node.
+    steps: BTreeSet<(&'static str, u32)>,
+    /// Whether a line has named or counted it with its outcome.
+    is_folded: bool,
+}
+
+impl Told {
+    fn has(&self, name: &str) -> bool {
+        self.steps.iter().any(|step| step.0 == name)
+    }
+}
+
+/// Each way to read a text as a statement and its cause.
+fn readings(text: &str) -> impl Iterator<Item = (&str, &str)> {
+    let splits = text.rmatch_indices(": ").map(|(place, _)| (&text[..place], &text[place + 2..]));
+    // A fold can take a whole cause into a hole, so the split comes first unless the colon is the statement's own.
+    let is_own = |cause: &str| cause == "a promise reported it" || cause.starts_with("every disk");
+    splits.filter(move |(_, cause)| !is_own(cause)).chain([(text, "")])
+}
+
+pub(super) fn check(run: &Run, units: &[Unit], rows: &[(bool, String)]) -> Checked {
+    let nothing = vec![Told::default(); units.len()];
+    let mut told = nothing.clone();
+    let mut untold: Vec<_> = run.faults.iter().collect();
+    let mut folds = vec![];
+    let mut is_example = false;
+    for (is_fault, row) in rows {
+        if row.trim() == "For example:" {
+            is_example = true;
+            continue;
+        }
+        let line = Line::read(row).ok_or_else(|| format!("{row}\n  has no time"))?;
+        let claim = readings(&line.text).find_map(|(text, cause)| Claim::read(text, cause));
+        let checked = if *is_fault {
+            faults::check(run, &line, &mut untold)
+        } else if let Some(claim) = claim {
+            // An example repeats what the story has told.
+            let before = if is_example { &nothing } else { &told };
+            let place = find_step(run, &line, &claim, units, before);
+            place.map(|(place, nodes)| {
+                if !is_example {
+                    told[place].steps.extend(nodes.into_iter().map(|node| (claim.name, node)));
+                }
+            })
+        } else if let Some(checked) =
+            faults::check_roles(run, &line).or_else(|| steps::check_notice(run, &line, units))
+        {
+            checked
+        } else {
+            // A fold has the units that no steps tell, so those come first.
+            folds.push((row, line));
+            Ok(())
+        };
+        checked.map_err(|error| format!("{row}\n  {error}"))?;
+    }
+    // So do the lines that name their unit.
+    folds.sort_by_key(|(_, line)| line.text.starts_with(|it: char| it.is_ascii_digit()));
+    for (row, line) in folds {
+        check_fold(run, &line, units, &mut told).map_err(|error| format!("{row}\n  {error}"))?;
+    }
+    ensure!(untold.is_empty(), "no line tells the {}", untold[0].what);
+    for (unit, told) in units.iter().zip(told) {
+        let has_outcome =
+            told.has(unit.outcome) || (unit.outcome == "open" && !told.steps.is_empty());
+        ensure!(
+            told.is_folded || has_outcome || unit.is_under_way(run),
+            "no line tells {} of {}: {}",
+            unit.name,
+            run.clock(unit.begin()),
+            unit.outcome
+        );
+    }
+    Ok(())
+}
+
+/// The place of the unit of which a step is true, and its nodes. One that has other steps in the story comes first.
+fn find_step(
+    run: &Run,
+    line: &Line,
+    claim: &Claim,
+    units: &[Unit],
+    told: &[Told],
+) -> Result<(usize, Nodes), String> {
+    let mut places: Vec<usize> = (0..units.len()).collect();
+    places.retain(|place| claim.may_be_of(run, line, &units[*place]));
+    places.sort_by_key(|place| told[*place].steps.is_empty());
+    let mut errors = vec![];
+    for place in places {
+        let is_told = |node: &u32| told[place].steps.contains(&(claim.name, *node));
+        match claim.check(run, line, &units[place]) {
+            Ok(nodes) if nodes.iter().any(is_told) => errors.push("it is told twice".into()),
+            Ok(nodes) => return Ok((place, nodes)),
+            Err(error) => errors.push(error),
+        }
+    }
+    Err(format!("no unit has this step then; {}", errors.join("; ")))
+}
+
+fn check_fold(run: &Run, line: &Line, units: &[Unit], told: &mut [Told]) -> Checked {
+    let fold = readings(&line.text).find_map(|(text, cause)| Fold::read(text, cause));
+    let fold = fold.ok_or("not understood")?;
+    let mut errors = vec![];
+    for (unit, told) in units.iter().zip(told.iter_mut()) {
+        // A crash has no step of its own to begin with.
+        let has_steps = !told.steps.is_empty() || unit.noun == "crash";
+        let is_ended = told.is_folded || told.has(unit.outcome);
+        if has_steps && !is_ended && is_name(&fold.subject, unit) {
+            match fold.check_last(run, line, unit) {
+                Ok(()) => {
+                    told.is_folded = true;
+                    return Ok(());
+                }
+                Err(error) => errors.push(error),
+            }
+        }
+    }
+    let is_free = |place: usize| !told[place].is_folded && told[place].steps.is_empty();
+    let places = fold.find(run, line, units, is_free);
+    for place in places.map_err(|error| format!("{error}; {}", errors.join("; ")))? {
+        told[place].is_folded = true;
+    }
+    Ok(())
+}
