@@ -13,7 +13,7 @@ use crate::view::live;
 use crate::view::standing::{Obstacle, has_core, lasting_faults};
 use crate::view::tell::Ending;
 use crate::view::tell::decision::{Decision, Finished};
-use crate::view::tell::service::Service;
+use crate::view::tell::service::Availability;
 use crate::view::words::{listed, listed_clients};
 
 pub use crate::view::words::seconds;
@@ -196,7 +196,7 @@ impl Progress {
     /// The progress of a run that has reached its end.
     pub(crate) fn of_whole(runner: &Runner) -> Option<Self> {
         let ending = Ending::of(runner, false);
-        let service = Service::of(runner, ending);
+        let service = Availability::of(runner, ending);
         let decisions =
             Finished { runner, lives: &runner.lives(), service: &service, ending }.decisions();
         let mut answers: Answers = decisions.iter().map(|it| (it.question, it.answer)).collect();
@@ -227,7 +227,7 @@ impl Progress {
         };
         let obstacles = if status == Status::Blocked { obstacles(runner) } else { vec![] };
         let obstacles = obstacles.iter().map(Obstacle::to_string).collect();
-        let Service { served: completed, refused, .. } = service;
+        let Availability { served: completed, refused, .. } = service;
         Some(Self {
             status,
             completed,

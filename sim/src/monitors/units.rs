@@ -216,7 +216,7 @@ impl PartialEq for UnitStep {
 impl Eq for UnitStep {}
 
 impl UnitStep {
-    /// The name of the step by which a node learns a [value](Purpose::Value).
+    /// The name of the step by which a node learns a [value](Purpose::Value), or logs the outcome of a [transaction](Purpose::Transaction).
     pub const LEARNED: &str = "learned";
 
     /// A step that does nothing yet.

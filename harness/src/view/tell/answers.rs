@@ -6,7 +6,7 @@ use orrery_sim::{NodeId, SimTime};
 
 use super::decision::{Decision, Stuck};
 use super::log::Attempt;
-use super::service::Service;
+use super::service::Availability;
 use super::units::{Outcome, Unit, distinct, nodes_of};
 use super::waits::{Wait, WaitEnd};
 use super::{Explained, Run};
@@ -304,7 +304,7 @@ impl Run<'_> {
     }
 
     /// `is_explained` says that the story has the cause of a request that waits.
-    pub(super) fn service(&self, service: &Service, is_explained: bool) -> Option<Explained> {
+    pub(super) fn service(&self, service: &Availability, is_explained: bool) -> Option<Explained> {
         let answer = service.answer()?;
         let mut counts = vec![];
         if let Some(typical) = span(service.typical) {
@@ -346,7 +346,7 @@ impl Run<'_> {
         Some(explained(Question::Served, answer, service.last_success, &sentences))
     }
 
-    fn waiting_clients(&self, service: &Service, is_explained: bool) -> Option<String> {
+    fn waiting_clients(&self, service: &Availability, is_explained: bool) -> Option<String> {
         let since = service.waiting.iter().map(|(_, since)| *since).max()?;
         let clients: Vec<_> =
             service.waiting.iter().map(|(operation, _)| operation.client).collect();
@@ -429,8 +429,8 @@ fn suspicions(decision: &Decision, units: &[&Unit<'_>]) -> Vec<String> {
         let is_each = nodes.len() * members.len() == decision.stuck.len();
         let whom = if is_each { listed(&members) } else { String::from("live members") };
         sentences.push(format!(
-            "At the end, {} {whom} for failed",
-            of_nodes(&nodes, "still [takes|take]")
+            "At the end, {} {whom} failed",
+            of_nodes(&nodes, "still [considers|consider]")
         ));
     }
     sentences

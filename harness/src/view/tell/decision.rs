@@ -8,7 +8,7 @@ use orrery_sim::{Node, NodeId, SimTime};
 
 use super::Ending;
 use super::log::Mark;
-use super::service::Service;
+use super::service::Availability;
 use super::units::{self, Outcome};
 use crate::run::runner::Runner;
 use crate::run::runner::lives::{Condition, Lives};
@@ -36,7 +36,7 @@ pub(crate) struct Stuck {
 pub(crate) struct Finished<'a> {
     pub runner: &'a Runner,
     pub lives: &'a Lives,
-    pub service: &'a Service,
+    pub service: &'a Availability,
     pub ending: Ending,
 }
 
@@ -169,9 +169,9 @@ impl Finished<'_> {
 
     fn transactions(&self, decision: &mut Decision) -> Option<Answer> {
         let kind = decision.kind;
-        let mut has_decided = self.marks(kind).any(|mark| mark.taken.step.outcome.is_some());
+        let is_noted = self.marks(kind).any(|mark| mark.taken.step.outcome.is_some());
         // Without notes, the decision of a node that is down shows only on its disk.
-        has_decided = has_decided || self.has_stored_outcome(kind);
+        let mut has_decided = is_noted || self.has_stored_outcome(kind);
         let mut open = vec![];
         for (node, held) in self.held(kind) {
             has_decided |= held.iter().any(|taken| taken.step.outcome.is_some());

@@ -44,7 +44,7 @@ use crate::view::progress::{Answer, Progress, Question};
 
 use decision::{Decision, Finished};
 use log::Log;
-use service::Service;
+use service::Availability;
 use units::Unit;
 
 /// The column at which the texts of a report begin.
@@ -269,7 +269,7 @@ impl<'a> Run<'a> {
         let mut decisions = vec![];
         if self.violation.is_none() && !self.log.has_ended_early {
             let Self { runner, ending, .. } = *self;
-            let service = Service::of(runner, ending);
+            let service = Availability::of(runner, ending);
             decisions =
                 Finished { runner, lives: &self.lives, service: &service, ending }.decisions();
             answers.extend(decisions.iter().map(|decision| self.decision(decision, units)));

@@ -12,7 +12,7 @@ const SHORTEST_GAP: Duration = Duration::from_millis(250);
 
 /// What the history says about the service.
 #[derive(Default)]
-pub(crate) struct Service {
+pub(crate) struct Availability {
     pub served: u64,
     pub refused: u64,
     /// The requests whose node has said that it does not know their outcome.
@@ -63,7 +63,7 @@ struct Wanting {
     has_refusal: bool,
 }
 
-impl Service {
+impl Availability {
     pub(crate) fn of(runner: &Runner, ending: Ending) -> Self {
         let mut service = Self::default();
         let mut times = vec![];

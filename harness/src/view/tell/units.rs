@@ -19,7 +19,7 @@ pub(super) struct Unit<'a> {
     pub kind: &'a UnitKind,
     /// Its place among those of its kind, from 1.
     pub number: usize,
-    /// The first one has opened it. The others are in order, after the verdicts that a crash has found standing.
+    /// The first one has opened it. The others are in order. Those of a crash can be older than the crash.
     pub marks: Vec<&'a Mark>,
     pub outcome: Outcome,
     /// Where it got its outcome.
@@ -182,7 +182,7 @@ impl<'a> Unit<'a> {
             }
     }
 
-    /// Adds the nodes that took the member for failed already when it crashed. They will not declare it again.
+    /// Adds the nodes that had declared the member failed before it crashed. They will not declare it again.
     fn add_earlier_verdicts(&mut self, marks: &'a [Mark], lives: &Lives) {
         let crash = self.first().event;
         let mut verdicts: BTreeMap<NodeId, &Mark> = BTreeMap::new();
@@ -293,7 +293,7 @@ impl<'a> Unit<'a> {
         step.need == Need::All || (step.is_opening && self.is_for(Purpose::Update))
     }
 
-    /// Whether the node of `mark` takes the crashed member for alive again.
+    /// Whether the node of `mark` considers the crashed member alive again.
     fn retracts(&self, mark: &Mark) -> bool {
         self.is_for(Purpose::Crash) && mark.taken.step.ends_wait
     }

@@ -306,7 +306,7 @@ fn accuracy(run: &Run, units: &[&Unit], text: &str) -> Option<bool> {
             &declared.iter().flat_map(|it| listed(&it.topic).unwrap()).collect(),
         ));
     }
-    let [who, whom] = parts("at the end, <nodes> still take[s|] <any> for failed", text)?;
+    let [who, whom] = parts("at the end, <nodes> still consider[s|] <any> failed", text)?;
     let live = run.running(run.last());
     let is_wrong = |node| {
         let Some(state) = run.finals.get(&node) else { return false };
