@@ -12,7 +12,6 @@ const SHARED: &[&str] = &[
     "assertion",
     "bank",
     "conformance",
-    "base",
     "figure",
     "kit",
     "kv",
@@ -38,6 +37,7 @@ const NO_RULES: &[&str] = &[
     "registration",
     "sites",
     "statistics",
+    "units",
     "variants",
 ];
 
