@@ -128,7 +128,7 @@ impl Reader {
             let is_last = self.file.fill_buf().map_err(failed)?.is_empty();
             return if is_last { Ok(None) } else { Err(self.damaged(place)) };
         };
-        let run: Run = serde_json::from_str(&text).map_err(|_| self.damaged(place))?;
+        let mut run: Run = serde_json::from_str(&text).map_err(|_| self.damaged(place))?;
         let seed = self.header.shard.seed(&self.header.range(), self.runs);
         if run.outcome.seed != seed || !run.outcome.fits(&self.header) {
             return Err(self.damaged(place));
@@ -136,9 +136,8 @@ impl Reader {
         self.runs += 1;
         self.bytes += self.line.len() as u64;
         self.line.clear();
-        let progress = run.progress;
-        let outcome = run.update(&mut self.properties);
-        Ok(Some(Run { progress, ..Run::new(outcome, self.properties.clone()) }))
+        run.update(&mut self.properties);
+        Ok(Some(Run { properties: Some(self.properties.clone()), repeated: None, ..run }))
     }
 
     fn damaged(&self, line: u64) -> ProgressError {

@@ -39,13 +39,12 @@ impl Run {
         }
     }
 
-    /// Turns the `results` of the run before into those of this one.
-    pub(super) fn update(self, results: &mut Vec<PropertyResult>) -> Outcome {
-        if let Some(properties) = self.properties {
+    /// Turns the `results` of the run before into those of this one, which then has none.
+    pub(super) fn update(&mut self, results: &mut Vec<PropertyResult>) {
+        if let Some(properties) = self.properties.take() {
             results.truncate(self.repeated.unwrap_or(0));
             results.extend(properties);
         }
-        self.outcome
     }
 }
 
@@ -89,8 +88,9 @@ impl PropertyTotals {
     }
 
     /// Adds the properties of the next run, and returns the rest of it.
-    pub(super) fn add(&mut self, run: Run) -> Outcome {
-        let outcome = run.update(&mut self.last);
+    pub(super) fn add(&mut self, mut run: Run) -> Outcome {
+        run.update(&mut self.last);
+        let outcome = run.outcome;
         for result in &self.last {
             let is_same = |sum: &&mut PropertyOfRuns| {
                 sum.result.kind == result.kind && is_same_rule(&sum.result.name, &result.name)

@@ -125,6 +125,12 @@ fn answers(
     if let Some(mean) = (results.messages + runs / 2).checked_div(runs) {
         let text = format!("On average {}.", counted(mean, "message"));
         rows.extend(labelled("Cost", &text, width));
+        let older = results.report.counts.values().sum::<u64>() - runs;
+        if older > 0 {
+            let text =
+                format!("These answers leave out {} of an earlier release.", counted(older, "run"));
+            rows.extend(labelled("", &text, width));
+        }
         rows.insert(0, String::new());
     }
     rows.iter().try_for_each(|row| output.line(row))?;
