@@ -30,8 +30,8 @@ pub(crate) struct Fact {
     pub is_quotation: bool,
     /// Whether it is the checker's sentence about one operation.
     pub is_narration: bool,
-    /// Whether `text` has lost the time of its event.
-    pub had_time: bool,
+    /// If `text` has lost the time of its event: the number of its bytes that came after that time.
+    after_time: Option<usize>,
 }
 
 impl Fact {
@@ -44,9 +44,30 @@ impl Fact {
             [only] => without(written, &only.place),
             _ => written.into(),
         };
-        let had_time = matches!(&citations[..], [only] if only.is_with_time);
+        let after_time = match &citations[..] {
+            [only] if only.is_with_time => Some(written.len() - only.place.end),
+            _ => None,
+        };
         let events: Vec<u64> = citations.iter().map(|it| it.event).collect();
-        Self { text, is_quotation, is_narration: !has_time && !events.is_empty(), had_time, events }
+        Self {
+            text,
+            is_quotation,
+            is_narration: !has_time && !events.is_empty(),
+            after_time,
+            events,
+        }
+    }
+
+    /// Its words, with `time` in the place of the time that they have lost.
+    pub(crate) fn text_at(&self, time: &str) -> String {
+        let Some(after) = self.after_time else { return self.text.clone() };
+        match self.text.len().checked_sub(after) {
+            Some(place @ 1..) => {
+                format!("{} at {time}{}", &self.text[..place], &self.text[place..])
+            }
+            // The time came first.
+            _ => format!("at {time}, {}", self.text),
+        }
     }
 
     /// Its event, if it is about exactly one.
@@ -124,6 +145,18 @@ fn without(written: &str, place: &Range<usize>) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn another_time_stands_where_the_first_one_stood() {
+        for (written, text) in [
+            ("n1 voted at 0.456000s (#8)", "n1 voted at 0.45s"),
+            ("it confirms at 0.456000s (#8); 2s are due", "it confirms at 0.45s; 2s are due"),
+            ("at 0.456000s (#8), n1 voted", "at 0.45s, n1 voted"),
+            ("n1 is in t2", "n1 is in t2"),
+        ] {
+            assert_eq!(Fact::decode(written).text_at("0.45s"), text);
+        }
+    }
 
     #[test]
     fn a_fact_about_one_event_has_it_as_a_number() {

@@ -127,6 +127,8 @@ pub enum Links {
     },
     /// Both directions of one link, while there are other nodes.
     Pair(NodeId, NodeId),
+    /// All links but those between the neighbours in this ring of all nodes.
+    Ring(Vec<NodeId>),
     /// Any other set, in order.
     Scattered(Vec<(NodeId, NodeId)>),
 }
@@ -324,9 +326,29 @@ impl Links {
         if links.len() == between && links.iter().all(|(from, to)| side_of(from) != side_of(to)) {
             Some(Self::Sides { sides, bridges })
         } else {
-            Some(Self::Scattered(links))
+            Some(ring(&links, nodes).map_or(Self::Scattered(links), Self::Ring))
         }
     }
+}
+
+/// The order of the nodes, if the `cut` links leave one ring. They are sorted.
+fn ring(cut: &[(NodeId, NodeId)], nodes: u32) -> Option<Vec<NodeId>> {
+    let count = nodes as usize;
+    if count < 4 || cut.len() != count * (count - 3) {
+        return None;
+    }
+    let are_linked = |one: NodeId, other: NodeId| {
+        cut.binary_search(&(one, other)).is_err() && cut.binary_search(&(other, one)).is_err()
+    };
+    let mut rest: Vec<NodeId> = NodeId::all(nodes).collect();
+    let first = rest.remove(0);
+    let mut order = vec![first];
+    let mut last = first;
+    while !rest.is_empty() {
+        last = rest.remove(rest.iter().position(|node| are_linked(last, *node))?);
+        order.push(last);
+    }
+    are_linked(last, first).then_some(order)
 }
 
 impl Messages {

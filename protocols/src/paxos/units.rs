@@ -44,7 +44,7 @@ static LEARNED: UnitStep =
 
 fn ballot(fact: &Fact<'_>) -> Option<Taken> {
     let about = |step: &'static UnitStep, ballot: Ballot, proposal: &Proposal| {
-        step.of(key(ballot)).text(proposal.value.to_string())
+        step.of(key(ballot)).text(proposal.value.clone())
     };
     if let Some(Message::Promise { ballot, accepted }) = fact.sent() {
         return Some(about(&REPORTED, *ballot, accepted.as_ref()?));

@@ -25,7 +25,7 @@ fn a_run_repeats_in_another_process_and_from_its_recording() {
     let text = folder.run(
         &format!("orrery run {ELECTION} --record run.orrery"),
         0,
-        &["is now leader", "Election Safety"],
+        &["n2 becomes leader", "Election Safety"],
     );
     folder.run("orrery replay run.orrery", 0, &["the same"]);
     folder.run(&format!("orrery verify-determinism {}", token(&text)), 0, &["second process"]);

@@ -10,7 +10,7 @@ fn pre_vote_deadlocks_only_with_the_bug_and_the_upgrade() {
     folder.run("orrery run pre-vote.toml --bug R35 --set new_version.pre_vote=false", 0, &[]);
     let versions = "upgraded from the old to the new version: n1, n2, n3";
     let text = folder.run("orrery run pre-vote.toml --bug R35 --record r.orrery", 1, &[versions]);
-    folder.run(&format!("orrery run '{}'", token(&text)), 1, &[versions, "upgrade n2"]);
+    folder.run(&format!("orrery run '{}' --verbose", token(&text)), 1, &[versions, "upgrade n2"]);
     folder.run("orrery replay r.orrery", 0, &["the same"]);
 }
 

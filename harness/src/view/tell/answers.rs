@@ -71,8 +71,8 @@ impl Run<'_> {
             failure.plain_facts().iter().map(|fact| Fact::decode(fact)).collect();
         let with_time =
             |fact: &Fact| match fact.event().and_then(|event| self.log.traffic.time(event)) {
-                Some(time) if fact.had_time => format!("{} at {}", fact.text, seconds(time)),
-                _ => fact.text.clone(),
+                Some(time) => fact.text_at(&seconds(time)),
+                None => fact.text.clone(),
             };
         let texts: Vec<String> = facts.iter().map(with_time).collect();
         match &facts[..] {
@@ -134,7 +134,7 @@ impl Run<'_> {
         let mut sentences = vec![];
         match units {
             [] if decision.stuck.is_empty() => {
-                sentences.push(String::from("No transaction has begun"))
+                sentences.push(String::from("No transaction has begun"));
             }
             [] => {}
             [only] if only.outcome == Outcome::Open && is_stuck(only) => {}
@@ -241,20 +241,16 @@ impl Run<'_> {
             };
             sentences.push(format!("{share}{} {}", self.names(units), self.outcome(&good)));
         }
-        let others: [(&dyn Fn(&Unit<'_>) -> bool, &str); 4] = [
-            (&|unit| unit.outcome == Outcome::Replaced, "[is|are] overwritten first"),
-            (&|unit| unit.outcome == Outcome::Lost, "[is|are] lost"),
-            (
-                &|unit| matches!(unit.outcome, Outcome::Step(step) if !step.is_success),
-                "[ends|end] first, in a restart",
-            ),
-            (&|unit| self.is_under_way(unit), "[is|are] too recent to judge"),
+        let is_ended =
+            |unit: &Unit<'_>| matches!(unit.outcome, Outcome::Step(step) if !step.is_success);
+        let others = [
+            (those(&|unit| unit.outcome == Outcome::Replaced), "[is|are] overwritten on the way"),
+            (those(&|unit| unit.outcome == Outcome::Lost), "[is|are] lost"),
+            (those(&is_ended), "[ends|end] first, in a restart"),
+            (those(&|unit| self.is_under_way(unit)), "[is|are] too recent to judge"),
         ];
-        for (is_meant, outcome) in others {
-            let some = those(is_meant);
-            if !some.is_empty() {
-                sentences.push(format!("{} {}", self.names(&some), inflected(outcome, some.len())));
-            }
+        for (some, outcome) in others.into_iter().filter(|(some, _)| !some.is_empty()) {
+            sentences.push(format!("{} {}", self.names(&some), inflected(outcome, some.len())));
         }
         let is_lacked = |unit: &Unit<'_>| {
             let is_open = unit.is_for(Purpose::Update) || unit.outcome == Outcome::Open;
@@ -262,7 +258,28 @@ impl Run<'_> {
                 && unit.outcome != Outcome::Lost
                 && decision.stuck.iter().any(|it| it.key == unit.key())
         };
-        let lacked = those(&is_lacked);
+        let mut lacked = those(&is_lacked);
+        sentences.extend(self.lacks(decision, &lacked));
+        lacked.retain(|unit| self.is_still_spreading(unit));
+        if !lacked.is_empty() {
+            let verb = inflected("[is|are]", lacked.len());
+            sentences.push(format!("{} {verb} still spreading", self.names(&lacked)));
+        }
+        if self.lives.running(u64::MAX).next().is_none() {
+            sentences.push(String::from("No node runs at the end"));
+        }
+        sentences
+    }
+
+    /// Whether an update has reached another node shortly before the end.
+    fn is_still_spreading(&self, unit: &Unit<'_>) -> bool {
+        let last = unit.marks.iter().rfind(|mark| unit.spreads(mark));
+        unit.is_for(Purpose::Update)
+            && last.is_some_and(|mark| !self.ending.is_long_after(mark.time))
+    }
+
+    /// Which nodes lack these updates, or the news of these crashes.
+    fn lacks(&self, decision: &Decision, lacked: &[&Unit<'_>]) -> Vec<String> {
         let lacking = |unit: &&Unit<'_>| {
             distinct(decision.stuck.iter().filter(|it| it.key == unit.key()).map(|it| it.node))
         };
@@ -273,13 +290,13 @@ impl Run<'_> {
             } else {
                 "[lacks|lack]"
             };
-            sentences.push(format!(
+            return vec![format!(
                 "{} some of {}",
                 of_nodes(&sets.concat(), verb),
-                self.names(&lacked)
-            ));
-            return sentences;
+                self.names(lacked)
+            )];
         }
+        let mut sentences = vec![];
         for nodes in &sets {
             let some: Vec<&Unit<'_>> =
                 lacked.iter().copied().filter(|unit| lacking(unit) == *nodes).collect();
@@ -296,9 +313,6 @@ impl Run<'_> {
             } else {
                 format!("{} {}", of_nodes(nodes, "[lacks|lack]"), self.names(&some))
             });
-        }
-        if self.lives.running(u64::MAX).next().is_none() {
-            sentences.push(String::from("No node runs at the end"));
         }
         sentences
     }

@@ -3,19 +3,18 @@
 use std::collections::BTreeMap;
 
 use orrery_sim::predicate::LEADER;
-use orrery_sim::units::Purpose;
 use orrery_sim::{Duration, NodeId, SimTime};
 
 use super::Run;
 use super::lines::{Line, Rank};
 use super::log::{NewRole, Timed};
-use super::units::{Unit, distinct, nodes_of};
+use super::units::distinct;
 use crate::view::fault::{Fault, FaultKind, Lasting};
 use crate::view::marks::leads;
 use crate::view::words::{counted, grouped, inflected, listed, seconds};
 
-/// Two leaders are told if they overlap for so long.
-const OVERLAP: Duration = Duration::from_millis(250);
+/// Two leaders, or the lack of a majority, are told if they last so long.
+const NOTABLE: Duration = Duration::from_millis(250);
 /// The most changes to one role, or overlaps of leaders, that get lines of their own.
 const FEW: usize = 4;
 
@@ -151,7 +150,7 @@ impl Run<'_> {
         for (place, old) in reigns.iter().enumerate() {
             let overlap = |new: &Reign| old.until.min(new.until).since(new.from.min(old.until));
             let mut newer = reigns[place + 1..].iter().take_while(|new| new.from < old.until);
-            if let Some(new) = newer.find(|new| overlap(new) >= OVERLAP) {
+            if let Some(new) = newer.find(|new| overlap(new) >= NOTABLE) {
                 let text = if self.log.has_own_units() {
                     format!("Two leaders: {} still believes that it leads", old.node)
                 } else {
@@ -170,38 +169,35 @@ impl Run<'_> {
         let times = || lines.iter().filter_map(|line| line.times).flatten();
         let times = [times().min().unwrap_or_default(), times().max().unwrap_or_default()];
         let text = format!(
-            "{} times, a node leads beside a newer leader for at least {OVERLAP}",
+            "{} times, a node leads beside a newer leader for at least {NOTABLE}",
             lines.len()
         );
         vec![Line::new(lines[0].order, times, &text)]
     }
 
-    /// The nodes that get updates after all that ran had them. `period` numbers the times between faults.
-    pub(super) fn catch_up_lines(
-        &self,
-        units: &[&Unit<'_>],
-        period: impl Fn(u64) -> usize,
-    ) -> Vec<Line> {
-        let mut late: BTreeMap<usize, Vec<_>> = BTreeMap::new();
-        for unit in units.iter().filter(|unit| unit.is_for(Purpose::Update) && unit.is_success()) {
-            let end = unit.end.map_or(u64::MAX, |end| end.event);
-            for mark in unit.marks.iter().filter(|mark| mark.event > end && unit.spreads(mark)) {
-                late.entry(period(mark.event)).or_default().push((*mark, unit.number));
+    /// The long times in which too many nodes are down for a protocol that needs a majority.
+    pub(super) fn minority_lines(&self) -> Vec<Line> {
+        // A script can change the members.
+        let is_scripted = !self.log.notes.is_empty();
+        if is_scripted || !self.log.kinds.iter().any(|kind| kind.quorum.is_some()) {
+            return vec![];
+        }
+        let nodes = self.lives.nodes();
+        let transitions = self.lives.all();
+        let mut lines = vec![];
+        for (place, transition) in transitions.iter().enumerate() {
+            let until = transitions.get(place + 1).map_or(self.ending.time, |next| next.time);
+            let up: Vec<NodeId> = self.lives.running(transition.event).collect();
+            let is_minority = !up.is_empty() && up.len() * 2 <= nodes as usize;
+            if is_minority && until.since(transition.time) >= NOTABLE {
+                let verb = inflected("[is|are]", up.len());
+                let text = format!("Only {} {verb} up: no majority of {nodes} nodes", listed(&up));
+                let times = [transition.time, until];
+                lines.push(Line::new((transition.event, Rank::Remark), times, &text));
             }
         }
-        let mut lines = vec![];
-        for mut marks in late.into_values() {
-            marks.sort_by_key(|(mark, _)| mark.event);
-            let nodes = nodes_of(marks.iter().map(|(mark, _)| *mark));
-            let updates = distinct(marks.iter().map(|(_, number)| *number)).len();
-            let verb = inflected("[catches|catch]", nodes.len());
-            let text =
-                format!("{} {verb} up on {}", listed(&nodes), counted(updates as u64, "update"));
-            let first = marks[0].0;
-            let times = [first.time, marks[marks.len() - 1].0.time];
-            lines.push(Line::new((first.event, Rank::Step), times, &text));
-        }
-        lines
+        // With many crashes, the causes of the units say enough.
+        if lines.len() <= FEW / 2 { lines } else { vec![] }
     }
 
     /// Says from when on the story has no causes.

@@ -176,6 +176,13 @@ impl Run<'_> {
         }
         match self.end_of(wait) {
             WaitEnd::Crash => vec![Reply::new(Fate::Crashed, wait.node)],
+            // The election was lost before the rival came.
+            WaitEnd::Message
+                if unit.is_for(Purpose::Leader) && prevent_quorum(&|it| it.fate.is_final()) =>
+            {
+                failed.retain(|it| it.fate.is_final());
+                failed
+            }
             WaitEnd::Message if is_for_quorum => {
                 // Without the rival, would the answers have been in time?
                 let timeout = self.shortest_timeout(unit);
@@ -303,10 +310,9 @@ impl Run<'_> {
         }
         let mut text = parts.join(", and ");
         let counts: Option<Vec<usize>> = blames.iter().map(|blame| blame.too_few).collect();
-        let is_refusal_or_fault = |fate: &Fate| fate.is_fault() || matches!(fate, Fate::Refused(_));
         if let (Some(counts), Some(answers)) = (counts, unit.kind.quorum)
             && !fates.is_empty()
-            && fates.iter().all(is_refusal_or_fault)
+            && fates.iter().all(|fate| fate.is_final())
         {
             let most = counts.iter().max().copied().unwrap_or_default();
             let is_single = blames.len() == 1

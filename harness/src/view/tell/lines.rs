@@ -1,6 +1,6 @@
 //! Words one unit step by step, or many units in one line.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::units::{Need, Purpose, UnitStep};
 use orrery_sim::{NodeId, SimTime};
@@ -149,32 +149,24 @@ impl Run<'_> {
             && [Purpose::Log, Purpose::Value, Purpose::Transaction, Purpose::Request]
                 .contains(&unit.kind.purpose);
         let is_duel_possible = unit.is_for(Purpose::Value) && !has_success;
-        let cause = if is_routine { String::new() } else { self.cause(units, is_duel_possible) };
+        let mut cause =
+            if is_routine { String::new() } else { self.cause(units, is_duel_possible) };
         if !cause.is_empty() && !unit.is_for(Purpose::Update) && self.is_blamed_for_beginning(unit)
         {
-            // Only a cause that counts no units is true of all.
-            let is_of_all = units.iter().all(|unit| !self.blame(unit).is_empty());
-            let subject = if is_of_all { "[It|They]" } else { "Some" };
-            text +=
-                &inflected(&format!(". {subject} began after [a timeout|timeouts]"), units.len());
+            let explained = units.iter().filter(|unit| !self.blame(unit).is_empty()).count();
+            if explained * 2 < units.len() {
+                // It would sound as if the others had begun for other reasons.
+                cause.clear();
+            } else {
+                let subject = if explained == units.len() { "[It|They]" } else { "Some" };
+                let sentence = format!(". {subject} began after [a timeout|timeouts]");
+                text += &inflected(&sentence, units.len());
+            }
         }
-        let (event, from) = self.beginning(unit);
-        let from = units.iter().map(|unit| self.beginning(unit).1).min().unwrap_or(from);
+        let (event, from) = unit.beginning();
+        let from = units.iter().map(|unit| unit.beginning().1).min().unwrap_or(from);
         let until = units.iter().map(|unit| self.until(unit)).max().unwrap_or(from);
         Line { cause, ..Line::new((event, Rank::Fold), [from, until.max(from)], &text) }
-    }
-
-    /// Where a unit enters the story. An entry that is committed does so at its commit.
-    pub(super) fn beginning(&self, unit: &Unit<'_>) -> (u64, SimTime) {
-        match unit.end {
-            Some(end)
-                if unit.is_success()
-                    && (unit.is_for(Purpose::Log) || unit.is_for(Purpose::Request)) =>
-            {
-                (end.event, end.time)
-            }
-            _ => (unit.first().event, unit.first().time),
-        }
     }
 
     /// A line for each step of a unit.
@@ -216,7 +208,8 @@ impl Run<'_> {
             }
             _ => false,
         };
-        if !has_told_outcome
+        let is_cut_short = self.violation.is_some() && self.is_under_way(unit);
+        if !(has_told_outcome || is_cut_short)
             && [Purpose::Update, Purpose::Crash, Purpose::Suspicion].contains(&unit.kind.purpose)
         {
             lines.push(self.last_line(unit));
@@ -367,10 +360,12 @@ fn owners(units: &[&Unit<'_>]) -> Vec<NodeId> {
     nodes_of(marks.filter(|mark| mark.taken.step.is_opening))
 }
 
-/// How often each text occurs among the marks of a step: ` (12 by rumor, 3 by anti-entropy)`.
+/// How often each text occurs among the nodes that took a step: ` (12 by rumor, 3 by anti-entropy)`.
 fn tally(marks: &[&Mark]) -> String {
     let mut counts: BTreeMap<&str, u64> = BTreeMap::new();
-    for mark in marks.iter().filter(|mark| !mark.taken.text.is_empty()) {
+    // A node takes the step again after it has lost its disk.
+    let mut nodes = BTreeSet::new();
+    for mark in marks.iter().filter(|it| nodes.insert(it.node) && !it.taken.text.is_empty()) {
         *counts.entry(&mark.taken.text).or_default() += 1;
     }
     let mut counts: Vec<(&str, u64)> = counts.into_iter().collect();

@@ -5,6 +5,7 @@
 //! 2. `units` groups the steps by their keys, and finds the outcome of each unit. `waits` finds who waited for what, and how long.
 //! 3. `replies` follows the messages of a wait, and `causes` words those fates that explain it.
 //! 4. `lines` words one unit step by step, or many in a fold. `select` folds until the story fits, and spends spare rows on steps.
+//!    `background` and `recovery` add the lines that are about no single unit.
 //! 5. `decision` and `service` answer whether the protocol decided and the clients were served. They need no log, so a sweep gets the
 //!    same answers. `answers` words them.
 //!
@@ -18,6 +19,7 @@ mod causes;
 pub(super) mod decision;
 mod lines;
 mod log;
+mod recovery;
 mod replies;
 mod requests;
 mod select;

@@ -44,6 +44,11 @@ impl Fate {
     pub(super) const fn is_fault(self) -> bool {
         matches!(self, Self::Down | Self::Paused | Self::Held | Self::Cut | Self::Lost)
     }
+
+    /// Whether a longer wait would not have helped, because a fault or a refusal was in the way.
+    pub(super) const fn is_final(self) -> bool {
+        self.is_fault() || matches!(self, Self::Refused(_))
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -141,8 +146,14 @@ impl Inquiry<'_> {
             }
             _ => {}
         }
+        let prompt = traffic.received(self.start);
+        let is_election_timeout = self.unit.is_attempt() && self.wait.awaited.is_none();
+        if is_election_timeout && !prompt.is_some_and(|it| self.run.leads(it.address.from, it.sent))
+        {
+            return self.missed_from_leaders();
+        }
         let mut requests = self.requests();
-        if let Some(prompt) = traffic.received(self.start) {
+        if let Some(prompt) = prompt {
             let peer = prompt.address.from;
             let only_answers =
                 node != self.unit.first().node && requests.iter().all(|it| it.address.to == peer);
@@ -271,6 +282,37 @@ impl Inquiry<'_> {
         Some(Reply::new(fate, peer))
     }
 
+    /// What leaders have sent to the waiting node, if faults have stopped all of it.
+    fn missed_from_leaders(&self) -> Vec<Reply> {
+        let run = self.run;
+        let mut missed = vec![];
+        for peer in NodeId::all(run.lives.nodes()) {
+            for message in run.log.traffic.sent_between(peer, self.start, self.deadline) {
+                if message.address.to != self.wait.node || !run.leads(peer, message.sent) {
+                    continue;
+                }
+                let Some(reply) = run.stopped(message, Direction::From, self.deadline) else {
+                    return vec![];
+                };
+                missed.push(reply);
+            }
+        }
+        missed.retain(|reply| reply.fate.is_fault());
+        missed
+    }
+
+    /// Whether `peer` has been down or paused for most of the wait.
+    fn was_mostly_out(&self, peer: NodeId) -> bool {
+        let last = self.run.lives.of(peer).iter().rfind(|it| it.event <= self.deadline);
+        match (last, self.run.log.traffic.time(self.start), self.wait.end) {
+            (Some(last), Some(start), Some((_, end))) => {
+                let out = last.time.max(start);
+                last.condition() != Condition::Up && end.since(out) >= out.since(start)
+            }
+            _ => false,
+        }
+    }
+
     /// Why no further word has come from the sender of `prompt`. `answers` are what the waiting node has sent to it.
     fn word_of(&self, prompt: &Message, answers: &[&Message]) -> Vec<Reply> {
         let run = self.run;
@@ -285,7 +327,8 @@ impl Inquiry<'_> {
         };
         let (missed, late): (Vec<Reply>, Vec<Reply>) =
             stopped(&awaited, Direction::From).into_iter().partition(|it| it.fate.is_fault());
-        if !missed.is_empty() {
+        // A heartbeat that was lost just before its sender stopped explains no timeout.
+        if !missed.is_empty() && (is_declared || !self.was_mostly_out(peer)) {
             return missed;
         }
         if let Some(excuse) = self.excuse(peer).filter(|it| it.fate.is_fault()) {

@@ -8,6 +8,7 @@ use orrery_sim::units::{Purpose, UnitStep};
 
 use super::decision::Decision;
 use super::lines::{Line, Rank, sentence};
+use super::recovery::catch_up_lines;
 use super::units::{Outcome, Unit, distinct};
 use super::waits::WaitEnd;
 use super::{INDENT, Run, Tone, labelled};
@@ -157,6 +158,7 @@ impl<'s, 'a> Selection<'s, 'a> {
         if !run.log.kinds.iter().any(|kind| kind.purpose == Purpose::Value) {
             fixed.extend(run.overlap_lines());
         }
+        fixed.extend(run.minority_lines());
         let is_routine = known.iter().map(|class| class.is_routine).collect();
         let faults = run.fault_lines();
         Self {
@@ -187,12 +189,16 @@ impl<'s, 'a> Selection<'s, 'a> {
             _ => lines.extend_from_slice(&self.faults),
         }
         let period = |event| if level < Level::Whole { self.period(event) } else { 0 };
-        lines.extend(run.catch_up_lines(&self.units, period));
-        for unit in focus.iter().map(|unit| self.units[*unit]) {
+        lines.extend(catch_up_lines(&self.units, period));
+        let focused: Vec<&Unit<'_>> = focus.iter().map(|unit| self.units[*unit]).collect();
+        lines.extend(run.readmission_lines(&focused, period));
+        for unit in focused {
             let mut steps = run.steps(unit);
             steps.retain(|line| !run.is_noted(line.order.0));
             if level >= Level::Terse && unit.is_for(Purpose::Leader) {
-                steps.iter_mut().for_each(|line| line.cause.clear());
+                for line in &mut steps {
+                    line.cause.clear();
+                }
             }
             lines.extend(steps);
         }
@@ -216,7 +222,7 @@ impl<'s, 'a> Selection<'s, 'a> {
             self.units.iter().enumerate().filter(|(place, _)| !focus.contains(place))
         {
             let class = self.classes[place];
-            let (event, _) = self.run.beginning(unit);
+            let (event, _) = unit.beginning();
             let part = match level {
                 Level::Whole | Level::Terse | Level::Faults => 0,
                 Level::Routine if self.is_routine[class] => 0,
@@ -253,6 +259,7 @@ impl<'s, 'a> Selection<'s, 'a> {
             Purpose::Leader => unit.is_success(),
             Purpose::Update | Purpose::Crash => true,
             Purpose::Log | Purpose::Request | Purpose::Preparation => false,
+            Purpose::Suspicion if self.run.is_under_way(unit) => true,
             _ => told_steps(unit) > 1,
         };
         let is_known =

@@ -182,6 +182,15 @@ impl<'a> Unit<'a> {
             }
     }
 
+    /// Where it enters the story. An entry that is committed does so at its commit.
+    pub(super) fn beginning(&self) -> (u64, SimTime) {
+        let is_routine = self.is_for(Purpose::Log) || self.is_for(Purpose::Request);
+        match self.end {
+            Some(end) if is_routine && self.is_success() => (end.event, end.time),
+            _ => (self.first().event, self.first().time),
+        }
+    }
+
     /// Adds the nodes that had declared the member failed before it crashed. They will not declare it again.
     fn add_earlier_verdicts(&mut self, marks: &'a [Mark], lives: &Lives) {
         let crash = self.first().event;

@@ -153,10 +153,12 @@ impl Run<'_> {
         }
         let set = traffic.cause(fired)?;
         if unit.is_attempt() {
-            // Otherwise it is a retry, and the unit that has failed has its own line.
-            let heard = traffic.received(set)?;
             let is_election = unit.is_for(Purpose::Leader) || unit.is_for(Purpose::Preparation);
-            if !(is_election && self.leads(heard.address.from, heard.sent)) {
+            // Without a leader to wait for, it is a retry. The unit that has failed has its own line.
+            let has_leader =
+                traffic.received(set).is_some_and(|it| self.leads(it.address.from, it.sent))
+                    || NodeId::all(self.lives.nodes()).any(|node| self.leads(node, fired));
+            if !(is_election && has_leader) {
                 return None;
             }
         }

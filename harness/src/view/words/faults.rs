@@ -1,7 +1,7 @@
 //! The sentences about faults. Each says whom the fault hits, and how much.
 
 use orrery_sim::plan::{Behaviour, DiskFault, LinkFault};
-use orrery_sim::{Duration, Law, NodeId};
+use orrery_sim::{Duration, Law, NodeId, Probability};
 
 use super::{capitalised, counted, inflected, joined, listed};
 use crate::view::fault::{Fault, FaultKind, Lasting, Links, Messages};
@@ -137,6 +137,7 @@ impl Fault {
                     self.named(&[*other])
                 )
             }
+            Links::Ring(order) => format!("A partition leaves only {}", ring(order)),
             Links::Scattered(links) => format!("Links are cut: {}", scattered(links)),
         }
     }
@@ -151,6 +152,7 @@ impl Fault {
                 format!("on the way from {} to {}", self.named(from), self.named(to))
             }
             Links::Pair(one, other) => format!("between {one} and {other}"),
+            Links::Ring(order) => format!("on all links but {}", ring(order)),
             Links::Scattered(links) => format!("on these links: {}", scattered(links)),
         }
     }
@@ -281,6 +283,15 @@ fn scattered(links: &[(NodeId, NodeId)]) -> String {
     format!("{} among {}", names.len(), listed(&ends))
 }
 
+/// `the ring n1-n3-n2-n4-n1`, or `a ring of 20 nodes`.
+fn ring(order: &[NodeId]) -> String {
+    if order.len() > NAMED {
+        return format!("a ring of {} nodes", order.len());
+    }
+    let names: Vec<String> = order.iter().chain(order.first()).map(NodeId::to_string).collect();
+    format!("the ring {}", names.join("-"))
+}
+
 /// `Messages`, or `Learn messages from n2`.
 fn subject(messages: &Messages) -> String {
     let kind =
@@ -294,11 +305,21 @@ fn ends(Messages { from, to, .. }: &Messages) -> String {
     end("from", from).into_iter().chain(end("to", to)).collect()
 }
 
+/// A share with at most four digits. One that a swarm has drawn has nine.
+fn percent(share: Probability) -> String {
+    let exact = share.as_ppb();
+    let unit = 10_u64.pow(exact.max(1).ilog10().saturating_sub(3));
+    match (exact + unit / 2) / unit * unit {
+        rounded if rounded == exact => share.to_string(),
+        rounded => format!("about {}", Probability::from_ppb(rounded)),
+    }
+}
+
 fn disturbance(messages: &Messages, fault: &LinkFault) -> String {
     let all = subject(messages);
-    let share_of = |share| match messages.kind {
-        Some(_) => format!("{share} of the {all}"),
-        None => format!("{share} of {}", all.replacen('M', "m", 1)),
+    let share_of = |share: &Probability| match messages.kind {
+        Some(_) => format!("{} of the {all}", percent(*share)),
+        None => format!("{} of {}", percent(*share), all.replacen('M', "m", 1)),
     };
     capitalised(&match fault {
         LinkFault::Loss(share) => format!("{} are lost", share_of(share)),
@@ -325,6 +346,15 @@ const fn link_noun(fault: &LinkFault) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_rounded_share_says_so() {
+        let text = |ppb| percent(Probability::from_ppb(ppb));
+        assert_eq!(text(24_616_978), "about 2.462%");
+        assert_eq!(text(999_500_000), "99.95%");
+        assert_eq!(text(50_000), "0.005%");
+        assert_eq!(text(0), "0%");
+    }
 
     #[test]
     fn a_rate_is_exact() {

@@ -161,6 +161,7 @@ fn faults_hit_whom_they_name() {
     for (faults, sentences) in [
         (&["faults.partition=2/3@1s..1200ms"][..], &["cuts off n1 and n2", "heals"][..]),
         (&["faults.partition=n1/n2..n3@1s"], &["3 sides: n1 | n2 and n3 | n4 and n5"]),
+        (&["faults.partition=ring@1s"], &["leaves only the ring n1-"]),
         (&["faults.crash=40%@1s"], &["n4 crashes", "n5 crashes"]),
         (
             &["faults.crash=n1@1s,n2@1100ms", "faults.restart=n2"],

@@ -242,7 +242,7 @@ fn spreading(run: &Run, units: &[&Unit], text: &str) -> Result<Option<bool>, Str
         return Ok(Some(run.finals.is_empty()));
     }
     for (verb, outcome) in [
-        ("[is|are] overwritten first", "overwritten"),
+        ("[is|are] overwritten on the way", "overwritten"),
         ("[is|are] lost", "lost"),
         ("end[s|] first, in a restart", "restarted"),
         ("[is|are] too recent to judge", "open"),
@@ -252,6 +252,16 @@ fn spreading(run: &Run, units: &[&Unit], text: &str) -> Result<Option<bool>, Str
             some.retain(|unit| outcome != "open" || unit.is_under_way(run));
             return Ok(Some(is_subject(subject, &some)));
         }
+    }
+    if let Some([subject]) = parts("<any> [is|are] still spreading", text) {
+        let mut some = units.to_vec();
+        some.retain(|unit| {
+            unit.all("adopted").any(|it| run.is_recent(it.event)) && !lacking(run, unit).is_empty()
+        });
+        return Ok(Some(match parts("<n> updates", subject) {
+            Some([count]) => some.len() >= number(count),
+            None => some.iter().any(|unit| is_name(subject, unit)),
+        }));
     }
     if let Some([who, members]) = parts("<nodes> [has|have] not declared <nodes> failed", text) {
         let unnoticed =

@@ -118,7 +118,7 @@ fn name(operation: OperationId) -> String {
 /// The number in a field, which may be a node.
 pub(super) fn int(value: &Value, field: &str) -> u32 {
     let number = value.field(field).and_then(Value::as_int);
-    number.unwrap_or_else(|| panic!("no {field} in {value}")) as u32
+    u32::try_from(number.unwrap_or_else(|| panic!("no {field} in {value}"))).unwrap()
 }
 
 /// The text of a field. It is empty if there is no such field.
@@ -129,7 +129,7 @@ pub(super) fn text(value: &Value, field: &str) -> String {
 /// The nodes in a field.
 pub(super) fn nodes(value: &Value, field: &str) -> Nodes {
     let Some(Value::List(items)) = value.field(field) else { panic!("no {field} in {value}") };
-    items.iter().map(|it| it.as_int().unwrap() as u32).collect()
+    items.iter().map(|it| u32::try_from(it.as_int().unwrap()).unwrap()).collect()
 }
 
 impl Fact {

@@ -7,7 +7,7 @@ use orrery_sim::plan::{Action, ActionKind, LinkFault};
 use orrery_sim::step::ActionOutcome;
 use orrery_sim::{Duration, Law, World};
 
-use super::english::{Nodes, among, are, fit, listed, number, parts};
+use super::english::{Nodes, among, are, fit, listed, number, parts, size};
 use super::events::Run;
 use super::{Checked, Line, ensure};
 
@@ -283,4 +283,17 @@ fn have_become(run: &Run, line: &Line, (who, role): (&str, &str), repeats: Optio
     are(who, &nodes)
         && changes.len() == repeats.unwrap_or(nodes.len())
         && line.spans(run, changes.iter().map(|it| it.1))
+}
+
+/// Checks a line about the lack of a majority. `None` if it is about something else.
+pub(super) fn check_minority(run: &Run, line: &Line) -> Option<Checked> {
+    let [who, all] = parts("Only <nodes> [is|are] up: no majority of <n> nodes", &line.text)?;
+    let [from, until] = line.times;
+    let mut during =
+        (1..=run.last()).filter(|event| (from + 1..until).contains(&run.clock(*event)));
+    let is_true = number(all) == run.nodes as usize
+        && size(who) * 2 <= number(all)
+        && run.faults.iter().any(|fault| run.clock(fault.event) == from)
+        && during.all(|event| are(who, &run.running(event)));
+    Some(if is_true { Ok(()) } else { Err("other nodes were up".into()) })
 }

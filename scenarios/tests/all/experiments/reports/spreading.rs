@@ -2,9 +2,11 @@
 
 use orrery_sim::Value;
 
-use super::english::{Nodes, Span, are, number, parts};
+use super::english::{Nodes, Span, among, are, number, parts};
 use super::events::{Fact, Run, int, text};
+use super::steps::without_repeats;
 use super::units::{Step, Unit, add};
+use super::{Checked, Line};
 
 /// The timestamp of an entry, as a number in the same order.
 pub(super) fn version(entry: &Value) -> i128 {
@@ -83,7 +85,7 @@ fn is_own_suspicion(note: &Fact) -> bool {
     note.kind() == "Suspects" && int(&note.value, "by") == note.node
 }
 
-/// The nodes that take `member` for failed after `event`. A crash makes a node forget it.
+/// The nodes that consider `member` failed after `event`. A crash makes a node forget it.
 fn believers(run: &Run, member: u32, event: usize) -> Nodes {
     let mut nodes = Nodes::new();
     for note in run.notes.iter().take_while(|it| it.event <= event) {
@@ -224,4 +226,21 @@ pub(super) fn have_taken(run: &Run, span: &str, units: &[&Unit]) -> bool {
     let took = |unit: &&Unit| Some(run.time(unit.end?) - run.time(unit.begin()));
     let durations: Option<Vec<u64>> = units.iter().map(took).collect();
     durations.is_some_and(|it| Span::of(span).is_of(&it))
+}
+
+/// Checks a line about members that are taken back. Other lines may tell more of them. `None` if it is about something else.
+pub(super) fn check_readmission(run: &Run, line: &Line) -> Option<Checked> {
+    let (text, repeats) = without_repeats(&line.text);
+    let [members, who] = parts("<nodes> is taken back by <nodes>", text)
+        .or_else(|| parts("<nodes> are taken back", text).map(|[members]| [members, "no node"]))?;
+    let mut notes: Vec<&Fact> = run.notes.iter().filter(|it| it.kind() == "Trusts").collect();
+    notes.retain(|note| {
+        (line.times[0]..=line.times[1]).contains(&run.clock(note.event))
+            && believers(run, int(&note.value, "member"), note.event - 1).contains(&note.node)
+    });
+    let is_true = among(members, &notes.iter().map(|note| int(&note.value, "member")).collect())
+        && among(who, &notes.iter().map(|note| note.node).collect())
+        && notes.len() >= repeats.unwrap_or(1)
+        && line.spans(run, notes.iter().map(|note| note.event));
+    Some(if is_true { Ok(()) } else { Err("the notes say otherwise".into()) })
 }

@@ -188,10 +188,12 @@ fn is_true(run: &Run, unit: &Unit, step: &Step, meaning: &str, word: &str) -> bo
 /// `9 by rumor`.
 fn is_tally_true(unit: &Unit, item: &str) -> bool {
     let Some([count, means]) = parts("<n> by <word>", item) else { return false };
+    let mut seen = Nodes::new();
+    let firsts = unit.all("adopted").filter(|step| seen.insert(step.node));
     let is_counted = |step: &&Step| {
         Some(step.event) <= unit.end && step.text.eq_ignore_ascii_case(&means.replace('-', ""))
     };
-    unit.all("adopted").filter(is_counted).count() == number(count)
+    firsts.filter(is_counted).count() == number(count)
 }
 
 /// The values that promises have reported to a proposer before `step`, with that of its own acceptor.
@@ -221,9 +223,14 @@ pub(super) fn check_notice(run: &Run, line: &Line, units: &[Unit]) -> Option<Che
     let is_count_true;
     if let Some([nodes, count]) = parts("<nodes> catch[es|] up on <n> update[s|]", text) {
         let mut updates = 0;
-        for unit in units.iter().filter(|unit| unit.outcome == "spread") {
+        for unit in units.iter().filter(|unit| unit.noun == "update") {
             let before = steps.len();
-            let is_late = |it: &&Step| Some(it.event) > unit.end && is_then(it.event);
+            let is_late = |step: &&Step| {
+                let had_it =
+                    unit.steps.iter().any(|it| it.node == step.node && it.event < step.event);
+                let is_after_all = unit.outcome == "spread" && Some(step.event) > unit.end;
+                (had_it || is_after_all) && is_then(step.event)
+            };
             steps.extend(unit.all("adopted").filter(is_late).cloned());
             updates += usize::from(steps.len() > before);
         }

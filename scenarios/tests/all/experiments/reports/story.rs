@@ -7,7 +7,7 @@ use super::events::Run;
 use super::folds::{Fold, is_name};
 use super::steps::{self, Claim};
 use super::units::Unit;
-use super::{Checked, Line, ensure, faults};
+use super::{Checked, Line, ensure, faults, spreading};
 
 /// What the lines so far have said about one unit.
 #[derive(Clone, Default)]
@@ -56,8 +56,10 @@ pub(super) fn check(run: &Run, units: &[Unit], rows: &[(bool, String)]) -> Check
                     told[place].steps.extend(nodes.into_iter().map(|node| (claim.name, node)));
                 }
             })
-        } else if let Some(checked) =
-            faults::check_roles(run, &line).or_else(|| steps::check_notice(run, &line, units))
+        } else if let Some(checked) = faults::check_roles(run, &line)
+            .or_else(|| faults::check_minority(run, &line))
+            .or_else(|| spreading::check_readmission(run, &line))
+            .or_else(|| steps::check_notice(run, &line, units))
         {
             checked
         } else {
