@@ -123,7 +123,8 @@ fn every_command_says_that_three_phase_commit_decides_where_two_phase_commit_blo
         );
     }
     let table = text("compare 2pc 3pc");
-    assert!(has(&table, "Decided? no yes") && has(&table, "Served? no no"), "{table}");
+    let words = table.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(words.contains("Decided? no yes Served? no no"), "{table}");
 }
 
 #[test]

@@ -190,6 +190,10 @@ impl Run<'_> {
                     |it: &Reply| it.fate == Fate::Late && timeout.is_some() && it.time > timeout;
                 if prevent_quorum(&is_too_slow) {
                     failed.retain(is_too_slow);
+                    // Unlike a candidate, a proposer that gives way has ended its ballot itself.
+                    if unit.is_for(Purpose::Value) {
+                        failed.push(Reply::new(Fate::Rival, wait.node));
+                    }
                     failed
                 } else {
                     vec![Reply::new(Fate::Rival, wait.node)]
@@ -239,8 +243,13 @@ impl Run<'_> {
             return Blame::default();
         };
         let holders = unit.holders(deadline, &self.lives);
-        let lacking: BTreeSet<NodeId> =
+        let mut lacking: BTreeSet<NodeId> =
             self.lives.running(deadline).filter(|node| !holders.contains(node)).collect();
+        if unit.outcome == Outcome::Replaced {
+            // It can go on spreading after one node has replaced it.
+            let reached = unit.reached();
+            lacking.retain(|node| !reached.contains(node));
+        }
         if lacking.is_empty() || unit.outcome == Outcome::Lost {
             return Blame::default();
         }

@@ -26,6 +26,8 @@ pub(crate) struct Availability {
     pub last_success: Option<SimTime>,
     /// Whether clients have wanted service for long since then.
     pub has_stopped: bool,
+    /// Whether at least half of the requests up to the last success were served.
+    has_worked: bool,
     /// Whether requests have failed for long, and none has ever succeeded.
     pub is_always_refused: bool,
     /// The open requests that are old at the end, each with its beginning.
@@ -131,6 +133,7 @@ impl Availability {
 
     fn succeed(&mut self, client: ClientId, time: SimTime) {
         self.served += 1;
+        self.has_worked = self.served >= self.unserved();
         self.first_success.get_or_insert(time);
         self.last_success = Some(time);
         self.clients[client.index()].unsuccessful = None;
@@ -183,7 +186,7 @@ impl Availability {
             // After gaps of a similar length, the service may well come back.
             self.has_stopped = last.to.since(last.from)
                 >= ending.long.max(times(longest, 2)).max(unusual.min(times(ending.long, 2)));
-            if !self.has_stopped && is_gap(&last, false) {
+            if !self.has_broken_down() && is_gap(&last, false) {
                 self.gaps.push([last.from, last.to]);
             }
         }
@@ -194,6 +197,11 @@ impl Availability {
         };
         self.waiting =
             self.clients.iter().filter_map(|client| client.open).filter(is_old).collect();
+    }
+
+    /// Whether it has worked, and then stopped. Rare successes among failures are no such thing.
+    const fn has_broken_down(&self) -> bool {
+        self.has_worked && self.has_stopped
     }
 
     /// The requests that have ended without being served.
@@ -208,7 +216,7 @@ impl Availability {
             _ if self.clients.is_empty() => return None,
             0 if has_failures => Answer::No,
             0 => Answer::NotYet,
-            _ if self.has_stopped => Answer::NotToTheEnd,
+            _ if self.has_broken_down() => Answer::NotToTheEnd,
             _ if has_failures => Answer::NotAll,
             _ if !self.gaps.is_empty() => Answer::WithGaps,
             _ => Answer::Yes,

@@ -178,7 +178,13 @@ impl Run<'_> {
     pub(super) fn until(&self, unit: &Unit<'_>) -> SimTime {
         let last_event = self.runner.world().now();
         if let Some(end) = unit.end {
-            return end.time;
+            // Its line also counts these steps, which can come after its outcome.
+            let is_counted = |mark: &&&Mark| match unit.outcome {
+                Outcome::Replaced => unit.spreads(mark),
+                _ => unit.is_for(Purpose::Transaction) && mark.taken.step.tally.is_some(),
+            };
+            let last = unit.marks.iter().rfind(is_counted);
+            return last.map_or(end.time, |mark| mark.time.max(end.time));
         }
         if unit.is_for(Purpose::Update) || unit.is_for(Purpose::Crash) {
             return last_event;

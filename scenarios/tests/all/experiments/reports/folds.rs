@@ -101,6 +101,13 @@ fn since(unit: &Unit) -> usize {
 fn until(run: &Run, unit: &Unit) -> [usize; 2] {
     let waited = unit.waits.iter().map(|wait| wait.to.unwrap_or(run.last())).max();
     match (unit.end.or(waited), unit.noun) {
+        (Some(end), "update") if unit.outcome == "overwritten" => {
+            [end.max(unit.steps[unit.steps.len() - 1].event); 2]
+        }
+        (Some(end), "transaction") if unit.end.is_some() && run.protocol == "commit" => {
+            let counted = unit.all("asked").chain(unit.all("takeover"));
+            [counted.map(|step| step.event).fold(end, usize::max); 2]
+        }
         (Some(end), _) => [end; 2],
         (None, "update" | "crash") => [run.last(); 2],
         (None, "indirect probe") => [unit.begin(); 2],
