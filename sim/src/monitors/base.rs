@@ -1,7 +1,7 @@
 //! A protocol's base: what its runs have if no scenario says otherwise.
 
 use crate::faults::predicate::LEADER;
-use crate::monitors::units::{Fact, Topic, UnitKind};
+use crate::monitors::units::{Fact, Moment, Topic, UnitKind};
 use crate::support::id::NodeId;
 use crate::time::SimTime;
 
@@ -9,7 +9,7 @@ use crate::time::SimTime;
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct Base {
-    /// Its nodes, links, disks and clients, as the keys of a scenario file.
+    /// Its nodes, links, disks and clients, as the keys of a scenario file. It is empty if the base only says how runs are told.
     pub scenario: &'static str,
     /// What a person who steps through a run reads. An event gets the first sentence that matches it.
     pub sentences: &'static [Sentence],
@@ -49,6 +49,16 @@ impl Base {
             at_work: None,
             aliases: &[],
         }
+    }
+
+    /// A base with these units, and without a setting or sentences.
+    pub const fn of_units(units: &'static [UnitKind]) -> Self {
+        Self { units, ..Self::new("", &[]) }
+    }
+
+    /// The moments of all its units.
+    pub fn moments(&self) -> impl Iterator<Item = &'static Moment> + use<> {
+        self.units.iter().flat_map(|kind| kind.moments)
     }
 }
 

@@ -58,6 +58,8 @@ pub struct UnitKind {
     pub quorum: Option<&'static str>,
     /// The roles in which a node has given its units up.
     pub idle_roles: &'static [&'static str],
+    /// The steps at which a fault can be aimed.
+    pub moments: &'static [Moment],
 }
 
 impl UnitKind {
@@ -79,7 +81,13 @@ impl UnitKind {
             decided: "decided",
             quorum: None,
             idle_roles: &[],
+            moments: &[],
         }
+    }
+
+    /// Sets [`moments`](Self::moments).
+    pub const fn with_moments(self, moments: &'static [Moment]) -> Self {
+        Self { moments, ..self }
     }
 
     /// Sets [`otherwise`](Self::otherwise).
@@ -109,6 +117,33 @@ impl UnitKind {
         idle_roles: &'static [&'static str],
     ) -> Self {
         Self { quorum: Some(answers), idle_roles, ..self }
+    }
+}
+
+/// The event at which the first unit reaches a step. A fault can be aimed at it, as in `--crash coordinator@voted`.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct Moment {
+    /// The word after the `@`. Tokens contain it, so its meaning must not change.
+    pub name: &'static str,
+    /// What has happened by then, such as `all participants have voted`.
+    pub meaning: &'static str,
+    /// A predicate that first matches at that event. `{nodes}`, `{majority}` and `{half}` stand for numbers of nodes; a half is rounded up.
+    pub when: &'static str,
+}
+
+impl Moment {
+    /// The moment `name`, which comes `when` this predicate first matches.
+    pub const fn new(name: &'static str, meaning: &'static str, when: &'static str) -> Self {
+        Self { name, meaning, when }
+    }
+
+    /// The text of its predicate in a run with so many nodes.
+    pub fn predicate(&self, nodes: u32) -> String {
+        self.when
+            .replace("{nodes}", &nodes.to_string())
+            .replace("{majority}", &(nodes / 2 + 1).to_string())
+            .replace("{half}", &nodes.div_ceil(2).to_string())
     }
 }
 
