@@ -1,4 +1,4 @@
-//! Lists the scenarios in `catalogue`, so that a new one needs no registration.
+//! Lists the scenarios in `catalogue` and in `bases`, so that a new one needs no registration.
 //!
 //! Their reading order is that of the lines in `golden-digests.txt`.
 
@@ -9,18 +9,38 @@ use std::{env, fs, io};
 fn main() -> io::Result<()> {
     println!("cargo::rerun-if-changed=catalogue");
     println!("cargo::rerun-if-changed=golden-digests.txt");
+    println!("cargo::rerun-if-changed=bases");
     let digests = fs::read_to_string("golden-digests.txt")?;
     let order: Vec<&str> =
         digests.lines().filter_map(|line| line.split([' ', '+']).next()).collect();
     let mut names = names()?;
     names.sort_by_cached_key(|name| (place(name, &order), name.clone()));
+    let out = env::var_os("OUT_DIR").expect("cargo sets OUT_DIR");
+    fs::write(Path::new(&out).join("catalogue.rs"), list("catalogue", &names))?;
+    let mut bases = scenarios_in(Path::new("bases"))?;
+    bases.sort();
+    fs::write(Path::new(&out).join("bases.rs"), list("bases", &bases))
+}
+
+/// The expression for the names and the texts of these scenarios.
+fn list(folder: &str, names: &[String]) -> String {
     let entry = |name: &String| {
-        let path = format!("/catalogue/{name}.toml");
+        let path = format!("/{folder}/{name}.toml");
         format!(r#"({name:?}, include_str!(concat!(env!("CARGO_MANIFEST_DIR"), {path:?})))"#)
     };
     let entries: Vec<String> = names.iter().map(entry).collect();
-    let out = env::var_os("OUT_DIR").expect("cargo sets OUT_DIR");
-    fs::write(Path::new(&out).join("catalogue.rs"), format!("&[{}]", entries.join(",\n")))
+    format!("&[{}]", entries.join(",\n"))
+}
+
+fn scenarios_in(folder: &Path) -> io::Result<Vec<String>> {
+    let mut names = Vec::new();
+    for file in fs::read_dir(folder)? {
+        let name = file?.file_name().display().to_string();
+        if !name.starts_with('.') {
+            names.extend(name.strip_suffix(".toml").map(String::from));
+        }
+    }
+    Ok(names)
 }
 
 fn names() -> io::Result<Vec<String>> {
@@ -30,11 +50,8 @@ fn names() -> io::Result<Vec<String>> {
         if !family.path().is_dir() {
             continue;
         }
-        for file in fs::read_dir(family.path())? {
-            let name = format!("{}/{}", family.file_name().display(), file?.file_name().display());
-            if !name.contains("/.") {
-                names.extend(name.strip_suffix(".toml").map(String::from));
-            }
+        for name in scenarios_in(&family.path())? {
+            names.push(format!("{}/{name}", family.file_name().display()));
         }
     }
     Ok(names)

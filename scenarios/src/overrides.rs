@@ -9,7 +9,7 @@ use orrery_harness::subject::Subject;
 
 use crate::compare::{COMPARE, PROTOCOL};
 use crate::error::{Place, Problem, Problems};
-use crate::experiment::{FaultKind, RANDOM_FAULTS, short};
+use crate::experiment::{AT_WORK_KEY, FaultKind, RANDOM_FAULTS, VICTIM, first_time, short};
 use crate::read::parameter_names;
 use crate::schema::paths_to;
 use crate::tree::{Entry, Table, Tree, Value, parse_value};
@@ -22,8 +22,18 @@ const OPTION: &str = "--set ";
 /// What precedes the kind of a fault in a key. It keeps `--crash` apart from a variable of that name.
 const FAULTS: &str = "faults.";
 /// Keys of a document that `--set` can reach although they are neither knobs nor parameters.
-const TOP_LEVEL: [&str; 8] =
-    ["nodes", "seed", "stop_at", "event_budget", "title", "tie", "topology", RANDOM_FAULTS];
+const TOP_LEVEL: [&str; 10] = [
+    "nodes",
+    "seed",
+    "stop_at",
+    "event_budget",
+    "title",
+    "tie",
+    "topology",
+    RANDOM_FAULTS,
+    VICTIM,
+    AT_WORK_KEY,
+];
 
 /// A new value for a knob, for a parameter of the protocol, or, with dots, for a path in the document.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -60,19 +70,42 @@ impl Override {
     #[doc(hidden)]
     pub fn option(&self) -> Option<&str> {
         match self.key.as_str() {
-            RANDOM_FAULTS if self.value == "true" => Some("random-faults"),
+            _ if self.asks_for_random_faults() => Some("random-faults"),
             key if key == "nodes" || short::path_of(key).is_some() => Some(key),
             _ => self.fault().map(FaultKind::word),
         }
+    }
+
+    /// Sorts the overrides of each kind of fault by time, so that the order of options changes neither the run nor its token.
+    #[doc(hidden)]
+    pub fn sort_faults(overrides: &mut [Self]) {
+        for same_key in overrides.chunk_by_mut(|one, next| one.key == next.key) {
+            if same_key.iter().any(|change| change.fault().is_some()) {
+                same_key.sort_by_cached_key(|change| {
+                    let time = change.fault().map(|kind| first_time(kind, &change.value));
+                    (time, change.value.clone())
+                });
+            }
+        }
+    }
+
+    /// Whether it is `--random-faults`.
+    #[doc(hidden)]
+    pub fn asks_for_random_faults(&self) -> bool {
+        self.key == RANDOM_FAULTS && self.value == "true"
+    }
+
+    /// Whether it changes a value of the random faults.
+    #[doc(hidden)]
+    pub fn changes_swarm(&self) -> bool {
+        self.key.starts_with("swarm.")
     }
 
     /// Whether it adds faults to the run.
     #[doc(hidden)]
     pub fn gives_faults(&self) -> bool {
         let keys = ["loss", "link.loss", "link.duplicate", RANDOM_FAULTS];
-        self.fault().is_some()
-            || keys.contains(&self.key.as_str())
-            || self.key.starts_with("swarm.")
+        self.fault().is_some() || keys.contains(&self.key.as_str()) || self.changes_swarm()
     }
 
     pub(crate) fn fault(&self) -> Option<FaultKind> {

@@ -7,7 +7,7 @@ use orrery_harness::saved::SavedFailure;
 use orrery_harness::subject::{Registry, Subject};
 use serde_json::Value as Json;
 
-use crate::catalogue::is_builtin;
+use crate::catalogue::{Catalogue, is_builtin};
 use crate::command;
 use crate::compare;
 use crate::error::{Place, Problem, Problems, ScenarioErrors};
@@ -143,10 +143,20 @@ impl Scenario {
     /// The document with these overrides, except for those that only the protocol knows. Errors are reported when the case is
     /// made.
     pub(crate) fn document_with(&self, overrides: &[Override]) -> Tree {
+        self.document_for(overrides, None)
+    }
+
+    /// The same with the overrides of the parameters of `subject`.
+    pub(crate) fn document_for(
+        &self,
+        overrides: &[Override],
+        subject: Option<&dyn Subject>,
+    ) -> Tree {
         let unheard = &mut Problems::default();
         let mut document = compare::choose(&self.document, overrides, unheard);
+        name_variant(&mut document);
         for change in overrides {
-            change.apply(&mut document, None, unheard);
+            change.apply(&mut document, subject, unheard);
         }
         plain(&document)
     }
@@ -302,6 +312,7 @@ impl Scenario {
         }
         let size = document.at("nodes").and_then(Tree::as_text).and_then(sole_knob);
         let size = size.map(|knob| format!("knobs.{knob}"));
+        experiment::inherit_before(overrides, &mut document, subject);
         for change in overrides {
             change.apply(&mut document, subject, problems);
         }
@@ -320,11 +331,23 @@ impl Scenario {
 
 /// Replaces a usual name such as `2pc` by that of its protocol.
 fn rename_protocol(document: &mut Tree, registry: &Registry) {
-    if let Some(tree) = document.at_mut(compare::PROTOCOL)
+    if let Some(tree) = document.at(compare::PROTOCOL)
         && let Some(word) = tree.as_text().filter(|word| registry.get(word).is_none())
         && let Some(name) = experiment::protocol_named(word).filter(|it| registry.get(it).is_some())
     {
-        *tree = tree.made(&name.into());
+        let name = tree.made(&name.into());
+        name_variant(document);
+        document.set(compare::PROTOCOL, name);
+    }
+}
+
+/// Sets the parameter that a protocol's name such as `3pc` implies.
+fn name_variant(document: &mut Tree) {
+    if let Some(tree) = document.at(compare::PROTOCOL)
+        && let Some(variant) = tree.as_text().and_then(experiment::variant_named)
+        && document.at("parameters.variant").is_none()
+    {
+        document.set("parameters.variant", tree.made(&variant.into()));
     }
 }
 
@@ -358,6 +381,12 @@ fn subject<'r>(
     problems.push(match name {
         "linux" => {
             problem.help("it needs Linux on x86-64, and a build of Orrery with the feature `linux`")
+        }
+        _ if let Some(base) = Catalogue::builtin().base(name).filter(Scenario::is_whole_base) => {
+            problem.help(format!(
+                "it is a setting of the protocol `{}`: `orrery new scenario {name}` writes its file",
+                base.protocol()
+            ))
         }
         _ => problem.suggest(name, &known, "protocols"),
     });

@@ -143,8 +143,10 @@ pub(crate) fn of_protocol(parameters: &Json) -> Cow<'_, Json> {
 impl Swarm {
     /// The largest number of faults of a family that begin at a drawn time.
     pub(crate) fn count(&self, family: Family) -> u32 {
-        let count = self.counts.get(&family).filter(|_| family != AIMED && family != ADAPTIVE);
-        count.copied().unwrap_or(0)
+        if family == AIMED || family == ADAPTIVE {
+            return 0;
+        }
+        self.counts.get(&family).copied().unwrap_or(0)
     }
 
     /// The largest number of aimed faults: those that wait for a moment of the protocol instead of a time. It is the

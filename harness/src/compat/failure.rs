@@ -170,6 +170,6 @@ impl Report {
 
     /// The same, if the run has failed.
     pub(crate) fn failing(&self) -> Option<Finding> {
-        self.finding().filter(|_| self.verdict == Verdict::Fail)
+        if self.verdict == Verdict::Fail { self.finding() } else { None }
     }
 }

@@ -125,7 +125,7 @@ impl Counterexample {
     /// The failure of its run, if it has a run.
     pub fn failure(&self) -> Option<&Failure> {
         let (_, report) = self.run.as_ref().ok()?;
-        report.violation.as_ref().filter(|_| report.verdict == Verdict::Fail)
+        if report.verdict == Verdict::Fail { report.violation.as_ref() } else { None }
     }
 }
 

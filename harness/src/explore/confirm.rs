@@ -68,7 +68,8 @@ impl Runs<'_> {
         for attempt in 0..ATTEMPTS {
             let Retraced { runner, steps, deviation, .. } =
                 retrace(self.start(pace), self.nodes, path, pace, attempt);
-            let (spec, report) = (self.spec_of(&runner), runner.finish());
+            let spec = self.spec_of(&runner);
+            let report = runner.finish();
             if let Some(limit) = report.reached_limit() {
                 return Err(self.limit.insert(limit).clone());
             }

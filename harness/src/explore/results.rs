@@ -398,11 +398,12 @@ impl Evidence<'_> {
     }
 
     fn left_out(&self) -> Vec<&'static str> {
-        let (Runs { spec, nodes, calm, .. }, faults) = (self.runs, self.options.faults);
+        let Runs { spec, nodes, calm, .. } = self.runs;
+        let faults = self.options.faults;
         let requests = spec.plan.items.iter().filter(|item| {
             matches!(item.action.declared(), Some(orrery_sim::plan::Action::Request { .. }))
         });
-        let has_workload = 0 < spec.clients.count && spec.clients.workload.is_some();
+        let has_workload = spec.clients.count > 0 && spec.clients.workload.is_some();
         let all = [
             (is_script(spec), "the plan's faults"),
             (spec.swarm.is_some(), "the swarm's faults"),

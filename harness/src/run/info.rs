@@ -23,18 +23,17 @@ pub struct ProtocolInfo {
 
 impl ProtocolInfo {
     pub(super) fn of<R: Registration>() -> Self {
-        let (administrative, probes) = (R::ADMINISTRATIVE, R::PROBES);
         Self {
             vocabulary: R::VOCABULARY.map(|declared| Vocabulary {
-                administrative,
-                probes,
+                administrative: R::ADMINISTRATIVE,
+                probes: R::PROBES,
                 ..declared
             }),
             base: R::BASE,
-            probes,
+            probes: R::PROBES,
             sites: R::SITES,
             moments: R::MOMENTS,
-            administrative,
+            administrative: R::ADMINISTRATIVE,
             statistics: R::STATISTICS,
             part_statistics: R::PART_STATISTICS,
         }

@@ -68,9 +68,10 @@ fn java(printed: &str) -> Option<Stack> {
     let (head, _) = trace.split_once("\n\tat ")?;
     let mut calls = vec![];
     for line in trace[head.len() + 1..].lines().take_while(|line| line.starts_with('\t')) {
-        let frame =
-            Frame::of_java(line).filter(|_| line.starts_with("\tat ") && line.ends_with(')'));
-        let Some(Frame { function, place, .. }) = frame else { continue };
+        if !line.starts_with("\tat ") || !line.ends_with(')') {
+            continue;
+        }
+        let Some(Frame { function, place, .. }) = Frame::of_java(line) else { continue };
         let function = function.rsplit('.').next().unwrap_or(function);
         // Only the calls of the standard library have a module, which ends in a slash.
         if !line.contains('/') && !place.starts_with("Node.java") && function != "main" {

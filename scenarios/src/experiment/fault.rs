@@ -1,4 +1,4 @@
-//! Reads the short form of a fault: `WHO@WHEN`, as in `leader@2s..5s`. Either part may be missing.
+//! Reads the short form of a fault: `WHO@WHEN`, as in `leader@2s..5s` or `n3@precommit..+3s`. Either part may be missing.
 
 use orrery_sim::Duration;
 
@@ -9,6 +9,7 @@ use crate::tree::{Tree, Value};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
     Partition,
+    Cut,
     Clock,
     Crash,
     Restart,
@@ -20,9 +21,16 @@ pub(crate) enum Kind {
 
 impl Kind {
     /// The faults that name nodes.
-    pub(crate) const OF_NODES: [Self; 6] =
-        [Self::Partition, Self::Clock, Self::Crash, Self::Restart, Self::Pause, Self::Wipe];
-    /// The settings of all links. They are faults only with a time, as in `50%@2s..5s`.
+    pub(crate) const OF_NODES: [Self; 7] = [
+        Self::Partition,
+        Self::Cut,
+        Self::Clock,
+        Self::Crash,
+        Self::Restart,
+        Self::Pause,
+        Self::Wipe,
+    ];
+    /// The settings of all links. They are faults only with a time or a kind of message, as in `50%@2s..5s` and `Vote:50%`.
     const OF_LINKS: [Self; 2] = [Self::Loss, Self::Latency];
 
     pub(super) fn all() -> impl Iterator<Item = Self> {
@@ -31,13 +39,24 @@ impl Kind {
 
     /// The fault of links that a key with this value is, if any.
     pub(crate) fn of_links(key: &str, value: &str) -> Option<Self> {
-        Self::OF_LINKS.into_iter().find(|kind| kind.word() == key && value.contains('@'))
+        let kind = Self::OF_LINKS.into_iter().find(|kind| kind.word() == key)?;
+        (value.contains('@') || kind.messages(value).is_some()).then_some(kind)
+    }
+
+    /// The kind of message in `Vote:50%`, and the rest. A kind alone is always lost.
+    pub(super) fn messages(self, text: &str) -> Option<(&str, &str)> {
+        if !text.starts_with(|first: char| first.is_ascii_alphabetic()) {
+            return None;
+        }
+        let is_kind = self == Self::Loss && text.starts_with(char::is_uppercase);
+        text.split_once(':').or(is_kind.then_some((text, "100%")))
     }
 
     /// Its key in files, and its option.
     pub(crate) const fn word(self) -> &'static str {
         match self {
             Self::Partition => "partition",
+            Self::Cut => "cut",
             Self::Clock => "clock",
             Self::Crash => "crash",
             Self::Restart => "restart",
@@ -51,6 +70,7 @@ impl Kind {
     pub(crate) const fn example(self) -> &'static str {
         match self {
             Self::Partition => "n1,n2@2s..5s",
+            Self::Cut => "n1-n2@2s..5s",
             Self::Clock => "n2:+10%@2s",
             Self::Crash | Self::Pause => "n1@2s..4s",
             Self::Restart | Self::Wipe => "n1@4s",
@@ -74,14 +94,35 @@ impl Kind {
     }
 }
 
+/// When a fault begins.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) enum Begin {
+    /// While the protocol is at work.
+    #[default]
+    AtWork,
+    At(Duration),
+    /// At a moment of the protocol, such as `voted`, or when a predicate matches.
+    Event(String),
+}
+
 /// When a fault begins, and when it ends.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct When {
-    /// `None` for a moment at which the protocol is at work.
-    pub from: Option<Duration>,
+    pub begin: Begin,
     pub until: Option<Duration>,
-    /// How long after its crash a node restarts, as in `+1s`.
+    /// How long it lasts, as in `voted..+1s`. For a restart, how long after its crash it comes, as in `+1s`.
     pub delay: Option<Duration>,
+}
+
+impl When {
+    /// The time at which it begins, if that is written.
+    pub(super) const fn from(&self) -> Option<Duration> {
+        if let Begin::At(time) = self.begin { Some(time) } else { None }
+    }
+
+    pub(super) const fn has_end(&self) -> bool {
+        self.until.is_some() || self.delay.is_some()
+    }
 }
 
 pub(super) struct Fault {
@@ -93,6 +134,13 @@ pub(super) struct Fault {
     pub tree: Tree,
 }
 
+impl Fault {
+    /// Whether it hits a node, and names none.
+    pub(super) fn needs_victim(&self) -> bool {
+        self.who.is_empty() && self.kind != Kind::Partition
+    }
+}
+
 pub(super) fn read_all(document: &Tree, problems: &mut Problems) -> Vec<Fault> {
     let mut faults = vec![];
     for kind in Kind::all() {
@@ -100,6 +148,12 @@ pub(super) fn read_all(document: &Tree, problems: &mut Problems) -> Vec<Fault> {
             let text = match (&tree.value, tree.as_argument()) {
                 (Value::Boolean(false), _) => continue,
                 (Value::Boolean(true), _) => String::new(),
+                (_, Some(text)) if text.trim().is_empty() => {
+                    let help = format!("write one such as `{}`, or leave it out", kind.example());
+                    problems
+                        .push(tree.problem(format!("this {} is empty", kind.word())).help(help));
+                    continue;
+                }
                 (_, Some(text)) => text,
                 (_, None) => {
                     let message = format!("a {} is a text here, not {}", kind.word(), tree.kind());
@@ -122,10 +176,15 @@ pub(super) fn read_all(document: &Tree, problems: &mut Problems) -> Vec<Fault> {
 
 /// The last time that any of the faults names.
 pub(super) fn last_time(faults: &[Fault]) -> Duration {
-    let times = faults.iter().filter_map(|fault| fault.when.until.or(fault.when.from));
+    let times = faults.iter().filter_map(|fault| fault.when.until.or(fault.when.from()));
     let last = times.max().unwrap_or(Duration::ZERO);
     let delay = faults.iter().filter_map(|fault| fault.when.delay).max().unwrap_or(Duration::ZERO);
-    Duration::from_nanos(last.as_nanos().saturating_add(delay.as_nanos()))
+    sum(last, delay)
+}
+
+/// The first time that the text of a fault names.
+pub(crate) fn first_time(kind: Kind, text: &str) -> Option<Duration> {
+    parse(kind, parts(text)[0].trim())?.1.from()
 }
 
 /// Splits `n1@2s,n2@3s` into its faults.
@@ -143,29 +202,50 @@ fn parts(mut text: &str) -> Vec<&str> {
 }
 
 fn parse(kind: Kind, text: &str) -> Option<(&str, When)> {
-    if let (Kind::Restart, Some((who, delay))) = (kind, text.split_once('+')) {
+    if let (Kind::Restart, Some((who, delay))) = (kind, text.split_once('+'))
+        && !who.ends_with("..")
+    {
         let when = When { delay: Some(delay.parse().ok()?), ..When::default() };
-        return Some((who.trim_end_matches('@'), when));
+        let who = who.trim_end_matches('@');
+        return (!who.contains('@')).then_some((who, when));
     }
     let (who, when) = match (text.split_once('@'), when(text)) {
         (Some((who, time)), _) => (who.trim(), when(time)?),
-        // A single duration says how far a clock jumps.
-        (None, Some(when)) if kind != Kind::Clock || when.until.is_some() => ("", when),
+        // A single duration says how far a clock jumps, or how late a message is.
+        (None, Some(when))
+            if when.from().is_some() && (!kind.takes_duration() || when.has_end()) =>
+        {
+            ("", when)
+        }
         (None, _) => (text, When::default()),
     };
     let has_time = words(who).any(|word| times(word, word.contains("..")).is_some());
     (kind.takes_duration() || !has_time).then_some((who, when))
 }
 
-/// `2s`, `2s..` or `2s..5s`.
+/// A time or an event, which `..`, `..5s` or `..+3s` may follow.
 fn when(text: &str) -> Option<When> {
-    let (from, until) = text.split_once("..").unwrap_or((text, ""));
-    let from: Duration = from.parse().ok()?;
-    if until.trim().is_empty() {
-        return Some(When { from: Some(from), ..When::default() });
+    let (from, end) = text.rsplit_once("..").unwrap_or((text, ""));
+    let from = from.trim();
+    let begin = if from.starts_with(|first: char| first.is_alphabetic() || first == '(') {
+        Begin::Event(from.into())
+    } else {
+        Begin::At(from.parse().ok()?)
+    };
+    let mut when = When { begin, ..When::default() };
+    let end = end.trim();
+    match (end.strip_prefix('+'), when.from()) {
+        _ if end.is_empty() => return Some(when),
+        (Some(length), None) => when.delay = Some(length.parse().ok()?),
+        (Some(length), Some(from)) => when.until = Some(sum(from, length.parse().ok()?)),
+        (None, _) => when.until = Some(end.parse().ok()?),
     }
-    let until: Duration = until.parse().ok()?;
-    (from < until).then_some(When { from: Some(from), until: Some(until), delay: None })
+    let start = when.from().unwrap_or(Duration::ZERO);
+    (when.until.or(when.delay)? > start).then_some(when)
+}
+
+pub(super) const fn sum(time: Duration, more: Duration) -> Duration {
+    Duration::from_nanos(time.as_nanos().saturating_add(more.as_nanos()))
 }
 
 fn words(text: &str) -> impl Iterator<Item = &str> {
@@ -184,16 +264,18 @@ fn times(word: &str, must_be_time: bool) -> Option<Vec<Duration>> {
 
 fn malformed(kind: Kind, text: &str, tree: &Tree) -> Problem {
     let help = format!(
-        "write who, then `@` and a time or a span, as in `{}`\nwithout a time, it hits while the protocol is at work",
+        "write who, then `@` and a time, a span or a moment, as in `{}`\nwithout a time, it hits while the protocol is at work",
         kind.example()
     );
     let problem = tree.problem(format!("`{text}` does not say who and when")).help(help);
-    let repaired = repaired(kind, text);
-    if parse(kind, &repaired).is_some() { problem.fix(text, &repaired) } else { problem }
+    match repaired(kind, text) {
+        Some(repaired) if parse(kind, &repaired).is_some() => problem.fix(text, &repaired),
+        _ => problem,
+    }
 }
 
-/// The nodes and the times of `text`, in the right form.
-fn repaired(kind: Kind, text: &str) -> String {
+/// The nodes and the times of `text`, in the right form. `None` if a word would be lost, or if the times are no span.
+fn repaired(kind: Kind, text: &str) -> Option<String> {
     let (before, after) = text.split_once('@').unwrap_or((text, ""));
     let mut who = vec![];
     let mut all: Vec<Duration> = vec![];
@@ -209,14 +291,17 @@ fn repaired(kind: Kind, text: &str) -> String {
         match times(word, true) {
             Some(found) => all.extend(found),
             None if is_swapped => who.push(word),
-            None => {}
+            None if ["to", "until"].contains(&word) => {}
+            None => return None,
         }
     }
-    all.sort_unstable();
-    all.dedup();
+    if !all.is_sorted_by(|earlier, later| earlier < later) || (who.len() > 1 && kind != Kind::Clock)
+    {
+        return None;
+    }
     let when: Vec<String> = all.iter().map(Duration::to_string).collect();
-    let who = who.join(if kind == Kind::Clock { ":" } else { "/" });
-    format!("{who}@{}", when.join("..")).trim_matches('@').into()
+    let who = who.join(":");
+    Some(format!("{who}@{}", when.join("..")).trim_matches('@').into())
 }
 
 #[cfg(test)]
@@ -228,17 +313,23 @@ mod tests {
         for (written, right) in [
             ("2s-5s", "2s..5s"),
             ("2..5", "2s..5s"),
-            ("5s..2s", "2s..5s"),
             ("n1:2s", "n1@2s"),
             ("leader at 2s", "leader@2s"),
             ("leader@3", "leader@3s"),
             ("2s..5s:n1,n2", "n1,n2@2s..5s"),
             ("2s@n1", "n1@2s"),
-            ("coordinator@prepare", "coordinator"),
         ] {
             assert_eq!(parse(Kind::Crash, written), None, "{written}");
-            assert_eq!(repaired(Kind::Crash, written), right);
+            assert_eq!(repaired(Kind::Crash, written).as_deref(), Some(right));
             assert!(parse(Kind::Crash, right).is_some(), "{right}");
+        }
+    }
+
+    #[test]
+    fn no_repair_guesses_or_drops_a_word() {
+        for written in ["5s..2s", "n1@2s for 3s", "n1@2s later", "n1 after 2s", "n1@2s..2s"] {
+            assert_eq!(parse(Kind::Crash, written), None, "{written}");
+            assert_eq!(repaired(Kind::Crash, written), None, "{written}");
         }
     }
 }

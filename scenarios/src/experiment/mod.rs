@@ -5,23 +5,31 @@
 mod base;
 mod fault;
 mod file;
+mod moments;
+mod named;
 mod names;
 mod plan;
 mod remarks;
 mod script;
 pub(crate) mod short;
+mod spans;
+mod who;
 
 use orrery_harness::Subject;
 
 use crate::error::Problems;
 use crate::tree::Tree;
 
-pub(crate) use base::starts_from_base;
-pub(crate) use fault::Kind as FaultKind;
-pub(crate) use names::protocol_named;
+pub(crate) use base::{changed_base, has_random_three_phase, inherit_before, starts_from_base};
+pub(crate) use fault::{Kind as FaultKind, first_time};
+pub(crate) use names::{protocol_named, variant_named};
 
 /// The key that asks for the protocol's usual random faults.
 pub(crate) const RANDOM_FAULTS: &str = "random_faults";
+/// The key of the node or role that a fault hits if it names none.
+pub(crate) const VICTIM: &str = "victim";
+/// The key of the predicate at which a fault happens if it names no time.
+pub(crate) const AT_WORK_KEY: &str = "at_work";
 
 /// Adds the protocol's base to a document without knobs, and turns its short faults into items of its plan.
 pub(crate) fn complete(

@@ -2,7 +2,12 @@
 
 use std::sync::LazyLock;
 
+use orrery_sim::base::Base;
+
+use super::base::base_of;
+use super::named::Named;
 use crate::catalogue::Catalogue;
+use crate::overrides::Override;
 use crate::scenario::Scenario;
 use crate::topics::{Entry, Kind, members_of};
 use crate::usual::{normal, synonym};
@@ -25,22 +30,26 @@ const TITLED: [BaseName; 8] = [
 /// This name stands for a protocol with a parameter.
 const THREE_PHASE: &str = "3pc";
 
-/// These, and every other built-in protocol with a base, under its own name.
-static BASES: LazyLock<Vec<BaseName>> = LazyLock::new(|| {
+/// The built-in protocols whose base has a setting.
+static BUILTIN: LazyLock<Vec<(&str, &Base)>> = LazyLock::new(|| {
     #[cfg(feature = "builtin")]
     let registry = crate::registry();
     #[cfg(not(feature = "builtin"))]
     let registry = orrery_harness::Registry::default();
-    let mut bases = TITLED.to_vec();
-    for subject in registry.all() {
-        let name = subject.name();
-        let has_base = subject.definition().is_some_and(|it| it.base().is_some());
-        if has_base && TITLED.iter().all(|base| base.1 != name) {
-            bases.push((name, name, name));
-        }
-    }
-    bases
+    registry.all().filter_map(|it| Some((it.name(), base_of(Some(&**it))?))).collect()
 });
+
+/// The titled bases, and every other one under the name of its protocol.
+static BASES: LazyLock<Vec<BaseName>> = LazyLock::new(|| {
+    let others = BUILTIN.iter().filter(|(name, _)| TITLED.iter().all(|base| base.1 != *name));
+    TITLED.into_iter().chain(others.map(|(name, _)| (*name, *name, *name))).collect()
+});
+
+/// The built-in protocol that a file means by `word`, and its base.
+pub(super) fn builtin_base(word: &str) -> Option<(&'static str, &'static Base)> {
+    let protocol = protocol_named(word).unwrap_or(word);
+    BUILTIN.iter().copied().find(|(name, _)| *name == protocol)
+}
 
 fn base_named(word: &str) -> Option<BaseName> {
     let names: Vec<&str> = BASES.iter().map(|base| base.0).collect();
@@ -50,7 +59,12 @@ fn base_named(word: &str) -> Option<BaseName> {
 
 /// The protocol that a word such as `2pc` means.
 pub(crate) fn protocol_named(word: &str) -> Option<&'static str> {
-    base_named(word).filter(|base| base.0 != THREE_PHASE).map(|(_, protocol, _)| protocol)
+    base_named(word).map(|(_, protocol, _)| protocol)
+}
+
+/// The value of the parameter `variant` that a word such as `3pc` means.
+pub(crate) fn variant_named(word: &str) -> Option<&'static str> {
+    (base_named(word)?.0 == THREE_PHASE).then_some("three-phase")
 }
 
 impl Catalogue {
@@ -59,6 +73,7 @@ impl Catalogue {
     pub fn base(&self, word: &str) -> Option<Scenario> {
         let (name, protocol, title) = match self.protocols().find(|it| normal(it) == normal(word)) {
             Some(own) => (own, own, own),
+            None if base_named(word).is_none() => return self.named(word)?.scenario(),
             None => base_named(word).filter(|base| self.of_protocol(base.1).next().is_some())?,
         };
         let mut text = format!("title = {}\nprotocol = {}\n", quoted(title), quoted(protocol));
@@ -69,9 +84,34 @@ impl Catalogue {
     }
 
     /// The names that run a base.
-    pub(crate) fn base_names(&self) -> Vec<&str> {
+    #[doc(hidden)]
+    pub fn base_names(&self) -> Vec<&str> {
         let builtin = BASES.iter().map(|base| base.0).filter(|name| self.base(name).is_some());
-        builtin.chain(self.protocols()).collect()
+        let files = Named::all().map(|it| it.name).filter(|name| self.named(name).is_some());
+        builtin.chain(files).chain(self.protocols()).collect()
+    }
+
+    /// The base in a file that `word` names, if this catalogue has its protocol.
+    fn named(&self, word: &str) -> Option<Named> {
+        let is_own = self.protocols().any(|own| normal(own) == normal(word));
+        let named = Named::find(word)?;
+        let is_builtin = self.of_protocol(named.protocol()).next().is_some();
+        (is_builtin && !is_own).then_some(named)
+    }
+
+    /// The built-in scenario that the name of a protocol or a topic stands for with these overrides, unless it stands for a base.
+    ///
+    /// A name that has an introduction runs that, until an option such as `--crash` asks for an experiment.
+    #[doc(hidden)]
+    pub fn stand_in(&self, word: &str, overrides: &[Override]) -> Option<&str> {
+        let Some(named) = self.named(word) else {
+            return if self.base(word).is_some() { None } else { self.introduction(word) };
+        };
+        if overrides.iter().any(Override::asks_for_random_faults) {
+            return named.chaos;
+        }
+        let is_experiment = overrides.iter().any(|change| change.option().is_some());
+        if is_experiment { None } else { self.introduction(word) }
     }
 
     /// The name of the first story about a protocol, a family or a topic.
@@ -85,7 +125,7 @@ impl Catalogue {
     /// The name of the scenario that has the usual random faults of a protocol, a family or a topic.
     #[doc(hidden)]
     pub fn chaos(&self, word: &str) -> Option<&str> {
-        chaos_among(&self.about(word))
+        self.named(word).and_then(|named| named.chaos).or_else(|| chaos_among(&self.about(word)))
     }
 
     pub(crate) fn chaos_of_protocol(&self, protocol: &str) -> Option<&str> {
@@ -107,12 +147,15 @@ impl Catalogue {
 
     /// The names of a protocol's scenarios. It searches their texts, because parsing all of them takes long.
     fn of_protocol(&self, protocol: &str) -> impl Iterator<Item = &str> + use<'_> {
-        let wanted = quoted(protocol);
-        let is_of_it = move |text: &str| {
-            text.lines().find_map(|line| line.strip_prefix("protocol = ")) == Some(&wanted)
-        };
-        self.listed().filter(move |(_, text)| is_of_it(text)).map(|(name, _)| name)
+        let wanted = protocol.to_string();
+        let of_it = self.listed().filter(move |(_, text)| protocol_in(text) == Some(&wanted));
+        of_it.map(|(name, _)| name)
     }
+}
+
+/// The protocol of a built-in scenario, without parsing its text.
+pub(super) fn protocol_in(text: &str) -> Option<&str> {
+    text.lines().find_map(|line| line.strip_prefix("protocol = \"")?.strip_suffix('"'))
 }
 
 fn chaos_among<'c>(names: &[&'c str]) -> Option<&'c str> {

@@ -1,14 +1,18 @@
 //! Turns short faults into items of the plan.
+//!
+//! The items keep the order of their faults, because an item's place is the address of its random draws. All that relates one fault to
+//! another goes by their times: see [`Spans`].
 
 use orrery_harness::Subject;
-use orrery_sim::base::Base;
-use orrery_sim::groups::Groups;
-use orrery_sim::{Duration, NodeId};
+use orrery_sim::Duration;
 use serde_json::{Value as Json, json};
 
 use super::base::base_of;
-use super::fault::{Fault, Kind, When, last_time};
-use crate::error::{Problem, Problems};
+use super::fault::{Begin, Fault, Kind, last_time, sum};
+use super::spans::{Effect, Span, Spans};
+use super::who::{Planned, Who};
+use super::{AT_WORK_KEY, VICTIM, moments};
+use crate::error::Problems;
 use crate::read::{NODES_MAX, scaled};
 use crate::tree::{Tree, Value};
 
@@ -17,24 +21,23 @@ const AT_WORK: Duration = Duration::from_secs(2);
 /// How long an outage without times lasts, and how long a run goes on after its last fault.
 const OUTAGE: Duration = Duration::from_secs(3);
 
-type Planned<T> = Result<T, Box<Problem>>;
-
-struct Planner {
-    base: Option<&'static Base>,
-    nodes: Option<u32>,
-    groups: Groups,
-    /// The trigger of a fault without a time.
-    at_work: Json,
+struct Planner<'a> {
+    subject: Option<&'a dyn Subject>,
+    who: Who,
+    /// When a fault without a time begins.
+    at_work: Trigger,
     outage: Duration,
     items: Vec<Tree>,
-    /// The crashes that no restart follows yet.
-    crashes: Vec<Crash>,
+    spans: Spans,
 }
 
-struct Crash {
-    target: String,
-    item: String,
-    time: Option<Duration>,
+/// When an item happens.
+#[derive(Clone)]
+enum Trigger {
+    At(Duration),
+    When(String),
+    /// So long after the item of this name.
+    After(String, Duration),
 }
 
 pub(super) fn add(
@@ -43,38 +46,62 @@ pub(super) fn add(
     subject: Option<&dyn Subject>,
     problems: &mut Problems,
 ) {
+    let victim = text_at(document, VICTIM, problems);
+    let at_work_key = text_at(document, AT_WORK_KEY, problems);
     if faults.is_empty() {
         return;
     }
     let Some(end) = end_after(faults, document, problems) else { return };
     let base = base_of(subject);
-    let mut planner = Planner {
-        base,
+    let mut items = document.items("plan").to_vec();
+    // Only a restart without a node refers to the crashes of the plan.
+    let needs_plan = faults.iter().any(|fault| fault.kind == Kind::Restart && fault.who.is_empty());
+    let spans = if needs_plan { Spans::of_plan(&mut items) } else { Spans::default() };
+    let who = Who {
         nodes: document.at("nodes").and_then(Tree::as_count).filter(|nodes| *nodes <= NODES_MAX),
         groups: crate::groups::of(document, subject),
-        at_work: at_work(document, base, end),
-        outage: OUTAGE.min(Duration::from_nanos(end.as_nanos() / 3)),
-        items: document.items("plan").to_vec(),
-        crashes: vec![],
+        victim: victim.unwrap_or_else(|| base.map_or("n1", |base| base.target).into()),
+        aliases: base.map_or(&[], |base| base.aliases),
     };
+    let mut planner = Planner {
+        subject,
+        who,
+        at_work: at_work_key.map_or_else(|| at_work(document, subject, end), Trigger::When),
+        outage: OUTAGE.min(Duration::from_nanos(end.as_nanos() / 3)),
+        items,
+        spans,
+    };
+    let mut faults: Vec<&Fault> = faults.iter().collect();
+    faults.sort_by_key(|fault| (fault.kind as u8, order_of_restart(fault)));
     for fault in faults {
-        let planned = match fault.kind {
-            Kind::Partition => planner.partition(fault),
-            Kind::Clock => planner.clock(fault),
-            Kind::Restart if fault.when.until.is_none() => planner.restart(fault),
-            Kind::Crash | Kind::Restart => planner.crash(fault),
-            Kind::Pause => planner.pause(fault),
-            Kind::Wipe => planner.wipe(fault),
-            Kind::Loss | Kind::Latency => {
-                planner.disturb(fault);
-                Ok(())
-            }
-        };
-        if let Err(problem) = planned {
+        if let Err(problem) = planner.plan(fault) {
             problems.push(*problem);
         }
     }
-    document.set("plan", Tree::new(document.place.clone(), Value::List(planner.items)));
+    let items = planner.spans.without_early_ends(planner.items, planner.who.nodes);
+    document.set("plan", Tree::new(document.place.clone(), Value::List(items)));
+}
+
+fn text_at(document: &Tree, key: &str, problems: &mut Problems) -> Option<String> {
+    let tree = document.at(key)?;
+    if tree.as_text().is_none() {
+        problems.push(tree.problem(format!("`{key}` is a text, not {}", tree.kind())));
+    }
+    tree.as_text().map(String::from)
+}
+
+/// Restarts take their crashes in the order of time. One that names its nodes goes before one that takes all the rest.
+fn order_of_restart(fault: &Fault) -> Option<(u64, bool)> {
+    if fault.kind != Kind::Restart || fault.when.until.is_some() {
+        return None;
+    }
+    let takes_rest = is_of_all(fault);
+    let untimed = if takes_rest { u64::MAX } else { 0 };
+    Some((fault.when.from().map_or(untimed, Duration::as_nanos), takes_rest))
+}
+
+fn is_of_all(restart: &Fault) -> bool {
+    restart.who.is_empty() || restart.who == "all"
 }
 
 /// The end of the run. A fault on the command line moves an end that only the file has set.
@@ -85,7 +112,7 @@ fn end_after(faults: &[Fault], document: &mut Tree, problems: &mut Problems) -> 
     if last < end {
         return Some(end);
     }
-    let later = Duration::from_nanos(last.as_nanos().saturating_add(OUTAGE.as_nanos()));
+    let later = sum(last, OUTAGE);
     if !stop_at.place.is_argument() && faults.iter().any(|fault| fault.tree.place.is_argument()) {
         document.set("stop_at", stop_at.made(&json!(later.to_string())));
         return Some(later);
@@ -99,153 +126,154 @@ fn end_after(faults: &[Fault], document: &mut Tree, problems: &mut Problems) -> 
     None
 }
 
-fn at_work(document: &Tree, base: Option<&Base>, end: Duration) -> Json {
+fn at_work(document: &Tree, subject: Option<&dyn Subject>, end: Duration) -> Trigger {
+    let base = base_of(subject);
     if let Some(predicate) = base.and_then(|base| base.at_work) {
-        return json!({ "when": predicate });
+        return Trigger::When(predicate.into());
     }
-    if base.is_none() && document.at("clients.mix").is_none() {
-        return json!({ "when": "deliver" });
+    // A scenario that names its victim also says if it is not always at work.
+    let has_workload = document.at("clients.mix").is_some();
+    if base.is_none() && !has_workload && document.at(VICTIM).is_none() {
+        return Trigger::When("deliver".into());
     }
     let busy = document.at("clients.until").and_then(Tree::as_duration).unwrap_or(end).min(end);
-    json!({ "at": AT_WORK.min(Duration::from_nanos(busy.as_nanos() / 5)).to_string() })
+    Trigger::At(AT_WORK.min(Duration::from_nanos(busy.as_nanos() / 5)))
 }
 
-impl Planner {
-    /// Adds an item with which a fault begins, and returns its name.
-    fn begin(&mut self, fault: &Fault, action: &str, value: Json) -> String {
-        let When { from, until, .. } = fault.when;
+impl Planner<'_> {
+    fn plan(&mut self, fault: &Fault) -> Planned<()> {
+        match fault.kind {
+            Kind::Partition => self.heals(fault, "cut", self.who.partition(fault)?),
+            Kind::Cut => {
+                self.who.links(fault)?.into_iter().try_for_each(|cut| self.heals(fault, "cut", cut))
+            }
+            Kind::Clock => self.clock(fault),
+            Kind::Restart if fault.when.until.is_none() => self.restart(fault),
+            Kind::Crash | Kind::Restart => self.stop(fault, "crash"),
+            Kind::Pause => self.stop(fault, "pause"),
+            Kind::Wipe => self.stop(fault, "wipe"),
+            Kind::Loss | Kind::Latency => self.disturb(fault),
+        }
+    }
+
+    /// The trigger with which a fault begins.
+    fn trigger(&self, fault: &Fault) -> Planned<Trigger> {
+        Ok(match &fault.when.begin {
+            Begin::At(time) => Trigger::At(*time),
+            Begin::Event(text) => {
+                Trigger::When(moments::predicate(text, &fault.tree, self.subject, self.who.nodes)?)
+            }
+            Begin::AtWork if is_lasting(fault) => Trigger::At(Duration::ZERO),
+            Begin::AtWork => self.at_work.clone(),
+        })
+    }
+
+    /// Adds the item with which a fault begins. Returns its name, and its time if that is known.
+    fn begin(
+        &mut self,
+        fault: &Fault,
+        action: &str,
+        value: Json,
+    ) -> Planned<(String, Option<Duration>)> {
+        let trigger = self.trigger(fault)?;
         let name = format!("{}_item_{}", fault.kind.word(), self.items.len() + 1);
-        let mut item = from.map_or_else(|| self.at_work.clone(), at);
+        let mut item = trigger.item(action, value);
         item["name"] = json!(name);
-        // If it must wait for a role, it may not begin after its own end.
-        if let (Some(from), Some(until)) = (from, until) {
+        // If it must wait for a role or an event, it may not begin after its own end.
+        if let Some(until) = fault.when.until {
+            let from = fault.when.from().unwrap_or(Duration::ZERO);
             item["within"] =
                 json!(Duration::from_nanos(until.as_nanos() - from.as_nanos()).to_string());
         }
-        self.push(fault, item, action, value);
-        name
-    }
-
-    fn push(&mut self, fault: &Fault, mut item: Json, action: &str, value: Json) {
-        item[action] = value;
         self.items.push(fault.tree.made(&item));
+        Ok((name, trigger.time(None)))
     }
 
-    /// Adds the item that ends the fault of `item`. A fault with only a beginning lasts.
-    fn end(&mut self, fault: &Fault, item: &str, action: &str, value: Json) {
-        match fault.when {
-            When { until: Some(until), .. } => self.push(fault, at(until), action, value),
-            When { from: None, .. } => self.push(fault, after(item, self.outage), action, value),
-            When { from: Some(_), .. } => {}
-        }
+    /// The trigger that ends the fault of `item`. `usual` is its length if it says none; without one it lasts.
+    fn ending(fault: &Fault, item: &str, usual: Option<Duration>) -> Option<Trigger> {
+        let after = fault.when.delay.or(usual).map(|length| Trigger::After(item.into(), length));
+        fault.when.until.map(Trigger::At).or(after)
     }
 
-    fn pause(&mut self, fault: &Fault) -> Planned<()> {
-        for target in self.targets(fault, &fault.who)? {
-            let item = self.begin(fault, "pause", json!(target));
-            self.end(fault, &item, "resume", node_of(&item));
+    /// How long a partition or a pause lasts that names no end. One that names only its beginning lasts for good.
+    fn usual_length(&self, fault: &Fault) -> Option<Duration> {
+        (fault.when.begin == Begin::AtWork && !is_lasting(fault)).then_some(self.outage)
+    }
+
+    /// Adds the item that ends the span at `index`.
+    fn end(&mut self, fault: &Fault, index: usize, trigger: &Trigger) {
+        let span = &mut self.spans.all[index];
+        span.until = trigger.time(span.from);
+        span.end_item = Some(self.items.len());
+        let (action, value) = span.effect.undone(&span.item);
+        self.items.push(fault.tree.made(&trigger.item(action, value)));
+    }
+
+    /// Adds a fault of links, which `heal` ends.
+    fn heals(&mut self, fault: &Fault, action: &str, value: Json) -> Planned<()> {
+        let (item, _) = self.begin(fault, action, value)?;
+        if let Some(trigger) = Self::ending(fault, &item, self.usual_length(fault)) {
+            self.items.push(fault.tree.made(&trigger.item("heal", json!(item))));
         }
         Ok(())
     }
 
-    fn wipe(&mut self, fault: &Fault) -> Planned<()> {
-        for target in self.targets(fault, &fault.who)? {
-            let item = self.begin(fault, "wipe", json!(target));
-            let trigger = fault.when.until.map_or_else(|| after(&item, Duration::ZERO), at);
-            self.push(fault, trigger, "restart", node_of(&item));
-        }
-        Ok(())
-    }
-
-    fn disturb(&mut self, fault: &Fault) {
+    fn disturb(&mut self, fault: &Fault) -> Planned<()> {
         let key = if fault.kind == Kind::Loss { "loss" } else { "delay" };
-        let item = self.begin(fault, "disturb", json!({ key: fault.who }));
-        self.end(fault, &item, "heal", json!(item));
-    }
-
-    fn partition(&mut self, fault: &Fault) -> Planned<()> {
-        let cut = match fault.who.to_lowercase().as_str() {
-            "" | "halves" | "half" | "random" => json!("halves"),
-            "minority" | "majority" => json!("minority"),
-            "ring" => json!("ring"),
-            "all" => json!({ "groups": self.targets(fault, "all")? }),
-            "bridge" => json!({ "bridge": "n1" }),
-            _ => match fault.who.split_once('>') {
-                Some((from, to)) => json!({
-                    "from": self.targets(fault, from.trim_end_matches('-'))?,
-                    "to": self.targets(fault, to)?,
-                }),
-                None => json!({ "groups": self.sides(fault)? }),
-            },
+        let disturbance = match fault.kind.messages(&fault.who) {
+            Some((kind, amount)) => json!({ "kind": kind, key: amount }),
+            None => json!({ key: fault.who }),
         };
-        let item = self.begin(fault, "cut", cut);
-        self.end(fault, &item, "heal", json!(item));
-        Ok(())
+        self.heals(fault, "disturb", disturbance)
     }
 
-    /// The sides in `n1,n2/n3`.
-    fn sides(&self, fault: &Fault) -> Planned<Vec<Vec<String>>> {
-        let sides: Vec<&str> = fault.who.split(['/', '|', ':']).collect();
-        // Numbers that add up to all nodes are the sizes of the sides, as in `3/2`.
-        let sizes: Option<Vec<u16>> = sides.iter().map(|side| side.trim().parse().ok()).collect();
-        if let Some(sizes) = sizes
-            && sizes.len() > 1
-            && Some(sizes.iter().map(|size| u32::from(*size)).sum()) == self.nodes
-        {
-            let mut ids = (1..).map(|number| NodeId(number).to_string());
-            return Ok(sizes
-                .into_iter()
-                .map(|size| ids.by_ref().take(size.into()).collect())
-                .collect());
-        }
-        sides.into_iter().map(|side| self.targets(fault, side)).collect()
-    }
-
-    fn crash(&mut self, fault: &Fault) -> Planned<()> {
-        let time = fault.when.from.or_else(|| self.at_work["at"].as_str()?.parse().ok());
-        for target in self.targets(fault, &fault.who)? {
-            let item = self.begin(fault, "crash", json!(target));
-            match fault.when.until {
-                Some(until) => self.push(fault, at(until), "restart", node_of(&item)),
-                None => self.crashes.push(Crash { target, item, time }),
-            }
+    /// Adds a fault of one node, and its end.
+    fn span(
+        &mut self,
+        fault: &Fault,
+        target: String,
+        (action, value): (&str, Json),
+        effect: Effect,
+        usual_length: Option<Duration>,
+    ) -> Planned<()> {
+        let (item, from) = self.begin(fault, action, value)?;
+        let ending = Self::ending(fault, &item, usual_length);
+        self.spans.all.push(Span::new(effect, target, item, from));
+        if let Some(trigger) = ending {
+            self.end(fault, self.spans.all.len() - 1, &trigger);
         }
         Ok(())
     }
 
-    /// Restarts the nodes of earlier crashes. Any other node crashes, and restarts at once.
+    /// Adds a crash, a pause or a wipe.
+    fn stop(&mut self, fault: &Fault, action: &str) -> Planned<()> {
+        let (effect, usual_length) = match fault.kind {
+            Kind::Pause => (Effect::Paused, self.usual_length(fault)),
+            Kind::Wipe => (Effect::Down, Some(Duration::ZERO)),
+            _ => (Effect::Down, None),
+        };
+        for target in self.who.list(fault, &fault.who)? {
+            let begin = (action, json!(target));
+            self.span(fault, target, begin, effect.clone(), usual_length)?;
+        }
+        Ok(())
+    }
+
+    /// Restarts the nodes of earlier crashes. Any other node that it names crashes, and restarts at once.
     fn restart(&mut self, fault: &Fault) -> Planned<()> {
-        let time = fault.when.from;
-        let mut targets = self.targets(fault, &fault.who)?;
-        let is_of_all = fault.who.is_empty() || fault.who == "all";
-        let is_ended = |crash: &mut Crash| {
-            (is_of_all || targets.contains(&crash.target)) && (time.is_none() || crash.time <= time)
-        };
-        let ended: Vec<Crash> = self.crashes.extract_if(.., is_ended).collect();
-        if let Some(time) = time
-            && fault.who.is_empty()
-            && ended.is_empty()
-            && !self.crashes.is_empty()
-        {
-            let problem = fault.tree.problem(format!("no node has crashed yet at {time}"));
-            let help = format!("write a later time, or `+{time}` for that long after each crash");
-            let text = fault.tree.as_text().unwrap_or_default();
-            return Err(problem.help(help).fix(text, &format!("+{time}")).into());
-        }
-        let delay = fault.when.delay;
-        for crash in ended {
-            targets.retain(|target| !is_of_all && *target != crash.target);
-            let trigger = time.map_or_else(|| after(&crash.item, delay.unwrap_or(self.outage)), at);
-            self.push(fault, trigger, "restart", node_of(&crash.item));
+        let time = fault.when.from();
+        let mut targets = self.who.list(fault, &fault.who)?;
+        let is_named = |span: &Span| is_of_all(fault) || targets.contains(&span.target);
+        let ended = self.spans.crashes_to_restart(fault, &is_named)?;
+        for index in ended {
+            let span = &self.spans.all[index];
+            targets.retain(|target| !is_of_all(fault) && *target != span.target);
+            let after = Trigger::After(span.item.clone(), fault.when.delay.unwrap_or(self.outage));
+            self.end(fault, index, &time.map_or(after, Trigger::At));
         }
         for target in targets {
-            let item = self.begin(fault, "crash", json!(target));
-            self.push(
-                fault,
-                after(&item, delay.unwrap_or(Duration::ZERO)),
-                "restart",
-                node_of(&item),
-            );
+            let begin = ("crash", json!(target));
+            self.span(fault, target, begin, Effect::Down, Some(Duration::ZERO))?;
         }
         Ok(())
     }
@@ -258,102 +286,52 @@ impl Planner {
             _ if clock_change(text).is_some() => ("", text),
             _ => (text, "fast"),
         };
-        let Some((key, value, undone)) = clock_change(change) else {
+        let Some(effect) = clock_change(change) else {
             let help = "write a jump (`+500ms`), a rate (`-10%`, `2x`) or `stop`";
             let problem = fault.tree.problem(format!("`{change}` is no change of a clock"));
-            return Err(problem.help(help).fix(text, &format!("{who}:+10%")).into());
+            return Err(problem.help(help).into());
         };
         // As in `skew=200ms`, which names no node.
         let who = if ["skew", "drift", "offset", "jump"].contains(&who) { "" } else { who };
-        for target in self.targets(fault, who)? {
-            let item = self.begin(fault, "clock", json!({ "node": target, key: value }));
-            if let Some(until) = fault.when.until {
-                self.push(
-                    fault,
-                    at(until),
-                    "clock",
-                    json!({ "node": node_of(&item), key: undone }),
-                );
-            }
+        for target in self.who.list(fault, who)? {
+            let value = effect.on_clock(&target);
+            self.span(fault, target, ("clock", value), effect.clone(), None)?;
         }
         Ok(())
     }
+}
 
-    /// The nodes and roles in a list such as `leader,n2..n4`. The reader of the plan checks them.
-    fn targets(&self, fault: &Fault, list: &str) -> Planned<Vec<String>> {
-        if list.trim().is_empty() {
-            return Ok(vec![self.base.map_or("n1", |base| base.target).into()]);
-        }
-        let aliases = self.base.map_or(&[][..], |base| base.aliases);
-        let mut targets = vec![];
-        for word in list.split(',').map(str::trim) {
-            if let Ok(group) = self.groups.named(word) {
-                targets.extend(group.nodes().map(|id| id.to_string()));
-                continue;
-            }
-            if let Some(id) = self.groups.node_named(word) {
-                targets.push(id.to_string());
-                continue;
-            }
-            if number_of_node(word).is_some() {
-                return Err(numbered(fault).into());
-            }
-            match (self.range(word), aliases.iter().find(|it| it.0.eq_ignore_ascii_case(word))) {
-                (Some(numbers), _) if numbers.is_empty() => {
-                    let problem = fault.tree.problem(format!("`{word}` is none of these nodes"));
-                    return Err(problem.fix(word, "n1").into());
-                }
-                (Some(numbers), _) => targets.extend(numbers.map(|it| NodeId(it).to_string())),
-                (None, Some((_, target))) => targets.push((*target).into()),
-                (None, None) => targets.push(word.into()),
-            }
-        }
-        Ok(targets)
-    }
+/// Whether a fault without a time holds for the whole run, as the settings of links do.
+fn is_lasting(fault: &Fault) -> bool {
+    matches!(fault.kind, Kind::Loss | Kind::Latency)
+}
 
-    /// The numbers of the nodes in a range or a share. A share has the last nodes, because `n1` often has a special task.
-    fn range(&self, word: &str) -> Option<std::ops::RangeInclusive<u32>> {
-        if let Some((first, last)) = word.split_once("..").or(word.split_once('-')) {
-            let id = |word: &str| self.groups.node_named(word).or_else(|| word.parse().ok());
-            let first = id(first)?.0;
-            // One node too many is enough for an error.
-            let limit = first.max(self.nodes.unwrap_or(NODES_MAX) + 1);
-            return Some(first..=id(last)?.0.min(limit));
-        }
-        let nodes = self.nodes.filter(|nodes| *nodes > 0)?;
-        let count = match word.to_lowercase().as_str() {
-            "all" => nodes,
-            "majority" => nodes / 2 + 1,
-            "half" => nodes / 2,
-            "minority" => (nodes - 1) / 2,
-            share => {
-                let percent =
-                    share.strip_suffix('%')?.parse::<u32>().ok().filter(|it| *it <= 100)?;
-                (nodes * percent).div_ceil(100)
-            }
+impl Trigger {
+    fn item(&self, action: &str, value: Json) -> Json {
+        let mut item = match self {
+            Self::At(time) => json!({ "at": time.to_string() }),
+            Self::When(predicate) => json!({ "when": predicate }),
+            Self::After(item, delay) => json!({ "after": format!("{item} + {delay}") }),
         };
-        Some(nodes - count + 1..=nodes)
+        item[action] = value;
+        item
+    }
+
+    /// Its time, if that is known. `followed` is the time of the item that it follows.
+    fn time(&self, followed: Option<Duration>) -> Option<Duration> {
+        match self {
+            Self::At(time) => Some(*time),
+            Self::When(_) => None,
+            Self::After(_, delay) => Some(sum(followed?, *delay)),
+        }
     }
 }
 
-fn at(time: Duration) -> Json {
-    json!({ "at": time.to_string() })
-}
-
-fn after(item: &str, delay: Duration) -> Json {
-    json!({ "after": format!("{item} + {delay}") })
-}
-
-fn node_of(item: &str) -> Json {
-    json!(format!("{item}.node"))
-}
-
-/// The key of the action for a change such as `+500ms`, its value, and the value that undoes it.
-fn clock_change(text: &str) -> Option<(&'static str, String, String)> {
+/// The effect of a change such as `+500ms`.
+fn clock_change(text: &str) -> Option<Effect> {
     let text = text.trim().trim_start_matches('+');
     if text.trim_start_matches('-').parse::<Duration>().is_ok() {
-        let back = text.strip_prefix('-').map_or_else(|| format!("-{text}"), String::from);
-        return Some(("jump", text.into(), back));
+        return Some(Effect::Jump(text.into()));
     }
     let drift = match text {
         "stop" | "stopped" | "freeze" | "frozen" => String::from("-100%"),
@@ -362,30 +340,5 @@ fn clock_change(text: &str) -> Option<(&'static str, String, String)> {
         _ if ["%", "ppm", "ppb"].iter().any(|unit| text.ends_with(unit)) => text.into(),
         _ => format!("{}ppm", scaled(text.strip_suffix('x')?, 1_000_000)?.checked_sub(1_000_000)?),
     };
-    Some(("drift", drift, "0%".into()))
-}
-
-/// The number in `2` or `node2`.
-fn number_of_node(word: &str) -> Option<u32> {
-    word.trim().trim_start_matches("node").parse().ok()
-}
-
-/// A plain number could be a node, a count or a time.
-fn numbered(fault: &Fault) -> Problem {
-    const SEPARATORS: [char; 5] = [',', '/', '|', ':', '='];
-    let is_from_zero = fault.who.split(SEPARATORS).any(|word| number_of_node(word) == Some(0));
-    let named = |piece: &str| {
-        let word = piece.trim_end_matches(SEPARATORS);
-        match number_of_node(word) {
-            Some(number) => {
-                format!("n{}{}", u64::from(number) + u64::from(is_from_zero), &piece[word.len()..])
-            }
-            None => piece.into(),
-        }
-    };
-    let right: String = fault.who.split_inclusive(SEPARATORS).map(named).collect();
-    let problem = fault.tree.problem("nodes are called n1, n2 and so on");
-    problem
-        .help("write a node (`n2`), several (`n1..n3`, `40%`) or a time (`2s`)")
-        .fix(&fault.who, &right)
+    Some(Effect::Drift(drift))
 }

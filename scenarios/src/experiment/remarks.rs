@@ -1,10 +1,11 @@
 //! What a pass must not hide: the checks that a scenario lacks, each with the line that adds it.
 
 use orrery_harness::{Case, Subject};
+use orrery_sim::SimTime;
 use orrery_sim::plan::Action;
 use serde_json::json;
 
-use super::base::{base_of, chaos, usual};
+use super::base::{base_of, chaos, leaves_out_goals, usual};
 use crate::catalogue::is_builtin;
 use crate::overrides::Override;
 use crate::scenario::Scenario;
@@ -25,7 +26,16 @@ impl Scenario {
         if self.drops_goals(overrides) {
             remarks.push(String::from("the scenario's goals, because this run leaves its script"));
         }
-        let is_builtin = is_builtin(self.name(), self.text());
+        let document = self.document_for(overrides, Some(subject));
+        if leaves_out_goals(&document, subject) {
+            remarks.push(String::from(
+                "the goals that come with these random faults, because their deadlines fit only the usual setting",
+            ));
+        }
+        if overrides.iter().any(|change| ["duration", "stop_at"].contains(&&*change.key)) {
+            remarks.extend(quiet_end(case));
+        }
+        let is_builtin = is_builtin(self.name(), self.text()) || self.is_whole_base();
         if self.saved_failure().is_some() || (is_builtin && !self.is_off_script(overrides)) {
             return remarks;
         }
@@ -33,14 +43,14 @@ impl Scenario {
         let has_requests = (case.clients.count > 0 && case.clients.workload.is_some())
             || items.any(|item| matches!(item.action, Action::Request { .. }));
         if is_idle && !has_requests {
-            remarks.push(idle(case, subject));
+            remarks.push(idle(case, &document, subject));
         }
         let has_checker = ["workload", "checker"].iter().any(|key| !case.parameters[key].is_null());
         if has_requests
             && case.checks.judged().next().is_none()
             && self.document().at("check.history").is_none()
             && !has_checker
-            && let Some(check) = usual_history(case, subject)
+            && let Some(check) = usual_history(case, &document, subject)
         {
             let remedy = match self.document().at("check") {
                 _ if is_builtin => format!("Add --set 'check.history={check}'"),
@@ -53,12 +63,23 @@ impl Scenario {
     }
 }
 
-fn idle(case: &Case, subject: &dyn Subject) -> String {
+/// Says so if the random faults or the requests end before the middle of the run.
+fn quiet_end(case: &Case) -> Option<String> {
+    let is_early = |end: &SimTime| end.as_nanos() < case.stop_at.as_nanos() / 2;
+    let (what, key, end) = match case.swarm.as_ref().map(|swarm| swarm.until).filter(is_early) {
+        Some(end) => ("random faults", "swarm.until", end),
+        None => ("requests", "clients.until", case.clients.until.filter(is_early)?),
+    };
+    let end = end.since(SimTime::ZERO);
+    Some(format!("{what} after {end}, because they end then. `--set {key}=TIME` moves that"))
+}
+
+fn idle(case: &Case, document: &Tree, subject: &dyn Subject) -> String {
     let fact = "nothing happened: no client made a request, and no node sent a message";
     if case.clients.workload.is_some() {
         return format!("{fact}. Add --clients 2");
     }
-    let example = chaos(subject).unwrap_or_else(|| usual(Some(subject)));
+    let example = chaos(document, subject).unwrap_or_else(|| usual(Some(subject)));
     let Some(mix) = example.at("clients.mix") else { return fact.into() };
     let keys = example.at("clients.keys").and_then(Tree::as_count).map(|keys| keys.min(2));
     let clients = json!({ "count": 2, "keys": keys, "mix": mix.to_json() });
@@ -66,7 +87,7 @@ fn idle(case: &Case, subject: &dyn Subject) -> String {
 }
 
 /// The value of `check.history` that fits the protocol. `None` if only its invariants can judge its responses.
-fn usual_history(case: &Case, subject: &dyn Subject) -> Option<String> {
+fn usual_history(case: &Case, document: &Tree, subject: &dyn Subject) -> Option<String> {
     let linearizable = |model: &str| write::json(&json!({ "linearizable": model }));
     if let Some(base) = base_of(Some(subject)) {
         return base.history.map(linearizable);
@@ -74,7 +95,7 @@ fn usual_history(case: &Case, subject: &dyn Subject) -> Option<String> {
     if let Some(model) = subject.models().first() {
         return Some(linearizable(model));
     }
-    if let Some(example) = chaos(subject) {
+    if let Some(example) = chaos(document, subject) {
         return Some(write::json(&example.at("check.history")?.to_json()));
     }
     let mix = &case.clients.workload.as_ref()?.mix;

@@ -29,17 +29,31 @@ pub(crate) fn expand(document: &mut Tree, problems: &mut Problems) {
         if key == "clients" && document.at(key).is_some_and(is_full) {
             continue;
         }
-        let mut texts = document.items(key).iter().filter_map(Tree::as_text);
-        if texts.any(|text| FaultKind::of_links(key, text).is_some()) {
-            continue;
-        }
-        let Some(value) = document.remove(key) else { continue };
+        let Some(value) = take_setting(document, key, problems) else { continue };
         if document.at(path).is_some() {
             let message = format!("`{key}` and `{path}` set the same value");
             problems.push(value.problem(message).help("leave one of them out"));
         }
         document.set(path, value);
     }
+}
+
+/// Removes the value of a short key. The faults in a list such as `loss = ["30%", "90%@6s..7s"]` stay.
+fn take_setting(document: &mut Tree, key: &str, problems: &mut Problems) -> Option<Tree> {
+    let is_fault =
+        |tree: &Tree| tree.as_text().is_some_and(|text| FaultKind::of_links(key, text).is_some());
+    let (faults, settings): (Vec<Tree>, Vec<Tree>) =
+        document.items(key).iter().cloned().partition(is_fault);
+    if faults.is_empty() {
+        return document.remove(key);
+    }
+    if let Some(second) = settings.get(1) {
+        let problem = second.problem(format!("`{key}` has two values for the whole run"));
+        problems.push(problem.help("give one of them a time, or leave it out"));
+    }
+    let setting = settings.into_iter().next()?;
+    document.set(key, Tree::new(setting.place.clone(), Value::List(faults)));
+    Some(setting)
 }
 
 /// Copies the value of a key such as `network` to the key that it means. The reader refuses the first, and reports the errors

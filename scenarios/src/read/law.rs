@@ -11,7 +11,7 @@ use orrery_sim::suggest::did_you_mean;
 use super::fields::{Fields, duration, duration_range, list, millionths, needed, probability};
 
 /// The distributions, by their word in files.
-const LAWS: [&str; 8] = [
+pub(crate) const LAWS: [&str; 8] = [
     "constant",
     "uniform",
     "exponential",

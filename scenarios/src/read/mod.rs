@@ -43,6 +43,7 @@ use parts::Parts;
 use settings::{NUMBERS, SETTINGS};
 
 pub(crate) use fields::{Fields, SCENARIO, boolean, list, one_or_more, scaled, text, whole};
+pub(crate) use law::LAWS;
 pub(crate) use parameters::parameter_names;
 pub(crate) use play::free_play;
 pub(crate) use predicate::in_words_of;

@@ -13,6 +13,7 @@ use orrery_sim::random::RNG_VERSION;
 
 use crate::catalogue::Catalogue;
 use crate::error::ScenarioErrors;
+use crate::experiment::changed_base;
 use crate::overrides::Override;
 use crate::plan_file::PlanFile;
 use crate::read::ONE_SEED;
@@ -139,11 +140,12 @@ impl Token {
         if let Some(path) = &self.plan {
             scenario = scenario.with_plan(PlanFile::load(path)?);
         }
-        let text = released_text(&scenario);
+        let document = scenario.document_with(&self.overrides);
+        let text = released_text(&scenario) + &changed_base(&document).unwrap_or_default();
         let versions = [(text.clone(), vec![]), defaults::released(scenario.name(), text)];
         let version =
             versions.into_iter().find(|(text, _)| is_text_of(self.text_digits(), text, &scenario));
-        let latest = revisions::counted(&scenario.document_with(&self.overrides)).len();
+        let latest = revisions::counted(&document).len();
         let is_engine_same = self.revision().is_some_and(|revision| revision <= latest);
         let by = match (version, is_engine_same, &self.plan) {
             (Some((_, mut overrides)), true, _) => {
@@ -151,6 +153,9 @@ impl Token {
                 return Ok((scenario, self.seed, overrides, self.bugs.clone()));
             }
             (Some(_), false, _) => "by another version of the engine",
+            (None, true, None) if scenario.starts_from_base() => {
+                "with another text of the scenario or of its protocol's base"
+            }
             (None, true, None) => "with another text of the scenario",
             (None, true, Some(_)) => "with another text of the scenario or of its plan file",
             (None, false, None) => {
@@ -210,16 +215,17 @@ impl Token {
     }
 }
 
-/// The digits of the scenario's text and its plan file's, then those of the engine and the protocol.
+/// The digits of the scenario's text, its base and its plan file, then those of the engine and the protocol.
 fn fingerprint(scenario: &Scenario, overrides: &[Override]) -> String {
-    let revision = revisions::counted(&scenario.document_with(overrides)).len();
-    text_digits(&released_text(scenario), scenario.plan_file().map(PlanFile::text))
-        + &code_digits(revision)
+    let document = scenario.document_with(overrides);
+    let text = released_text(scenario) + &changed_base(&document).unwrap_or_default();
+    text_digits(&text, scenario.plan_file().map(PlanFile::text))
+        + &code_digits(revisions::counted(&document).len())
 }
 
 /// The text without the [`CORRECTIONS`], so that tokens and links stay valid. A correction that can change a run needs a
 /// revision too.
-fn released_text(scenario: &Scenario) -> String {
+pub(crate) fn released_text(scenario: &Scenario) -> String {
     let mut text = scenario.text_of_runs();
     let corrections = CORRECTIONS.lines().filter_map(|line| {
         line.strip_prefix(scenario.name())?.strip_prefix(" | ")?.split_once(" | ")

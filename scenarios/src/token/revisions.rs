@@ -3,7 +3,7 @@
 //! The table is in this crate, because a token is made and resolved without a registry.
 
 use crate::compare;
-use crate::experiment::{protocol_named, starts_from_base};
+use crate::experiment::{has_random_three_phase, protocol_named, starts_from_base};
 use crate::tree::{Tree, Value};
 
 /// A change after which a seed can give another run.
@@ -92,6 +92,10 @@ const REVISIONS: &[Change] = &[
         &["linux"],
         "random faults follow the programs' timeouts, and meet their requests; `--set kernel_revision=3` gives the earlier run",
     ),
+    Change {
+        scope: Scope::Scenarios(has_random_three_phase),
+        what: "three-phase commit takes its random faults from `commit/three-phase-chaos`, which keeps to its assumptions",
+    },
 ];
 
 /// Changes that were made before tokens had revisions. A token of revision 0 may be older or younger than they are.

@@ -119,7 +119,8 @@ fn which(cli: &Cli, arguments: &Explore) -> Result<Which, CliError> {
             super::guess::with_bounds()
         )));
     }
-    let is_base = is_query(cli, &which.what) && cli.catalogue.base(&which.what).is_some();
+    let is_base = is_query(cli, &which.what)
+        && cli.catalogue.base(&which.what).is_some_and(|base| base.starts_from_base());
     if is_base && arguments.from.is_none() && overrides.iter().all(|change| change.key != "nodes") {
         which.shorthands.conditions.nodes.get_or_insert_with(|| "3".into());
     }

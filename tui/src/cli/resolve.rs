@@ -153,7 +153,7 @@ pub(super) fn resolve(cli: &Cli, which: &Which) -> Result<Resolved, CliError> {
     }
     // Scripts give the file of `explore --out` to `--plan`, because releases up to 0.1.4 wrote a plan there.
     if let Some(file) = &which.plan
-        && let Ok(scenario) = load(cli, file)
+        && let Ok(scenario) = load_for(cli, file, &[])
         && scenario.saved_failure().is_some()
     {
         Output::aside(&format!(
@@ -163,9 +163,9 @@ pub(super) fn resolve(cli: &Cli, which: &Which) -> Result<Resolved, CliError> {
     }
     if !is_token(&which.what) {
         let (name, seed) = name_and_seed(&which.what);
-        let scenario = with_plan(load(cli, name)?, which)?;
-        let (overrides, bugs) = (which.shorthands.and(&which.set), which.bugs.clone());
-        return complete(cli, scenario, which.seed.or(seed), overrides, bugs);
+        let mut overrides = which.shorthands.and(&which.set);
+        let scenario = with_plan(load(cli, name, &mut overrides)?, which)?;
+        return complete(cli, scenario, which.seed.or(seed), overrides, which.bugs.clone());
     }
     let token: Token = which.what.parse().map_err(|error| CliError::Input(format!("{error}")))?;
     let (scenario, seed, mut overrides, mut bugs) =
@@ -192,18 +192,40 @@ pub(super) fn resolve(cli: &Cli, which: &Which) -> Result<Resolved, CliError> {
     Ok(resolved)
 }
 
-/// The scenario with this name. If a file's name looks like an option, its folder is added, so that tokens can be
-/// pasted.
-pub(super) fn load(cli: &Cli, name: &str) -> Result<Scenario, CliError> {
-    if is_query(cli, name)
-        && cli.catalogue.base(name).is_none()
-        && let Some(first) = cli.catalogue.introduction(name)
-    {
-        Output::aside(&format!("note: `{name}` runs its introductory scenario, {first}"));
-        return Ok(cli.catalogue.load(first)?);
+/// The scenario that a name means with these overrides, which it adapts to that scenario. It says if the name stands for another.
+pub(super) fn load(
+    cli: &Cli,
+    name: &str,
+    overrides: &mut Vec<Override>,
+) -> Result<Scenario, CliError> {
+    let scenario = load_for(cli, name, overrides)?;
+    if let Some(other) = stand_in(cli, name, overrides) {
+        let is_random = overrides.iter().any(Override::asks_for_random_faults);
+        if is_random && cli.catalogue.chaos(name) == Some(other) {
+            Output::aside(&format!("note: `{name}` has its random faults in {other}"));
+            overrides.retain(|change| !change.asks_for_random_faults());
+        } else {
+            Output::aside(&format!("note: `{name}` runs its introductory scenario, {other}"));
+        }
     }
+    overrides.extend(scenario.usual_victim(overrides));
+    Ok(scenario)
+}
+
+/// The scenario that a name means with these overrides. If a file's name looks like an option, its folder is added, so that
+/// tokens can be pasted.
+pub(super) fn load_for(
+    cli: &Cli,
+    name: &str,
+    overrides: &[Override],
+) -> Result<Scenario, CliError> {
+    let name = stand_in(cli, name, overrides).unwrap_or(name);
     let is_option = name.starts_with('-');
     Ok(if is_option { cli.catalogue.load(&format!("./{name}")) } else { cli.catalogue.load(name) }?)
+}
+
+fn stand_in<'c>(cli: &'c Cli, name: &str, overrides: &[Override]) -> Option<&'c str> {
+    if is_query(cli, name) { cli.catalogue.stand_in(name, overrides) } else { None }
 }
 
 /// The scenario with the plan file that `which` names, if it names one.

@@ -33,6 +33,8 @@ struct Json<'a> {
     progress: Option<Progress>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     answers: Vec<Explained>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    not_checked: Vec<String>,
     stats: std::collections::BTreeMap<&'a str, f64>,
     wall_ns: u64,
     /// Whether the run cannot be reproduced from its seed.
@@ -112,6 +114,9 @@ pub(super) fn execute(
         narrative = tell()?.2;
     }
     let wall_ns = u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX);
+    if report.verdict == Verdict::Unknown {
+        resolved.scenario.check_moments(&resolved.case, &resolved.overrides, &*resolved.subject)?;
+    }
     let entries = arguments.history.as_deref().map(|path| write_history(resolved, path));
     let entries = entries.transpose()?;
     let printed = if arguments.json {
@@ -123,6 +128,7 @@ pub(super) fn execute(
                 properties: &properties,
                 progress: narrative.as_ref().and_then(Narrative::progress),
                 answers: narrative.iter().flat_map(|it| it.answers(&report, &properties)).collect(),
+                not_checked: telling::unchecked(resolved, &report),
                 stats,
                 wall_ns,
                 real_time,

@@ -13,6 +13,7 @@ use orrery_harness::session::Header;
 use orrery_harness::standing::{Obstacle, Stall};
 use orrery_harness::tell::{self, Narrative, Page};
 use orrery_harness::{Report, Verdict};
+use orrery_scenarios::Override;
 
 use super::counterexample::{self, COMMAND_ROWS};
 use super::output::{Output, Tone};
@@ -55,11 +56,47 @@ pub(super) struct Telling<'a> {
 /// Whether the run is a protocol's base with a person's own options.
 pub(super) fn is_experiment(resolved: &Resolved) -> bool {
     let Resolved { scenario, case, .. } = resolved;
-    scenario.starts_from_base()
-        && scenario.settings(&[]).is_empty()
-        && !scenario.has_numbers()
+    let is_short =
+        scenario.starts_from_base() && scenario.settings(&[]).is_empty() && !scenario.has_numbers();
+    (is_short || scenario.is_whole_base())
         && case.expect == Verdict::Pass
         && !resolved.is_real_time()
+}
+
+/// What the run has not checked, including the faults that did nothing.
+pub(super) fn unchecked(resolved: &Resolved, report: &Report) -> Vec<String> {
+    let Resolved { scenario, case, overrides, .. } = resolved;
+    let is_scripted =
+        scenario.is_script() && overrides.is_empty() && scenario.plan_file().is_none();
+    if is_scripted || report.verdict == Verdict::Fail {
+        return vec![];
+    }
+    let mut remarks = resolved.unchecked(report.messages == 0);
+    if case.swarm.is_some() {
+        return remarks;
+    }
+    let is_typed = scenario.starts_from_base() || overrides.iter().any(Override::gives_faults);
+    for (family, why_idle) in [
+        ("crash", Some("its node was down already")),
+        ("partition", Some("it stopped no message")),
+        ("pause", Some("it held up no event")),
+        ("clock", None),
+        ("clock-jump", None),
+    ] {
+        let Some(tally) = report.ledger.get(family) else { continue };
+        if tally.applied < tally.planned {
+            remarks.push(format!(
+                "a {family} never happened, because its role or its moment never came"
+            ));
+        }
+        if let Some(why) = why_idle
+            && is_typed
+            && tally.effective < tally.applied
+        {
+            remarks.push(format!("a {family} had no effect, because {why}"));
+        }
+    }
+    remarks
 }
 
 /// What is in the way of a run that has missed a goal. It repeats the run.
@@ -165,7 +202,7 @@ impl Telling<'_> {
             answers(page, width, output)?;
         }
         self.verdict(output)?;
-        self.remarks(output)?;
+        summary::unchecked(&unchecked(resolved, report), output)?;
         if output.screen().is_some() && report.verdict == Verdict::Pass {
             summary::skipped(self.properties, output)?;
         }
@@ -225,27 +262,6 @@ impl Telling<'_> {
             None => ("break it:", next),
         };
         next.map_or(Ok(()), |next| output.line(format!("  {label} {next}")))
-    }
-
-    /// What the run has not checked.
-    fn remarks(&self, output: &mut Output) -> io::Result<()> {
-        let Self { resolved, report, .. } = self;
-        let is_scripted = resolved.scenario.is_script()
-            && resolved.overrides.is_empty()
-            && resolved.scenario.plan_file().is_none();
-        if is_scripted || report.verdict == Verdict::Fail {
-            return Ok(());
-        }
-        let mut remarks = resolved.unchecked(report.messages == 0);
-        for family in ["crash", "partition", "pause", "clock", "clock-jump"] {
-            let tally = report.ledger.get(family);
-            if resolved.case.swarm.is_none() && tally.is_some_and(|it| it.applied < it.planned) {
-                remarks.push(format!(
-                    "a {family} never happened, because its role or its moment never came"
-                ));
-            }
-        }
-        summary::unchecked(&remarks, output)
     }
 
     /// A failure as its counterexample.

@@ -173,7 +173,9 @@ fn styled(mut spec: RunSpec, style: Style, arena: Option<&Arena>, model: &FaultM
             noise::harsh(&mut spec, arena);
         }
         _ => {
-            if let Some(swarm) = spec.swarm.as_ref().filter(|_| spec.aimed == 0) {
+            if spec.aimed == 0
+                && let Some(swarm) = &spec.swarm
+            {
                 spec.aimed = aimed_for(swarm);
             }
             noise::add(&mut spec, seed, model);

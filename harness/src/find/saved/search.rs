@@ -149,9 +149,10 @@ impl<'a> Search<'a> {
         let mut attempt = self.attempt(guide, &way, Fit::FailsNearby)?;
         let mut starts = vec![Candidate::new(guide.clone(), way.clone(), &attempt)];
         // The items of an episode follow events, so they move by themselves.
-        let (Some((saved, now)), false) = (attempt.moved_timer, guide.spec.is_episode()) else {
+        if guide.spec.is_episode() {
             return Ok(starts);
-        };
+        }
+        let Some((saved, now)) = attempt.moved_timer else { return Ok(starts) };
         let mut variants = vec![guide.scaled(saved, now), guide.relaxed()];
         // A request finds no node while none leads, and a goal may need that request.
         if attempt.has_leader && guide.saved.goal(&guide.spec).is_none() {

@@ -31,7 +31,8 @@ pub(super) struct Heal {
 impl Heal {
     /// `None` if the goal counts from the start of the run, from a fault or from an operation.
     pub(super) fn before(goal: &str, witness: &Witnessed) -> Option<Self> {
-        let (plan, goals) = (&witness.spec.plan, &witness.spec.checks.goals);
+        let plan = &witness.spec.plan;
+        let goals = &witness.spec.checks.goals;
         let name = goals.iter().find(|candidate| candidate.name == goal)?.after.as_ref()?;
         let last = plan.items.iter().position(|item| item.name.as_ref() == Some(name))?;
         let awaited = &plan.items[last];
@@ -74,8 +75,10 @@ impl Heal {
     pub(super) fn of_all_nodes(&self, spec: &RunSpec) -> Option<RunSpec> {
         let mut healed = spec.clone();
         for (place, item) in healed.plan.items.iter_mut().enumerate() {
-            let node = shut_out_by(&item.action).filter(|_| self.has(spec.plan.address(place)));
-            let Some(node) = node else { continue };
+            if !self.has(spec.plan.address(place)) {
+                continue;
+            }
+            let Some(node) = shut_out_by(&item.action) else { continue };
             let pauses = |candidate: &PlanItem| {
                 matches!(candidate.action.declared(), Some(Action::Pause(_)))
                     && nodes_of(&candidate.action).iter().all(|id| *id == node)

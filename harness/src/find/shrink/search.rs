@@ -75,7 +75,7 @@ impl<'a> Search<'a> {
         options: &'a ShrinkOptions<'a>,
     ) -> Self {
         let last = witness.spec.plan.items.iter().filter_map(time_of).max();
-        let failure = witness.report.finding().filter(|_| control.is_none());
+        let failure = if control.is_none() { witness.report.finding() } else { None };
         Self {
             is_late_panic: failure.zip(last).is_some_and(|(failure, last)| {
                 failure.kind == FailureKind::Panic && last.as_nanos() < failure.time_ns

@@ -163,6 +163,7 @@ impl<O> EngineItem<O> {
     }
 
     /// The event directly after which it happens, if that is its trigger.
+    #[doc(hidden)]
     pub const fn behind(&self) -> Option<u64> {
         match self.trigger {
             Trigger::Behind(event) => Some(event),

@@ -223,7 +223,7 @@ impl<N: Node> World<N> {
                 self.do_restart(item, id)?;
                 return Ok(true);
             }
-            Action::Pause(node) => self.resolve(node).map(|id| self.do_pause(item, id)),
+            Action::Pause(node) => self.resolve_for(item, node).map(|id| self.do_pause(item, id)),
             Action::Resume(node) => self.resolve(node).map(|id| self.do_resume(id)).transpose()?,
             Action::Cut(cut) => self.do_cut(item, cut),
             Action::Heal(name) => Some(self.do_heal(name.as_deref())?),
@@ -251,7 +251,7 @@ impl<N: Node> World<N> {
             Action::Moment => Some(self.do_moment(item)),
             Action::Delay { message, by } => Some(self.do_delay(*message, *by)?),
             Action::ClockJump { node, by } => {
-                self.resolve(node).map(|id| self.do_clock_jump(id, *by)).transpose()?
+                self.resolve_for(item, node).map(|id| self.do_clock_jump(id, *by)).transpose()?
             }
             // A disk fault counts itself, because one beyond its budget is not applied.
             Action::Disk { node, fault } => {
@@ -275,7 +275,7 @@ impl<N: Node> World<N> {
                 self.request(item, *client, operation.clone(), to)?;
                 Some(ActionOutcome { client: Some(*client), ..outcome("request", to) })
             }
-            Action::ClockRate { node, ppb } => match self.resolve(node) {
+            Action::ClockRate { node, ppb } => match self.resolve_for(item, node) {
                 Some(id) => Some(self.do_clock_rate(id, *ppb)?),
                 None => None,
             },

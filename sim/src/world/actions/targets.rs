@@ -1,7 +1,8 @@
 //! Finds the nodes on which an action acts, at the moment of the action.
 
-use crate::faults::plan::{Action, Cut, EngineAction, Target};
-use crate::nodes::node::Node;
+use crate::faults::plan::{Action, Cut, EngineAction, EngineItem, Target};
+use crate::faults::predicate::LEADER;
+use crate::nodes::node::{Node, Protocol};
 use crate::randomness::random::Draw;
 use crate::support::id::NodeId;
 
@@ -38,8 +39,50 @@ impl<N: Node> World<N> {
 
     /// The live node with this `role` and the highest epoch. On a tie, the one with the lowest id.
     pub fn with_role(&self, role: &str) -> Option<NodeId> {
-        let holders = self.up().filter(|(_, node)| node.role() == role);
+        self.with_role_except(role, &[])
+    }
+
+    fn with_role_except(&self, role: &str, taken: &[NodeId]) -> Option<NodeId> {
+        let holders = self.up().filter(|(id, node)| node.role() == role && !taken.contains(id));
         holders.max_by_key(|(id, node)| (node.epoch(), std::cmp::Reverse(*id))).map(|(id, _)| id)
+    }
+
+    /// Like [`resolve`](Self::resolve), but a role selects none of the `taken` nodes if another node has it too.
+    fn resolve_other(&self, target: &Target, taken: &[NodeId]) -> Option<NodeId> {
+        match target {
+            // A node that only believes that it leads is not what this word means.
+            Target::Role(role) if role != LEADER => {
+                self.with_role_except(role, taken).or_else(|| self.with_role(role))
+            }
+            Target::Role(_) | Target::Node(_) | Target::Item(_) => self.resolve(target),
+        }
+    }
+
+    /// The nodes of a list of targets, such as `n1, follower, follower`. Each role selects a further node.
+    fn resolve_list(&self, targets: &[Target]) -> Option<Vec<NodeId>> {
+        let named = targets.iter().filter(|target| !matches!(target, Target::Role(_)));
+        let mut nodes = named.map(|target| self.resolve(target)).collect::<Option<Vec<_>>>()?;
+        for role in targets.iter().filter(|target| matches!(target, Target::Role(_))) {
+            nodes.push(self.resolve_other(role, &nodes)?);
+        }
+        Some(nodes)
+    }
+
+    /// The node for the `target` of an item. Equal items select different nodes, so that two can pause two followers.
+    pub(in crate::world) fn resolve_for(
+        &self,
+        item: Option<usize>,
+        target: &Target,
+    ) -> Option<NodeId> {
+        let (Some(index), Target::Role(_)) = (item, target) else { return self.resolve(target) };
+        let items = self.plan.borrowed_items();
+        let is_equal = |other: &&EngineItem<<N::Protocol as Protocol>::Operation>| {
+            other.trigger == items[index].trigger && other.action == items[index].action
+        };
+        let equal = items[..index].iter().filter(is_equal);
+        let taken: Vec<NodeId> =
+            equal.filter_map(|other| self.plan.node_of(other.name.as_deref()?)).collect();
+        self.resolve_other(target, &taken)
     }
 
     pub(in crate::world) fn cut_node(&self, cut: &Cut) -> Option<NodeId> {
@@ -59,9 +102,7 @@ impl<N: Node> World<N> {
     pub(in crate::world) fn cut_pairs(&self, cut: &Cut, draw: &mut Draw<'_>) -> Option<Pairs> {
         // Services are the last nodes, and stay reachable from both sides.
         let count = self.node_count().saturating_sub(self.services);
-        let resolve_all = |targets: &[Target]| -> Option<Vec<NodeId>> {
-            targets.iter().map(|target| self.resolve(target)).collect()
-        };
+        let resolve_all = |targets: &[Target]| self.resolve_list(targets);
         let mut pairs = match cut {
             Cut::Isolate(target) => shapes::isolate(self.resolve(target)?, count),
             Cut::Bridge(target) => shapes::bridge(self.resolve(target)?, count, draw),

@@ -15,7 +15,7 @@ use serde::Serialize;
 use super::args::{Compare, Which};
 use super::output::Output;
 use super::plot::Plot;
-use super::resolve::{Resolved, is_token, load, resolve};
+use super::resolve::{Resolved, is_token, load_for, resolve};
 use super::{Cli, CliError, Exit, environment, sweep as sweep_command};
 
 /// The number of failures to describe for each entry.
@@ -152,6 +152,7 @@ fn contestants(cli: &Cli, arguments: &Compare) -> Result<Vec<(String, Resolved)>
         }
         None => vec![None],
     };
+    let given = arguments.shorthands.and(&arguments.set);
     for what in &arguments.what {
         if is_token(what) {
             return Err(CliError::Input(String::from(
@@ -160,7 +161,7 @@ fn contestants(cli: &Cli, arguments: &Compare) -> Result<Vec<(String, Resolved)>
         }
         // A plan file belongs to one entry of its scenario.
         let is_plan = super::plans::load(cli, what)?.is_some();
-        let scenario = if is_plan { None } else { Some(load(cli, what)?) };
+        let scenario = if is_plan { None } else { Some(load_for(cli, what, &given)?) };
         let compared =
             scenario.as_ref().map(orrery_scenarios::Scenario::compared).unwrap_or_default();
         let choices: Vec<Option<Override>> = if !arguments.protocols.is_empty() {
@@ -177,7 +178,7 @@ fn contestants(cli: &Cli, arguments: &Compare) -> Result<Vec<(String, Resolved)>
                 None => what.clone(),
             };
             for setting in &settings {
-                let set = choice.iter().cloned().chain(arguments.shorthands.and(&arguments.set));
+                let set = choice.iter().cloned().chain(given.clone());
                 let set = set.chain(setting.clone()).collect();
                 let which =
                     Which { what: what.clone(), seed: arguments.seed, set, ..Which::default() };

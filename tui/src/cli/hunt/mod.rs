@@ -14,12 +14,12 @@ use orrery_harness::never::Never;
 use orrery_harness::saved::Fit;
 use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
 use orrery_harness::{Case, CaseError, Subject};
-use orrery_scenarios::{Worlds, did_you_mean};
+use orrery_scenarios::{Scenario, Worlds, did_you_mean};
 
-use super::args::Hunt;
+use super::args::{Hunt, Which};
 use super::counterexample::{self, COMMAND_ROWS};
 use super::output::{Output, bar};
-use super::resolve::resolve;
+use super::resolve::{is_query, resolve};
 use super::{Cli, CliError, Exit, sweep};
 use crate::ui::text::grouped;
 
@@ -126,13 +126,25 @@ fn listed_suspects<'a>(
     coverage.suspects().filter(|it| arguments.all_suspects || !it.is_common())
 }
 
+/// The name of a variant, such as `pbft`, stands for its own random faults. The protocol's scenarios have other variants too.
+fn of_variant(cli: &Cli, mut which: Which) -> Which {
+    let is_variant = is_query(cli, &which.what)
+        && cli.registry.get(&which.what.to_lowercase()).is_none()
+        && cli.catalogue.base(&which.what).is_some_and(|base| base.is_whole_base());
+    if is_variant && let Some(chaos) = cli.catalogue.chaos(&which.what) {
+        which.what = chaos.into();
+    }
+    which
+}
+
 fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
-    let which = &arguments.which;
+    let which = &of_variant(cli, arguments.which.clone());
     let is_scenario =
         cli.catalogue.get(&which.what).is_some() || std::path::Path::new(&which.what).is_file();
     let name = cli
         .catalogue
         .base(&which.what)
+        .filter(Scenario::starts_from_base)
         .map_or_else(|| which.what.to_lowercase(), |base| base.protocol().into());
     let protocol = if is_scenario { None } else { cli.registry.get(&name) };
     let mut ground = if let Some(subject) = protocol {

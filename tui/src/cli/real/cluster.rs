@@ -92,7 +92,7 @@ impl Cluster {
         if of_protocol.is_none() && cli.registry.get(what).is_some() {
             return Err(invalid(format!("`{what}` has no cluster: serve `raft`, or a scenario")));
         }
-        let scenario = of_protocol.map_or_else(|| resolve::load(cli, what), Ok)?;
+        let scenario = of_protocol.map_or_else(|| resolve::load(cli, what, &mut vec![]), Ok)?;
         let nodes = nodes.map(|nodes| format!("nodes={nodes}"));
         let set = shorthands.and(&arguments.set);
         let description = Description {

@@ -110,17 +110,28 @@ fn which(arguments: &Sweep) -> Which {
 
 /// The name of a protocol or a topic gets random faults, unless some are given.
 fn with_faults(cli: &Cli, mut which: Which) -> Which {
-    if !is_protocol_or_topic(cli, &which.what) || which.set.iter().any(Override::gives_faults) {
+    let is_own_fault = |change: &Override| change.gives_faults() && !change.changes_swarm();
+    if !is_protocol_or_topic(cli, &which.what) || which.set.iter().any(is_own_fault) {
         return which;
     }
-    let catalogue = &cli.catalogue;
-    if catalogue.base(&which.what).is_none()
-        && let Some(chaos) = catalogue.chaos(&which.what)
-    {
-        Output::aside(&format!("note: `{}` has its random faults in {chaos}", which.what));
-        which.what = chaos.into();
-    } else {
-        which.shorthands.conditions.random_faults = true;
+    let base = cli.catalogue.base(&which.what);
+    let has_own_swarm = base.as_ref().is_some_and(Scenario::starts_from_base);
+    match cli.catalogue.chaos(&which.what) {
+        Some(chaos) if !has_own_swarm => {
+            Output::aside(&format!("note: `{}` has its random faults in {chaos}", which.what));
+            which.what = chaos.into();
+        }
+        // Faults of any kind could lie outside of what the protocol promises.
+        None if base.is_some()
+            && !has_own_swarm
+            && !which.set.iter().any(Override::changes_swarm) =>
+        {
+            Output::aside(&format!(
+                "note: `{}` has no usual random faults, so this sweep adds none",
+                which.what
+            ));
+        }
+        _ => which.shorthands.conditions.random_faults = true,
     }
     which
 }

@@ -30,6 +30,14 @@ pub(super) struct Details<'a> {
     pub is_idle: bool,
 }
 
+#[derive(serde::Serialize)]
+struct Json<'a> {
+    #[serde(flatten)]
+    results: &'a SweepResults,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    not_checked: Vec<String>,
+}
+
 /// Prints the report: as JSON, as one word, or in full.
 pub(super) fn print(
     header: &SweepHeader,
@@ -40,7 +48,8 @@ pub(super) fn print(
 ) -> Result<(), CliError> {
     let report = &results.report;
     if is_json {
-        output.json(results)?;
+        let not_checked = resolved.map(|it| it.unchecked(is_idle)).unwrap_or_default();
+        output.json(&Json { results, not_checked })?;
     } else if is_quiet {
         output.line(word(report.as_expected))?;
     } else if let Some(shortest) = shortest(results)

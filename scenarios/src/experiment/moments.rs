@@ -1,0 +1,120 @@
+//! The events after the `@` of a fault: the moments that a protocol's units declare, and predicates.
+
+use orrery_harness::{Case, RunOptions, Runner, Subject};
+use orrery_sim::Predicate;
+use orrery_sim::base::Base;
+use orrery_sim::plan::{Action, Item, Trigger};
+use orrery_sim::predicate::EventKind;
+use orrery_sim::suggest::closest;
+use orrery_sim::units::Moment;
+
+use super::fault::{self, Begin};
+use super::who::Planned;
+use crate::error::{Problems, ScenarioErrors};
+use crate::overrides::Override;
+use crate::scenario::Scenario;
+use crate::tree::Tree;
+use crate::usual::normal;
+
+fn moments_of(subject: Option<&dyn Subject>) -> Vec<&'static Moment> {
+    let base = subject.and_then(|subject| subject.definition()?.base());
+    base.into_iter().flat_map(Base::moments).collect()
+}
+
+/// The moment with this name. `pre-commit` is `precommit`.
+fn named(moments: &[&'static Moment], word: &str) -> Option<&'static Moment> {
+    let letters = |name: &str| normal(name).replace('-', "");
+    moments.iter().copied().find(|moment| letters(moment.name) == letters(word))
+}
+
+/// The predicate that `text` stands for. The reader of the plan checks it.
+pub(super) fn predicate(
+    text: &str,
+    tree: &Tree,
+    subject: Option<&dyn Subject>,
+    nodes: Option<u32>,
+) -> Planned<String> {
+    let moments = moments_of(subject);
+    if let Some(moment) = named(&moments, text) {
+        return Ok(moment.predicate(nodes.unwrap_or(1)));
+    }
+    let is_word = text.chars().all(|it| it.is_alphanumeric() || matches!(it, '-' | '_'));
+    if !is_word || subject.is_none() || EventKind::of_word(text).is_some() {
+        return Ok(text.into());
+    }
+    let mut help = vec![String::from("write a time (`2s`), or an event (`deliver to n2`)")];
+    if !moments.is_empty() {
+        help[0].push_str(", or one of the protocol's moments:");
+    }
+    help.extend(moments.iter().map(|moment| format!("{}: {}", moment.name, moment.meaning)));
+    let problem = tree.problem(format!("there is no moment `{text}`")).help(help.join("\n"));
+    // A similar word, such as `commit` for `committed`, can mean another step. So only a slip within a name is corrected.
+    let names: Vec<&str> = moments.iter().map(|moment| moment.name).collect();
+    let is_slip = |near: &&str| !near.starts_with(text) && near.get(..2) == text.get(..2);
+    Err(match closest(text, &names).filter(is_slip) {
+        Some(near) => problem.fix(&format!("@{text}"), &format!("@{near}")).into(),
+        None => problem.into(),
+    })
+}
+
+impl Scenario {
+    /// Checks that each moment which a fault names comes in the run of `case`. If any is named, it repeats the run.
+    ///
+    /// # Errors
+    /// For each moment that never comes, with those that do.
+    #[doc(hidden)]
+    pub fn check_moments(
+        &self,
+        case: &Case,
+        overrides: &[Override],
+        subject: &dyn Subject,
+    ) -> Result<(), ScenarioErrors> {
+        let moments = moments_of(Some(subject));
+        let faults = fault::read_all(&self.document_with(overrides), &mut Problems::default());
+        let mut problems = Problems::default();
+        let mut reached = None;
+        for fault in &faults {
+            let Begin::Event(text) = &fault.when.begin else { continue };
+            let Some(moment) = named(&moments, text) else { continue };
+            let reached = reached.get_or_insert_with(|| reached_in(case, subject, &moments));
+            let Some(reached) = reached.as_ref().filter(|it| !it.contains(&moment.name)) else {
+                continue;
+            };
+            let message = format!("the moment `{}` never comes in this run", moment.name);
+            let mut help = vec![String::from("the protocol's moments are:")];
+            help.extend(moments.iter().map(|Moment { name, meaning, .. }| {
+                let fate = if reached.contains(name) { "" } else { " (not in this run)" };
+                format!("{name}: {meaning}{fate}")
+            }));
+            problems.push(fault.tree.problem(message).help(help.join("\n")));
+        }
+        if problems.is_empty() {
+            return Ok(());
+        }
+        Err(problems.into_errors(self.name(), &self.text().into()))
+    }
+}
+
+/// The names of the moments that come in the run of `case`. `None` if it cannot be made.
+fn reached_in(
+    case: &Case,
+    subject: &dyn Subject,
+    moments: &[&'static Moment],
+) -> Option<Vec<&'static str>> {
+    let name_of = |moment: &Moment| format!("moment_{}", moment.name);
+    let vocabulary = subject.vocabulary()?;
+    let mut case = case.clone();
+    for moment in moments {
+        let predicate = Predicate::parse(&moment.predicate(case.nodes)).ok()?;
+        let trigger = Trigger::When(predicate.in_words_of(&vocabulary).ok()?);
+        let name = Some(name_of(moment));
+        case.interventions.push(Item { name, trigger, within: None, action: Action::Moment });
+    }
+    let definition = subject.definition()?;
+    let mut runner = Runner::new(&*definition, &case, &RunOptions::default()).ok()?;
+    while runner.step() {}
+    let world = runner.world();
+    let missed: Vec<_> = world.undone_items().map(|index| &world.items()[index].name).collect();
+    let reached = moments.iter().filter(|moment| !missed.contains(&&Some(name_of(moment))));
+    Some(reached.map(|moment| moment.name).collect())
+}

@@ -1,0 +1,212 @@
+//! The faults of single nodes as spans of time. A restart finds its crashes here, and no fault ends another.
+//!
+//! ```text
+//! --pause n2@1s..5s    |-------------|      n2 resumes at 5 s
+//! --pause n2@2s..3s        |---|            its own end is left out
+//! ```
+
+use std::collections::BTreeMap;
+
+use orrery_sim::{Duration, NodeId};
+use serde_json::{Value as Json, json};
+
+use super::fault::{Begin, Fault, sum};
+use super::who::Planned;
+use crate::tree::Tree;
+
+/// What a fault does to its node.
+#[derive(Clone, PartialEq, Eq)]
+pub(super) enum Effect {
+    Down,
+    Paused,
+    /// Its clock runs at another rate.
+    Drift(String),
+    /// Its wall clock has moved so far.
+    Jump(String),
+}
+
+impl Effect {
+    /// The value of the action `clock` that causes it.
+    pub(super) fn on_clock(&self, node: &str) -> Json {
+        match self {
+            Self::Drift(rate) => json!({ "node": node, "drift": rate }),
+            Self::Jump(by) => json!({ "node": node, "jump": by }),
+            Self::Down | Self::Paused => Json::Null,
+        }
+    }
+
+    /// The action that ends it at the node of `item`, and its value.
+    pub(super) fn undone(&self, item: &str) -> (&'static str, Json) {
+        let node = format!("{item}.node");
+        match self {
+            Self::Down => ("restart", json!(node)),
+            Self::Paused => ("resume", json!(node)),
+            Self::Drift(_) => ("clock", Self::Drift("0%".into()).on_clock(&node)),
+            Self::Jump(by) => {
+                let back = by.strip_prefix('-').map_or_else(|| format!("-{by}"), String::from);
+                ("clock", Self::Jump(back).on_clock(&node))
+            }
+        }
+    }
+}
+
+/// One fault of one node or role. A time that depends on the run is `None`.
+pub(super) struct Span {
+    pub effect: Effect,
+    pub target: String,
+    /// The name of the item with which it begins.
+    pub item: String,
+    pub from: Option<Duration>,
+    pub until: Option<Duration>,
+    /// The place of the item that ends it.
+    pub end_item: Option<usize>,
+    /// Whether the scenario's own plan has it.
+    is_of_plan: bool,
+}
+
+impl Span {
+    pub(super) const fn new(
+        effect: Effect,
+        target: String,
+        item: String,
+        from: Option<Duration>,
+    ) -> Self {
+        Self { effect, target, item, from, until: None, end_item: None, is_of_plan: false }
+    }
+
+    /// Whether it is known to have begun before `time`, and to go on after it.
+    fn covers(&self, time: Duration) -> bool {
+        let goes_on = self.end_item.is_none() || self.until.is_some_and(|until| until > time);
+        goes_on && self.from.is_some_and(|from| from <= time)
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Spans {
+    pub all: Vec<Span>,
+}
+
+impl Spans {
+    /// The crashes among the items of a plan. Those without a name get one.
+    pub(super) fn of_plan(items: &mut [Tree]) -> Self {
+        let mut all: Vec<Span> = vec![];
+        for (place, item) in items.iter_mut().enumerate() {
+            let at = item.at("at").and_then(Tree::as_duration);
+            if let Some(crash) = item.at("crash") {
+                let target = crash.at("node").unwrap_or(crash).as_text().unwrap_or_default().into();
+                if item.at("name").is_none() {
+                    item.set("name", item.made(&json!(format!("crash_item_{}", place + 1))));
+                }
+                let name = item.at("name").and_then(Tree::as_text).unwrap_or_default();
+                all.push(Span {
+                    is_of_plan: true,
+                    ..Span::new(Effect::Down, target, name.into(), at)
+                });
+            }
+            let Some(node) = item.at("restart").and_then(Tree::as_text) else { continue };
+            let is_its = |span: &&mut Span| {
+                span.target == node || node.strip_suffix(".node") == Some(&span.item)
+            };
+            if let Some(span) = all.iter_mut().rfind(is_its) {
+                span.end_item = Some(place);
+                span.until = at.or_else(|| Some(sum(span.from?, delay_after(item, &span.item)?)));
+            }
+        }
+        Self { all }
+    }
+
+    /// The places of the crashes that `restart` ends, among those that it names.
+    pub(super) fn crashes_to_restart(
+        &self,
+        restart: &Fault,
+        is_named: &dyn Fn(&Span) -> bool,
+    ) -> Planned<Vec<usize>> {
+        let time = restart.when.from();
+        let is_bare = restart.who.is_empty();
+        let is_crash = |span: &Span| span.effect == Effect::Down && (is_bare || !span.is_of_plan);
+        let crashes = || self.all.iter().enumerate().filter(|(_, it)| is_crash(it) && is_named(it));
+        let is_ended = |span: &Span| match (span.end_item, time) {
+            (None, _) => time.is_none() || span.from <= time,
+            // An option may bring forward the restart of a scenario.
+            (Some(_), Some(time)) => span.is_of_plan && span.covers(time),
+            (Some(_), None) => false,
+        };
+        let ended: Vec<usize> =
+            crashes().filter(|(_, span)| is_ended(span)).map(|(index, _)| index).collect();
+        let refuse = |message: String, help: &str| restart.tree.problem(message).help(help).into();
+        if matches!(restart.when.begin, Begin::Event(_)) && crashes().next().is_some() {
+            let help = "write a time, or `+1s` for that long after each crash";
+            return Err(refuse("the end of a crash cannot wait for an event".into(), help));
+        }
+        if !ended.is_empty() || crashes().next().is_none() {
+            return Ok(ended);
+        }
+        if let Some(time) = time
+            && let Some((_, span)) = crashes().find(|(_, span)| span.covers(time))
+            && let Some(until) = span.until
+        {
+            let message =
+                format!("{} is down until {until}, so it cannot restart at {time}", span.target);
+            return Err(refuse(message, "give its crash only one end"));
+        }
+        match time {
+            _ if !is_bare => Ok(ended),
+            Some(time) if crashes().all(|(_, span)| span.from > Some(time)) => {
+                let help =
+                    format!("write a later time, or `+{time}` for that long after each crash");
+                Err(refuse(format!("no node has crashed yet at {time}"), &help))
+            }
+            _ => Err(refuse(
+                "this restart finds no node that is down".into(),
+                "to reboot a running node, name it, as in `n1@4s`",
+            )),
+        }
+    }
+
+    /// The items without the ends that lie within another fault of the same node. A clock goes back to the rate of that fault.
+    pub(super) fn without_early_ends(&self, mut items: Vec<Tree>, nodes: Option<u32>) -> Vec<Tree> {
+        let mut by_node: BTreeMap<NodeId, Vec<&Span>> = BTreeMap::new();
+        for span in self.all.iter().filter(|span| !span.is_of_plan) {
+            if let Ok(node) = span.target.parse() {
+                by_node.entry(node).or_default().push(span);
+            }
+        }
+        let mut is_kept = vec![true; items.len()];
+        for span in self.all.iter().filter(|span| !span.is_of_plan) {
+            let Some((place, until)) = span.end_item.zip(span.until) else { continue };
+            let outer_at = |node: NodeId| {
+                let same_kind = by_node.get(&node)?.iter().filter(|other| {
+                    std::mem::discriminant(&other.effect) == std::mem::discriminant(&span.effect)
+                });
+                let outer = same_kind.filter(|it| it.covers(until) && it.from < Some(until));
+                outer.max_by_key(|other| other.from)
+            };
+            // The node of a role is unknown, so the other fault must hit all nodes.
+            let outer = span.target.parse().map_or_else(
+                |_| NodeId::all(nodes?).map(outer_at).collect::<Option<Vec<_>>>()?.pop(),
+                outer_at,
+            );
+            match outer.map(|outer| &outer.effect) {
+                Some(Effect::Down | Effect::Paused) => is_kept[place] = false,
+                Some(Effect::Drift(rate)) => {
+                    let rate = items[place].made(&json!(rate));
+                    items[place].set("clock.drift", rate);
+                }
+                Some(Effect::Jump(_)) | None => {}
+            }
+        }
+        items
+            .into_iter()
+            .zip(is_kept)
+            .filter(|(_, is_kept)| *is_kept)
+            .map(|(item, _)| item)
+            .collect()
+    }
+}
+
+/// The delay in `after = "NAME + 1s"`, if `item` follows the item of this name.
+fn delay_after(item: &Tree, name: &str) -> Option<Duration> {
+    let after = item.at("after")?.as_text()?;
+    let (followed, delay) = after.split_once('+').unwrap_or((after, "0s"));
+    if followed.trim() == name { delay.trim().parse().ok() } else { None }
+}
