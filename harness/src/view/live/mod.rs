@@ -271,7 +271,8 @@ impl Session for LiveSession {
     }
 
     fn has_sentences(&self) -> bool {
-        !self.case.narration.is_empty() || self.definition.base().is_some()
+        !self.case.narration.is_empty()
+            || self.definition.base().is_some_and(|base| !base.sentences.is_empty())
     }
 
     fn begin_free_play(&self, mut play: FreePlay) -> Option<Box<dyn Session>> {

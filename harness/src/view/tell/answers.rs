@@ -98,18 +98,25 @@ impl Run<'_> {
         let nodes = || NodeId::all(self.lives.nodes());
         let good = || units.iter().copied().filter(|unit| unit.is_success());
         let decided = decision.kind.decided;
+        // If entries are not the attempts of a leader, roles need not show who leads: a traitor's does not.
+        let shows_leaders = decision.kind.quorum.is_some();
         if good().next().is_none() {
             let has_led =
                 self.log.new_roles.iter().flatten().any(|it| self.leads(it.what.node, it.event));
             let noun = inflected(decision.kind.noun, 1);
             return match (has_led, units) {
+                _ if !shows_leaders => format!("No {noun} is {decided}"),
                 (false, _) => format!("No {noun} is {decided}; no node ever leads"),
                 (true, []) => format!("No {noun} is proposed"),
                 (true, _) => format!("No {noun} is {decided}"),
             };
         }
         let count = distinct(good().map(|unit| unit.key().index)).len();
-        let outcome = format!("{} {decided}", inflected("[is|are]", count));
+        let verb = inflected("[is|are]", count);
+        let outcome = format!("{} {verb} {decided}", counted(count as u64, decision.kind.noun));
+        if !shows_leaders {
+            return outcome;
+        }
         let mut leaders: Vec<NodeId> = nodes().filter(|node| self.leads(*node, u64::MAX)).collect();
         // The newest leader comes last.
         leaders.sort_by_key(|node| self.log.new_roles[node.index()].last().map(|it| it.event));
@@ -126,7 +133,7 @@ impl Run<'_> {
                 )
             }
         };
-        format!("{} {outcome}; {lead}", counted(count as u64, decision.kind.noun))
+        format!("{outcome}; {lead}")
     }
 
     fn transactions(&self, decision: &Decision, units: &[&Unit<'_>]) -> Vec<String> {

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use orrery_sim::predicate::LEADER;
 use orrery_sim::{Duration, NodeId, SimTime};
 
-use super::Run;
 use super::lines::{Line, Rank};
 use super::log::{NewRole, Timed};
 use super::units::distinct;
+use super::{Run, is_leading};
 use crate::view::fault::{Fault, FaultKind, Lasting};
 use crate::view::marks::leads;
 use crate::view::words::{counted, grouped, inflected, listed, seconds};
@@ -130,10 +130,13 @@ impl Run<'_> {
 
     /// The times in which a node still leads beside a newer leader.
     pub(super) fn overlap_lines(&self) -> Vec<Line> {
+        // Only a protocol with units is known to have one primary at a time.
+        let is_reign =
+            |role| if self.log.has_own_units() { is_leading(role) } else { role == LEADER };
         let mut reigns = vec![];
         for changes in &self.log.new_roles {
             for (place, change) in
-                changes.iter().enumerate().filter(|(_, it)| it.what.role == LEADER)
+                changes.iter().enumerate().filter(|(_, it)| is_reign(it.what.role))
             {
                 let until =
                     changes.get(place + 1).map_or(self.runner.world().now(), |next| next.time);

@@ -7,7 +7,7 @@ use orrery_sim::{Duration, NodeId};
 
 use super::Run;
 use super::replies::{Direction, Fate, Reply};
-use super::units::{Outcome, Unit, distinct, nodes_of};
+use super::units::{Outcome, SAME_ATTEMPT, Unit, distinct, nodes_of};
 use super::waits::{Wait, WaitEnd};
 use crate::view::words::{grouped, inflected, joined, listed, span};
 
@@ -72,6 +72,11 @@ impl Run<'_> {
                 return self.blame_spread(unit);
             }
             if self.is_blamed_for_beginning(unit) {
+                // A node that has asked for a view long before the others does not explain why they did.
+                let took = unit.end.map(|end| end.time.since(unit.first().time));
+                if unit.is_joint() && took > Some(SAME_ATTEMPT) {
+                    return Blame::default();
+                }
                 // Of several candidates, the winner counts.
                 let winner =
                     if unit.is_attempt() { unit.end.map(|end| end.mark.node) } else { None };
@@ -137,7 +142,7 @@ impl Run<'_> {
                 && wait.awaited.is_some()
                 && !replies.iter().any(|it| it.fate == Fate::Unknown && wait.end.is_some());
             let supporters = answered.iter().copied().chain([wait.node]);
-            let lacks_quorum = is_known && !self.is_quorum(supporters);
+            let lacks_quorum = is_known && !self.is_quorum(unit, supporters);
             too_few = if lacks_quorum {
                 too_few.map(|most: usize| most.max(answered.len() + 1))
             } else {
@@ -157,18 +162,26 @@ impl Run<'_> {
         }
     }
 
-    fn is_quorum(&self, nodes: impl Iterator<Item = NodeId>) -> bool {
-        self.runner.definition().is_core(self.lives.nodes(), &distinct(nodes))
+    fn is_quorum(&self, unit: &Unit<'_>, nodes: impl Iterator<Item = NodeId>) -> bool {
+        let nodes = distinct(nodes);
+        match unit.first().taken.quorum as usize {
+            0 => self.runner.definition().is_core(self.lives.nodes(), &nodes),
+            // A view cannot begin without its primary, which is the node of its key.
+            size => nodes.len() >= size && (!unit.is_joint() || nodes.contains(&unit.key().node)),
+        }
     }
 
     /// Those of the failed requests of a wait that suffice to explain it.
     fn sufficient(&self, unit: &Unit<'_>, wait: &Wait, mut failed: Vec<Reply>) -> Vec<Reply> {
-        let is_for_quorum = unit.is_attempt() && wait.awaited.is_some();
+        if unit.is_joint() {
+            failed.retain(|it| it.fate != Fate::Silent);
+        }
+        let is_for_quorum = unit.needs_quorum() && wait.awaited.is_some();
         let prevent_quorum = |is_meant: &dyn Fn(&Reply) -> bool| {
             let out: BTreeSet<NodeId> =
                 failed.iter().filter(|it| is_meant(it)).map(|it| it.asked).collect();
             let rest = NodeId::all(self.lives.nodes()).filter(|node| !out.contains(node));
-            is_for_quorum && !out.is_empty() && !self.is_quorum(rest)
+            is_for_quorum && !out.is_empty() && !self.is_quorum(unit, rest)
         };
         if prevent_quorum(&|it| it.fate.is_fault()) {
             failed.retain(|it| it.fate.is_fault());

@@ -2,14 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_sim::predicate::LEADER;
 use orrery_sim::units::{Fact, FactKind, Key, Purpose, Taken, UnitKind, UnitStep};
 use orrery_sim::{Node, NodeId, SimTime};
 
-use super::Ending;
 use super::log::Mark;
 use super::service::Availability;
 use super::units::{self, Outcome};
+use super::{Ending, is_leading};
 use crate::run::runner::Runner;
 use crate::run::runner::lives::{Condition, Lives};
 use crate::view::progress::{Answer, Question};
@@ -133,7 +132,7 @@ impl Finished<'_> {
             }
         }
         let world = self.runner.world();
-        let has_leader = world.up().any(|(_, node)| node.role() == LEADER);
+        let has_leader = world.up().any(|(_, node)| is_leading(node.role()));
         let leaderless = if has_leader { None } else { self.first_failed_election() };
         if let Some(since) = leaderless {
             for (node, _) in world.up() {
@@ -157,9 +156,12 @@ impl Finished<'_> {
 
     /// When the first election began after the last one that was won.
     fn first_failed_election(&self) -> Option<SimTime> {
-        let kinds = || {
-            self.kinds().iter().filter(|kind| kind.quorum.is_some() && kind.purpose != Purpose::Log)
+        let is_for_leader = |kind: &&UnitKind| match kind.purpose {
+            Purpose::Leader => true,
+            Purpose::Preparation => kind.quorum.is_some(),
+            _ => false,
         };
+        let kinds = || self.kinds().iter().filter(is_for_leader);
         let elections =
             kinds().filter(|kind| kind.purpose == Purpose::Leader).flat_map(|it| self.marks(it));
         let won = elections.filter(|mark| mark.taken.step.is_success).map(|mark| mark.event).max();

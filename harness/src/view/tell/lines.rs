@@ -146,8 +146,14 @@ impl Run<'_> {
         let mut text = capitalised(&format!("{subject} {}{}", self.outcome(units), tallies(units)));
         // Nothing hinders most units that went well, so they are not examined.
         let is_routine = unit.is_success()
-            && [Purpose::Log, Purpose::Value, Purpose::Transaction, Purpose::Request]
-                .contains(&unit.kind.purpose);
+            && [
+                Purpose::Preparation,
+                Purpose::Log,
+                Purpose::Value,
+                Purpose::Transaction,
+                Purpose::Request,
+            ]
+            .contains(&unit.kind.purpose);
         let is_duel_possible = unit.is_for(Purpose::Value) && !has_success;
         let mut cause =
             if is_routine { String::new() } else { self.cause(units, is_duel_possible) };

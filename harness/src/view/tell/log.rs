@@ -51,7 +51,9 @@ pub(super) struct Attempt {
 
 pub(super) struct Log {
     base: Option<&'static Base>,
-    pub(super) kinds: &'static [UnitKind],
+    pub(super) kinds: Vec<UnitKind>,
+    /// Whether the first kind is that of the clients' requests.
+    has_requests: bool,
     /// The marks of each kind, in order.
     pub(super) marks: Vec<Vec<Mark>>,
     pub(super) traffic: Traffic,
@@ -70,12 +72,18 @@ pub(super) struct Log {
 impl Log {
     pub(super) fn new(runner: &Runner) -> Self {
         let base = runner.definition().base().filter(|base| !base.units.is_empty());
-        let kinds = base.map_or(requests::UNITS, |base| base.units);
+        let own = base.map_or(&[][..], |base| base.units);
+        let has_requests = requests::are_needed(own);
+        let mut kinds = own.to_vec();
+        if has_requests {
+            kinds.insert(0, requests::KIND);
+        }
         let nodes = runner.world().node_count();
         Self {
             base,
-            kinds,
             marks: vec![vec![]; kinds.len()],
+            kinds,
+            has_requests,
             traffic: Traffic::new(nodes),
             faults: vec![],
             roles: vec![""; nodes as usize],
@@ -121,7 +129,7 @@ impl Log {
                 self.set_role(world, node, role);
             }
         }
-        if self.base.is_none() && !step.ended.is_empty() {
+        if self.has_requests && !step.ended.is_empty() {
             self.add_responses(world);
         }
     }
@@ -243,7 +251,7 @@ impl Log {
             _ => {}
         }
         attempts.push(Attempt { operation, node, arrival, is_redirected: false });
-        if self.base.is_none() {
+        if self.has_requests {
             push(&mut self.marks[0], world, node, requests::ASKED.of(requests::key(operation)));
         }
     }

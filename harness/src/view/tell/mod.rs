@@ -32,6 +32,8 @@ use std::cell::OnceCell;
 
 use serde::Serialize;
 
+use orrery_sim::predicate::LEADER;
+use orrery_sim::units::Purpose;
 use orrery_sim::{Duration, SimTime};
 
 use crate::run::properties::PropertyResult;
@@ -116,6 +118,11 @@ pub fn labelled(label: &str, text: &str, width: usize) -> Vec<String> {
     let glued = text.replace(" ms", &format!("{GLUE}ms"));
     let lead = format!("{label:0$} ", INDENT - 1);
     hanging(&lead, &glued, width).iter().map(|row| row.replace(GLUE, " ")).collect()
+}
+
+/// Whether a node with this role leads, by the word of Raft or that of Viewstamped Replication.
+fn is_leading(role: &str) -> bool {
+    role == LEADER || role == "primary"
 }
 
 /// All that is known about a run that has ended.
@@ -275,8 +282,8 @@ impl<'a> Run<'a> {
             decisions =
                 Finished { runner, lives: &self.lives, service: &service, ending }.decisions();
             answers.extend(decisions.iter().map(|decision| self.decision(decision, units)));
-            let is_explained =
-                !self.log.has_own_units() || decisions.iter().any(|it| it.answer != Answer::Yes);
+            let is_explained = self.log.kinds.iter().any(|kind| kind.purpose == Purpose::Request)
+                || decisions.iter().any(|it| it.answer != Answer::Yes);
             answers.extend(self.service(&service, is_explained));
         }
         for answer in &mut answers {

@@ -147,7 +147,8 @@ impl Inquiry<'_> {
             _ => {}
         }
         let prompt = traffic.received(self.start);
-        let is_election_timeout = self.unit.is_attempt() && self.wait.awaited.is_none();
+        let is_election = self.unit.needs_quorum() || (self.unit.is_joint() && prompt.is_none());
+        let is_election_timeout = is_election && self.wait.awaited.is_none();
         if is_election_timeout && !prompt.is_some_and(|it| self.run.leads(it.address.from, it.sent))
         {
             return self.missed_from_leaders();

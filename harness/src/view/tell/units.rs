@@ -13,7 +13,7 @@ use super::waits::Wait;
 use crate::run::runner::lives::{Condition, Lives};
 
 /// A node that comes to an election so much later than its first candidate begins another one.
-const SAME_ATTEMPT: Duration = Duration::from_secs(1);
+pub(super) const SAME_ATTEMPT: Duration = Duration::from_secs(1);
 
 pub(super) struct Unit<'a> {
     pub kind: &'a UnitKind,
@@ -161,6 +161,16 @@ impl<'a> Unit<'a> {
         self.kind.quorum.is_some()
     }
 
+    /// Whether it changes the leader without being one node's attempt, as a view change does. No node owes another an answer in it.
+    pub(super) fn is_joint(&self) -> bool {
+        self.is_for(Purpose::Leader) && !self.is_attempt()
+    }
+
+    /// Whether its waits need only a quorum. Its first step can give the size.
+    pub(super) fn needs_quorum(&self) -> bool {
+        self.is_attempt() || self.first().taken.quorum > 0
+    }
+
     pub(super) const fn is_success(&self) -> bool {
         matches!(self.outcome, Outcome::Step(step) if step.is_success)
     }
@@ -176,7 +186,8 @@ impl<'a> Unit<'a> {
             && match self.kind.purpose {
                 Purpose::Crash => true,
                 Purpose::Preparation | Purpose::Leader => {
-                    mark.node == first.node || mark.time.since(first.time) > SAME_ATTEMPT
+                    let is_late = mark.time.since(first.time) > SAME_ATTEMPT;
+                    mark.node == first.node || (self.is_attempt() && is_late)
                 }
                 _ => false,
             }

@@ -3,10 +3,10 @@
 use orrery_sim::units::{Need, Purpose};
 use orrery_sim::{Duration, NodeId, SimTime};
 
-use super::Run;
 use super::log::Mark;
 use super::traffic::Trigger;
 use super::units::{Outcome, Unit};
+use super::{Run, is_leading};
 use crate::run::runner::lives::Condition;
 
 #[derive(Clone, Copy, Debug)]
@@ -50,6 +50,10 @@ impl Run<'_> {
             if let Some(place) =
                 open.iter().position(|it| is_request || waits[*it].node == mark.node)
             {
+                // A leader that sends an entry again goes on waiting for the same answers.
+                if unit.is_for(Purpose::Log) && step.awaited.is_some() {
+                    continue;
+                }
                 let wait = &mut waits[open[place]];
                 if wait.start == mark.event && step.awaited.is_some() {
                     wait.awaited = step.awaited;
@@ -84,7 +88,7 @@ impl Run<'_> {
         let mut transitions = self.lives.of(wait.node).iter().filter(|it| it.event > wait.start);
         let crash = transitions.find(|it| it.condition() == Condition::Down);
         let crash = crash.map(|it| (it.event, it.time));
-        if !unit.is_attempt() {
+        if !(unit.is_attempt() || unit.is_joint()) {
             return crash;
         }
         let roles = &self.log.new_roles[wait.node.index()];
@@ -171,7 +175,7 @@ impl Run<'_> {
     }
 
     pub(super) fn leads(&self, node: NodeId, event: u64) -> bool {
-        self.log.role(node, event) == orrery_sim::predicate::LEADER
+        is_leading(self.log.role(node, event))
     }
 
     /// The time up to which a unit has lasted.
