@@ -72,6 +72,7 @@ mod recovery;
 mod registration;
 mod replica;
 mod state_transfer;
+mod units;
 mod view_change;
 
 pub use message::Message;
