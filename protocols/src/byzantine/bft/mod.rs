@@ -13,6 +13,7 @@ mod pbft;
 mod replica;
 mod service;
 mod traitor;
+mod units;
 mod view_change;
 
 use std::collections::BTreeMap;
@@ -22,6 +23,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
@@ -150,6 +152,7 @@ impl Registration for Bft {
     });
     const BUGS: &'static [Bug] = &[C12, C13, C14, C15, C52, C53, C54, C55];
     const PROBES: &'static [&'static str] = &["state-transfer"];
+    const BASE: Option<&'static Base> = Some(&units::BASE);
     const STATISTICS: &'static [Statistic] = &[
         Statistic {
             name: "messages_per_request",
