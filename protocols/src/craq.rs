@@ -36,6 +36,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
+use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::registration::{FaultModel, Membership, NoteEntry, Statistic, Workload};
 use orrery_sim::{
@@ -268,6 +269,7 @@ impl Registration for Craq {
     const PROBES: &'static [&'static str] =
         &["dirty", "answered-as-new-tail", "asked-again", "out-of-order", "resent"];
     const STATISTICS: &'static [Statistic] = STATISTICS;
+    const BASE: Option<&'static Base> = Chain::BASE;
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         chain::set_up(parameters, nodes, true)

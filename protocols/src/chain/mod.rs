@@ -83,6 +83,7 @@ mod reconfiguration;
 mod registration;
 mod server;
 mod statistics;
+mod units;
 mod update;
 mod variants;
 

@@ -4,6 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Membership, NoteEntry, Statistic, Workload};
@@ -199,6 +200,7 @@ impl Registration for Chain {
     ];
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
+    const BASE: Option<&'static Base> = Some(&super::units::BASE);
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         set_up(parameters, nodes, false)
