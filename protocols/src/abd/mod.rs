@@ -31,6 +31,7 @@
 mod figure;
 mod invariants;
 mod registration;
+mod units;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

@@ -4,6 +4,7 @@ use strum::VariantNames;
 
 use std::collections::BTreeMap;
 
+use orrery_sim::base::Base;
 use orrery_sim::client::{Generator, HistoryKind};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
@@ -72,6 +73,7 @@ impl Registration for Abd {
     // A replica was asked to store a copy older than its own.
     const PROBES: &'static [&'static str] = &["store-overtaken"];
     const STATISTICS: &'static [Statistic] = STATISTICS;
+    const BASE: Option<&'static Base> = Some(&super::units::BASE);
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         let Parameters { writer, resend, .. } = *parameters;
