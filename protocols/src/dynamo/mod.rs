@@ -70,6 +70,7 @@ mod replica;
 pub mod ring;
 mod server;
 mod store;
+mod units;
 
 pub use message::Message;
 pub use registration::Parameters;

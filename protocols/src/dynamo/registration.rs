@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
@@ -166,6 +167,7 @@ impl Registration for Dynamo {
     const BUGS: &'static [Bug] = bugs::BUGS;
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = STATISTICS;
+    const BASE: Option<&'static Base> = Some(&super::units::BASE);
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         Ok(vec![parameters.settings(nodes)?; nodes as usize])
