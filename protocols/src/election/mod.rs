@@ -10,6 +10,7 @@ mod chang_roberts;
 mod hirschberg_sinclair;
 mod invariants;
 mod process;
+mod units;
 
 use std::collections::BTreeSet;
 
@@ -17,6 +18,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::base::Base;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
@@ -113,6 +115,7 @@ impl Registration for Election {
     });
     const BUGS: &'static [Bug] = &[chang_roberts::C8, bully::C9, hirschberg_sinclair::C23];
     const PROBES: &'static [&'static str] = &[];
+    const BASE: Option<&'static Base> = Some(&units::BASE);
     const STATISTICS: &'static [Statistic] = &[
         count("election_messages", "Election messages, or probes and their replies"),
         count("answer_messages", "Answer messages of the bully algorithm"),
