@@ -19,7 +19,7 @@ pub(super) struct Calls<T> {
 
 #[derive(Clone, Serialize)]
 pub(super) struct Call<T> {
-    number: u64,
+    pub(super) number: u64,
     pub(super) to: NodeId,
     pub(super) purpose: T,
     request: Message,

@@ -11,7 +11,7 @@ use serde::Serialize;
 use orrery_protocols::bug;
 use orrery_protocols::figure::{author, listed};
 use orrery_sim::figure::{Cell, Combine, Tone};
-use orrery_sim::{LocalTime, NodeId, Sketch};
+use orrery_sim::{Duration, LocalTime, NodeId, Sketch};
 
 use super::calls::Calls;
 use super::directory::Contact;
@@ -290,6 +290,20 @@ impl Chord {
     fn replicas(&self, (next, is_owner): (Contact, bool), avoid: &[NodeId]) -> Vec<Contact> {
         let is_replica = |it: &Contact| is_owner && *it != next && !avoid.contains(&it.node);
         self.successors.iter().copied().filter(is_replica).take(self.replicas - 1).collect()
+    }
+
+    /// When the look-up began that has made this call, if it is one of the measured ones.
+    pub(super) fn start_of_call(&self, number: u64) -> Option<LocalTime> {
+        match &self.calls.open.iter().find(|call| call.number == number)?.purpose {
+            Purpose::Lookup(lookup) if lookup.aim == Aim::Find => Some(lookup.began),
+            _ => None,
+        }
+    }
+
+    /// When the look-up began that has just ended after this time.
+    pub(super) fn start_of_result(&self, took: Duration) -> Option<LocalTime> {
+        let (now, ..) = self.shown.as_ref()?;
+        Some(LocalTime::from_nanos(now.as_nanos().saturating_sub_unsigned(took.as_nanos())))
     }
 
     /// Its successors, and the nodes that they skip.

@@ -12,11 +12,13 @@ mod lookup;
 mod peer;
 mod statistics;
 mod store;
+mod units;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use orrery_protocols::kit::{check_durations, only_delays};
+use orrery_sim::base::Base;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{Bug, Context, Duration, Monitor, Protocol, Registration, Vocabulary, WorldRef};
@@ -160,6 +162,7 @@ impl Registration for Dht {
     const BUGS: &'static [Bug] =
         &[chord::C10, kademlia::C11, chord::Y80, chord::Y81, kademlia::Y82, store::Y87];
     const PROBES: &'static [&'static str] = &[];
+    const BASE: Option<&'static Base> = Some(&units::BASE);
     const STATISTICS: &'static [Statistic] = statistics::ALL;
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
