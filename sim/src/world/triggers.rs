@@ -112,19 +112,24 @@ fn handler_facts<N: Node>(world: &World<N>, visit: &mut dyn FnMut(&EventFacts<'_
         visit(&EventFacts { node, ..EventFacts::new(EventKind::Probe, probe) });
     }
     let Some(state) = world.node(id) else { return };
-    let mut visit_role =
-        |role| visit(&EventFacts { node, ..EventFacts::new(EventKind::Become, role) });
+    let mut visit_role = |former: &str, role: &str| {
+        let tree = || Value::of(former);
+        let fact = EventFacts::new(EventKind::Become, role);
+        visit(&EventFacts { node, payload: Some(&tree), ..fact });
+    };
     if let Some(reported) = state.reported_roles() {
         // Such a node has no role until it reports one, which it may do at its start.
         let mut last = before.unwrap_or_default();
         for change in reported.changes() {
             if change.role != last {
-                visit_role(change.role);
+                visit_role(last, change.role);
             }
             last = change.role;
         }
-    } else if before.is_some_and(|before| before != state.role()) {
-        visit_role(state.role());
+    } else if let Some(before) = before
+        && before != state.role()
+    {
+        visit_role(before, state.role());
     }
 }
 

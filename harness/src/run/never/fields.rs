@@ -81,7 +81,8 @@ impl Field {
             {
                 return;
             }
-            let Some(payload) = fact.payload else {
+            // The payload of `become` is only the former role.
+            let (Some(payload), false) = (fact.payload, fact.kind == EventKind::Become) else {
                 let word = fact.kind.word();
                 let problem = format!("`{word}` has no fields: write `node.FIELD` for its node");
                 return all.push(Evidence::Wrong(Problem::new(problem)));

@@ -96,7 +96,7 @@ kinds! {
     Clock = "clock",
     /// A node wrote to its journal. The event's name is one of [`EventKind::WRITES`].
     Write = "write",
-    /// A handler changed the role of its node. The event's name is the new role.
+    /// A handler changed the role of its node. The event's name is the new role, and its payload the former one.
     Become = "become",
 }
 
