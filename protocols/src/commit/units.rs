@@ -1,7 +1,7 @@
 //! The units in which a run of a commit protocol is told: transactions.
 
 use orrery_sim::erased::AnyNode;
-use orrery_sim::units::{Fact, Key, Purpose, Taken, Topic, UnitKind, UnitStep};
+use orrery_sim::units::{Fact, Key, Moment, Purpose, Taken, Topic, UnitKind, UnitStep};
 
 use crate::shared::bank::TxId;
 
@@ -11,7 +11,24 @@ pub(super) const UNITS: &[UnitKind] =
     &[UnitKind::new("transaction", "{key}", Purpose::Transaction, transaction)
         .with_key(name)
         .with_held(uncertain)
-        .or_else("[is|are] not decided")];
+        .or_else("[is|are] not decided")
+        .with_moments(MOMENTS)];
+
+#[rustfmt::skip]
+const MOMENTS: &[Moment] = &[
+    Moment::new("prepare", "the coordinator has asked for the votes", "note Began"),
+    // A yes counts once it is on disk.
+    Moment::new("voted", "all running participants of a transaction have voted", concat!(
+        r#"note where (name = "Prepared" or name = "Voted" and vote != "Yes") and not any(payload.tx in participant.active"#,
+        r#" or payload.tx in participant.prepared and desk.waiting ~ "Prepared")"#,
+    )),
+    Moment::new("precommit", "three-phase commit has sent PreCommit", "send PreCommit"),
+    Moment::new("precommitted", "one participant of three-phase commit is pre-committed", "send PreCommitAck"),
+    Moment::new("committed", "one node has decided to commit", r#"note Decided where outcome = "commit""#),
+    Moment::new("aborted", "one node has decided to abort", r#"note Decided where outcome = "abort""#),
+    Moment::new("blocked", "an uncertain participant has asked for the decision", r#"send where name in ["Inquiry", "DecisionRequest"] and from.role = "uncertain""#),
+    Moment::new("takeover", "a participant of three-phase commit has taken over", "note TookOver"),
+];
 
 fn key(tx: TxId) -> Key {
     Key::group(u64::from(tx.incarnation) << 40 | tx.number).of(tx.coordinator)

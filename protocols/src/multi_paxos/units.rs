@@ -1,6 +1,6 @@
 //! The units in which a run of Multi-Paxos is told: elections and commands.
 
-use orrery_sim::units::{Fact, Key, Purpose, Taken, Topic, UnitKind, UnitStep};
+use orrery_sim::units::{Fact, Key, Moment, Purpose, Taken, Topic, UnitKind, UnitStep};
 
 use super::{Ballot, Message, Note};
 
@@ -8,13 +8,28 @@ pub(super) const UNITS: &[UnitKind] = &[
     UnitKind::new("election", "ballot {key}", Purpose::Leader, election)
         .with_key(|key| format!("{}.{}", key.group, key.node))
         .or_else("[ends|end] without a winner")
-        .needs_quorum("promises", &["follower", "learner"]),
+        .needs_quorum("promises", &["follower", "learner"])
+        .with_moments(ELECTION_MOMENTS),
     UnitKind::new("command", "{owner}'s command for slot {key}", Purpose::Log, command)
         .with_key(|key| key.index.to_string())
         .decided_as("chosen")
         .or_else("[is|are] not confirmed in [its|their] ballot")
-        .needs_quorum("acceptances", &["follower", "learner"]),
+        .needs_quorum("acceptances", &["follower", "learner"])
+        .with_moments(COMMAND_MOMENTS),
     UnitKind::new("lost disk", "", Purpose::Notice, lost_disk),
+];
+
+#[rustfmt::skip]
+const ELECTION_MOMENTS: &[Moment] = &[
+    Moment::new("candidate", "a server has begun phase 1", "note Scouting"),
+    Moment::new("elected", "a candidate has the promises of a quorum", "note Adopted"),
+    Moment::new("deposed", "a leader has stepped down", r#"become follower where payload = "leader""#),
+];
+
+#[rustfmt::skip]
+const COMMAND_MOMENTS: &[Moment] = &[
+    Moment::new("proposed", "a leader has proposed a command", "note Proposed"),
+    Moment::new("chosen", "a quorum has accepted a command, and only the leader knows it", "note Chosen"),
 ];
 
 const fn key(ballot: Ballot) -> Key {

@@ -1,7 +1,7 @@
 //! The units in which a run of Paxos is told: ballots.
 
 use orrery_sim::Node;
-use orrery_sim::units::{Fact, Key, Need, Purpose, Taken, Topic, UnitKind, UnitStep};
+use orrery_sim::units::{Fact, Key, Moment, Need, Purpose, Taken, Topic, UnitKind, UnitStep};
 
 use super::{Ballot, Message, Note, Paxos, Process, Proposal};
 
@@ -9,8 +9,22 @@ pub(super) const UNITS: &[UnitKind] = &[
     UnitKind::new("ballot", "ballot {key}", Purpose::Value, ballot)
         .with_key(|key| format!("{}.{}", key.group, key.node))
         .or_else("[chooses|choose] nothing")
-        .needs_quorum("answers", &["acceptor", "proposer"]),
+        .needs_quorum("answers", &["acceptor", "proposer"])
+        .with_moments(MOMENTS),
     UnitKind::new("lost disk", "", Purpose::Notice, lost_disk),
+];
+
+#[rustfmt::skip]
+const MOMENTS: &[Moment] = &[
+    Moment::new("prepare", "a proposer has asked for promises", "note Began"),
+    Moment::new("promised", "a proposer has the promises of a quorum, and has sent its proposal", "note Proposed"),
+    // An acceptance counts once it is on disk. Without the parameter `quorum`, a process has no such field.
+    Moment::new("chosen", "a quorum has accepted a proposal, and the last answer is under way", concat!(
+        r#"note Accepted where count(acceptor.accepted = payload.proposal and not waiting ~ "Accepted") >= node.quorum"#,
+        r#" or not node.quorum > 0 and count(acceptor.accepted = payload.proposal and not waiting ~ "Accepted")"#,
+        r#" > len(node.settings.acceptors) - count(acceptor.accepted = payload.proposal and not waiting ~ "Accepted")"#,
+    )),
+    Moment::new("learned", "one learner knows the chosen value", "note Learned"),
 ];
 
 const fn key(ballot: Ballot) -> Key {

@@ -1,6 +1,6 @@
 //! The units in which a run of Raft is told: pre-votes, elections and entries.
 
-use orrery_sim::units::{Fact, Key, Purpose, Scope, Taken, Topic, UnitKind, UnitStep};
+use orrery_sim::units::{Fact, Key, Moment, Purpose, Scope, Taken, Topic, UnitKind, UnitStep};
 
 use super::message::Outcome;
 use super::{Message, Note, Record, Server};
@@ -11,12 +11,27 @@ pub(super) const UNITS: &[UnitKind] = &[
         .needs_quorum("votes", &["follower"]),
     UnitKind::new("election", "the election of {owner} for term {key}", Purpose::Leader, election)
         .or_else("[ends|end] without a winner")
-        .needs_quorum("votes", &["follower", "pre-candidate"]),
+        .needs_quorum("votes", &["follower", "pre-candidate"])
+        .with_moments(ELECTION_MOMENTS),
     UnitKind::new("[entry|entries]", "{owner}'s entry {key}", Purpose::Log, entry)
         .with_key(|key| key.index.to_string())
         .decided_as("committed")
         .or_else("[is|are] never committed")
-        .needs_quorum("acknowledgements", &["follower"]),
+        .needs_quorum("acknowledgements", &["follower"])
+        .with_moments(ENTRY_MOMENTS),
+];
+
+#[rustfmt::skip]
+const ELECTION_MOMENTS: &[Moment] = &[
+    Moment::new("candidate", "a server has become a candidate", "note BecameCandidate"),
+    Moment::new("elected", "a candidate has won an election", "note Elected"),
+    Moment::new("deposed", "a leader has stepped down for a higher term", "note SteppedDown where term < node.current_term"),
+];
+
+#[rustfmt::skip]
+const ENTRY_MOMENTS: &[Moment] = &[
+    Moment::new("appended", "a leader has appended an entry", r#"write append where payload = "Append" and node.role = "leader""#),
+    Moment::new("committed", "the leader has committed an entry, and no follower knows it", "note Committed"),
 ];
 
 static PRE_CANDIDATE: UnitStep = UnitStep::new("pre-candidate").opens().waits_for("votes");

@@ -2,7 +2,9 @@
 
 use orrery_sim::NodeId;
 use orrery_sim::erased::AnyNode;
-use orrery_sim::units::{Fact, FactKind, Key, Need, Purpose, Scope, Taken, UnitKind, UnitStep};
+use orrery_sim::units::{
+    Fact, FactKind, Key, Moment, Need, Purpose, Scope, Taken, UnitKind, UnitStep,
+};
 
 use super::{Member, Message, Note};
 
@@ -18,7 +20,16 @@ pub(super) const UNITS: &[UnitKind] = &[
     .or_else("[ends|end] without a suspicion"),
     UnitKind::new("false suspicion", "the suspicion of {subject}", Purpose::Suspicion, suspicion)
         .with_held(declared)
-        .or_else("[is|are] not refuted"),
+        .or_else("[is|are] not refuted")
+        .with_moments(MOMENTS),
+];
+
+/// These also come if the suspect has crashed, except for the last.
+#[rustfmt::skip]
+const MOMENTS: &[Moment] = &[
+    Moment::new("suspected", "one member suspects another", "note Suspects"),
+    Moment::new("declared", "one member has declared another failed", "note Confirms"),
+    Moment::new("refuted", "a suspect has denied that it has failed", "probe denial"),
 ];
 
 fn about(member: NodeId) -> Key {

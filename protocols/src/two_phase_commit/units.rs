@@ -1,14 +1,27 @@
 //! The unit in which a run of plain two-phase commit is told: its one transaction.
 
 use orrery_sim::erased::AnyNode;
-use orrery_sim::units::{Fact, FactKind, Key, Purpose, Taken, Topic, UnitKind, UnitStep};
+use orrery_sim::units::{Fact, FactKind, Key, Moment, Purpose, Taken, Topic, UnitKind, UnitStep};
 
 use super::rules::{Decision, Message, Record, Site, State, Vote};
 
 pub(super) const UNITS: &[UnitKind] =
     &[UnitKind::new("transaction", "the transaction", Purpose::Transaction, transaction)
         .with_held(held)
-        .or_else("is not decided")];
+        .or_else("is not decided")
+        .with_moments(MOMENTS)];
+
+#[rustfmt::skip]
+const MOMENTS: &[Moment] = &[
+    Moment::new("prepare", "the coordinator has asked for the votes", "send VoteReq"),
+    Moment::new("voted", "all running participants have voted", concat!(
+        "send Vote where all(id = n1 or unsynced = null",
+        r#" and (state = "Uncertain" or own_vote = "No" and state != "Initial"))"#,
+    )),
+    Moment::new("committed", "only the coordinator has committed", "become committed"),
+    Moment::new("aborted", "one site has aborted", "become aborted"),
+    Moment::new("blocked", "an uncertain participant has asked for the decision", "send DecisionReq"),
+];
 
 const ONLY: Key = Key::group(0);
 

@@ -2,14 +2,22 @@
 
 use orrery_sim::Digest;
 use orrery_sim::erased::AnyNode;
-use orrery_sim::units::{Fact, Key, Need, Purpose, Taken, UnitKind, UnitStep};
+use orrery_sim::units::{Fact, Key, Moment, Need, Purpose, Taken, UnitKind, UnitStep};
 
 use super::{Entry, Means, Note, Site};
 
 pub(super) const UNITS: &[UnitKind] =
     &[UnitKind::new("update", "update {number}", Purpose::Update, update)
         .with_held(entries)
-        .or_else("[reaches|reach] only {reach}")];
+        .or_else("[reaches|reach] only {reach}")
+        .with_moments(MOMENTS)];
+
+#[rustfmt::skip]
+const MOMENTS: &[Moment] = &[
+    Moment::new("written", "an update is on the disk of its first site", r#"complete where name in ["Put", "Delete"]"#),
+    Moment::new("half", "a value has spread to half of the sites", "note Adopted where count(payload.key in entries and entries ~ payload.entry.item.Value) >= {half}"),
+    Moment::new("spread", "a value has spread to all running sites", "note Adopted where all(payload.key in entries and entries ~ payload.entry.item.Value)"),
+];
 
 /// The updates of one database key are a group, in the order of their timestamps.
 fn key(name: &str, entry: &Entry) -> Key {
