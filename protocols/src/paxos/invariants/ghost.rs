@@ -72,6 +72,9 @@ pub(super) struct Ghost {
     accepted: BTreeMap<Proposal, Vec<NodeId>>,
     acceptances: FirstEvents<(NodeId, Ballot)>,
     chosen: Vec<Chosen>,
+    /// The highest proposal that each acceptor has accepted.
+    #[serde(skip)]
+    highest: BTreeMap<NodeId, Proposal>,
 }
 
 impl Ghost {
@@ -83,6 +86,7 @@ impl Ghost {
             accepted: BTreeMap::new(),
             acceptances: FirstEvents::default(),
             chosen: vec![],
+            highest: BTreeMap::new(),
         }
     }
 
@@ -98,6 +102,9 @@ impl Ghost {
             }
             by.push(id);
             self.acceptances.record((id, proposal.ballot), step.when());
+            if self.highest.get(&id).is_none_or(|highest| *highest < proposal) {
+                self.highest.insert(id, proposal.clone());
+            }
             if by.len() == self.quorum {
                 let by = by.clone();
                 self.chosen.push(Chosen { proposal, by, at: step.when() });
@@ -125,12 +132,18 @@ impl Ghost {
     /// For each acceptor that has accepted any proposal numbered less than that of `below`: the highest
     /// of them.
     pub(super) fn highest_below(&self, below: &Proposal) -> BTreeMap<NodeId, &Proposal> {
-        let mut highest = BTreeMap::new();
-        for (proposal, by) in &self.accepted {
-            if proposal.ballot < below.ballot {
-                highest.extend(by.iter().map(|id| (*id, proposal)));
+        let bound = Proposal { ballot: below.ballot, value: String::new() };
+        let mut found = BTreeMap::new();
+        for (id, highest) in &self.highest {
+            if *highest < bound {
+                found.insert(*id, highest);
+                continue;
+            }
+            let mut lower = self.accepted.range::<Proposal, _>(..&bound).rev();
+            if let Some((proposal, _)) = lower.find(|(_, by)| by.contains(id)) {
+                found.insert(*id, proposal);
             }
         }
-        highest
+        found
     }
 }

@@ -27,7 +27,7 @@ pub use proposals::{P2b, P2c, UniqueBallots};
 
 use orrery_sim::Monitor;
 
-use crate::assertion::requirements::{JOURNAL, assertions};
+use crate::assertion::requirements::{JOURNAL, with_memory};
 
 use super::process::Process;
 
@@ -41,6 +41,6 @@ pub fn all(nodes: u32, acceptors: usize) -> Vec<Box<dyn Monitor<Process>>> {
         Box::new(P2b::new(nodes, acceptors)),
         Box::new(Agreement::new(nodes, acceptors)),
         Box::new(Validity::new(nodes, acceptors)),
-        assertions(JOURNAL, assertions::journal),
+        with_memory(JOURNAL, assertions::Journals::new(nodes), assertions::journal),
     ]
 }

@@ -11,7 +11,7 @@ use crate::paxos::ballot::{Ballot, Proposal};
 use crate::paxos::figure::{number, quoted};
 use crate::paxos::process::{Note, Paxos, Process};
 
-use super::ghost::Ghost;
+use super::ghost::{Chosen, Ghost};
 
 /// P2b: if a proposal with value *v* is chosen, then every higher-numbered proposal that any proposer
 /// issues has value *v*.
@@ -20,12 +20,15 @@ pub struct P2b {
     ghost: Ghost,
     /// Every issued proposal, with its proposer and time.
     issued: BTreeMap<Proposal, (NodeId, EventTime)>,
+    /// The chosen proposal with the lowest number, which says most. It need not be the first that was chosen.
+    #[serde(skip)]
+    lowest: Option<Chosen>,
 }
 
 impl P2b {
     /// For a run of `nodes` processes of which so many are acceptors.
     pub fn new(nodes: u32, acceptors: usize) -> Self {
-        Self { ghost: Ghost::new(nodes, acceptors), issued: BTreeMap::new() }
+        Self { ghost: Ghost::new(nodes, acceptors), issued: BTreeMap::new(), lowest: None }
     }
 }
 
@@ -35,21 +38,25 @@ impl Monitor<Process> for P2b {
     }
 
     fn after(&mut self, step: &Step<Paxos>, world: WorldRef<'_, Process>) -> Result<(), Violation> {
-        let is_news = !self.ghost.after(step, world).is_empty();
-        let mut is_issued = false;
+        let mut is_new_lowest = false;
+        for chosen in self.ghost.after(step, world) {
+            if self.lowest.as_ref().is_none_or(|lowest| chosen.proposal < lowest.proposal) {
+                self.lowest = Some(chosen.clone());
+                is_new_lowest = true;
+            }
+        }
         for (id, proposal) in issued(step) {
             self.issued.insert(proposal.clone(), (id, step.when()));
-            is_issued = true;
         }
-        if !is_news && !is_issued {
+        let Some(chosen) = &self.lowest else { return Ok(()) };
+        let is_odd = |proposal: &Proposal| {
+            proposal.ballot > chosen.proposal.ballot && proposal.value != chosen.proposal.value
+        };
+        // Earlier proposals were already compared with this one.
+        if !is_new_lowest && !issued(step).any(|(_, proposal)| is_odd(proposal)) {
             return Ok(());
         }
-        // One that is chosen later may be numbered less: the lowest number says most.
-        let lowest = self.ghost.chosen().iter().min_by_key(|chosen| &chosen.proposal);
-        let Some(chosen) = lowest else { return Ok(()) };
-        let (ballot, value) = (chosen.proposal.ballot, &chosen.proposal.value);
-        let odd = self.issued.iter().rev().take_while(|(issued, _)| ballot < issued.ballot);
-        let odd = odd.filter(|(issued, _)| issued.value != *value).last();
+        let odd = self.issued.iter().find(|(proposal, _)| is_odd(proposal));
         let Some((proposal, (id, at))) = odd else { return Ok(()) };
         Err(Violation {
             rule: "P2b",
