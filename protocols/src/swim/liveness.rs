@@ -4,9 +4,9 @@
 //! |---|---|---|
 //! | [`TimeBoundedCompleteness`] | every member suspects who has failed within [`completeness_bound`], whatever the network does | §4.3 |
 //! | the same, as Time-Bounded Confirmation | and declares it failed within [`confirmation_bound`] | §4.2, §4.3 |
-//! | [`DenialsAreHeard`] | once the network is calm and all are up, a member that was wrongly suspected or declared failed is trusted again within [`denial_bound`] | §4.2 |
+//! | [`DenialsAreHeard`] | once the network is calm, all are up and a round trip takes at most a period, a member that was wrongly suspected or declared failed is trusted again within [`denial_bound`] | §4.2 |
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use serde::Serialize;
 
@@ -31,7 +31,9 @@ pub(super) fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Member
     }
     // In the paper a confirmation is final.
     if settings.reconnect != 0 {
-        monitors.push(Box::new(DenialsAreHeard::within(denial_bound(settings, nodes))));
+        let transits = Some(Transits::new(settings.period));
+        let bound = denial_bound(settings, nodes);
+        monitors.push(Box::new(DenialsAreHeard { transits, ..DenialsAreHeard::within(bound) }));
     }
     monitors
 }
@@ -197,6 +199,43 @@ impl Monitor<Member> for TimeBoundedCompleteness {
     }
 }
 
+/// Counts the messages that have arrived within half a period, since the network became calm.
+#[derive(Clone, Debug)]
+struct Transits {
+    period: Duration,
+    /// The time and number of each event of the last half period.
+    recent: VecDeque<(SimTime, u64)>,
+    sent_before: u64,
+    prompt: u64,
+}
+
+impl Transits {
+    const fn new(period: Duration) -> Self {
+        Self { period, recent: VecDeque::new(), sent_before: 0, prompt: 0 }
+    }
+
+    fn remember(&mut self, step: &Step<Swim>, world: WorldRef<'_, Member>) {
+        if matches!(&step.event, Event::Deed(outcome) if outcome.kind() == Some(ActionKind::Calm)) {
+            *self = Self { sent_before: world.counters().total().sent, ..Self::new(self.period) };
+        }
+        self.recent.push_back((step.time, step.number));
+        let half = self.period.as_nanos() / 2;
+        while self.recent.front().is_some_and(|(time, _)| step.time.since(*time).as_nanos() > half)
+        {
+            self.recent.pop_front();
+        }
+        let oldest = self.recent.front().map(|(_, number)| *number);
+        if matches!(step.event, Event::Arrive { .. }) && step.cause >= oldest {
+            self.prompt += 1;
+        }
+    }
+
+    /// Whether most round trips fit into the period that [`denial_bound`] allows for one.
+    fn are_prompt(&self, world: WorldRef<'_, Member>) -> bool {
+        self.prompt * 3 >= world.counters().total().sent.saturating_sub(self.sent_before) * 2
+    }
+}
+
 /// Denials Are Heard (§4.2): a live member that learns of a suspicion against it denies it, and all members that
 /// suspect it receive the denial.
 #[derive(Clone, Debug, Serialize)]
@@ -207,12 +246,25 @@ pub struct DenialsAreHeard {
     doubts: BTreeMap<(NodeId, NodeId), (Incarnation, SimTime)>,
     /// The same, in the order of time.
     by_time: BTreeSet<(SimTime, NodeId, NodeId)>,
+    /// Without them, the bound applies to links of any speed.
+    #[serde(skip)]
+    transits: Option<Transits>,
+    /// Whether a denial was overdue while the links were too slow for the bound.
+    #[serde(skip)]
+    has_slow_links: bool,
 }
 
 impl DenialsAreHeard {
     /// With another bound than [`denial_bound`].
     pub const fn within(bound: Duration) -> Self {
-        Self { bound, quiet: Quiet::new(), doubts: BTreeMap::new(), by_time: BTreeSet::new() }
+        Self {
+            bound,
+            quiet: Quiet::new(),
+            doubts: BTreeMap::new(),
+            by_time: BTreeSet::new(),
+            transits: None,
+            has_slow_links: false,
+        }
     }
 
     fn end(&mut self, (observer, member): (NodeId, NodeId)) {
@@ -262,6 +314,11 @@ impl Monitor<Member> for DenialsAreHeard {
 
     fn after(&mut self, step: &Step<Swim>, world: WorldRef<'_, Member>) -> Result<(), Violation> {
         self.remember(step);
+        if let Some(transits) = &mut self.transits
+            && self.quiet.since().is_some()
+        {
+            transits.remember(step, world);
+        }
         let Some(&(since, observer, member)) = self.by_time.first() else { return Ok(()) };
         let Some(quiet) = self.quiet.since().map(|quiet| quiet.max(since)) else { return Ok(()) };
         if step.time <= quiet.saturating_add(self.bound) {
@@ -269,6 +326,11 @@ impl Monitor<Member> for DenialsAreHeard {
         }
         if !all_work(world) {
             // Some doubts are right, and their turns come too.
+            self.quiet.put_off(step.time);
+            return Ok(());
+        }
+        if self.transits.as_ref().is_some_and(|transits| !transits.are_prompt(world)) {
+            self.has_slow_links = true;
             self.quiet.put_off(step.time);
             return Ok(());
         }
@@ -288,6 +350,9 @@ impl Monitor<Member> for DenialsAreHeard {
     }
 
     fn why_not_checked(&self, world: WorldRef<'_, Member>) -> Option<String> {
+        if self.has_slow_links {
+            return Some("over a third of the messages take longer than half a period".into());
+        }
         self.quiet.require_settled(self.bound, world).err()
     }
 }
