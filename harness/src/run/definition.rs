@@ -7,6 +7,7 @@ use std::sync::Arc;
 use serde::de::DeserializeOwned;
 use serde_json::Value as Json;
 
+use orrery_sim::added::Added;
 use orrery_sim::base::{Base, Wait};
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::buggify::Site;
@@ -22,6 +23,7 @@ use orrery_sim::{
 };
 
 use crate::run::adaptive::pilot::Pilots;
+use crate::run::added;
 use crate::run::case::Case;
 pub use crate::run::codec::{Codec, Transferable};
 use crate::run::given::Given;
@@ -134,7 +136,7 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
     fn resize_group(&self, parameters: &mut Json, group: &str, count: u32) {
         parameters[group] = count.into();
     }
-    /// Gives the configuration of each node the type of its group.
+    /// Gives the configuration of each node the type of its group, and the added parameters.
     #[doc(hidden)]
     fn assign_types(&self, _configs: &mut [AnyConfig]) {}
     /// As [`Registration::monitors`].
@@ -330,7 +332,7 @@ pub(crate) fn read<O: DeserializeOwned>(written: &Json) -> Result<O, String> {
 pub(crate) type Judges<N> = Vec<Arc<dyn Judge<<N as Node>::Protocol>>>;
 
 /// A registered protocol with its parameters.
-struct DefinitionOf<R: Registration>(R::Parameters, Judges<R::Node>, Option<Codec>, Given);
+struct DefinitionOf<R: Registration>(R::Parameters, Judges<R::Node>, Option<Codec>, Given, Added);
 
 /// The protocol registered by `R`, with its default parameters.
 pub fn definition<R: Registration>() -> Arc<dyn Definition<R::Node>> {
@@ -342,21 +344,25 @@ pub(crate) fn definition_with<R: Registration>(
     models: Judges<R::Node>,
     codec: Option<Codec>,
 ) -> Arc<dyn Definition<R::Node>> {
-    Arc::new(DefinitionOf::<R>(R::Parameters::default(), models, codec, Given::default()))
+    let parameters = R::Parameters::default();
+    Arc::new(DefinitionOf::<R>(parameters, models, codec, Given::default(), Added::default()))
 }
 
 impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
     fn with(&self, parameters: &Json) -> Result<Arc<dyn Definition<R::Node>>, String> {
         let mut parameters = parameters.clone();
         let given = Given::take::<R>(&mut parameters)?;
+        let added = added::take::<R>(&mut parameters)?;
         let read = serde_json::from_value(parameters).map_err(|error| error.to_string())?;
-        Ok(Arc::new(Self(read, self.1.clone(), self.2, given)))
+        Ok(Arc::new(Self(read, self.1.clone(), self.2, given, added)))
     }
     fn parameters(&self) -> Result<Json, String> {
-        Ok(self.3.add_to(serde_json::to_value(&self.0).map_err(|error| error.to_string())?))
+        let own = serde_json::to_value(&self.0).map_err(|error| error.to_string())?;
+        Ok(added::add_to(&self.4, self.3.add_to(own)))
     }
     fn parameters_schema(&self) -> Json {
-        Given::add_to_schema::<R>(schemars::schema_for!(R::Parameters).to_value())
+        let own = schemars::schema_for!(R::Parameters).to_value();
+        added::add_to_schema::<R>(Given::add_to_schema::<R>(own))
     }
     fn name(&self) -> &'static str {
         R::NAME
@@ -372,7 +378,14 @@ impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
     }
     fn set_up(&self, nodes: u32) -> Result<Vec<ConfigOf<R::Node>>, String> {
         self.3.records::<R>(&self.0, nodes)?;
-        R::set_up(&self.0, nodes)
+        let configs = R::set_up(&self.0, nodes)?;
+        R::check_added(&self.0, nodes, &self.4)?;
+        Ok(configs)
+    }
+    fn assign_types(&self, configs: &mut [AnyConfig]) {
+        for config in configs {
+            config.set_added(&self.4);
+        }
     }
     fn given_parameter(&self) -> Option<&'static str> {
         self.3.first_name()
@@ -416,13 +429,13 @@ impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
         R::entries(&self.0, nodes)
     }
     fn fault_model(&self, nodes: u32) -> FaultModel {
-        R::fault_model(&self.0, nodes)
+        R::fault_model_with(&self.0, nodes, &self.4)
     }
     fn message_lifetime(&self) -> Option<Duration> {
         R::message_lifetime(&self.0)
     }
     fn is_core(&self, nodes: u32, set: &[NodeId]) -> bool {
-        R::is_core(&self.0, nodes, set)
+        R::is_core_with(&self.0, nodes, set, &self.4)
     }
     fn parts(&self) -> Vec<(String, u32)> {
         R::parts(&self.0)

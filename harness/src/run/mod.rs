@@ -1,6 +1,7 @@
 //! Running: makes one run of a case, and judges it.
 
 pub mod adaptive;
+mod added;
 mod at_once;
 pub mod case;
 mod checklist;

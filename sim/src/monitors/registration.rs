@@ -15,6 +15,7 @@ use crate::faults::vocabulary::Vocabulary;
 use crate::monitors::base::{Base, Wait};
 use crate::monitors::monitor::{Conformance, Monitor, Summarize};
 use crate::monitors::world_ref::WorldRef;
+use crate::nodes::added::Added;
 use crate::nodes::client::Generator;
 use crate::nodes::node::{Node, Protocol};
 use crate::support::id::NodeId;
@@ -92,6 +93,43 @@ pub trait Registration: Send + Sync + 'static {
         _given: &dyn Fn(&str, NodeId) -> Option<String>,
     ) -> Result<Vec<Records<Self>>, String> {
         Ok(vec![])
+    }
+
+    /// Further parameters that are numbers, each with its description. Nodes get them by [`Node::apply_added`].
+    #[doc(hidden)]
+    const ADDED_COUNTS: &'static [(&'static str, &'static str)] = &[];
+    /// The same for lists of nodes.
+    #[doc(hidden)]
+    const ADDED_NODES: &'static [(&'static str, &'static str)] = &[];
+
+    /// Checks the added parameters, after [`set_up`](Self::set_up) has accepted the others.
+    ///
+    /// # Errors
+    /// A message that says what is wrong and how to correct it.
+    #[doc(hidden)]
+    fn check_added(
+        _parameters: &Self::Parameters,
+        _nodes: u32,
+        _added: &Added,
+    ) -> Result<(), String> {
+        Ok(())
+    }
+
+    /// [`fault_model`](Self::fault_model) with the added parameters.
+    #[doc(hidden)]
+    fn fault_model_with(parameters: &Self::Parameters, nodes: u32, _added: &Added) -> FaultModel {
+        Self::fault_model(parameters, nodes)
+    }
+
+    /// [`is_core`](Self::is_core) with the added parameters.
+    #[doc(hidden)]
+    fn is_core_with(
+        parameters: &Self::Parameters,
+        nodes: u32,
+        set: &[NodeId],
+        _added: &Added,
+    ) -> bool {
+        Self::is_core(parameters, nodes, set)
     }
 
     /// Makes the nodes' configurations from the parameters.
