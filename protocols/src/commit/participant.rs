@@ -85,6 +85,9 @@ pub struct Participant {
     pub(super) terminations: BTreeMap<TxId, Termination>,
     /// Faster Paxos Commit: the acceptors' messages.
     pub(super) tallies: BTreeMap<TxId, super::paxos_commit::Tally>,
+    /// Whether the scenario makes it vote no on every transaction.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(super) votes_no: bool,
 }
 
 impl Participant {
@@ -106,6 +109,7 @@ impl Participant {
             votes: BTreeMap::new(),
             terminations: BTreeMap::new(),
             tallies: BTreeMap::new(),
+            votes_no: false,
         };
         for record in start.journal.records() {
             participant.replay(record);
@@ -247,6 +251,9 @@ impl Participant {
         }
         let Some(branch) = self.active.get(&tx) else { return self.refuse(tx, None, peers, ctx) };
         let (postings, operation) = (branch.postings.clone(), branch.operation);
+        if self.votes_no {
+            return self.refuse(tx, Some(operation), peers, ctx);
+        }
         if ctx.settings.is_read_only(&postings) {
             let vote = Vote::ReadOnly { read: self.bank.read(&postings) };
             ctx.note(Note::Voted { tx, operation, vote: vote.clone() });

@@ -4,6 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::added::Added;
 use orrery_sim::base::Base;
 use orrery_sim::buggify;
 use orrery_sim::client::Generator;
@@ -12,6 +13,7 @@ use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Conformance, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef};
 
 use crate::bank::{self, Operation};
+use crate::kit::check_nodes;
 
 use super::message::Message;
 use super::{
@@ -40,6 +42,9 @@ const PROBES: &[&str] = &[
     // Paxos Commit: an acceptor had promised a higher ballot.
     "ballot-refused",
 ];
+
+/// The name of an added parameter.
+pub(super) const VOTES_NO: &str = "votes_no";
 
 /// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -221,6 +226,21 @@ impl Registration for Commit {
     const PROBES: &'static [&'static str] = PROBES;
     const SITES: &'static [buggify::Site] = super::sites::SITES;
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
+    const ADDED_NODES: &'static [(&'static str, &'static str)] =
+        &[(VOTES_NO, "The participants that vote no on every transaction.")];
+
+    fn check_added(parameters: &Parameters, nodes: u32, added: &Added) -> Result<(), String> {
+        let Some(named) = added.nodes.get(VOTES_NO) else { return Ok(()) };
+        check_nodes(VOTES_NO, named, nodes)?;
+        let participants = parameters.settings(nodes)?.participants;
+        match named.iter().find(|id| !participants.contains(id)) {
+            Some(id) => Err(format!(
+                "`votes_no` names {id}, which has no vote: name a participant, such as {}",
+                participants[0]
+            )),
+            None => Ok(()),
+        }
+    }
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         Ok(vec![parameters.settings(nodes)?; nodes as usize])

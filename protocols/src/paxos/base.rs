@@ -10,7 +10,7 @@ pub(super) const BASE: Base = {
     base.units = units::UNITS;
     base.topic = units::topic;
     base.leader = "proposer";
-    base.needs = Some("Paxos needs a majority that can communicate");
+    base.needs = Some("Paxos needs a quorum that can communicate");
     base.target = "leader";
     base.at_work = Some("note Accepted");
     base.aliases = &[("proposer", "leader"), ("follower", "acceptor")];
@@ -31,6 +31,8 @@ const SENTENCES: &[Sentence] = &[
     Detail.at("note Learned", "{node} learns that {proposal.value} is chosen"),
     Detail.at("complete", "{node} tells {client} that {value} is chosen"),
     Detail.at("note Proposed where proposal.value != node.proposer.wish", "Phase 2: {node} must propose {proposal.value}, because an acceptor has reported it"),
+    Detail.at("note Proposed where node.quorum > 0", "Phase 2: {node} has the promises of a quorum, and proposes {proposal.value}")
+        .unless(&["P9"]),
     Detail.at("note Proposed", "Phase 2: {node} has the promises of a majority, and proposes {proposal.value}")
         .unless(&["P9"]),
     Detail.at("note Proposed", "Phase 2: {node} proposes {proposal.value}"),

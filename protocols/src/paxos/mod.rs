@@ -47,6 +47,7 @@
 //!   acceptors remember the highest number *accepted* separately from the highest *promised*.
 //! - Agents of the same process communicate without messages. What one tells another takes effect when it is durable,
 //!   as for agents of other processes.
+//! - The parameter `quorum` replaces the majority of both phases by any number of acceptors, also by too few.
 //! - A process also abandons its number when its own acceptor promises a higher one.
 //! - An acceptor whose disk was lost does not take part again, as in *Paxos Made Live* (Chandra, Griesemer and Redstone
 //!   2007, §5.1). Its journal is then empty although a write has reached it. One that crashed before its first sync has
@@ -55,7 +56,7 @@
 //! # Left out
 //!
 //! - A sequence of decisions: that is Multi-Paxos.
-//! - Other quorums than majorities: that is Flexible Paxos.
+//! - Different quorums for the two phases: that is Flexible Paxos.
 //! - Learners do not ask for missing messages. A learner that misses one learns the value when a proposer proposes
 //!   again.
 //!

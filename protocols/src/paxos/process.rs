@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 
 use serde::{Deserialize, Serialize};
 
+use orrery_sim::added::Added;
 use orrery_sim::journal::Damaged;
 use orrery_sim::{
     Context, DurationRange, Labelled, Node, NodeId, OperationId, Position, Protocol, Sketch, Start,
@@ -18,6 +19,7 @@ use super::bugs::VOTES_WITHOUT_DISK;
 use super::learner::Learner;
 use super::message::Message;
 use super::proposer::{Phase, Proposer};
+use super::registration::QUORUM;
 
 /// The protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -170,6 +172,9 @@ pub struct Process {
     pub(super) learner: Option<Learner>,
     /// Its settings.
     pub(super) settings: Settings,
+    /// The size of a quorum, if the scenario sets it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) quorum: Option<u32>,
 
     /// The last position written in its journal.
     written: Position,
@@ -200,6 +205,10 @@ impl Node for Process {
             process.prepare(ctx);
         }
         process
+    }
+
+    fn apply_added(&mut self, _id: NodeId, added: &Added) {
+        self.quorum = added.counts.get(QUORUM).copied();
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Context<'_, Paxos>) {
@@ -306,6 +315,7 @@ impl Process {
             acceptor: is_acceptor.then_some(acceptor),
             learner: is_learner.then(Learner::default),
             settings,
+            quorum: None,
             written: start.journal.written(),
             forced: start.journal.synced(),
             durable: start.journal.synced(),
@@ -368,9 +378,9 @@ impl Process {
         }
     }
 
-    /// How many acceptors are a majority.
-    pub(super) const fn quorum(&self) -> usize {
-        majority(self.settings.acceptors.len() as u32) as usize
+    /// How many acceptors each phase needs: a majority, unless the scenario sets another number.
+    pub(super) fn quorum(&self) -> usize {
+        self.quorum.unwrap_or_else(|| majority(self.settings.acceptors.len() as u32)) as usize
     }
 }
 

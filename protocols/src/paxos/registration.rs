@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::added::Added;
 use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
@@ -31,6 +32,9 @@ const PROBES: &[&str] = &[
     // An acceptor reported a value, which binds the proposer.
     "value-reported",
 ];
+
+/// The name of an added parameter.
+pub(super) const QUORUM: &str = "quorum";
 
 /// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -85,6 +89,11 @@ fn listed(list: Option<&Vec<NodeId>>, nodes: u32) -> Vec<NodeId> {
         || NodeId::all(nodes).collect(),
         |list| list.iter().copied().filter(|id| id.0 <= nodes).collect(),
     )
+}
+
+/// How many of these acceptors each phase needs.
+fn quorum(acceptors: &[NodeId], added: &Added) -> u32 {
+    added.counts.get(QUORUM).copied().unwrap_or_else(|| majority(acceptors.len() as u32))
 }
 
 impl Parameters {
@@ -148,6 +157,22 @@ impl Registration for Paxos {
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
     const GIVEN: &'static [(&'static str, &'static str)] = given::PARAMETERS;
+    const ADDED_COUNTS: &'static [(&'static str, &'static str)] = &[(
+        QUORUM,
+        "How many acceptors each phase needs; a majority if absent. With fewer, two values can be chosen.",
+    )];
+
+    fn check_added(parameters: &Parameters, nodes: u32, added: &Added) -> Result<(), String> {
+        let acceptors = listed(parameters.acceptors.as_ref(), nodes);
+        let size = quorum(&acceptors, added) as usize;
+        let most = acceptors.len();
+        if size == 0 || size > most {
+            return Err(format!(
+                "`quorum` is {size}: it must be from 1 to the number of acceptors, which is {most}"
+            ));
+        }
+        Ok(())
+    }
 
     fn given_records(
         parameters: &Parameters,
@@ -208,29 +233,36 @@ impl Registration for Paxos {
         listed(parameters.proposers.as_ref(), nodes)
     }
 
+    fn fault_model(parameters: &Parameters, nodes: u32) -> FaultModel {
+        Self::fault_model_with(parameters, nodes, &Added::default())
+    }
+
+    fn is_core(parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {
+        Self::is_core_with(parameters, nodes, set, &Added::default())
+    }
+
     /// Any faults but those of a disk that loses part of what it had promised to keep, and nodes
     /// that lie. A disk that is lost as a whole is borne: its process stays out.
-    fn fault_model(parameters: &Parameters, nodes: u32) -> FaultModel {
-        let acceptors = listed(parameters.acceptors.as_ref(), nodes).len() as u32;
+    fn fault_model_with(parameters: &Parameters, nodes: u32, added: &Added) -> FaultModel {
+        let acceptors = listed(parameters.acceptors.as_ref(), nodes);
         let mut families = Family::CRASH_RECOVERY.to_vec();
         families.push(Family::Amnesia);
         FaultModel {
             families,
-            down_at_most: acceptors.saturating_sub(majority(acceptors)),
+            down_at_most: (acceptors.len() as u32).saturating_sub(quorum(&acceptors, added)),
             drift_ppb: 100_000_000,
             bears_harsh: false,
         }
     }
 
-    /// A majority of the acceptors, and a proposer that may propose.
-    fn is_core(parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {
+    /// A quorum of the acceptors, and a proposer that may propose.
+    fn is_core_with(parameters: &Parameters, nodes: u32, set: &[NodeId], added: &Added) -> bool {
         let acceptors = listed(parameters.acceptors.as_ref(), nodes);
         let able = set.iter().filter(|id| acceptors.contains(id)).count();
         let proposers = match parameters.distinguished {
             Some(only) => vec![only],
             None => listed(parameters.proposers.as_ref(), nodes),
         };
-        majority(acceptors.len() as u32) as usize <= able
-            && set.iter().any(|id| proposers.contains(id))
+        able >= quorum(&acceptors, added) as usize && set.iter().any(|id| proposers.contains(id))
     }
 }

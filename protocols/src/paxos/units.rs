@@ -3,6 +3,7 @@
 use orrery_sim::Node;
 use orrery_sim::units::{Fact, Key, Moment, Need, Purpose, Taken, Topic, UnitKind, UnitStep};
 
+use super::registration::QUORUM;
 use super::{Ballot, Message, Note, Paxos, Process, Proposal};
 
 pub(super) const UNITS: &[UnitKind] = &[
@@ -77,7 +78,11 @@ fn ballot(fact: &Fact<'_>) -> Option<Taken> {
         }
         Note::Accepted { proposal } => {
             let acceptors = fact.config::<Paxos>()?.acceptors.len();
-            about(&CHOSEN, proposal.ballot, proposal).among(acceptors)
+            let mut taken = about(&CHOSEN, proposal.ballot, proposal).among(acceptors);
+            if let Some(size) = fact.added().and_then(|added| added.counts.get(QUORUM)) {
+                taken.quorum = *size;
+            }
+            taken
         }
         Note::Learned { proposal } => about(&LEARNED, proposal.ballot, proposal),
         Note::Promised { .. } | Note::LostDisk => return None,

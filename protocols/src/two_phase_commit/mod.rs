@@ -36,13 +36,16 @@ pub struct TwoPhaseCommit;
 pub struct Parameters {
     /// The sites that vote No. All others vote Yes.
     pub vote_no: Vec<NodeId>,
+    /// Another name for `vote_no`. The sites of both lists vote No.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub votes_no: Vec<NodeId>,
     /// How long a site waits for a message. Any positive time is safe.
     pub timeout: Duration,
 }
 
 impl Default for Parameters {
     fn default() -> Self {
-        Self { vote_no: vec![], timeout: Duration::from_millis(200) }
+        Self { vote_no: vec![], votes_no: vec![], timeout: Duration::from_millis(200) }
     }
 }
 
@@ -82,7 +85,10 @@ impl Registration for TwoPhaseCommit {
         )?;
         check_durations(&[("timeout", parameters.timeout)])?;
         check_nodes("vote_no", &parameters.vote_no, nodes)?;
-        Ok(vec![parameters.clone(); nodes as usize])
+        check_nodes("votes_no", &parameters.votes_no, nodes)?;
+        let mut config = parameters.clone();
+        config.vote_no.append(&mut config.votes_no);
+        Ok(vec![config; nodes as usize])
     }
 
     fn monitors(_parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Site>>> {

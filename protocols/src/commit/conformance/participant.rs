@@ -78,7 +78,7 @@ pub(super) fn voting(turn: &Turn<'_>) -> Check {
             });
             require(
                 turn.sends(|it| matches!(it, Message::Vote { vote: Vote::ReadOnly { .. }, .. }))
-                    == only_reads,
+                    == (only_reads && !old.votes_no),
                 "a participant that has only read says so, and leaves",
             )
         }

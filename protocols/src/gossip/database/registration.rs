@@ -3,6 +3,7 @@
 use serde::Serialize;
 use strum::VariantNames;
 
+use orrery_sim::added::Added;
 use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
@@ -46,6 +47,9 @@ impl Protocol for Database {
     type Output = Output;
 }
 
+/// The name of an added parameter.
+pub(super) const FANOUT: &str = "fanout";
+
 /// The factor for means of plain numbers.
 const SCALE: u64 = 1_000_000_000;
 
@@ -67,6 +71,26 @@ impl Registration for Database {
     const BUGS: &'static [Bug] = BUGS;
     const PROBES: &'static [&'static str] = &["checksums-differ", "reactivated"];
     const STATISTICS: &'static [Statistic] = STATISTICS;
+    const ADDED_COUNTS: &'static [(&'static str, &'static str)] = &[(
+        FANOUT,
+        "To how many different sites a site sends its rumors in each cycle; 1 if absent.",
+    )];
+
+    fn check_added(parameters: &Parameters, nodes: u32, added: &Added) -> Result<(), String> {
+        let Some(&fanout) = added.counts.get(FANOUT) else { return Ok(()) };
+        if fanout == 0 || fanout >= nodes {
+            return Err(format!(
+                "`fanout` is {fanout}: with {nodes} sites it must be from 1 to {}",
+                nodes - 1
+            ));
+        }
+        if ![parameters.distribute, parameters.redistribute].contains(&Distribution::Rumor) {
+            return Err(String::from(
+                "`fanout` applies only to rumors: set `distribute` to `rumor`",
+            ));
+        }
+        Ok(())
+    }
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if nodes < 2 {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
+use orrery_sim::added::Added;
 use orrery_sim::{
     Context, Duration, DurationRange, Labelled, Node, NodeId, OperationId, Sketch, Start,
 };
@@ -15,7 +16,7 @@ use super::bugs::NO_DORMANT_CERTIFICATES;
 use super::entry::{Entries, Entry, Item, Timestamp};
 use super::message::{Means, Message, Note, Timer};
 use super::parameters::{Distribution, Parameters};
-use super::registration::{Database, Record};
+use super::registration::{Database, FANOUT, Record};
 
 /// One site.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -35,6 +36,9 @@ pub struct Site {
     /// The number of direct mail messages that it sent.
     pub letters: u64,
     pub(super) settings: Parameters,
+    /// To how many sites it sends its rumors in a cycle, if the scenario sets that.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    fanout: Option<u32>,
 }
 
 impl Node for Site {
@@ -42,6 +46,10 @@ impl Node for Site {
 
     fn on_start(start: Start<'_, Database>, ctx: &mut Context<'_, Database>) -> Self {
         Self::recover(&start, ctx)
+    }
+
+    fn apply_added(&mut self, _id: NodeId, added: &Added) {
+        self.fanout = added.counts.get(FANOUT).copied();
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Context<'_, Database>) {
@@ -114,6 +122,7 @@ impl Site {
             distance: 0,
             letters: 0,
             settings: start.config.clone(),
+            fanout: None,
         };
         site.expire(ctx);
         if let Some(period) = site.settings.anti_entropy {
@@ -198,16 +207,18 @@ impl Site {
         }
     }
 
-    /// Pushes all hot rumors to one site.
+    /// Pushes all hot rumors to one site, or to `fanout` different ones.
     fn tell_rumors(&mut self, ctx: &mut Context<'_, Database>) {
         if self.hot.is_empty() {
             return;
         }
         let is_hot = |(key, _): &(&String, &Entry)| self.hot.contains_key(*key);
         let entries: Entries = owned(self.entries.iter().filter(is_hot));
-        self.entries_sent += entries.len() as u64;
-        let partner = self.partner(ctx);
-        ctx.send(partner, Message::Rumors { entries });
+        let fanout = self.fanout.unwrap_or(1);
+        for partner in self.settings.space.partners(fanout, self.settings.exponent, ctx) {
+            self.entries_sent += entries.len() as u64;
+            ctx.send(partner, Message::Rumors { entries: entries.clone() });
+        }
         ctx.set_timer(Timer::Rumor, self.settings.rumor_cycle);
     }
 

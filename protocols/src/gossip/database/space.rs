@@ -1,5 +1,7 @@
 //! Spatial distributions: sites choose nearby partners more often than distant ones (Demers, section 3).
 
+use std::collections::BTreeSet;
+
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -55,7 +57,39 @@ impl Space {
             let drawn = ctx.below(u64::from(nodes) - 1) as u32 + 1;
             return NodeId(if drawn < me.0 { drawn } else { drawn + 1 });
         }
-        let weight = |other| Self::weight(self.distance(me, other, nodes), exponent);
+        self.partner_except(&BTreeSet::new(), exponent, ctx)
+    }
+
+    /// So many different partners. There must be as many other sites.
+    pub(super) fn partners(
+        self,
+        count: u32,
+        exponent: u32,
+        ctx: &mut Context<'_, Database>,
+    ) -> BTreeSet<NodeId> {
+        let mut partners = BTreeSet::from([self.partner(exponent, ctx)]);
+        for _ in 1..count {
+            let next = self.partner_except(&partners, exponent, ctx);
+            partners.insert(next);
+        }
+        partners
+    }
+
+    fn partner_except(
+        self,
+        taken: &BTreeSet<NodeId>,
+        exponent: u32,
+        ctx: &mut Context<'_, Database>,
+    ) -> NodeId {
+        let me = ctx.id();
+        let nodes = ctx.node_count();
+        let weight = |other: NodeId| {
+            if taken.contains(&other) {
+                0
+            } else {
+                Self::weight(self.distance(me, other, nodes), exponent)
+            }
+        };
         let total = ctx.others().map(weight).sum();
         let mut rest = ctx.below(total);
         let is_it = |other: &NodeId| {

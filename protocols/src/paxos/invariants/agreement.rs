@@ -62,7 +62,8 @@ impl Monitor<Process> for Agreement {
         let acceptors = joined(BTreeSet::from_iter(by), ", ")?;
         let ballot = number(proposal.ballot);
         let news = when(self.learned.is_none(), " Nobody knows it yet.");
-        Some(format!("{value} is chosen: a majority ({acceptors}) has accepted {ballot}.{news}"))
+        let quorum = if self.ghost.are_quorums_majorities() { "majority" } else { "quorum" };
+        Some(format!("{value} is chosen: a {quorum} ({acceptors}) has accepted {ballot}.{news}"))
     }
 
     fn after(&mut self, step: &Step<Paxos>, world: WorldRef<'_, Process>) -> Result<(), Violation> {

@@ -48,7 +48,7 @@ impl Disks {
     }
 }
 
-/// A proposal that a majority has accepted.
+/// A proposal that a quorum has accepted.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Chosen {
     pub(super) proposal: Proposal,
@@ -68,6 +68,8 @@ impl Chosen {
 pub(super) struct Ghost {
     disks: Disks,
     quorum: usize,
+    #[serde(skip)]
+    acceptors: usize,
     /// The acceptors of each proposal.
     accepted: BTreeMap<Proposal, Vec<NodeId>>,
     acceptances: FirstEvents<(NodeId, Ballot)>,
@@ -83,6 +85,7 @@ impl Ghost {
         Self {
             disks: Disks::new(nodes),
             quorum,
+            acceptors,
             accepted: BTreeMap::new(),
             acceptances: FirstEvents::default(),
             chosen: vec![],
@@ -94,6 +97,9 @@ impl Ghost {
     pub(super) fn after(&mut self, step: &Step<Paxos>, world: WorldRef<'_, Process>) -> &[Chosen] {
         let before = self.chosen.len();
         let Some((id, records)) = self.disks.news(step, world) else { return &[] };
+        if let Some(size) = world.node(id).and_then(|process| process.quorum) {
+            self.quorum = size as usize;
+        }
         for record in records {
             let Record::Accepted { proposal } = record else { continue };
             let by = self.accepted.entry(proposal.clone()).or_default();
@@ -124,7 +130,12 @@ impl Ghost {
             .cite(&(id, proposal.ballot), format!("{id} had accepted {}", quoted(proposal)))
     }
 
-    /// How many acceptors are a majority.
+    /// Whether any two quorums share an acceptor.
+    pub(super) const fn are_quorums_majorities(&self) -> bool {
+        self.quorum * 2 > self.acceptors
+    }
+
+    /// How many acceptors are a quorum.
     pub(super) const fn quorum(&self) -> usize {
         self.quorum
     }

@@ -48,6 +48,10 @@ impl Monitor<Process> for P2b {
         for (id, proposal) in issued(step) {
             self.issued.insert(proposal.clone(), (id, step.when()));
         }
+        // Without this lemma, a run with small quorums goes on until it shows their harm.
+        if !self.ghost.are_quorums_majorities() {
+            return Ok(());
+        }
         let Some(chosen) = &self.lowest else { return Ok(()) };
         let is_odd = |proposal: &Proposal| {
             proposal.ballot > chosen.proposal.ballot && proposal.value != chosen.proposal.value
@@ -64,6 +68,11 @@ impl Monitor<Process> for P2b {
             facts: vec![chosen.fact(), format!("{id} proposed {} at {at}", quoted(proposal))],
             nodes: vec![*id],
         })
+    }
+
+    fn why_not_checked(&self, _world: WorldRef<'_, Process>) -> Option<String> {
+        (!self.ghost.are_quorums_majorities())
+            .then(|| "it assumes that any two quorums share an acceptor".into())
     }
 }
 

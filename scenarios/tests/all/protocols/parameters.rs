@@ -8,6 +8,7 @@ use orrery_sim::testing::ms;
 use orrery_sim::{Law, NodeId, Registration};
 
 use crate::scripts::{Run, case};
+use crate::support;
 
 #[test]
 fn a_chain_tolerates_the_drift_that_fits_between_lease_and_suspicion() {
@@ -70,4 +71,73 @@ fn each_further_accuser_shortens_a_suspicion() {
     );
     // Among four members, three further accusers do not exist.
     assert_eq!(millis(4, 0), 600);
+}
+
+/// A short run of a protocol's base.
+fn run_base(name: &str, settings: &[&str], events: &[&str]) -> Run {
+    Run::new(&support::case(name, &[settings, &["stop_at=2s"]].concat()), events).unwrap()
+}
+
+#[test]
+fn quorums_that_do_not_meet_choose_two_values() {
+    let split = |quorum| {
+        run_base(
+            "paxos",
+            &["nodes=4", "faults.partition=n1,n3/n2,n4@0s", quorum],
+            &["note Accepted"],
+        )
+    };
+    let small = split("parameters.quorum=2");
+    assert_eq!(small.verdict(), "fail: Agreement");
+    assert_eq!(small.facts().unwrap().matches("was chosen").count(), 2);
+    let safe = split("parameters.quorum=3");
+    assert_eq!(safe.verdict(), "pass");
+    assert!(safe.matches("note Accepted").is_empty());
+}
+
+#[test]
+fn a_quorum_outlasts_a_restart() {
+    let run = run_base("paxos", &["parameters.quorum=3", "faults.crash=n3@100ms..200ms"], &[]);
+    assert!(run.holds("count(quorum = 3) = 3").unwrap());
+}
+
+#[test]
+fn a_participant_that_votes_no_aborts_its_transactions() {
+    for name in ["2pc", "3pc", "two-phase-commit"] {
+        let events =
+            [r#"send Vote from n3 where vote = "No""#, r#"send Vote from n3 where vote = "Yes""#];
+        let run = run_base(name, &["parameters.votes_no=['n3']"], &events);
+        assert_eq!(run.verdict(), "pass");
+        assert_eq!(events.map(|event| run.matches(event).is_empty()), [false, true], "{name}");
+        assert!(!run_base(name, &[], &events).matches(events[1]).is_empty(), "{name}");
+    }
+}
+
+#[test]
+fn a_rumor_goes_to_as_many_different_sites_as_the_fanout_says() {
+    const RUMORS: &str = "send Rumors from n1 where time <= 1300ms";
+    const TO_N4: &str = "send Rumors from n1 to n4 where time <= 1300ms";
+    for space in ["parameters.space=uniform", "parameters.space=line"] {
+        let run = run_base("gossip", &["nodes=4", "parameters.fanout=3", space], &[RUMORS, TO_N4]);
+        assert_eq!([RUMORS, TO_N4].map(|event| run.matches(event).len()), [3, 1]);
+    }
+    assert_eq!(run_base("gossip", &["nodes=4"], &[RUMORS]).matches(RUMORS).len(), 1);
+}
+
+#[test]
+fn senseless_quorums_fanouts_and_votes_are_refused() {
+    for (protocol, parameters, reason) in [
+        ("paxos", "quorum = 0", "from 1 to the number of acceptors, which is 3"),
+        ("paxos", "quorum = 3, acceptors = ['n1', 'n2']", "which is 2"),
+        ("paxos", "quorum = -1", "a whole number"),
+        ("epidemic-database", "fanout = 3", "from 1 to 2"),
+        ("epidemic-database", "fanout = 2, distribute = 'mail'", "only to rumors"),
+        ("commit", "votes_no = ['n1']", "has no vote"),
+        ("commit", "votes_no = ['n4']", "does not exist"),
+        ("two-phase-commit", "votes_no = ['n2', 'n2']", "twice"),
+    ] {
+        let text = format!("protocol = '{protocol}'\nnodes = 3\nparameters = {{ {parameters} }}");
+        let error = support::case_of(&text).unwrap_err();
+        assert!(error.contains(reason), "{error}");
+    }
 }
