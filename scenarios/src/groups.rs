@@ -8,7 +8,7 @@ use serde_json::json;
 
 use crate::command::COMMAND;
 use crate::error::{Problem, Problems};
-use crate::read::{Fields, list, one_or_more, parameter_names, text, whole};
+use crate::read::{Fields, list, node_count, one_or_more, parameter_names, text, whole};
 use crate::scenario::Scenario;
 use crate::tree::{Tree, Value};
 
@@ -103,9 +103,8 @@ fn check_keys(group: &Tree, problems: &mut Problems) {
         return problems.push(group.problem(message).help(HELP));
     }
     let Some(mut fields) = Fields::of(group, "a group", problems) else { return };
-    for (key, least) in [("count", 1), ("down_at_most", 0)] {
-        fields.get(key).and_then(|tree| whole::<u32>(tree, least, problems));
-    }
+    fields.get("count").and_then(|tree| node_count(tree, problems));
+    fields.get("down_at_most").and_then(|tree| whole::<u32>(tree, 0, problems));
     let command = fields.get(COMMAND).map(one_or_more).unwrap_or_default();
     let faults = fields.get("faults").map(|it| list(it, "`faults`", problems)).unwrap_or_default();
     for word in command.iter().chain(faults).chain(fields.get("name")).chain(fields.get("folder")) {

@@ -12,10 +12,12 @@ use crate::error::Problems;
 use crate::property_test::{MIX_OF_TEST, case_of};
 use crate::tree::Tree;
 
-use super::fields::{Fields, duration, list, millionths, time, whole};
+use super::fields::{Fields, duration, limited, list, millionths, time, whole};
 use super::law::law;
 use super::parts::Parts;
 
+/// The largest number of clients. So many take 300 MB before their first request.
+const CLIENTS_MAX: u32 = 1_000_000;
 /// The pause at a rate of 0: about thirty years.
 const NEVER: Duration = Duration::from_secs(1_000_000_000);
 
@@ -76,10 +78,11 @@ pub(super) fn clients(
 /// Reads a number, or a number for each node, such as `"2n"`.
 fn client_count(tree: &Tree, nodes: Option<u32>, problems: &mut Problems) -> Option<u32> {
     let each = tree.as_text().and_then(|text| text.strip_suffix(['n', 'N'])?.parse::<u16>().ok());
-    match each {
-        Some(each) => Some(nodes?.saturating_mul(each.into())),
-        None => whole(tree, 0, problems),
-    }
+    let total = match each {
+        Some(each) => tree.made(&(u64::from(nodes?) * u64::from(each)).into()),
+        None => tree.clone(),
+    };
+    limited(&total, "clients", 0..=CLIENTS_MAX, problems)
 }
 
 /// Reads the pause between operations: `think`, or the `rate` of all `count` clients together.

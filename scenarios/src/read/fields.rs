@@ -2,6 +2,7 @@
 //! problems.
 
 use std::fmt::Display;
+use std::ops::RangeInclusive;
 use std::str::FromStr;
 
 use orrery_sim::{ClientId, Duration, DurationRange, NodeId, Probability, SimTime};
@@ -184,6 +185,27 @@ where
         );
     }
     in_range
+}
+
+/// A number of `things` in `range`, whose end is the most that a run can hold.
+pub(crate) fn limited(
+    tree: &Tree,
+    things: &str,
+    range: RangeInclusive<u32>,
+    problems: &mut Problems,
+) -> Option<u32> {
+    let (least, most) = range.into_inner();
+    let problem = match tree.value {
+        Value::Integer(number) if number > i128::from(most) => tree
+            .problem(format!("{number} {things} are more than a run can hold"))
+            .help(format!("write at most {most}")),
+        Value::Integer(number) if number < i128::from(least) => tree
+            .problem(format!("`{number}` is out of range"))
+            .help(format!("write a number from {least} to {most}")),
+        _ => return whole(tree, least, problems),
+    };
+    problems.push(problem);
+    None
 }
 
 /// A type with a largest value.

@@ -6,9 +6,11 @@ use crate::error::{Problem, Problems};
 use crate::tree::{Table, Tree};
 use orrery_sim::suggest::did_you_mean;
 
-use super::fields::{Fields, list, needed, text, whole};
+use super::fields::{Fields, limited, list, needed, text, whole};
 use super::law::law;
 
+/// The largest number of racks with nodes. Each pair of them has a latency.
+const RACKS_MAX: u32 = 5_000;
 const TOPOLOGIES: [&str; 5] = ["clique", "ring", "star", "tree", "grid"];
 
 /// Reads `topology` and `geography`. The links themselves are read later.
@@ -142,7 +144,8 @@ fn racks(
 ) -> Option<Geography> {
     let within = needed(fields, "within", tree, GEOGRAPHY_HELP, problems);
     let between = needed(fields, "between", tree, GEOGRAPHY_HELP, problems);
-    let count = whole::<u32>(racks, 1, problems);
+    let most = if nodes > RACKS_MAX { RACKS_MAX } else { u32::MAX };
+    let count = limited(racks, "racks", 1..=most, problems);
     let within = within.and_then(|tree| law(tree, problems));
     let between = between.and_then(|tree| law(tree, problems));
     let (count, within, between) = (count?, within?, between?);

@@ -434,12 +434,6 @@ fn tie(tree: &Tree, problems: &mut Problems) -> Option<TiePolicy> {
     }
 }
 
-fn node_count(tree: &Tree, problems: &mut Problems) -> Option<u32> {
-    let count = whole::<u32>(tree, 1, problems)?;
-    if NODES_MAX < count {
-        let message = format!("{count} nodes are more than a run can hold");
-        problems.push(tree.problem(message).help(format!("write at most {NODES_MAX}")));
-        return None;
-    }
-    Some(count)
+pub(crate) fn node_count(tree: &Tree, problems: &mut Problems) -> Option<u32> {
+    fields::limited(tree, "nodes", 1..=NODES_MAX, problems)
 }

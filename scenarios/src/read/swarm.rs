@@ -13,13 +13,15 @@ use crate::tree::{Tree, Value};
 
 use super::Surroundings;
 use super::fields::{
-    Fields, boolean, drift, duration, duration_range, list, probability, time, whole,
+    Fields, boolean, drift, duration, duration_range, limited, list, probability, time,
 };
 use super::links::bandwidth;
 use super::predicate::predicate;
 
 /// The largest number of aimed faults. Each is up to five items of the plan, which the engine searches by name.
 const AIMED_MOST: u32 = 5_000;
+/// The largest number of other faults of one type. All are drawn before the run.
+const FAULTS_MOST: u32 = 100_000;
 
 /// Reads `swarm`. Without `until`, its faults end after two thirds of the run.
 pub(super) fn swarm(
@@ -40,7 +42,9 @@ pub(super) fn swarm(
     for family in Family::ALL {
         match family.traits().drawn {
             Drawn::Count { key, .. } => {
-                let count = fields.get(key).and_then(|tree| whole::<u32>(tree, 0, problems));
+                let most = if family == Family::Moment { AIMED_MOST } else { FAULTS_MOST };
+                let count =
+                    fields.get(key).and_then(|tree| limited(tree, "faults", 0..=most, problems));
                 swarm.counts.extend(count.map(|count| (family, count)));
             }
             Drawn::Share { key, .. } => {
@@ -62,7 +66,7 @@ pub(super) fn swarm(
     }
     swarm.bandwidth = fields.get("bandwidth").and_then(|tree| bandwidth(tree, problems));
     if let Some(tree) = fields.get("swizzles") {
-        swarm.swizzles = whole(tree, 0, problems).unwrap_or(0);
+        swarm.swizzles = limited(tree, "swizzles", 0..=FAULTS_MOST, problems).unwrap_or(0);
     }
     if let Some(tree) = fields.get("buggify") {
         swarm.buggify = boolean(tree, problems).unwrap_or(false);
@@ -77,7 +81,7 @@ pub(super) fn swarm(
         swarm.nodes_at_least = least_nodes(tree, nodes, problems);
     }
     fields.get(super::upgrade::ROLLBACKS);
-    check_aimed(&mut fields, &swarm, problems);
+    check_aimed(&mut fields, problems);
     fields.finish(problems);
     if until <= from || end < until {
         let message =
@@ -99,18 +103,11 @@ pub(super) fn fit_outage(case: &mut Case, document: &Tree, subject: Option<&dyn 
     }
 }
 
-/// Reports a number of aimed faults that is too large, or missing beside `moments`.
-fn check_aimed(fields: &mut Fields<'_>, swarm: &Swarm, problems: &mut Problems) {
-    match (fields.get("aimed"), fields.get("moments")) {
-        (Some(tree), _) if AIMED_MOST < swarm.aimed() => {
-            let message = format!("{} targeted faults are more than a run can hold", swarm.aimed());
-            problems.push(tree.problem(message).help(format!("write at most {AIMED_MOST}")));
-        }
-        (None, Some(tree)) => {
-            let help = "say how many faults a run has at most: `aimed = 50`";
-            problems.push(tree.problem("no faults are aimed at these moments").help(help));
-        }
-        _ => {}
+/// Reports `moments` without a number of aimed faults.
+fn check_aimed(fields: &mut Fields<'_>, problems: &mut Problems) {
+    if let (None, Some(tree)) = (fields.get("aimed"), fields.get("moments")) {
+        let help = "say how many faults a run has at most: `aimed = 50`";
+        problems.push(tree.problem("no faults are aimed at these moments").help(help));
     }
 }
 
@@ -152,7 +149,7 @@ fn drift_bound(tree: &Tree, problems: &mut Problems) -> u64 {
 }
 
 fn least_nodes(tree: &Tree, nodes: Option<u32>, problems: &mut Problems) -> Option<u32> {
-    let least = whole::<u32>(tree, 1, problems)?;
+    let least = super::node_count(tree, problems)?;
     if nodes.is_some_and(|nodes| nodes < least) {
         let message =
             format!("there are at least {least} nodes and at most {}", nodes.unwrap_or(0));

@@ -240,9 +240,27 @@ x.toml:1:1: the scenario has no `stop_at`
 x.toml:1:10: this version of Orrery reads formats 1 and 2, not `3`
   help: write `format = 2`
 x.toml:3:9: `0` is out of range
-  help: write a number from 1 to 4294967295
+  help: write a number from 1 to 100000
 "
     );
+}
+
+#[test]
+fn sizes_that_no_machine_can_hold_are_refused_with_their_limit() {
+    let text = scenario("geography = { racks = 2, within = '1ms', between = '2ms' }");
+    for (set, limit) in [
+        (&["nodes=5000000000"][..], 100_000),
+        (&["clients.count=1000001"], 1_000_000),
+        (&["nodes=100", "clients.count=60000n"], 1_000_000),
+        (&["swarm.partitions=4000000000"], 100_000),
+        (&["swarm.swizzles=4000000000"], 100_000),
+        (&["nodes=5001", "geography.racks=5001"], 5_000),
+    ] {
+        let errors = case_of(&text, set).unwrap_err().plain();
+        assert!(errors.contains(&format!("can hold\n  help: write at most {limit}\n")), "{errors}");
+    }
+    let most = ["clients.count=1000000", "swarm.partitions=100000", "geography.racks=5001"];
+    case_of(&text, &most).unwrap();
 }
 
 #[test]
