@@ -133,6 +133,13 @@ impl Parameters {
     }
 
     fn settings(&self, nodes: u32) -> Result<Settings, String> {
+        if self.variant.is_paxos() && self.faults > nodes {
+            let acceptors = 2 * u64::from(self.faults) + 1;
+            return Err(format!(
+                "`faults` is {}: that needs {acceptors} acceptors, and `nodes` is {nodes}",
+                self.faults
+            ));
+        }
         let before = self.before();
         let participants = self.participants.unwrap_or_else(|| nodes.saturating_sub(before));
         let needed = (before + participants).max(self.coordinating());
@@ -165,7 +172,7 @@ impl Parameters {
             coordinators: range(self.coordinating(), 1),
             participants: range(participants, before + 1),
             acceptors: range(self.acceptors(), 1),
-            accounts: self.accounts.unwrap_or(2 * participants),
+            accounts: bank::account_count(self.accounts, participants)?,
             balance: self.balance,
             read_only: self.read_only && self.variant.has_read_only_votes(),
             cooperative: self.cooperative,

@@ -60,7 +60,7 @@ impl Parameters {
             return Err(String::from("1 node leaves none for banks: use 2 or more"));
         }
         check_positive(&[("patience", self.patience), ("resend", self.resend)], "200ms")?;
-        let accounts = self.accounts.unwrap_or(2 * banks.len() as u32);
+        let accounts = bank::account_count(self.accounts, banks.len() as u32)?;
         let Self { balance, patience, resend, .. } = *self;
         Ok(Settings { banks, accounts, balance, patience, resend })
     }

@@ -20,6 +20,20 @@ use orrery_sim::NodeId;
 use orrery_sim::client::Generator;
 use orrery_sim::registration::Workload;
 
+/// The largest number of accounts. The banks create all of them when they start.
+const ACCOUNTS_MAX: u32 = 1_000_000;
+
+/// The number of accounts for the parameter `accounts`: by default, two for each bank.
+pub(crate) fn account_count(accounts: Option<u32>, banks: u32) -> Result<u32, String> {
+    match accounts {
+        Some(count) if count > ACCOUNTS_MAX => {
+            Err(format!("`accounts` is {count}: write at most {ACCOUNTS_MAX}"))
+        }
+        Some(count) => Ok(count),
+        None => Ok(2 * banks),
+    }
+}
+
 /// The name of a transaction: its coordinator, the coordinator's restart count, and a number.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct TxId {
