@@ -182,3 +182,15 @@ fn after_an_intervention_the_base_tells_the_run() {
     assert!(output.status.success() && has(&text, "n3 learn that blue is chosen"), "{text}");
     assert!(text.contains("not checked: the scenario's goals"), "{text}");
 }
+
+#[test]
+fn a_spent_budget_blames_a_node_only_if_events_are_dense() {
+    let folder = scratch("spent-budget");
+    for (options, advice) in [
+        ("--duration 1000h", "end the run before that time"),
+        ("--set heartbeat=10us", "a node may be running away"),
+    ] {
+        let text = out(&folder.typed(&format!("run raft {options} --set event_budget=3000")));
+        assert!(has(&text, advice), "{text}");
+    }
+}

@@ -205,11 +205,7 @@ impl Runner {
         }
         // Simulated time alone does not bound a run: nodes can exchange ever more messages in ever less time.
         if self.world.budgeted_events() >= self.spec.event_budget {
-            self.cut_short(format!(
-                "the budget of {} events was spent at {}: a node may be running away; raise `event_budget` if not",
-                self.spec.event_budget,
-                self.world.now()
-            ));
+            self.cut_short(self.spent_budget());
             return false;
         }
         if self.world.events() >= self.stretch.end {
@@ -233,6 +229,22 @@ impl Runner {
             }
         }
         true
+    }
+
+    /// Why the run ends at its budget. Only a high rate of events suggests a fault of the nodes.
+    #[cold]
+    fn spent_budget(&self) -> String {
+        /// The time between two events of a busy node.
+        const BUSY: Duration = Duration::from_millis(1);
+        let budget = self.spec.event_budget;
+        let now = self.world.now();
+        let if_busy = (now.as_nanos() / BUSY.as_nanos()).saturating_mul(self.spec.nodes.into());
+        let advice = if budget > if_busy {
+            "a node may be running away; raise `event_budget` if not"
+        } else {
+            "end the run before that time, or raise `event_budget`"
+        };
+        format!("the budget of {budget} events was spent at {now}: {advice}")
     }
 
     /// Lets the world make its next event. Returns whether there was one, or why the run cannot go on.
