@@ -83,8 +83,8 @@
 //! [`Node`](orrery_sim::Node).
 
 #![forbid(unsafe_code)]
-// The lint does not accept an `expect` at a narrower place. `run/panics.rs` and `property/watchdog.rs` say why they need
-// thread-local state.
+// The lint does not accept an `expect` at a narrower place. `run/panics.rs`, `run/runner/gauge.rs` and
+// `property/watchdog.rs` say why they need thread-local state.
 #![expect(
     clippy::disallowed_macros,
     reason = "a panic hook has no other way to speak to its thread"

@@ -4,6 +4,7 @@ use orrery_harness::case::{Case, Checks, Goal};
 use orrery_harness::properties::PropertyKind;
 use orrery_harness::properties::PropertyStatus::{self, Held, NotChecked, Violated};
 use orrery_harness::property::model;
+use orrery_harness::runner::gauge::Gauge;
 use orrery_harness::{Report, RunOptions, Verdict, registered, registered_with};
 use orrery_sim::plan::{Action, Item, Target, Trigger};
 use orrery_sim::{Duration, Predicate, SimTime};
@@ -86,6 +87,18 @@ fn a_spent_budget_is_unknown() {
     let report = run(&Case { event_budget: 50, ..case(1) });
     assert_eq!((report.verdict, report.events), (Verdict::Unknown, 50));
     assert!(report.violation.unwrap().facts[0].contains("budget of 50"));
+}
+
+#[test]
+fn a_gauge_follows_only_its_own_run_and_does_not_change_it() {
+    let gauge = Gauge::default();
+    assert!(gauge.position().is_none());
+    let short = Case { event_budget: 50, ..case(1) };
+    let report = gauge.follow(|| run(&short));
+    assert_eq!(report.digest, run(&short).digest);
+    run(&case(1));
+    let position = gauge.position().unwrap();
+    assert_eq!((position.events, position.end), (48, short.stop_at));
 }
 
 #[test]

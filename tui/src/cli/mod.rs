@@ -13,6 +13,7 @@ mod environment;
 mod explore;
 mod export;
 mod fingerprint;
+mod gauge;
 mod guess;
 mod help;
 mod history_picture;

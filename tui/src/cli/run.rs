@@ -20,7 +20,7 @@ use super::output::Output;
 use super::resolve::{Resolved, TURNS, resolve};
 use super::settings::Baseline;
 use super::telling::{self, Telling, is_experiment};
-use super::{Cli, CliError, Exit, environment};
+use super::{Cli, CliError, Exit, environment, gauge};
 use crate::ui::text::grouped;
 
 /// A report, with additional data from the command.
@@ -93,17 +93,19 @@ pub(super) fn execute(
     let mut later = recording.take_if(|_| real_time);
     let is_told = if arguments.json { !real_time } else { !arguments.quiet };
     let has_figure = !arguments.json && (arguments.verbose || !is_experiment(resolved));
-    let tell = || resolved.subject.run_told(&resolved.case, has_figure);
+    let is_silent = arguments.json || arguments.quiet;
+    let run = || resolved.subject.run_with_properties(&resolved.case, &RunOptions::default());
+    let tell = || gauge::shown(is_silent, || resolved.subject.run_told(&resolved.case, has_figure));
     let mut narrative = None;
     let (report, properties) = match &recording {
-        Some(path) => record(resolved, path)?,
+        Some(path) => gauge::shown(is_silent, || record(resolved, path))?,
         // Telling would slow down a run in real time.
         None if is_told && !real_time => {
             let (report, properties, told) = tell()?;
             narrative = told;
             (report, properties)
         }
-        None => resolved.subject.run_with_properties(&resolved.case, &RunOptions::default())?,
+        None => gauge::shown(is_silent, run)?,
     };
     if real_time && later.is_none() {
         let new = super::tui::new_recording(&resolved.case);

@@ -343,3 +343,26 @@ fn it_ends_when_the_terminal_goes_away() {
     }
     assert!(is_over, "a program whose terminal is gone must not run on");
 }
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn a_long_run_shows_its_progress_until_the_report() {
+    use rustix::process::{Pid, Signal, kill_process};
+
+    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("long-run");
+    std::fs::create_dir_all(&folder).unwrap();
+    std::fs::write(folder.join("node.py"), include_str!("echo.py")).unwrap();
+    // In real time, this run is long on every machine, and a signal ends it with a report.
+    let arguments =
+        ["run", "maelstrom/echo", "--command", "python3 node.py", "--time-limit", "1000"];
+    let mut terminal = Terminal::open_in(&folder, &arguments);
+    // Nothing may scroll away.
+    terminal.screen = vt100::Parser::new(ROWS.saturating_add(50), COLUMNS, 0);
+    let has_bar = |screen: &vt100::Screen| screen.contents().contains('░');
+    terminal.wait("a bar", |screen| has_bar(screen) && screen.contents().contains("s of "));
+    let process = Pid::from_raw(terminal.child.process_id().unwrap().cast_signed()).unwrap();
+    kill_process(process, Signal::INT).unwrap();
+    terminal.wait_for("step it:");
+    assert!(!has_bar(terminal.screen.screen()), "{}", terminal.screen.screen().contents());
+    assert_eq!(terminal.closed(), 3);
+}

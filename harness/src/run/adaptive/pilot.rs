@@ -17,7 +17,7 @@ use orrery_sim::{ClientId, Duration, Node, NodeId, Protocol, SimTime, Value, Wor
 use crate::run::case::{RunOptions, Swarm};
 use crate::run::definition::Definition;
 use crate::run::kernel;
-use crate::run::runner::Runner;
+use crate::run::runner::{Runner, gauge};
 use crate::run::spec::{CheckSpec, RunSpec, start_of_episode};
 
 /// The most events of the calm, and of the silence.
@@ -102,7 +102,8 @@ impl Pilot {
         let calm_until = spec.swarm.as_ref()?.until;
         let spec = without_faults(spec, calm_until);
         let slot = definition.test_settings().pilots.slot(&spec);
-        slot.get_or_init(|| Self::run(definition, &spec, calm_until).map(Arc::new)).clone()
+        let run = || Self::run(definition, &spec, calm_until).map(Arc::new);
+        slot.get_or_init(|| gauge::hidden(run)).clone()
     }
 
     /// The timeouts, from the shortest to the longest.

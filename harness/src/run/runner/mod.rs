@@ -6,6 +6,8 @@
 
 mod assertions;
 mod conclude;
+#[doc(hidden)]
+pub mod gauge;
 mod goals;
 pub(crate) mod lives;
 mod observe;
@@ -37,6 +39,7 @@ use crate::run::report::{self, Report, Verdict};
 use crate::run::spec::{PlanItem, RunSpec};
 use crate::run::{adaptive, history, never, panics, state_checks, statistics, upgrade};
 
+use gauge::Position;
 use goals::GoalState;
 use lives::{Lives, Transition};
 pub(crate) use outages::Outage;
@@ -208,7 +211,11 @@ impl Runner {
             self.cut_short(self.spent_budget());
             return false;
         }
-        if self.world.events() >= self.stretch.end {
+        let events = self.world.events();
+        if events.is_multiple_of(gauge::INTERVAL) {
+            gauge::update(Position { now: self.world.now(), end: self.spec.stop_at, events });
+        }
+        if events >= self.stretch.end {
             self.look_ahead();
         }
         // The event calls the user's code. Its panic is a failure of the run, and not of the simulator.
