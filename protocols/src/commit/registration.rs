@@ -142,7 +142,7 @@ impl Parameters {
         }
         let before = self.before();
         let participants = self.participants.unwrap_or_else(|| nodes.saturating_sub(before));
-        let needed = (before + participants).max(self.coordinating());
+        let needed = before.saturating_add(participants).max(self.coordinating());
         if nodes == 1 && participants == 0 {
             let least = before + 1;
             return Err(format!("`nodes` is 1, which leaves no participant: use {least} or more"));
