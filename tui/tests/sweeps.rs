@@ -113,6 +113,20 @@ fn a_job_brings_its_scenario_along() {
     assert!(out(&report).starts_with("as expected"), "{}{}", out(&report), err(&report));
 }
 
+#[cfg(unix)]
+#[test]
+fn a_job_leaves_a_scenario_beside_its_program() {
+    let folder = scratch("job-of-program");
+    folder.write("orrery.py", include_str!("../../process/libraries/python/orrery.py"));
+    folder.write("echo.py", include_str!("../../process/libraries/python/echo.py"));
+    folder.write("s.toml", "protocol = 'process'\ncommand = 'python3 echo.py'\nnodes = 1\n");
+    let job = printed(&folder.typed("sweep s.toml --seeds 0..2 --emit slurm"), 0);
+    assert!(
+        job.contains(" sweep s.toml --seeds 0..2 --shard") && !job.contains("echo.py"),
+        "{job}"
+    );
+}
+
 #[test]
 fn a_matrix_of_github_has_an_end() {
     let folder = scratch("matrix");

@@ -22,8 +22,8 @@ struct Job {
     /// A name for jobs, folders and volumes: `sweep-raft-chaos`.
     name: String,
     shards: u64,
-    /// The name and the text of the scenario's file, if the scenario is not in the catalogue. Jobs run elsewhere and
-    /// later, so they need a copy.
+    /// The name and the text of the scenario's file, if the scenario is not in the catalogue and runs no programs. Jobs
+    /// run elsewhere and later, so they need a copy.
     file: Option<(String, String)>,
 }
 
@@ -39,7 +39,15 @@ pub(super) fn emit(
     let name = name(resolved);
     let is_named = cli.catalogue.get(&token.scenario).is_some()
         || crate::cli::resolve::is_protocol_or_topic(cli, &token.scenario);
-    let file = (!is_named).then(|| {
+    // A scenario finds its programs in its own folder, so a copy elsewhere would miss them.
+    let has_programs = resolved.subject.runs_programs();
+    if has_programs && !is_named {
+        Output::aside(&format!(
+            "note: the job has no copy of {}, because it runs programs. It needs that file and theirs at the same paths",
+            token.scenario
+        ));
+    }
+    let file = (!is_named && !has_programs).then(|| {
         let file = file_name(&token.scenario);
         // In the folder of the job.
         token.scenario = format!("{name}/{file}");
