@@ -37,7 +37,7 @@ jobs:
       matrix:
         shard: [{numbers}]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - run: cargo build --release
       - run: |
 {file}          code=0
@@ -45,7 +45,7 @@ jobs:
             --shard ${{{{ matrix.shard }}}}/{shards} --progress ${{{{ matrix.shard }}}}.sweep || code=$?
           # 1 and 3 tell what the runs came to: the job `merge` judges that.
           case $code in 1 | 3) exit 0 ;; *) exit $code ;; esac
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: always()
         with:
           name: {name}-${{{{ matrix.shard }}}}
@@ -55,8 +55,8 @@ jobs:
     if: always()
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v7
         with:
           pattern: {name}-*
           merge-multiple: true
