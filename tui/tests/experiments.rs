@@ -154,6 +154,17 @@ fn a_new_file_and_a_recording_hold_the_options() {
 }
 
 #[test]
+fn a_new_file_starts_from_the_scenario_of_its_name() {
+    let folder = scratch("new-from-story");
+    assert!(folder.typed("new scenario paxos/first-decree --nodes 5").status.success());
+    let digest = |what: &str| {
+        let text = out(&folder.typed(&format!("run {what} --json")));
+        serde_json::from_str::<serde_json::Value>(&text).unwrap()["digest"].clone()
+    };
+    assert_eq!(digest("paxos/first-decree.toml"), digest("paxos/first-decree --nodes 5"));
+}
+
+#[test]
 fn the_report_says_what_did_not_happen() {
     let folder = scratch("nothing-happened");
     let idle = "format = 1\nprotocol = 'paxos'\nnodes = 3\nstop_at = '100ms'\n";

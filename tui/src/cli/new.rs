@@ -9,6 +9,7 @@ use orrery_scenarios::{git_address, local_sources, starter_protocol_from};
 use super::args::{New, NewScenario, NewWhat};
 use super::environment::THEN;
 use super::output::Output;
+use super::resolve::{is_protocol_or_topic, load};
 use super::{Cli, CliError, Exit, environment};
 
 pub(super) fn new(cli: &Cli, arguments: &New, output: &mut Output) -> Result<Exit, CliError> {
@@ -76,13 +77,13 @@ fn scenario(cli: &Cli, name: &str, arguments: &NewScenario) -> Result<String, Cl
     let overrides = [&conditions.overrides()[..], set].concat();
     let start = match protocol {
         Some(protocol) => protocol,
-        None if super::resolve::is_protocol_or_topic(cli, name) => name,
+        None if cli.catalogue.get(name).is_some() || is_protocol_or_topic(cli, name) => name,
         None if overrides.is_empty() && bugs.is_empty() && seed.is_none() => {
             return Ok(orrery_scenarios::starter_scenario(name));
         }
         None => cli.added.first().copied().unwrap_or("raft"),
     };
-    Ok(super::resolve::load(cli, start)?.file_with(&cli.registry, *seed, &overrides, bugs)?)
+    Ok(load(cli, start)?.file_with(&cli.registry, *seed, &overrides, bugs)?)
 }
 
 #[cfg(feature = "builtin")]

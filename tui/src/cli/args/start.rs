@@ -69,7 +69,7 @@ pub(in crate::cli) enum NewWhat {
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct NewScenario {
-    /// The name; the file is NAME.toml. The name of a protocol also chooses it
+    /// The name; the file is NAME.toml. The name of a protocol or a built-in scenario also chooses it
     pub name: String,
     /// The protocol or the built-in scenario to start from [default: NAME if that is one, otherwise raft]
     #[arg(long, value_name = "NAME")]
