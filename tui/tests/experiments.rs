@@ -133,9 +133,16 @@ fn a_violation_has_one_name() {
 
 #[test]
 fn a_run_without_any_success_is_not_steady() {
-    let text = out(&scratch("no-success").typed("run 2pc --loss 100% --json"));
-    let report: serde_json::Value = serde_json::from_str(&text).unwrap();
-    assert_eq!(report["progress"]["status"], "blocked");
+    let folder = scratch("no-success");
+    for (options, status) in [
+        ("2pc --loss 100%", "blocked"),
+        ("swim --duration 4s --pause all@1s", "blocked"),
+        ("swim --duration 4s --pause all@1s..2s", "steady"),
+    ] {
+        let text = out(&folder.typed(&format!("run {options} --json")));
+        let report: serde_json::Value = serde_json::from_str(&text).unwrap();
+        assert_eq!(report["progress"]["status"], status, "{options}");
+    }
 }
 
 #[test]

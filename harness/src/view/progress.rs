@@ -10,6 +10,7 @@ use orrery_sim::{ClientId, NodeId, SimTime};
 use crate::run::properties::{PropertyKind, PropertyResult, PropertyStatus};
 use crate::run::report::{Failure, FailureKind, Report, Verdict};
 use crate::run::runner::Runner;
+use crate::run::runner::lives::{Condition, Lives};
 use crate::view::live;
 use crate::view::standing::{Obstacle, has_core, lasting_faults};
 use crate::view::tell::Ending;
@@ -198,8 +199,8 @@ impl Progress {
     pub(crate) fn of_whole(runner: &Runner) -> Option<Self> {
         let ending = Ending::of(runner, false);
         let service = Availability::of(runner, ending);
-        let decisions =
-            Finished { runner, lives: &runner.lives(), service: &service, ending }.decisions();
+        let lives = runner.lives();
+        let decisions = Finished { runner, lives: &lives, service: &service, ending }.decisions();
         let mut answers: Answers = decisions.iter().map(|it| (it.question, it.answer)).collect();
         answers.extend(service.answer().map(|answer| (Question::Served, answer)));
         if answers.is_empty() {
@@ -207,6 +208,10 @@ impl Progress {
         }
 
         let mut waiting = Waiting::of_nodes(&decisions);
+        // The work of a failure detector never ends, and no client waits for it.
+        if waiting.is_empty() && answers.contains_key(&Question::Accurate) {
+            waiting.extend(Waiting::of_stopped(&lives, ending));
+        }
         let is_done = waiting.is_empty() && runner.world().up().next().is_some();
         let base = runner.definition().base();
         let achieved = if is_done { base.and_then(|base| base.achieves) } else { None };
@@ -283,6 +288,17 @@ impl Waiting {
             }
         }
         all
+    }
+
+    /// All nodes, if they have long been paused or down.
+    fn of_stopped(lives: &Lives, ending: Ending) -> Option<Self> {
+        let since = lives.all().last()?.time;
+        let nodes: Vec<NodeId> = NodeId::all(lives.nodes()).collect();
+        let is_up = |node: &NodeId| lives.condition(*node, u64::MAX) == Condition::Up;
+        if nodes.iter().any(is_up) || !ending.is_long_after(since) {
+            return None;
+        }
+        Some(Self { nodes, clients: vec![], what: "the end of a fault".into(), since })
     }
 
     fn of_clients(waiting: &[(ClientId, SimTime)], what: &str) -> Option<Self> {
