@@ -190,6 +190,16 @@ mod tests {
     }
 
     #[test]
+    fn a_text_that_may_be_a_version_has_an_order_only_if_both_readings_agree() {
+        for (one, other) in [("3.9", "3.10"), ("1.20", "1.3"), ("1.10", "1.1")] {
+            assert_eq!(order_of(&one, &other), None);
+        }
+        for (one, other) in [("3.10", "3.11"), ("3.10", "4.1"), ("1.05", "1.50"), ("2.25", "2.5")] {
+            assert_eq!(order_of(&one, &other), Some(Relation::Ordered(Ordering::Less)));
+        }
+    }
+
+    #[test]
     fn words_and_growing_sets_have_no_order() {
         assert_eq!(order_of(&"prepared", &"committed"), None);
         assert_eq!(order_of(&vec![2], &vec![1, 2]), None);
