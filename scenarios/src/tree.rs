@@ -196,7 +196,9 @@ fn syntax_problem(
     error: &toml::de::Error,
 ) -> Problem {
     let span = error.span().unwrap_or(text.len()..text.len());
-    if let Some(problem) = typographic(text, &span, place) {
+    if let Some(problem) =
+        code_fence(text, &span, place).or_else(|| typographic(text, &span, place))
+    {
         return problem;
     }
     let message = error.message();
@@ -209,6 +211,21 @@ fn syntax_problem(
         _ if is_bare => problem.help("texts, durations and node ids need quotes, as in \"150ms\""),
         _ => problem,
     }
+}
+
+/// The line of a syntax error, if it was copied from around a block of code in Markdown.
+fn code_fence(
+    text: &str,
+    span: &Range<usize>,
+    place: &dyn Fn(Range<usize>) -> Place,
+) -> Option<Problem> {
+    let start = text.get(..span.start)?.rfind('\n').map_or(0, |end| end + 1);
+    let line = text[start..].lines().next()?;
+    if !line.trim_start().starts_with("```") {
+        return None;
+    }
+    let place = place(start..start + line.len());
+    Some(Problem::at(&place, "this is a code fence of Markdown, not TOML").help("delete this line"))
 }
 
 /// Curly and pointed quotation marks.

@@ -19,6 +19,8 @@ use orrery_sim::text::quoted_list;
 
 /// The name of the outermost table in messages.
 pub(crate) const SCENARIO: &str = "a scenario";
+/// The help for a key of that table which stands in another.
+pub(super) const MOVE_UP: &str = "it is a key of the scenario: move it above the first [table]";
 
 /// The entries of one table. The keys that are read are the ones that it may have.
 pub(crate) struct Fields<'t> {
@@ -77,8 +79,7 @@ impl<'t> Fields<'t> {
             if faults.contains(&key)
                 || short::path_of(key).is_some() && meant(key, &self.asked).is_none()
             {
-                return problem
-                    .help("it is a key of the scenario: move it above the first [table]");
+                return problem.help(MOVE_UP);
             }
             return problem.suggest(key, &self.asked, "keys");
         }
@@ -418,11 +419,17 @@ pub(crate) fn is_in_run(
 ) -> bool {
     let Some(nodes) = nodes else { return true };
     let is_there = (1..=nodes).contains(&id.0);
-    if !is_there {
+    if id.0 == 0 {
+        // No correction is proposed: in Maelstrom's workloads, n0 is the last node and not the first.
+        let help = format!(
+            "the nodes are n1 to n{nodes}; if a program counts from n0, its n0 is n{nodes}"
+        );
+        problems.push(problem(format!("there is no {id}")).help(help));
+    } else if !is_there {
         let help = format!(
             "the scenario has {nodes} nodes, n1 to n{nodes}: name one of them, or raise `nodes`"
         );
-        let nearest = NodeId(id.0.min(nodes).max(1)).to_string();
+        let nearest = NodeId(nodes).to_string();
         problems
             .push(problem(format!("there is no {id}")).help(help).fix(&id.to_string(), &nearest));
     }

@@ -250,6 +250,10 @@ pub(crate) fn case(
         fields.get(CLIENT);
         fields.get(SETUP);
     }
+    // Only the protocol reads groups. Without it, each name of a group would be a false error.
+    if subject.is_none() && document.at(GROUPS).is_some() && !problems.is_empty() {
+        return None;
+    }
     let entry = document.as_table().and_then(|table| table.get("parameters"));
     let parts = match entry {
         Some(entry) => Parts::of(&entry.value, subject),

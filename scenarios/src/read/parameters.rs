@@ -4,9 +4,10 @@ use serde_json::Value as Json;
 
 use orrery_harness::subject::Subject;
 
-use super::fields::explained;
+use super::fields::{MOVE_UP, explained};
 use crate::compat::Rejection;
 use crate::error::{Problem, Problems};
+use crate::experiment::{FaultKind, short};
 use crate::tree::{Entry, Table, Tree, Value};
 
 /// The parameters with all defaults filled in, if they are valid.
@@ -60,7 +61,12 @@ fn one_by_one(table: &Table, subject: &dyn Subject, nodes: u32) -> Vec<Problem> 
         table.0.iter().partition(|entry| names.is_empty() || names.contains(&entry.key));
     let unknown = unknown.into_iter().map(|entry| {
         let message = format!("`{}` has no parameter `{}`", subject.name(), entry.key);
-        Problem::at(&entry.key_place, message).suggest(&entry.key, &names, "parameters")
+        let problem = Problem::at(&entry.key_place, message);
+        if is_of_scenario(&entry.key) && !entry.key_place.is_argument() {
+            problem.help(MOVE_UP)
+        } else {
+            problem.suggest(&entry.key, &names, "parameters")
+        }
     });
     let mut found: Vec<Problem> = unknown.collect();
     let error = |entries: &[&Entry]| {
@@ -74,6 +80,13 @@ fn one_by_one(table: &Table, subject: &dyn Subject, nodes: u32) -> Vec<Problem> 
         found.push(explained(culprit(&left.remove(place).value, &message), &message));
     }
     found
+}
+
+/// Whether it is one of the keys that people add at the end of a short file.
+fn is_of_scenario(key: &str) -> bool {
+    ["nodes", "seed"].contains(&key)
+        || FaultKind::OF_NODES.map(FaultKind::word).contains(&key)
+        || short::path_of(key).is_some()
 }
 
 /// The part of a parameter that a message is about. In a list of named tables, this is the first table whose name the

@@ -286,6 +286,37 @@ fn signs_of_word_processors_are_named() {
 }
 
 #[test]
+fn a_code_fence_is_named() {
+    let errors = Scenario::from_text("a.toml", "```toml\nprotocol = 'raft'\n```\n").unwrap_err();
+    assert_eq!(errors.errors().len(), 2, "{}", errors.plain());
+    assert!(errors.errors().iter().all(|error| error.message().contains("code fence")));
+}
+
+#[test]
+fn an_unknown_protocol_is_the_only_error_of_a_scenario_with_groups() {
+    let text =
+        "protocol = 'PROCESS'\ngroups.worker.command = 'x'\ncheck.groups.worker.durable = 'x'";
+    let errors = case_of(text, &[]).unwrap_err();
+    assert_eq!(errors.errors().len(), 1, "{}", errors.plain());
+}
+
+#[test]
+fn a_key_of_the_scenario_below_the_parameters_must_move_up() {
+    for line in ["crash = 'n1@1s'", "loss = '5%'", "nodes = 3"] {
+        let errors = errors(&format!("[parameters]\n{line}"));
+        assert!(errors.contains("move it above the first [table]"), "{errors}");
+    }
+}
+
+#[test]
+fn no_other_node_is_proposed_for_n0() {
+    check(
+        r#"plan = [{ at = "1s", crash = "n0" }]"#,
+        "x.toml:6:30: there is no n0\n  help: the nodes are n1 to n5; if a program counts from n0, its n0 is n5",
+    );
+}
+
+#[test]
 fn a_no_break_space_is_named_where_it_is_the_cause() {
     let errors = |text| Scenario::from_text("a.toml", text).unwrap_err().plain();
     for text in ["nodes =\u{a0}3", "nodes\u{202f}= 3", "title = \"a\"\u{a0}", "\u{a0}# a"] {
