@@ -1,6 +1,6 @@
 //! A protocol's name with options, and the corrections of guessed commands.
 
-use crate::support::{err, has, out, scratch};
+use crate::support::{assert_refused, err, has, out, scratch};
 
 #[test]
 fn the_experiments_of_the_readme_pass_and_fit_the_screen() {
@@ -65,6 +65,30 @@ fn each_fault_begins_and_ends_at_its_time() {
         assert!(text.contains(&format!("1.00s       {first}")), "{text}");
         assert!(text.contains(&format!("2.00s       {second}")), "{text}");
     }
+}
+
+#[test]
+fn the_order_of_options_does_not_change_the_token() {
+    let folder = scratch("option-order");
+    let token = |options: &[&str]| {
+        let output = folder.typed(&format!("run raft --duration 2s --json {}", options.join(" ")));
+        let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+        report["token"].as_str().unwrap().to_string()
+    };
+    let mut options = [
+        "--latency 9ms@1s..1200ms",
+        "--latency 5ms",
+        "--latency 7ms@500ms..700ms",
+        "--loss 50%@1s..1200ms",
+        "--loss 1%",
+        "--cut n1-n2@1s",
+        "--cut 'n3>n4@500ms'",
+    ];
+    let first = token(&options);
+    options.reverse();
+    assert_eq!(token(&options), first);
+    assert_ne!(token(&options[1..]), first);
+    assert_refused(&folder.typed("run raft --loss 1% --loss 2%"), "both hold for the whole run");
 }
 
 #[test]

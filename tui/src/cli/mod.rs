@@ -66,7 +66,7 @@ use orrery_harness::{Registry, Subject, Testable, Verdict};
 use orrery_scenarios::Catalogue;
 use orrery_sim::Registration;
 
-use args::{Arguments, Command, SchemaOf};
+use args::{Arguments, Command, Conditions, SchemaOf};
 use output::Output;
 
 /// The exit code of a command. All commands use the same numbers.
@@ -235,9 +235,10 @@ impl Cli {
         let is_brief = crate::terminal::has_screen() && std::env::args_os().skip(1).eq(["-h"]);
         let command = if is_brief { help::brief(self.is_builtin) } else { self.command() };
         let matches = command.try_get_matches();
-        let arguments = matches.and_then(|matches| Arguments::from_arg_matches(&matches));
-        let result = match arguments {
-            Ok(arguments) => self.execute(arguments, &mut output),
+        let parsed = matches.and_then(|it| Ok((Arguments::from_arg_matches(&it)?, it)));
+        let result = match parsed {
+            Ok((arguments, matches)) => Conditions::refuse_rivals(&matches)
+                .and_then(|()| self.execute(arguments, &mut output)),
             Err(error) => usage(&self, &error, &mut output),
         };
         finish(&self, result, &mut output).into()

@@ -1,7 +1,9 @@
 //! The options for the nodes, the network and the faults of a run. Each is short for an override.
 
-use clap::Args;
+use clap::{ArgMatches, Args};
 use orrery_scenarios::Override;
+
+use crate::cli::CliError;
 
 pub(in crate::cli) const CONDITIONS: &str = "Nodes, network and faults";
 
@@ -16,16 +18,20 @@ pub(in crate::cli) struct Conditions {
     /// The length of the run in simulated time, such as 30s
     #[arg(long, value_name = "TIME", help_heading = CONDITIONS)]
     duration: Option<String>,
-    /// How long a message travels, such as 50ms or 10ms..80ms. Maelstrom's workloads take a mean in milliseconds
+    /// How long a message travels: 50ms, 10ms..80ms (repeatable). Maelstrom's workloads take a mean in milliseconds
     #[arg(long, value_name = "TIME", help_heading = CONDITIONS)]
-    pub latency: Option<String>,
-    /// The share of messages that are lost, such as 10% or 50%@2s..5s
+    latency: Vec<String>,
+    /// Lose a share or a kind of messages: 10%, 50%@2s..5s, Commit, AppendEntries:30%@2s..5s (repeatable)
     #[arg(long, value_name = "SHARE", help_heading = CONDITIONS)]
-    loss: Option<String>,
+    loss: Vec<String>,
     /// Split the network: 2s..5s, leader@2s, n1,n2/n3@2s..5s (repeatable)
     #[arg(long, value_name = "WHO@WHEN", num_args = 0..=1, default_missing_value = "true", help_heading = CONDITIONS)]
     partition: Vec<String>,
-    /// Crash nodes: leader, n1,n2@2s, 40%@2s..5s. Without a time, a fault hits while the protocol is at work (repeatable)
+    /// Cut single links: n1-n4,n2-n5@2s..5s, or 'n1>n2' for one direction (repeatable)
+    #[arg(long, value_name = "LINKS@WHEN", help_heading = CONDITIONS)]
+    cut: Vec<String>,
+    /// Crash nodes: leader, n1,n2@2s, 40%@2s..5s (repeatable). WHEN is a time, a span, a moment of the protocol
+    /// (coordinator@voted, n3@precommit..+3s) or a predicate. Without it, a fault hits while the protocol is at work
     #[arg(long, value_name = "WHO@WHEN", num_args = 0..=1, default_missing_value = "true", help_heading = CONDITIONS)]
     crash: Vec<String>,
     /// Restart what has crashed, or reboot a running node: 5s, n1@5s, +1s after each crash (repeatable)
@@ -43,6 +49,15 @@ pub(in crate::cli) struct Conditions {
     /// Draw faults from the seed, as the sweep of a protocol does if none are given
     #[arg(long, help_heading = CONDITIONS)]
     pub random_faults: bool,
+    /// Gossip: to how many nodes a node passes a rumor in a round
+    #[arg(long, value_name = "N", help_heading = CONDITIONS)]
+    fanout: Option<String>,
+    /// Paxos: how many acceptors form a quorum
+    #[arg(long, value_name = "N", help_heading = CONDITIONS)]
+    quorum: Option<String>,
+    /// Commit: the participants that vote no, such as n2,n3
+    #[arg(long, value_name = "NODES", value_delimiter = ',', help_heading = CONDITIONS)]
+    vote_no: Vec<String>,
 }
 
 impl Conditions {
@@ -55,26 +70,54 @@ impl Conditions {
     }
 
     pub(in crate::cli) fn overrides(&self) -> Vec<Override> {
-        let nodes = if self.node_names().is_some() { &None } else { &self.nodes };
+        let mut voters = self.vote_no.clone();
+        voters.sort();
+        let votes_no = (!voters.is_empty()).then(|| serde_json::Value::from(voters).to_string());
         let random = self.random_faults.then(|| String::from("true"));
         let mut overrides = vec![];
         for (key, values) in [
-            ("nodes", nodes.as_slice()),
+            ("nodes", self.nodes.as_slice()),
             ("clients", self.clients.as_slice()),
             ("duration", self.duration.as_slice()),
-            ("latency", self.latency.as_slice()),
-            ("loss", self.loss.as_slice()),
+            ("latency", &self.latency),
+            ("loss", &self.loss),
             ("faults.partition", &self.partition),
             ("faults.crash", &self.crash),
             ("faults.restart", &self.restart),
             ("faults.pause", &self.pause),
             ("faults.wipe", &self.wipe),
             ("faults.clock", &self.clock),
+            ("faults.cut", &self.cut),
             ("random_faults", random.as_slice()),
+            ("fanout", self.fanout.as_slice()),
+            ("quorum", self.quorum.as_slice()),
+            ("votes_no", votes_no.as_slice()),
         ] {
             overrides
                 .extend(values.iter().map(|it| Override { key: key.into(), value: it.clone() }));
         }
+        Override::sort_faults(&mut overrides);
         overrides
+    }
+
+    /// Refuses two latencies or losses for all messages of the whole run, because the later one would replace the other.
+    pub(in crate::cli) fn refuse_rivals(matches: &ArgMatches) -> Result<(), CliError> {
+        match matches.subcommand() {
+            // In Maelstrom, the last value of any option counts.
+            Some(("maelstrom", _)) => return Ok(()),
+            Some((_, inner)) => return Self::refuse_rivals(inner),
+            None => {}
+        }
+        for option in ["latency", "loss"] {
+            let values = matches.try_get_many::<String>(option).into_iter().flatten().flatten();
+            let mut lasting =
+                values.filter(|it| !it.contains('@') && !it.starts_with(char::is_alphabetic));
+            if let (Some(one), Some(other)) = (lasting.next(), lasting.next()) {
+                return Err(CliError::Input(format!(
+                    "`--{option} {one}` and `--{option} {other}` both hold for the whole run: give one a time, as in `{other}@2s..5s`"
+                )));
+            }
+        }
+        Ok(())
     }
 }

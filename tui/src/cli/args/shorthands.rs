@@ -70,7 +70,9 @@ impl Shorthands {
         ];
         // As in Maelstrom, a number of nodes overrides their names.
         let mut settings = self.clone();
-        settings.node_names = self.conditions.node_names().cloned().or(settings.node_names);
+        if self.conditions.node_names().is_some() {
+            settings.node_names = settings.conditions.nodes.take();
+        }
         settings.node_names.take_if(|_| self.node_count.is_some());
         if let Some(names) = &settings.node_names {
             settings.node_count = Some(names.split_terminator(',').count().to_string());
@@ -78,11 +80,13 @@ impl Shorthands {
         let mut all = [&switches[..], &settings.settings()].concat();
         // Released tokens and progress files have the latency at this place.
         let place = all.iter().position(|(key, _)| *key == "latency_dist").unwrap_or(0);
-        all.insert(place, ("latency", settings.conditions.latency.take()));
+        let mut conditions = settings.conditions.overrides();
+        let latencies = conditions.extract_if(.., |change| change.key == "latency");
+        all.splice(place..place, latencies.map(|change| ("latency", Some(change.value))));
         let given = all
             .into_iter()
             .filter_map(|(key, value)| Some(Override { key: key.into(), value: value? }));
-        given.chain(settings.conditions.overrides()).chain(set.iter().cloned()).collect()
+        given.chain(conditions).chain(set.iter().cloned()).collect()
     }
 }
 
