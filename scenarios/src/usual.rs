@@ -1,29 +1,22 @@
-//! The words that people use for Orrery's commands, options, keys, roles and protocols.
+//! The words that people use for Orrery's keys, roles and protocols.
+
+use std::collections::BTreeSet;
 
 use orrery_sim::suggest::closest;
 
 /// Each row has words for one thing. Where a word is wrong, the first of its row that is right there was meant.
 const ROWS: &[&str] = &[
-    // Commands.
-    "run simulate sim start exec execute demo try",
-    "tui debug debugger step watch view show visualize visualise play ui gui open interactive",
-    "sweep fuzz stress chaos batch",
-    "explore model-check modelcheck mc verify prove",
-    "shrink minimize minimise reduce",
-    "list ls scenarios protocols examples topics search describe info",
-    "new init create generate",
-    "replay reproduce rerun",
-    // Options and keys.
+    // Keys.
     "protocol algorithm algo system",
     "title name",
     "about description",
-    "nodes n servers replicas sites peers members processes participants acceptors size cluster cluster-size num-nodes node-count",
-    "clients client workload load proposers users num-clients",
+    "nodes n servers replicas sites peers members processes acceptors size cluster cluster-size num-nodes node-count",
+    "clients client workload users num-clients",
     "count n number num clients",
     "duration stop-at time until for end length run-for runtime max-time time-limit stop",
     "at time start from",
     "link network net",
-    "latency delay lag jitter rtt",
+    "latency delay lag",
     "loss drop drops drop-rate loss-rate packet-loss message-loss lossy",
     "duplicate dup duplicates duplication",
     "reorder reordering out-of-order",
@@ -40,11 +33,7 @@ const ROWS: &[&str] = &[
     "plan fault faults event events failures schedule steps timeline",
     "parameters params config options",
     "check checks assert assertions invariants properties",
-    "seeds runs iterations trials",
     "bug bugs",
-    "in language lang",
-    "verbose trace log debug",
-    "out record output save o",
     // Roles and groups of nodes.
     "leader coordinator primary master proposer",
     "follower participant acceptor backup member replica secondary cohort worker",
@@ -89,6 +78,21 @@ pub fn meant<'k, S: AsRef<str>>(word: &str, known: &'k [S]) -> Option<&'k str> {
     synonym(word, known).or_else(|| closest(word, known))
 }
 
+/// Whether `word` is `right`, with at most one typing error after its first letter.
+pub fn is_slip(word: &str, right: &str) -> bool {
+    let word = normal(word).into_bytes();
+    let right = normal(right).into_bytes();
+    let same = word.iter().zip(&right).take_while(|(one, other)| one == other).count();
+    let agree = |one: usize, other: usize| word.get(same + one..) == right.get(same + other..);
+    let is_swap = word[same..].iter().take(2).eq(right[same..].iter().take(2).rev());
+    same > 0 && (agree(0, 1) || agree(1, 0) || agree(1, 1) || (is_swap && agree(2, 2)))
+}
+
+/// The numbers that a text has, such as those of nodes and times.
+pub fn numbers(text: &str) -> BTreeSet<&str> {
+    text.split(|it: char| !it.is_ascii_digit()).filter(|it| !it.is_empty()).collect()
+}
+
 /// Whether a sentence has each word of a phrase such as `no-fsync`, or a synonym. Short words do not count.
 pub(crate) fn mentions(sentence: &str, phrase: &str) -> bool {
     let sentence = sentence.to_lowercase();
@@ -113,5 +117,15 @@ mod tests {
         assert_eq!(meant("time", &["at", "crash"]), Some("at"));
         assert_eq!(meant("crahs", &["at", "crash"]), Some("crash"));
         assert_eq!(meant("explode", &["at", "crash"]), None);
+    }
+
+    #[test]
+    fn a_slip_is_one_typing_error() {
+        for word in ["nodes", "Nodes", "node", "noodes", "nides", "ndoes"] {
+            assert!(is_slip(word, "nodes"), "{word}");
+        }
+        for word in ["", "n", "codes", "votes", "needs", "no-nodes"] {
+            assert!(!is_slip(word, "nodes"), "{word}");
+        }
     }
 }

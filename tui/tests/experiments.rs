@@ -26,28 +26,50 @@ fn a_wrong_guess_gets_the_whole_command() {
             "run raft --pre-vote --heartbeet=10ms",
             "run raft --set pre_vote=true --set heartbeat=10ms",
         ),
-        ("run 2pc --crash 2 --at 1s --seeds 5", "sweep 2pc --crash n2@1s --seeds 0..5"),
+        ("run 2pc --crash n2 --at 1s --runs 5", "compare 2pc --crash n2@1s --seeds 0..5"),
         ("run swim --drop 10 --latency 5-9ms", "run swim --loss 10% --latency 5ms..9ms"),
-        ("run raft --crash n1@5s --restart 1s", "run raft --crash n1@5s --restart +1s"),
         ("run swim --nodes 4,8", "compare swim --vary nodes=4,8"),
         ("run raft --disable-no-op --fsync 5ms", "run raft --set no_op=false --set disk.sync=5ms"),
-        ("run raft --nemesis kill --check all", "run raft --random-faults"),
-        ("sweep raft --seeds 0..2 --shrink", "sweep raft --seeds 0..2"),
-        ("explore paxos --crash", "explore paxos --crashes 1"),
-        ("export paxos --format mermaid", "export mermaid paxos"),
-        ("new scenario paxos mine", "new scenario mine --protocol paxos"),
+        ("run --protocol raft --kill-leader 2s", "run raft --crash leader@2s"),
+        ("run raft election --bug r1", "run raft/election --bug R1"),
+        ("run raft --time-limit 5 --servers 7", "run raft --duration 5s --nodes 7"),
+        ("run 2pc --participants 4", "run 2pc --nodes 5"),
+        ("run paxos --no-backoff", "run paxos --set backoff=0s..0s"),
+        ("sweep raft --seed 3", "sweep raft --seeds 3..4"),
+        ("explore paxos --drop 1", "explore paxos --drops 1"),
     ] {
         let output = folder.typed(guess);
         let message = err(&output).replace('\'', "");
         assert_eq!(output.status.code(), Some(2), "{guess}");
         assert!(message.trim_end().ends_with(right), "{guess}: {message}");
     }
-    let message = err(&folder.typed("run gossip --colour red"));
-    assert!(has(&message, "`--colour` is left out") && has(&message, "`distribute`"), "{message}");
-    let message = err(&folder.typed("run raft --crash random"));
-    assert!(has(&message, "`--random-faults`") && !has(&message, "--crash n1"), "{message}");
-    let message = err(&folder.typed("run raft --no-fsync"));
-    assert!(has(&message, "planted bug R") && has(&message, "run raft --bug R"), "{message}");
+}
+
+#[test]
+fn no_command_with_another_meaning_is_proposed() {
+    let folder = scratch("no-guesses");
+    for (guess, reason) in [
+        ("run gossip --colour red", "the variables and parameters are"),
+        ("run raft --heartbeat 50", "With `--set heartbeat=50`"),
+        ("run raft --reorder", "write a duration"),
+        ("run raft --jitter 5ms", "a range"),
+        ("run raft --crash random", "`--random-faults`"),
+        ("run raft --crash n9", "there is no n9"),
+        ("run raft --crashes 2", "names its nodes"),
+        ("run raft --crash 2s --at 3s", "has its times"),
+        ("run raft --nemesis kill", "`random_faults`"),
+        ("run raft --bug R99", "no planted bug"),
+        ("run raft --no-fsync", "`--bug fsync`"),
+        ("run raft --nodes n1,n2,n3", "`--nodes` takes a number"),
+        ("sweep raft 100", "unexpected argument"),
+        ("sweep raft --shrink", "the token of a failed run"),
+        ("explore paxos --crash n1,n2", "`--crashes 1`"),
+    ] {
+        let output = folder.typed(guess);
+        let message = err(&output);
+        assert_eq!(output.status.code(), Some(2), "{guess}");
+        assert!(has(&message, reason) && !message.contains("try:"), "{guess}: {message}");
+    }
 }
 
 #[test]

@@ -110,13 +110,13 @@ fn which(cli: &Cli, arguments: &Explore) -> Result<Which, CliError> {
     let mut which = arguments.which.clone();
     let overrides = which.shorthands.and(&which.set);
     let mut options = overrides.iter().filter_map(|change| change.option());
+    let faults = ["partition", "cut", "crash", "restart", "pause", "wipe", "clock"];
     if arguments.from.is_none()
-        && let Some(fault) =
-            options.find(|it| super::guess::BOUNDS.iter().any(|bound| bound.0 == *it))
+        && let Some(fault) = options.find(|it| faults.contains(it))
     {
         return Err(CliError::Input(format!(
-            "`explore` tries faults at every moment, so it takes no `--{fault}`\n{}",
-            super::guess::with_bounds()
+            "`explore` tries faults at every moment, so it takes no `--{fault}`\n\
+             `--crashes 1` allows a crash, and `--drops 1` the loss of a message"
         )));
     }
     let is_base = is_query(cli, &which.what)

@@ -8,13 +8,13 @@ mod bugs;
 mod check;
 mod clocks;
 mod compare;
+mod correction;
 mod counterexample;
 mod environment;
 mod explore;
 mod export;
 mod fingerprint;
 mod gauge;
-mod guess;
 mod help;
 mod history_picture;
 mod hunt;
@@ -331,10 +331,7 @@ fn finish(cli: &Cli, result: Result<Exit, CliError>, output: &mut Output) -> Exi
             Exit::Usage
         }
         Err(CliError::Scenario(errors)) => {
-            Output::report(&errors);
-            if let Some(proposal) = guess::after_errors(cli, &errors) {
-                Output::aside(&proposal);
-            }
+            correction::report(cli, &errors);
             Exit::Usage
         }
         Err(CliError::Internal(message)) => {
@@ -351,7 +348,7 @@ fn usage(cli: &Cli, error: &clap::Error, output: &mut Output) -> Result<Exit, Cl
         return Ok(Exit::AsExpected);
     }
     // Clap's own tip and usage could point elsewhere.
-    if let Some(proposal) = guess::after_usage_error(cli) {
+    if let Some(proposal) = correction::advice(cli) {
         let message = error.to_string();
         Output::aside(&format!("{}\n{proposal}", message.lines().next().unwrap_or_default()));
         return Ok(Exit::Usage);
