@@ -8,46 +8,27 @@
 #[doc = include_str!("../README.md")]
 pub struct Readme;
 
-mod adaptive;
-mod answers;
-mod catalogue;
-mod command;
-mod compare;
-mod compat;
-mod digits;
-mod error;
-mod experiment;
-mod expression;
-mod fitted;
-mod folders;
-mod golden;
-mod groups;
-mod installed;
-mod kernel;
-mod knobs;
-pub mod lesson;
-mod notes;
-mod overrides;
-mod paths;
-mod plan_file;
-mod property_test;
-mod quantity;
-mod read;
-mod saved;
-mod scenario;
-mod schema;
-mod settings;
-mod sources;
-mod starter;
-mod text;
-mod token;
-pub mod topics;
-mod tree;
+// ARCHITECTURE.md has the order of these folders, and `harness/tests/all/layers.rs` checks it.
+mod cases;
+mod document;
+mod format;
+mod support;
+mod tools;
+
+// The modules of all folders, side by side.
+use cases::{
+    adaptive, catalogue, compare, experiment, groups, overrides, scenario, settings, token,
+};
+use document::{compat, error, expression, knobs, paths, tree};
+use format::{
+    command, folders, key_value, keys, plan_file, property_test, read, saved, short_keys, write,
+};
+use support::{digits, installed, quantity, sources, text};
+use tools::{answers, fitted, golden, starter, worlds, written};
+
+pub use cases::{lesson, topics};
 #[doc(hidden)]
-pub mod usual;
-mod worlds;
-mod write;
-mod written;
+pub use support::usual;
 
 pub use answers::{Answer, AnswerRow, AnswerTable};
 pub use catalogue::Catalogue;
@@ -65,12 +46,12 @@ pub use property_test::write_test_scenario;
 #[doc(hidden)]
 pub use saved::{read_test_failure, write_test_failure};
 pub use scenario::Scenario;
-pub use schema::schema;
 pub use settings::{Choice, Number, Outcome, Setting};
 pub use sources::{git_address, local_sources};
 pub use starter::{starter_lesson, starter_protocol, starter_protocol_from, starter_scenario};
 pub use text::read_text;
 pub use token::{Resolved, Revised, Token, TokenError};
+pub use tools::schema::schema;
 pub use worlds::Worlds;
 pub use written::{WriteError, write_case};
 

@@ -105,7 +105,7 @@ fn every_scenario_comes_to_its_golden_digest() {
     assert!(
         silent.is_empty(),
         "old tokens would repeat another run. If that is on purpose, add a revision of the protocol to \
-         scenarios/src/token/revisions.rs: {silent:#?}"
+         scenarios/src/cases/token/revisions.rs: {silent:#?}"
     );
     #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
     if std::env::var_os("UPDATE_GOLDEN").is_some() {

@@ -19,27 +19,14 @@ fn the_committed_schema_is_current() {
 }
 
 #[test]
-fn the_reader_knows_every_key_of_the_schema() {
-    let schema = schema(&registry());
-    let mut properties = vec![(String::new(), &schema["properties"])];
-    for (table, definition) in [
-        ("link", "link"),
-        ("clients", "clients"),
-        ("swarm", "swarm"),
-        ("check", "check"),
-        ("disk", "disk"),
-    ] {
-        properties.push((format!("{table}."), &schema["$defs"][definition]["properties"]));
-    }
-    for (table, keys) in properties {
-        for key in keys.as_object().expect("properties are an object").keys() {
-            // The value is wrong for most keys. Only the key must be known.
-            let text = format!("{table}{key} = 1.5\n");
-            let errors =
-                Scenario::from_text("x.toml", &text).expect_err("it lacks its head").plain();
-            assert!(!errors.contains("has no key"), "{text}{errors}");
-        }
-    }
+fn a_declared_key_is_accepted_unless_the_protocol_excludes_it() {
+    let is_read = |line: &str| {
+        let scenario = Scenario::from_text("x.toml", &format!("protocol = 'raft'\n{line}"));
+        scenario.expect("a head").case(&registry(), None, &[], &[]).is_ok()
+    };
+    assert!(is_read("victim = 'leader'\nat_work = 'note Elected'"));
+    assert!(!is_read("victims = 'leader'"));
+    assert!(!is_read("setup = 'make'"));
 }
 
 #[test]

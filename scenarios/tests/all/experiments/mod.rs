@@ -1,7 +1,10 @@
 //! A protocol's name or a short file, with the options of the command line.
 
 mod drawn;
+mod moments;
+mod other_units;
 mod reports;
+mod typed;
 
 use std::path::Path;
 
@@ -18,7 +21,7 @@ fn bases() -> Vec<(String, String)> {
     let registry = registry();
     let mut bases = vec![];
     for subject in registry.all() {
-        if subject.definition().is_some_and(|it| it.base().is_some()) {
+        if subject.definition().is_some_and(|it| it.base().is_some_and(|base| !base.scenario.is_empty())) {
             let protocol = subject.name();
             let base = catalogue.base(protocol).expect(protocol);
             let chaos = catalogue.chaos(protocol).expect(protocol);

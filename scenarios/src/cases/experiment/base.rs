@@ -1,0 +1,320 @@
+//! Fills in what a file without `format` leaves out.
+
+use std::sync::Arc;
+
+use orrery_harness::Subject;
+use orrery_sim::base::Base;
+use orrery_sim::ledger::Family;
+use orrery_sim::{Digest, Duration};
+use serde_json::json;
+
+use super::{FaultKind, RANDOM_FAULTS, names, short};
+use crate::adaptive::names_no_fault;
+use crate::catalogue::Catalogue;
+use crate::compare;
+use crate::error::{Place, Problems, Source};
+use crate::overrides::Override;
+use crate::read::boolean;
+use crate::scenario::{Scenario, plain};
+use crate::tree::{Tree, Value, parse_document};
+
+/// The setting of a protocol without a base.
+const PLAIN: &str = r#"
+nodes = 3
+stop_at = "10s"
+link = { latency = { uniform = "8ms..14ms" } }
+"#;
+/// Every base has time to recover from a fault at this time. A later fault makes the run as much longer.
+const LAST_FAULT: Duration = Duration::from_secs(6);
+/// The keys that a file takes from its base.
+const INHERITED: [&str; 9] =
+    ["nodes", "stop_at", "parameters", "link", "disk", "clients", "swarm", "liveness", "check"];
+
+/// The digests of the bases and their scenarios with random faults, as tokens meant them before they covered them. Never add one.
+const RELEASED: &[&str] = &[];
+
+/// A file with `format` says everything itself, so its run never depends on a base.
+pub(crate) fn starts_from_base(document: &Tree) -> bool {
+    document.at("format").is_none()
+}
+
+pub(super) fn base_of(subject: Option<&dyn Subject>) -> Option<&'static Base> {
+    subject?.definition()?.base().filter(|base| !base.scenario.is_empty())
+}
+
+/// Copies from the base the values that overrides reach into, such as `clients.mix` for `clients.mix.put`. So an override changes
+/// one value of the whole scenario, and the rest stays.
+pub(crate) fn inherit_before(
+    overrides: &[Override],
+    document: &mut Tree,
+    subject: Option<&dyn Subject>,
+) {
+    let paths = overrides.iter().map(|change| change.key.split('.').collect::<Vec<_>>());
+    let mut deep = paths.filter(|path| path.len() > 2 && INHERITED.contains(&path[0])).peekable();
+    if !starts_from_base(document) || deep.peek().is_none() {
+        return;
+    }
+    let mut changed = document.clone();
+    for change in overrides {
+        change.apply(&mut changed, subject, &mut Problems::default());
+    }
+    let base = setting(&plain(&changed), subject);
+    for path in deep {
+        let outer = path[..2].join(".");
+        // Another distribution replaces that of the base.
+        let is_law = crate::keys::LAW.names.contains(&path[2]);
+        if let Some(value) = base.at(&outer)
+            && document.at(&outer).is_none()
+            && (value.at(path[2]).is_some() || !is_law)
+            && matches!(value.value, Value::Table(_) | Value::List(_))
+        {
+            document.set(&outer, value.clone());
+        }
+    }
+}
+
+fn is_random(document: &Tree) -> bool {
+    document.at(RANDOM_FAULTS).is_some_and(|it| matches!(it.value, Value::Boolean(true)))
+}
+
+/// The whole scenario whose values `document` changes.
+fn setting(document: &Tree, subject: Option<&dyn Subject>) -> Tree {
+    let random =
+        if is_random(document) { subject.and_then(|it| random(document, it)) } else { None };
+    let mut base = random.unwrap_or_else(|| usual(subject));
+    leave_out_conflicts(&mut base, document, subject);
+    base
+}
+
+/// Whether the random faults of `document` come with goals that its runs leave out.
+pub(super) fn leaves_out_goals(document: &Tree, subject: &dyn Subject) -> bool {
+    starts_from_base(document)
+        && is_random(document)
+        && base_of(Some(subject)).is_some()
+        && document.at("check.goals").is_none()
+        && chaos(document, subject).is_some_and(|chaos| chaos.at("check.goals").is_some())
+        && setting(document, Some(subject)).at("check.goals").is_none()
+}
+
+/// Adds each key of the base that `document` lacks, also inside its tables.
+pub(super) fn inherit(
+    document: &mut Tree,
+    subject: Option<&dyn Subject>,
+    last_fault: Duration,
+    problems: &mut Problems,
+) {
+    let is_random = document.at(RANDOM_FAULTS).and_then(|it| boolean(it, problems)) == Some(true);
+    if starts_from_base(document) {
+        if let Some(check) = document.at("check").filter(|it| it.as_table().is_none()) {
+            let help = "remove it: all checks of the protocol are on";
+            problems.push(check.problem("`check` is a table of further checks").help(help));
+            document.remove("check");
+        }
+        let mut base = setting(document, subject);
+        match document.at("stop_at").and_then(Tree::as_duration) {
+            Some(end) => short::fit_swarm(&mut base, end),
+            None => extend(&mut base, last_fault),
+        }
+        merge(document, &base);
+        check_history(document, subject);
+    }
+    // The options may have set only the times of a swarm.
+    let is_typed_empty = |swarm: &Tree| swarm.place.is_argument() && names_no_fault(swarm);
+    if is_random && document.at("swarm").is_none_or(is_typed_empty) {
+        let swarm = json!({ "crashes": 6, "partitions": 4, "loss": "10%", "duplicate": "10%" });
+        merge(document, &document.made(&json!({ "swarm": swarm })));
+    } else if let Some(swarm) = document.at("swarm").filter(|it| is_typed_empty(it)) {
+        let help = "add `--random-faults`, or a kind of fault such as `--set swarm.crashes=3`";
+        problems.push(swarm.problem("this swarm has no faults").help(help));
+    }
+}
+
+/// Gives a file without clients `count` of the base's clients, and checks their history.
+pub(super) fn add_clients(document: &mut Tree, count: Tree, subject: Option<&dyn Subject>) {
+    let mut base = usual(subject);
+    leave_out_conflicts(&mut base, &plain(document), subject);
+    if let Some(clients) = base.remove("clients") {
+        document.set("clients", clients);
+    }
+    document.set("clients.count", count);
+    check_history(document, subject);
+}
+
+/// The document of the protocol's base.
+pub(super) fn usual(subject: Option<&dyn Subject>) -> Tree {
+    parse("the protocol's base", base_of(subject).map_or(PLAIN, |base| base.scenario))
+}
+
+/// The document of the built-in scenario with the protocol's random faults.
+pub(super) fn chaos(document: &Tree, subject: &dyn Subject) -> Option<Tree> {
+    let scenario = chaos_scenario(document, subject.name())?;
+    Some(plain(&parse(scenario.name(), scenario.text())))
+}
+
+fn chaos_scenario(document: &Tree, protocol: &str) -> Option<Scenario> {
+    let catalogue = Catalogue::builtin();
+    // Three-phase commit is safe only with crashes, on timely links.
+    if protocol == "commit" && is_three_phase(document) {
+        return catalogue.get("commit/three-phase-chaos");
+    }
+    catalogue.get(catalogue.chaos_of_protocol(protocol)?)
+}
+
+fn is_three_phase(document: &Tree) -> bool {
+    document.at("parameters.variant").and_then(Tree::as_text) == Some("three-phase")
+}
+
+pub(crate) fn has_random_three_phase(document: &Tree) -> bool {
+    starts_from_base(document) && is_random(document) && is_three_phase(document)
+}
+
+/// What `document` takes from a built-in base, if that is not as it was first released. A token's fingerprint covers it.
+pub(crate) fn changed_base(document: &Tree) -> Option<String> {
+    if !starts_from_base(document) {
+        return None;
+    }
+    let (protocol, base) = names::builtin_base(compare::protocol_of(document).0?)?;
+    let chaos = if is_random(document) { chaos_scenario(document, protocol) } else { None };
+    let setting = chaos.map_or_else(|| base.scenario.into(), |it| crate::token::released_text(&it));
+    let text = format!("{setting}\0{}\0{}", base.target, base.at_work.unwrap_or_default());
+    let digest = format!("{:.8}", Digest::of(&text).ok()?);
+    (!RELEASED.contains(&digest.as_str())).then_some(digest)
+}
+
+fn parse(name: &str, text: &str) -> Tree {
+    let source = Source::OtherFile(Arc::new((name.into(), text.into())));
+    parse_document(text, &|span| Place { source: source.clone(), span }, &mut Problems::default())
+}
+
+/// The setting for random faults, without what the keys of `document` make false.
+fn random(document: &Tree, subject: &dyn Subject) -> Option<Tree> {
+    base_of(Some(subject))?;
+    let mut base = chaos(document, subject)?;
+    let end = |tree: &Tree| tree.at("stop_at").and_then(Tree::as_duration);
+    let settings = INHERITED.into_iter().filter(|key| !["nodes", "stop_at", "check"].contains(key));
+    let mut keys = (settings.chain(FaultKind::all().map(FaultKind::word))).chain([
+        "plan",
+        "links",
+        "geography",
+        "topology",
+        "clocks",
+    ]);
+    let is_changed = keys.any(|key| document.at(key).is_some_and(|own| differs(own, base.at(key))))
+        || end(document).is_some_and(|own| Some(own) < end(&base));
+    // The deadlines of its goals fit only its own links, clients and timeouts.
+    if is_changed {
+        base.remove("check.goals");
+    }
+    if let Some(nodes) = document.at("nodes").and_then(Tree::as_count) {
+        base.remove("swarm.nodes");
+        let parameters = base.at("parameters").map_or_else(|| json!({}), Tree::to_json);
+        if subject.complete_parameters(&parameters, nodes).is_err() {
+            base.remove("parameters");
+            base.remove("check.goals");
+        }
+    }
+    // The user has named neither these probes nor these faults. One node, for example, has no link to cut.
+    if is_changed || document.at("nodes").is_some() {
+        base.remove("check.sometimes");
+        base.set("check.harmless", base.made(&json!(Family::ALL.map(Family::name)[..])));
+    }
+    // `check_history` adds it if there are requests.
+    base.remove("check.history");
+    Some(base)
+}
+
+/// Whether `own` has a value that `usual` lacks.
+fn differs(own: &Tree, usual: Option<&Tree>) -> bool {
+    let Some(usual) = usual else { return true };
+    let Some(table) = own.as_table() else { return own.to_json() != usual.to_json() };
+    // As in `merge`, the values within a table replace those of the base as a whole.
+    table
+        .0
+        .iter()
+        .any(|entry| usual.at(&entry.key).map(Tree::to_json) != Some(entry.value.to_json()))
+}
+
+/// Removes the keys of `base` that the file replaces by other keys.
+fn leave_out_conflicts(base: &mut Tree, document: &Tree, subject: Option<&dyn Subject>) {
+    for (own, replaced) in [("geography", "link.latency"), ("clients.rate", "clients.think")] {
+        if document.at(own).is_some() {
+            base.remove(replaced);
+        }
+    }
+    if (has_requests(document) || document.at("play").is_some())
+        && document.at("clients.mix").is_none()
+    {
+        for key in ["clients.mix", "clients.keys", "clients.think", "clients.until"] {
+            base.remove(key);
+        }
+    }
+    if base.at("clients.keys").and_then(Tree::as_text) == Some("$nodes") {
+        let nodes = document.at("nodes").or(base.at("nodes")).and_then(Tree::as_count);
+        base.set("clients.keys", base.made(&json!(nodes.unwrap_or(0).max(2))));
+    }
+    // Parts and groups determine the number of nodes.
+    let definition = subject.and_then(Subject::definition);
+    if definition.is_some_and(|it| !it.part_statistics().is_empty() || !it.groups().is_empty()) {
+        base.remove("nodes");
+    }
+}
+
+fn has_requests(document: &Tree) -> bool {
+    document.items("plan").iter().any(|item| item.at("request").is_some())
+}
+
+fn extend(base: &mut Tree, last_fault: Duration) {
+    let more = last_fault.as_nanos().saturating_sub(LAST_FAULT.as_nanos());
+    for key in ["stop_at", "clients.until"] {
+        if let Some(time) = base.at(key).and_then(Tree::as_duration) {
+            let later = Duration::from_nanos(time.as_nanos().saturating_add(more));
+            base.set(key, base.made(&json!(later.to_string())));
+        }
+    }
+}
+
+fn merge(document: &mut Tree, base: &Tree) {
+    for key in INHERITED {
+        let Some(usual) = base.at(key) else { continue };
+        match (document.at_mut(key).map(|own| &mut own.value), usual.as_table()) {
+            (None, _) => document.set(key, usual.clone()),
+            (Some(Value::Table(own)), Some(usual)) => {
+                for entry in &usual.0 {
+                    if own.get(&entry.key).is_none() {
+                        own.0.push(entry.clone());
+                    }
+                }
+            }
+            (Some(_), _) => {}
+        }
+    }
+}
+
+/// Adds the check of the history, if clients make requests.
+fn check_history(document: &mut Tree, subject: Option<&dyn Subject>) {
+    let has_workload = document.at("clients.mix").is_some()
+        && document.at("clients.count").and_then(Tree::as_count) != Some(0);
+    if let Some(model) = base_of(subject).and_then(|base| base.history)
+        && (has_workload || has_requests(document))
+        && document.at("check.history").is_none()
+    {
+        document.set("check.history.linearizable", document.made(&json!(model)));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Otherwise the tokens of the last release would be refused.
+    #[test]
+    fn tokens_cover_no_base_that_is_as_released() {
+        let names = ["raft", "paxos", "multi-paxos", "gossip", "swim", "2pc", "two-phase-commit"];
+        let changed = |text: String| changed_base(&parse("test", &text));
+        let texts = names.iter().flat_map(|name| {
+            [false, true].map(|it| format!("protocol = '{name}'\nrandom_faults = {it}"))
+        });
+        assert_eq!(texts.filter_map(changed).collect::<Vec<_>>(), [""; 0]);
+        assert!(changed("protocol = '3pc'\nrandom_faults = true\nparameters.variant = 'three-phase'".into()).is_some());
+    }
+}

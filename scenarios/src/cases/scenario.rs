@@ -1,0 +1,428 @@
+//! A scenario: a document, which becomes a case with a seed and overrides.
+
+use std::sync::Arc;
+
+use orrery_harness::Case;
+use orrery_harness::saved::SavedFailure;
+use orrery_harness::subject::{Registry, Subject};
+use serde_json::Value as Json;
+
+use crate::catalogue::{Catalogue, is_builtin};
+use crate::command;
+use crate::compare;
+use crate::error::{Place, Problem, Problems, ScenarioErrors};
+use crate::experiment;
+use crate::expression::sole_knob;
+use crate::knobs::Knobs;
+use crate::overrides::{Override, check_bugs};
+use crate::plan_file::PlanFile;
+use crate::property_test;
+use crate::read::settings::{NUMBERS, SETTINGS};
+use crate::read::{self, Header};
+use crate::text::plain as plain_text;
+use crate::token::Token;
+use crate::tree::{Tree, Value, parse_document};
+
+/// A parsed document, before seed, overrides and bugs are applied.
+#[derive(Clone, Debug)]
+pub struct Scenario {
+    name: String,
+    text: Arc<str>,
+    document: Tree,
+    header: Header,
+    plan_file: Option<PlanFile>,
+    saved: Option<Arc<SavedFailure>>,
+    is_as_released: bool,
+}
+
+impl Scenario {
+    /// Parses the document `text`. Its `name` is either like `raft/figure-8`, or the path of a file.
+    ///
+    /// # Errors
+    /// Returns an error if it is not valid TOML, or lacks a required key. The rest is checked by
+    /// [`Scenario::case`].
+    pub fn from_text(name: &str, text: &str) -> Result<Self, ScenarioErrors> {
+        let mut problems = Problems::default();
+        let text: Arc<str> = plain_text(text).into();
+        let mut document = parse_document(&text, &Place::in_file, &mut problems);
+        let saved = crate::saved::take(&mut document, &text, &mut problems).map(Arc::new);
+        experiment::short::expand(&mut document, &mut problems);
+        if !problems.is_empty() {
+            return Err(problems.into_errors(name, &text));
+        }
+        compare::check(&document, &mut problems);
+        let first = compare::choose(&document, &[], &mut problems);
+        let mut header = read::header(&plain(&first), &mut problems);
+        if document.at("title").is_none() {
+            header.title = name.into();
+        }
+        if problems.is_empty() {
+            return Ok(Self {
+                name: name.into(),
+                text,
+                document,
+                header,
+                plan_file: None,
+                saved,
+                is_as_released: false,
+            });
+        }
+        // The file must be corrected anyway, so all other errors are reported too.
+        let mut all = Problems::default();
+        compare::check(&document, &mut all);
+        if let Some(mut ready) = prepare(&first, &mut all) {
+            experiment::complete(&mut ready, None, &mut all);
+            read::case(&ready, None, None, &mut all);
+        }
+        Err(all.into_errors(name, &text))
+    }
+
+    /// Adds the items of a plan file. They are checked by [`Scenario::case`].
+    #[must_use]
+    pub fn with_plan(self, plan_file: PlanFile) -> Self {
+        Self { plan_file: Some(plan_file), ..self }
+    }
+
+    /// The scenario as releases up to 0.1.5 read it, for their recordings, hunts, lessons and assignments. It keeps its goals
+    /// with any plan or size, and an override of `nodes` changes no variable.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn into_released(self) -> Self {
+        Self { is_as_released: true, ..self }
+    }
+
+    pub(crate) const fn is_as_released(&self) -> bool {
+        self.is_as_released
+    }
+
+    /// Whether it takes what it leaves out from its protocol's base. A file with `format` does not.
+    pub fn starts_from_base(&self) -> bool {
+        experiment::starts_from_base(&self.document)
+    }
+
+    pub(crate) const fn document(&self) -> &Tree {
+        &self.document
+    }
+
+    /// The plan file whose items it has.
+    pub const fn plan_file(&self) -> Option<&PlanFile> {
+        self.plan_file.as_ref()
+    }
+
+    /// What happened in its run, if it was written from a failure. [`Scenario::fit`] fits its case to changed code.
+    pub fn saved_failure(&self) -> Option<&SavedFailure> {
+        self.saved.as_deref()
+    }
+
+    /// `family/name`, or a path.
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// One line that says what happens.
+    pub fn title(&self) -> &str {
+        &self.header.title
+    }
+
+    /// A description of what to watch for; empty if the scenario has none.
+    pub fn about(&self) -> &str {
+        &self.header.about
+    }
+
+    /// The names of the entries of a comparison, in the order of the file; empty without a comparison. The override
+    /// `compare=NAME` selects one of them. Without it, the first one applies.
+    pub fn compared(&self) -> Vec<String> {
+        compare::names(&self.document)
+    }
+
+    /// The name of the protocol; in a comparison, that of the first entry.
+    pub fn protocol(&self) -> &str {
+        &self.header.protocol
+    }
+
+    /// The document with these overrides, except for those that only the protocol knows. Errors are reported when the case is
+    /// made.
+    pub(crate) fn document_with(&self, overrides: &[Override]) -> Tree {
+        self.document_for(overrides, None)
+    }
+
+    /// The same with the overrides of the parameters of `subject`.
+    pub(crate) fn document_for(
+        &self,
+        overrides: &[Override],
+        subject: Option<&dyn Subject>,
+    ) -> Tree {
+        let unheard = &mut Problems::default();
+        let mut document = compare::choose(&self.document, overrides, unheard);
+        name_variant(&mut document);
+        for change in overrides {
+            change.apply(&mut document, subject, unheard);
+        }
+        plain(&document)
+    }
+
+    /// Whether the variable `key` follows an override of `nodes`, because the file says `nodes = "$key"`.
+    pub(crate) fn counts_nodes_with(&self, key: &str) -> bool {
+        let nodes = self.document.at("nodes").and_then(Tree::as_text);
+        !self.is_as_released && nodes.and_then(sole_knob) == Some(key)
+    }
+
+    /// The name of the protocol that runs with these overrides.
+    pub(crate) fn protocol_with(&self, overrides: &[Override]) -> String {
+        if overrides.is_empty() {
+            return self.protocol().into();
+        }
+        compare::protocol_of(&self.document_with(overrides)).0.unwrap_or(self.protocol()).into()
+    }
+
+    /// What the scenario offers in free play, if it has a table `play`.
+    pub fn play(&self, overrides: &[Override]) -> Option<orrery_harness::play::FreePlay> {
+        read::free_play(&self.document_with(overrides))
+    }
+
+    pub(crate) const fn header(&self) -> &Header {
+        &self.header
+    }
+
+    /// The text without the lines of `settings = ..` and `numbers = ..`, which change no run.
+    pub(crate) fn text_of_runs(&self) -> String {
+        let mut text = self.text.to_string();
+        let entries = self.document.as_table().into_iter().flat_map(|table| table.0.iter().rev());
+        for entry in entries.filter(|entry| [SETTINGS, NUMBERS].contains(&entry.key.as_str())) {
+            let (start, end) = (entry.key_place.span.start, entry.value.place.span.end);
+            // Other tables can stand between those of `[[settings]]`, so that form stays.
+            if start == 0 || text[..start].ends_with('\n') {
+                let end = text[end..].find('\n').map_or(text.len(), |rest| end + rest + 1);
+                text.replace_range(start..end, "");
+            }
+        }
+        text
+    }
+
+    /// The default seed.
+    pub const fn default_seed(&self) -> u64 {
+        self.header.seed
+    }
+
+    /// Whether only the run of the default seed must have the expected verdict.
+    pub const fn is_about_one_seed(&self) -> bool {
+        self.header.is_about_one_seed
+    }
+
+    /// The text of the file, without a byte-order mark and with line feeds only.
+    pub fn text(&self) -> &str {
+        &self.text
+    }
+
+    /// The knobs and their values as TOML, in the order of the file.
+    pub fn knobs(&self) -> Vec<(String, String)> {
+        let entries =
+            knob_table(&self.document).map(|table| table.0.as_slice()).unwrap_or_default();
+        let shown = |tree: &Tree| tree.shown().trim_matches('`').to_string();
+        entries.iter().map(|entry| (entry.key.clone(), shown(&entry.value))).collect()
+    }
+
+    /// Builds the case of this scenario for a seed, overrides and bugs.
+    ///
+    /// # Errors
+    /// Returns all errors in the scenario, the overrides and the bugs, each with its location.
+    pub fn case(
+        &self,
+        registry: &Registry,
+        seed: Option<u64>,
+        overrides: &[Override],
+        bugs: &[String],
+    ) -> Result<Case, ScenarioErrors> {
+        let mut problems = Problems::default();
+        let (document, subject) = self.changed(registry, overrides, bugs, &mut problems);
+        let of_test = self.saved_failure().filter(|saved| saved.is_of_test());
+        let mut ready = prepare(&document, &mut problems);
+        if let Some((document, subject)) = ready.as_mut().zip(subject) {
+            let known = problems.len();
+            crate::groups::move_to_parameters(document, &self.name, subject, &mut problems);
+            // Without its groups, each name of a node would be a further error.
+            if problems.len() > known {
+                ready = None;
+            }
+        }
+        if let Some(ready) = &mut ready {
+            experiment::complete(ready, subject, &mut problems);
+        }
+        let plan_file = self.plan_file.as_ref();
+        if let Some(file) = plan_file {
+            file.check_scenario(&self.name, &mut problems);
+        }
+        let mut case =
+            ready.and_then(|ready| read::case(&ready, plan_file, subject, &mut problems));
+        if let Some((saved, subject)) = of_test.zip(subject) {
+            case =
+                case.and_then(|case| property_test::complete(case, saved, subject, &mut problems));
+        }
+        if let Some(subject) = subject {
+            check_bugs(bugs, subject, &mut problems);
+        }
+        let Some(mut case) = case.filter(|_| problems.is_empty()) else {
+            return Err(problems.into_errors(&self.name, &self.text));
+        };
+        crate::adaptive::apply(&mut case, &document, subject);
+        case.scenario.clone_from(&self.name);
+        if document.at("title").is_none() {
+            case.title.clone_from(&self.name);
+        }
+        case.seed = seed.unwrap_or(case.seed);
+        let more = bugs.iter().filter(|bug| !case.bugs.contains(bug)).cloned().collect::<Vec<_>>();
+        case.bugs.extend(more);
+        case.token = Token::of(self, case.seed, overrides, bugs).to_string();
+        // This makes a case for each offered value. For the built-in scenarios, a test does it once.
+        if overrides.is_empty() && plan_file.is_none() && !is_builtin(&self.name, &self.text) {
+            self.check_settings(registry, &case, &mut problems);
+        }
+        if problems.is_empty() {
+            Ok(case)
+        } else {
+            Err(problems.into_errors(&self.name, &self.text))
+        }
+    }
+
+    /// The document with the overrides, and its protocol.
+    pub(crate) fn changed<'r>(
+        &self,
+        registry: &'r Registry,
+        overrides: &[Override],
+        bugs: &[String],
+        problems: &mut Problems,
+    ) -> (Tree, Option<&'r dyn Subject>) {
+        let mut document = compare::choose(&self.document, overrides, problems);
+        let subject = if self.saved_failure().is_some_and(SavedFailure::is_of_test) {
+            property_test::owner(&document, self.title(), registry, problems)
+        } else {
+            rename_protocol(&mut document, registry);
+            subject(&plain(&document), registry, problems)
+        };
+        let known = subject.map(read::parameter_names).unwrap_or_default();
+        if known.iter().any(|name| name == command::COMMAND) {
+            crate::folders::resolve(&mut document, &self.name, self.saved.is_some());
+            command::move_to_parameters(&mut document, &self.name, overrides, &known);
+        }
+        if self.saved.is_some()
+            && document.at("parameters.kernel_revision").is_none()
+            && let Some(kernel) = Override::of_stored_kernel(self.protocol(), &Json::Null)
+        {
+            kernel.apply(&mut document, subject, problems);
+        }
+        let size = document.at("nodes").and_then(Tree::as_text).and_then(sole_knob);
+        let size = size.map(|knob| format!("knobs.{knob}"));
+        self.check_clients(overrides, problems);
+        experiment::inherit_before(overrides, &mut document, subject);
+        for change in overrides {
+            change.apply(&mut document, subject, problems);
+        }
+        // With `nodes = "$servers"`, all that counts the servers must follow an override of `nodes`.
+        if let Some(knob) = size
+            && let Some(nodes) = document.at("nodes").filter(|it| it.as_count().is_some())
+            && !self.is_as_released
+        {
+            document.set(&knob, nodes.clone());
+        }
+        self.select_notes(&mut document, overrides, bugs, problems);
+        self.leave_script(&mut document, overrides, subject);
+        (document, subject)
+    }
+}
+
+/// Replaces a usual name such as `2pc` by that of its protocol.
+fn rename_protocol(document: &mut Tree, registry: &Registry) {
+    if let Some(tree) = document.at(compare::PROTOCOL)
+        && let Some(word) = tree.as_text().filter(|word| registry.get(word).is_none())
+        && let Some(name) = experiment::protocol_named(word).filter(|it| registry.get(it).is_some())
+    {
+        let name = tree.made(&name.into());
+        name_variant(document);
+        document.set(compare::PROTOCOL, name);
+    }
+}
+
+/// Sets the parameter that a protocol's name such as `3pc` implies.
+fn name_variant(document: &mut Tree) {
+    if let Some(tree) = document.at(compare::PROTOCOL)
+        && let Some(variant) = tree.as_text().and_then(experiment::variant_named)
+        && document.at("parameters.variant").is_none()
+    {
+        document.set("parameters.variant", tree.made(&variant.into()));
+    }
+}
+
+/// The document with the written values of its knobs, whatever errors they have.
+pub(crate) fn plain(document: &Tree) -> Tree {
+    let mut plain = document.clone();
+    if is_literal(document) {
+        return plain;
+    }
+    // These errors are reported when the whole scenario is read.
+    let unheard = &mut Problems::default();
+    let knobs = Knobs::read(knob_table(document), unheard);
+    knobs.apply(&mut plain, unheard);
+    plain
+}
+
+/// The protocol that `document` names.
+fn subject<'r>(
+    document: &Tree,
+    registry: &'r Registry,
+    problems: &mut Problems,
+) -> Option<&'r dyn Subject> {
+    let (name, place) = compare::protocol_of(document);
+    // A scenario without a protocol was refused earlier.
+    let name = name?;
+    if let Some(subject) = registry.get(name) {
+        return Some(subject.as_ref());
+    }
+    let known: Vec<&str> = registry.all().map(|subject| subject.name()).collect();
+    let problem = Problem::at(&place, format!("there is no protocol `{name}`"));
+    problems.push(match name {
+        "linux" => {
+            problem.help("it needs Linux on x86-64, and a build of Orrery with the feature `linux`")
+        }
+        _ if let Some(base) = Catalogue::builtin().base(name).filter(Scenario::is_whole_base) => {
+            problem.help(format!(
+                "it is a setting of the protocol `{}`: `orrery new scenario {name}` writes its file",
+                base.protocol()
+            ))
+        }
+        _ => problem.suggest(name, &known, "protocols"),
+    });
+    None
+}
+
+/// Whether the document says `knobs = false`, so that `$` has no meaning in its strings.
+fn is_literal(document: &Tree) -> bool {
+    let knobs = document.as_table().and_then(|table| table.get("knobs"));
+    knobs.is_some_and(|entry| matches!(entry.value.value, Value::Boolean(false)))
+}
+
+fn knob_table(document: &Tree) -> Option<&crate::tree::Table> {
+    document.as_table()?.get("knobs")?.value.as_table()
+}
+
+/// The document with its knobs replaced. `None` if a knob is invalid, which would cause further errors everywhere.
+fn prepare(document: &Tree, problems: &mut Problems) -> Option<Tree> {
+    if is_literal(document) {
+        return Some(document.clone());
+    }
+    let known = problems.len();
+    if let Some(entry) = document.as_table().and_then(|table| table.get("knobs"))
+        && entry.value.as_table().is_none()
+    {
+        let message = format!("`knobs` is {}, not a table", entry.value.kind());
+        problems.push(entry.value.problem(message).help("write `knobs = { servers = 5 }`"));
+    }
+    let knobs = Knobs::read(knob_table(document), problems);
+    let mut ready = document.clone();
+    if let Value::Table(table) = &mut ready.value {
+        // The values of the knobs were computed above. Errors in their own texts must not be reported twice.
+        for entry in table.0.iter_mut().filter(|entry| entry.key != "knobs") {
+            knobs.apply(&mut entry.value, problems);
+        }
+    }
+    (known == problems.len()).then_some(ready)
+}

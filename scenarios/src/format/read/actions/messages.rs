@@ -1,0 +1,110 @@
+//! Actions on messages: `hold`, `disturb`, and those that name a single message.
+
+use orrery_sim::plan::{Disturbance, LinkFault, MessageAddress, MessageFilter};
+
+use crate::error::Problems;
+use crate::keys;
+use crate::tree::Tree;
+
+use super::super::Surroundings;
+use super::super::fields::{Fields, explained, is_in_run, probability, text};
+use super::super::law::{burst, law};
+use super::super::links::bandwidth;
+use super::target::target;
+
+/// Reads the fields that select messages.
+fn filter(
+    fields: &mut Fields<'_>,
+    may_select_requests: bool,
+    around: &Surroundings<'_>,
+    problems: &mut Problems,
+) -> MessageFilter {
+    let [from, to] = ["from", "to"].map(|key| {
+        let tree = fields.get(key);
+        tree.and_then(|tree| target(tree, around, problems))
+    });
+    let (kind, from_role) = (fields.get("kind"), fields.get("from_role"));
+    let clients = from_role.filter(|tree| tree.as_text() == Some(MessageFilter::CLIENTS));
+    let of_requests = clients.is_some() && may_select_requests;
+    if let Some(tree) = clients.filter(|_| of_requests && from.is_some()) {
+        problems.push(tree.problem("the clients are no node").help("leave out `from`"));
+    }
+    let kind = kind.and_then(|tree| {
+        if of_requests {
+            around.declared(tree, "operation", |all| all.operations, problems)
+        } else {
+            around.declared(tree, "message", |all| all.messages, problems)
+        }
+    });
+    let mut role = |tree| around.declared(tree, "role", |all| all.roles, problems);
+    let from_role = if of_requests {
+        Some(MessageFilter::CLIENTS.into())
+    } else {
+        from_role.and_then(&mut role)
+    };
+    let to_role = fields.get("to_role").and_then(role);
+    MessageFilter { from, to, kind, from_role, to_role }
+}
+
+/// Reads the table of the action called `what`, which only selects messages.
+pub(super) fn filtered(
+    tree: &Tree,
+    what: &str,
+    around: &Surroundings<'_>,
+    problems: &mut Problems,
+) -> Option<MessageFilter> {
+    let mut fields = Fields::of(tree, &format!("`{what}`"), problems)?;
+    let filter = filter(&mut fields, true, around, problems);
+    fields.finish(&keys::FILTER.names, problems);
+    Some(filter)
+}
+
+/// Reads a filter and exactly one fault.
+pub(super) fn disturb(
+    tree: &Tree,
+    around: &Surroundings<'_>,
+    problems: &mut Problems,
+) -> Option<Disturbance> {
+    const FAULTS: [&str; 6] = ["loss", "burst", "corruption", "duplicate", "delay", "bandwidth"];
+    let mut fields = Fields::of(tree, "`disturb`", problems)?;
+    let filter = filter(&mut fields, false, around, problems);
+    let written: Vec<_> = FAULTS.into_iter().filter_map(|key| fields.entry(key)).collect();
+    fields.finish(&keys::DISTURBANCE.names, problems);
+    let [entry] = written.as_slice() else {
+        let message = match written.len() {
+            0 => String::from("this does not say what goes wrong"),
+            _ => format!(
+                "this has `{}` and `{}`, but an item does one thing",
+                written[0].key, written[1].key
+            ),
+        };
+        let help = "write exactly one of `loss = \"20%\"`, `burst = { .. }`, `corruption = \"1%\"`, \
+            `duplicate = \"5%\"`, `delay = \"20ms\"` and `bandwidth = { .. }`";
+        problems.push(tree.problem(message).help(help));
+        return None;
+    };
+    let tree = &entry.value;
+    let fault = match entry.key.as_str() {
+        "loss" => LinkFault::Loss(probability(tree, problems)?),
+        "burst" => LinkFault::Burst(burst(tree, problems)?),
+        "corruption" => LinkFault::Corruption(probability(tree, problems)?),
+        "bandwidth" => LinkFault::Bandwidth(bandwidth(tree, problems)?),
+        "duplicate" => LinkFault::Duplication(probability(tree, problems)?),
+        _ => LinkFault::Delay(law(tree, problems)?),
+    };
+    Some(Disturbance { filter, fault })
+}
+
+/// `"n1>n2#17"`.
+pub(super) fn message(
+    tree: &Tree,
+    around: &Surroundings<'_>,
+    problems: &mut Problems,
+) -> Option<MessageAddress> {
+    let written = text(tree, problems)?;
+    let address: MessageAddress =
+        written.parse().map_err(|error: String| problems.push(explained(tree, &error))).ok()?;
+    let ends = [address.from, address.to];
+    let problem = |message| tree.problem(message);
+    ends.into_iter().all(|id| is_in_run(id, around.nodes, problems, problem)).then_some(address)
+}

@@ -1,0 +1,204 @@
+//! Reads actions part by part, as they are declared in `orrery_sim::plan`.
+
+use serde_json::{Value as Json, json};
+
+use orrery_harness::Subject;
+use orrery_sim::plan::{Action, ActionKind, Behaviour, PartMut, PartText, Target};
+
+use crate::error::Problems;
+use crate::tree::{Tree, Value};
+use crate::write;
+use orrery_sim::suggest::did_you_mean;
+
+use super::super::Surroundings;
+use super::super::fields::{
+    Fields, boolean, client, drift, duration, explained, needed, probability, signed_duration,
+    text, whole,
+};
+use super::super::law::law;
+use super::target::target;
+use super::{ended, messages, reach};
+
+/// Reads an action of `kind`: the value of its only part, the value of its only required part, or a table of all parts
+/// by name.
+pub(super) fn action(
+    kind: ActionKind,
+    tree: &Tree,
+    around: &Surroundings<'_>,
+    problems: &mut Problems,
+) -> Option<Action<Json>> {
+    let mut action = kind.example::<Json>();
+    let names = kind.declaration().parts;
+    let is_needed: Vec<bool> = action.parts().iter().map(|part| !part.is_optional()).collect();
+    let needs_one = is_needed.iter().filter(|needed| **needed).count() == 1;
+    match names {
+        [] => return boolean_alone(kind, tree, problems).then_some(action),
+        [_] => read_all(&mut action, &[Some(tree)], around, problems)?,
+        [_, ..] if needs_one && tree.as_table().is_none() => {
+            read_all(&mut action, &[Some(tree)], around, problems)?;
+        }
+        [_, ..] => {
+            let help = usage(kind);
+            let mut fields = Fields::of(tree, &format!("`{}`", kind.word()), problems)?;
+            let mut field = |(text, is_needed): (&PartText, &bool)| {
+                if *is_needed {
+                    needed(&mut fields, text.name, tree, &help, problems)
+                } else {
+                    fields.get(text.name)
+                }
+            };
+            let found: Vec<_> = names.iter().zip(&is_needed).map(&mut field).collect();
+            fields.finish(&names.iter().map(|text| text.name).collect::<Vec<_>>(), problems);
+            read_all(&mut action, &found, around, problems)?;
+            let is_whole =
+                found.iter().zip(&is_needed).all(|(tree, is_needed)| tree.is_some() || !is_needed);
+            return is_whole.then_some(action);
+        }
+    }
+    Some(action)
+}
+
+/// Reads `true`, for an action without parts.
+fn boolean_alone(kind: ActionKind, tree: &Tree, problems: &mut Problems) -> bool {
+    let is_done = boolean(tree, problems);
+    if is_done == Some(false) {
+        let help = format!("write `{} = true`, or leave the item out", kind.word());
+        problems.push(tree.problem("this does nothing").help(help));
+    }
+    is_done == Some(true)
+}
+
+/// An example of an action of `kind`.
+fn usage(kind: ActionKind) -> String {
+    let mut example = kind.example::<Json>();
+    for part in example.parts_mut() {
+        if let PartMut::Operation(operation) = part {
+            *operation = json!({ "Get": { "key": "x" } });
+        }
+    }
+    let (key, value) = write::action(&example);
+    format!("write `{key} = {value}`")
+}
+
+/// Reads the parts that are present; `None` if one is wrong.
+fn read_all(
+    action: &mut Action<Json>,
+    found: &[Option<&Tree>],
+    around: &Surroundings<'_>,
+    problems: &mut Problems,
+) -> Option<()> {
+    let word = action.word();
+    let mut is_right = true;
+    for (part, tree) in action.parts_mut().into_iter().zip(found) {
+        if let Some(tree) = tree {
+            is_right &= read(part, word, tree, around, problems).is_some();
+        }
+    }
+    is_right.then_some(())
+}
+
+/// Reads one part of the action called `what`.
+fn read(
+    part: PartMut<'_, Json>,
+    what: &'static str,
+    tree: &Tree,
+    around: &Surroundings<'_>,
+    problems: &mut Problems,
+) -> Option<()> {
+    match part {
+        PartMut::Node(node) => *node = target(tree, around, problems)?,
+        PartMut::DownNode(node) => *node = down_node(tree, around, problems)?,
+        PartMut::Entry(node) => *node = Some(target(tree, around, problems)?),
+        PartMut::Cut(cut) => *cut = reach::cut(tree, what, around, problems)?,
+        PartMut::Flapping(flapping) => *flapping = reach::flap(tree, around, problems)?,
+        PartMut::Disturbance(disturbance) => {
+            *disturbance = messages::disturb(tree, around, problems)?;
+        }
+        PartMut::Filter(filter) => *filter = messages::filtered(tree, what, around, problems)?,
+        PartMut::Message(message) => *message = messages::message(tree, around, problems)?,
+        PartMut::Ended(item) => *item = ended(tree, what, around, problems)?.into_name(),
+        PartMut::Later(by) => *by = duration(tree, problems)?,
+        PartMut::Service(service) => *service = law(tree, problems)?,
+        PartMut::Behaviour(behaviour) => {
+            let choices = Behaviour::ALL.map(|behaviour| (behaviour.word(), behaviour));
+            *behaviour = word(tree, &choices, "behaviour", problems)?;
+        }
+        PartMut::DiskFault(fault) => {
+            *fault = word(tree, &super::machines::DISK_FAULTS, "fault", problems)?;
+        }
+        PartMut::Timer(timer) => {
+            *timer = around.declared(tree, "timer", |all| all.timers, problems)?;
+        }
+        PartMut::Site(name) => *name = site(tree, around, problems)?,
+        PartMut::Share(share) => *share = probability(tree, problems)?,
+        PartMut::Effects(effects) => *effects = Some(whole(tree, 0, problems)?),
+        PartMut::Rate(ppb) => *ppb = drift(tree, problems)?,
+        PartMut::Jump(by) => *by = signed_duration(tree, problems)?,
+        PartMut::Client(id) => *id = client(tree, around.clients, problems)?,
+        PartMut::Operation(asked) => *asked = operation(tree, around, problems)?,
+        PartMut::Seed(seed) => *seed = whole(tree, 0, problems)?,
+    }
+    Some(())
+}
+
+/// Reads a node that is down. It cannot be given by role.
+fn down_node(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Option<Target> {
+    let target = target(tree, around, problems)?;
+    if let Target::Role(role) = &target {
+        let message = format!("no node that is down has the role `{role}`");
+        let help = "name the node (`n1`) or the item that crashed it (`crash.node`)";
+        problems.push(tree.problem(message).help(help));
+        return None;
+    }
+    Some(target)
+}
+
+/// Reads one of `choices`. `what` is the name of such a choice in messages.
+pub(super) fn word<T: Copy>(
+    tree: &Tree,
+    choices: &[(&str, T)],
+    what: &str,
+    problems: &mut Problems,
+) -> Option<T> {
+    let word = text(tree, problems)?;
+    let found = choices.iter().find(|(known, _)| *known == word).map(|(_, choice)| *choice);
+    if found.is_none() {
+        let words: Vec<&str> = choices.iter().map(|(word, _)| *word).collect();
+        let hint = did_you_mean(word, &words, &format!("{what}s"));
+        problems.push(tree.problem(format!("there is no {what} `{word}`")).help(hint));
+    }
+    found
+}
+
+pub(in crate::format::read) fn operation(
+    tree: &Tree,
+    around: &Surroundings<'_>,
+    problems: &mut Problems,
+) -> Option<Json> {
+    if !matches!(tree.value, Value::Table(_) | Value::Text(_)) {
+        let message = format!("an operation is a table, not {}", tree.kind());
+        problems.push(tree.problem(message).help(usage(ActionKind::Request)));
+        return None;
+    }
+    let json = tree.to_json();
+    if let Some(Err(message)) = around.subject.map(|subject| subject.check_operation(&json)) {
+        problems.push(explained(tree, &message));
+    }
+    Some(json)
+}
+
+/// Reads the name of a site of the protocol.
+fn site(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Option<String> {
+    let name = text(tree, problems)?;
+    let known = around.subject.map(Subject::sites);
+    if let Some(known) = known.filter(|known| known.iter().all(|known| known.name != name)) {
+        let names: Vec<&str> = known.iter().map(|site| site.name).collect();
+        let hint = match names.as_slice() {
+            [] => String::from("its nodes have none: leave the item out"),
+            names => did_you_mean(name, names, "sites of this protocol"),
+        };
+        problems.push(tree.problem(format!("there is no site `{name}`")).help(hint));
+        return None;
+    }
+    Some(name.into())
+}
