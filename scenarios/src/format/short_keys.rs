@@ -28,8 +28,15 @@ pub(crate) enum Kind {
 
 impl Kind {
     /// The faults that name nodes.
-    pub(crate) const OF_NODES: [Self; 7] =
-        [Self::Partition, Self::Cut, Self::Clock, Self::Crash, Self::Restart, Self::Pause, Self::Wipe];
+    pub(crate) const OF_NODES: [Self; 7] = [
+        Self::Partition,
+        Self::Cut,
+        Self::Clock,
+        Self::Crash,
+        Self::Restart,
+        Self::Pause,
+        Self::Wipe,
+    ];
 
     /// Its key in files, and its option.
     pub(crate) const fn word(self) -> &'static str {

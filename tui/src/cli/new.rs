@@ -74,7 +74,7 @@ pub(super) fn new(cli: &Cli, arguments: &New, output: &mut Output) -> Result<Exi
 /// The file of an experiment. Without a protocol or an option, it is a commented example of a script.
 fn scenario(cli: &Cli, name: &str, arguments: &NewScenario) -> Result<String, CliError> {
     let NewScenario { protocol, seed, set, bugs, conditions, .. } = arguments;
-    let overrides = [&conditions.overrides()[..], set].concat();
+    let mut overrides = [&conditions.overrides()[..], set].concat();
     let start = match protocol {
         Some(protocol) => protocol,
         None if cli.catalogue.get(name).is_some() || is_protocol_or_topic(cli, name) => name,
@@ -83,7 +83,8 @@ fn scenario(cli: &Cli, name: &str, arguments: &NewScenario) -> Result<String, Cl
         }
         None => cli.added.first().copied().unwrap_or("raft"),
     };
-    Ok(load(cli, start)?.file_with(&cli.registry, *seed, &overrides, bugs)?)
+    let scenario = load(cli, start, &mut overrides)?;
+    Ok(scenario.file_with(&cli.registry, *seed, &overrides, bugs)?)
 }
 
 #[cfg(feature = "builtin")]

@@ -232,6 +232,9 @@ impl Monitor<Layer> for Amplification {
         let (Some(top), Some(last)) = (world.node(TOP), world.node(self.last)) else {
             return Ok(());
         };
+        // A node that restarts counts from zero again.
+        self.before = self.before.min(last.calls);
+        self.done = self.done.min(top.done);
         let calls = last.calls - self.before;
         if calls <= self.most {
             if self.done < top.done {

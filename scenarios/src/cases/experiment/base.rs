@@ -315,6 +315,11 @@ mod tests {
             [false, true].map(|it| format!("protocol = '{name}'\nrandom_faults = {it}"))
         });
         assert_eq!(texts.filter_map(changed).collect::<Vec<_>>(), [""; 0]);
-        assert!(changed("protocol = '3pc'\nrandom_faults = true\nparameters.variant = 'three-phase'".into()).is_some());
+        assert!(
+            changed(
+                "protocol = '3pc'\nrandom_faults = true\nparameters.variant = 'three-phase'".into()
+            )
+            .is_some()
+        );
     }
 }

@@ -114,7 +114,8 @@ fn reached_in(
     let mut runner = Runner::new(&*definition, &case, &RunOptions::default()).ok()?;
     while runner.step() {}
     let world = runner.world();
-    let missed: Vec<_> = world.undone_items().map(|index| &world.items()[index].name).collect();
+    let missed: Vec<_> =
+        world.undone_items().into_iter().map(|index| &world.items()[index].name).collect();
     let reached = moments.iter().filter(|moment| !missed.contains(&&Some(name_of(moment))));
     Some(reached.map(|moment| moment.name).collect())
 }

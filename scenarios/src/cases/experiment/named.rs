@@ -68,8 +68,10 @@ impl Scenario {
             && self.document_with(overrides).at("clients.mix").is_none()
             && self.document().at("knobs.clients").is_none()
         {
-            let problem = Problem::at(&change.key_place(), format!("`{}` has no clients", self.name()));
-            problems.push(problem.help("its nodes work by themselves; `--nodes` sets their number"));
+            let problem =
+                Problem::at(&change.key_place(), format!("`{}` has no clients", self.name()));
+            problems
+                .push(problem.help("its nodes work by themselves; `--nodes` sets their number"));
         }
     }
 

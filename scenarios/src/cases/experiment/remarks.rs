@@ -68,7 +68,7 @@ fn quiet_end(case: &Case) -> Option<String> {
     let is_early = |end: &SimTime| end.as_nanos() < case.stop_at.as_nanos() / 2;
     let (what, key, end) = match case.swarm.as_ref().map(|swarm| swarm.until).filter(is_early) {
         Some(end) => ("random faults", "swarm.until", end),
-        None => ("requests", "clients.until", case.clients.until.filter(is_early)?),
+        None => ("requests", "clients.until", Some(case.clients.until).filter(is_early)?),
     };
     let end = end.since(SimTime::ZERO);
     Some(format!("{what} after {end}, because they end then. `--set {key}=TIME` moves that"))

@@ -274,7 +274,8 @@ pub(crate) fn case(
     if count.is_none() {
         problems.push(missing("nodes", "say how many there are: `nodes = 3`"));
     }
-    let nodes = count.and_then(|tree| node_count(tree, problems));
+    let most = most_nodes(&header.protocol);
+    let nodes = count.and_then(|tree| fields::limited(tree, "nodes", 1..=most, problems));
     let stop_at = fields.get("stop_at");
     if stop_at.is_none() {
         problems.push(missing("stop_at", "say when the run ends: `stop_at = \"10s\"`"));
@@ -443,6 +444,13 @@ fn tie(tree: &Tree, problems: &mut Problems) -> Option<TiePolicy> {
             None
         }
     }
+}
+
+/// Each node of some protocols keeps lists of all others. Together they take up to 18 bytes for each pair of nodes.
+fn most_nodes(protocol: &str) -> u32 {
+    const WITH_LISTS: [&str; 8] =
+        ["raft", "paxos", "multi-paxos", "commit", "saga", "chain", "craq", "primary-backup"];
+    if WITH_LISTS.contains(&protocol) { 30_000 } else { NODES_MAX }
 }
 
 pub(crate) fn node_count(tree: &Tree, problems: &mut Problems) -> Option<u32> {

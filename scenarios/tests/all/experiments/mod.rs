@@ -21,7 +21,10 @@ fn bases() -> Vec<(String, String)> {
     let registry = registry();
     let mut bases = vec![];
     for subject in registry.all() {
-        if subject.definition().is_some_and(|it| it.base().is_some_and(|base| !base.scenario.is_empty())) {
+        if subject
+            .definition()
+            .is_some_and(|it| it.base().is_some_and(|base| !base.scenario.is_empty()))
+        {
             let protocol = subject.name();
             let base = catalogue.base(protocol).expect(protocol);
             let chaos = catalogue.chaos(protocol).expect(protocol);

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use orrery_harness::{Case, RunOptions, Runner, Verdict};
 use orrery_scenarios::{Catalogue, Override, Token, registry};
-use orrery_sim::Event;
+use orrery_sim::step::Event;
 use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::{Config, TestRunner};
@@ -25,7 +25,8 @@ fn deeds(case: &Case) -> (BTreeSet<Deed>, Verdict) {
             && let Some(item) = outcome.item
             && outcome.changed
             && item < case.plan.items.len()
-            && ["crash", "restart", "pause", "resume", "cut", "disturb", "heal"].contains(&outcome.word)
+            && ["crash", "restart", "pause", "resume", "cut", "disturb", "heal"]
+                .contains(&outcome.word)
         {
             let node = outcome.node.map_or(0, |id| id.0);
             deeds.insert((world.now().as_nanos() / 1_000_000, outcome.word, node));
@@ -119,8 +120,12 @@ fn the_faults_of_a_run_are_those_that_were_typed() {
             let options: Vec<String> = faults.iter().flat_map(Typed::options).collect();
             (Just(faults), Just(options).prop_shuffle(), 0..1_000_u64)
         });
-        let config =
-            Config { cases: 4, failure_persistence: None, max_shrink_iters: 20, ..Config::default() };
+        let config = Config {
+            cases: 4,
+            failure_persistence: None,
+            max_shrink_iters: 20,
+            ..Config::default()
+        };
         let result = TestRunner::new(config).run(&shuffled, |(faults, options, seed)| {
             let set = overrides(&options.iter().map(String::as_str).collect::<Vec<_>>());
             let case = load(name).case(&registry(), Some(seed), &set, &[]);
@@ -160,7 +165,10 @@ fn an_overlap_ends_with_the_outer_fault() {
 
     let clocks = case("raft", &["faults.clock=n2:+10%@1s", "faults.clock=n2:stop@2s..3s"]);
     let last = &clocks.plan.items.last().unwrap().action;
-    assert!(matches!(last, orrery_sim::plan::Action::ClockRate { ppb: 100_000_000, .. }), "{last:?}");
+    assert!(
+        matches!(last, orrery_sim::plan::Action::ClockRate { ppb: 100_000_000, .. }),
+        "{last:?}"
+    );
 }
 
 #[test]
@@ -237,9 +245,12 @@ fn an_override_changes_one_value_of_the_base() {
 
 #[test]
 fn goals_stay_or_are_named_as_not_checked() {
-    for (change, stays) in
-        [("clients=5", true), ("duration=60s", true), ("clients=3", false), ("backoff=0s..0s", false)]
-    {
+    for (change, stays) in [
+        ("clients=5", true),
+        ("duration=60s", true),
+        ("clients=3", false),
+        ("backoff=0s..0s", false),
+    ] {
         let settings = ["random_faults=true", change];
         let case = case("paxos", &settings);
         let subject = registry().get("paxos").unwrap().clone();

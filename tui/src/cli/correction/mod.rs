@@ -10,7 +10,7 @@ use orrery_scenarios::{Override, ScenarioError, ScenarioErrors};
 use super::args::{MAELSTROM, Shorthands};
 use super::output::{Output, wrap};
 use super::resolve::{is_recording, load_for};
-use super::{Cli, CliError, environment};
+use super::{Cli, CliError};
 use aliases::{ADVICE, COUNTS, OPTIONS, lists, look_up};
 use typed::{Flag, Typed, option};
 

@@ -41,9 +41,9 @@ const NAMES: [&str; 11] = [
     "2pc",
     "3pc",
     "two-phase-commit",
-    "replication/abd",
-    "replication/chain",
-    "election/bully",
+    "cassandra",
+    "primary-backup",
+    "crdt",
 ];
 
 /// So wide that a line is one row.
@@ -211,11 +211,6 @@ fn draw(name: &str, runner: &mut TestRunner) -> Case {
         let (mut options, seed) = (all_options(), 0..1_000_u64).new_tree(runner).unwrap().current();
         if !cfg!(feature = "thorough") {
             options.push("duration=3s".into());
-        }
-        if name == "replication/chain" {
-            // Its nodes follow from its servers and clients.
-            options.retain(|it| !it.starts_with("nodes=") && !it.starts_with("clients="));
-            options.push("clients=1".into());
         }
         let set = overrides(&options.iter().map(String::as_str).collect::<Vec<_>>());
         if let Ok(mut case) = scenario.case(&registry(), Some(seed), &set, &[]) {
