@@ -240,7 +240,7 @@ x.toml:1:1: the scenario has no `stop_at`
 x.toml:1:10: this version of Orrery reads formats 1 and 2, not `3`
   help: write `format = 2`
 x.toml:3:9: `0` is out of range
-  help: write a number from 1 to 100000
+  help: write a number from 1 to 30000
 "
     );
 }
