@@ -19,7 +19,7 @@ fn a_topic_leads_to_its_scenarios_and_a_typo_to_the_nearest_name() {
     for (arguments, wanted) in [
         (["why", "rafy"], "`raft`"),
         (["run", "clokcs"], "`clocks/"),
-        (["hunt", "pbft"], "`byzantine/pbft`"),
+        (["hunt", "pbtf"], "`pbft`"),
         (["lesson", "paxos"], "`paxos/"),
         (["run", "raft/elction"], "`raft/election`"),
     ] {
@@ -70,4 +70,10 @@ fn flapping_alone_does_not_keep_an_endless_run_going() {
     for later in [r#"{ behind = 50, crash = "n1" }"#, r#"{ at = "50s", crash = "n1" }"#] {
         assert!((51..60).contains(&events(later, "1000h")), "{later}");
     }
+}
+
+/// It is a re-export, which `.ci/compatible` does not follow.
+#[test]
+fn the_released_function_for_thousands_keeps_its_path() {
+    assert_eq!(orrery::ui::text::grouped(12_345), "12,345");
 }

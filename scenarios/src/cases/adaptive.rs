@@ -35,7 +35,7 @@ fn stated_in(document: &Tree) -> Stated {
 }
 
 /// Whether the swarm of a file names no kind of fault.
-pub(crate) fn names_no_fault(swarm: &Tree) -> bool {
+fn names_no_fault(swarm: &Tree) -> bool {
     let of_families = Family::ALL.into_iter().filter_map(|family| match family.traits().drawn {
         Drawn::Count { key, .. } | Drawn::Share { key, .. } => Some(key),
         Drawn::Otherwise => None,

@@ -116,11 +116,8 @@ pub(super) fn execute(
         narrative = tell()?.2;
     }
     let wall_ns = u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX);
-    if report.verdict == Verdict::Unknown {
-        resolved.scenario.check_moments(&resolved.case, &resolved.overrides, &*resolved.subject)?;
-    }
-    let entries = arguments.history.as_deref().map(|path| write_history(resolved, path));
-    let entries = entries.transpose()?;
+    check_faults(resolved, report.verdict)?;
+    let entries = arguments.history.as_deref().map(|it| write_history(resolved, it)).transpose()?;
     let printed = if arguments.json {
         let recording = later.as_ref().map(|path| path.display().to_string());
         let stats = shown_statistics(&report);
@@ -162,6 +159,24 @@ pub(super) fn execute(
         record(resolved, &path)?;
     }
     printed.map(|()| Exit::of(report.verdict, report.as_expected))
+}
+
+/// Looks for the reason of a verdict in the faults that were typed.
+fn check_faults(resolved: &Resolved, verdict: Verdict) -> Result<(), CliError> {
+    let Resolved { scenario, case, overrides, subject, .. } = resolved;
+    if verdict == Verdict::Unknown {
+        scenario.check_moments(case, overrides, &**subject)?;
+    }
+    if verdict == Verdict::Fail
+        && let Some(option) =
+            scenario.outside_fault_model(overrides).iter().find_map(|it| it.option())
+    {
+        Output::aside(&format!(
+            "note: `--{option}` is outside the fault model of `{}`, so this can fail without a bug",
+            scenario.name()
+        ));
+    }
+    Ok(())
 }
 
 /// Makes the run and writes its recording.

@@ -156,6 +156,12 @@ impl Inquiry<'_> {
         let mut requests = self.requests();
         if let Some(prompt) = prompt {
             let peer = prompt.address.from;
+            // A member that has only passed a suspicion on owes no further word.
+            let is_about_member =
+                self.unit.is_for(Purpose::Suspicion) || self.unit.is_for(Purpose::Crash);
+            if is_about_member && self.wait.awaited.is_none() && peer != self.unit.key().node {
+                return vec![];
+            }
             let only_answers =
                 node != self.unit.first().node && requests.iter().all(|it| it.address.to == peer);
             if self.wait.awaited.is_none() || (only_answers && !self.unit.is_attempt()) {

@@ -9,14 +9,13 @@ use orrery_sim::{Digest, Duration};
 use serde_json::json;
 
 use super::{FaultKind, RANDOM_FAULTS, names, short};
-use crate::adaptive::names_no_fault;
 use crate::catalogue::Catalogue;
 use crate::compare;
 use crate::error::{Place, Problems, Source};
 use crate::overrides::Override;
 use crate::read::boolean;
 use crate::scenario::{Scenario, plain};
-use crate::tree::{Tree, Value, parse_document};
+use crate::tree::{Table, Tree, Value, parse_document};
 
 /// The setting of a protocol without a base.
 const PLAIN: &str = r#"
@@ -31,7 +30,10 @@ const INHERITED: [&str; 9] =
     ["nodes", "stop_at", "parameters", "link", "disk", "clients", "swarm", "liveness", "check"];
 
 /// The digests of the bases and their scenarios with random faults, as tokens meant them before they covered them. Never add one.
-const RELEASED: &[&str] = &[];
+const RELEASED: &[&str] = &[
+    "173b819d", "ce468719", "697cfe6d", "a0102451", "c9558964", "5d947dc9", "06378605", "2a13b43e",
+    "763ba3f9", "7df283a7", "3188f425", "37159966", "a3996d55",
+];
 
 /// A file with `format` says everything itself, so its run never depends on a base.
 pub(crate) fn starts_from_base(document: &Tree) -> bool {
@@ -118,8 +120,9 @@ pub(super) fn inherit(
         merge(document, &base);
         check_history(document, subject);
     }
-    // The options may have set only the times of a swarm.
-    let is_typed_empty = |swarm: &Tree| swarm.place.is_argument() && names_no_fault(swarm);
+    let is_short = starts_from_base(document);
+    let is_typed_empty =
+        |swarm: &Tree| is_short && swarm.place.is_argument() && has_only_times(swarm);
     if is_random && document.at("swarm").is_none_or(is_typed_empty) {
         let swarm = json!({ "crashes": 6, "partitions": 4, "loss": "10%", "duplicate": "10%" });
         merge(document, &document.made(&json!({ "swarm": swarm })));
@@ -127,6 +130,11 @@ pub(super) fn inherit(
         let help = "add `--random-faults`, or a kind of fault such as `--set swarm.crashes=3`";
         problems.push(swarm.problem("this swarm has no faults").help(help));
     }
+}
+
+fn has_only_times(swarm: &Tree) -> bool {
+    let keys = swarm.as_table().map(Table::keys).unwrap_or_default();
+    !keys.is_empty() && keys.iter().all(|key| ["from", "until", "outage"].contains(key))
 }
 
 /// Gives a file without clients `count` of the base's clients, and checks their history.

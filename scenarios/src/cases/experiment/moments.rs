@@ -5,7 +5,6 @@ use orrery_sim::Predicate;
 use orrery_sim::base::Base;
 use orrery_sim::plan::{Action, Item, Trigger};
 use orrery_sim::predicate::EventKind;
-use orrery_sim::suggest::closest;
 use orrery_sim::units::Moment;
 
 use super::fault::{self, Begin};
@@ -48,13 +47,21 @@ pub(super) fn predicate(
     }
     help.extend(moments.iter().map(|moment| format!("{}: {}", moment.name, moment.meaning)));
     let problem = tree.problem(format!("there is no moment `{text}`")).help(help.join("\n"));
-    // A similar word, such as `commit` for `committed`, can mean another step. So only a slip within a name is corrected.
-    let names: Vec<&str> = moments.iter().map(|moment| moment.name).collect();
-    let is_slip = |near: &&str| !near.starts_with(text) && near.get(..2) == text.get(..2);
-    Err(match closest(text, &names).filter(is_slip) {
-        Some(near) => problem.fix(&format!("@{text}"), &format!("@{near}")).into(),
+    // A similar word can mean another step, as `prepared` does beside `prepare`. So only the verb of a moment is corrected.
+    let participles = ["d", "ed", "ted"].map(|ending| format!("{text}{ending}"));
+    Err(match participles.iter().find_map(|word| named(&moments, word)) {
+        Some(moment) => problem.fix(&format!("@{text}"), &format!("@{}", moment.name)).into(),
         None => problem.into(),
     })
+}
+
+/// The role that `role` means at the beginning of a fault. A bank of `commit` has another one from its vote to the decision.
+pub(super) fn role_at(begin: &Begin, role: String, subject: Option<&dyn Subject>) -> String {
+    let Begin::Event(text) = begin else { return role };
+    let moment = named(&moments_of(subject), text);
+    let has_voted = moment.is_some_and(|it| !["prepare", "aborted"].contains(&it.name));
+    let is_bank = role == "participant" && subject.is_some_and(|it| it.name() == "commit");
+    if is_bank && has_voted { "uncertain".into() } else { role }
 }
 
 impl Scenario {

@@ -22,8 +22,7 @@ const AT_WORK: Duration = Duration::from_secs(2);
 const OUTAGE: Duration = Duration::from_secs(3);
 
 struct Planner<'a> {
-    subject: Option<&'a dyn Subject>,
-    who: Who,
+    who: Who<'a>,
     /// When a fault without a time begins.
     at_work: Trigger,
     outage: Duration,
@@ -58,13 +57,13 @@ pub(super) fn add(
     let needs_plan = faults.iter().any(|fault| fault.kind == Kind::Restart && fault.who.is_empty());
     let spans = if needs_plan { Spans::of_plan(&mut items) } else { Spans::default() };
     let who = Who {
+        subject,
         nodes: document.at("nodes").and_then(Tree::as_count).filter(|nodes| *nodes <= NODES_MAX),
         groups: crate::groups::of(document, subject),
         victim: victim.unwrap_or_else(|| base.map_or("n1", |base| base.target).into()),
         aliases: base.map_or(&[], |base| base.aliases),
     };
     let mut planner = Planner {
-        subject,
         who,
         at_work: at_work_key.map_or_else(|| at_work(document, subject, end), Trigger::When),
         outage: OUTAGE.min(Duration::from_nanos(end.as_nanos() / 3)),
@@ -160,9 +159,12 @@ impl Planner<'_> {
     fn trigger(&self, fault: &Fault) -> Planned<Trigger> {
         Ok(match &fault.when.begin {
             Begin::At(time) => Trigger::At(*time),
-            Begin::Event(text) => {
-                Trigger::When(moments::predicate(text, &fault.tree, self.subject, self.who.nodes)?)
-            }
+            Begin::Event(text) => Trigger::When(moments::predicate(
+                text,
+                &fault.tree,
+                self.who.subject,
+                self.who.nodes,
+            )?),
             Begin::AtWork if is_lasting(fault) => Trigger::At(Duration::ZERO),
             Begin::AtWork => self.at_work.clone(),
         })
@@ -238,7 +240,9 @@ impl Planner<'_> {
     ) -> Planned<()> {
         let (item, from) = self.begin(fault, action, value)?;
         let ending = Self::ending(fault, &item, usual_length);
-        self.spans.all.push(Span::new(effect, target, item, from));
+        let mut span = Span::new(effect, target, item, from);
+        span.is_reboot = fault.kind == Kind::Restart && fault.when.until.is_none();
+        self.spans.all.push(span);
         if let Some(trigger) = ending {
             self.end(fault, self.spans.all.len() - 1, &trigger);
         }

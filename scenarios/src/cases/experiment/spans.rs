@@ -62,6 +62,8 @@ pub(super) struct Span {
     pub end_item: Option<usize>,
     /// Whether the scenario's own plan has it.
     is_of_plan: bool,
+    /// Whether a restart has stopped its node, only to start it again.
+    pub is_reboot: bool,
 }
 
 impl Span {
@@ -71,7 +73,16 @@ impl Span {
         item: String,
         from: Option<Duration>,
     ) -> Self {
-        Self { effect, target, item, from, until: None, end_item: None, is_of_plan: false }
+        Self {
+            effect,
+            target,
+            item,
+            from,
+            until: None,
+            end_item: None,
+            is_of_plan: false,
+            is_reboot: false,
+        }
     }
 
     /// Whether it is known to have begun before `time`, and to go on after it.
@@ -123,7 +134,9 @@ impl Spans {
     ) -> Planned<Vec<usize>> {
         let time = restart.when.from();
         let is_bare = restart.who.is_empty();
-        let is_crash = |span: &Span| span.effect == Effect::Down && (is_bare || !span.is_of_plan);
+        let is_crash = |span: &Span| {
+            span.effect == Effect::Down && !span.is_reboot && (is_bare || !span.is_of_plan)
+        };
         let crashes = || self.all.iter().enumerate().filter(|(_, it)| is_crash(it) && is_named(it));
         let is_ended = |span: &Span| match (span.end_item, time) {
             (None, _) => time.is_none() || span.from <= time,

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
+use orrery_harness::Subject;
 use orrery_sim::NodeId;
 use orrery_sim::groups::Groups;
 use orrery_sim::predicate::LEADER;
@@ -10,13 +11,15 @@ use orrery_sim::text::plural;
 use serde_json::{Value as Json, json};
 
 use super::fault::Fault;
+use super::moments::role_at;
 use crate::error::Problem;
 use crate::read::NODES_MAX;
 
 pub(super) type Planned<T> = Result<T, Box<Problem>>;
 
 /// What the words for nodes mean in a scenario.
-pub(super) struct Who {
+pub(super) struct Who<'a> {
+    pub subject: Option<&'a dyn Subject>,
     pub nodes: Option<u32>,
     pub groups: Groups,
     /// The node or role that an empty list means.
@@ -24,7 +27,7 @@ pub(super) struct Who {
     pub aliases: &'static [(&'static str, &'static str)],
 }
 
-impl Who {
+impl Who<'_> {
     /// The nodes and roles in a list such as `leader,n2..n4`. The reader of the plan checks that they exist.
     pub(super) fn list(&self, fault: &Fault, list: &str) -> Planned<Vec<String>> {
         if list.trim().is_empty() {
@@ -32,7 +35,8 @@ impl Who {
         }
         let mut targets = vec![];
         for word in list.split(',').map(str::trim) {
-            targets.extend(self.word(fault, word)?);
+            let meant = self.word(fault, word)?.into_iter();
+            targets.extend(meant.map(|it| role_at(&fault.when.begin, it, self.subject)));
         }
         // Any other role selects a further node each time.
         let mut single = targets.iter().filter(|it| *it == LEADER || it.parse::<NodeId>().is_ok());

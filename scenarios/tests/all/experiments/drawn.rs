@@ -12,6 +12,14 @@ use proptest::test_runner::{Config, TestRunner};
 use super::{bases, overrides, story};
 use crate::support::{case, load, seed_count};
 
+/// The reasons for which drawn faults are rightly refused.
+const CONTRADICTIONS: [&str; 4] = [
+    "no node has crashed yet",
+    "cuts nothing",
+    "finds no node that is down",
+    "so it cannot restart",
+];
+
 /// What a sentence says about the nodes, as a condition.
 enum Claim {
     /// It holds after the sentence's event.
@@ -135,7 +143,8 @@ fn fault(nodes: u32) -> impl Strategy<Value = String> {
     let change = select(&[":+500ms", ":-3s", ":+10%", ":-50%", ":3x", ":stop"][..]);
     (select(&["partition", "crash", "restart", "pause", "clock"][..]), who, change, when).prop_map(
         |(kind, who, change, when)| {
-            format!("faults.{kind}={who}{}{when}", if kind == "clock" { change } else { "" })
+            let value = format!("{who}{}{when}", if kind == "clock" { change } else { "" });
+            format!("faults.{kind}={}", if value.is_empty() { "true" } else { &value })
         },
     )
 }
@@ -172,7 +181,7 @@ fn a_correct_protocol_never_fails_and_its_story_is_true() {
             let set = overrides(&options.iter().map(String::as_str).collect::<Vec<_>>());
             match load(&name).case(&registry(), Some(seed), &set, &[]) {
                 Ok(case) => drop(check(&case, &story(&case)).map_err(TestCaseError::fail)?),
-                Err(errors) if errors.plain().contains("no node has crashed yet") => {}
+                Err(errors) if CONTRADICTIONS.iter().any(|it| errors.plain().contains(it)) => {}
                 Err(errors) => {
                     let needs_two = ["gossip", "2pc", "two-phase-commit"].contains(&name.as_str());
                     prop_assert!(

@@ -186,6 +186,8 @@ fn a_restart_finds_the_crashes_of_the_options_and_of_the_file() {
         of_raft(&[crashes, restarts].concat()),
         [(100, "crash", 1), (300, "restart", 1), (500, "crash", 2), (600, "restart", 2)]
     );
+    // Without a crash, each restart reboots the usual victim.
+    assert_eq!(of_raft(&["faults.restart=400ms", "faults.restart=900ms"]).len(), 4);
     let scripted = deeds(&case("raft/leader-crash", &["faults.restart=3s", "clients=0"])).0;
     let words: Vec<_> = scripted.iter().map(|deed| (deed.0, deed.1)).collect();
     assert_eq!(words, [(2000, "crash"), (3000, "restart")]);
@@ -221,6 +223,15 @@ fn a_moment_that_never_comes_is_an_error() {
     assert!(check("faults.crash=coordinator@voted").is_ok());
     let error = check("faults.crash=coordinator@precommit").unwrap_err().plain();
     assert!(error.contains("`precommit` never comes") && error.contains("voted: "), "{error}");
+}
+
+#[test]
+fn a_participant_crashes_at_its_vote_and_not_after_the_decision() {
+    let first = |who: &str| {
+        let fault = format!("faults.crash={who}@voted");
+        deeds(&case("2pc", &[&fault, "duration=1s"])).0.first().unwrap().0
+    };
+    assert_eq!(first("participant"), first("coordinator"));
 }
 
 #[test]

@@ -249,7 +249,7 @@ x.toml:3:9: `0` is out of range
 fn sizes_that_no_machine_can_hold_are_refused_with_their_limit() {
     let text = scenario("geography = { racks = 2, within = '1ms', between = '2ms' }");
     for (set, limit) in [
-        (&["nodes=5000000000"][..], 100_000),
+        (&["nodes=5000000000"][..], 30_000),
         (&["clients.count=1000001"], 1_000_000),
         (&["nodes=100", "clients.count=60000n"], 1_000_000),
         (&["swarm.partitions=4000000000"], 100_000),

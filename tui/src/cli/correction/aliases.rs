@@ -14,7 +14,7 @@ pub(super) const COMMANDS: Table = &[
     ("reproduce rerun", "replay"),
 ];
 
-/// The first option that the command has counts. A typed value follows that of the row as its time.
+/// The first option that the command has counts. A typed value follows that of the row as its time, or after its `=`.
 pub(super) const OPTIONS: Table = &[
     ("n processes size cluster-size num-nodes node-count", "--nodes"),
     ("users num-clients", "--clients"),
@@ -33,6 +33,8 @@ pub(super) const OPTIONS: Table = &[
     ("skew drift clock-skew clock-drift", "--clock"),
     ("random chaos fuzz", "--random-faults"),
     ("majority quorum-size", "--quorum"),
+    ("read-quorum", "--set r="),
+    ("write-quorum", "--set w="),
     ("no-backoff", "--set backoff=0s..0s"),
     ("seeds runs trials", "--seeds"),
     ("language lang", "--in"),

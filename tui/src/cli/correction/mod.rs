@@ -64,7 +64,10 @@ impl<'a> Correction<'a> {
         self.typed.flags = flags.collect::<Corrected<_>>()?;
         // Unlike a sweep, a comparison adds no faults.
         let is_of_many = self.typed.flags.iter().any(|it| lists("--vary --seeds", &it.name));
-        if is_of_many && self.typed.commands == ["run"] {
+        let is_varied = self.typed.flags.iter().any(|it| it.name == "--vary");
+        if (is_of_many && self.typed.commands == ["run"])
+            || (is_varied && self.typed.commands == ["sweep"])
+        {
             self.typed.commands = vec!["compare".into()];
         }
         for _ in 0..MISTAKES {
@@ -191,7 +194,9 @@ fn with_right_value(flag: Flag) -> Flag {
     let is_list = value.contains(',') && value.split(',').all(|it| it.parse::<u32>().is_ok());
     match flag.name.as_str() {
         "--seeds" if value.parse::<u64>().is_ok() => Flag::of(&format!("--seeds 0..{value}")),
-        "--nodes" | "--clients" if is_list => Flag::of(&format!("--vary {key}={value}")),
+        "--nodes" | "--clients" | "--fanout" | "--quorum" if is_list => {
+            Flag::of(&format!("--vary {key}={value}"))
+        }
         _ => flag,
     }
 }

@@ -22,9 +22,12 @@ impl Flag {
         Self { name: words.next().unwrap_or_default(), value: words.next() }
     }
 
-    /// Makes `time` the part after the `@`, or else the whole value.
+    /// Makes `time` the part after the `@` or the `=`, or else the whole value.
     pub(super) fn at(self, time: Option<String>) -> Self {
-        let value = self.value.into_iter().chain(time).reduce(|who, time| format!("{who}@{time}"));
+        let joined = |who: String, time: String| {
+            if who.ends_with('=') { who + &time } else { format!("{who}@{time}") }
+        };
+        let value = self.value.into_iter().chain(time).reduce(joined);
         Self { name: self.name, value }
     }
 
@@ -47,6 +50,8 @@ impl Flag {
         let is_same = old == self.setting()
             && numbers(&old.value) == numbers(&new.value)
             && new.key.split('.').chain([&*new.key]).any(|key| is_slip(&old.key, key))
+            // A count of a swarm is only the most that a seed draws.
+            && old.key.starts_with("swarm.") == new.key.starts_with("swarm.")
             && (old.key != "bug" || old.value.eq_ignore_ascii_case(&new.value));
         if is_same {
             *self = Flag::of(right);
