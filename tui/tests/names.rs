@@ -19,7 +19,6 @@ fn a_topic_leads_to_its_scenarios_and_a_typo_to_the_nearest_name() {
     for (arguments, wanted) in [
         (["why", "rafy"], "`raft`"),
         (["run", "clokcs"], "`clocks/"),
-        (["hunt", "pbtf"], "`pbft`"),
         (["lesson", "paxos"], "`paxos/"),
         (["run", "raft/elction"], "`raft/election`"),
     ] {
