@@ -71,19 +71,28 @@ impl Pool {
         self.diagnose(case, traffic::flood)
     }
 
-    /// The symptoms of a run of machines. `missed` is its verdict's sentence on the operations that have not completed.
+    /// [`symptoms_of`](Self::symptoms_of) for a run that lacks progress if anything is `missed`.
     ///
     /// # Errors
     /// If the case cannot be run.
     #[doc(hidden)]
     pub fn symptoms(&self, case: &Case, missed: Option<&str>) -> Result<Symptoms, CaseError> {
+        self.symptoms_of(case, missed.is_some())
+    }
+
+    /// The symptoms of a run of machines. If it `lacks_progress`, they include a request that was not served.
+    ///
+    /// # Errors
+    /// If the case cannot be run.
+    #[doc(hidden)]
+    pub fn symptoms_of(&self, case: &Case, lacks_progress: bool) -> Result<Symptoms, CaseError> {
         let runner = self.tracing(case)?;
         #[cfg(all(feature = "linux", not(target_family = "wasm")))]
         if runner.definition().node_kind().has_kernel() {
-            return Ok(crate::linux::symptoms(&runner, missed));
+            return Ok(crate::linux::symptoms(&runner, lacks_progress));
         }
         // A build without machines has no use for these.
-        drop((runner, missed));
+        drop((runner, lacks_progress));
         Ok(Symptoms::default())
     }
 

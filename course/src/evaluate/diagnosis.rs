@@ -14,8 +14,6 @@ use crate::{Error, Failure, Mishap};
 
 /// The facts of a missed goal begin with the goal and the faults. The others describe the end of the run.
 const FACTS_OF_GOAL: usize = 2;
-/// Goals on operations have one of these words, and so have the checks that lack an operation.
-const WORDS_OF_SERVICE: [&str; 2] = ["complete", "answer"];
 
 pub(super) struct Diagnosis {
     raised: Option<Raised>,
@@ -46,14 +44,9 @@ impl Diagnosis {
         let is_goal = report.violation.as_ref().is_some_and(report::Failure::is_goal);
         let is_crash = failure.rule.as_deref().is_some_and(is_breach);
         let lacks_progress = is_goal || report.verdict != Verdict::Fail;
-        let complaint = if is_goal { failure.facts.first() } else { Some(&failure.sentence) };
-        let missed = match complaint {
-            Some(text) if lacks_progress && WORDS_OF_SERVICE.iter().any(|it| text.contains(it)) => {
-                Some(text.as_str())
-            }
-            _ => None,
-        };
-        let mut symptoms = bench.pool.symptoms(case, missed)?;
+        // A run that was cut short has had no time for its requests.
+        let is_unserved = lacks_progress && failure.mishap.is_none();
+        let mut symptoms = bench.pool.symptoms_of(case, is_unserved)?;
         // A spent budget names its message itself.
         if failure.mishap == Some(Mishap::EventBudget) || !lacks_progress {
             symptoms.flood = None;

@@ -7,12 +7,14 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_harness::Runner;
-use orrery_harness::report::verbatim;
+use orrery_harness::properties::{PropertyKind, PropertyStatus};
+use orrery_harness::report::{Failure, verbatim};
 use orrery_kernel::label;
 use orrery_kernel::wire::{Packet, Scope};
 use orrery_sim::client::HistoryKind;
 use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::plan::MessageAddress;
+use orrery_sim::predicate::{EventKind, NameUse, Who};
 use orrery_sim::step::{Event, Outcome, Step};
 use orrery_sim::{
     Duration, Ending, EventTime, Node, NodeId, OperationId, SimTime, World, WorldRef,
@@ -83,8 +85,43 @@ struct Way {
     prints: Vec<EventTime>,
 }
 
-/// `start` is tracing, and has not begun. `missed` is the verdict's sentence on what has not happened.
-pub(crate) fn symptoms(start: &Runner, missed: Option<&str>) -> Symptoms {
+/// The operations that a run's verdict misses. An empty list means any.
+#[derive(Default)]
+struct Missed {
+    kinds: Vec<String>,
+    nodes: Vec<NodeId>,
+}
+
+impl Missed {
+    /// Concludes the run. `None` if its verdict is about something else.
+    fn of(runner: &mut Runner) -> Option<Self> {
+        let report = runner.conclude();
+        if let Some(failure) = report.violation.filter(Failure::is_goal) {
+            let goal = runner.case().checks.goals.iter().find(|goal| goal.name == failure.rule)?;
+            let when = goal.when.as_ref()?;
+            let event = when.event.as_ref().filter(|event| event.kind == EventKind::Complete)?;
+            let node = |name: &NameUse| if let Who::Node(id) = name.who { Some(id) } else { None };
+            let nodes = when.names().iter().filter_map(node).collect();
+            return Some(Self { kinds: event.name.iter().cloned().collect(), nodes });
+        }
+        let mut missed = None;
+        for result in
+            runner.properties().iter().filter(|it| it.status == PropertyStatus::NotChecked)
+        {
+            let needs_operations =
+                [PropertyKind::History, PropertyKind::Sometimes].contains(&result.kind);
+            if result.kind == PropertyKind::Operation {
+                missed.get_or_insert_with(Self::default).kinds.push(result.name.clone());
+            } else if needs_operations && result.is_required && !result.is_undecided {
+                missed.get_or_insert_with(Self::default);
+            }
+        }
+        missed
+    }
+}
+
+/// `start` is tracing, and has not begun. Only a run that `lacks_progress` is searched for a request that was not served.
+pub(crate) fn symptoms(start: &Runner, lacks_progress: bool) -> Symptoms {
     let mut symptoms = Symptoms::default();
     let mut log = Log::default();
     let mut runner = start.clone();
@@ -95,7 +132,7 @@ pub(crate) fn symptoms(start: &Runner, missed: Option<&str>) -> Symptoms {
             let text = line.json()["text"].as_str().map(shortened).unwrap_or_default();
             symptoms.printed.entry(node).or_default().push((step.when(), text));
         }
-        if missed.is_some() {
+        if lacks_progress {
             log.add(runner.world(), node);
         }
     }
@@ -111,7 +148,8 @@ pub(crate) fn symptoms(start: &Runner, missed: Option<&str>) -> Symptoms {
     }
     log.add_outcomes(world);
     let end = runner.failure().map_or(runner.case().stop_at, |it| SimTime::from_nanos(it.time_ns));
-    let request = missed.and_then(|missed| log.unserved(missed, end));
+    let missed = if lacks_progress { Missed::of(&mut runner) } else { None };
+    let request = missed.and_then(|missed| log.unserved(&missed, end));
     symptoms.unserved = request.map(|it| tell(it, &log.way_of(it), start.clone(), end));
     symptoms
 }
@@ -180,8 +218,8 @@ impl Log {
 
     /// The request that best shows what is `missed`. It is the last of its type at its node, because early ones also fail while
     /// correct servers start.
-    fn unserved(&self, missed: &str, end: SimTime) -> Option<&Request> {
-        let is_named = |name: &str| missed.split([' ', '`', ',', ';']).any(|word| word == name);
+    fn unserved(&self, missed: &Missed, end: SimTime) -> Option<&Request> {
+        let is_named = |name: &str| missed.kinds.iter().any(|kind| kind == name);
         let mut all: Vec<_> = self.requests.values().collect();
         all.sort_by_key(|request| request.start);
         if all.iter().any(|request| is_named(request.body.kind)) {
@@ -202,7 +240,7 @@ impl Log {
         }
         last.into_values().max_by_key(|request| {
             (
-                is_named(&request.node.to_string()),
+                missed.nodes.contains(&request.node),
                 Reverse(last_served.get(request.body.kind)),
                 request.end.is_some(),
                 request.has_reached_leader,
