@@ -82,7 +82,8 @@ impl Field {
                 return;
             }
             // The payload of `become` is only the former role.
-            let (Some(payload), false) = (fact.payload, fact.kind == EventKind::Become) else {
+            let fields = if fact.kind == EventKind::Become { None } else { fact.payload };
+            let Some(payload) = fields else {
                 let word = fact.kind.word();
                 let problem = format!("`{word}` has no fields: write `node.FIELD` for its node");
                 return all.push(Evidence::Wrong(Problem::new(problem)));
