@@ -93,7 +93,7 @@ pub(super) fn execute(
     let mut later = recording.take_if(|_| real_time);
     let is_told = if arguments.json { !real_time } else { !arguments.quiet };
     let has_figure = !arguments.json && (arguments.verbose || !is_experiment(resolved));
-    let is_silent = arguments.json || arguments.quiet;
+    let is_silent = arguments.json || arguments.quiet || real_time;
     let run = || resolved.subject.run_with_properties(&resolved.case, &RunOptions::default());
     let tell = || gauge::shown(is_silent, || resolved.subject.run_told(&resolved.case, has_figure));
     let mut narrative = None;

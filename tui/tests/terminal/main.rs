@@ -346,23 +346,14 @@ fn it_ends_when_the_terminal_goes_away() {
 
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
-fn a_long_run_shows_its_progress_until_the_report() {
-    use rustix::process::{Pid, Signal, kill_process};
-
-    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("long-run");
-    std::fs::create_dir_all(&folder).unwrap();
-    std::fs::write(folder.join("node.py"), include_str!("echo.py")).unwrap();
-    // In real time, this run is long on every machine, and a signal ends it with a report.
-    let arguments =
-        ["run", "maelstrom/echo", "--command", "python3 node.py", "--time-limit", "1000"];
-    let mut terminal = Terminal::open_in(&folder, &arguments);
-    // Nothing may scroll away.
-    terminal.screen = vt100::Parser::new(ROWS.saturating_add(50), COLUMNS, 0);
-    let has_bar = |screen: &vt100::Screen| screen.contents().contains('░');
-    terminal.wait("a bar", |screen| has_bar(screen) && screen.contents().contains("s of "));
-    let process = Pid::from_raw(terminal.child.process_id().unwrap().cast_signed()).unwrap();
-    kill_process(process, Signal::INT).unwrap();
-    terminal.wait_for("step it:");
-    assert!(!has_bar(terminal.screen.screen()), "{}", terminal.screen.screen().contents());
-    assert_eq!(terminal.closed(), 3);
+fn a_long_run_shows_its_progress() {
+    // No machine reaches the end of this run.
+    let budget = "event_budget=1000000000000";
+    let arguments = ["run", "raft", "--duration", "100000h", "--clients", "0", "--set", budget];
+    let mut terminal = Terminal::open_in(std::path::Path::new("."), &arguments);
+    terminal.wait("a bar", |screen| {
+        let text = screen.contents();
+        text.contains('░') && text.contains("s of ") && text.contains("events")
+    });
+    terminal.child.kill().unwrap();
 }

@@ -7,7 +7,7 @@ use orrery_harness::subject::Subject;
 use super::fields::{MOVE_UP, explained};
 use crate::compat::Rejection;
 use crate::error::{Problem, Problems};
-use crate::experiment::{FaultKind, short};
+use crate::short_keys::{Kind as FaultKind, path_of};
 use crate::tree::{Entry, Table, Tree, Value};
 
 /// The parameters with all defaults filled in, if they are valid.
@@ -86,7 +86,7 @@ fn one_by_one(table: &Table, subject: &dyn Subject, nodes: u32) -> Vec<Problem> 
 fn is_of_scenario(key: &str) -> bool {
     ["nodes", "seed"].contains(&key)
         || FaultKind::OF_NODES.map(FaultKind::word).contains(&key)
-        || short::path_of(key).is_some()
+        || path_of(key).is_some()
 }
 
 /// The part of a parameter that a message is about. In a list of named tables, this is the first table whose name the
