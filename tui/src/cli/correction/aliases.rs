@@ -30,7 +30,6 @@ pub(super) const OPTIONS: Table = &[
     ("recover reboot revive restart-at", "--restart"),
     ("freeze suspend hang stall gc-pause", "--pause"),
     ("wipe-disk amnesia lose-disk disk-loss", "--wipe"),
-    ("skew drift clock-skew clock-drift", "--clock"),
     ("random chaos fuzz", "--random-faults"),
     ("majority quorum-size", "--quorum"),
     ("read-quorum", "--set r="),
@@ -47,6 +46,7 @@ pub(super) const OPTIONS: Table = &[
 pub(super) const ADVICE: Table = &[
     ("at crash-at partition-at heal until for", "a fault has its times, as in `n1@2s..5s`"),
     ("crashes restarts partitions", "a fault names its nodes, as in `--crash n1,n2`"),
+    ("skew drift clock-skew clock-drift", "`--clock` changes one node, as in `n2:+200ms@0s`"),
     ("jitter rtt", "`--latency` takes the time of one way, or a range such as 10ms..50ms"),
     ("check checks invariants", "the name of a protocol switches on all its checks"),
     ("no-fsync no-sync no-persist", "`--bug fsync` lists the planted bugs that skip a sync"),
