@@ -22,8 +22,8 @@ struct Job {
     /// A name for jobs, folders and volumes: `sweep-raft-chaos`.
     name: String,
     shards: u64,
-    /// The name and the text of the scenario's file, if the scenario is not in the catalogue and runs no programs. Jobs
-    /// run elsewhere and later, so they need a copy.
+    /// The name and the text of the scenario's file, unless the job finds it by its name or in place. Jobs run
+    /// elsewhere and later, so they need a copy.
     file: Option<(String, String)>,
 }
 
@@ -39,15 +39,18 @@ pub(super) fn emit(
     let name = name(resolved);
     let is_named = cli.catalogue.get(&token.scenario).is_some()
         || crate::cli::resolve::is_protocol_or_topic(cli, &token.scenario);
-    // A scenario finds its programs in its own folder, so a copy elsewhere would miss them.
-    let has_programs = resolved.subject.runs_programs();
-    if has_programs && !is_named {
+    // A scenario finds its programs in its own folder. Only the jobs of Slurm can see that folder.
+    let has_programs = resolved.subject.runs_programs() && !is_named;
+    let stays_in_place = has_programs && matches!(system, System::Slurm);
+    if stays_in_place {
+        Output::aside(&format!("note: the job reads {} and its programs in place", token.scenario));
+    } else if has_programs {
         Output::aside(&format!(
-            "note: the job has no copy of {}, because it runs programs. It needs that file and theirs at the same paths",
+            "note: the job has a copy of {}, but of no file beside it. Name its programs by absolute paths",
             token.scenario
         ));
     }
-    let file = (!is_named && !has_programs).then(|| {
+    let file = (!is_named && !stays_in_place).then(|| {
         let file = file_name(&token.scenario);
         // In the folder of the job.
         token.scenario = format!("{name}/{file}");
