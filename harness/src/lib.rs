@@ -140,7 +140,7 @@ pub use view::{
     story, why,
 };
 #[doc(hidden)]
-pub use view::{fault, progress, tell, words};
+pub use view::{fault, progress, tell, timeline, words};
 
 pub use case::Case;
 pub use definition::{Definition, Testable};

@@ -15,5 +15,6 @@ pub mod session;
 pub mod standing;
 pub mod story;
 pub mod tell;
+pub mod timeline;
 pub mod why;
 pub mod words;

@@ -25,6 +25,7 @@ use crate::view::play::FreePlay;
 use crate::view::safety;
 use crate::view::scan::Scanner;
 use crate::view::standing::Stall;
+use crate::view::tell::WalkthroughBuilder;
 
 pub use crate::compat::effect::EffectKind;
 
@@ -233,6 +234,12 @@ pub trait Session {
     #[doc(hidden)]
     fn rerun(&self) -> Option<Runner> {
         None
+    }
+
+    /// Begins the walkthrough of the whole run, also of the events that are not made yet; `None` if the run cannot be repeated.
+    #[doc(hidden)]
+    fn begin_walkthrough(&self) -> Option<WalkthroughBuilder> {
+        self.rerun().map(WalkthroughBuilder::new)
     }
 
     /// The history of the clients in the whole run, as files have it.

@@ -39,6 +39,7 @@ pub(super) fn sketch(site: &Site) -> Sketch {
         .unzip();
     let sketch = Sketch::new()
         .internal_fields(&["desk"])
+        .main_columns(&["tx", "state"])
         .column("tx", Cell::or_dash(tx))
         .column("state", Cell::or_dash(state));
     let Some(participant) = participant else { return sketch };

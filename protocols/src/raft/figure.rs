@@ -3,7 +3,7 @@
 use orrery_sim::figure::{Cell, Combine, Sketch, Slot, Tone};
 
 use crate::figure::{Facts, few, joined, or, stage, when, yes_no};
-use crate::kv::Command;
+use crate::kv::{Command, Operation};
 use crate::quorum::majority;
 
 use super::administration::Request;
@@ -21,6 +21,7 @@ pub(super) fn sketch(server: &Server) -> Sketch {
     let Server { log, current_term, commit_index, last_applied, .. } = server;
     let mut sketch = Sketch::new()
         .internal_fields(&["written", "forced"])
+        .main_columns(&["term", "voters"])
         .badge("term", current_term.0)
         .column("term", Tone::Series(current_term.0).on(current_term.0))
         .column("voted for", vote(server))
@@ -38,8 +39,9 @@ pub(super) fn sketch(server: &Server) -> Sketch {
     let indices = log.base_index().0 + 1..log.last_index().0 + 1;
     if !indices.is_empty() {
         let last = indices.clone().rev().take(COMMANDS);
-        let commands = last.filter_map(|index| Some((index, command(server, index)?)));
-        sketch = sketch.details("box: term, command", commands);
+        let commands = last.clone().filter_map(|index| Some((index, command(server, index)?)));
+        let kinds = last.filter_map(|index| Some((index, kind(log.get(Index(index))?))));
+        sketch = sketch.details("box: term, command", commands).short_details(kinds);
     }
     with_role(sketch, server)
         .strip("log", indices, |index| {
@@ -67,6 +69,19 @@ fn command(server: &Server, index: u64) -> Option<String> {
         Payload::Command(command) => command.boxed(),
         Payload::Configuration(_) => String::from("config"),
     })
+}
+
+/// What an entry is, in one word.
+fn kind(entry: &Entry) -> &'static str {
+    match &entry.payload {
+        Payload::Configuration(_) => "config",
+        Payload::Command(Command::NoOp) => "no-op",
+        Payload::Command(Command::ExpireSession { .. }) => "expiry",
+        Payload::Command(Command::Client(request)) => match *request.operation {
+            Operation::Get { .. } => "read",
+            _ => "write",
+        },
+    }
 }
 
 fn quorum(server: &Server) -> usize {

@@ -34,6 +34,7 @@ use crate::nodes::erased::{AnyConfig, AnyData, AnyMessage, AnyNode};
 use crate::nodes::node::{Node, Protocol};
 use crate::support::data::Data;
 use crate::support::id::NodeId;
+use crate::time::Duration;
 
 /// One kind of unit.
 #[derive(Clone, Copy, Debug)]
@@ -61,7 +62,12 @@ pub struct UnitKind {
     pub idle_roles: &'static [&'static str],
     /// The steps at which a fault can be aimed.
     pub moments: &'static [Moment],
+    /// How updates spread, for their picture.
+    pub epidemic: Option<Epidemic>,
 }
+
+/// Reads from a node the length of a round, and the keys of the updates that it passes on as rumors.
+pub type Epidemic = fn(&AnyNode) -> Option<(Duration, Vec<Key>)>;
 
 impl UnitKind {
     /// A kind whose key prints as its group.
@@ -83,12 +89,18 @@ impl UnitKind {
             quorum: None,
             idle_roles: &[],
             moments: &[],
+            epidemic: None,
         }
     }
 
     /// Sets [`moments`](Self::moments).
     pub const fn with_moments(self, moments: &'static [Moment]) -> Self {
         Self { moments, ..self }
+    }
+
+    /// Sets [`epidemic`](Self::epidemic).
+    pub const fn with_epidemic(self, epidemic: Epidemic) -> Self {
+        Self { epidemic: Some(epidemic), ..self }
     }
 
     /// Sets [`otherwise`](Self::otherwise).

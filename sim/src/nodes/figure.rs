@@ -228,6 +228,10 @@ pub struct Sketch {
     pub name: Option<String>,
     /// The fields of its state that the debugger shows only with whole values.
     pub internal_fields: &'static [&'static str],
+    /// The headings of the columns that the story view shows in an experiment. If there are none, it shows all.
+    pub main_columns: &'static [&'static str],
+    /// One word for each of the [details](Self::details), which replaces it there.
+    pub short_details: BTreeMap<u64, &'static str>,
 }
 
 fn angle(position: u64, size: u128) -> u32 {
@@ -291,6 +295,18 @@ impl Sketch {
     ) -> Self {
         self.box_legend = Some(legend);
         self.details.extend(details.into_iter().take(MOST));
+        self
+    }
+
+    /// Sets the [`short_details`](Self::short_details).
+    pub fn short_details(mut self, words: impl IntoIterator<Item = (u64, &'static str)>) -> Self {
+        self.short_details.extend(words.into_iter().take(MOST));
+        self
+    }
+
+    /// Sets the [`main_columns`](Self::main_columns).
+    pub const fn main_columns(mut self, headings: &'static [&'static str]) -> Self {
+        self.main_columns = headings;
         self
     }
 

@@ -25,7 +25,7 @@ pub use self::{
     analysis::{difference, endings, exploration},
     input::{action, completion, key, keys, mouse, prompt},
     menus::{choose, interventions, menu, picker},
-    navigation::{find, index, landmarks, watches},
+    navigation::{find, index, landmarks, sentences::Sentence, watches},
     render::{frame, layout, signs, text, view},
     state::{branches, model, update},
     terminal::app,

@@ -88,8 +88,11 @@ pub struct Emphasis {
     pub boxes: Vec<u64>,
     /// Whether the figure may spend lines on the wall of a partition and on the first difference of logs.
     pub has_captions: bool,
-    /// The words on that wall.
-    pub wall: String,
+}
+
+impl Emphasis {
+    /// The [part](Span::part) of the only span in the line of a wall.
+    pub const WALL: &str = "wall";
 }
 
 impl Layout<'_> {

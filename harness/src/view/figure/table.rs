@@ -206,13 +206,12 @@ impl Table<'_> {
         if !self.has_walls {
             return band;
         }
-        let words = format!(" {} ", self.emphasis.wall);
         let brick = if self.layout.is_ascii { "X" } else { "╳" };
-        let half = brick.repeat((band.width().saturating_sub(words.width()) / 2).max(2));
-        let wall = clipped(&format!("{half}{words}{half}"), self.layout.width);
+        let wall = Span::new(0, Tone::Warning, brick.repeat(band.width()));
+        let wall = Span { part: Emphasis::WALL.into(), ..wall };
         for place in (1..self.rows.len()).rev() {
             if self.rows[place].sketch.side != self.rows[place - 1].sketch.side {
-                band.lines.insert(place + 1, vec![Span::new(0, Tone::Warning, &wall)]);
+                band.lines.insert(place + 1, vec![wall.clone()]);
             }
         }
         band

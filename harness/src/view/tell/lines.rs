@@ -1,12 +1,13 @@
 //! Words one unit step by step, or many units in one line.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 use orrery_sim::units::{Need, Purpose, UnitStep};
 use orrery_sim::{NodeId, SimTime};
 
 use super::log::Mark;
-use super::units::{End, Outcome, Unit, distinct, nodes_of};
+use super::units::{End, Outcome, Unit, UnitId, distinct, nodes_of};
 use super::waits::Wait;
 use super::{Run, Tone};
 use crate::view::words::{capitalised, counted, grouped, inflected, listed, span};
@@ -22,6 +23,10 @@ pub(super) struct Line {
     /// Why it happened. Empty if the run shows no reason.
     pub cause: String,
     pub tone: Tone,
+    /// The event by which all its nodes have taken its step.
+    pub shown_at: u64,
+    /// The units that it is about.
+    pub units: Rc<[UnitId]>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -36,7 +41,15 @@ pub(super) enum Rank {
 impl Line {
     pub(super) fn new(order: (u64, Rank), times: [SimTime; 2], text: &str) -> Self {
         let tone = if order.1 == Rank::Fault { Tone::Fault } else { Tone::Plain };
-        Self { order, times: Some(times), text: text.into(), cause: String::new(), tone }
+        Self {
+            order,
+            times: Some(times),
+            text: text.into(),
+            cause: String::new(),
+            tone,
+            shown_at: order.0,
+            units: Rc::default(),
+        }
     }
 }
 
@@ -172,7 +185,8 @@ impl Run<'_> {
         let (event, from) = unit.beginning();
         let from = units.iter().map(|unit| unit.beginning().1).min().unwrap_or(from);
         let until = units.iter().map(|unit| self.until(unit)).max().unwrap_or(from);
-        Line { cause, ..Line::new((event, Rank::Fold), [from, until.max(from)], &text) }
+        let units = units.iter().map(|unit| unit.id()).collect();
+        Line { cause, units, ..Line::new((event, Rank::Fold), [from, until.max(from)], &text) }
     }
 
     /// A line for each step of a unit.
@@ -204,6 +218,7 @@ impl Run<'_> {
                 lines.push(Line {
                     order: (end.event, Rank::Step),
                     times: Some([end.time; 2]),
+                    shown_at: end.event,
                     ..line
                 });
             }
@@ -339,7 +354,12 @@ impl Run<'_> {
             text = format!("{text} ({} times{in_all})", grouped(repeated.len() as u64));
         }
         let until = repeated.last().map_or(first.time, |mark| mark.time);
-        Line { cause, ..Line::new((first.event, Rank::Step), [first.time, until], &text) }
+        Line {
+            cause,
+            shown_at: group[group.len() - 1].event,
+            units: [unit.id()].into(),
+            ..Line::new((first.event, Rank::Step), [first.time, until], &text)
+        }
     }
 }
 

@@ -8,6 +8,7 @@
 //!    `background` and `recovery` add the lines that are about no single unit.
 //! 5. `decision` and `service` answer whether the protocol decided and the clients were served. They need no log, so a sweep gets the
 //!    same answers. `answers` words them.
+//! 6. `walkthrough` gives each line an event, for the story view.
 //!
 //! For example, a Raft leader that is cut off appends entry 18. That opens a unit, and the leader waits for a majority. Its four
 //! `AppendEntries` are lost, which leaves it no quorum, so nothing else is blamed. A truncation ends the unit: "n5's entry 18 is never
@@ -27,6 +28,7 @@ pub(super) mod service;
 mod traffic;
 mod units;
 mod waits;
+mod walkthrough;
 
 use std::cell::OnceCell;
 
@@ -50,6 +52,10 @@ use decision::{Decision, Finished};
 use log::Log;
 use service::Availability;
 use units::Unit;
+#[doc(hidden)]
+pub use walkthrough::{
+    Headline, Reception, Spread, UnitOutcome, UnitView, Walkthrough, WalkthroughBuilder,
+};
 
 /// The column at which the texts of a report begin.
 const INDENT: usize = 12;
@@ -58,6 +64,8 @@ const INDENT: usize = 12;
 pub struct Narrative {
     runner: Runner,
     log: Log,
+    /// It finds the scenario's own sentences, if they are told.
+    describer: Option<Describer>,
     sampler: Option<Sampler>,
 }
 
@@ -162,33 +170,45 @@ impl Ending {
 
 impl Narrative {
     /// Makes all events of a run that has not begun. With `has_curves`, it also counts for the curves of its figure.
-    pub(crate) fn of(mut runner: Runner, has_curves: bool) -> Self {
-        let mut log = Log::new(&runner);
+    pub(crate) fn of(runner: Runner, has_curves: bool) -> Self {
+        let mut narrative = Self::begin(runner, has_curves);
+        while narrative.step() {}
+        narrative
+    }
+
+    fn begin(mut runner: Runner, has_curves: bool) -> Self {
+        let log = Log::new(&runner);
         let case = runner.case();
         // The units tell a run that leaves its script better than the few notes that stay true.
         let leaves_script = case.only_interventions || !case.interventions.is_empty();
         let has_notes = !(case.narration.is_empty() || (leaves_script && log.has_own_units()));
-        let mut describer = has_notes.then(|| Describer::of_notes(&runner));
-        let mut sampler = has_curves.then(|| Sampler::new(case.nodes));
+        let describer = has_notes.then(|| Describer::of_notes(&runner));
+        let sampler = has_curves.then(|| Sampler::new(case.nodes));
         if has_notes {
             runner.trace();
         } else {
             runner.trace_effects();
         }
-        while runner.step() {
-            let world = runner.world();
-            log.add(world);
-            if let Some(describer) = &mut describer {
-                for sentence in describer.look(world).narration {
-                    log.add_note(world, one_line(&sentence));
-                }
-            }
-            if let Some(sampler) = &mut sampler {
-                sampler.pass(world);
+        Self { runner, log, describer, sampler }
+    }
+
+    /// Makes the next event. Returns whether there was one.
+    fn step(&mut self) -> bool {
+        if !self.runner.step() {
+            self.log.has_ended_early = self.runner.has_ended_early();
+            return false;
+        }
+        let world = self.runner.world();
+        self.log.add(world);
+        if let Some(describer) = &mut self.describer {
+            for sentence in describer.look(world).narration {
+                self.log.add_note(world, one_line(&sentence));
             }
         }
-        log.has_ended_early = runner.has_ended_early();
-        Self { runner, log, sampler }
+        if let Some(sampler) = &mut self.sampler {
+            sampler.pass(world);
+        }
+        true
     }
 
     /// The run, to be concluded.
@@ -231,7 +251,7 @@ impl Narrative {
         let mut page = Page { story: vec![], answers, cost: run.cost(report) };
         let below: usize = page.answers.iter().map(|it| it.rows(width).len()).sum();
         let room = rows.saturating_sub(below + page.cost_rows(width).len());
-        page.story = select::story(&run, &units, &decisions, (width, room));
+        page.story = run.rows(&select::lines(&run, &units, &decisions, (width, room)), width);
         page
     }
 

@@ -13,7 +13,7 @@ use super::recovery::catch_up_lines;
 use super::units::{Outcome, Unit, distinct};
 use super::waits::WaitEnd;
 use super::{INDENT, Run, Tone, labelled};
-use crate::view::words::seconds;
+use crate::view::words::{from_until, seconds};
 
 /// The most elections that are all told one by one.
 const FEW_ELECTIONS: usize = 4;
@@ -70,13 +70,13 @@ struct Selection<'s, 'a> {
     width: usize,
 }
 
-/// The rows of the story.
-pub(super) fn story(
+/// The lines of the story.
+pub(super) fn lines(
     run: &Run<'_>,
     units: &[Unit<'_>],
     decisions: &[Decision],
     (width, rows): (usize, usize),
-) -> Vec<(Tone, String)> {
+) -> Vec<Line> {
     let selection = Selection::new(run, units, width);
     let notes = run.note_lines();
     let rows =
@@ -117,7 +117,7 @@ pub(super) fn story(
     if selection.rows(&lines).len() + selection.rows(&example).len() <= rows {
         lines.extend(example);
     }
-    selection.rows(&lines)
+    lines
 }
 
 impl<'s, 'a> Selection<'s, 'a> {
@@ -395,17 +395,23 @@ impl<'s, 'a> Selection<'s, 'a> {
         lines
     }
 
-    /// Wraps the lines. A cause gets its own row if that costs no room.
     fn rows(&self, lines: &[Line]) -> Vec<(Tone, String)> {
+        self.run.rows(lines, self.width)
+    }
+}
+
+impl Run<'_> {
+    /// Wraps the lines. A cause gets its own row if that costs no room.
+    pub(super) fn rows(&self, lines: &[Line], width: usize) -> Vec<(Tone, String)> {
         // A short script has its moments within milliseconds of each other.
         let last = lines.iter().filter_map(|line| line.times).flatten().max().unwrap_or_default();
-        let is_short = !self.run.log.notes.is_empty() && last < SHORT_SCRIPT;
+        let is_short = !self.log.notes.is_empty() && last < SHORT_SCRIPT;
         let times: Vec<String> = lines.iter().map(|line| when(line, is_short)).collect();
         let column = times.iter().map(String::len).max().unwrap_or_default().max(INDENT - 1);
         let mut rows = vec![];
         for (line, time) in lines.iter().zip(times) {
             let wrap = |label: &str, text: &str| {
-                labelled(&format!("{label:column$}"), &self.run.with_names(text), self.width)
+                labelled(&format!("{label:column$}"), &self.with_names(text), width)
             };
             let mut wrapped = wrap(&time, &line.text);
             if !line.cause.is_empty() {
@@ -476,9 +482,5 @@ fn when(line: &Line, is_short: bool) -> String {
     let text = |time: SimTime| {
         if is_short { in_seconds(time.as_nanos(), 3) + "s" } else { seconds(time) }
     };
-    match line.times.map(|times| times.map(text)) {
-        None => String::new(),
-        Some([from, until]) if from == until => from,
-        Some([from, until]) => format!("{}-{until}", from.trim_end_matches('s')),
-    }
+    line.times.map(|times| from_until(times.map(text))).unwrap_or_default()
 }

@@ -254,6 +254,11 @@ impl Traffic {
         self.link(event).map(|link| link.time)
     }
 
+    /// The last event that is not later than `time`.
+    pub(super) fn last_by(&self, time: SimTime) -> u64 {
+        self.events.partition_point(|link| link.time <= time) as u64
+    }
+
     /// The event that has set the timer, or sent the message, of `event`.
     pub(super) fn cause(&self, event: u64) -> Option<u64> {
         self.link(event).map(|link| u64::from(link.cause)).filter(|cause| *cause > 0)

@@ -15,6 +15,9 @@ use crate::run::runner::lives::{Condition, Lives};
 /// A node that comes to an election so much later than its first candidate begins another one.
 pub(super) const SAME_ATTEMPT: Duration = Duration::from_secs(1);
 
+/// The noun and the number of a unit.
+pub(super) type UnitId = (&'static str, usize);
+
 pub(super) struct Unit<'a> {
     pub kind: &'a UnitKind,
     /// Its place among those of its kind, from 1.
@@ -142,6 +145,10 @@ impl<'a> Unit<'a> {
             waits: OnceCell::new(),
             blame: OnceCell::new(),
         }
+    }
+
+    pub(super) const fn id(&self) -> UnitId {
+        (self.kind.noun, self.number)
     }
 
     pub(super) fn first(&self) -> &'a Mark {

@@ -71,6 +71,29 @@ impl Fault {
         }
     }
 
+    /// A few words for what holds while it lasts: `n5 is cut off`.
+    pub(crate) fn condition(&self) -> String {
+        let are = |nodes: &[NodeId], what: &str| {
+            format!("{} {} {what}", listed(nodes), inflected("[is|are]", nodes.len()))
+        };
+        let links = match &self.kind {
+            FaultKind::Crash | FaultKind::Stop => return are(&self.nodes, "down"),
+            FaultKind::Wipe => return are(&self.nodes, "down and wiped"),
+            FaultKind::Cut(links) | FaultKind::Heal { rest: Some(links), .. } => Some(links),
+            _ => None,
+        };
+        // A role is no part of the condition, because it can pass to another node.
+        let plain = Self { chiefs: vec![], ..self.clone() };
+        match links {
+            Some(Links::Sides { sides, bridges }) if bridges.is_empty() => match &sides[..] {
+                [small, large] if small.len() < large.len() => are(small, "cut off"),
+                _ => format!("A partition makes {}", several_sides(sides)),
+            },
+            Some(links) => plain.cut(links),
+            None => plain.sentence(),
+        }
+    }
+
     /// The title of its row, if that of a recording does not say how much.
     pub(crate) fn title(&self) -> Option<String> {
         match &self.kind {

@@ -20,6 +20,11 @@ pub fn seconds(time: SimTime) -> String {
     in_seconds(time.as_nanos(), 2) + "s"
 }
 
+/// Two times in seconds as one text: `2.21-4.98s`, or `2.21s` if they are equal.
+pub fn from_until([from, until]: [String; 2]) -> String {
+    if from == until { from } else { format!("{}-{until}", from.trim_end_matches('s')) }
+}
+
 /// A number with commas: `12,345`.
 pub fn grouped(number: u64) -> String {
     let digits = number.to_string();
@@ -95,7 +100,7 @@ fn listed_ids(mut ids: Vec<u32>, letter: char, noun: &str) -> String {
 }
 
 /// The shortest and the longest of these durations, rounded: `22 ms`, `150 to 296 ms`, `0.80 to 1.25 s`.
-pub(crate) fn span(durations: impl IntoIterator<Item = Duration>) -> Option<String> {
+pub fn span(durations: impl IntoIterator<Item = Duration>) -> Option<String> {
     let mut nanos = durations.into_iter().map(Duration::as_nanos);
     let first = nanos.next()?;
     let (low, high) = nanos.fold((first, first), |(low, high), it| (low.min(it), high.max(it)));

@@ -1,14 +1,16 @@
 //! The units in which a run of gossip is told: updates.
 
-use orrery_sim::Digest;
 use orrery_sim::erased::AnyNode;
 use orrery_sim::units::{Fact, Key, Moment, Need, Purpose, Taken, UnitKind, UnitStep};
+use orrery_sim::{Digest, Duration};
 
+use super::parameters::Distribution;
 use super::{Entry, Means, Note, Site};
 
 pub(super) const UNITS: &[UnitKind] =
     &[UnitKind::new("update", "update {number}", Purpose::Update, update)
         .with_held(entries)
+        .with_epidemic(epidemic)
         .or_else("[reaches|reach] only {reach}")
         .with_moments(MOMENTS)];
 
@@ -53,4 +55,16 @@ fn update(fact: &Fact<'_>) -> Option<Taken> {
 fn entries(node: &AnyNode) -> Vec<Taken> {
     let entries = node.try_get::<Site>().into_iter().flat_map(|site| &site.entries);
     entries.map(|(name, entry)| SPREAD.of(key(name, entry))).collect()
+}
+
+/// A round is one cycle of rumors, or else one of anti-entropy.
+fn epidemic(node: &AnyNode) -> Option<(Duration, Vec<Key>)> {
+    let site = node.try_get::<Site>()?;
+    let settings = &site.settings;
+    let round = match settings.anti_entropy {
+        Some(period) if settings.distribute != Distribution::Rumor => period,
+        _ => settings.rumor_cycle,
+    };
+    let hot = site.hot.keys().filter_map(|name| Some(key(name, site.entries.get(name)?)));
+    Some((round, hot.collect()))
 }

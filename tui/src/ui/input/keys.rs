@@ -173,6 +173,14 @@ pub static KEYS: &[Binding] = &[
     bind(TIME, &[Char('[')], A::PreviousLandmark, Silent, "the landmark before"),
     bind(
         TIME,
+        &[Char('}')],
+        A::Type('}'),
+        Silent,
+        "the next beginning or end of a bar on the timeline",
+    ),
+    bind(TIME, &[Char('{')], A::Type('{'), Silent, "the one before"),
+    bind(
+        TIME,
         &[Char('f')],
         A::Landmarks,
         Silent,

@@ -4,7 +4,7 @@ use ratatui::layout::Rect;
 
 use super::action::{Action, Pane};
 use crate::ui::menus::choose::in_menu;
-use crate::ui::panes::{menu, scrubber, space_time};
+use crate::ui::panes::{menu, scrubber, space_time, story};
 use crate::ui::render::frame;
 use crate::ui::render::view;
 use crate::ui::state::model::Model;
@@ -75,7 +75,13 @@ pub fn point(model: &mut Model, mouse: Mouse) -> Option<Command> {
     }
     let (pane, area) = *places.panes.iter().find(|(_, area)| area.contains(at))?;
     if model.is_projecting() {
-        return update(model, mouse.gesture.as_step()?);
+        if let Some(step) = mouse.gesture.as_step() {
+            return update(model, step);
+        }
+        let time = story::time_at(model, area, mouse)?;
+        model.status = None;
+        model.jump_to(model.session().last_by(time));
+        return None;
     }
     match (mouse.gesture, mouse.gesture.as_step()) {
         (Gesture::Press, _) => {

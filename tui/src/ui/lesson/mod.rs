@@ -99,6 +99,7 @@ impl LessonApp {
             tried: Vec::new(),
             size: (80, 24),
         };
+        app.model.drawing.is_lesson = true;
         app.enter(0);
         Ok(app)
     }

@@ -50,10 +50,6 @@ pub struct Index {
     /// Where the story of a run without sentences stops, and the messages since the last of these events.
     stops: Vec<u64>,
     untold_messages: usize,
-    /// The events that can close or open links.
-    link_changes: Vec<u64>,
-    /// For each node, the events at which a message has changed its role.
-    conversions: Vec<Vec<u64>>,
     /// For each event, from 0, the first event that it caused; 0 if there is none.
     first_effect: Vec<u64>,
     /// For each event, from 0, the next event with the same cause; 0 if there is none.
@@ -74,7 +70,6 @@ impl Index {
         let mut index = Self {
             oldest: session.oldest(),
             by_node: vec![Vec::new(); nodes],
-            conversions: vec![Vec::new(); nodes],
             lanes: vec![Vec::new(); nodes],
             lines: vec![DiagramLine { event: session.oldest(), is_lost: false }],
             line_of: vec![0],
@@ -149,7 +144,6 @@ impl Index {
     }
 
     fn add_news(&mut self, number: u64, mark: &Mark, news: News) {
-        use ActionKind::{Calm, Cut, Flap, Heal};
         let nodes = self.by_node.len();
         let round = nodes.max(ROUND);
         let mut is_stop = news == News::EndOfOperation
@@ -157,20 +151,10 @@ impl Index {
             || mark.is_narrated()
             || mark.is_landmark() && (nodes <= FEW_NODES || mark.has_begun_to_lead());
         match mark.kind {
-            MarkKind::Fault(word) => {
-                is_stop = is_story_fault(mark);
-                if matches!(word.kind(), Some(Cut | Flap | Heal | Calm)) {
-                    self.link_changes.push(number);
-                }
-            }
+            MarkKind::Fault(_) => is_stop = is_story_fault(mark),
             MarkKind::Arrive(Arrival::Handled) => {
                 self.untold_messages += 1;
                 is_stop |= self.untold_messages >= 2 * round;
-                if mark.has_new_role()
-                    && let Some(own) = mark.node.and_then(|id| self.conversions.get_mut(id.index()))
-                {
-                    own.push(number);
-                }
             }
             _ => {}
         }
@@ -183,16 +167,6 @@ impl Index {
     /// Where the story of a run without sentences stops: at faults, new roles and responses, and after some messages.
     pub(in crate::ui) fn stops(&self) -> &[u64] {
         &self.stops
-    }
-
-    /// The events up to `event` that can have closed or opened links.
-    pub(in crate::ui) fn link_changes(&self, event: u64) -> &[u64] {
-        &self.link_changes[..self.link_changes.partition_point(|number| *number <= event)]
-    }
-
-    /// The last event before `event` at which a message has changed the role of `node`.
-    pub(in crate::ui) fn conversion_before(&self, node: NodeId, event: u64) -> Option<u64> {
-        before(self.conversions.get(node.index())?, event)
     }
 
     fn add(&mut self, number: u64, mark: &Mark) {
@@ -302,7 +276,7 @@ impl Index {
 }
 
 /// Whether an event is a fault or a repair, and does not only bring about or postpone another event.
-pub(in crate::ui) fn is_story_fault(mark: &Mark) -> bool {
+fn is_story_fault(mark: &Mark) -> bool {
     use ActionKind::{Delay, Deliver, Reseed};
     let MarkKind::Fault(word) = mark.kind else { return false };
     word.traits().is_told && !matches!(word.kind(), Some(Deliver | Delay | Reseed))

@@ -1,10 +1,10 @@
 //! Finds places in a run: by name, by text, by landmark and by breakpoint.
 
+pub(super) mod exchange;
 pub mod find;
 pub mod index;
 pub mod landmarks;
-pub(super) mod passage;
 pub mod place;
 mod repeats;
-mod sentences;
+pub(super) mod sentences;
 pub mod watches;

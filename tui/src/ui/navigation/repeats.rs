@@ -38,7 +38,7 @@ impl Model {
         let Some(next) = self.index().landmark_after(event) else { return false };
         // The marks decide most cases, and cost less than rows.
         let subjects = self.subject(event).zip(self.subject(next));
-        if subjects.is_none_or(|(one, other)| one == other) || self.follows_counterexample() {
+        if subjects.is_none_or(|(one, other)| one == other) || self.unscripted_stops().is_some() {
             return false;
         }
         let Some((_, rest)) = self.subject_and_rest(event) else { return false };

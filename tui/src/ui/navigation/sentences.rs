@@ -1,17 +1,36 @@
-//! The story of a run: its narration, and sentences for what the scenario could not foresee.
+//! The sentences at which a run stops: the lines of its report, or its narration with sentences for what the scenario could not foresee.
 
 use std::ops::Range;
 
 use orrery_harness::report::{Failure, FailureKind};
 use orrery_harness::session::{Row, RowKind};
 use orrery_harness::standing::Standing;
-use orrery_harness::words;
+use orrery_harness::tell::{self, Headline};
+use orrery_harness::words::{self, from_until, seconds};
 use orrery_harness::{Mark, MarkKind};
+use orrery_sim::SimTime;
 use orrery_sim::plan::{Action as Intervention, ActionKind};
 
 use super::place::Place;
 use crate::ui::panes::story::labels;
 use crate::ui::state::model::Model;
+
+/// What the story view and the web page say at one of their stops.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Sentence {
+    /// The time that it is about.
+    pub when: String,
+    /// What has happened.
+    pub text: String,
+    /// Why. Empty if the run shows no reason.
+    pub cause: String,
+    /// Whether it is about a fault.
+    pub is_fault: bool,
+}
+
+/// So many stops in a row may have no sentence.
+const SILENT_STOPS: usize = 3;
 
 impl Model {
     /// Whether the scenario has notes.
@@ -23,15 +42,23 @@ impl Model {
 
     /// Whether the story stops at the events of the counterexample, because no script tells this failure.
     pub(in crate::ui) fn follows_counterexample(&self) -> bool {
-        let is_found = self.session().case().is_some_and(|case| case.only_interventions)
-            || self.source().is_some_and(|source| source.scenario.saved_failure().is_some());
         self.is_projecting()
-            && (is_found || !self.is_narrated())
+            && (self.was_found() || !self.is_narrated())
+            && !self.follows_report()
             && !self.session().counterexample().is_empty()
     }
 
+    /// Whether a search has found this run, so that its few events were selected.
+    pub(in crate::ui) fn was_found(&self) -> bool {
+        self.session().case().is_some_and(|case| case.only_interventions)
+            || self.source().is_some_and(|source| source.scenario.saved_failure().is_some())
+    }
+
     /// The events at which the story stops, if the scenario's notes do not decide that.
-    fn unscripted_stops(&self) -> Option<&[u64]> {
+    pub(super) fn unscripted_stops(&self) -> Option<&[u64]> {
+        if self.follows_report() {
+            return Some(self.report_stops());
+        }
         if self.follows_counterexample() {
             return Some(self.session().counterexample());
         }
@@ -63,14 +90,20 @@ impl Model {
 
     /// The event of a violation of safety, if the cursor has reached it.
     pub(in crate::ui) fn reached_violation(&self) -> Option<u64> {
+        self.violation_event().filter(|event| *event <= self.cursor())
+    }
+
+    /// The same wherever the cursor is.
+    pub(in crate::ui) fn violation_event(&self) -> Option<u64> {
         let failure = self.session().report().violation.as_ref()?;
         if failure.is_goal() || failure.kind() == FailureKind::Undecided {
             return None;
         }
-        self.resolve(Place::Violation).ok().filter(|event| *event <= self.cursor())
+        self.resolve(Place::Violation).ok()
     }
 
-    fn story_end(&self) -> Option<u64> {
+    /// The last event, if the run is known to end there.
+    pub(in crate::ui) fn story_end(&self) -> Option<u64> {
         let has_end = self.session().is_complete() && !self.is_free_play() && !self.is_hiding();
         has_end.then(|| self.last())
     }
@@ -92,17 +125,58 @@ impl Model {
         }
     }
 
-    /// The sentence of the story for an event.
-    pub fn told(&self, event: u64) -> Option<String> {
-        let mark = self.mark(event)?;
-        let mut parts = vec![];
-        if mark.is_narrated() {
-            parts.extend(self.sentence(event));
-        } else if self.is_unforeseen(event, mark) {
-            parts.push(self.unforeseen(&*self.row(event)?));
-        } else if self.unscripted_stops().is_some() && self.is_told(event) {
-            parts.extend(labels::sentence(self, &*self.row(event)?));
+    /// The sentences that are shown at an event.
+    #[doc(hidden)]
+    pub fn sentences_at(&self, event: u64) -> Vec<Sentence> {
+        let Some(mark) = self.mark(event) else { return vec![] };
+        if self.follows_report() {
+            return self.headlines_at(event).map(|it| self.of_report(it, mark.time)).collect();
         }
+        let sentence = |text| Sentence {
+            when: labels::time(mark.time),
+            text,
+            cause: String::new(),
+            is_fault: matches!(mark.kind, MarkKind::Fault(_)),
+        };
+        self.own_sentence(event, mark).map(sentence).into_iter().collect()
+    }
+
+    /// The last sentence up to the cursor, with its event.
+    #[doc(hidden)]
+    pub fn last_sentence(&self) -> Option<(u64, Sentence)> {
+        let mut stops = self.told_within(0..self.cursor() + 1).rev().take(SILENT_STOPS);
+        stops.find_map(|event| Some((event, self.sentences_at(event).pop()?)))
+    }
+
+    fn of_report(&self, headline: &Headline, now: SimTime) -> Sentence {
+        let [from, until] = headline.times;
+        let until = if self.hides_future() && until > now { from } else { until };
+        Sentence {
+            when: from_until([from, until].map(seconds)),
+            text: headline.text.clone(),
+            cause: headline.cause.clone(),
+            is_fault: headline.tone == tell::Tone::Fault,
+        }
+    }
+
+    /// The sentence for an event of a run that does not follow its report.
+    fn own_sentence(&self, event: u64, mark: &Mark) -> Option<String> {
+        if mark.is_narrated() {
+            self.sentence(event)
+        } else if self.is_unforeseen(event, mark) {
+            Some(self.unforeseen(&*self.row(event)?))
+        } else if self.unscripted_stops().is_some() && self.is_told(event) {
+            labels::sentence(self, &*self.row(event)?)
+        } else {
+            None
+        }
+    }
+
+    /// The sentences for an event as one text. That of the last event also says how the run ends.
+    pub fn told(&self, event: u64) -> Option<String> {
+        self.mark(event)?;
+        let mut parts: Vec<String> =
+            self.sentences_at(event).into_iter().map(|it| it.text).collect();
         let report = self.session().report();
         if let Some(failure) = &report.violation
             && self.index().violation() == Some(event)

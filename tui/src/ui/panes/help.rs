@@ -28,10 +28,16 @@ const FIRST: [(Action, &str); 10] = [
 ];
 
 /// The keys that differ in the story view.
-const STORY: [(&str, &str); 8] = [
-    ("Enter Right", "the next sentence, after the events that cause it; a second press skips them"),
-    ("[ Left", "the sentence before"),
-    ("Space", "play sentence after sentence"),
+const STORY: [(&str, &str); 11] = [
+    (
+        "Enter Right",
+        "the next headline, after the messages that cause it; a second press skips them",
+    ),
+    ("[ Left", "the headline before"),
+    ("X", "open a fold such as `17 entries are committed`, or close it"),
+    ("{ }", "jump along the timeline; a click goes to a time"),
+    ("r", "edit the flags in the first line, and run them"),
+    ("Space", "play headline after headline"),
     ("Tab", "the debugger, also for later runs; P leads back"),
     ("E", "ask whether something can happen from here"),
     ("Up Down", "free play: choose a message or a timer for Enter"),

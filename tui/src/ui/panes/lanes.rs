@@ -171,28 +171,6 @@ impl<'a> Strip<'a> {
         }
     }
 
-    /// Draws a message that has come so many thousandths of its way.
-    pub(super) fn draw_flight(&mut self, from: NodeId, to: NodeId, progress: usize) {
-        let (Some(start), Some(end)) = (self.lanes.column(from), self.lanes.column(to)) else {
-            return;
-        };
-        if start == end {
-            return;
-        }
-        let signs = &self.theme.signs;
-        let empty = self.cells.clone();
-        self.draw_way(from, to, (Tone::Message, signs.wire));
-        let length = 1 + (start.abs_diff(end) - 1) * progress / 1_000;
-        let (tip, head) = if start < end {
-            (start + length, signs.head_right)
-        } else {
-            (start - length, signs.head_left)
-        };
-        let ahead = tip.min(end)..=tip.max(end);
-        self.cells[ahead.clone()].copy_from_slice(&empty[ahead]);
-        self.put(tip, Tone::Message, head);
-    }
-
     /// The sign of a row on the lane of its node.
     fn sign_of(&self, row: &Row) -> (Tone, &'static str) {
         let signs = &self.theme.signs;
@@ -222,7 +200,7 @@ impl<'a> Strip<'a> {
         }
     }
 
-    pub(super) fn put_node(&mut self, node: NodeId, tone: Tone, sign: &'static str) {
+    fn put_node(&mut self, node: NodeId, tone: Tone, sign: &'static str) {
         if !self.lanes.has(node) {
             return;
         }
@@ -265,7 +243,7 @@ impl<'a> Strip<'a> {
     }
 
     /// Marks the gaps between neighbours whose link was cut.
-    pub(super) fn draw_cut(&mut self, pairs: &[(NodeId, NodeId)], tone: Tone) {
+    fn draw_cut(&mut self, pairs: &[(NodeId, NodeId)], tone: Tone) {
         let is_cut = |a, b| pairs.contains(&(a, b)) || pairs.contains(&(b, a));
         let lanes = self.lanes;
         for (left, right) in lanes.nodes().zip(lanes.nodes().skip(1)) {

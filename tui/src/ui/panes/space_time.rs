@@ -205,7 +205,7 @@ fn draw_heading(model: &Model, columns: &Columns, pen: &mut Pen<'_>) {
 }
 
 /// A name that is too long keeps its first letters and its number: `work2`.
-pub(super) fn abbreviated(name: &str, width: usize) -> String {
+fn abbreviated(name: &str, width: usize) -> String {
     let word = name.trim_end_matches(|sign: char| sign.is_ascii_digit());
     let number = &name[word.len()..];
     let letters = width.saturating_sub(number.len()).max(1);
@@ -288,7 +288,7 @@ fn start_line(model: &Model) -> Line {
     Line::of(Tone::Faint, words)
 }
 
-pub(super) fn lost_line(row: &Row) -> Line {
+fn lost_line(row: &Row) -> Line {
     let lost: Vec<&str> =
         row.sent.iter().filter(|sent| sent.is_lost).map(|sent| sent.kind.as_str()).collect();
     let kind = lost.first().copied().unwrap_or_default();

@@ -181,6 +181,14 @@ impl<'a> Pen<'a> {
         Self { buffer, area, theme }
     }
 
+    /// A pen for the lines of its area from `y` on.
+    pub(in crate::ui) fn below(&mut self, y: usize) -> Pen<'_> {
+        let skipped = y.min(self.height()) as u16;
+        let area =
+            Rect { y: self.area.y + skipped, height: self.area.height - skipped, ..self.area };
+        Pen::new(self.buffer, area, self.theme)
+    }
+
     /// The width of its area.
     pub const fn width(&self) -> usize {
         self.area.width as usize

@@ -1,4 +1,4 @@
-//! Moves the cursor through a passage of the story, so that each shown event takes the same time.
+//! Moves the cursor to the next headline, so that each of its messages takes the same time to arrive.
 //!
 //! It only moves the cursor, and ends where a jump would. Without a terminal, Enter jumps.
 
@@ -20,6 +20,8 @@ const PAUSE: u64 = 3 * WHOLE;
 const LETTERS_PER_EVENT: u64 = 6;
 /// With more events for each node between two shown ones, the cursor jumps: no eye could follow them.
 const PLAYED_PER_NODE: u64 = 20;
+/// The most events that are shown one by one on the way to a headline.
+const ANIMATED: usize = 10;
 
 #[derive(Default)]
 pub(in crate::ui) struct Animation {
@@ -87,8 +89,13 @@ impl Model {
         if !self.animation.is_enabled && !self.play.is_on {
             return self.end_at(target, origin);
         }
-        let mut events = VecDeque::from(self.passage(target).events.clone());
-        events.retain(|event| *event > self.cursor());
+        let mut events = self.exchange(target).events();
+        events.insert(target);
+        let coming = events.into_iter().rev().take_while(|event| *event > self.cursor());
+        let mut events = VecDeque::new();
+        for event in coming.take(ANIMATED) {
+            events.push_front(event);
+        }
         self.drawing.since = self.cursor();
         self.drawing.before = Some(origin.1.clone());
         let safety = self.session().safety();
@@ -169,7 +176,7 @@ impl Model {
             self.animation.pause = self.animation.pause.saturating_sub(self.progress_per_tick());
             return true;
         }
-        if self.is_predicting() && !self.is_free_play() {
+        if self.needs_walkthrough() || (self.is_predicting() && !self.is_free_play()) {
             self.make_next_sentence();
         }
         let Some(target) = self.landmark(true) else { return self.is_making() };

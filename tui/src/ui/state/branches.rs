@@ -11,6 +11,7 @@ use serde_json::Value as Json;
 
 use super::model::{Model, Saved};
 use super::source::Source;
+use super::walkthrough::Overview;
 use crate::ui::analysis::endings::Drawn;
 use crate::ui::navigation::index::Index;
 
@@ -38,6 +39,8 @@ pub struct Branch {
     pub(in crate::ui) first_name: String,
     /// Its scenario, if that is known.
     pub(in crate::ui) source: Option<Rc<Source>>,
+    /// Its report and its timeline.
+    pub(super) overview: Overview,
 }
 
 impl Branch {
@@ -100,6 +103,7 @@ impl Branches {
             saved: None,
             file: None,
             source,
+            overview: Overview::default(),
         });
         id
     }
@@ -112,6 +116,7 @@ impl Branches {
             index.continue_lanes(&self.here().index);
         }
         self.here_mut().index = index;
+        self.here_mut().overview = Overview::default();
         self.here_mut().session = session;
     }
 
@@ -323,7 +328,7 @@ impl Model {
         self.hidden.retain(|node| node.0 <= nodes);
         self.selected.0 = self.selected.0.min(nodes);
         self.search = None;
-        self.drawing.passages.take();
+        self.drawing.exchange.take();
         self.drawn = Drawn::default();
         self.exploration = None;
         self.is_making = true;

@@ -1,7 +1,6 @@
 //! What the debugger draws: the figure, labels or whole values, and one of the curves.
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use orrery_harness::figure::{Chart, Curve, Figure};
@@ -11,13 +10,14 @@ use orrery_sim::{NodeId, SimTime, Value};
 use super::model::Model;
 use crate::ui::input::action::{Action, Pane};
 use crate::ui::menus::menu::{Entry, Menu, Then};
-use crate::ui::navigation::passage::Passage;
+use crate::ui::navigation::exchange::Exchange;
 
-/// Passages by the stop before them, their last event and their size.
-type Passages = BTreeMap<(u64, u64, usize), Rc<Passage>>;
+/// What an exchange depends on: its event, its unit, whether it has labels, and the event of the violation.
+type ExchangeKey = (u64, Option<usize>, bool, Option<u64>);
 
 /// The user's choices for the figure, and what it is compared with.
 #[derive(Clone, Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a switch of its own")]
 pub(in crate::ui) struct Drawing {
     pub(in crate::ui) is_hidden: bool,
     /// Whether the scenario's description is shown, because the user has done nothing yet.
@@ -32,8 +32,10 @@ pub(in crate::ui) struct Drawing {
     pub(in crate::ui) start: u64,
     /// The chosen line in the list of what can happen next. Line 0 lets the run go on by itself.
     pub(in crate::ui) offer: usize,
-    /// The passages of this run that were shown last.
-    pub(in crate::ui) passages: RefCell<Passages>,
+    /// The messages of this run that were shown last.
+    pub(in crate::ui) exchange: RefCell<Option<(ExchangeKey, Rc<Exchange>)>>,
+    /// Whether a lesson shows the run. Its timeline never has a future.
+    pub(in crate::ui) is_lesson: bool,
     /// The highlighted parts.
     pub(in crate::ui) pointed: Vec<String>,
     /// The name of the curve that the user chose.

@@ -14,6 +14,7 @@ use orrery_harness::report::{Report, Verdict};
 use orrery_harness::scan::Scanner;
 use orrery_harness::session::{Header, Row, Session, SessionError, WorldView};
 use orrery_harness::story::Notation;
+use orrery_harness::tell::WalkthroughBuilder;
 use orrery_harness::{Case, Mark};
 use orrery_sim::groups::Groups;
 use orrery_sim::plan::Action as Intervention;
@@ -177,6 +178,10 @@ impl Session for LimitedSession {
 
     fn statistic_curves(&self) -> Vec<Curve> {
         self.session.statistic_curves()
+    }
+
+    fn begin_walkthrough(&self) -> Option<WalkthroughBuilder> {
+        self.session.begin_walkthrough()
     }
 
     fn vocabulary(&self) -> Option<Vocabulary> {

@@ -15,3 +15,4 @@ pub(super) mod shortcuts;
 mod source;
 mod story;
 pub mod update;
+mod walkthrough;

@@ -297,6 +297,7 @@ impl Model {
     /// Whether there is work to do between keys.
     pub fn is_busy(&self) -> bool {
         self.is_making()
+            || self.needs_walkthrough()
             || self.is_revealing()
             || self.is_looking()
             || self.drawn.is_under_way()

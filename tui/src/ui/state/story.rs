@@ -10,6 +10,8 @@ use crate::ui::navigation::place::Place;
 /// The events that one press makes in search of the next sentence, at a time and at most.
 const BIT: u64 = 256;
 const SEARCH: u64 = 20_000;
+/// The events that one press makes for the walkthrough. Until that is complete, the protocol's general sentences tell a longer run.
+const WALKTHROUGH: u64 = 200_000;
 
 impl Model {
     /// Lets "next" go to the next sentence, if the scenario has notes.
@@ -50,6 +52,7 @@ impl Model {
 
     /// Makes the run up to its next sentence, if the user is faster than the work between keys.
     pub(super) fn make_next_sentence(&mut self) {
+        self.make_walkthrough(WALKTHROUGH);
         let limit = self.last() + SEARCH;
         // A hidden run is made no further than the cursor goes.
         let is_hidden = |model: &Self| model.is_predicting() && !model.is_free_play();
@@ -61,10 +64,23 @@ impl Model {
         }
     }
 
+    /// Makes what the view needs at once, if no ticks come in which that could be done.
+    pub(super) fn catch_up(&mut self) {
+        if self.is_projecting() && !self.animation.is_enabled {
+            self.make_walkthrough(WALKTHROUGH);
+        }
+    }
+
     /// Tells the next sentence. Returns whether there is one.
     pub(super) fn next_sentence(&mut self) -> bool {
         if self.landmarks_in_use() == Landmarks::Told {
             self.make_next_sentence();
+        }
+        // The report knows its next line before the run is made that far.
+        if self.follows_report()
+            && let Some(next) = self.report_stops().iter().find(|stop| **stop > self.cursor())
+        {
+            self.make(next.saturating_sub(self.last()));
         }
         let Some(target) = self.landmark(true) else { return false };
         self.play.is_on = false;

@@ -40,6 +40,12 @@ pub(in crate::ui) const LEAP: u64 = 10;
 
 /// Executes `action`.
 pub fn update(model: &mut Model, action: Action) -> Option<Command> {
+    let command = apply(model, action);
+    model.catch_up();
+    command
+}
+
+fn apply(model: &mut Model, action: Action) -> Option<Command> {
     model.drawing.is_opening &=
         matches!(action, Action::Tick | Action::Resize(..) | Action::Quit | Action::Leave);
     if model.skip_animation(&action) {
@@ -85,6 +91,7 @@ fn in_story(model: &mut Model, action: Action) -> Option<Command> {
     }
     match action {
         Action::NextPane | Action::PreviousPane => model.switch_view(),
+        Action::ShowAll => model.toggle_fold(),
         Action::PreviousLandmark | Action::PageUp => model.previous_sentence(),
         Action::NextLandmark | Action::PageDown => {
             if !model.next_sentence() {
@@ -148,6 +155,7 @@ pub(in crate::ui) fn in_run(model: &mut Model, action: Action) -> Option<Command
             model.play.is_on = false;
             model.open_menu();
         }
+        Action::Type(key @ ('{' | '}')) => model.jump(key == '}'),
         Action::Type(letter) => model.use_shortcut(Shortcut::of(letter)?),
         Action::Undo => model.undo(),
         Action::Branches => model.open_branches(),
@@ -250,7 +258,7 @@ fn travel(model: &mut Model, action: &Action) {
         }
         None if *action == Action::NextLandmark && model.landmarks_in_use() == Landmarks::Told => {
             model.say(if model.session().is_complete() {
-                "this is the end: [ goes back, a changes a setting, q quits"
+                "this is the end: [ goes back, r edits the flags, q quits"
             } else {
                 "no further sentence so far: the run has not been made to its end"
             });
@@ -312,6 +320,7 @@ fn work_once(model: &mut Model) {
     if model.is_making() {
         model.make(BIT);
     }
+    model.make_walkthrough(BIT);
     if model.is_revealing() {
         model.reveal();
     }

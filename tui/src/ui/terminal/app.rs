@@ -143,24 +143,29 @@ impl Model {
     fn story_hints(&self) -> Vec<(String, &'static str)> {
         let offers = if self.has_offers() { self.offers() } else { vec![] };
         let explore = ("E", "can it happen?");
+        let edit = ("r", "edit flags");
         let first: &[_] = match self.drawing.offer.checked_sub(1).and_then(|at| offers.get(at)) {
             Some(Offer::Message(..)) => {
                 &[("Enter", "deliver"), ("x", "lose"), ("u", "undo"), explore]
             }
             Some(Offer::Timer(_)) => &[("Enter", "fire"), ("u", "undo"), explore],
             None if self.is_free_play() => &[("Enter", "next"), ("u", "undo"), explore],
-            None => &[("Enter", "next"), ("[", "back"), ("Space", "play"), ("i", "faults")],
+            None => match self.fold_here() {
+                Some(fold) if fold.is_unfolded => &[("Enter", "next"), ("X", "fold"), edit],
+                Some(_) => &[("Enter", "next"), ("X", "unfold"), edit],
+                None => &[("Enter", "next"), ("[", "back"), edit],
+            },
         };
         let rest = [
+            ("{ }", "jump"),
             ("Tab", "debugger"),
             ("q", "quit"),
-            explore,
             ("[", "back"),
             ("Space", "play"),
             ("i", "faults"),
-            ("j/k", "step"),
-            ("a", "about"),
         ];
+        // Free play has no timeline.
+        let rest = &rest[usize::from(self.is_free_play())..];
         let rest = rest.iter().filter(|hint| !first.contains(hint));
         let all = [("?", "help")].iter().chain(first).chain(rest);
         all.map(|(keys, words)| (String::from(*keys), *words)).collect()

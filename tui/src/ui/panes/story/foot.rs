@@ -1,36 +1,10 @@
-//! The last lines of the story view: the progress, or the list of what can happen next.
+//! The last lines of the story view in free play: the list of what can happen next.
 
 use crate::ui::panes::words;
 use crate::ui::render::text::Line;
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::by_hand::Offer;
 use crate::ui::state::model::Model;
-
-/// A longer story is not counted, because that reads all its sentences.
-const COUNTED: usize = 40;
-
-/// The number of the sentence and the time, with a dot for each sentence if they fit.
-pub(super) fn progress(model: &Model, theme: &Theme, width: usize) -> Line {
-    let time = super::labels::time(model.shown_time());
-    let header = model.session().header();
-    let moment = format!("#{} at {time} in {}@{}", model.cursor(), header.scenario, header.seed);
-    let mut steps: Vec<u64> =
-        model.told_within(model.drawing.start + 1..u64::MAX).take(COUNTED).collect();
-    if model.is_free_play() || model.is_hiding() || steps.len() == COUNTED {
-        return Line::of(Tone::Faint, moment);
-    }
-    steps.retain(|event| !model.is_repeated(*event));
-    let done = steps.partition_point(|event| *event <= model.cursor());
-    let more = if model.session().is_complete() { "" } else { "+" };
-    let words = format!("step {done} of {}{more}, {moment}", steps.len());
-    let mut line = Line::default();
-    if 2 * steps.len() + words.len() < width {
-        let [passed, ahead] = if theme.is_ascii() { ["* ", ". "] } else { ["● ", "○ "] };
-        line.add(Tone::Story, passed.repeat(done));
-        line.add(Tone::Faint, ahead.repeat(steps.len() - done) + " ");
-    }
-    line.then(Tone::Faint, words)
-}
 
 /// The list of what can happen next, in exactly `height` lines.
 pub(super) fn offers(model: &Model, theme: &Theme, height: usize) -> Vec<Line> {

@@ -1,18 +1,21 @@
 //! The words of the story for what the engine knows about an event.
 
-use orrery_harness::session::{EffectKind, Row};
-use orrery_harness::words::counted;
+use orrery_harness::session::{Row, RowKind};
+use orrery_harness::tell::{UnitOutcome, UnitView};
+use orrery_harness::words::{arrival, span};
 use orrery_sim::text::in_seconds;
 use orrery_sim::{NodeId, SimTime};
 
-use crate::ui::navigation::passage::Fold;
+use crate::ui::navigation::exchange::{Exchange, Fate, Message};
 use crate::ui::panes::words;
-use crate::ui::render::text::{Line, clip, grouped};
+use crate::ui::render::text::{Line, clip};
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
 
 /// The most letters of the notes in a sentence.
 const NOTES: usize = 90;
+/// The most letters of a unit's name in a heading.
+const UNIT_NAME: usize = 24;
 
 /// The sentence for an event that the scenario does not tell: its fault, or the new role and the notes of its node.
 pub(in crate::ui) fn sentence(model: &Model, row: &Row) -> Option<String> {
@@ -29,54 +32,116 @@ pub(in crate::ui) fn sentence(model: &Model, row: &Row) -> Option<String> {
 }
 
 /// A fault of nodes or links in plain words.
-pub(super) fn fault(model: &Model, row: &Row) -> Option<String> {
+fn fault(model: &Model, row: &Row) -> Option<String> {
     let fault = model.session().fault(row.number)?;
     fault.kind.is_lasting().then(|| fault.sentence())
 }
 
-/// The text beside the sign or the arrow of an event.
+/// The words for an event that has no sentence.
 pub(super) fn event(model: &Model, row: &Row, theme: &Theme) -> Line {
     if let Some(words) = fault(model, row) {
         return Line::of(Tone::Fault, words);
     }
-    let mut row = Row { violation: None, title: row.title_with_sides(), ..row.clone() };
-    // What a sentence says is not repeated. The screen of a violation has no sentences.
-    if model.reached_violation() != Some(model.cursor()) {
-        if model.is_told(row.number) && row.narration.is_empty() {
-            row.new_role = None;
-            row.notes.clear();
-        } else if model.is_narrated() {
-            row.notes.clear();
-        }
+    if let RowKind::Arrive { message, fate, .. } = row.kind {
+        let label = row.payload.as_ref().unwrap_or(&row.title);
+        return Line::of(Tone::Title, arrival(message, label, fate));
     }
+    let mut row = Row { violation: None, title: row.title_with_sides(), ..row.clone() };
     if let Some(timer) = row.timer() {
         row.title = format!("timeout: {timer}");
     }
     words::row_line(&row, model.session().header().nodes, theme, false)
 }
 
-/// A line for each response to a client.
-pub(super) fn responses(row: &Row) -> impl Iterator<Item = Line> {
-    row.effects_of(EffectKind::Answer).map(|answer| {
-        Line::of(Tone::Client, format!("response to {}", answer.replacen(' ', ": ", 1)))
+/// The heading of the messages.
+pub(super) fn unit(model: &Model, exchange: &Exchange) -> String {
+    match unit_of(model, exchange) {
+        Some(unit) if unit.name.len() <= UNIT_NAME => unit.name.clone(),
+        Some(unit) => format!("this {}", unit.noun),
+        None => String::from("messages"),
+    }
+}
+
+fn unit_of<'a>(model: &'a Model, exchange: &Exchange) -> Option<&'a UnitView> {
+    model.walkthrough()?.units().get(exchange.unit?)
+}
+
+/// The node with which most of the messages begin or end. Of several, it is the one that has acted last.
+pub(super) fn hub(model: &Model, exchange: &Exchange) -> Option<NodeId> {
+    let last = model.mark(model.animation.target().unwrap_or(model.cursor()));
+    let nodes = exchange.messages.iter().map(|message| message.from);
+    nodes.max_by_key(|node| {
+        let own = exchange.messages.iter().filter(|it| it.from == *node || it.to == *node);
+        let has_ended_it = all_outcomes(model, exchange).any(|it| it.node == *node);
+        let has_begun_it = exchange
+            .origins
+            .iter()
+            .any(|it| model.mark(*it).is_some_and(|it| it.node == Some(*node)));
+        (has_ended_it && has_begun_it, own.count(), last.is_some_and(|it| it.node == Some(*node)))
     })
 }
 
-pub(super) fn fold(fold: &Fold, theme: &Theme) -> Line {
-    let messages = counted(fold.messages, "more message");
-    let mut parts = vec![format!("{} {messages}", theme.signs.ellipsis)];
-    for (count, words) in [(fold.repeats, "repeated"), (fold.lost, "lost")] {
-        if count == fold.messages {
-            parts.push(if count == 1 { words.into() } else { format!("all {words}") });
-        } else if count > 0 {
-            parts.push(format!("{} {words}", grouped(count)));
-        }
+/// The outcomes of the unit, also the later ones.
+pub(super) fn all_outcomes<'a>(
+    model: &'a Model,
+    exchange: &Exchange,
+) -> impl Iterator<Item = &'a UnitOutcome> + use<'a> {
+    unit_of(model, exchange).into_iter().flat_map(|unit| &unit.outcomes)
+}
+
+/// Each outcome up to the cursor: its event, its node, and a sign with its words.
+pub(super) fn outcomes(
+    model: &Model,
+    theme: &Theme,
+    exchange: &Exchange,
+) -> Vec<(u64, NodeId, Line)> {
+    let reached = all_outcomes(model, exchange).filter(|it| it.event <= model.cursor());
+    let line = |outcome: &UnitOutcome| {
+        let tone = if outcome.is_success { Tone::Good } else { Tone::Violation };
+        Line::of(tone, format!("{} {}", theme.signs.star, outcome.name))
+    };
+    reached.map(|outcome| (outcome.event, outcome.node, line(outcome))).collect()
+}
+
+/// A fate in one or two words, and with its reason.
+pub(super) const fn fate(fate: Fate) -> [&'static str; 2] {
+    match fate {
+        Fate::Arrived => ["", ""],
+        Fate::UnderWay => ["under way"; 2],
+        Fate::Waiting => ["held up"; 2],
+        Fate::Lost => ["lost"; 2],
+        Fate::CutOff => ["lost", "lost in the partition"],
+        Fate::ReceiverDown => ["lost", "lost: receiver down"],
     }
-    Line::of(Tone::Faint, parts.join(", "))
+}
+
+pub(super) const fn fate_sign(
+    message: &Message,
+    fate: Fate,
+    theme: &Theme,
+) -> (&'static str, Tone) {
+    let signs = &theme.signs;
+    match fate {
+        Fate::Arrived if message.refusal.is_some() => {
+            (if theme.is_ascii() { "N" } else { "○" }, Tone::Bad)
+        }
+        Fate::Arrived if message.is_answer => (signs.good, Tone::Good),
+        Fate::Arrived => (signs.good, Tone::Plain),
+        Fate::UnderWay => (signs.ellipsis, Tone::Plain),
+        Fate::Waiting => (signs.paused, Tone::Fault),
+        Fate::Lost | Fate::CutOff | Fate::ReceiverDown => (signs.lost, Tone::Fault),
+    }
+}
+
+/// How long the messages have taken that have arrived by `event`.
+pub(super) fn latency(exchange: &Exchange, event: u64) -> Option<String> {
+    let arrived = exchange.messages.iter().filter(|it| it.fate_at(event) == Some(Fate::Arrived));
+    let times = arrived.filter_map(|message| Some(message.arrives?.since(message.sent.1)));
+    Some(format!("each took {}", span(times)?))
 }
 
 /// A time that tells the messages of one exchange apart, in at most six letters.
-pub(super) fn time(time: SimTime) -> String {
+pub(in crate::ui) fn time(time: SimTime) -> String {
     match time.as_nanos() / 1_000_000 {
         1_000..10_000 => in_seconds(time.as_nanos(), 3) + "s",
         10_000..100_000 => in_seconds(time.as_nanos(), 2) + "s",

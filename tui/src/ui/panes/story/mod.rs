@@ -1,108 +1,105 @@
-//! The story view: what has held, the figure, and the sentences on the lanes of the nodes. A large screen adds the network and
-//! the operations of clients.
+//! The story view: a headline, the nodes with the messages of the current unit, and the timeline.
 
-mod diagram;
+mod canvas;
+mod curve;
+mod epidemic;
+mod fates;
 mod foot;
+mod headline;
 pub(in crate::ui) mod labels;
-mod operations;
+mod picture;
 pub(super) mod safety;
-mod script;
 mod table;
+mod timeline;
+mod wires;
 
-use orrery_harness::standing::{Obstacle, lasting_faults};
+use orrery_sim::SimTime;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
-use super::{cluster, figure, network};
+use crate::ui::input::mouse::Mouse;
 use crate::ui::render::text::{Line, Pen, draw_lines};
-use crate::ui::render::theme::{Theme, Tone};
+use crate::ui::render::theme::Theme;
 use crate::ui::state::model::Model;
+use timeline::Chart;
 
-/// The lines that the lanes keep, however large the figure is, and the other way round.
-const LANES: usize = 3;
-const FIGURE: usize = 4;
-/// From these heights on, the view has its lines of properties and progress, and blank lines between its parts.
-const USUAL: u16 = 16;
-const AIRY: u16 = 28;
-/// The smallest width with the network beside the lanes.
-const WIDE: u16 = 116;
-/// The fewest and the most lines of the network.
-const NETWORK: (u16, u16) = (12, 19);
+/// The lines that the headline takes even if it is shorter, so that the nodes keep their place.
+const HEADLINE: usize = 3;
+/// The most lines that the nodes can claim against the headline.
+const NODES: usize = 8;
+/// From these heights on, the view has its timeline and blank lines, and shows the next headline.
+const USUAL: u16 = 18;
+const TALL: u16 = 30;
+
+/// The parts of the view, each with its place.
+struct Parts {
+    headline: (Rect, Vec<Line>),
+    picture: Rect,
+    /// What can happen next in free play, or the next headline.
+    next: (Rect, Vec<Line>),
+    timeline: Option<(Rect, Chart)>,
+}
 
 /// Draws the view between the first line and the keys.
 pub(in crate::ui) fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
+    let parts = arrange(model, theme, area);
+    for (place, lines) in [&parts.headline, &parts.next] {
+        draw_lines(&mut Pen::new(buffer, *place, theme), lines, 0);
+    }
+    picture::draw(model, theme, &mut Pen::new(buffer, parts.picture, theme));
+    if let Some((place, chart)) = &parts.timeline {
+        chart.draw(model, theme, &mut Pen::new(buffer, *place, theme));
+    }
+}
+
+/// The time below the mouse, if that is on the timeline of the view in `area`.
+pub(in crate::ui) fn time_at(model: &Model, area: Rect, mouse: Mouse) -> Option<SimTime> {
+    let theme = Theme::new(model.settings.theme, model.settings.is_ascii);
+    let (place, chart) = arrange(model, &theme, area).timeline?;
+    let is_inside = place.contains((mouse.x, mouse.y).into());
+    is_inside.then(|| chart.time_at(usize::from(mouse.x - place.x)))
+}
+
+fn arrange(model: &Model, theme: &Theme, area: Rect) -> Parts {
     let mut rest = Rect { x: area.x + 1, width: area.width.saturating_sub(2), ..area };
     let width = usize::from(rest.width);
     let height = usize::from(area.height);
-    let gap = usize::from(area.height >= AIRY);
-    let mut write = |place: Rect, lines: &[Line]| {
-        draw_lines(&mut Pen::new(buffer, place, theme), lines, 0);
-    };
-    if area.height >= USUAL {
-        write(take_top(&mut rest, 1 + gap), &[safety::properties(model, theme, width)]);
-    }
-    if model.has_offers() {
-        let lines = foot::offers(model, theme, (height * 3 / 10).min(10));
-        write(take_bottom(&mut rest, lines.len()), &lines);
-    } else if area.height >= USUAL {
-        write(take_bottom(&mut rest, 1), &[foot::progress(model, theme, width)]);
-    }
-    take_bottom(&mut rest, gap);
+    let is_usual = area.height >= USUAL;
+    let is_tall = area.height >= TALL;
+    let for_nodes = (model.session().header().nodes as usize + 2).min(NODES);
+    let mut lines = headline::lines(model, theme, width);
 
-    let facts = figure::remarks(model).into_iter().chain(figure::stall(model));
-    let facts: Vec<Line> = facts.flat_map(|line| line.wrap(width, 2)).collect();
-    let free = usize::from(rest.height).saturating_sub(facts.len());
-    let room = free.saturating_sub(LANES.max(free * 3 / 8)).max(FIGURE);
-    let place = Rect { height: rest.height.min(room as u16), ..rest };
-    let drawn = table::draw(model, theme, place, buffer);
-    take_top(&mut rest, drawn.height);
-    draw_lines(&mut Pen::new(buffer, take_top(&mut rest, facts.len()), theme), &facts, 0);
-    if rest.height > 10 {
-        take_top(&mut rest, 1);
-    }
-
-    let nodes = model.session().view().nodes.len();
-    if rest.width >= WIDE && rest.height >= NETWORK.0 && (2..=cluster::MOST_NODES).contains(&nodes)
-    {
-        let width = rest.width * 3 / 8;
-        draw_beside(model, theme, Rect { x: rest.right() - width, width, ..rest }, buffer);
-        rest.width -= width + 2;
-    }
-    diagram::draw(model, theme, faults(model, drawn.has_wall), &mut Pen::new(buffer, rest, theme));
-}
-
-/// Draws the network, and below it the operations.
-fn draw_beside(model: &Model, theme: &Theme, mut area: Rect, buffer: &mut Buffer) {
-    let spare = area.height - NETWORK.0;
-    let has_operations = model.session().header().clients > 0 && spare >= 4;
-    let below = if has_operations { spare.min(8) } else { 0 };
-    let height = (area.height - below).min(NETWORK.1);
-    let mut picture = take_top(&mut area, height.into());
-    let caption = take_bottom(&mut picture, 1);
-    cluster::draw(model, theme, picture, buffer);
-    Pen::new(buffer, caption, theme).line(0, 0, &network::flights(model));
-    if has_operations {
-        take_top(&mut area, 1);
-        operations::draw(model, theme, &mut Pen::new(buffer, area, theme));
-    }
-}
-
-/// The faults that last. A partition needs no words if the figure has its wall.
-fn faults(model: &Model, has_wall: bool) -> Line {
-    let mut line = Line::default();
-    for fault in lasting_faults(model.session().view()) {
-        if !(has_wall && matches!(fault, Obstacle::Partition(_))) {
-            line.add(Tone::Fault, format!("{fault}. "));
+    take_bottom(&mut rest, usize::from(is_tall));
+    let mut timeline = None;
+    if is_usual && !model.is_free_play() {
+        // Overlapping bars share a line if the headline needs the room.
+        let room = height.saturating_sub(lines.len() + for_nodes + 2);
+        let most_lanes = if is_tall { 3 } else { 2 };
+        let mut charts = (1..=most_lanes).rev().map(|lanes| Chart::new(model, width, lanes));
+        if let Some(chart) = charts.find(|chart| chart.height() <= room) {
+            timeline = Some((take_bottom(&mut rest, chart.height()), chart));
         }
     }
-    line
-}
+    let next = if model.has_offers() {
+        foot::offers(model, theme, (height * 3 / 10).min(10))
+    } else if is_tall {
+        vec![Line::default(), headline::next(model), Line::default()]
+    } else {
+        vec![]
+    };
+    let next = (take_bottom(&mut rest, next.len()), next);
 
-/// Whether the story has not begun.
-fn is_opening(model: &Model) -> bool {
-    model.cursor() <= model.drawing.start
-        && !model.is_animating()
-        && model.told_within(0..model.cursor() + 1).next().is_none()
+    let room = usize::from(rest.height).saturating_sub(for_nodes).max(HEADLINE);
+    take_top(&mut rest, usize::from(is_usual && lines.len() + 2 <= room));
+    if lines.len() > room {
+        // The last line ends with an ellipsis.
+        let cut = lines.split_off(room - 1);
+        lines.extend(cut.into_iter().reduce(Line::and));
+    }
+    let least = if is_usual { HEADLINE } else { HEADLINE - 1 };
+    let place = take_top(&mut rest, lines.len().max(least));
+    take_top(&mut rest, usize::from(is_usual && lines.len() + 2 <= room || is_tall));
+    Parts { headline: (place, lines), picture: rest, next, timeline }
 }
 
 fn take_top(area: &mut Rect, lines: usize) -> Rect {

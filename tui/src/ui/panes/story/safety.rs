@@ -1,7 +1,10 @@
 //! Says what has held up to the cursor, and which facts conflict at a violation.
 
-use orrery_harness::properties::{PropertyKind, PropertyResult, PropertyStatus};
+use orrery_harness::progress::Question;
+use orrery_harness::properties::PropertyStatus;
+use orrery_harness::standing::Standing;
 use orrery_harness::why;
+use orrery_harness::words::seconds;
 use orrery_sim::NodeId;
 
 use crate::ui::render::text::Line;
@@ -11,7 +14,7 @@ use crate::ui::state::model::Model;
 /// The letters of the facts that are shown. `!` shows all.
 const LETTERS: [&str; 4] = ["A", "B", "C", "D"];
 
-/// A fact of the violation. Its letter marks its event in the lanes, and its node in the figure.
+/// A fact of the violation. Its letter marks its node in the figure.
 pub(super) struct Fact {
     pub letter: &'static str,
     pub text: String,
@@ -54,49 +57,30 @@ pub(in crate::ui) fn headline(model: &Model, theme: &Theme) -> Line {
         // A lesson may be asking about it.
         (Some(_), _) if model.is_held => Line::of(Tone::Key, "hidden"),
         (Some(result), _) => violated(&result.name),
+        (None, Some(_)) if model.story_end() == Some(model.cursor()) => {
+            Line::of(Tone::Good, format!("{} Safe", theme.signs.good))
+        }
         (None, Some(_)) => Line::of(Tone::Good, format!("{} Safe so far", theme.signs.good)),
         (None, None) => Line::of(Tone::Faint, "nothing checked so far"),
     }
 }
 
-/// As many properties as fit: the violated ones, those of the history, and the invariants that hold.
-pub(super) fn properties(model: &Model, theme: &Theme, width: usize) -> Line {
-    // The names could give away the answer to a lesson's question.
-    if model.is_held {
-        return Line::of(Tone::Faint, "The rest of the run is hidden until you have answered.");
+/// The rule that is violated at the cursor, and its facts. Each line has a label.
+pub(super) fn violation(model: &Model) -> Vec<(Line, Line)> {
+    if model.reached_violation() != Some(model.cursor()) || model.is_animating() {
+        return vec![];
     }
-    let has_operations = !model.session().view().operations.is_empty();
-    let mut results = model.shown_safety();
-    results.retain(|result| match result.kind {
-        PropertyKind::History => has_operations,
-        _ => result.status != PropertyStatus::NotChecked,
-    });
-    results.sort_by_key(|it| {
-        (it.status != PropertyStatus::Violated, it.kind != PropertyKind::History)
-    });
-    let mut line = Line::default();
-    for (place, result) in results.iter().enumerate() {
-        let longer = line.clone().and(property(result, theme));
-        let rest = results.len() - place;
-        let more = format!("and {rest} more");
-        if place > 0 && longer.width() + if rest > 1 { more.len() } else { 0 } > width {
-            return line.then(Tone::Faint, more);
-        }
-        line = longer;
+    let rule =
+        Line::of(Tone::Violation, format!("NO. {}.", Standing::of(model.session()).headline()));
+    let mut lines = vec![(
+        Line::of(Tone::Title, Question::Safe.label()),
+        rule.then(Tone::Faint, " ! explains it"),
+    )];
+    for fact in facts(model) {
+        let mark = fact.event.and_then(|event| model.mark(event));
+        let time = mark.map(|mark| format!(" {}", seconds(mark.time))).unwrap_or_default();
+        let label = Line::of(Tone::Violation, fact.letter).then(Tone::Faint, time);
+        lines.push((label, Line::of(Tone::Plain, fact.text)));
     }
-    line
-}
-
-fn property(result: &PropertyResult, theme: &Theme) -> Line {
-    let name = &result.name;
-    match result.status {
-        PropertyStatus::Held => {
-            Line::of(Tone::Good, theme.signs.good).then(Tone::Faint, format!(" {name}"))
-        }
-        PropertyStatus::Violated => {
-            Line::of(Tone::Violation, format!("{} {name}", theme.signs.bad))
-        }
-        _ => Line::of(Tone::Faint, "? history not judged"),
-    }
-    .then(Tone::Plain, "  ")
+    lines
 }

@@ -1,103 +1,212 @@
-//! The figure of the story view. It adds what the engine knows about time to the protocol's own columns.
+//! The figure of the story view, with as many lines for each node as its messages need.
 
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use orrery_harness::figure::{Emphasis, Figure, Grid, Layout, Shape};
+use orrery_harness::figure::circle::Circle;
+use orrery_harness::figure::{Emphasis, Figure, Grid, Layout, NodeFigure, Shape, Span};
+use orrery_harness::marks::leads;
 use orrery_harness::session::NodeView;
-use orrery_sim::Duration;
 use orrery_sim::figure::{self as sketch, Cell};
-use ratatui::buffer::Buffer;
-use ratatui::layout::Rect;
+use orrery_sim::{Duration, NodeId};
 
+use super::headline::is_opening;
+use super::labels;
 use super::safety::{self, Fact};
-use super::{is_opening, labels};
 use crate::ui::panes::{cluster, figure, words};
-use crate::ui::render::text::{Pen, clip};
+use crate::ui::render::text::Pen;
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
 
 const CLOCK: &str = "clock";
-const TIMEOUT: &str = "timeout";
-/// The cells of a timer's bar, and of its name.
-const BAR: usize = 7;
-const TIMER_NAME: usize = 12;
-/// From this width on, a timer has its name, and a clock both its offset and its rate.
+const WALL: &str = "partition";
+/// From this width on, a clock has both its offset and its rate.
 const ROOMY: usize = 100;
 /// Clocks that are closer than this many nanoseconds count as equal.
 const SKEW: u64 = 1_000_000;
-/// So many of the protocol's columns get their room before the timers.
-const MAIN_COLUMNS: usize = 3;
+/// The columns for the letter of a fact.
+const MARGIN: usize = 2;
 
-/// What the figure has become.
-pub(super) struct Drawn {
-    pub height: usize,
-    pub has_wall: bool,
+/// The nodes at the cursor.
+pub(super) struct Table<'a> {
+    pub model: &'a Model,
+    pub theme: &'a Theme,
+    /// Whether it has only the main columns of its protocol.
+    pub is_brief: bool,
+    figure: Figure,
+    /// The figure at the last headline.
+    before: Option<Figure>,
+    facts: Vec<Fact>,
+    emphasis: Emphasis,
 }
 
-pub(super) fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) -> Drawn {
-    let facts = safety::facts(model);
-    let margin = if facts.is_empty() { 0 } else { 2 };
-    let inner = Rect { x: area.x + margin, width: area.width.saturating_sub(margin), ..area };
-    let mut pen = Pen::new(buffer, inner, theme);
-    let figure = model.session().figure().annotated(model.session().view());
-    let emphasis = emphasis(model, &figure, &facts);
-    // A legend comes with the first box. The lanes keep their place.
-    let has_strips = figure.nodes.iter().any(|node| !node.sketch.strips.is_empty());
-    let least = if has_strips { pen.height().min(figure.nodes.len() + 2) } else { 0 };
-    let mut grid = grid(model, theme, figure, &emphasis, (pen.width(), pen.height()));
-    grid.lines.truncate(pen.height());
-    figure::draw_grid(&grid, (1, 1), &model.drawing.pointed, theme, &mut pen);
+/// Where a table has drawn its nodes.
+#[derive(Default)]
+pub(super) struct Rows {
+    /// The line of each node.
+    pub nodes: BTreeMap<NodeId, usize>,
+    /// The lines of the walls between the sides of a partition.
+    pub walls: Vec<usize>,
+    /// The lines that each node has.
+    pub pitch: usize,
+}
 
-    let mut pen = Pen::new(buffer, area, theme);
-    let mut has_wall = false;
-    for (y, spans) in grid.lines.iter().enumerate() {
-        if let Some(wall) = spans.first()
-            && wall.text.contains(&emphasis.wall)
-        {
-            pen.wash_cells(margin.into(), y, wall.end(), Tone::Fault);
-            has_wall = true;
+/// The node whose row a line is.
+fn node_of(line: &[Span]) -> Option<NodeId> {
+    line.first().filter(|span| span.shape == Shape::Heading)?.node
+}
+
+fn is_wall(line: &[Span]) -> bool {
+    matches!(line, [span] if span.part == Emphasis::WALL)
+}
+
+/// The lines that each node of a grid can have within `height`.
+pub(super) fn pitch(grid: &Grid, height: usize) -> usize {
+    let nodes = grid.lines.iter().filter(|line| node_of(line).is_some()).count();
+    1 + height.saturating_sub(grid.height()) / nodes.max(1)
+}
+
+impl<'a> Table<'a> {
+    pub(super) fn new(model: &'a Model, theme: &'a Theme) -> Self {
+        let view = model.session().view();
+        let facts = safety::facts(model);
+        let before = if is_opening(model) { None } else { model.drawing.before.clone() };
+        let figure = model.session().figure().annotated(view);
+        let mut table = Self {
+            model,
+            theme,
+            is_brief: model.follows_report() && model.drawing.pointed.is_empty(),
+            emphasis: emphasis(model, &figure, &facts),
+            figure,
+            before: before.map(|before| before.annotated(view)),
+            facts,
+        };
+        if view.nodes.len() <= cluster::MOST_NODES {
+            table.restyle();
         }
-        let name = spans.first().filter(|span| span.shape == Shape::Heading && span.node.is_some());
-        let own = facts.iter().filter(|fact| name.is_some_and(|name| fact.node == name.node));
-        if let Some(letter) = own.map(|fact| fact.letter).min() {
-            pen.put(0, y, Tone::Violation, letter);
-            pen.wash_cells(0, y, 1, Tone::Selected);
-        }
+        table
     }
-    Drawn { height: grid.height().max(least), has_wall }
-}
 
-fn grid(
-    model: &Model,
-    theme: &Theme,
-    mut figure: Figure,
-    emphasis: &Emphasis,
-    (width, height): (usize, usize),
-) -> Grid {
-    let view = model.session().view();
-    let before = if is_opening(model) { None } else { model.drawing.before.clone() };
-    let mut before = before.map(|before| before.annotated(view));
-    let is_large = view.nodes.len() > cluster::MOST_NODES;
-    if !is_large {
-        let is_roomy = width >= ROOMY;
-        let timers = view.nodes.iter().map(|node| timeout(model, theme, node, is_roomy)).collect();
-        for (heading, cells) in [(CLOCK, clocks(model, is_roomy)), (TIMEOUT, timers)] {
-            // Both figures get the same cells, because the passing of time is no change to mark.
-            for figure in before.iter_mut().chain([&mut figure]) {
-                add_column(figure, heading, &cells);
+    /// Leaves out what a class need not read, and makes leaders and crashed nodes stand out.
+    fn restyle(&mut self) {
+        let signs = &self.theme.signs;
+        // A proposer of Paxos has the role of a leader for one ballot.
+        let has_leaders = !self.model.walkthrough().is_some_and(|it| it.has_decisions());
+        let facts: Vec<String> = self.facts.iter().map(|fact| fact.text.to_lowercase()).collect();
+        let cited: Vec<&str> = facts.iter().flat_map(|text| labels::words_of(text)).collect();
+        for figure in self.before.iter_mut().chain([&mut self.figure]) {
+            for node in figure.nodes.iter_mut().map(Rc::make_mut) {
+                let status = &mut node.status.text;
+                if node.is_down {
+                    *status = format!("{} DOWN", signs.crash);
+                } else if has_leaders && node.status.tone == sketch::Tone::Good && leads(status) {
+                    *status = format!("{} {}", signs.star, status.to_uppercase());
+                }
+                if self.is_brief {
+                    abridge(node, &cited);
+                }
             }
         }
     }
-    let has_chart = figure.is_crowd() || model.drawing.curve.is_some();
-    let layout = Layout {
-        width,
-        height,
-        is_ascii: theme.is_ascii(),
-        against: before.as_ref(),
-        focus: Some(model.selected),
-        chart: if has_chart { model.chart(&figure) } else { None },
-    };
-    figure.emphasized(&layout, emphasis)
+
+    pub(super) fn has_strips(&self) -> bool {
+        self.figure.nodes.iter().any(|node| !node.sketch.strips.is_empty())
+    }
+
+    /// Whether each node has exactly one row, and no other form stands beside the rows.
+    pub(super) fn has_row_for_each(&self, grid: &Grid) -> bool {
+        let rows = grid.lines.iter().filter_map(|line| node_of(line));
+        let has_chart = self.model.drawing.curve.is_some();
+        rows.count() == self.figure.nodes.len() && !has_chart && Circle::of(&self.figure).is_none()
+    }
+
+    fn margin(&self) -> usize {
+        if self.facts.is_empty() { 0 } else { MARGIN }
+    }
+
+    /// Its layout in this room, with the margin.
+    pub(super) fn grid(&self, width: usize, height: usize) -> Grid {
+        let model = self.model;
+        let mut figure = self.figure.clone();
+        let mut before = self.before.clone();
+        let is_large = figure.nodes.len() > cluster::MOST_NODES;
+        if !is_large {
+            let cells = clocks(model, width >= ROOMY);
+            // Both figures get the same cells, because the passing of time is no change to mark.
+            for figure in before.iter_mut().chain([&mut figure]) {
+                add_column(figure, CLOCK, &cells);
+            }
+        }
+        let has_chart = (is_large && figure.is_crowd()) || model.drawing.curve.is_some();
+        let layout = Layout {
+            width: width.saturating_sub(self.margin()),
+            height,
+            is_ascii: self.theme.is_ascii(),
+            against: before.as_ref(),
+            focus: Some(model.selected),
+            chart: if has_chart { model.chart(&figure) } else { None },
+        };
+        let mut grid = figure.emphasized(&layout, &self.emphasis);
+        grid.lines.truncate(height);
+        for span in grid.lines.iter_mut().flatten() {
+            span.x += self.margin();
+        }
+        grid
+    }
+
+    /// Draws a grid with `pitch` lines for each node, and its walls across the whole width.
+    pub(super) fn draw(&self, grid: &Grid, pitch: usize, pen: &mut Pen<'_>) -> Rows {
+        let mut rows = Rows { pitch, ..Rows::default() };
+        let mut spaced = Grid::default();
+        let last = grid.lines.iter().rposition(|line| node_of(line).is_some());
+        for (place, line) in grid.lines.iter().enumerate() {
+            if is_wall(line) {
+                rows.walls.push(spaced.height());
+                spaced.lines.resize_with(spaced.height() + 1 + usize::from(pitch > 3), Vec::new);
+                continue;
+            }
+            let node = node_of(line);
+            rows.nodes.extend(node.map(|node| (node, spaced.height())));
+            spaced.lines.push(line.clone());
+            if node.is_some() && Some(place) != last {
+                // A wall takes the place of one blank line.
+                let is_before_wall = pitch > 3 && is_wall(&grid.lines[place + 1]);
+                let blank = pitch - 1 - usize::from(is_before_wall);
+                spaced.lines.resize_with(spaced.height() + blank, Vec::new);
+            }
+        }
+        figure::draw_grid(&spaced, (1, 1), &self.model.drawing.pointed, self.theme, pen);
+        for y in &rows.walls {
+            pen.put(0, *y, Tone::Lost, &self.theme.signs.cut.repeat(pen.width()));
+            pen.put(pen.width().min(grid.width()) / 3, *y, Tone::Fault, &format!(" {WALL} "));
+        }
+        for (node, y) in &rows.nodes {
+            let own = self.facts.iter().filter(|fact| fact.node == Some(*node));
+            if let Some(letter) = own.map(|fact| fact.letter).min() {
+                pen.put(0, *y, Tone::Violation, letter);
+            }
+        }
+        rows
+    }
+}
+
+/// Keeps the main columns of a node and those that are `cited`, and one word of each detail.
+fn abridge(node: &mut NodeFigure, cited: &[&str]) {
+    let sketch = &mut node.sketch;
+    let main = sketch.main_columns;
+    if !main.is_empty() {
+        sketch
+            .columns
+            .retain(|(heading, _)| main.contains(&heading.as_str()) || is_named(heading, cited));
+    }
+    // A violation can be about the values in the boxes.
+    if cited.is_empty() {
+        for (number, detail) in &mut sketch.details {
+            if let Some(word) = sketch.short_details.get(number) {
+                *detail = String::from(*word);
+            }
+        }
+    }
 }
 
 /// Adds a column, unless the protocol has its own of that name.
@@ -115,17 +224,17 @@ fn add_column(figure: &mut Figure, heading: &str, cells: &[Option<Cell>]) {
 
 /// What the last sentence, a violation or a lesson names must be visible.
 fn emphasis(model: &Model, figure: &Figure, facts: &[Fact]) -> Emphasis {
-    let last =
-        model.animation.target().or_else(|| model.told_within(0..model.cursor() + 1).next_back());
+    let coming = model.animation.target().and_then(|event| model.sentences_at(event).pop());
+    let sentence = coming.or_else(|| Some(model.last_sentence()?.1));
     let mut texts = model.drawing.pointed.clone();
     texts.extend(facts.iter().map(|fact| fact.text.clone()));
-    texts.extend(last.and_then(|event| model.told(event)));
+    texts.extend(sentence.map(|sentence| sentence.text));
     let text = texts.join(" ").to_lowercase();
     let said: Vec<&str> = labels::words_of(&text).collect();
 
     let mut emphasis = Emphasis::default();
     emphasis.has_captions = true;
-    emphasis.last_columns = &[CLOCK, TIMEOUT];
+    emphasis.last_columns = &[CLOCK];
     emphasis.nodes = figure::wanted_nodes(model);
     emphasis.nodes.extend(labels::named_nodes(&text));
     for pair in said.windows(2).filter(|pair| matches!(pair[0], "entry" | "index" | "slot")) {
@@ -133,16 +242,9 @@ fn emphasis(model: &Model, figure: &Figure, facts: &[Fact]) -> Emphasis {
     }
     let sketches = figure.nodes.iter().take(cluster::MOST_NODES).map(|node| &node.sketch);
     let headings = sketches.flat_map(|sketch| &sketch.columns).map(|(heading, _)| heading.as_str());
-    let named = headings.clone().filter(|heading| is_named(heading, &said));
+    let named = headings.filter(|heading| is_named(heading, &said));
     let ranked = ["side", "role"].into_iter().chain(named).chain([CLOCK]);
-    emphasis.columns =
-        ranked.chain(headings.take(MAIN_COLUMNS)).chain([TIMEOUT]).map(String::from).collect();
-
-    let cut = model.index().link_changes(model.cursor()).last().and_then(|it| model.mark(*it));
-    emphasis.wall = match cut.filter(|_| model.session().view().clogged.is_empty()) {
-        Some(cut) => format!("partition since {}", words::short_time(cut.time)),
-        None => String::from("network partition"),
-    };
+    emphasis.columns = ranked.map(String::from).collect();
     emphasis
 }
 
@@ -151,34 +253,6 @@ fn is_named(heading: &str, said: &[&str]) -> bool {
     let first = labels::words_of(heading).next().unwrap_or(heading);
     let stem = first.trim_end_matches(['s', 'd']).trim_end_matches('e');
     said.iter().any(|word| *word == first || stem.len() >= 3 && word.starts_with(stem))
-}
-
-/// A bar for the time that is left of a node's next timer.
-fn timeout(model: &Model, theme: &Theme, node: &NodeView, is_roomy: bool) -> Option<Cell> {
-    if !node.is_up {
-        return None;
-    }
-    let session = model.session();
-    let timers = node.timers.iter().zip(session.timer_causes(node.id));
-    let running = timers.filter_map(|((name, due), cause)| Some(((*due)?, name, *cause)));
-    let (due, name, cause) = running.min()?;
-    let length = due.since(model.mark(cause)?.time).as_nanos().max(1);
-    // Scripts switch a timer off by making it longer than their run.
-    if !model.is_free_play() && session.case().is_some_and(|case| length > case.stop_at.as_nanos())
-    {
-        return None;
-    }
-    let left = due.as_nanos().saturating_sub(model.shown_time().as_nanos()).min(length);
-    let full = (u128::from(left) * BAR as u128).div_ceil(length.into()) as usize;
-    let [filled, empty] = if theme.is_ascii() { ["#", "."] } else { ["■", "·"] };
-    let bar = filled.repeat(full) + &empty.repeat(BAR - full);
-    let tone = if full <= BAR / 3 { sketch::Tone::Warning } else { sketch::Tone::Plain };
-    if !is_roomy {
-        return Some(tone.on(bar));
-    }
-    let kind =
-        clip(labels::words_of(name).next().unwrap_or(name), TIMER_NAME, theme.signs.ellipsis);
-    Some(tone.on(format!("{bar} {kind:TIMER_NAME$}")))
 }
 
 /// How each clock deviates from true time. Empty if all agree.

@@ -1,0 +1,336 @@
+//! Selects the messages that the story view shows at an event: those of the current unit, or else those that have led to the event.
+
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+use orrery_harness::fault::FaultKind;
+use orrery_harness::session::{RowKind, SentRow};
+use orrery_harness::tell::UnitView;
+use orrery_harness::{Mark, MarkKind, why};
+use orrery_sim::plan::{ActionKind, MessageAddress};
+use orrery_sim::step::Arrival;
+use orrery_sim::units::Purpose;
+use orrery_sim::{NodeId, SimTime};
+
+use crate::ui::state::model::Model;
+
+/// The most timeouts and requests whose messages are shown together.
+const ORIGINS: usize = 5;
+/// The most events that are followed back from one step.
+const CAUSES: usize = 24;
+/// Without a unit, only the last few messages count as causes.
+const NEAR_CAUSES: usize = 6;
+/// A message without a topic is shown if it is a request of one of the causes, or the reply to that.
+const DEPTH: usize = 2;
+const MOST_MESSAGES: usize = 40;
+
+/// Messages that belong together.
+#[derive(Debug, Default)]
+pub(in crate::ui) struct Exchange {
+    /// The place of their unit in the walkthrough.
+    pub unit: Option<usize>,
+    /// In the order in which they were sent.
+    pub messages: Vec<Message>,
+    /// The events with which they began, in order.
+    pub origins: Vec<u64>,
+}
+
+/// One message on its way.
+#[derive(Debug)]
+pub(in crate::ui) struct Message {
+    pub from: NodeId,
+    pub to: NodeId,
+    pub kind: String,
+    /// The protocol's label if it has arrived, and otherwise its kind.
+    pub label: String,
+    /// The event in which it left its sender, and the time.
+    pub sent: (u64, SimTime),
+    /// When it reaches its receiver. `None` if it has stopped on the way.
+    pub arrives: Option<SimTime>,
+    /// The event that has decided its fate.
+    pub ended: u64,
+    fate: Fate,
+    pub is_answer: bool,
+    /// Why its sender says no, if it does.
+    pub refusal: Option<&'static str>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::ui) enum Fate {
+    Arrived,
+    UnderWay,
+    /// In the network, or in the inbox of a paused or slow node.
+    Waiting,
+    Lost,
+    CutOff,
+    ReceiverDown,
+}
+
+impl Fate {
+    pub(in crate::ui) const fn is_loss(self) -> bool {
+        matches!(self, Self::Lost | Self::CutOff | Self::ReceiverDown)
+    }
+}
+
+impl Message {
+    /// Its fate after `event`. `None` if it is sent later.
+    pub(in crate::ui) fn fate_at(&self, event: u64) -> Option<Fate> {
+        let fate = if self.ended <= event { self.fate } else { Fate::UnderWay };
+        (self.sent.0 <= event).then_some(fate)
+    }
+}
+
+impl Exchange {
+    /// The events at which something is drawn, in order.
+    pub(in crate::ui) fn events(&self) -> BTreeSet<u64> {
+        let ends = self.messages.iter().map(|message| message.ended);
+        ends.chain(self.origins.iter().copied()).collect()
+    }
+}
+
+impl Model {
+    /// The messages on the screen. During an animation, they are those of its end.
+    pub(in crate::ui) fn shown_exchange(&self) -> Rc<Exchange> {
+        self.exchange(self.animation.target().unwrap_or(self.cursor()))
+    }
+
+    /// The messages to show after `event`, with their fates up to there.
+    pub(in crate::ui) fn exchange(&self, event: u64) -> Rc<Exchange> {
+        let unit = self.unit_at(event);
+        let key = (event, unit, self.branches.has_labels(), self.index().violation());
+        if let Some((known, exchange)) = &*self.drawing.exchange.borrow()
+            && *known == key
+        {
+            return Rc::clone(exchange);
+        }
+        let view = unit.and_then(|place| self.walkthrough()?.units().get(place));
+        let search = Search {
+            model: self,
+            last: event,
+            unit: view,
+            causes: BTreeSet::new(),
+            messages: vec![],
+        };
+        let exchange = Rc::new(Exchange { unit, ..search.exchange() });
+        self.drawing.exchange.replace(Some((key, Rc::clone(&exchange))));
+        exchange
+    }
+
+    /// The place of the unit that matters at `event`.
+    fn unit_at(&self, event: u64) -> Option<usize> {
+        let walkthrough = self.walkthrough()?;
+        if self.violation_event() == Some(event) && walkthrough.violated().is_some() {
+            return walkthrough.violated();
+        }
+        let told = self.headlines_at(event).filter_map(|headline| headline.unit).last();
+        let (step, last) = walkthrough.last_step(event)?;
+        let place = told.unwrap_or(last);
+        let unit = &walkthrough.units()[place];
+        let outcome = unit.outcomes.first().map_or(u64::MAX, |outcome| outcome.event);
+        let is_routine = matches!(unit.purpose, Purpose::Log | Purpose::Request);
+        let is_meant = match self.mark(event)?.kind {
+            // A leader steps down long after its election.
+            _ if unit.purpose == Purpose::Leader && outcome < event => false,
+            _ if told.is_some() || unit.spread.is_some() => true,
+            _ if self.story_end() == Some(event) => !is_routine || outcome > event,
+            MarkKind::Fault(_) => outcome > event || unit.purpose == Purpose::Transaction,
+            _ => self.causes(step, 0, CAUSES).last() == self.causes(event, 0, CAUSES).last(),
+        };
+        is_meant.then_some(place)
+    }
+
+    /// An event and at most `most` of its direct causes, back to a timeout, a request, or the event `first`.
+    fn causes(&self, event: u64, first: u64, most: usize) -> impl Iterator<Item = u64> {
+        let cause = move |event: &u64| {
+            let mark = self.mark(*event)?;
+            let goes_on = mark.kind == MarkKind::Synced || (is_reaction(mark) && *event > first);
+            if goes_on { mark.cause().filter(|cause| cause < event) } else { None }
+        };
+        std::iter::successors(Some(event), cause).take(most + 1)
+    }
+}
+
+struct Search<'a> {
+    model: &'a Model,
+    /// No later event is looked at.
+    last: u64,
+    unit: Option<&'a UnitView>,
+    /// The events that have led to the steps.
+    causes: BTreeSet<u64>,
+    messages: Vec<Message>,
+}
+
+impl Search<'_> {
+    fn exchange(mut self) -> Exchange {
+        let model = self.model;
+        let first = self.unit.and_then(|unit| unit.steps.first().copied());
+        let mut origins: Vec<u64> = vec![];
+        for step in self.steps() {
+            let causes: Vec<u64> = match first {
+                Some(first) if step >= first => model.causes(step, first, CAUSES).collect(),
+                _ => model.causes(step, 0, NEAR_CAUSES).collect(),
+            };
+            let origin = causes[causes.len() - 1];
+            if !origins.contains(&origin) {
+                if origins.len() == ORIGINS {
+                    continue;
+                }
+                origins.push(origin);
+            }
+            self.causes.extend(causes);
+        }
+        for origin in &origins {
+            self.visit(*origin, 0);
+        }
+        origins.sort_unstable();
+        self.messages.sort_by_key(|message| (message.sent.0, message.to, message.ended));
+        // One origin can be a cause of another.
+        self.messages.dedup_by_key(|message| {
+            (message.sent.0, message.to, message.ended, message.kind.clone())
+        });
+        Exchange { unit: None, messages: self.messages, origins }
+    }
+
+    /// The events that the messages should explain, the most important first.
+    fn steps(&self) -> Vec<u64> {
+        let model = self.model;
+        let mut steps = vec![];
+        let is_violation = model.violation_event() == Some(self.last);
+        // The last event of a run is any heartbeat.
+        if is_violation || model.story_end() != Some(self.last) {
+            steps.push(self.last);
+        }
+        if is_violation {
+            steps.extend(why::facts(model.session()).into_iter().filter_map(|(_, event)| event));
+        }
+        if let Some(unit) = self.unit {
+            let taken = &unit.steps[..unit.steps.partition_point(|step| *step <= self.last)];
+            steps.extend(taken.iter().rev().take(MOST_MESSAGES));
+        }
+        let is_of_node = |mark: &Mark| !matches!(mark.kind, MarkKind::Fault(_));
+        steps.retain(|step| *step <= self.last && model.mark(*step).is_some_and(is_of_node));
+        steps
+    }
+
+    /// Adds the messages of an event, which is `depth` messages away from the causes.
+    fn visit(&mut self, event: u64, depth: usize) {
+        let model = self.model;
+        let Some(row) = model.row(event) else { return };
+        let depth = if self.causes.contains(&event) { 0 } else { depth };
+        let mut handled = vec![];
+        for sent in &row.sent {
+            let is_cause = |cause: &u64| {
+                model
+                    .mark(*cause)
+                    .is_some_and(|it| it.cause() == Some(event) && it.node == Some(sent.message.to))
+            };
+            if !self.is_wanted(sent.message, event, depth) && !self.causes.iter().any(is_cause) {
+                continue;
+            }
+            let message = self.follow(sent, (event, row.time));
+            if message.fate == Fate::Arrived {
+                handled.push(message.ended);
+            }
+            self.messages.push(message);
+        }
+        for arrival in handled {
+            self.visit(arrival, depth + 1);
+        }
+        for sync in self.effects(event, |mark| mark.kind == MarkKind::Synced) {
+            self.visit(sync, depth);
+        }
+    }
+
+    fn is_wanted(&self, address: MessageAddress, sent: u64, depth: usize) -> bool {
+        let topic = self.model.walkthrough().and_then(|it| it.topic(address, sent));
+        let is_near = match (self.unit, topic) {
+            // The key of a request is in no topic.
+            (Some(unit), Some(topic)) if unit.purpose != Purpose::Request => {
+                topic.concerns(unit.key) || (topic.is_answer && depth == 1)
+            }
+            _ => depth < DEPTH,
+        };
+        is_near && self.messages.len() < MOST_MESSAGES
+    }
+
+    fn effects(&self, event: u64, is_meant: impl Fn(&Mark) -> bool) -> Vec<u64> {
+        let effects = self.model.index().effects_of(event).take_while(|it| *it <= self.last);
+        effects.filter(|effect| self.model.mark(*effect).is_some_and(&is_meant)).collect()
+    }
+
+    /// Follows a message from the event that has `sent` it to its fate.
+    fn follow(&self, row: &SentRow, sent: (u64, SimTime)) -> Message {
+        let address = row.message;
+        let topic = self.model.walkthrough().and_then(|it| it.topic(address, sent.0));
+        let mut message = Message {
+            from: address.from,
+            to: address.to,
+            kind: row.kind.clone(),
+            label: row.kind.clone(),
+            sent,
+            arrives: row.arrives,
+            ended: sent.0,
+            fate: match row.arrives {
+                _ if row.is_lost => Fate::Lost,
+                Some(_) => Fate::UnderWay,
+                None => Fate::Waiting,
+            },
+            is_answer: topic.is_some_and(|topic| topic.is_answer),
+            refusal: topic.and_then(|topic| topic.refusal),
+        };
+        // A message that has to wait arrives once more when its wait is over.
+        while self.add_arrival(address, &mut message) && message.fate == Fate::Waiting {}
+        if matches!(message.fate, Fate::UnderWay | Fate::Waiting)
+            && let Some(event) = self.dropped(address, sent.0)
+        {
+            message.fate = Fate::Lost;
+            message.ended = event;
+            message.arrives = None;
+        }
+        message
+    }
+
+    /// Returns whether the message arrives after its last event.
+    fn add_arrival(&self, address: MessageAddress, message: &mut Message) -> bool {
+        let is_at_receiver =
+            |mark: &Mark| matches!(mark.kind, MarkKind::Arrive(_)) && mark.node == Some(address.to);
+        for event in self.effects(message.ended, is_at_receiver) {
+            let Some(row) = self.model.row(event) else { continue };
+            let RowKind::Arrive { message: arrived, fate, .. } = row.kind else { continue };
+            if arrived != address {
+                continue;
+            }
+            message.fate = match fate {
+                Arrival::Handled => Fate::Arrived,
+                Arrival::Waits | Arrival::Clogged => Fate::Waiting,
+                Arrival::Down => Fate::ReceiverDown,
+                Arrival::CutOff => Fate::CutOff,
+                Arrival::Damaged => Fate::Lost,
+            };
+            message.ended = event;
+            message.arrives = Some(row.time);
+            // A whole value is too long for a label.
+            if let Some(label) = row.payload.as_ref().filter(|it| !it.ends_with(['}', ')'])) {
+                message.label.clone_from(label);
+            }
+            return true;
+        }
+        false
+    }
+
+    /// The event at which the plan or the user has dropped a message.
+    fn dropped(&self, address: MessageAddress, sent: u64) -> Option<u64> {
+        let model = self.model;
+        let landmarks = model.index().landmarks();
+        let later = landmarks[landmarks.partition_point(|event| *event <= sent)..].iter();
+        later.copied().take_while(|event| *event <= self.last).find(|event| {
+            let is_drop = |mark: &Mark| matches!(mark.kind, MarkKind::Fault(word) if word.kind() == Some(ActionKind::Drop));
+            model.mark(*event).is_some_and(is_drop)
+                && model.session().fault(*event).is_some_and(|it| it.kind == FaultKind::Drop(address))
+        })
+    }
+}
+
+const fn is_reaction(mark: &Mark) -> bool {
+    matches!(mark.kind, MarkKind::Arrive(_) | MarkKind::Synced | MarkKind::Panic)
+}

@@ -1,0 +1,77 @@
+//! The middle of the story view. It chooses how the nodes and their messages share the room.
+
+use orrery_harness::figure::Grid;
+
+use super::table::{self, Rows, Table};
+use super::{epidemic, fates, wires};
+use crate::ui::navigation::exchange::Exchange;
+use crate::ui::render::text::{Pen, draw_lines};
+use crate::ui::render::theme::Theme;
+use crate::ui::state::model::Model;
+
+/// The columns that the slanted lines need, and those of a view that has room for them.
+const WIRES: usize = 62;
+const WIDE: usize = 110;
+/// The columns for the fates beside the table.
+const COLUMN: usize = 28;
+/// The most lines for a node with slanted lines, and with a column.
+const WIRE_PITCH: usize = 5;
+const COLUMN_PITCH: usize = 3;
+/// The lines that a list of messages below the figure needs.
+const LIST: usize = 3;
+/// The columns between the table and the messages.
+const GAP: usize = 2;
+
+pub(super) fn draw(model: &Model, theme: &Theme, pen: &mut Pen<'_>) {
+    let exchange = model.shown_exchange();
+    if epidemic::draw(model, theme, &exchange, pen) {
+        return;
+    }
+    let table = Table::new(model, theme);
+    let width = pen.width();
+    let height = pen.height();
+    let whole = table.grid(width, height);
+    if !table.has_row_for_each(&whole) {
+        return draw_with_list(&table, &exchange, whole, pen);
+    }
+    if width >= WIDE {
+        // The first line has the times, and the last one the legend.
+        let grid = table.grid(width - WIRES, height);
+        let pitch = table::pitch(&grid, height.saturating_sub(2)).min(WIRE_PITCH);
+        if pitch > 1 && table.has_row_for_each(&grid) {
+            let rows = table.draw(&grid, pitch, pen);
+            let left = if table.has_strips() { width - WIRES } else { grid.width() };
+            return wires::draw(model, theme, &exchange, (&rows, left + GAP), pen);
+        }
+    }
+    let beside = width.saturating_sub(COLUMN + GAP);
+    let has_room_below = whole.height() + LIST < height;
+    // A script may speak of any column, so its table keeps the whole width if the messages fit below.
+    let needs_width = whole.width() > beside && has_room_below && !table.is_brief;
+    if needs_width || width < 2 * COLUMN || (exchange.messages.is_empty() && !table.is_brief) {
+        return draw_with_list(&table, &exchange, whole, pen);
+    }
+    let grid = table.grid(beside, height);
+    let pitch = table::pitch(&grid, height.saturating_sub(1)).clamp(1, COLUMN_PITCH);
+    let rows: Rows = table.draw(&grid, pitch, pen);
+    let left = if table.has_strips() { beside } else { grid.width() };
+    fates::draw_column(model, theme, &exchange, (&rows, left + GAP), pen);
+}
+
+/// Draws the figure in its whole width, and lists the messages below it.
+fn draw_with_list(table: &Table<'_>, exchange: &Exchange, mut grid: Grid, pen: &mut Pen<'_>) {
+    let height = pen.height();
+    if !exchange.messages.is_empty() && grid.height() + LIST > height && height >= 4 * LIST {
+        grid = table.grid(pen.width(), height - LIST);
+    }
+    table.draw(&grid, 1, pen);
+    let free = height.saturating_sub(grid.height());
+    let gap = usize::from(free > LIST);
+    let lines = fates::list(
+        table.model,
+        table.theme,
+        exchange,
+        free.saturating_sub(2 * gap).max(free.min(LIST)),
+    );
+    draw_lines(&mut pen.below(grid.height() + gap), &lines, 0);
+}
