@@ -108,7 +108,7 @@ pub mod node {
     pub use orrery_sim::journal::DiskError;
     pub use orrery_sim::{
         ClientId, Context, Duration, DurationRange, LocalTime, Node, NodeId, OperationId, Position,
-        Protocol, Start,
+        Protocol, Start, protocol,
     };
     pub use serde::{Deserialize, Serialize};
 }

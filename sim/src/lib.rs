@@ -6,22 +6,14 @@
 //! original does.
 //!
 //! ```
-//! use orrery_sim::{Context, Duration, Law, Node, NodeId, Protocol, Setup, SimTime, Start, World};
+//! use orrery_sim::{Context, Duration, Law, Node, NodeId, Setup, SimTime, Start, World, protocol};
 //! use serde::{Deserialize, Serialize};
 //!
 //! /// A token goes round a ring.
 //! #[derive(Clone, Debug, PartialEq, Eq)]
 //! struct Ring;
 //!
-//! impl Protocol for Ring {
-//!     type Config = ();
-//!     type Message = u64; // How many hops the token has made.
-//!     type Timer = ();
-//!     type Record = ();
-//!     type Note = ();
-//!     type Operation = ();
-//!     type Output = ();
-//! }
+//! protocol!(Ring { Message = u64 }); // A message says how many hops the token has made.
 //!
 //! #[derive(Clone, Serialize)]
 //! struct Member {

@@ -38,15 +38,11 @@
 //! #[derive(Clone, Debug, PartialEq, Eq)]
 //! struct Election;
 //!
-//! impl Protocol for Election {
-//!     type Config = ();
-//!     type Message = Message;
-//!     type Timer = ();
-//!     type Record = NodeId; // The vote, on disk.
-//!     type Note = ();
-//!     type Operation = (); // A client asks a server to become the leader.
-//!     type Output = ();
-//! }
+//! protocol!(Election {
+//!     Message = Message,
+//!     Record = NodeId, // The vote, on disk.
+//!     Operation = (),  // A client asks a server to become the leader.
+//! });
 //!
 //! impl Node for Server {
 //!     type Protocol = Election;
@@ -81,7 +77,7 @@
 //!
 //! | to | use |
 //! |---|---|
-//! | write a node | [`node`], which has [`sim::Protocol`], [`sim::Node`], [`sim::Start`], [`sim::Context`], [`sim::Journal`] |
+//! | write a node | [`node`], which has [`node::protocol!`], [`sim::Protocol`], [`sim::Node`], [`sim::Start`], [`sim::Context`], [`sim::Journal`] |
 //! | name nodes, requests and times | [`sim::NodeId`], [`sim::OperationId`], [`sim::Duration`], [`sim::LocalTime`] |
 //! | wrap a library whose state has no `Clone` | [`sim::Replayed`] |
 //! | test a node | [`sweep()`], and the methods of [`prelude::PropertyTest`] |

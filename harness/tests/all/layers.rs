@@ -125,7 +125,9 @@ fn imports(module: &str, code: &str) -> Vec<String> {
     let mut all = vec![];
     for (at, _) in code.match_indices("crate::").chain(code.match_indices("super::")) {
         let (before, text) = code.split_at(at);
-        if before.ends_with("::") || before.ends_with("pub(in ") {
+        // An exported macro expands in other crates, which see only the public paths.
+        let is_exported = before.ends_with('$') && before.contains("#[macro_export]");
+        if before.ends_with("::") || before.ends_with("pub(in ") || is_exported {
             continue;
         }
         let item = before.lines().rfind(|line| !line.is_empty() && !line.starts_with(' '));

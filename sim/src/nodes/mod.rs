@@ -10,6 +10,7 @@ pub(crate) mod erased;
 pub mod figure;
 pub mod foreign;
 pub mod node;
+mod protocol_macro;
 pub mod replayed;
 pub(crate) mod roles;
 pub(crate) mod tape;

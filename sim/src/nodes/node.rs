@@ -17,7 +17,7 @@ use crate::support::digest::{Digest, DigestError};
 use crate::support::id::{NodeId, OperationId};
 use crate::support::measure::{Kind, size_of};
 
-/// The data types of one protocol. A protocol that does not need one of them uses `()`.
+/// The data types of one protocol. A protocol that does not need one of them uses `()`, or leaves it out of [`protocol!`](crate::protocol).
 pub trait Protocol: Clone + std::fmt::Debug + PartialEq + Eq + Send + Sync + 'static {
     /// The configuration of a node, made from the scenario's parameters and passed at every start.
     type Config: Data;
