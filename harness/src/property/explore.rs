@@ -1,9 +1,9 @@
 //! Model-checks a property test.
 
+use super::PropertyTest;
 use super::progress::{Progress, tell, tell_once};
 use super::run::{Test, cargo_command, name_of};
 use super::settings::Settings;
-use super::{Failing, PropertyTest};
 use crate::explore::{self, Counterexample, Exploration, ExploreOptions, Explored, Faults};
 use crate::find::shrink::Deadline;
 use crate::find::subject::Subject;
@@ -152,14 +152,11 @@ impl Test<'_> {
         };
         let Ok((case, report)) = &path.run else {
             let fact = path.facts.first().map_or("", String::as_str);
-            return Err(format!("{}: {fact}\n\n{path}", path.rule));
+            let message = format!("{}: {fact}\n\n{path}", path.rule);
+            return Err(self.subject.groups(self.case).with_names(&message).into());
         };
         let deadline = Deadline::after(self.settings.shrink_time);
-        let shrunk =
-            Failing::of(self.subject, case, report, self.settings.shrink, &|_| {}, &|| {
-                deadline.is_due()
-            });
-        let smallest = shrunk.map_err(|error| error.0)?;
+        let smallest = self.shrink_run(case, report, &deadline).map_err(|error| error.0)?;
         let origin = format!(
             "The exploration found it after {} states.\n{}",
             exploration.states,
@@ -203,8 +200,11 @@ fn search(subject: &dyn Subject, case: &Case, bounds: Bounds) -> Result<Explored
         is_time_frozen,
         ..ExploreOptions::default()
     };
+    let groups = subject.groups(&case);
     // The explorer names the option of the command line.
-    let for_tests = |error: CaseError| error.0.replace("`--freeze-time`", "`Bounds::freeze_time`");
+    let for_tests = |error: CaseError| {
+        groups.with_names(&error.0).replace("`--freeze-time`", "`Bounds::freeze_time`")
+    };
     let definition = subject.definition().ok_or("the test has no definition")?;
     let explored = explore::explore_properties(&*definition, &case, &options).map_err(for_tests)?;
     if matches!(explored.exploration.verdict, Verdict::Pass | Verdict::Fail) {
@@ -220,7 +220,8 @@ fn search(subject: &dyn Subject, case: &Case, bounds: Bounds) -> Result<Explored
     };
     let reason = exploration.doubt.or(exploration.bound).unwrap_or_default();
     Err(format!(
-        "the exploration of {} states has no verdict: {reason}.\n{advice}",
-        exploration.states
+        "the exploration of {} states has no verdict: {}.\n{advice}",
+        exploration.states,
+        groups.with_names(&reason)
     ))
 }

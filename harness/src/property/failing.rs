@@ -4,6 +4,7 @@ use std::fmt;
 
 use orrery_sim::groups::Groups;
 
+use super::settings::variable;
 use super::watchdog;
 use crate::find::counterexample::{Counterexample, Style, unmarked_verdict};
 use crate::find::hunt::Finding;
@@ -124,7 +125,15 @@ pub(super) fn summary(report: &Report) -> String {
 
 /// The message of a failed test. `origin` says how the run was found.
 pub(super) fn message(found: &Counterexample, origin: &str) -> String {
-    framed(found.case(), found.report(), found.groups(), origin, found)
+    framed(found.case(), found.report(), found.groups(), origin, &found.page(style()))
+}
+
+/// How a test prints a counterexample. It has lanes, unless the terminal or the locale lacks their signs.
+pub(super) fn style() -> Style {
+    let locale = ["LC_ALL", "LC_CTYPE", "LANG"].into_iter().find_map(variable);
+    let is_unicode = locale.is_none_or(|it| it.to_lowercase().replace('-', "").contains("utf8"));
+    let is_console = variable("TERM").as_deref() == Some("linux");
+    if is_unicode && !is_console { Style::TEST } else { Style::PLAIN }
 }
 
 fn framed(

@@ -1,6 +1,5 @@
 //! Hunts for a counterexample to a property test.
 
-use std::cell::Cell;
 use std::ops::ControlFlow;
 
 use super::progress::{Progress, tell, tell_once};
@@ -83,17 +82,20 @@ pub(super) fn hunt(test: &Test<'_>, events: u64, sometimes: Sometimes) -> Result
         "{name}: the hunt fails: {broken}\n  looking for the smallest run that fails this way"
     ));
     let deadline = Deadline::after(test.settings.shrink_time);
-    // Shrinking asks before each run. A hunt's runs are short, so only a limit that the user has set applies.
-    let runs = Cell::new(0);
-    let has_limit = variable("ORRERY_SHRINK").is_some();
-    let is_due = || {
-        runs.set(runs.get() + 1);
-        deadline.is_due() || has_limit && runs.get() > test.settings.shrink
-    };
-    let finding = found.shrink_until(subject, &is_due).map_err(told)?;
-    let origin = format!("The hunt found it after {} events.", coverage.events());
+    let finding = test.shrink_found(&found, &deadline).map_err(told)?;
+    let mut origin = format!("The hunt found it after {} events.", coverage.events());
+    origin.extend(longer_limit(case, &finding.case));
     let again = format!("ORRERY_SEED={seed} ORRERY_HUNT={events} {command}");
     Err(test.save_and_tell(finding.counterexample(), &origin, &again, deadline))
+}
+
+/// A sentence about the missed goal of the `found` run, if the hunt gave it more time than the `test` does.
+fn longer_limit(test: &Case, found: &Case) -> Option<String> {
+    let [goal] = &found.checks.goals[..] else { return None };
+    let given = goal.within?;
+    let stated = test.checks.goals.iter().find(|it| it.name == goal.name)?.within?;
+    (given > stated)
+        .then(|| format!(" It gave `{}` {given}, where the test has {stated}.", goal.name))
 }
 
 /// How far a search has reached that has found nothing.

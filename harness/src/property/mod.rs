@@ -32,6 +32,7 @@ mod run;
 mod saved;
 mod seen;
 mod settings;
+mod shrinking;
 mod state;
 mod unused;
 mod watchdog;

@@ -261,11 +261,9 @@ impl Test<'_> {
         if let Some(place) = place {
             kept::add(place, seed, summary);
         }
-        let progress = Progress::new(name, budget, "runs for shrinking");
         let deadline = Deadline::after(self.settings.shrink_time);
-        let (progress, is_due) = (|made| progress.reached(made), || deadline.is_due());
-        let failing = Failing::of(self.subject, &case, report, budget, &progress, &is_due);
-        let Smallest { failing, counterexample, is_spent } = failing.map_err(told)?;
+        let smallest = self.shrink_run(&case, report, &deadline);
+        let Smallest { failing, counterexample, is_spent } = smallest.map_err(told)?;
         let mut origin = failing.origin();
         if is_spent {
             origin = format!(

@@ -36,6 +36,7 @@ mod story_rows;
 mod support;
 mod swarms;
 mod sweeps;
+mod test_reports;
 mod upgrades;
 mod useless_nodes;
 mod workloads;

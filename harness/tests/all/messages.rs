@@ -31,7 +31,12 @@ fn a_copy_that_differs_from_its_original_is_named() {
 fn under_cargo_test(name: &str, timeout: &str) -> (bool, Vec<String>, String) {
     let mut child = Command::new(std::env::current_exe().unwrap())
         .args(["--ignored", "--exact", &format!("messages::{name}")])
-        .envs([("ORRERY_SEED", "7"), ("ORRERY_HANG", timeout)])
+        .envs([
+            ("ORRERY_SEED", "7"),
+            ("ORRERY_HANG", timeout),
+            ("LC_ALL", "C.UTF-8"),
+            ("TERM", "dumb"),
+        ])
         .env_remove("RUST_TEST_NOCAPTURE")
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
@@ -59,6 +64,7 @@ fn the_seed_and_the_claim_are_told_before_shrinking() {
     );
     assert!(at_once[1].contains("ORRERY_SEED=messages::breaks_a_claim@7~"), "{at_once:?}");
     assert!(at_the_end.contains("The smallest run"), "{at_the_end}");
+    assert!(at_the_end.contains('●'), "no lanes:\n{at_the_end}");
 }
 
 #[test]

@@ -26,6 +26,7 @@ const OTHER_EPISODES_EVENTS: u64 = 600_000;
 const MAX_LENGTH_RATIO: usize = 8;
 
 /// A failing episode, which its decisions repeat in its arena.
+#[derive(Clone)]
 pub(in crate::find) struct Script {
     pub arena: Arena,
     pub(super) decisions: Vec<Decision>,

@@ -3,7 +3,9 @@
 //! Runs, sweeps, hunts, explorations, property tests, assignments and labs all print a [`Counterexample`]. They add only how they
 //! found it, and the next command.
 
+mod bands;
 mod print;
+mod times;
 mod verdict;
 
 use std::cell::RefCell;
@@ -21,6 +23,7 @@ use crate::view::story::{self, Entry, Extras, LONGEST_TRACE, Notation, Outline, 
 
 pub use crate::view::story::table::Ink;
 pub use print::{Page, Style};
+use times::Times;
 pub(crate) use verdict::unmarked_verdict;
 
 /// A failing run with its story. `Display` prints it for a pipe or a file.
@@ -37,6 +40,8 @@ pub struct Counterexample {
     /// Whether its heading has the numbers of nodes and events.
     pub(crate) tells_size: bool,
     facts: Vec<String>,
+    /// `None` if all times keep their digits.
+    times: Option<Times>,
     /// What somebody has asked for, if the run is an answer and no failure.
     sought: Option<String>,
 }
@@ -128,7 +133,10 @@ impl Counterexample {
             _ => outline(subject, case, report)?,
         };
         story.entries.iter_mut().for_each(|entry| entry.use_names(&groups));
-        let found = Self::new(case, &report.with_names(&groups), story);
+        let mut found = Self::new(case, &report.with_names(&groups), story);
+        if definition.as_deref().is_some_and(Definition::is_property_test) {
+            found.shorten_times();
+        }
         let legend = legend(definition.as_deref(), case, report);
         Ok(Self { groups, parameters, legend, ..found })
     }
@@ -155,9 +163,20 @@ impl Counterexample {
             parameters: vec![],
             legend: None,
             tells_size: true,
+            times: None,
             sought: None,
             facts: report.violation.iter().flat_map(Failure::plain_facts).cloned().collect(),
         }
+    }
+
+    /// The facts keep their digits until they are printed, because these cite their events.
+    fn shorten_times(&mut self) {
+        let texts: Vec<_> = self.story.own_texts_mut().map(|text| text.as_str()).collect();
+        let times = Times::new(&self.facts, &texts);
+        for text in self.story.own_texts_mut() {
+            *text = times.shorten(text);
+        }
+        self.times = Some(times);
     }
 
     /// The report whose rule has the names of nodes. Its own has their ids, by which failures are compared.

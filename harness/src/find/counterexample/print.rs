@@ -5,8 +5,8 @@ use std::fmt;
 use orrery_sim::text::plural;
 use unicode_width::UnicodeWidthStr;
 
-use super::Counterexample;
 use super::verdict::{self, Marks, unmarked_verdict};
+use super::{Counterexample, bands};
 use crate::explore;
 use crate::run::finding::Fact;
 use crate::run::report::Failure;
@@ -21,6 +21,8 @@ const NARROWEST: usize = 48;
 const WITH_TIMES: usize = 100;
 /// From this width on, each change has its old value.
 const WITH_OLD_VALUES: usize = 120;
+/// The most columns of a figure.
+const WIDEST_FIGURE: usize = 96;
 
 /// Where a counterexample is printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,8 +33,11 @@ pub struct Style {
 }
 
 impl Style {
-    /// For pipes, files and the messages of tests: 100 columns, with `n1 -> n2` for a message.
+    /// For pipes and files: 100 columns, with `n1 -> n2` for a message.
     pub const PLAIN: Self = Self { width: 100, height: usize::MAX, has_lanes: false };
+
+    /// For the message of a failed test: 100 columns, with a lane for each node.
+    pub const TEST: Self = Self { has_lanes: true, ..Self::PLAIN };
 
     /// For a terminal with so many free columns and rows. Each node has a lane, and messages are arrows between them.
     pub fn screen(columns: usize, rows: usize) -> Self {
@@ -68,19 +73,35 @@ impl Counterexample {
 
     /// Its rows, with the colours that `paint` gives to the pieces of the story. A piece can be empty.
     pub fn painted_page(&self, style: Style, paint: &dyn Fn(Ink, &str) -> String) -> Page {
-        let marks = verdict::marks(&self.facts, &self.story);
+        let facts = self.shown_facts();
+        let marks = verdict::marks(&facts, &self.story);
         let verdict = match &self.sought {
-            Some(sought) => verdict::titled("yes", sought, &self.facts, &marks, style.width),
-            None => verdict::rows(&self.shown_report(), &self.facts, &marks, style.width),
+            Some(sought) => verdict::titled("yes", sought, &facts, &marks, style.width),
+            None => verdict::rows(&self.shown_report(), &facts, &marks, style.width),
         };
         let mut story = [self.heading(style.width), self.table(style, &marks, paint)].concat();
         let figure = self.figure(style.width);
         let fits = story.len() + figure.len() + 1 + verdict.len() <= style.height;
         // Only the figure shows the state in which a run is stuck.
-        if fits || self.report.violation.as_ref().is_some_and(Failure::is_goal) {
+        if fits || self.is_stall() {
             story.extend(figure);
         }
         Page { story, verdict }
+    }
+
+    fn is_stall(&self) -> bool {
+        self.report.violation.as_ref().is_some_and(Failure::is_goal)
+    }
+
+    fn shown_facts(&self) -> Vec<Fact> {
+        let mut facts: Vec<_> = self.facts.iter().map(|fact| Fact::decode(fact)).collect();
+        if let Some(times) = &self.times {
+            for fact in facts.iter_mut().filter(|fact| !fact.is_quotation) {
+                fact.text = times.shorten(&fact.text);
+                fact.written = times.shorten(&fact.written);
+            }
+        }
+        facts
     }
 
     /// The setting and the events in the [plain](Style::PLAIN) style, without the letters that tie them to facts.
@@ -105,6 +126,7 @@ impl Counterexample {
         let format = Format {
             width: style.width,
             has_lanes: style.has_lanes,
+            stacks_names: style == Style::TEST,
             has_times: style.width >= WITH_TIMES || is_about_time,
             has_old_values: style.width >= WITH_OLD_VALUES,
             wraps_inputs: style != Style::PLAIN,
@@ -137,11 +159,17 @@ impl Counterexample {
         rows
     }
 
-    /// The figure after an empty row; nothing if the nodes show no state.
+    /// The figure after an empty row; nothing if the nodes show no state. A stall has all columns, because any can be the stuck one.
     pub(crate) fn figure(&self, width: usize) -> Vec<String> {
-        let lines = self.story.figure().text_within(&[], width - 2);
-        let indented = lines.iter().map(|line| format!("  {}", shown(line)).trim_end().into());
-        lines.first().map(|_| String::new()).into_iter().chain(indented).collect()
+        let width = WIDEST_FIGURE.min(width - 2);
+        let figure = self.story.figure();
+        let bands = if self.is_stall() { bands::split(figure, width) } else { vec![figure] };
+        let mut rows = vec![];
+        for lines in bands.iter().map(|band| band.text_within(&[], width)) {
+            rows.extend(lines.first().map(|_| String::new()));
+            rows.extend(lines.iter().map(|line| format!("  {}", shown(line)).trim_end().into()));
+        }
+        rows
     }
 }
 

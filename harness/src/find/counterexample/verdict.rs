@@ -13,9 +13,9 @@ use crate::view::story::Story;
 pub(super) type Marks = BTreeMap<u64, char>;
 
 /// Gives a letter to each event that a fact cites and the story shows.
-pub(super) fn marks(facts: &[String], story: &Story) -> Marks {
+pub(super) fn marks(facts: &[Fact], story: &Story) -> Marks {
     let mut rows: BTreeMap<u64, Vec<u64>> = BTreeMap::new();
-    for event in facts.iter().filter_map(|fact| Fact::decode(fact).event()) {
+    for event in facts.iter().filter_map(Fact::event) {
         if let Some(row) = story.row_of(event) {
             rows.entry(row).or_default().extend([row, event]);
         }
@@ -25,7 +25,7 @@ pub(super) fn marks(facts: &[String], story: &Story) -> Marks {
 }
 
 /// The first row begins with the word of the verdict. A fact without a mark keeps the number of its event.
-pub(super) fn rows(report: &Report, facts: &[String], marks: &Marks, width: usize) -> Vec<String> {
+pub(super) fn rows(report: &Report, facts: &[Fact], marks: &Marks, width: usize) -> Vec<String> {
     let Some(title) = report.violation.as_ref().map(Failure::title) else {
         return vec![report.verdict.to_string()];
     };
@@ -35,14 +35,13 @@ pub(super) fn rows(report: &Report, facts: &[String], marks: &Marks, width: usiz
 pub(super) fn titled(
     word: &str,
     title: &str,
-    facts: &[String],
+    facts: &[Fact],
     marks: &Marks,
     width: usize,
 ) -> Vec<String> {
     let mut rows = hanging(&format!("{word}  "), &shown(title), width);
     let dash = if marks.is_empty() { "  - " } else { "  -  " };
     for fact in facts {
-        let fact = Fact::decode(fact);
         rows.extend(match fact.event().and_then(|event| marks.get(&event)) {
             Some(mark) => hanging(&format!("  {mark}  "), &shown(&fact.text), width),
             None => hanging(dash, &shown(&fact.written), width),
@@ -54,5 +53,6 @@ pub(super) fn titled(
 /// The verdict for a released type that has its story only as text.
 pub(crate) fn unmarked_verdict(report: &Report) -> String {
     let facts = report.violation.as_ref().map_or(&[][..], Failure::plain_facts);
-    rows(report, facts, &Marks::new(), Style::PLAIN.width()).join("\n")
+    let facts: Vec<_> = facts.iter().map(|fact| Fact::decode(fact)).collect();
+    rows(report, &facts, &Marks::new(), Style::PLAIN.width()).join("\n")
 }

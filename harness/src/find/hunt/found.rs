@@ -13,6 +13,7 @@ use crate::run::spec::RunSpec;
 use crate::view::story::setting;
 
 /// A failure that a search has found.
+#[derive(Clone)]
 pub struct Found {
     pub(super) find: Find,
     pub(super) method: Method,
@@ -20,6 +21,7 @@ pub struct Found {
 }
 
 /// A failure before it is shrunk.
+#[derive(Clone)]
 pub(super) enum Find {
     Script(Box<Script>),
     Run(Box<(RunSpec, Report)>),

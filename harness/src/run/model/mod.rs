@@ -59,9 +59,10 @@ macro_rules! known {
 }
 
 known! {
-    kv "kv" "Keys with values: `Get`, `Put`, `Append`, `Cas`, `Delete`."
-    register "register" "One value: `Read`, `Write`."
-    cas_register "cas-register" "One value: `Read`, `Write`, `Cas`."
+    kv "kv" "Keys with values. `Get { key }` responds with `Value(Option<_>)`, `Put { key, value }` and `Append { key, value }` with `Written`, \
+        `Cas { key, expected, new }` with `Swapped(bool)`, and `Delete { key }` with `Deleted(bool)`."
+    register "register" "One value. `Read` responds with an `Option`, alone or in any variant, and `Write(value)` with anything."
+    cas_register "cas-register" "A [`register`] that also has `Cas { expected, new }`, which responds with `Swapped(bool)`."
     set "set" "`Add`, `Remove`, `Contains`, `Read`."
     counter "counter" "`Add`, `Read`."
     mutex "mutex" "`Acquire` and `Release`, each by the client that holds it."

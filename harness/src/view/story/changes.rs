@@ -90,6 +90,14 @@ impl Change {
         matches!(self.value, Value::Id("SimTime" | "LocalTime" | "WallTime", _))
     }
 
+    /// By how much a whole number has grown.
+    pub(super) const fn difference(&self) -> Option<i128> {
+        match (&self.edit, &self.value) {
+            (Edit::Replace(Value::Int(old)), Value::Int(new)) => Some(new.saturating_sub(*old)),
+            _ => None,
+        }
+    }
+
     /// Whether it adds to a list, set or text, which keeps what it had.
     pub(super) fn is_addition(&self) -> bool {
         match (&self.edit, &self.value) {

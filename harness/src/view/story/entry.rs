@@ -157,18 +157,28 @@ impl Entry {
 
     /// Calls the nodes of groups by their names, except in what a node has printed.
     pub(crate) fn use_names(&mut self, groups: &Groups) {
-        let mut below = std::mem::take(&mut self.below);
-        let own = below.iter_mut().filter(|(sign, _)| *sign != PRINTED).map(|(_, text)| text);
-        for text in self.texts_mut().chain(own) {
+        for text in self.own_texts_mut() {
             *text = groups.with_names(text).into();
         }
-        self.below = below;
     }
 
     pub(crate) fn texts_mut(&mut self) -> impl Iterator<Item = &mut String> {
+        self.texts_with_signs(|_| true)
+    }
+
+    /// Its texts, without what a node has printed.
+    pub(super) fn own_texts_mut(&mut self) -> impl Iterator<Item = &mut String> {
+        self.texts_with_signs(|sign| sign != PRINTED)
+    }
+
+    fn texts_with_signs(
+        &mut self,
+        is_wanted: fn(char) -> bool,
+    ) -> impl Iterator<Item = &mut String> {
         let parts =
             self.parts.iter_mut().flat_map(|it| it.with_old.iter_mut().chain([&mut it.text]));
-        parts.chain(self.below.iter_mut().map(|(_, text)| text)).chain([&mut self.input])
+        let below = self.below.iter_mut().filter(move |(sign, _)| is_wanted(*sign));
+        parts.chain(below.map(|(_, text)| text)).chain([&mut self.input])
     }
 
     /// Whether it mentions a time or a duration.

@@ -206,6 +206,16 @@ impl Event {
         self.request().is_some() && self.is_overtaken
     }
 
+    /// The event that has done what this sync only lets out. `None` if the sync has an effect of its own, or ends several operations.
+    pub(super) fn origin(&self) -> Option<u64> {
+        let has_own_effect = !self.changes.is_empty() || self.has_new_role || self.has_printed;
+        if self.input != Input::Sync || has_own_effect || self.is_fault() || self.answers.len() > 1
+        {
+            return None;
+        }
+        self.sender.or(self.cause)
+    }
+
     /// Whether it is a packet with bytes of a program.
     pub(super) fn has_payload(&self) -> bool {
         self.peer().is_some() && self.is_handled && super::traced::has_payload(self.kind)

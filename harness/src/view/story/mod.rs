@@ -3,13 +3,14 @@
 //! 1. `trace` records what each event changed.
 //! 2. `select` takes all events of a shrunk run. Of a long run, it takes those that `slice` finds by following the data back from the
 //!    failure. Of a missed goal, it takes the way into the stuck state and one round of what repeats (`stall`).
-//! 3. `scenes` describes these events, and `rounds` decides which of them share a row.
+//! 3. `scenes` describes these events, and `rounds` and `timers` decide which of them share a row.
 //! 4. `wording` makes an entry of each row, and `table` lays them out.
 
 mod cells;
 mod changes;
 mod entry;
 mod event;
+mod heartbeats;
 mod highlights;
 mod outline;
 mod relevance;
@@ -21,11 +22,12 @@ mod slice;
 mod stall;
 mod suspect;
 pub(crate) mod table;
+mod timers;
 mod trace;
 mod traced;
 mod wording;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use orrery_sim::groups::Groups;
@@ -95,6 +97,8 @@ pub(crate) struct Story {
     pub left_out: Option<String>,
     /// The nodes at the failure. A [`Figure`] could not leave its thread.
     nodes: Vec<NodeFigure>,
+    /// For a cited sync that only releases what an earlier event has done: that event.
+    origins: BTreeMap<u64, u64>,
 }
 
 impl Story {
@@ -104,11 +108,22 @@ impl Story {
             events,
             left_out: None,
             nodes: figure.nodes.into_iter().map(Rc::unwrap_or_clone).collect(),
+            origins: BTreeMap::new(),
         }
     }
 
     pub(crate) fn figure(&self) -> Figure {
         Figure { nodes: self.nodes.iter().cloned().map(Rc::new).collect() }
+    }
+
+    /// The texts of its rows and of its table of nodes, without what nodes have printed.
+    pub(crate) fn own_texts_mut(&mut self) -> impl Iterator<Item = &mut String> {
+        let cells = self.nodes.iter_mut().flat_map(|NodeFigure { sketch, .. }| {
+            let slots = sketch.strips.iter_mut().flat_map(|it| it.slots.iter_mut().flatten());
+            sketch.columns.iter_mut().map(|(_, cell)| cell).chain(slots.map(|it| &mut it.cell))
+        });
+        let of_rows = self.entries.iter_mut().flat_map(Entry::own_texts_mut);
+        of_rows.chain(cells.map(|cell| &mut cell.text))
     }
 
     /// Repeats the run of `case`, whose report is `report`.
@@ -160,13 +175,16 @@ impl Story {
             cited: &slice.evidence,
             suspect: suspect.as_ref(),
         };
-        let figure = scenes::figure(runner.world(), &relevance, notation);
+        let figure = scenes::figure(runner.world(), &relevance, notation, kind);
         let story = Self::new(writer.entries(&scenes), trace.last(), figure);
-        Ok(Self { left_out: selection.left_out(kind), ..story })
+        let origins =
+            slice.evidence.iter().filter_map(|it| Some((*it, trace.event(*it).origin()?)));
+        Ok(Self { left_out: selection.left_out(kind), origins: origins.collect(), ..story })
     }
 
-    /// The event in whose row `event` is shown.
+    /// The event in whose row a fact about `event` can be seen.
     pub(crate) fn row_of(&self, event: u64) -> Option<u64> {
+        let event = self.origins.get(&event).copied().unwrap_or(event);
         self.entries.iter().find(|it| it.events.contains(&event)).map(|entry| entry.events[0])
     }
 
@@ -217,7 +235,9 @@ fn new_role(row: &Row) -> Option<String> {
 }
 
 fn answers(row: &Row) -> Vec<String> {
-    row.effects_of(Answer).map(|detail| Answer.line(detail)).collect()
+    // An output of `()` says nothing.
+    let brief = |detail: &str| Answer.line(detail.strip_suffix(" -").unwrap_or(detail));
+    row.effects_of(Answer).map(brief).collect()
 }
 
 /// Whether a text has a time or a duration, such as `0.150000s` or `30ms`.

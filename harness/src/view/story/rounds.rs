@@ -4,15 +4,16 @@
 
 use orrery_sim::Duration;
 
-use super::event::Event;
+use super::event::{Event, Input};
 use super::scenes::Scene;
-use super::traced;
 use super::wording::Writer;
+use super::{timers, traced};
 
 /// A row has one time, so its events must be this close.
 const SPAN: Duration = Duration::from_millis(100);
 
 /// The events of one row.
+#[derive(Clone)]
 pub(super) struct Round<'a> {
     /// The events of each node.
     pub turns: Vec<Vec<&'a Scene<'a>>>,
@@ -20,7 +21,22 @@ pub(super) struct Round<'a> {
     pub request: Option<u64>,
 }
 
-impl Round<'_> {
+impl<'a> Round<'a> {
+    pub(super) fn add(&mut self, scene: &'a Scene<'a>) {
+        match self.turns.iter_mut().find(|turn| turn[0].event.node == scene.event.node) {
+            Some(turn) => turn.push(scene),
+            None => self.turns.push(vec![scene]),
+        }
+    }
+
+    /// Its timers, the earliest first.
+    pub(super) fn timers(&self) -> Vec<&'a Scene<'a>> {
+        let mut timers = self.turns.concat();
+        timers.retain(|scene| scene.event.input == Input::Timer);
+        timers.sort_by_key(|scene| scene.event.number);
+        timers
+    }
+
     pub(super) fn events(&self) -> impl Iterator<Item = &Event> {
         self.turns.iter().flatten().map(|scene| scene.event)
     }
@@ -44,12 +60,9 @@ pub(super) fn of<'a>(writer: &Writer<'_>, scenes: &'a [Scene<'a>]) -> Vec<Round<
             rounds.push(Round { turns: vec![vec![scene]], request: None });
             continue;
         };
-        let turns = &mut rounds[place].turns;
-        match turns.iter_mut().find(|turn| turn[0].event.node == scene.event.node) {
-            Some(turn) => turn.push(scene),
-            None => turns.push(vec![scene]),
-        }
+        rounds[place].add(scene);
     }
+    let mut rounds = timers::fold(writer, &rounds);
     for place in 0..rounds.len() {
         rounds[place].request = request_of(writer, &rounds[..place], &rounds[place]);
     }

@@ -6,10 +6,10 @@ use std::rc::Rc;
 use orrery_sim::erased::AnyNode;
 use orrery_sim::{Sketch, Value, World};
 
-use super::Notation;
 use super::event::Event;
 use super::relevance::{Relevance, Tie};
 use super::trace::{Trace, fields_of};
+use super::{Kind, Notation};
 use crate::run::runner::Runner;
 use crate::view::describe::{Describer, row_in};
 use crate::view::figure::{Figure, declared};
@@ -65,19 +65,44 @@ pub(super) fn of<'a>(
 }
 
 /// The figure of `world`. A node that draws none has the fields that change, and first those that matter most.
+/// A field that never changes can be why a goal is missed, so a stall has all.
 pub(super) fn figure(
     world: &World<AnyNode>,
     relevance: &Relevance<'_>,
     notation: Notation,
+    kind: Kind,
 ) -> Figure {
     let mut figure = Figure::of(world, notation);
+    let strips = figure.nodes.iter().flat_map(|node| &node.sketch.strips);
+    let strips: BTreeSet<_> = strips.map(|strip| strip.name.clone()).collect();
+    let is_shown = |name: &str| kind.is_stall || relevance.of_column(name) != Tie::Bookkeeping;
     for node in &mut figure.nodes {
-        if world.last_state(node.id).and_then(declared).is_none() {
-            let sketch = &mut Rc::make_mut(node).sketch;
-            sketch.columns.retain(|(name, _)| relevance.of_column(name) != Tie::Bookkeeping);
-            sketch.columns.sort_by_key(|(name, _)| relevance.of_column(name));
-            sketch.strips.retain(|strip| relevance.of_column(&strip.name) != Tie::Bookkeeping);
+        let Some(state) = world.last_state(node.id).filter(|it| declared(*it).is_none()) else {
+            continue;
+        };
+        let sketch = &mut Rc::make_mut(node).sketch;
+        for name in fields_of(state).iter().flat_map(empty_lists) {
+            if !strips.contains(&name) {
+                sketch.columns.push((name, notation.write(&Value::List(vec![])).into()));
+            }
         }
+        sketch.columns.retain(|(name, _)| is_shown(name));
+        sketch.columns.sort_by_key(|(name, _)| relevance.of_column(name));
+        sketch.strips.retain(|strip| is_shown(&strip.name));
     }
     figure
+}
+
+/// The fields of a state that are empty lists or sets. A default sketch leaves them out.
+fn empty_lists(state: &Value) -> Vec<String> {
+    let is_empty = |value: &Value| matches!(value, Value::List(items) if items.is_empty());
+    match state {
+        Value::Variant(_, content) => empty_lists(content),
+        Value::Struct(_, fields) => fields
+            .iter()
+            .filter(|(_, value)| is_empty(value))
+            .map(|(name, _)| (*name).into())
+            .collect(),
+        _ => vec![],
+    }
 }

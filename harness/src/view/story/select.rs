@@ -11,7 +11,7 @@ use super::event::{Event, Input};
 use super::slice::Slice;
 use super::stall::Stall;
 use super::trace::Trace;
-use super::{Kind, traced};
+use super::{Kind, heartbeats, traced};
 
 /// A shrunk run is whole up to so many events that tell something, and any other run up to `SHORT`.
 const WHOLE: usize = 80;
@@ -70,6 +70,7 @@ impl<'a> Selection<'a> {
         if kind.has_kernel {
             traced::add_writes(trace, &mut selection.shown, kind.is_traced);
         }
+        selection.shown.extend(slice.evidence.iter().filter_map(|it| trace.event(*it).origin()));
         for event in selection.shown.clone() {
             selection.shown.extend(references(trace, trace.event(event)));
         }
@@ -90,6 +91,10 @@ impl<'a> Selection<'a> {
             if kind.has_workload && events.len() - shrunk > SHORT {
                 events.truncate(shrunk);
             }
+        }
+        if kind.is_shrunk && events.len() > SHORT && self.trace.uncompared.is_none() {
+            let regular = heartbeats::regular(self.trace, self.events(), &slice.evidence);
+            events.retain(|event| self.is_move(event, kind) || !regular.contains(&event.number));
         }
         let most = if kind.is_shrunk { WHOLE } else { SHORT };
         if events.len() > most {

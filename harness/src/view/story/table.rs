@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_sim::NodeId;
 use orrery_sim::groups::Groups;
 use orrery_sim::text::in_seconds;
+use orrery_sim::{NodeId, SimTime};
 use unicode_width::UnicodeWidthStr;
 
 use super::entry::{Entry, NARRATION, Origin, names};
@@ -14,6 +14,8 @@ use crate::support::wrap::{clipped, hanging, indented, padded};
 const GAP: usize = 2;
 /// Lanes that take more columns are drawn only if they add no row.
 const NARROW_LANES: usize = 15;
+/// The columns from one lane to the next, if the names are short or stacked.
+const PITCH: usize = 3;
 /// An input reads well in more than two lines only if they have so many columns.
 const WIDE_COLUMN: usize = 24;
 /// The most columns of an input, and of a printed line.
@@ -41,6 +43,8 @@ pub(crate) struct Format<'a> {
     pub width: usize,
     /// Whether each node may have a lane. Otherwise an input begins with `n1 -> n2`.
     pub has_lanes: bool,
+    /// Whether each long name may take a row of the headings, which keeps the lanes narrow.
+    pub stacks_names: bool,
     pub has_times: bool,
     pub has_old_values: bool,
     /// Whether a long input wraps beside its changes. Otherwise it stands above them, where a search finds it whole.
@@ -57,18 +61,26 @@ type Lines = Vec<[String; 2]>;
 /// The lines of `entries`, below the headings of the columns.
 pub(crate) fn rows(entries: &[Entry], format: Format<'_>) -> Vec<String> {
     let Some(last) = entries.last() else { return vec![] };
+    // An adversary can make a whole run without letting time pass.
+    let has_times =
+        format.has_times && entries.iter().any(|it| time(it.time) != time(SimTime::ZERO));
+    let format = Format { has_times, ..format };
     let nodes = entries.iter().flat_map(|entry| entry.nodes.iter().chain(entry.peers()));
     let nodes = Vec::from_iter(nodes.copied().collect::<BTreeSet<_>>());
-    let widths = nodes.iter().map(|node| format.groups.name_of(*node).len().max(2) + 1);
+    let widths = nodes.iter().map(|node| format.groups.name_of(*node).len().max(PITCH - 1) + 1);
     let plain = Table {
         format,
         lanes: &[],
         pitch: widths.max().unwrap_or(0),
-        time_width: if format.has_times { time(last).len() + 1 } else { 0 },
+        time_width: if format.has_times { time(last.time).len() + 1 } else { 0 },
         number_width: last.events[0].to_string().len() + 1,
         column: 0,
     };
     let lanes_width = nodes.len() * plain.pitch;
+    let can_stack = format.has_lanes && format.stacks_names && nodes.len() * PITCH <= NARROW_LANES;
+    if can_stack && lanes_width > NARROW_LANES {
+        return Table { lanes: &nodes, pitch: PITCH, ..plain }.draw(entries);
+    }
     if !format.has_lanes || lanes_width > format.width / 3 {
         return plain.draw(entries);
     }
@@ -110,7 +122,7 @@ impl Table<'_> {
         let paint = self.format.paint;
         let indent = " ".repeat(self.stamp_width());
         let blank = format!("{indent}{}", self.arrows(None));
-        let mut rows = Vec::from_iter(self.headings().map(|text| paint(Ink::Faint, &text)));
+        let mut rows: Vec<_> = self.headings().iter().map(|text| paint(Ink::Faint, text)).collect();
         for (entry, lines) in self.arranged(entries) {
             let mark = self.format.marks.get(&entry.events[0]);
             let ink = if entry.origin == Origin::Fault { Ink::Fault } else { Ink::Input };
@@ -161,20 +173,28 @@ impl Table<'_> {
         self.format.width.saturating_sub(self.stamp_width() + self.lanes.len() * self.pitch)
     }
 
-    fn headings(&self) -> Option<String> {
+    /// Names that are wider than their lanes stand above each other, like stairs.
+    fn headings(&self) -> Vec<String> {
         if self.lanes.is_empty() {
-            return None;
+            return vec![];
         }
+        let names: Vec<_> = self.lanes.iter().map(|it| self.format.groups.name_of(*it)).collect();
+        let is_stacked = names.iter().any(|name| name.len() >= self.pitch);
+        let mut rows = vec![];
         let mut row = " ".repeat(self.stamp_width());
-        row.extend(
-            self.lanes.iter().map(|it| padded(&self.format.groups.name_of(*it), self.pitch)),
-        );
-        Some(clipped(&(row + &padded("input ", self.column) + "what changed"), self.format.width))
+        for name in &names {
+            if is_stacked {
+                rows.push(format!("{row}{name}"));
+            }
+            row.push_str(&padded(if is_stacked { "│" } else { name }, self.pitch));
+        }
+        rows.push(row + &padded("input ", self.column) + "what changed");
+        rows.iter().map(|row| clipped(row, self.format.width)).collect()
     }
 
     fn stamp(&self, entry: &Entry, mark: Option<&char>) -> String {
         let Self { time_width, number_width, .. } = *self;
-        let time = if self.format.has_times { time(entry) + " " } else { String::new() };
+        let time = if self.format.has_times { time(entry.time) + " " } else { String::new() };
         let number = format!("#{}", entry.events[0]);
         let text = format!("{} {time:>time_width$}{number:>number_width$}  ", mark.unwrap_or(&' '));
         (self.format.paint)(if mark.is_some() { Ink::Cited } else { Ink::Faint }, &text)
@@ -189,7 +209,9 @@ impl Table<'_> {
         let receivers: Vec<_> = entry.nodes.iter().filter_map(place).collect();
         let left = senders.iter().chain(&receivers).min().copied().unwrap_or(0);
         let right = senders.iter().chain(&receivers).max().copied().unwrap_or(0);
-        signs[left..right].fill('─');
+        if !senders.is_empty() {
+            signs[left..right].fill('─');
+        }
         let mut arrow = |from: usize, to: usize| match from.cmp(&to) {
             std::cmp::Ordering::Less => signs[to - 1] = '▶',
             std::cmp::Ordering::Greater => signs[to + 1] = '◀',
@@ -290,6 +312,6 @@ impl Table<'_> {
     }
 }
 
-fn time(entry: &Entry) -> String {
-    in_seconds(entry.time.as_nanos(), 3) + "s"
+pub(super) fn time(time: SimTime) -> String {
+    in_seconds(time.as_nanos(), 3) + "s"
 }

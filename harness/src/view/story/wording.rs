@@ -9,7 +9,8 @@ use orrery_sim::context::Effect;
 use orrery_sim::erased::AnyProtocol;
 use orrery_sim::journal::Change as Write;
 use orrery_sim::plan::ActionKind;
-use orrery_sim::{Labelled, NodeId};
+use orrery_sim::text::joined;
+use orrery_sim::{Labelled, NodeId, SimTime};
 
 use super::cells::{self, CellChange};
 use super::changes::{self, ChangeKind};
@@ -20,7 +21,7 @@ use super::rounds::{self, Round};
 use super::scenes::Scene;
 use super::select::Selection;
 use super::trace::Trace;
-use super::{Kind, Notation, answers, new_role, traced};
+use super::{Kind, Notation, answers, new_role, table, traced};
 use crate::run::finding::Fact;
 use crate::run::words::Words;
 use crate::support::text::one_line;
@@ -116,16 +117,27 @@ impl Writer<'_> {
         let mut entry = Entry::of(&round.turns[0][0].row);
         entry.events = round.events().map(|event| event.number).collect();
         entry.request = round.request;
-        if event.peer().is_some() {
+        let is_folded = !self.kind.has_kernel && round.timers().len() > 1;
+        if is_folded || event.peer().is_some() {
             entry.nodes = sorted(round.events().filter_map(|event| event.node));
+        }
+        if event.peer().is_some() {
             entry.origin = Origin::Peers(sorted(round.events().filter_map(Event::peer)));
         }
         let row_of = |it| rounds::place_of(rounds, it).map_or(it, |row| rounds[row].first().number);
-        self.reword_input(&mut entry.input, event, &row_of);
+        if is_folded {
+            entry.input = folded_input(&round.timers());
+        } else {
+            self.reword_input(&mut entry.input, event, &row_of);
+        }
 
         for turn in &round.turns {
-            let mut parts = self.parts(turn, &entry.input);
-            parts.extend(turn.iter().flat_map(|scene| self.remarks(scene.event, &row_of)));
+            let parts = if is_folded {
+                self.folded_parts(turn)
+            } else {
+                let remarks = turn.iter().flat_map(|scene| self.remarks(scene.event, &row_of));
+                self.parts(turn, &entry.input).into_iter().chain(remarks).collect()
+            };
             let node = turn[0].event.node;
             for part in parts {
                 match entry.parts.iter_mut().find(|same| same.text == part.text) {
@@ -158,9 +170,10 @@ impl Writer<'_> {
             *input = format!("{input} from the checkpoint of #{}", row_of(checkpoint));
         } else if let Some(sent) = event.target.and_then(|target| self.trace.message(target)) {
             *input = format!("{input} {}", self.label(Labelled::Message(&sent.payload), WIDTH));
-        } else if *input == Row::timer_title("-") {
-            // A protocol with one timer needs no name for it.
-            *input = "timer".into();
+        } else if let Some(origin) = event.origin().filter(|it| self.selection.shown.contains(it)) {
+            *input = format!("{input} for #{}", row_of(origin));
+        } else {
+            *input = without_unit_timer(input).into();
         }
         if self.kind.is_traced {
             traced::reword_input(input, event);
@@ -210,6 +223,29 @@ impl Writer<'_> {
         parts.list
     }
 
+    /// What the timers of one node have changed in all, and the kinds of message that they have sent in vain.
+    fn folded_parts(&self, turn: &[&Scene<'_>]) -> Vec<Part> {
+        let has_figure = turn[0].states.as_ref().is_some_and(|[_, after]| after.sketch.is_some());
+        let mut parts = Parts::default();
+        let mut latest_first = turn.iter().rev();
+        if let Some(epoch) =
+            latest_first.find_map(|it| role_and_epoch(&it.row, it.event, has_figure))
+        {
+            parts.push(Part::new(&epoch));
+        }
+        self.add_state(&mut parts, turn, "");
+        if let Some(last) = turn.iter().rfind(|scene| !scene.event.writes.is_empty()) {
+            self.add_writes(&mut parts, last.event, has_figure);
+        }
+        let sent = turn.iter().flat_map(|scene| &scene.event.sent);
+        let kinds: BTreeSet<_> = sent.map(|sent| name_of_message(sent.kind)).collect();
+        if !kinds.is_empty() {
+            parts.push(Part::new(&format!("send {}", joined(&Vec::from_iter(kinds), "and"))));
+            parts.push(Part::new("[none arrives]"));
+        }
+        parts.list
+    }
+
     /// A stall can come from a timer that a restart forgets, or that a message keeps putting off.
     fn add_timers(&self, parts: &mut Parts, event: &Event) {
         let is_restart = event.input == Input::Fault(Some(ActionKind::Restart)) && event.is_handled;
@@ -218,7 +254,8 @@ impl Writer<'_> {
             parts.push(Part::new("sets no timer"));
         } else if is_restart || is_stuck && event.peer().is_some() {
             for timer in &event.timers {
-                parts.push(Part::new(format!("sets timer {timer}").trim_end()));
+                let name = if is_unnamed(timer) { "" } else { timer };
+                parts.push(Part::new(format!("sets timer {name}").trim_end()));
             }
         }
     }
@@ -410,7 +447,7 @@ impl Writer<'_> {
         let lost = self.sent(event).filter(|sent| self.is_lost(sent));
         let name = |sent: &Sent| match sent.kind {
             traced::DATAGRAM => self.label(Labelled::Message(&sent.payload), WIDTH),
-            kind => kind.into(),
+            kind => name_of_message(kind).into(),
         };
         let lost = by_text(lost.map(|sent| (name(sent), sent.to)));
         if !lost.is_empty() {
@@ -476,6 +513,33 @@ impl Writer<'_> {
             | Effect::Stop => None,
         }
     }
+}
+
+/// `timer Tick, 18 times until 2.2s`.
+fn folded_input(timers: &[&Scene<'_>]) -> String {
+    let titles: BTreeSet<_> = timers.iter().map(|scene| scene.row.title.as_str()).collect();
+    let kinds = timers.iter().map(|scene| scene.event.kind);
+    let kinds: BTreeSet<_> = kinds.filter(|kind| !is_unnamed(kind)).collect();
+    let name = match titles.first() {
+        Some(title) if titles.len() == 1 => without_unit_timer(title).into(),
+        _ => Row::timer_title(&joined(&Vec::from_iter(kinds), "and")),
+    };
+    let last = timers.last().map_or(SimTime::ZERO, |scene| scene.event.time);
+    one_line(&format!("{}, {} times until {}", name.trim_end(), timers.len(), table::time(last)))
+}
+
+/// A protocol with one timer needs no name for it.
+fn without_unit_timer(title: &str) -> &str {
+    if title == Row::timer_title("-") { "timer" } else { title }
+}
+
+/// Whether the kind is that of a number, a tuple or `()`.
+fn is_unnamed(kind: &str) -> bool {
+    kind == orrery_sim::Kind::of(&()).name
+}
+
+fn name_of_message(kind: &str) -> &str {
+    if is_unnamed(kind) { "message" } else { kind }
 }
 
 fn add_cells(parts: &mut Parts, cells: &[CellChange], event: &Event, relevance: &Relevance<'_>) {
