@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use orrery::sim::{
-    ClientId, Context, Duration, LocalTime, Node, NodeId, OperationId, Protocol, Start,
+    ClientId, Context, Duration, LocalTime, Node, NodeId, OperationId, Start, protocol,
 };
 use serde::{Deserialize, Serialize};
 
@@ -23,8 +23,29 @@ pub struct Config {
     pub waits: bool,
 }
 
-/// An attempt to get the lock: the node's restart count and a counter. It identifies replies to old attempts.
-type Round = (u32, u64);
+/// An attempt to get the lock. It identifies replies to old attempts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub struct Round {
+    restarts: u32,
+    attempt: u64,
+}
+
+/// A vote that a node has given.
+#[derive(Clone, Copy, Debug, Serialize)]
+struct Vote {
+    to: NodeId,
+    round: Round,
+    /// When it expires, by the local clock.
+    until: LocalTime,
+}
+
+/// An `Acquire` that waits for votes.
+#[derive(Clone, Debug, Serialize)]
+struct Request {
+    operation: OperationId,
+    since: LocalTime,
+    voters: BTreeSet<NodeId>,
+}
 
 /// The messages between nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -55,27 +76,17 @@ pub enum Op {
     Release,
 }
 
-impl Protocol for Locking {
-    type Config = Config;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = ();
-    type Note = ();
-    type Operation = Op;
-    type Output = ();
-}
+protocol!(Locking { Config = Config, Message = Message, Timer = Timer, Operation = Op });
 
 /// A node. All of its state is here.
 #[derive(Clone, Debug, Serialize)]
 pub struct Lock {
     config: Config,
     round: Round,
-    /// The node and round that this node voted for, and when the vote expires by the local clock.
-    vote: Option<(NodeId, Round, LocalTime)>,
+    vote: Option<Vote>,
     /// The node grants no vote before this time.
     deaf_until: LocalTime,
-    /// The pending `Acquire`, its start time, and the voters so far.
-    asking: Option<(OperationId, LocalTime, BTreeSet<NodeId>)>,
+    asking: Option<Request>,
     /// The client for which this node holds the lock.
     holder: Option<ClientId>,
 }
@@ -88,18 +99,19 @@ impl Lock {
 
     /// Votes for `node`, unless this node is still bound by another vote.
     fn votes(&mut self, node: NodeId, round: Round, now: LocalTime) -> bool {
-        let is_given =
-            self.vote.is_some_and(|(to, last, until)| now < until && (to != node || round < last));
+        let is_given = self
+            .vote
+            .is_some_and(|vote| now < vote.until && (vote.to != node || round < vote.round));
         if is_given || now < self.deaf_until {
             return false;
         }
-        self.vote = Some((node, round, now + self.config.lease));
+        self.vote = Some(Vote { to: node, round, until: now + self.config.lease });
         true
     }
 
     /// Counts a vote. A majority grants the lock for one lease from the time of the request, less 1% for clock drift.
     fn count(&mut self, voter: NodeId, ctx: &mut Context<'_, Locking>) {
-        let Some((operation, since, voters)) = &mut self.asking else { return };
+        let Some(Request { operation, since, voters }) = &mut self.asking else { return };
         voters.insert(voter);
         if voters.len() <= ctx.node_count() as usize / 2 {
             return;
@@ -118,7 +130,7 @@ impl Lock {
 
     /// Releases all votes.
     fn free(&mut self, ctx: &mut Context<'_, Locking>) {
-        self.vote = self.vote.filter(|(node, _, _)| *node != ctx.id());
+        self.vote = self.vote.filter(|vote| vote.to != ctx.id());
         ctx.broadcast(&Message::Free(self.round));
     }
 }
@@ -132,7 +144,7 @@ impl Node for Lock {
         let wait = if is_back { config.lease } else { Duration::ZERO };
         Self {
             config,
-            round: (start.incarnation, 0),
+            round: Round { restarts: start.incarnation, attempt: 0 },
             vote: None,
             deaf_until: ctx.now() + wait,
             asking: None,
@@ -147,7 +159,7 @@ impl Node for Lock {
             }
             Message::Vote(round) if round == self.round => self.count(from, ctx),
             Message::Free(round) => {
-                self.vote = self.vote.filter(|(node, last, _)| (*node, *last) != (from, round));
+                self.vote = self.vote.filter(|vote| (vote.to, vote.round) != (from, round));
             }
             Message::Ask(_) | Message::Vote(_) => {}
         }
@@ -157,7 +169,7 @@ impl Node for Lock {
         match timer {
             Timer::Over => self.holder = None,
             Timer::Vain => {
-                if let Some((operation, _, _)) = self.asking.take() {
+                if let Some(Request { operation, .. }) = self.asking.take() {
                     self.free(ctx);
                     ctx.fail(operation);
                 }
@@ -168,8 +180,9 @@ impl Node for Lock {
     fn on_operation(&mut self, id: OperationId, operation: Op, ctx: &mut Context<'_, Locking>) {
         match operation {
             Op::Acquire if self.asking.is_none() && self.holder.is_none() => {
-                self.round.1 += 1;
-                self.asking = Some((id, ctx.now(), BTreeSet::new()));
+                self.round.attempt += 1;
+                self.asking =
+                    Some(Request { operation: id, since: ctx.now(), voters: BTreeSet::new() });
                 ctx.set_timer(Timer::Vain, Duration::from_nanos(self.config.lease.as_nanos() / 4));
                 ctx.broadcast(&Message::Ask(self.round));
                 if self.votes(ctx.id(), self.round, ctx.now()) {

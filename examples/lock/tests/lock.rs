@@ -1,6 +1,7 @@
 //! The properties of the lock.
 
 use lock::{Config, Lock, Op};
+use orrery::harness::counterexample::Style;
 use orrery::harness::{Case, Registry, RunOptions, Verdict};
 use orrery::prelude::*;
 use orrery::scenarios::{Catalogue, Scenario, write_case, write_test_scenario};
@@ -152,7 +153,8 @@ fn the_page_tells_the_story_as_it_is() {
     let page = std::fs::read_to_string(path).unwrap();
     let (before, rest) = page.split_once("<!-- story of forgetful -->\n```text\n").unwrap();
     let (_, after) = rest.split_once("```\n").unwrap();
-    let story = claims(false).find_by_checking(1).unwrap().expect("two nodes hold the lock");
+    let found = claims(false).find_by_checking(1).unwrap().expect("two nodes hold the lock");
+    let story = found.counterexample().page(Style::TEST);
     let current = format!("{before}<!-- story of forgetful -->\n```text\n{story}\n```\n{after}");
     #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
     if std::env::var_os("UPDATE_DOCS").is_some() {
