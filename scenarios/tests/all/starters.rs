@@ -1,4 +1,4 @@
-//! The scenario that `orrery new` writes runs unchanged. `examples/rumors` tests the protocol that it writes.
+//! The scenario that `orrery new` writes runs unchanged. `examples/store` tests the protocol that it writes.
 
 use orrery_harness::Verdict;
 use orrery_scenarios::starter_scenario;

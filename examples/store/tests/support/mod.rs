@@ -1,8 +1,11 @@
 //! Failing runs that the documentation shows.
 
+use orrery::harness::counterexample::{Counterexample, Style};
+
 /// Checks that a page shows this run, in the block below the comment `<!-- story of NAME -->`. `UPDATE_DOCS=1` writes
 /// it there.
-pub fn check_story(page: &str, name: &str, story: &str) {
+pub fn check_story(page: &str, name: &str, found: &Counterexample) {
+    let story = found.page(Style::TEST);
     let path = format!("{}/../../docs/{page}", env!("CARGO_MANIFEST_DIR"));
     let text = std::fs::read_to_string(&path).unwrap();
     let mark = format!("<!-- story of {name} -->\n```text\n");
@@ -13,5 +16,5 @@ pub fn check_story(page: &str, name: &str, story: &str) {
     if std::env::var_os("UPDATE_DOCS").is_some() {
         return std::fs::write(path, current).unwrap();
     }
-    assert!(text == current, "docs/{page} is stale: UPDATE_DOCS=1 cargo test -p rumors");
+    assert!(text == current, "docs/{page} is stale: UPDATE_DOCS=1 cargo test -p store");
 }

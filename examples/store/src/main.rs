@@ -5,5 +5,5 @@ mod protocol;
 use orrery::CommandLine;
 
 fn main() -> std::process::ExitCode {
-    protocol::Rumors::cli().main()
+    protocol::Store::cli().main()
 }

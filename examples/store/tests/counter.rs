@@ -6,15 +6,11 @@ use orrery::prelude::*;
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Counting;
 
-impl Protocol for Counting {
-    type Config = bool; // Whether the node syncs.
-    type Message = ();
-    type Timer = ();
-    type Record = u64; // The count.
-    type Note = ();
-    type Operation = (); // Add one.
-    type Output = u64;
-}
+protocol!(Counting {
+    Config = bool, // Whether the node syncs.
+    Record = u64,  // The count.
+    Output = u64,  // The count after an operation, which adds one.
+});
 
 #[derive(Clone, Serialize)]
 struct Counter {
@@ -133,7 +129,7 @@ fn the_page_shows_this_code_and_its_failing_run() {
         assert!(source.contains(&trimmed(block)), "tests/counter.rs differs: {block}");
     }
     let story = claims(false).find_by_checking(1).unwrap().expect("an answer is forgotten");
-    support::check_story("test/journal.md", "without_sync", &story.to_string());
+    support::check_story("test/journal.md", "without_sync", story.counterexample());
 }
 
 /// The source without the marks of slow tests. A reader's crate is optimised, and needs none.

@@ -25,7 +25,7 @@ fn the_commands_end_as_the_page_says() {
     let runs: Vec<&str> = commands.filter_map(|line| line.strip_prefix("cargo run -- ")).collect();
     assert_eq!(runs.len(), 4, "{runs:?}");
     for arguments in runs.iter().filter(|arguments| !arguments.starts_with("tui ")) {
-        let output = Command::new(env!("CARGO_BIN_EXE_rumors"))
+        let output = Command::new(env!("CARGO_BIN_EXE_store"))
             .current_dir(env!("CARGO_MANIFEST_DIR"))
             .args(arguments.split(' '))
             .output()
@@ -52,9 +52,9 @@ fn the_claim_of_the_page_fails_for_the_starter() {
         })
         .find_by_checking(1)
         .unwrap()
-        .expect("nobody tells a node what it missed while it was down");
+        .expect("nobody tells a backup what it missed while it was down");
     assert!(failing.summary().starts_with("all know the same"), "{failing}");
-    support::check_story("test/first-protocol.md", "the starter", &failing.to_string());
+    support::check_story("test/first-protocol.md", "the starter", failing.counterexample());
 }
 
 #[test]
@@ -62,7 +62,7 @@ fn the_patch_of_the_page_makes_this_protocol_of_the_starter() {
     let blocks = blocks("sh");
     let patch = blocks.iter().find_map(|block| block.strip_prefix("patch -p1 <<'END'\n")).unwrap();
     let mut protocol = include_str!("../../../scenarios/starters/protocol/src/protocol.rs")
-        .replace("{name}", "rumors");
+        .replace("{name}", "store");
     for hunk in patch.trim_end().trim_end_matches("END").split("\n@@ ").skip(1) {
         let lines = hunk.lines().skip(1);
         let side = |other: char| {
@@ -79,7 +79,7 @@ fn the_patch_of_the_page_makes_this_protocol_of_the_starter() {
 
 #[test]
 fn the_other_files_are_those_of_the_starter() {
-    let files = orrery::scenarios::starter_protocol("rumors");
+    let files = orrery::scenarios::starter_protocol("store");
     for (path, text) in [
         ("src/main.rs", include_str!("../src/main.rs")),
         ("scenarios/first.toml", include_str!("../scenarios/first.toml")),
@@ -91,13 +91,13 @@ fn the_other_files_are_those_of_the_starter() {
 #[test]
 fn the_commands_work_on_the_test() {
     for (arguments, code, text) in [
-        ("list", 0, "rumors"),
-        ("sweep rumors --seeds 0..2", 0, "durable (heard)"),
-        ("hunt rumors --events 500 --jobs 1", 3, "nothing found"),
-        ("export edn rumors", 0, "c1.1"),
+        ("list", 0, "store"),
+        ("sweep store --seeds 0..2", 0, "no backup is ahead"),
+        ("hunt store --events 500 --jobs 1", 3, "nothing found"),
+        ("export edn store", 0, "c1.1"),
     ] {
         let output =
-            Command::new(env!("CARGO_BIN_EXE_rumors")).args(arguments.split(' ')).output().unwrap();
+            Command::new(env!("CARGO_BIN_EXE_store")).args(arguments.split(' ')).output().unwrap();
         assert_eq!(output.status.code(), Some(code), "{arguments}");
         assert!(String::from_utf8_lossy(&output.stdout).contains(text), "{arguments}");
     }
