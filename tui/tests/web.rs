@@ -5,7 +5,7 @@ use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::TcpStream;
 use std::process::{Child, Command, Stdio};
 
-use crate::support::{Folder, err, scratch};
+use crate::support::{Folder, err, printed, scratch};
 
 /// A folder with a site, and with files that are no part of it.
 fn folder(name: &str) -> Folder {
@@ -62,6 +62,20 @@ fn it_serves_the_site_and_nothing_else() {
         assert!(response.contains(part), "{request}: {response}");
     }
     assert!(err(&web(&folder, &["--port", port]).output().unwrap()).contains("--port 0"));
+}
+
+#[test]
+fn it_opens_the_experiment_of_its_flags() {
+    let folder = folder("web-experiment");
+    let flags = ["raft", "--nodes", "3", "--crash", "leader@500ms", "--duration", "1s"];
+    let link = printed(&folder.program().arg("link").args(flags).output().unwrap(), 0);
+    let mut command = web(&folder, &flags);
+    command.args(["--port", "0"]).stdout(Stdio::piped()).stderr(Stdio::null());
+    let mut server = Server(command.spawn().unwrap());
+    let line = BufReader::new(server.0.stdout.take().unwrap()).lines().next().unwrap().unwrap();
+    assert!(line.contains("#run=raft@1+"), "{line}");
+    assert_eq!(line.split('#').nth(1), link.trim_end().split('#').nth(1));
+    assert!(err(&web(&folder, &flags[1..]).output().unwrap()).contains("need a protocol"));
 }
 
 #[test]

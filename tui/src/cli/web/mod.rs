@@ -11,16 +11,16 @@ use orrery_scenarios::topics::{Index, Kind};
 
 use crate::ui::Place;
 
-use super::args::Which;
+use super::args::{Shorthands, Which};
 use super::output::Output;
-use super::resolve::is_query;
+use super::resolve::{is_protocol_or_topic, is_query};
 use super::{Cli, CliError, Exit, link};
 
 use site::Site;
 
 #[derive(Debug, Args)]
 pub(super) struct Web {
-    /// A scenario's or a lesson's name, a topic, the token of a run, or a path to a scenario or plan file [default: Raft in free play]
+    /// A protocol with its options, a scenario's or a lesson's name, a topic, the token of a run, or a path to a scenario or plan file [default: Raft in free play]
     #[arg(value_name = "SCENARIO|FILE|TOKEN")]
     what: Option<String>,
     /// The seed of all random values [default: the scenario's]
@@ -29,9 +29,14 @@ pub(super) struct Web {
     /// Set a variable, a parameter of the protocol, or a key of the file such as link.loss (repeatable)
     #[arg(long, value_name = "KEY=VALUE", requires = "what")]
     set: Vec<Override>,
+    #[command(flatten)]
+    shorthands: Shorthands,
     /// Switch a planted bug on (repeatable)
     #[arg(long = "bug", value_name = "ID", requires = "what")]
     bugs: Vec<String>,
+    /// A plan file, which adds faults and requests to those of the scenario or replaces them
+    #[arg(long, value_name = "FILE", requires = "what")]
+    plan: Option<String>,
     /// Where the page opens: an event's number, a time such as 1.2s, `violation`, `end` or `start` [default: the violation, or else the start]
     #[arg(long, value_name = "PLACE", requires = "what")]
     at: Option<Place>,
@@ -43,8 +48,20 @@ pub(super) struct Web {
     out: Option<PathBuf>,
 }
 
+impl Web {
+    /// Whether it has options such as `--nodes` or `--crash`.
+    fn is_experiment(&self) -> bool {
+        !self.shorthands.and(&[]).is_empty() || self.plan.is_some()
+    }
+}
+
 pub(super) fn web(cli: &Cli, arguments: &Web, output: &mut Output) -> Result<Exit, CliError> {
     cli.require_builtin("protocols")?;
+    if arguments.what.is_none() && arguments.is_experiment() {
+        let problem =
+            "these options need a protocol or a scenario, as in `web raft --crash leader`";
+        return Err(CliError::Input(problem.into()));
+    }
     let site = Site::find().map_err(CliError::Input)?;
     if let Some(folder) = &arguments.out {
         let count = site.copy_to(folder).map_err(CliError::Input)?;
@@ -64,19 +81,22 @@ pub(super) fn web(cli: &Cli, arguments: &Web, output: &mut Output) -> Result<Exi
     Ok(Exit::AsExpected)
 }
 
-/// The part of the address after `#`. A topic stands for its first scenario.
+/// The part of the address after `#`. A topic stands for its first scenario, and so does a protocol without an experiment.
 fn fragment(cli: &Cli, what: &str, arguments: &Web) -> Result<String, CliError> {
-    let Web { seed, set, bugs, at, .. } = arguments;
+    let Web { seed, set, shorthands, bugs, plan, at, .. } = arguments;
     let mut which = Which {
         what: what.into(),
         seed: *seed,
         set: set.clone(),
+        shorthands: shorthands.clone(),
         bugs: bugs.clone(),
-        ..Which::default()
+        plan: plan.clone(),
     };
-    if is_query(cli, what) {
+    let is_experiment = arguments.is_experiment();
+    if is_query(cli, what) && !(is_experiment && is_protocol_or_topic(cli, what)) {
         let index = Index::of(&cli.catalogue);
-        let has_options = seed.is_some() || at.is_some() || !set.is_empty() || !bugs.is_empty();
+        let has_options =
+            is_experiment || seed.is_some() || at.is_some() || !set.is_empty() || !bugs.is_empty();
         match index
             .search(what)
             .into_iter()
