@@ -56,7 +56,8 @@ fn the_last_change_is_marked_and_lessons_can_point() {
     keys(&mut model, "j");
     assert_eq!(marked(&mut model, Modifier::UNDERLINED), "");
     model.point_at(vec![String::from("n5 log")]);
-    assert_eq!(marked(&mut model, Modifier::REVERSED), "(1)(3 x=blue)");
+    assert!(screen(&mut model, SIZES[1]).contains("▶(1)(3 x=blue)◀"));
+    assert_eq!(marked(&mut model, Modifier::REVERSED), "");
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
+use ratatui::style::Modifier;
 
 use orrery_harness::figure::{Grid, Layout, Shape, Span};
 use orrery_harness::standing::lasting_faults;
@@ -142,11 +143,18 @@ pub fn draw_grid(
         let is_legend = line + 1 == grid.height() && spans.iter().all(|span| span.node.is_none());
         let across = if is_legend || fixed == 0 { 1 } else { across };
         let tall = if is_legend { 1 } else { (down - 1).max(1) };
+        let scaled = |x: usize| x + x.saturating_sub(fixed) * (across - 1);
+        let is_pointed = |span: &Span| pointed.iter().any(|part| is_meant(span, part));
+        let signs = arrows(spans, is_pointed, pen.width(), theme);
+        for (x, sign) in &signs {
+            pen.put(scaled(*x), line * down + (tall - 1) / 2, Tone::Key, sign);
+        }
+        let emphasis = if signs.is_empty() { Modifier::UNDERLINED } else { Modifier::BOLD };
         for span in spans {
-            let (mut x, y) = (span.x + span.x.saturating_sub(fixed) * (across - 1), line * down);
+            let (mut x, y) = (scaled(span.x), line * down);
             let mut style = theme.figure_style(span);
-            if pointed.iter().any(|part| is_meant(span, part)) {
-                style = style.patch(theme.style(Tone::Selected));
+            if is_pointed(span) {
+                style = style.add_modifier(emphasis);
             }
             if matches!(span.shape, Shape::Slot(_)) {
                 let width = span.end() - span.x;
@@ -162,6 +170,26 @@ pub fn draw_grid(
             pen.put_styled(x, y + (tall - 1) / 2, style, &span.text);
         }
     }
+}
+
+/// The arrows beside the parts of a line that are pointed at, with their columns, where these are free. Reverse video would make
+/// an accepted entry look committed.
+fn arrows(
+    spans: &[Span],
+    is_pointed: impl Fn(&Span) -> bool,
+    width: usize,
+    theme: &Theme,
+) -> Vec<(usize, &'static str)> {
+    let mut arrows = vec![];
+    for part in spans.chunk_by(|one, next| is_pointed(one) && is_pointed(next)) {
+        if is_pointed(&part[0]) {
+            let left = part.iter().map(|span| span.x).min().and_then(|x| x.checked_sub(1));
+            arrows.extend(left.map(|x| (x, theme.signs.head_right)));
+            arrows.extend(part.iter().map(Span::end).max().map(|x| (x, theme.signs.head_left)));
+        }
+    }
+    arrows.retain(|(x, _)| *x < width && spans.iter().all(|it| !(it.x..it.end()).contains(x)));
+    arrows
 }
 
 fn is_meant(span: &Span, part: &str) -> bool {
