@@ -4,11 +4,12 @@
 use std::collections::BTreeSet;
 
 use orrery_harness::MarkKind;
+use orrery_harness::figure::Figure;
 use orrery_harness::report::statement;
 use orrery_harness::session::{EffectKind, NodeView, Row, RowKind};
-use orrery_sim::ClientId;
 use orrery_sim::step::Arrival;
 use orrery_sim::text::and_more;
+use orrery_sim::{ClientId, NodeId, Value};
 
 use crate::ui::input::action::Action;
 use crate::ui::input::keys::key_of;
@@ -225,7 +226,9 @@ fn changed(model: &Model, theme: &Theme, row: &Row, width: usize) -> Vec<Line> {
     let Some(now) = nodes.iter().find(|node| Some(node.id) == row.node) else { return Vec::new() };
     let Some(before) = model.before(now.id) else { return Vec::new() };
     let changes = if before.is_up && now.is_up {
-        tree::changes(&model.shown_state(before), &model.shown_state(now))
+        let was = model.shown_state(before);
+        let is = model.shown_state(now);
+        tree::numbered_changes(&was, &is, &numbers(model, now.id, &is, Some(&was)))
     } else {
         Vec::new()
     };
@@ -278,8 +281,30 @@ fn state(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
         model.before(node.id).filter(|before| before.is_up).map(|it| model.shown_state(it));
     let state = model.shown_state(node);
     let notation = model.session().notation();
-    lines.extend(tree::lines_in(notation, &state, before.as_ref(), width, &theme.signs));
+    let numbers = &numbers(model, node.id, &state, before.as_ref());
+    let format = tree::Format { notation, numbers, width, signs: &theme.signs };
+    lines.extend(tree::lines_in(format, &state, before.as_ref()));
     lines
+}
+
+/// The numbers that the figure gives to the entries in the state of `node`, after the event and before it.
+fn numbers<'a>(
+    model: &Model,
+    node: NodeId,
+    state: &'a Value,
+    before: Option<&'a Value>,
+) -> tree::Numbers<'a> {
+    let mut numbers = tree::Numbers::default();
+    let mut add = |state, figure: &Figure| {
+        if let Some(drawn) = figure.nodes.get(node.index()) {
+            numbers.add(state, &drawn.sketch.strips);
+        }
+    };
+    add(state, &model.session().figure());
+    if let Some((state, figure)) = before.zip(model.drawing.before.as_ref()) {
+        add(state, figure);
+    }
+    numbers
 }
 
 fn state_heading(model: &Model, node: &NodeView) -> Line {

@@ -2,6 +2,7 @@
 
 use orrery_harness::story::{Notation, key_text};
 use orrery_sim::Value;
+use orrery_sim::figure::Strip;
 
 use crate::ui::render::signs::Signs;
 use crate::ui::render::text::{Line, clip};
@@ -32,6 +33,50 @@ impl<'a> Earlier<'a> {
     }
 }
 
+/// The lists that a figure draws as numbered boxes, each with the number of its first item. Their items get these numbers in
+/// place of their positions.
+#[derive(Default)]
+pub(super) struct Numbers<'a> {
+    lists: Vec<(&'a Value, u64)>,
+}
+
+impl<'a> Numbers<'a> {
+    /// Adds the lists of a state. A strip shows the end of the field with its name, or of the only list in that field.
+    pub(super) fn add(&mut self, state: &'a Value, strips: &[Strip]) {
+        for (name, field) in children(state, &Self::default()) {
+            let Some(strip) = strips.iter().find(|strip| strip.name == name) else { continue };
+            let parts = match field {
+                Value::Struct(_, fields) => fields.iter().map(|(_, part)| part).collect(),
+                _ => vec![field],
+            };
+            let mut lists = parts.into_iter().filter(|part| matches!(part, Value::List(_)));
+            if let (Some(list @ Value::List(items)), None) = (lists.next(), lists.next())
+                && strip.slots.len() <= items.len()
+                && let Some(first @ 1..) =
+                    (strip.first + strip.slots.len() as u64).checked_sub(items.len() as u64)
+            {
+                self.lists.push((list, first));
+            }
+        }
+    }
+
+    fn label(&self, list: &Value, place: usize) -> String {
+        match self.lists.iter().find(|(numbered, _)| std::ptr::eq(*numbered, list)) {
+            Some((_, first)) => format!("[entry {}]", first + place as u64),
+            None => format!("[{place}]"),
+        }
+    }
+}
+
+/// How a tree is written.
+#[derive(Clone, Copy)]
+pub(super) struct Format<'a> {
+    pub notation: Notation,
+    pub numbers: &'a Numbers<'a>,
+    pub width: usize,
+    pub signs: &'a Signs,
+}
+
 /// One change: its place, the old value and the new value. A value is `None` if it is absent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Change {
@@ -45,12 +90,26 @@ pub struct Change {
 
 /// What changed from `before` to `after`, as deep in the tree as both have the same shape.
 pub fn changes(before: &Value, after: &Value) -> Vec<Change> {
+    numbered_changes(before, after, &Numbers::default())
+}
+
+pub(super) fn numbered_changes(
+    before: &Value,
+    after: &Value,
+    numbers: &Numbers<'_>,
+) -> Vec<Change> {
     let mut found = Vec::new();
-    compare("", before, after, &mut found);
+    compare("", before, after, numbers, &mut found);
     found
 }
 
-fn compare(path: &str, before: &Value, after: &Value, found: &mut Vec<Change>) {
+fn compare(
+    path: &str,
+    before: &Value,
+    after: &Value,
+    numbers: &Numbers<'_>,
+    found: &mut Vec<Change>,
+) {
     if before == after {
         return;
     }
@@ -58,11 +117,11 @@ fn compare(path: &str, before: &Value, after: &Value, found: &mut Vec<Change>) {
         let (was, is) = (Some(before.clone()), Some(after.clone()));
         return found.push(Change { path: path.into(), was, is });
     }
-    let (old, new) = (children(before), children(after));
+    let (old, new) = (children(before, numbers), children(after, numbers));
     for (label, value) in &new {
         let path = join(path, label);
         match old.iter().find(|(other, _)| other == label) {
-            Some((_, earlier)) => compare(&path, earlier, value, found),
+            Some((_, earlier)) => compare(&path, earlier, value, numbers, found),
             None => found.push(Change { path, was: None, is: Some((*value).clone()) }),
         }
     }
@@ -85,16 +144,18 @@ fn is_same_shape(before: &Value, after: &Value) -> bool {
 }
 
 /// The parts of a value with their labels.
-fn children(value: &Value) -> Vec<(String, &Value)> {
+fn children<'v>(value: &'v Value, numbers: &Numbers<'_>) -> Vec<(String, &'v Value)> {
     match value {
-        Value::List(items) => {
-            items.iter().enumerate().map(|(place, item)| (format!("[{place}]"), item)).collect()
-        }
+        Value::List(items) => items
+            .iter()
+            .enumerate()
+            .map(|(place, item)| (numbers.label(value, place), item))
+            .collect(),
         Value::Map(pairs) => pairs.iter().map(|(key, item)| (key_text(key), item)).collect(),
         Value::Struct(_, fields) => {
             fields.iter().map(|(name, item)| ((*name).to_owned(), item)).collect()
         }
-        Value::Variant(_, inner) => children(inner),
+        Value::Variant(_, inner) => children(inner, numbers),
         Value::Null | Value::Bool(_) | Value::Int(_) | Value::Text(_) | Value::Id(..) => Vec::new(),
     }
 }
@@ -147,23 +208,18 @@ pub(super) fn change_line_in(
 /// The whole of `value` as lines of at most `width` cells. What differs from `before` is marked `~`, what is
 /// new `+`.
 pub fn lines(value: &Value, before: Option<&Value>, width: usize, signs: &Signs) -> Vec<Line> {
-    lines_in(Notation::RUST, value, before, width, signs)
+    let numbers = &Numbers::default();
+    lines_in(Format { notation: Notation::RUST, numbers, width, signs }, value, before)
 }
 
-pub(super) fn lines_in(
-    notation: Notation,
-    value: &Value,
-    before: Option<&Value>,
-    width: usize,
-    signs: &Signs,
-) -> Vec<Line> {
+pub(super) fn lines_in(format: Format<'_>, value: &Value, before: Option<&Value>) -> Vec<Line> {
     let mut out = Vec::new();
     let earlier = before.map_or(Earlier::Unknown, Earlier::Was);
-    let parts = children(value);
+    let parts = children(value, format.numbers);
     if parts.is_empty() {
-        grow("", value, earlier, 0, (width, signs, notation), &mut out);
+        grow("", value, earlier, 0, format, &mut out);
     } else {
-        grow_children(value, earlier, 0, (width, signs, notation), &mut out);
+        grow_children(value, earlier, 0, format, &mut out);
     }
     out
 }
@@ -173,9 +229,10 @@ fn grow(
     value: &Value,
     earlier: Earlier<'_>,
     depth: usize,
-    (width, signs, notation): (usize, &Signs, Notation),
+    format: Format<'_>,
     out: &mut Vec<Line>,
 ) {
+    let Format { notation, numbers, width, signs } = format;
     let (sign, tone) = match earlier {
         Earlier::Was(was) if was != value => ("~ ", Tone::Changed),
         Earlier::Absent => ("+ ", Tone::Changed),
@@ -187,23 +244,24 @@ fn grow(
     let text = clip(&notation.write(value), room + 1, signs.ellipsis);
     let fits = text.chars().count() <= room;
     let line = Line::of(tone_of_sign(tone), sign).then(Tone::Faint, head);
-    if fits || children(value).is_empty() || DEPTH <= depth {
+    if fits || children(value, numbers).is_empty() || DEPTH <= depth {
         return out.push(line.then(Tone::Plain, " ").then(tone, text));
     }
     let name = value.kind().map_or_else(|| count_words(value), str::to_owned);
     out.push(line.then(Tone::Plain, " ").then(tone, name));
-    grow_children(value, earlier, depth + 1, (width, signs, notation), out);
+    grow_children(value, earlier, depth + 1, format, out);
 }
 
 fn grow_children(
     value: &Value,
     earlier: Earlier<'_>,
     depth: usize,
-    space: (usize, &Signs, Notation),
+    format: Format<'_>,
     out: &mut Vec<Line>,
 ) {
-    let parts = children(value);
-    let old = if let Earlier::Was(was) = earlier { children(was) } else { Vec::new() };
+    let parts = children(value, format.numbers);
+    let old =
+        if let Earlier::Was(was) = earlier { children(was, format.numbers) } else { Vec::new() };
     let skipped = match value {
         Value::List(items) => items.len().saturating_sub(ITEMS),
         _ => 0,
@@ -220,7 +278,7 @@ fn grow_children(
                 Earlier::of(old.iter().find(|(other, _)| *other == label).map(|(_, part)| *part))
             }
         };
-        grow(&label, part, earlier, depth, space, out);
+        grow(&label, part, earlier, depth, format, out);
     }
 }
 
@@ -262,6 +320,24 @@ mod tests {
         let signs = &Theme::new(ThemeName::Mono, false).signs;
         assert_eq!(texts(&[change_line(&found[0], 40, signs)]), ["  vote None → 4"]);
         assert_eq!(changes(&after, &before)[2].is, None);
+    }
+
+    #[test]
+    fn the_entries_of_a_log_have_the_numbers_of_its_boxes() {
+        let strip =
+            |name: &str, first, count| Strip { name: name.into(), first, slots: vec![None; count] };
+        // Entry 16 goes into a snapshot, and entry 18 is appended.
+        let before = state(Value::Null, vec![6, 7]);
+        let after = state(Value::Null, vec![7, 8]);
+        for (name, wanted) in
+            [("log", ["log[entry 18]", "log[entry 16]"]), ("queue", ["log[0]", "log[1]"])]
+        {
+            let mut numbers = Numbers::default();
+            numbers.add(&before, &[strip(name, 16, 2)]);
+            numbers.add(&after, &[strip(name, 18, 1)]);
+            let found = numbered_changes(&before, &after, &numbers);
+            assert_eq!(found.iter().map(|change| &change.path).collect::<Vec<_>>(), wanted);
+        }
     }
 
     #[test]
