@@ -212,7 +212,8 @@ impl Console for Screen {
                 }
             }
             Command::Suspend => self.suspend(),
-            Command::Redraw => self.terminal.clear(),
+            // Unlike `clear`, this does not wait for the terminal to report its cursor.
+            Command::Redraw => self.terminal.resize(self.terminal.size()?.into()),
             Command::Close | Command::Leave => Ok(()),
         }
     }
