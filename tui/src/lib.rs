@@ -112,6 +112,8 @@
 // The lint does not accept an `expect` at a narrower place.
 #![expect(clippy::disallowed_macros, reason = "`ui/render/names.rs` says why, and no run sees it")]
 
+mod arguments;
+
 // The hidden modules are the inside of the program. They are public because they were released, and for the tests.
 #[cfg(feature = "cli")]
 #[doc(hidden)]

@@ -4,6 +4,7 @@ mod cli;
 mod counterexamples;
 mod coursework;
 mod docs;
+mod editor;
 mod experiments;
 mod export;
 mod exported;

@@ -2,8 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use orrery_harness::text::{shell_path, shell_word};
+use orrery_harness::text::shell_path;
 
+pub(super) use crate::arguments::value;
 pub(super) use crate::terminal::state_folder;
 
 /// What stands between two suggested commands. The PowerShell that comes with Windows has no `&&`.
@@ -32,13 +33,6 @@ pub(super) fn command() -> String {
     let program = std::env::args_os().next().filter(|word| !word.is_empty());
     let program = program.map_or_else(|| PathBuf::from("orrery"), PathBuf::from);
     if cfg!(windows) { for_powershell(&program) } else { shell_path(program) }
-}
-
-/// The value of an option as a shell word. Values such as `n1,n2@2s` and `10%` need no quotes, except on Windows.
-pub(super) fn value(text: &str) -> String {
-    let is_plain = text.starts_with(|first: char| first.is_ascii_alphanumeric())
-        && text.chars().all(|it| it.is_ascii_alphanumeric() || "@%,:+-./".contains(it));
-    if is_plain && !cfg!(windows) { text.into() } else { shell_word(text) }
 }
 
 /// PowerShell passes the whole path instead of what was typed, and runs a quoted word only after `&`.

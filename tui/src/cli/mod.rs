@@ -11,6 +11,7 @@ mod compare;
 mod correction;
 mod counterexample;
 mod environment;
+mod experiments;
 mod explore;
 mod export;
 mod fingerprint;

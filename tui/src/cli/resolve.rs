@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use orrery_harness::host::Hosting;
 use orrery_harness::recording::{self, RecordedSession, RecordingHeader, Source};
-use orrery_harness::text::{shell_path, shell_word};
+use orrery_harness::text::shell_path;
 use orrery_harness::{Case, Registry, Subject};
 use orrery_scenarios::{Override, PlanFile, Scenario, Token};
 
@@ -75,22 +75,7 @@ impl Resolved {
 
     /// The arguments of `orrery run` for the run of `seed`, as a person would type them.
     pub(super) fn arguments(&self, seed: u64) -> String {
-        let mut words = vec![shell_path(self.scenario.name())];
-        if seed != self.scenario.default_seed() {
-            words.push(format!("--seed {seed}"));
-        }
-        words.extend(self.overrides.iter().map(|change| match change.option() {
-            Some(option) if change.value == "true" => format!("--{option}"),
-            Some(option) if !change.value.starts_with('-') => {
-                format!("--{option} {}", environment::value(&change.value))
-            }
-            _ => format!("--set {}", shell_word(&change.to_string())),
-        }));
-        words.extend(self.bugs.iter().map(|bug| format!("--bug {}", shell_word(bug))));
-        words.extend(
-            self.scenario.plan_file().map(|plan| format!("--plan {}", shell_path(plan.name()))),
-        );
-        words.join(" ")
+        crate::arguments::of_run(&self.scenario, seed, &self.overrides, &self.bugs)
     }
 
     /// What its runs do not check, with the lines that would.

@@ -17,6 +17,7 @@ use crate::ui::picker::Picker;
 use crate::{terminal, ui};
 
 use super::args::{Class, Tui, Which};
+use super::experiments::Interpreter;
 use super::kept::Kept;
 use super::output::Output;
 use super::resolve::{is_protocol_or_topic, is_query, is_recording, resolve, unknown_protocol};
@@ -121,7 +122,7 @@ fn picker(cli: &Cli) -> Result<Picker, CliError> {
             is_lesson: false,
         });
     }
-    Ok(Picker::new(entries, Settings::default()))
+    Ok(Picker::new(entries, Settings::default()).with_experiments(Interpreter::of(cli)))
 }
 
 /// That list at a topic or a search, if `what` names no run and the search finds something.
@@ -133,13 +134,14 @@ fn topic(cli: &Cli, what: &str) -> Result<Option<Picker>, CliError> {
     Ok(picker.look_up(what).then_some(picker))
 }
 
-/// Gives the debugger the scenario of its run, unless that is a recording.
+/// Gives the debugger the scenario of its run and the editor of its flags, unless that is a recording.
 pub(super) fn name_scenario(cli: &Cli, model: &mut Model) {
     if model.session().recorded().is_none()
         && let Ok(token) = model.session().header().token.parse::<Token>()
         && let Ok((scenario, _, overrides, bugs)) = token.resolve(&cli.catalogue)
     {
         model.set_scenario(scenario, overrides, bugs, cli.registry.clone());
+        model.experiments = Some(Interpreter::of(cli));
     }
 }
 

@@ -6,6 +6,7 @@
 mod analysis;
 #[doc(hidden)]
 pub mod dashboard;
+pub(crate) mod editor;
 mod input;
 #[doc(hidden)]
 pub mod lesson;
@@ -158,68 +159,67 @@ fn choose_with(
         if drive(picker, console)? == Command::Leave {
             return Ok(());
         }
+        let look = Options { theme: Some(picker.settings.theme), ..options.clone() };
+        let opened = |session| {
+            let mut model = Model::new(session, look.settings(true)).with_files(files.clone());
+            prepare(&mut model);
+            at_start(model, &look).map_err(|error| error.to_string())
+        };
+        if picker.is_editing() {
+            let model = picker.open_experiment(opened);
+            // The command line may have written a note to the terminal.
+            console.perform(&Command::Redraw)?;
+            if let Some(model) = model
+                && visit(model, picker, console)? == Command::Leave
+            {
+                return Ok(());
+            }
+            continue;
+        }
         let Some(entry) = picker.entry().cloned() else { continue };
         let name = entry.name;
         picker.message = Some((Tone::Story, format!("opening {name} ...")));
         console.draw(&mut |area, buffer| app::App::paint(picker, area, buffer))?;
-        let look = Options { theme: Some(picker.settings.theme), ..options.clone() };
-        if let Some(lessons) = files.lessons.as_ref().filter(|_| entry.is_lesson) {
-            let opened = lessons(&name).and_then(|lesson| {
-                let files = files.clone();
-                LessonApp::new(lesson, look.settings(true), |model| model.with_files(files))
+        let command = if let Some(lessons) = files.lessons.as_ref().filter(|_| entry.is_lesson) {
+            let lesson = lessons(&name).and_then(|lesson| {
+                LessonApp::new(lesson, look.settings(true), |model| model.with_files(files.clone()))
             });
-            picker.message = None;
-            match opened {
-                Err(problem) => {
-                    picker.message = Some((Tone::Bad, format!("{name} does not open: {problem}")));
-                }
-                Ok(mut lesson) => {
-                    let command = drive(&mut lesson, console)?;
-                    picker.settings.theme = lesson.model.settings.theme;
-                    if command == Command::Leave {
-                        return Ok(());
-                    }
-                }
-            }
-            continue;
-        }
-        if is_progress(Path::new(&name)) {
-            match Follower::open(Path::new(&name), FAILURES) {
-                Err(problem) => picker.message = Some((Tone::Bad, problem.to_string())),
-                Ok(sweep) => {
-                    picker.message = None;
-                    let mut dashboard = Dashboard::new(Box::new(sweep), look.settings(true));
-                    let with = (&mut *open, files.clone());
-                    let command = dashboard::watch(&mut dashboard, &look, console, with)?;
-                    picker.settings.theme = dashboard.settings.theme;
-                    if command == Command::Leave {
-                        return Ok(());
-                    }
-                }
-            }
-            continue;
-        }
-        let files = files.clone();
-        let opened = open(&name).and_then(|session| {
-            let mut model = Model::new(session, look.settings(true)).with_files(files);
-            prepare(&mut model);
-            at_start(model, &look).map_err(|error| error.to_string())
-        });
-        picker.message = None;
-        match opened {
-            Err(problem) => {
-                picker.message = Some((Tone::Bad, format!("{name} does not open: {problem}")));
-            }
-            Ok(mut model) => {
-                let driven = drive(&mut model, console);
-                model.keep();
-                picker.settings.theme = model.settings.theme;
-                if driven? == Command::Leave {
-                    return Ok(());
-                }
-            }
+            let Some(mut lesson) = unless_refused(lesson, &name, picker) else { continue };
+            let command = drive(&mut lesson, console)?;
+            picker.settings.theme = lesson.model.settings.theme;
+            command
+        } else if is_progress(Path::new(&name)) {
+            let sweep = Follower::open(Path::new(&name), FAILURES).map_err(|it| it.to_string());
+            let Some(sweep) = unless_refused(sweep, &name, picker) else { continue };
+            let mut dashboard = Dashboard::new(Box::new(sweep), look.settings(true));
+            let with = (&mut *open, files.clone());
+            let command = dashboard::watch(&mut dashboard, &look, console, with)?;
+            picker.settings.theme = dashboard.settings.theme;
+            command
+        } else {
+            let model = open(&name).and_then(opened);
+            let Some(model) = unless_refused(model, &name, picker) else { continue };
+            visit(model, picker, console)?
+        };
+        if command == Command::Leave {
+            return Ok(());
         }
     }
+}
+
+/// What was opened. Otherwise the list says why it does not open.
+fn unless_refused<T>(opened: Result<T, String>, name: &str, picker: &mut Picker) -> Option<T> {
+    let problem = opened.as_ref().err();
+    picker.message = problem.map(|problem| (Tone::Bad, format!("{name} does not open: {problem}")));
+    opened.ok()
+}
+
+/// Shows a run that was opened from the list, until the user closes it.
+fn visit(mut model: Model, picker: &mut Picker, console: &mut dyn Console) -> io::Result<Command> {
+    let driven = drive(&mut model, console);
+    model.keep();
+    picker.settings.theme = model.settings.theme;
+    driven
 }
 
 fn model(

@@ -5,6 +5,7 @@
 // The pseudo-console of Windows rewrites what a program prints, and stays open after its end.
 #![cfg(unix)]
 
+mod editor;
 mod panic;
 mod sessions;
 
@@ -304,12 +305,12 @@ fn it_opens_a_recording_and_says_that_it_is_one() {
 }
 
 #[test]
-fn bare_it_offers_the_catalogue_and_begins_on_the_first_lesson() {
+fn bare_it_offers_the_catalogue_and_the_first_lesson_of_a_topic() {
     let mut terminal = Terminal::open(&[]);
     terminal.wait_for("Blockchains");
-    terminal.press("\r");
+    terminal.press("\u{1b}[B\r");
     terminal.wait_for("raft/first-election");
-    terminal.press("\r");
+    terminal.press("\u{1b}[B\r");
     terminal.wait_for("The nodes have started");
     terminal.press("q");
     terminal.wait_for("Esc returns to the topics");

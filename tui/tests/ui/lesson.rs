@@ -301,3 +301,17 @@ fn the_first_lesson_opens_on_running_servers() {
     let (_, mut app) = open("raft/first-election");
     assert_eq!(screen(&mut app, USUAL).matches("follower").count(), 5);
 }
+
+#[test]
+fn a_lesson_has_one_footer_in_the_last_line() {
+    for size in [USUAL, FULL] {
+        let (_, mut app) = open("raft/first-election");
+        let shown = screen(&mut app, size);
+        let footers: Vec<&str> = shown.lines().filter(|line| line.contains("? help")).collect();
+        assert_eq!(footers, [shown.lines().last().unwrap()], "{shown}");
+        assert!(footers[0].contains("Backspace back") && !shown.contains("Enter next"), "{shown}");
+        keys(&mut app, "i");
+        let shown = screen(&mut app, size);
+        assert!(shown.contains("Enter do it") && !shown.contains("Backspace back"), "{shown}");
+    }
+}

@@ -77,7 +77,7 @@ fn each_press_of_enter_brings_a_new_sentence_in_every_narrated_scenario() {
 #[test]
 fn a_story_opens_first_but_an_event_opens_the_debugger() {
     let model = &mut story("raft/figure-8", &[]);
-    assert_shows(model, &["Figure 8:", "n5  follower", "Enter next", "Tab debugger", "q quit"]);
+    assert_shows(model, &["raft/figure-8", "n5  follower", "Enter next", "Tab debugger", "q quit"]);
     keys(model, "<Tab>");
     assert_shows(model, &["Space-time", "P story", "q quit"]);
     keys(model, "P");
@@ -205,7 +205,7 @@ fn a_planted_bug_silences_only_the_sentences_that_it_makes_false() {
 fn a_title_gives_way_to_other_settings_and_a_disturbance_names_its_messages() {
     let model = &mut opened("store/hospital", &["residency=false"], &[]);
     model.choose_first_view(None);
-    assert_shows(model, &["store/hospital with data residency: off"]);
+    assert_shows(model, &["store/hospital --set residency=false"]);
     let model = &mut story("paxos/late-accept", &[]);
     make_all(model);
     assert!(model.session().rows().any(|row| row.title == "disturb Learn from n2 (100% lost)"));

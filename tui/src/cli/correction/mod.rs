@@ -23,7 +23,9 @@ type Corrected<T> = Result<T, Option<String>>;
 /// The line that proposes a command for one that clap has refused, or the reason why there is none.
 pub(super) fn advice(cli: &Cli) -> Option<String> {
     let wrapped = |remark: String| wrap(&format!("  {}", remark.replace('\n', "\n  ")), 80, 2);
-    Correction::new(cli).propose().map_or_else(|remark| remark.map(wrapped), Some)
+    Correction::new(cli)
+        .propose()
+        .map_or_else(|remark| remark.map(wrapped), |it| Some(it.proposal()))
 }
 
 /// Shows the errors of the typed command, and proposes one without them.
@@ -38,9 +40,15 @@ pub(super) fn report(cli: &Cli, errors: &ScenarioErrors) {
     } else {
         Output::report(errors);
     }
-    if let Ok(proposal) = correction.propose() {
-        Output::aside(&proposal);
+    if let Ok(typed) = correction.propose() {
+        Output::aside(&typed.proposal());
     }
+}
+
+/// The arguments that `words` mean. The first word is a command of `root`, and is left out.
+pub(super) fn arguments(cli: &Cli, root: Command, words: Vec<String>) -> Corrected<String> {
+    let typed = Correction::of(cli, root, words).propose()?;
+    Ok(Typed { commands: vec![], ..typed }.line())
 }
 
 struct Correction<'a> {
@@ -50,14 +58,18 @@ struct Correction<'a> {
 }
 
 impl<'a> Correction<'a> {
+    /// The correction of this program's arguments.
     fn new(cli: &'a Cli) -> Self {
-        let mut root = cli.command().no_binary_name(true);
-        root.build();
         let words = std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned());
-        Self { cli, typed: Typed::parse(cli, &root, words.collect()), root }
+        Self::of(cli, cli.command().no_binary_name(true), words.collect())
     }
 
-    fn propose(mut self) -> Corrected<String> {
+    fn of(cli: &'a Cli, mut root: Command, words: Vec<String>) -> Self {
+        root.build();
+        Self { cli, typed: Typed::parse(cli, &root, words), root }
+    }
+
+    fn propose(mut self) -> Corrected<Typed> {
         let wrong = self.typed.clone();
         self.correct_name();
         let flags = self.typed.flags.iter().map(|it| self.meant(it.clone()).map(with_right_value));
@@ -73,7 +85,7 @@ impl<'a> Correction<'a> {
         for _ in 0..MISTAKES {
             let errors = self.try_out().ok_or(None)?;
             let Some(error) = errors.first() else {
-                return if self.typed == wrong { Err(None) } else { Ok(self.typed.proposal()) };
+                return if self.typed == wrong { Err(None) } else { Ok(self.typed) };
             };
             if !self.typed.flags.iter_mut().any(|flag| flag.respell(error)) {
                 let cause = error.argument().map(|it| format!("With `{it}`: ")).unwrap_or_default();

@@ -112,8 +112,13 @@ impl Typed {
     }
 
     pub(super) fn proposal(&self) -> String {
+        format!("  try:  {} {}", environment::command(), self.line())
+    }
+
+    /// The words, quoted for a shell.
+    pub(super) fn line(&self) -> String {
         let words: Vec<String> = self.words().iter().map(|it| environment::value(it)).collect();
-        format!("  try:  {} {}", environment::command(), words.join(" "))
+        words.join(" ")
     }
 
     pub(super) fn words(&self) -> Vec<String> {

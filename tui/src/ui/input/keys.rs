@@ -2,6 +2,7 @@
 
 use super::action::{Action, Pane};
 use super::key::Key;
+use crate::ui::editor::EDIT;
 
 /// The context in which a key is pressed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -339,6 +340,13 @@ pub static KEYS: &[Binding] = &[
         A::Toggle,
         Alone(3, "about"),
         "about the scenario: its description, its settings and their effect",
+    ),
+    bind(
+        CHANGE,
+        &[Char('r')],
+        EDIT,
+        Alone(5, "edit flags"),
+        "edit the flags of this experiment, and run it again",
     ),
     bind(CHANGE, &[Char('W')], A::Type('W'), Silent, "write: the first request of free play"),
     bind(

@@ -5,11 +5,13 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
 use super::{Given, LessonApp};
-use crate::ui::panes::header::hint_line;
+use crate::ui::input::keys::Context;
+use crate::ui::panes::header::{hint_line, message};
 use crate::ui::render::frame::{self, Caption};
 use crate::ui::render::layout::SMALLEST;
 use crate::ui::render::text::{Line, Pen, draw_lines};
 use crate::ui::render::theme::{Theme, Tone};
+use crate::ui::render::view::arrangement_now;
 
 /// The smallest width at which the lesson is beside the run.
 const BESIDE: u16 = 118;
@@ -64,15 +66,40 @@ pub(super) fn draw(app: &LessonApp, area: Rect, buffer: &mut Buffer) {
     let offset = app.top.min(text.lines.len().saturating_sub(height));
     let position = frame::position(offset, height, text.lines.len());
     let room = usize::from(area.width).saturating_sub(position.len() + 6);
-    let hints = hint_line(hints(app, offset + height < text.lines.len()), &theme, room)
-        .then(Tone::Plain, " ");
     let inner = frame::draw(&Caption { title, position, is_focused: true }, &theme, area, buffer);
-    let edge = Rect { y: inner.bottom(), height: 1, ..inner }.intersection(area);
-    Pen::new(buffer, edge, &theme).line(0, 0, &hints);
+    let edge = Rect { y: inner.bottom(), height: 1, width: room as u16, ..inner };
+    let hints = hints(app, offset + height < text.lines.len());
+    draw_footer(app, hints, edge.intersection(area), buffer);
     let inner = Rect { x: inner.x + 1, width: inner.width.saturating_sub(1), ..inner };
     let lines: Vec<Line> =
         text.verdict.into_iter().chain(text.lines.into_iter().skip(offset)).collect();
     draw_lines(&mut Pen::new(buffer, inner, &theme), &lines, 0);
+}
+
+/// Replaces the run's footer with the lesson's. That is in the last line of the screen: below the run if there is room, or else
+/// on the `edge` of the lesson.
+fn draw_footer(
+    app: &LessonApp,
+    hints: Vec<(String, &'static str)>,
+    edge: Rect,
+    buffer: &mut Buffer,
+) {
+    // An open list or prompt has the keys, and its own footer.
+    if app.model.context() != Context::Run {
+        return;
+    }
+    let theme = theme(app);
+    let mut place = edge;
+    if let Some(run) = arrangement_now(&app.model)
+        && (run.status.is_some() || message(&app.model, &theme).is_none())
+    {
+        Pen::new(buffer, run.hints, &theme).clear();
+        if run.hints.y == edge.y {
+            place = run.hints;
+        }
+    }
+    let line = hint_line(hints, &theme, usize::from(place.width).saturating_sub(1));
+    Pen::new(buffer, place, &theme).line(0, 0, &line.then(Tone::Plain, " "));
 }
 
 /// The keys of the lesson at this moment. The first one is always shown.
@@ -85,7 +112,17 @@ fn hints(app: &LessonApp, has_more: bool) -> Vec<(String, &'static str)> {
         (_, None, Some(Attempt::Done(_))) => "finish",
         (_, None, _) => "hint",
     };
-    vec![("Enter".into(), enter), ("Backspace".into(), "back")]
+    let other_view = if app.model.is_projecting() { ("Tab", "debugger") } else { ("P", "story") };
+    let hints = [
+        ("?", "help"),
+        ("Enter", enter),
+        ("Backspace", "back"),
+        other_view,
+        ("q", "quit"),
+        ("i", "faults"),
+        ("j/k", "step"),
+    ];
+    hints.map(|(keys, words)| (keys.into(), words)).into()
 }
 
 /// The text of a step.

@@ -1,10 +1,15 @@
 //! The first screen: the topics, their scenarios and lessons, and a search.
 
+use std::rc::Rc;
+
+use orrery_harness::Session;
 use orrery_scenarios::topics::{Entry, Index, Kind};
 use orrery_scenarios::{Catalogue, Scenario};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
+use crate::ui::editor::experiments::Experiments;
+use crate::ui::editor::{COMMAND, Editor};
 use crate::ui::input::action::Action;
 use crate::ui::input::key::Key;
 use crate::ui::input::keys::{self, Context};
@@ -16,7 +21,7 @@ use crate::ui::render::layout::SMALLEST;
 use crate::ui::render::text::{Line, Pen, draw_lines};
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::render::view::too_small;
-use crate::ui::state::model::Settings;
+use crate::ui::state::model::{Model, Settings};
 use crate::ui::state::update::Command;
 use crate::ui::terminal::app::App;
 
@@ -58,6 +63,8 @@ impl PickerEntry {
 /// A line of the list.
 #[derive(Clone, Copy)]
 enum Row {
+    /// The way to the editor.
+    Experiment,
     /// The topic with this index.
     Topic(usize),
     /// The entry with this index.
@@ -91,6 +98,10 @@ pub struct Picker {
     shown: Vec<Row>,
     /// The scroll position of the help, if it is open.
     help: Option<usize>,
+    /// The command line, if the program has one.
+    experiments: Option<Rc<dyn Experiments>>,
+    /// The editor of an experiment, while it is open.
+    editor: Option<Editor>,
     /// The position of the chosen entry among those that are shown.
     pub chosen: usize,
     /// The message to show, and whether it is an error.
@@ -112,6 +123,8 @@ impl Picker {
             typed: String::new(),
             shown: Vec::new(),
             help: None,
+            experiments: None,
+            editor: None,
             chosen: 0,
             message: None,
             settings,
@@ -123,17 +136,63 @@ impl Picker {
         picker
     }
 
+    /// Offers the user's own experiment first, here and in each topic.
+    #[cfg(feature = "cli")]
+    pub(crate) fn with_experiments(mut self, experiments: Rc<dyn Experiments>) -> Self {
+        self.experiments = Some(experiments);
+        self.search(String::clear);
+        self
+    }
+
+    /// The line with which the editor opens.
+    fn example(&self) -> Option<String> {
+        let topic = self.topic.map(|topic| self.index.topics()[topic].title.as_str());
+        self.experiments.as_ref()?.example(topic)
+    }
+
+    fn offer_experiment(&mut self) {
+        if self.example().is_some() {
+            self.shown.insert(0, Row::Experiment);
+        }
+    }
+
+    pub(in crate::ui) const fn is_editing(&self) -> bool {
+        self.editor.is_some()
+    }
+
+    /// Gives the run of the edited line to `open`. The editor closes, unless it has an error to show.
+    pub(in crate::ui) fn open_experiment(
+        &mut self,
+        open: impl FnOnce(Box<dyn Session>) -> Result<Model, String>,
+    ) -> Option<Model> {
+        let model = self.editor.as_mut()?.accept(|experiment| {
+            let session = experiment.subject.begin(&experiment.case);
+            let mut model = open(session.map_err(|error| error.to_string())?)?;
+            if let Some(remark) = experiment.remark {
+                model.say(remark);
+            }
+            Ok(model)
+        })?;
+        self.editor = None;
+        Some(model)
+    }
+
+    /// The place of a topic among the rows.
+    fn place_of(&self, topic: usize) -> Option<usize> {
+        self.shown.iter().position(|row| matches!(row, Row::Topic(other) if *other == topic))
+    }
+
     /// Opens the topic with this title, or else searches for it. Returns whether that shows anything.
     #[cfg(feature = "cli")]
     pub(crate) fn look_up(&mut self, query: &str) -> bool {
         let topic =
             self.index.topics().iter().position(|topic| topic.title.eq_ignore_ascii_case(query));
-        match topic {
-            Some(topic) if self.shows_topics() => {
-                self.chosen = topic;
+        match topic.and_then(|topic| self.place_of(topic)) {
+            Some(place) => {
+                self.chosen = place;
                 self.accept();
             }
-            _ => self.search(|typed| typed.push_str(query)),
+            None => self.search(|typed| typed.push_str(query)),
         }
         !self.shown.is_empty()
     }
@@ -166,27 +225,38 @@ impl Picker {
         } else {
             (0..self.index.topics().len()).map(Row::Topic).collect()
         };
-        self.chosen = self.topic.take().filter(|_| query.is_empty()).unwrap_or(0);
+        let left = self.topic.take();
+        if query.is_empty() {
+            self.offer_experiment();
+        }
+        self.chosen = left.and_then(|topic| self.place_of(topic)).unwrap_or(0);
     }
 
     /// Opens the chosen topic, fold or entry.
     fn accept(&mut self) -> Option<Command> {
         match *self.shown.get(self.chosen)? {
             Row::Entry(..) => return Some(Command::Close),
-            Row::More(_) => self.shown = self.rows(&self.index.topics()[self.topic?].entries),
+            Row::Experiment => {
+                self.editor = Some(Editor::new(self.experiments.clone()?, &self.example()?));
+            }
+            Row::More(_) => {
+                self.shown = self.rows(&self.index.topics()[self.topic?].entries);
+                self.offer_experiment();
+            }
             Row::Topic(topic) => {
                 let all = &self.index.topics()[topic].entries;
                 let (first, more) = all.split_at(all.partition_point(|it| it.kind < Kind::More));
                 self.shown = self.rows(first);
                 self.shown.extend((!more.is_empty()).then_some(Row::More(more.len())));
                 (self.topic, self.chosen) = (Some(topic), 0);
+                self.offer_experiment();
             }
         }
         None
     }
 
     fn shows_topics(&self) -> bool {
-        matches!(self.shown.first(), Some(Row::Topic(_)))
+        matches!(self.shown.last(), Some(Row::Topic(_)))
     }
 
     fn heading(&self, theme: &Theme) -> Line {
@@ -230,6 +300,11 @@ impl Picker {
     /// The name, the kind and the title of a row.
     fn cells(&self, row: Row) -> (String, &'static str, &str) {
         match row {
+            Row::Experiment => (
+                String::from("your own experiment"),
+                "",
+                "choose the nodes, the network and the faults",
+            ),
             Row::Topic(topic) => {
                 let topic = &self.index.topics()[topic];
                 (topic.title.clone(), "", &topic.summary)
@@ -267,6 +342,10 @@ impl Picker {
         let entry = match self.shown.get(self.chosen) {
             Some(Row::Entry(place, _)) => &self.entries[*place],
             Some(Row::Topic(topic)) => return plain(&self.index.topics()[*topic].contents()),
+            Some(Row::Experiment) => {
+                let example = self.example().unwrap_or_default();
+                return plain(&format!("Enter lets you edit and run: {COMMAND}{example}"));
+            }
             Some(Row::More(_)) => {
                 return plain("These scenarios are mainly tests. Enter shows them.");
             }
@@ -340,10 +419,27 @@ const fn is_too_small((width, height): (u16, u16)) -> bool {
 
 impl App for Picker {
     fn context(&self) -> Context {
-        if self.help.is_some() { Context::Help } else { Context::Picker }
+        if self.is_editing() {
+            Context::Prompt
+        } else if self.help.is_some() {
+            Context::Help
+        } else {
+            Context::Picker
+        }
+    }
+
+    fn action_of(&self, key: Key) -> Option<Action> {
+        if self.is_editing() {
+            Editor::action_of(key)
+        } else {
+            keys::action_of(self.context(), key)
+        }
     }
 
     fn paste(&mut self, text: &str) {
+        if let Some(editor) = &mut self.editor {
+            return editor.insert(text);
+        }
         self.help = None;
         self.search(|typed| typed.push_str(text));
     }
@@ -355,12 +451,15 @@ impl App for Picker {
         let last = self.shown.len().saturating_sub(1);
         match action {
             Action::Resize(width, height) => self.size = (width, height),
-            Action::Point(mouse) => return self.point(mouse),
+            Action::Point(mouse) if !self.is_editing() => return self.point(mouse),
             Action::Quit | Action::Leave => return Some(Command::Leave),
             // The message about a screen that is too small offers this key.
             Action::Type('q') if is_too_small(self.size) => return Some(Command::Leave),
             Action::Suspend => return Some(Command::Suspend),
             Action::Redraw => return Some(Command::Redraw),
+            Action::Back if self.is_editing() => self.editor = None,
+            Action::Accept if self.is_editing() => return Some(Command::Close),
+            _ if let Some(editor) = &mut self.editor => editor.edit(&action),
             _ if self.help.is_some() => {
                 self.help = self.help.and_then(|offset| self.in_help(offset, &action));
             }
@@ -390,6 +489,12 @@ impl App for Picker {
             return too_small(&theme, area, buffer);
         }
         let [top, list_place, about_place, foot] = self.places(area);
+        if let Some(editor) = &self.editor {
+            editor.draw(&theme, area, buffer);
+            let hints = hint_line(Editor::hints(), &theme, area.width.into());
+            Pen::new(buffer, foot, &theme).line(0, 0, &hints);
+            return;
+        }
         Pen::new(buffer, top, &theme).line(0, 0, &self.heading(&theme));
 
         let height = usize::from(list_place.height.saturating_sub(2));

@@ -35,8 +35,48 @@ pub(in crate::ui) fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Li
     let title = vec![Line::of(Tone::Title, &model.session().header().title)];
     let paragraphs = description(model).map(|line| vec![line]);
     let parts = [title, settings(model), effect(model, theme)].into_iter().chain(paragraphs);
+    let parts = parts.chain([experiment(model)]);
     let parts: Vec<Vec<Line>> = parts.filter(|part| !part.is_empty()).collect();
     parts.join(&Line::default()).into_iter().flat_map(|line| line.wrap(width, 0)).collect()
+}
+
+/// The size of the run, its flags and bugs, and the parameters of its protocol.
+fn experiment(model: &Model) -> Vec<Line> {
+    let Some((source, case)) = model.source().zip(model.session().case()) else { return vec![] };
+    let mut rows = vec![
+        ("protocol", case.protocol.clone()),
+        ("nodes", case.nodes.to_string()),
+        ("clients", case.clients.count.to_string()),
+        ("seed", case.seed.to_string()),
+    ];
+    if !model.is_free_play() {
+        rows.push(("duration", words::short_time(case.stop_at)));
+    }
+    for change in &source.overrides {
+        let label = change.option().unwrap_or(&change.key);
+        if !["nodes", "clients", "duration"].contains(&label) {
+            rows.push((label, change.value.clone()));
+        }
+    }
+    let bugs = source.registry.get(&case.protocol).map_or(&[][..], |subject| subject.bugs());
+    for bug in bugs.iter().filter(|bug| case.bugs.iter().any(|id| id == bug.id)) {
+        rows.push(("bug", format!("{}: {}", bug.id, bug.summary)));
+    }
+    for (key, value) in case.parameters.as_object().into_iter().flatten() {
+        let is_simple = !value.is_null() && !value.is_array() && !value.is_object();
+        if is_simple && rows.iter().all(|(label, _)| label != key) {
+            rows.push((key, value.as_str().map_or_else(|| value.to_string(), String::from)));
+        }
+    }
+    let mut heading = Line::of(Tone::Title, "Settings of this run");
+    if model.experiments.is_some() {
+        heading = heading.then(Tone::Key, "   r").then(Tone::Plain, " edits its flags");
+    }
+    let widest = rows.iter().map(|(label, _)| label.width()).max().unwrap_or(0);
+    let row = |(label, value): (&str, String)| {
+        Line::of(Tone::Plain, format!("   {label}")).pad_to(widest + 6).then(Tone::Plain, value)
+    };
+    [heading].into_iter().chain(rows.into_iter().map(row)).collect()
 }
 
 /// Each setting with its key and its values.

@@ -4,6 +4,7 @@ use orrery_sim::text::plural;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
+use crate::ui::editor::COMMAND;
 use crate::ui::input::action::Pane;
 use crate::ui::input::prompt::{Prompt, Question, Remark};
 use crate::ui::render::text::{Line, Pen, clip, draw_lines};
@@ -40,11 +41,11 @@ pub fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
     Pen::new(buffer, area, theme).line(0, 0, &fitting);
 }
 
-/// The first line of the story view: the title, what differs from the scenario, and the standing at the cursor.
+/// The first line of the story view: the experiment, the number of interventions, and the standing at the cursor.
 fn story_line(model: &Model, theme: &Theme, width: usize) -> Line {
     let header = model.session().header();
     let mut right = Line::default();
-    if !header.bugs.is_empty() {
+    if !header.bugs.is_empty() && model.source().is_none() {
         right.add(Tone::Fault, format!("  bug {}", header.bugs.join(",")));
     }
     if model.play.is_on {
@@ -63,10 +64,28 @@ fn story_line(model: &Model, theme: &Theme, width: usize) -> Line {
         safety::headline(model, theme)
     };
     right = right.then(Tone::Plain, "  ").and(standing).then(Tone::Plain, " ");
-    let title = model.source().map(|source| source.scenario.title_with(&source.overrides));
+    let changes = match header.interventions.len() {
+        0 => Line::default(),
+        count => Line::of(Tone::Fault, format!("  +{}", plural(count, "change"))),
+    };
     let room = width.saturating_sub(right.width() + 1);
-    let title = Line::of(Tone::Title, format!(" {}", title.as_ref().unwrap_or(&header.title)));
-    title.clipped(room, theme.signs.ellipsis).pad_to(room).and(right)
+    let name = run_name(model, theme, room.saturating_sub(changes.width()));
+    name.and(changes).pad_to(room).and(right)
+}
+
+/// The command of the run in at most `width` cells, or its title if it has none.
+fn run_name(model: &Model, theme: &Theme, width: usize) -> Line {
+    let mut line = Line::of(Tone::Plain, " ");
+    if let Some(arguments) = model.arguments() {
+        let arguments = Line::verbatim(Tone::Title, &arguments);
+        if line.width() + COMMAND.len() + arguments.width() <= width {
+            line.add(Tone::Faint, COMMAND);
+        }
+        line = line.and(arguments);
+    } else {
+        line.add(Tone::Title, &model.session().header().title);
+    }
+    line.clipped(width, theme.signs.ellipsis)
 }
 
 /// No scenario of the catalogue has a longer name.
@@ -220,7 +239,10 @@ fn draw_message(model: &Model, message: Line, theme: &Theme, area: Rect, buffer:
 }
 
 /// The current message: the open prompt, otherwise a response, otherwise the narration of this event.
-fn message(model: &Model, theme: &Theme) -> Option<Line> {
+pub(in crate::ui) fn message(model: &Model, theme: &Theme) -> Option<Line> {
+    if model.editor.is_some() {
+        return None;
+    }
     if let Some(prompt) = &model.prompt {
         return Some(prompt_line(model, prompt, theme));
     }

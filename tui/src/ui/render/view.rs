@@ -52,6 +52,9 @@ pub fn draw(model: &Model, area: Rect, buffer: &mut Buffer) {
         let (title, lines) = sheet(model, &theme, inner_size(area).0);
         help::draw(title, &lines, offset, &theme, area, buffer);
     }
+    if let Some(editor) = &model.editor {
+        editor.draw(&theme, area, buffer);
+    }
 }
 
 /// Says which size is needed.

@@ -60,10 +60,15 @@ impl Model {
         timers
     }
 
-    /// The messages and then the timers, each in the order in which they are due. The list numbers them from 1.
+    /// The messages that can arrive and then the timers, each in the order in which they are due. The list numbers them from 1.
     pub(in crate::ui) fn offers(&self) -> Vec<Offer<'_>> {
         let view = self.session().view();
+        let can_arrive = |message: MessageAddress| {
+            view.closed.binary_search(&(message.from, message.to)).is_err()
+                && view.nodes.get(message.to.index()).is_some_and(|node| node.is_up)
+        };
         let flights = view.in_flight.iter().chain(&view.kept_back);
+        let flights = flights.filter(|flight| can_arrive(flight.message));
         let messages = flights.map(|flight| Offer::Message(flight.message, &flight.payload));
         let mut timers = self.timers();
         timers.sort_by_key(|timer| timer.due.unwrap_or(SimTime::MAX));

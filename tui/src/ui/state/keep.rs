@@ -88,12 +88,11 @@ impl Model {
             callback(self);
         }
         // A prediction restores only a part of the session, and must not replace it. Free play always starts afresh.
-        let Some(keeper) =
-            self.files.keeper.as_ref().filter(|_| !self.prediction.is_on && !self.is_free_play())
-        else {
-            return;
-        };
         let Some(first) = self.branches.all().first() else { return };
+        if self.prediction.is_on || first.session.free_play().is_some() {
+            return;
+        }
+        let Some(keeper) = &self.files.keeper else { return };
         let token = first.session.header().token.clone();
         let left = self.left(&token, keeper.as_ref());
         let is_plain = left.runs.len() == 1

@@ -12,7 +12,7 @@ pub(super) mod predict;
 #[cfg(target_family = "wasm")]
 mod revision;
 pub(super) mod shortcuts;
-mod source;
+pub(super) mod source;
 mod story;
 pub mod update;
 mod walkthrough;

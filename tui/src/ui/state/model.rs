@@ -18,6 +18,8 @@ use crate::ui::analysis::difference::Difference;
 use crate::ui::analysis::endings::Drawn;
 use crate::ui::analysis::exploration::Round;
 use crate::ui::analysis::question::Sought;
+use crate::ui::editor::Editor;
+use crate::ui::editor::experiments::Experiments;
 use crate::ui::input::action::Pane;
 use crate::ui::input::keys::Context;
 use crate::ui::input::prompt::Prompt;
@@ -119,6 +121,10 @@ pub struct Model {
     pub(in crate::ui) files: Files,
     /// What is called when free play is closed.
     pub(crate) on_leaving_play: Option<Callback>,
+    /// The command line, if the program has one.
+    pub(crate) experiments: Option<Rc<dyn Experiments>>,
+    /// The editor of the first line, while it is open.
+    pub(in crate::ui) editor: Option<Editor>,
     /// Whether the rest of an incomplete run is being made.
     pub is_making: bool,
     /// Whether a lesson hides the rest of the run.
@@ -189,6 +195,8 @@ impl Model {
             reseeds: 0,
             files: Files::default(),
             on_leaving_play: None,
+            experiments: None,
+            editor: None,
             is_making: true,
             is_held: false,
             is_solved: false,
@@ -361,7 +369,7 @@ impl Model {
 
     /// The context in which keys are currently interpreted.
     pub fn context(&self) -> Context {
-        if self.prompt.is_some() {
+        if self.prompt.is_some() || self.editor.is_some() {
             Context::Prompt
         } else if let Some(menu) = self.menus.last() {
             match menu.list {

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use orrery_harness::{Case, MarkKind, Registry, Session};
+use orrery_harness::{Case, MarkKind, Registry, Session, Subject};
 use orrery_scenarios::{Override, Scenario, Setting, Token};
 use orrery_sim::SimTime;
 
@@ -32,6 +32,24 @@ impl Source {
     /// The run of `session` in free play, if the scenario has that.
     pub(in crate::ui) fn free_play(&self, session: &dyn Session) -> Option<Box<dyn Session>> {
         session.begin_free_play(self.scenario.play(&self.overrides)?)
+    }
+
+    /// Begins the run of a case of this scenario.
+    pub(in crate::ui) fn begin(
+        &self,
+        subject: &dyn Subject,
+        case: &Case,
+    ) -> Result<Box<dyn Session>, String> {
+        let session = subject.begin(case).map_err(|error| error.to_string())?;
+        let mut session = self.free_play(&*session).unwrap_or(session);
+        if self.scenario.is_script() {
+            session.mark_as_script();
+        }
+        Ok(session)
+    }
+
+    pub(in crate::ui) fn arguments(&self, seed: u64) -> String {
+        crate::arguments::of_run(&self.scenario, seed, &self.overrides, &self.bugs)
     }
 
     /// A case of free play, with a token that says how far it was played and how its history was checked.
@@ -66,6 +84,23 @@ impl Model {
 
     pub(in crate::ui) fn source(&self) -> Option<&Source> {
         self.branches.here().source.as_deref()
+    }
+
+    /// The arguments of `orrery tui` for this run without its interventions, if it has a scenario.
+    pub(in crate::ui) fn arguments(&self) -> Option<String> {
+        Some(self.source()?.arguments(self.session().header().seed))
+    }
+
+    /// Adds a run of `source` that branches from no other, and returns its number.
+    pub(in crate::ui) fn add_root(
+        &mut self,
+        name: String,
+        session: Box<dyn Session>,
+        source: Source,
+    ) -> u32 {
+        let root = self.branches.add(name, None, session);
+        self.branches.here_mut().source = Some(Rc::new(Source { root, ..source }));
+        root
     }
 
     /// The settings of the current run that differ from its scenario's.
@@ -117,13 +152,8 @@ impl Model {
         let subject =
             source.registry.get(&case.protocol).ok_or("this program lacks the protocol")?;
         let fitted = source.scenario.fit(subject, case).map_err(|error| error.to_string())?;
-        let session = fitted.subject.begin(&fitted.case).map_err(|error| error.to_string())?;
-        let mut session = source.free_play(&*session).unwrap_or(session);
-        if source.scenario.is_script() {
-            session.mark_as_script();
-        }
-        let root = self.branches.add(format!("{} {}", setting.label, next.label), None, session);
-        self.branches.here_mut().source = Some(Rc::new(Source { root, ..source }));
+        let session = source.begin(&*fitted.subject, &fitted.case)?;
+        let root = self.add_root(format!("{} {}", setting.label, next.label), session, source);
         self.turn_to(root);
         self.go_to_started();
         self.status = None;
@@ -134,7 +164,9 @@ impl Model {
     pub(in crate::ui) fn baseline(&self) -> Option<&Branch> {
         let source = self.source().filter(|_| !self.is_free_play() && !self.is_hiding())?;
         let is_changed = self.branches.here().origin.is_some();
-        self.branches.get(if is_changed { source.root } else { source.before? })
+        let baseline = self.branches.get(if is_changed { source.root } else { source.before? });
+        // Free play has no end, and so no numbers.
+        baseline.filter(|branch| branch.session.free_play().is_none())
     }
 
     /// The branch of the baseline, if its numbers are wanted and it is not complete.

@@ -6,6 +6,7 @@ use orrery_sim::NodeId;
 use super::free_play::QUIET;
 use super::model::{Model, SPEEDS, Sheet};
 use super::shortcuts::Shortcut;
+use crate::ui::editor::EDIT;
 use crate::ui::input::action::{Action, Pane};
 use crate::ui::input::mouse::point;
 use crate::ui::input::prompt::Question;
@@ -57,11 +58,18 @@ fn apply(model: &mut Model, action: Action) -> Option<Command> {
             model.size = (width, height);
             return None;
         }
+        Action::Point(_) if model.editor.is_some() => return None,
         Action::Point(mouse) => return point(model, mouse),
         Action::Leave => return Some(Command::Leave),
         Action::Suspend => return Some(Command::Suspend),
         Action::Redraw => return Some(Command::Redraw),
         _ => model.status = None,
+    }
+    if model.editor.is_some() {
+        return model.in_editor(&action);
+    }
+    if action == EDIT && model.is_in_about() {
+        return in_run(model, action);
     }
     if model.prompt.is_some() {
         model.in_prompt(&action);
@@ -156,16 +164,14 @@ pub(in crate::ui) fn in_run(model: &mut Model, action: Action) -> Option<Command
             model.open_menu();
         }
         Action::Type(key @ ('{' | '}')) => model.jump(key == '}'),
+        EDIT => model.open_editor(),
         Action::Type(letter) => model.use_shortcut(Shortcut::of(letter)?),
         Action::Undo => model.undo(),
         Action::Branches => model.open_branches(),
         Action::Compare => model.compare(),
         Action::Save => return model.save().map(Command::Copy),
         Action::Copy => return copy_token(model),
-        Action::Theme => {
-            model.settings.theme = model.settings.theme.next();
-            model.say(format!("colours: {}", model.settings.theme));
-        }
+        Action::Theme => next_theme(model),
         Action::Mouse => return Some(hand_mouse_over(model)),
         Action::Back => return back(model),
         Action::Quit => return Some(Command::Close),
@@ -176,6 +182,11 @@ pub(in crate::ui) fn in_run(model: &mut Model, action: Action) -> Option<Command
         _ => travel(model, &action),
     }
     None
+}
+
+fn next_theme(model: &mut Model) {
+    model.settings.theme = model.settings.theme.next();
+    model.say(format!("colours: {}", model.settings.theme));
 }
 
 fn copy_token(model: &mut Model) -> Option<Command> {

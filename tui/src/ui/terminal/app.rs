@@ -5,12 +5,12 @@ use std::io;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
+use crate::ui::editor::{EDIT, Editor};
 use crate::ui::input::action::Action;
 use crate::ui::input::key::Key;
 use crate::ui::input::keys::{self, Context};
 use crate::ui::input::mouse::Mouse;
 use crate::ui::menus::menu::Then;
-use crate::ui::navigation::landmarks::Landmarks;
 use crate::ui::render::view;
 use crate::ui::state::by_hand::{DOWN, Offer, UP};
 use crate::ui::state::model::Model;
@@ -110,6 +110,9 @@ impl Model {
         if self.is_in_story() {
             return self.story_hints();
         }
+        if self.editor.is_some() {
+            return Editor::hints();
+        }
         let mut hints = keys::hints(self.context());
         if self.is_in_fault_menu() {
             hints.push(("h/l or 1-9".into(), "another node"));
@@ -126,10 +129,10 @@ impl Model {
                 first.iter().position(|it| it == keys).unwrap_or(first.len())
             });
         }
-        if self.context() == Context::Run && self.landmarks == Landmarks::Told {
+        if self.context() == Context::Run {
             // The way back to the story view must show on the smallest screen.
             hints.retain(|(keys, _)| keys != "P");
-            hints.insert(2, ("P".into(), "story"));
+            hints.insert(1, ("P".into(), "story"));
             let quit = hints.iter().position(|(keys, _)| keys == "q").unwrap_or(0);
             hints[..=quit].sort_by_key(|(keys, _)| keys == "Space");
         }
@@ -177,6 +180,7 @@ impl App for Model {
         let is_aiming = self.is_in_fault_menu();
         let has_offers = self.is_in_story() && self.has_offers();
         match key {
+            _ if self.editor.is_some() => Editor::action_of(key),
             Key::Up if has_offers => Some(UP),
             Key::Down if has_offers => Some(DOWN),
             Key::Enter if has_offers && self.drawing.offer > 0 => Some(Action::Accept),
@@ -194,6 +198,7 @@ impl App for Model {
             Key::Char(letter) if is_aiming && self.entry_with(letter).is_some() => {
                 Some(Action::Type(letter))
             }
+            Key::Char('r') if self.is_in_about() => Some(EDIT),
             Key::Char('a') if self.is_in_about() => Some(Action::Back),
             _ => keys::action_of(self.context(), key),
         }
@@ -209,6 +214,7 @@ impl App for Model {
 
     fn paste(&mut self, text: &str) {
         match self.context() {
+            _ if let Some(editor) = &mut self.editor => editor.insert(text),
             Context::Prompt => self.type_in(text),
             Context::Palette => {
                 text.chars().for_each(|letter| drop(self.act(Action::Type(letter))));
