@@ -23,10 +23,17 @@ export function showControls(frame: Frame, send: Send): void {
     isViolated ? "Violated: why?" : standing.title + (["stalled", "missed"].includes(standing.kind) ? ": why?" : ""),
   );
   Object.assign(byId("scrubber"), { max: last, value: cursor });
+  const percent = (events: number) => `${((100 * events) / Math.max(last, 1)).toFixed(1)}%`;
   patch(
-    byId("landmarks"),
-    ...frame.landmarks.map(([event, tone]) =>
-      html("i", { class: tone, style: `left:${((100 * event) / last).toFixed(1)}%` }),
+    byId("tracks"),
+    ...frame.timeline.map((bars) =>
+      html(
+        "div",
+        {},
+        ...bars.map(({ from, until, tone, title }) =>
+          html("i", { class: tone, title, style: `left:${percent(from)};width:${percent(until - from)}` }),
+        ),
+      ),
     ),
   );
   showActions(frame, send);

@@ -255,7 +255,8 @@ export interface Frame {
   requests: Offer[] | null;
   narration: { event: number | null; text: string; isOld: boolean } | null;
   standing: Standing;
-  landmarks: [event: number, tone: string][];
+  /** The bars of each track, from one event to another. */
+  timeline: { from: number; until: number; tone: string; title: string }[][];
   cursor: number;
   time: number;
   last: number;

@@ -1,7 +1,5 @@
 //! Describes what stands around the picture: sentence, standing, time line, curve, card and menu.
 
-use std::collections::BTreeMap;
-
 use orrery::export::page;
 use orrery::harness::MarkKind;
 use orrery::harness::figure::Figure;
@@ -10,23 +8,39 @@ use orrery::harness::marks::FaultWord;
 use orrery::harness::play::Request;
 use orrery::harness::session::OperationView;
 use orrery::harness::standing::Standing;
+use orrery::harness::timeline::TrackKind;
 use orrery::sim::plan::{ActionKind, Item};
 use orrery::sim::{NodeId, Value};
+use orrery::ui::Sentence;
 use orrery::ui::menu::Then;
 use orrery::ui::model::Model;
 use serde_json::{Value as Json, json};
 
 use crate::{picture, tones};
 
-/// The number of slices of a curve, and of the time line.
+/// The number of slices of a curve, and the most bars of a track.
 const SLICES: u16 = 100;
 /// The most requests that are offered, and the most operations that are listed.
 const FEW: usize = 4;
 /// The number of events after which a sentence is dimmed.
 const FRESH: u64 = 50;
 
-/// The last narration. A later fault or change of role takes its place, because it may have made it false.
-pub(crate) fn narration(model: &Model) -> Option<Json> {
+/// The last line of the report, or else the last narration.
+pub(crate) fn headline(model: &Model) -> Option<Json> {
+    if !model.follows_report() {
+        return narration(model);
+    }
+    let (event, _) = model.last_sentence()?;
+    let words = |sentence: &Sentence| match sentence.cause.as_str() {
+        "" => format!("{}: {}.", sentence.when, sentence.text),
+        cause => format!("{}: {}: {cause}.", sentence.when, sentence.text),
+    };
+    let text = model.sentences_at(event).iter().map(words).collect::<Vec<_>>().join(" ");
+    Some(json!({"event": event, "text": text, "isOld": event + FRESH < model.cursor()}))
+}
+
+/// A later fault or change of role takes the place of a narration, because it may have made it false.
+fn narration(model: &Model) -> Option<Json> {
     let event = model.index().landmark_before(model.cursor() + 1)?;
     let told = model.index().narrated_by(model.cursor());
     let fault = if let MarkKind::Fault(word) = model.mark(event)?.kind { Some(word) } else { None };
@@ -80,18 +94,21 @@ pub(crate) fn standing(standing: &Standing) -> Json {
     json!({"kind": standing.word(), "title": standing.headline(), "why": why})
 }
 
-/// At most one landmark for each slice of the events up to `last`.
-pub(crate) fn landmarks(model: &Model, last: u64) -> Vec<(u64, &'static str)> {
-    let all = model.index().landmarks();
-    let mut slices = BTreeMap::new();
-    for event in all.iter().step_by(all.len() / 2_000 + 1).take_while(|event| **event <= last) {
-        let Some(tone) = model.mark(*event).map(tones::of_event) else { continue };
-        let kept = slices.entry(event * u64::from(SLICES) / last).or_insert((*event, tone));
-        if kept.1 == "faint" {
-            *kept = (*event, tone);
-        }
+/// The bars of each track of the timeline, with their events up to `last`.
+pub(crate) fn timeline(model: &Model, last: u64) -> Vec<Vec<Json>> {
+    let event = |time| model.session().last_by(time).min(last);
+    let mut tracks = vec![];
+    for track in model.timeline().tracks.iter().filter(|track| !track.bars.is_empty()) {
+        let shown = track.bars.iter().step_by(track.bars.len().div_ceil(SLICES.into()));
+        let bars = shown.map(|bar| {
+            let (words, tone) = bar.words();
+            let tone = if track.kind == TrackKind::Faults { "bad" } else { tones::class(tone) };
+            let title = if words.is_empty() { track.label.into() } else { words };
+            json!({"from": event(bar.from), "until": event(bar.until), "tone": tone, "title": title})
+        });
+        tracks.push(bars.collect());
     }
-    slices.into_values().collect()
+    tracks
 }
 
 pub(crate) fn chart(model: &Model, figure: &Figure) -> Option<Json> {

@@ -65,14 +65,21 @@ pub(crate) fn wake(model: &Model) -> Option<u64> {
     (here < last).then(|| found.map_or(last, |row| row.number))
 }
 
-/// Goes forward by one event at least, and not past a narrated one. Returns whether it has stopped at a violation or a
+/// Goes forward by one event at least, and not past one with a sentence. Returns whether it has stopped at a violation or a
 /// breakpoint.
 pub(crate) fn play_to(model: &mut Model, time: SimTime) -> bool {
     let here = model.cursor();
     make_while(model, |model| model.end() <= time && model.last() < here + SILENCE);
     let target = model.session().last_by(time).max(here + 1);
     let target = target.min(model.watches.known_to().max(here));
-    let is_told = |event: &u64| model.index().narrated_by(*event) == Some(*event);
+    let follows_report = model.follows_report();
+    let is_told = |event: &u64| {
+        if follows_report {
+            model.is_told(*event)
+        } else {
+            model.index().narrated_by(*event) == Some(*event)
+        }
+    };
     let target = (here + 1..target).find(is_told).unwrap_or(target);
     let broken = model.index().violation().filter(|event| (here + 1..=target).contains(event));
     let breakpoint = model.watches.stop_within(here, broken.unwrap_or(target));

@@ -65,7 +65,7 @@ impl Model {
     /// The story view stops at its sentences, unless the user has chosen one kind.
     pub(in crate::ui) fn landmarks_in_use(&self) -> Landmarks {
         match self.landmarks {
-            Landmarks::All if self.is_projecting() => Landmarks::Told,
+            Landmarks::All if self.is_projecting() || self.follows_report() => Landmarks::Told,
             chosen => chosen,
         }
     }

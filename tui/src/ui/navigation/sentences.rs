@@ -66,7 +66,8 @@ impl Model {
     }
 
     /// Whether the story stops at an event.
-    pub(in crate::ui) fn is_told(&self, event: u64) -> bool {
+    #[doc(hidden)]
+    pub fn is_told(&self, event: u64) -> bool {
         self.told_within(event..event + 1).next().is_some()
     }
 

@@ -96,7 +96,8 @@ impl Model {
     }
 
     /// Whether the headlines are the lines of the report. Otherwise a script, a counterexample or single events give them.
-    pub(in crate::ui) fn follows_report(&self) -> bool {
+    #[doc(hidden)]
+    pub fn follows_report(&self) -> bool {
         let tells_units = |walkthrough: &Walkthrough| {
             let mut headlines = walkthrough.headlines().iter();
             if walkthrough.has_own_units() {

@@ -46,10 +46,6 @@ fn offer_words(model: &Model, offer: &Offer<'_>, theme: &Theme) -> (Tone, String
     match offer {
         Offer::Message(message, payload) => {
             let way = format!("{} {} {}", message.from, theme.signs.to, message.to);
-            let is_cut = view.closed.binary_search(&(message.from, message.to)).is_ok();
-            if is_cut || !view.nodes[message.to.index()].is_up {
-                return (Tone::Lost, format!("{way:<9} {payload} (cannot arrive)"));
-            }
             (Tone::Message, format!("{way:<9} {payload}"))
         }
         Offer::Timer(timer) => {
