@@ -34,11 +34,18 @@ use crate::run::test_settings::TestSettings;
 pub(super) type Drawn = Arc<dyn Fn(&mut Case, &mut Draw<'_>) + Send + Sync>;
 /// Draws an operation.
 type Operations<N> = Arc<dyn Fn(&mut Draw<'_>) -> OperationOf<N> + Send + Sync>;
+/// Draws a configuration.
+type Configs<N> = Arc<dyn Fn(&mut Draw<'_>) -> ConfigOf<N> + Send + Sync>;
 /// Changes the configuration of a node.
 pub(super) type Configure<N> = Arc<dyn Fn(NodeId, &mut ConfigOf<N>) + Send + Sync>;
 
 /// The first stream for draws of strategies. The swarm uses the streams before it.
 const STREAMS: u32 = 1 << 10;
+
+/// The parameter that stands for a drawn configuration, because no configuration can be read from a case.
+pub(super) const CONFIG_SEED: &str = "config_seed";
+/// The parameter that shows it to people.
+const CONFIG: &str = "config";
 
 /// The properties of nodes of type `N`.
 #[derive(Clone)]
@@ -47,6 +54,9 @@ pub(super) struct Claims<N: Testable> {
     /// The case of the test, if a command line offers it.
     pub offered: Option<Case>,
     config: ConfigOf<N>,
+    pub draw_config: Option<Configs<N>>,
+    /// The seed of `config`, if it was drawn.
+    config_seed: Option<u64>,
     /// The configuration of upgraded nodes.
     pub upgraded: Option<ConfigOf<N>>,
     /// Changes the configuration of single nodes.
@@ -77,6 +87,8 @@ impl<N: Testable> Claims<N> {
         Self {
             name,
             config,
+            draw_config: None,
+            config_seed: None,
             upgraded: None,
             offered: None,
             configure: None,
@@ -132,18 +144,35 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
         if self.kind.has_kernel() {
             parameters.remove(kernel::REVISION_PARAMETER);
         }
-        if !self.design.is_empty() {
-            let design = self.design.with_counts(&parameters.into())?;
-            let kind = self.kind.clone().with_groups(design.groups(&self.faults));
-            return Ok(Arc::new(Self::new(Claims { kind, design, ..Claims::clone(self) })));
+        let mut claims = Self::clone(self);
+        if let Some(draw_config) = &self.draw_config
+            && let Some(seed) = parameters.remove(CONFIG_SEED)
+        {
+            parameters.remove(CONFIG);
+            let seed = seed.as_u64().ok_or(format!("`{CONFIG_SEED}` is a whole number"))?;
+            let stream = StreamId::new(Domain::Config, STREAMS, 0);
+            let claims = Self::make_mut(&mut claims);
+            claims.config = draw_config(&mut Randomness::new(seed).at(stream, 0));
+            claims.config_seed = Some(seed);
         }
-        if self.offered.is_some() && !parameters.is_empty() {
+        if !self.design.is_empty() {
+            let claims = Self::make_mut(&mut claims);
+            claims.design = self.design.with_counts(&parameters.into())?;
+            claims.kind = self.kind.clone().with_groups(claims.design.groups(&self.faults));
+        } else if self.offered.is_some() && !parameters.is_empty() {
             return Err("a test has no parameters: add another test with that configuration".into());
         }
-        Ok(Arc::new(Self::clone(self)))
+        Ok(Arc::new(claims))
     }
     fn parameters(&self) -> Result<Json, String> {
-        Ok(self.design.counts())
+        let mut parameters = self.design.counts();
+        if let Some(seed) = self.config_seed {
+            // A map with keys that are no text has no JSON.
+            let config = serde_json::to_value(&self.config);
+            parameters[CONFIG] = config.unwrap_or_else(|_| format!("{:?}", self.config).into());
+            parameters[CONFIG_SEED] = seed.into();
+        }
+        Ok(parameters)
     }
     fn parameters_schema(&self) -> Json {
         self.design.schema()

@@ -4,9 +4,11 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
-use proptest::strategy::Strategy;
+use proptest::prelude::{Strategy, any};
 
 use orrery_sim::client::Completion;
+use orrery_sim::ledger::Family;
+use orrery_sim::plan::Action;
 use orrery_sim::registration::Workload;
 use orrery_sim::{Bug, Clock, Disk, Duration, Links, NodeId, SimTime};
 
@@ -121,6 +123,22 @@ impl<N: Testable> PropertyTest<N> {
             complete(operation, &Answers::of_client(client, history))
         }));
         self
+    }
+
+    /// Generates the configuration for each run, in place of the one that the test began with. A failure is shrunk with the
+    /// configuration that it was found with.
+    ///
+    /// ```text
+    /// .configs((100..2_000_u64).prop_map(|millis| Config { lease: ms(millis) }))
+    /// ```
+    pub fn configs<S>(mut self, configs: S) -> Self
+    where
+        S: Strategy<Value = ConfigOf<N>> + Send + Sync + 'static,
+    {
+        self.claims.draw_config = Some(Arc::new(move |draw| drawn(&configs, draw)));
+        self.draws("configs", any::<u32>(), |case, seed| {
+            case.parameters[claims::CONFIG_SEED] = seed.into();
+        })
     }
 
     /// Gives single nodes another configuration: `configure` changes that of each node in turn.
@@ -305,12 +323,24 @@ impl<N: Testable> PropertyTest<N> {
     }
 
     /// Adds a plan, generated for each run, to the random faults. See [`strategies::plans`] and
-    /// [`strategies::requests`].
-    pub fn plan<S>(self, plans: S) -> Self
+    /// [`strategies::requests`]. In a test without [`clients`](Self::clients), those that the plan names invoke only its requests.
+    /// A run passes even if none of its faults has an effect.
+    pub fn plan<S>(mut self, plans: S) -> Self
     where
         S: Strategy<Value = Vec<strategies::PlanItem>> + Send + Sync + 'static,
     {
-        self.draws("plan", plans, |case, items| case.plan.items.extend(items))
+        // Otherwise proptest would shrink a failing plan to one that only does nothing.
+        self.case.checks.harmless = Family::ALL.to_vec();
+        self.draws("plan", plans, |case, items| {
+            for item in &items {
+                if let Action::Request { client, .. } = item.action
+                    && case.clients.workload.is_none()
+                {
+                    case.clients.count = case.clients.count.max(client.0);
+                }
+            }
+            case.plan.items.extend(items);
+        })
     }
 
     fn draws<S>(mut self, method: &'static str, strategy: S, set: fn(&mut Case, S::Value)) -> Self

@@ -95,7 +95,11 @@ pub(super) fn draw_spec(
         entries.retain(|entry| entry.0 <= nodes);
     }
     if spec.swarm.is_some() {
+        let stated = spec.parameters.clone();
         spec.edit_as_case(|case| definition.draw(case));
+        if spec.parameters != stated {
+            definition = definition.with(&spec.parameters).map_err(CaseError)?;
+        }
     }
     let model = crate::run::upgrade::fault_model(&*definition, &spec);
     crate::run::upgrade::check_restarts(&*definition, &spec, &model)?;

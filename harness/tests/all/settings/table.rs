@@ -72,6 +72,12 @@ pub(super) const ROWS: &[Row] = &[
         uses: [Effect, Effect, Effect],
     },
     Row {
+        method: "configs",
+        test: || never("new version"),
+        set: |test| test.configs(Just(true)),
+        uses: [Effect, Effect, Effect],
+    },
+    Row {
         method: "configured",
         test: || never("new version"),
         set: |test| test.configured(|id, is_new| *is_new = id.0 == 1),
