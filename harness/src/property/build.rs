@@ -28,6 +28,11 @@ const LASTING: u64 = 3;
 /// How many connections break at random in a run at most.
 const DISCONNECTS: u32 = 4;
 
+/// The largest number of events in this much time.
+pub(super) fn event_budget(time: Duration) -> u64 {
+    EVENTS.saturating_mul((time.as_nanos() / STORM.as_nanos()).max(1))
+}
+
 /// Makes every link a connection.
 pub(super) fn connect(links: &mut Links, timeout: Duration) {
     for link in links.overrides.values_mut().chain([&mut links.default]) {
@@ -103,7 +108,7 @@ impl<N: Testable> PropertyTest<N> {
             }
         }
         claims.kind = claims.kind.with_groups(claims.design.groups(&claims.faults));
-        case.event_budget = EVENTS.saturating_mul((storm.as_nanos() / STORM.as_nanos()).max(1));
+        case.event_budget = event_budget(storm);
         let from = SimTime::ZERO.saturating_add(CALM);
         let until = from.saturating_add(storm);
         let time_of = |goal: &Goal| {

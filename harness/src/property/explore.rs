@@ -24,6 +24,8 @@ pub struct Bounds {
     depth: Option<u32>,
     states: u32,
     is_time_frozen: bool,
+    /// The event of a scripted run after which it starts.
+    pub(super) from: Option<u64>,
 }
 
 impl Default for Bounds {
@@ -37,7 +39,15 @@ impl Bounds {
     pub fn new() -> Self {
         let ExploreOptions { faults, depth, states, is_time_frozen, .. } =
             ExploreOptions::default();
-        Self { operations: OPERATIONS, timers: 0, faults, depth, states, is_time_frozen }
+        Self {
+            operations: OPERATIONS,
+            timers: 0,
+            faults,
+            depth,
+            states,
+            is_time_frozen,
+            from: None,
+        }
     }
 
     /// Sets how many operations the clients invoke in total.
@@ -126,7 +136,7 @@ impl<N: Testable> PropertyTest<N> {
     }
 
     /// Like [`watched`](Self::watched), for an exploration within `bounds`.
-    fn with_bounds<T: Send + 'static>(
+    pub(super) fn with_bounds<T: Send + 'static>(
         self,
         bounds: Bounds,
         work: impl FnOnce(&dyn Subject, &Case) -> T + Send + 'static,
@@ -141,7 +151,7 @@ impl<N: Testable> PropertyTest<N> {
 }
 
 impl Test<'_> {
-    fn explore(&self, bounds: Bounds) -> Result<Exploration, String> {
+    pub(super) fn explore(&self, bounds: Bounds) -> Result<Exploration, String> {
         self.verify(self.case.seed)?;
         self.replay_saved()?;
         let explored = search(self.subject, self.case, bounds)?;
@@ -184,7 +194,7 @@ fn summary(explored: &Explored, bounds: Bounds) -> String {
 
 /// An exploration that has passed or failed. The error says why there is no verdict.
 fn search(subject: &dyn Subject, case: &Case, bounds: Bounds) -> Result<Explored, String> {
-    let Bounds { operations, timers, faults, depth, states, is_time_frozen } = bounds;
+    let Bounds { operations, timers, faults, depth, states, is_time_frozen, from } = bounds;
     let mut case = case.clone();
     case.checks.goals.clear();
     case.checks.sometimes.clear();
@@ -192,6 +202,7 @@ fn search(subject: &dyn Subject, case: &Case, bounds: Bounds) -> Result<Explored
     let progress = Progress::new(name_of(&case), states.into(), "allowed states");
     let options = ExploreOptions {
         progress: &|so_far| progress.reached(so_far.states),
+        from,
         depth,
         states,
         faults,

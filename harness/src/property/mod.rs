@@ -10,6 +10,12 @@
 //!     .check();
 //! ```
 //!
+//! | to | use |
+//! |---|---|
+//! | let Orrery search for a failure | [`PropertyTest::check`] |
+//! | script one run, such as "partition, write, heal, read" | [`PropertyTest::start`], which returns a [`TestRun`] |
+//! | let `proptest!` draw and shrink such a script | [`strategies::steps`] |
+//!
 //! [proptest](https://docs.rs/proptest) generates operations, links, clocks and plans, and keeps the seeds that failed.
 //! Failing runs are shrunk by [`shrink`](crate::shrink) instead, which knows the structure of a run.
 
@@ -22,6 +28,7 @@ mod claims;
 mod explore;
 mod failing;
 mod groups;
+mod handle;
 mod hunt;
 mod invariants;
 mod kept;
@@ -34,6 +41,7 @@ mod seen;
 mod settings;
 mod shrinking;
 mod state;
+mod steps;
 mod unused;
 mod watchdog;
 mod world;
@@ -64,12 +72,14 @@ pub use adapter::Adapter;
 pub use explore::Bounds;
 pub use failing::Failing;
 pub use groups::sweep_groups;
+pub use handle::{NoOutput, NodeSelector, TestRun};
 pub use seen::{Answered, Answers, Held, Seen};
 
 /// Everything that a property test needs apart from its own protocol.
 pub mod prelude {
     pub use super::faults::{self, Group::*};
     pub use super::{Bounds, PropertyTest, Seen, model, ms, ppm, secs, strategies};
+    pub use super::{NoOutput, NodeSelector, TestRun};
     pub use crate::run::case::LogFields;
     pub use crate::run::upgrade::Versioned;
     pub use orrery_sim::Member;
@@ -102,6 +112,7 @@ pub type Viewer = Arc<dyn Fn(Box<dyn Session>) -> Result<(), String> + Send + Sy
 ///
 /// In the examples, `test` is `orrery::sweep::<Server>(config)`, with any other settings and properties. A `Server` replicates a
 /// number, and clients send it `Op::Read` or `Op::Write(u64)`.
+#[derive(Clone)]
 pub struct PropertyTest<N: Testable> {
     claims: Claims<N>,
     case: Case,

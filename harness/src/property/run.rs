@@ -343,7 +343,7 @@ impl Test<'_> {
         message
     }
 
-    fn show(&self, case: &Case) -> Result<(), String> {
+    pub(super) fn show(&self, case: &Case) -> Result<(), String> {
         let viewer = self.viewer.ok_or(
             "this test uses `orrery_harness`, which has none; begin it with `orrery::sweep`, of crate `orrery`",
         )?;
@@ -351,9 +351,14 @@ impl Test<'_> {
     }
 
     /// Writes a recording of the run beside the compiled test, which people without its code can open. Returns its path.
-    fn record(&self, case: &Case) -> Option<PathBuf> {
+    pub(super) fn record(&self, case: &Case) -> Option<PathBuf> {
         let program = std::env::current_exe().ok()?;
-        let folder = program.parent()?.parent()?.join("failures");
+        let mut folder = program.parent()?;
+        // Only in these folders of cargo is the one above meant for such files.
+        if folder.ends_with("deps") || folder.ends_with("examples") {
+            folder = folder.parent()?;
+        }
+        let folder = folder.join("failures");
         std::fs::create_dir_all(&folder).ok()?;
         let name = case.scenario.replace("::", "-");
         let name = if name.is_empty() { &case.protocol } else { &name };

@@ -18,6 +18,8 @@ use orrery_sim::{
 
 use crate::run::case::Swarm;
 
+pub use super::steps::{Step, Steps, steps};
+
 /// An item of a plan, with the operations as text.
 pub type PlanItem = Item<Json>;
 
@@ -137,7 +139,7 @@ pub fn swarms() -> impl Strategy<Value = Swarm> + Clone {
     )
 }
 
-/// Plans with up to `most` crashes and restarts, or partitions and heals, before `until`.
+/// Plans with up to `most` crashes, pauses and partitions. Each is two items, and ends before `until`.
 pub fn plans(
     nodes: u32,
     until: Duration,

@@ -8,6 +8,7 @@ mod explore;
 mod explored_cases;
 mod fault_models;
 mod groups;
+mod handle;
 mod hunt;
 mod invariants;
 mod layers;

@@ -1,6 +1,7 @@
 //! What a search needs to steer a run from event to event. It keeps no plan, so it is cheaper than
 //! [`Runner::intervene`]. The same actions as items behind the same events give the same run.
 
+use orrery_sim::SimTime;
 use orrery_sim::erased::AnyData;
 use orrery_sim::plan::EngineAction;
 
@@ -23,6 +24,18 @@ impl Runner {
             Ok(Err(error)) => self.cut_short(error.to_string()),
             Err(panic) => self.record_panic(panic),
         }
+    }
+
+    /// Gives the run another end and budget. It goes on if it has only come to its former end.
+    pub(crate) fn continue_until(&mut self, end: SimTime, event_budget: u64) {
+        if self.has_ended_early() {
+            return;
+        }
+        self.stop_deferring();
+        self.has_ended = false;
+        let spec = self.spec_mut();
+        spec.stop_at = end;
+        spec.event_budget = event_budget;
     }
 
     /// Like [`Runner::trace`], but arrivals have a copy of their message only if a check reads it.

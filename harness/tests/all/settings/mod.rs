@@ -23,7 +23,8 @@ const SEARCHES: [(&str, Search); 3] = [
 ];
 
 /// The methods that end a test, or say how a failure is shown and stored.
-const NO_SETTINGS: [&str; 13] = [
+const NO_SETTINGS: [&str; 14] = [
+    "start",
     "check",
     "run",
     "hunt",

@@ -1,0 +1,126 @@
+//! Steers a runner, and keeps its actions as a plan. So an ordinary run can repeat it, for a story, the debugger or a search.
+
+use orrery_sim::erased::{AnyData, AnyNode};
+use orrery_sim::plan::{Action, EngineAction, EngineItem, Trigger};
+use orrery_sim::{Duration, SimTime, World};
+
+use crate::property::build::event_budget;
+use crate::run::case::{CaseError, RunOptions};
+use crate::run::definition::Definition;
+use crate::run::runner::Runner;
+use crate::run::spec::RunSpec;
+
+pub(super) struct Driver {
+    pub runner: Runner,
+    /// The run without the actions.
+    start: RunSpec,
+    actions: Vec<EngineItem<AnyData>>,
+    /// The time of the test. That of the world is the time of its last event, which can be earlier.
+    now: SimTime,
+}
+
+impl Driver {
+    /// Starts the nodes. `start` has no swarm.
+    pub(super) fn new(definition: &dyn Definition, start: RunSpec) -> Result<Self, CaseError> {
+        let runner = Runner::of(definition, &start, RunOptions::default())?;
+        let mut driver = Self { runner, start, actions: vec![], now: SimTime::ZERO };
+        driver.advance(Duration::ZERO);
+        Ok(driver)
+    }
+
+    pub(super) const fn now(&self) -> SimTime {
+        self.now
+    }
+
+    pub(super) const fn world(&self) -> &World<AnyNode> {
+        self.runner.world()
+    }
+
+    pub(super) fn advance(&mut self, time: Duration) {
+        self.advance_until(time, |_| false);
+    }
+
+    /// Makes events for at most this long. Returns whether `is_done` has accepted the world after one of them.
+    pub(super) fn advance_until(
+        &mut self,
+        limit: Duration,
+        mut is_done: impl FnMut(&World<AnyNode>) -> bool,
+    ) -> bool {
+        let end = self.now.saturating_add(limit);
+        self.runner.continue_until(end, self.world().events().saturating_add(event_budget(limit)));
+        while self.runner.step() && !self.runner.has_ended() {
+            if is_done(self.runner.world()) {
+                self.now = self.world().now();
+                return true;
+            }
+        }
+        self.now = if self.runner.has_ended_early() { self.world().now() } else { end };
+        false
+    }
+
+    /// Carries out an action, with its immediate consequences. Returns false if it finds no node to act on.
+    pub(super) fn act(&mut self, action: EngineAction<AnyData>) -> Result<bool, CaseError> {
+        self.synchronize()?;
+        if self.runner.has_ended_early() {
+            return Ok(true);
+        }
+        let events = self.world().events();
+        self.runner.continue_until(self.now, events + event_budget(Duration::ZERO));
+        self.runner.act(action.clone());
+        if self.world().events() == events {
+            return Ok(false);
+        }
+        self.actions.push(EngineItem::new(Trigger::Behind(events), action));
+        while self.world().is_interrupted() && self.runner.step() {}
+        Ok(true)
+    }
+
+    /// Brings the world to the time of the test, with an event that changes nothing.
+    pub(super) fn synchronize(&mut self) -> Result<(), CaseError> {
+        if self.world().last().time == self.now || self.runner.has_ended_early() {
+            return Ok(());
+        }
+        self.actions.push(EngineItem::new(Trigger::At(self.now), Action::Moment.into()));
+        // A running world takes no item with a time, so a new one is made.
+        self.runner = self.repeated(&self.spec()?)?.ok_or_else(not_deterministic)?;
+        self.advance(Duration::ZERO);
+        Ok(())
+    }
+
+    /// The run so far, as a plan.
+    pub(super) fn spec(&self) -> Result<RunSpec, CaseError> {
+        let event_budget = self.runner.spec().event_budget;
+        let mut spec = RunSpec { stop_at: self.now, event_budget, ..self.start.clone() };
+        for action in &self.actions {
+            let written = action.clone().try_map(|operation| serde_json::to_value(&operation));
+            let unwritten = |error| CaseError(format!("an operation has no JSON: {error}"));
+            spec.plan.items.push(written.map_err(unwritten)?);
+        }
+        Ok(spec)
+    }
+
+    /// The run of `spec` after as many events as this one has. `None` unless these events are the same.
+    pub(super) fn repeated(&self, spec: &RunSpec) -> Result<Option<Runner>, CaseError> {
+        let mut runner = Runner::of(self.runner.definition(), spec, RunOptions::default())?;
+        let events = self.world().events();
+        runner.run_while(&|world| world.events() < events);
+        Ok((runner.world().digest() == self.world().digest()).then_some(runner))
+    }
+
+    /// Replaces the run by the whole run of `spec`, which begins with it.
+    pub(super) fn finish_as(&mut self, spec: RunSpec) -> Result<(), CaseError> {
+        self.runner = self.repeated(&spec)?.ok_or_else(not_deterministic)?;
+        self.runner.run_to_end();
+        self.now = spec.stop_at;
+        self.start = spec;
+        self.actions.clear();
+        Ok(())
+    }
+}
+
+fn not_deterministic() -> CaseError {
+    CaseError(String::from(
+        "the run differs when it is repeated. Check that the nodes are deterministic, and that their operations read back as \
+        they were written",
+    ))
+}
