@@ -3,7 +3,9 @@
 
 #![expect(clippy::print_stdout, reason = "a benchmark prints its table")]
 
-use orrery_harness::node::*;
+use orrery_harness::node::{
+    Context, Duration, Node, NodeId, OperationId, Protocol, Serialize, Start,
+};
 use orrery_harness::prelude::*;
 use orrery_harness::{Case, RunOptions};
 use rustix::time::{ClockId, clock_gettime};
