@@ -5,6 +5,7 @@ use crate::nodes::node::{Node, Protocol, Start};
 use crate::randomness::random::{Domain, Stream, StreamId};
 use crate::storage::Journal;
 use crate::support::id::NodeId;
+use crate::time::SimTime;
 
 use super::World;
 
@@ -13,6 +14,14 @@ impl<N: Node> World<N> {
     #[doc(hidden)]
     pub fn crash_inside_next(&mut self, after_effects: Option<u32>) {
         self.crash_inside = after_effects.map(|after| (None, after));
+    }
+
+    /// Moves the time forward without an event. Panics if anything is due by then.
+    #[doc(hidden)]
+    pub fn idle_until(&mut self, time: SimTime) {
+        let is_idle = self.next_time().is_none_or(|next| next > time);
+        assert!(is_idle && time >= self.now, "only idle time can be skipped");
+        self.now = time;
     }
 
     /// The state that a node would have if it restarted now, with these records on its disk. The run does not change.

@@ -26,9 +26,9 @@ use orrery_sim::SimTime;
 use serde::Serialize;
 
 use crate::find::witness::Witnessed;
-use crate::run::case::CaseError;
+use crate::run::case::{CaseError, Swarm};
 use crate::run::report::{FailureKind, Report, Verdict};
-use crate::run::spec::{RunSpec, starts_workload};
+use crate::run::spec::{PlanItem, RunSpec, starts_workload};
 
 use explicit::Extent;
 use released::Tested;
@@ -76,7 +76,8 @@ pub struct Knowledge {
 /// The size of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Size {
-    /// How many items of its plan are not requests. The items that only order the events of an episode do not count.
+    /// How many items of its plan are not requests. The items that only order the events of an episode do not count,
+    /// nor do those with which a swarm ends its faults.
     pub items: usize,
     /// How many operations clients invoke.
     pub operations: usize,
@@ -102,6 +103,7 @@ impl Size {
             items -= spec.plan.items.iter().filter(|item| edit::only_steers(item)).count();
         } else {
             items -= spec.plan.items.iter().filter(|item| starts_workload(item)).count();
+            items -= ends_of_faults(spec);
         }
         Self {
             items,
@@ -137,6 +139,17 @@ impl Size {
             part(self.operations, first.operations)
         )
     }
+}
+
+/// The number of items with which a swarm ends all faults, whether there were any or not.
+fn ends_of_faults(spec: &RunSpec) -> usize {
+    let items = &spec.plan.items;
+    let Some(quiet) = items.iter().find(|item| item.name.as_deref() == Some(Swarm::QUIET)) else {
+        return 0;
+    };
+    let is_repair = |item: &PlanItem| !edit::is_fault(item) && !edit::is_operation(item);
+    let at_the_end = items.iter().filter(|item| item.trigger == quiet.trigger);
+    at_the_end.filter(|item| is_repair(item) && !starts_workload(item)).count()
 }
 
 /// Shrinks the failing run of `spec`, until `is_due` returns true.

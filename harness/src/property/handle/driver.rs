@@ -59,32 +59,31 @@ impl Driver {
     }
 
     /// Carries out an action, with its immediate consequences. Returns false if it finds no node to act on.
-    pub(super) fn act(&mut self, action: EngineAction<AnyData>) -> Result<bool, CaseError> {
-        self.synchronize()?;
+    pub(super) fn act(&mut self, action: EngineAction<AnyData>) -> bool {
+        self.synchronize();
         if self.runner.has_ended_early() {
-            return Ok(true);
+            return true;
         }
         let events = self.world().events();
         self.runner.continue_until(self.now, events + event_budget(Duration::ZERO));
         self.runner.act(action.clone());
         if self.world().events() == events {
-            return Ok(false);
+            return false;
         }
         self.actions.push(EngineItem::new(Trigger::Behind(events), action));
         while self.world().is_interrupted() && self.runner.step() {}
-        Ok(true)
+        true
     }
 
     /// Brings the world to the time of the test, with an event that changes nothing.
-    pub(super) fn synchronize(&mut self) -> Result<(), CaseError> {
+    pub(super) fn synchronize(&mut self) {
         if self.world().last().time == self.now || self.runner.has_ended_early() {
-            return Ok(());
+            return;
         }
         self.actions.push(EngineItem::new(Trigger::At(self.now), Action::Moment.into()));
-        // A running world takes no item with a time, so a new one is made.
-        self.runner = self.repeated(&self.spec()?)?.ok_or_else(not_deterministic)?;
-        self.advance(Duration::ZERO);
-        Ok(())
+        self.runner.continue_until(self.now, self.runner.spec().event_budget);
+        self.runner.idle_until(self.now);
+        self.runner.act(Action::Moment);
     }
 
     /// The run so far, as a plan.

@@ -58,7 +58,7 @@ impl<N: Testable> TestRun<N> {
     }
 
     fn come_to_rest(&mut self) -> Result<(), CaseError> {
-        self.end_faults()?;
+        self.end_faults();
         let rest = self
             .case
             .swarm
@@ -78,7 +78,7 @@ impl<N: Testable> TestRun<N> {
         self.driver.finish_as(spec)
     }
 
-    fn end_faults(&mut self) -> Result<(), CaseError> {
+    fn end_faults(&mut self) {
         let world = self.driver.world();
         let model = self.driver.runner.definition().fault_model(world.node_count());
         let mut actions = vec![];
@@ -92,7 +92,9 @@ impl<N: Testable> TestRun<N> {
                 actions.push(Action::Restart(Target::Node(id)));
             }
         }
-        actions.into_iter().try_for_each(|action| self.driver.act(action.into()).map(drop))
+        for action in actions {
+            self.driver.act(action.into());
+        }
     }
 
     /// Panics if a violation or a limit has ended the run.

@@ -173,7 +173,7 @@ impl<N: Testable> TestRun<N> {
     fn act(&mut self, action: impl Into<EngineAction<AnyData>>) {
         let action = action.into();
         let word = action.word();
-        assert!(or_panic(self.driver.act(action)), "`{word}` finds no node to act on");
+        assert!(self.driver.act(action), "`{word}` finds no node to act on");
     }
 
     /// The run so far, without the clients that it has not needed.

@@ -111,7 +111,7 @@ impl<N: Testable> TestRun<N> {
 
     #[track_caller]
     fn begin_search(&mut self) -> Continuation {
-        or_panic(self.driver.synchronize());
+        self.driver.synchronize();
         self.expect_no_failure();
         or_panic(self.continuation())
     }
@@ -123,7 +123,7 @@ impl<N: Testable> TestRun<N> {
     }
 
     pub(super) fn continuation(&mut self) -> Result<Continuation, CaseError> {
-        self.driver.synchronize()?;
+        self.driver.synchronize();
         let clients = &self.case.clients;
         let mut spec = self.spec()?;
         spec.clients.count = spec.clients.count.max(clients.count);

@@ -82,6 +82,8 @@ pub struct Runner {
     world: World<AnyNode>,
     /// Present if the nodes are programs outside of the simulator.
     hosted: Option<Hosted>,
+    /// Whether a test sets the end anew for each of its steps.
+    is_driven: bool,
 
     // What observes each event.
     monitors: Box<dyn Panel>,
@@ -124,7 +126,7 @@ pub struct Runner {
 }
 
 orrery_sim::clone_by_fields! {
-    Runner: definition new_version spec released world hosted monitors stretch membership conformance oracles
+    Runner: definition new_version spec released world hosted is_driven monitors stretch membership conformance oracles
     goals time_after_goals sometimes upgrades online check_linearizable notes last_note last_fault
     transitions outages finding violated disabled_assertions incomplete has_ended has_panicked
     properties checklist
@@ -177,6 +179,7 @@ impl Runner {
             spec: Arc::new(spec),
             released,
             world,
+            is_driven: false,
             online: OnlineLinearizability::default(),
             check_linearizable: history::check_linearizable,
             notes: Sequence::new(),
@@ -277,6 +280,7 @@ impl Runner {
         let end = self.spec.stop_at;
         let is_ahead = |item: &PlanItem| item.behind() >= Some(self.world.last().number);
         self.world.only_flaps_until(end)
+            && !self.is_driven
             && end.since(self.world.now()) > DISTANT
             && !self.spec.plan.items.iter().any(is_ahead)
     }

@@ -32,10 +32,16 @@ impl Runner {
             return;
         }
         self.stop_deferring();
+        self.is_driven = true;
         self.has_ended = false;
         let spec = self.spec_mut();
         spec.stop_at = end;
         spec.event_budget = event_budget;
+    }
+
+    /// Moves the time forward without an event. Nothing may be due by then.
+    pub(crate) fn idle_until(&mut self, time: SimTime) {
+        self.world.idle_until(time);
     }
 
     /// Like [`Runner::trace`], but arrivals have a copy of their message only if a check reads it.
