@@ -11,7 +11,9 @@ use super::process::{Note, Operation, Output, Process, Record, Timer};
 use super::proposer::{Phase, Proposer};
 
 pub(super) fn sketch(process: &Process) -> Sketch {
-    let mut sketch = Sketch::new().internal_fields(&["written", "forced", "durable", "waiting"]);
+    let mut sketch = Sketch::new()
+        .internal_fields(&["written", "forced", "durable", "waiting"])
+        .main_columns(&["promised", "accepted", "learned"]);
     if let Some(Acceptor { promised, accepted }) = &process.acceptor {
         let promise = promised.map(|ballot| author(ballot.proposer).on(number(ballot)));
         let accepted = accepted.as_ref().map(|proposal| {

@@ -13,7 +13,7 @@ use crate::ui::app::App as _;
 use crate::ui::model::Model;
 use crate::ui::update::TICK_MILLIS;
 
-/// A screen with room for the network and the operations.
+/// A screen with room for the slanted lines of five nodes.
 const SIZE: (u16, u16) = (120, 33);
 const TICKS_PER_FRAME: u64 = 2;
 /// How many ticks the last screen stays.

@@ -290,7 +290,9 @@ impl Figure {
         let width = layout.width - self.chart_width(layout);
         let mut grid = crowd::grid(self, &Layout { width, ..*layout });
         let height = layout.height.saturating_sub(grid.height() + 1).min(CROWDED / 2 + 2);
-        if table::LOWEST <= height {
+        // A few rows say nothing about a large crowd, and a class cannot read them.
+        let is_wanted = !wanted.has_captions || self.nodes.len() <= CROWDED;
+        if table::LOWEST <= height && is_wanted {
             grid.put_below(1, table::grid(self, &Layout { width, height, ..*layout }, wanted));
         }
         grid

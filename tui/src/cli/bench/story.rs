@@ -1,4 +1,4 @@
-//! Measures how soon the story view draws after Enter in a long run, and how long its further frames take.
+//! Measures how soon the story view draws after Enter and after a jump in a long run, and how long the frames of an animation take.
 
 use orrery_harness::Registry;
 use ratatui::buffer::Buffer;
@@ -16,24 +16,24 @@ use crate::ui::model::{Model, Settings};
 use crate::ui::text::grouped;
 
 const SCREEN: Rect = Rect::new(0, 0, 140, 42);
-/// The sentences lie ever further apart, so that passages have from a few events to half of the run.
-const NOTES: u32 = 20;
+/// The number of jumps, and the step between their places in the run. Both are prime, so the jumps go back and forth.
+const JUMPS: u64 = 101;
+const STRIDE: u64 = 37;
 
 pub(super) fn story(
     registry: &Registry,
     arguments: &Bench,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    let note = |power| {
-        format!(r#"{{ when = "complete #{}", say = "A client has its response" }}"#, 1_u64 << power)
-    };
-    let notes: Vec<String> = (0..NOTES).map(note).collect();
-    let session = begin(registry, arguments, &format!("notes = [{}]", notes.join(", ")))?;
+    let session = begin(registry, arguments, "")?;
     let mut model = complete(Model::new(session, Settings::default()));
     model.project();
     model.allow_animation();
     model.go_to_started();
     frame(&mut model, Action::Resize(SCREEN.width, SCREEN.height));
+    while model.is_busy() {
+        model.act(Action::Tick);
+    }
     let mut presses = vec![];
     let mut frames = vec![];
     while model.cursor() < model.last() && model.status.is_none() {
@@ -44,6 +44,8 @@ pub(super) fn story(
     }
 
     let events = model.last();
+    let places = (0..JUMPS).map(|jump| events * (jump * STRIDE % JUMPS) / JUMPS);
+    let jumps = places.map(|event| frame(&mut model, Action::GoTo(event.to_string()))).collect();
     if !arguments.json {
         output.line(format!(
             "{} presses of Enter in a Raft run of {} events",
@@ -52,7 +54,7 @@ pub(super) fn story(
         ))?;
         output.line(format!("{:14}{:>11}{:>11}{:>11}", "", "median", "95 %", "worst"))?;
     }
-    for (name, times) in [("first frame", presses), ("later frames", frames)] {
+    for (name, times) in [("first frame", presses), ("later frames", frames), ("jump", jumps)] {
         let times = Times::new(times);
         let [median, most, worst] = [50, 95, 100].map(|share| times.quantile(share));
         output.line(if arguments.json {

@@ -205,11 +205,29 @@ impl Search<'_> {
         }
         if let Some(unit) = self.unit {
             let taken = &unit.steps[..unit.steps.partition_point(|step| *step <= self.last)];
-            steps.extend(taken.iter().rev().take(MOST_MESSAGES));
+            let winner = unit.outcomes.iter().find(|it| it.is_success && it.event <= self.last);
+            // Once an election is won, the messages of other candidates only hide how.
+            let is_shown = |step: &&u64| match winner {
+                Some(winner) if unit.purpose == Purpose::Leader => {
+                    model.mark(**step).is_some_and(|mark| mark.node == Some(winner.node))
+                }
+                _ => true,
+            };
+            steps.extend(taken.iter().rev().filter(is_shown).take(MOST_MESSAGES));
+            if matches!(unit.purpose, Purpose::Crash | Purpose::Suspicion) {
+                steps.splice(..0, self.before_timeout(self.last));
+            }
         }
         let is_of_node = |mark: &Mark| !matches!(mark.kind, MarkKind::Fault(_));
         steps.retain(|step| *step <= self.last && model.mark(*step).is_some_and(is_of_node));
         steps
+    }
+
+    /// The event that has set the timer of `timeout`, and its other timers since. Their messages have got no answer.
+    fn before_timeout(&self, timeout: u64) -> Vec<u64> {
+        let is_timer = |mark: &Mark| mark.kind == MarkKind::Timer;
+        let set = self.model.mark(timeout).filter(|mark| is_timer(mark)).and_then(Mark::cause);
+        set.into_iter().flat_map(|set| [vec![set], self.effects(set, is_timer)].concat()).collect()
     }
 
     /// Adds the messages of an event, which is `depth` messages away from the causes.

@@ -56,7 +56,8 @@ fn story_line(model: &Model, theme: &Theme, width: usize) -> Line {
     let has_verdict = if model.is_free_play() {
         model.session().stall().is_some()
     } else {
-        is_at_end && !model.is_hiding()
+        // The answers of a report say more than its verdict.
+        is_at_end && !model.is_hiding() && model.walkthrough().is_none()
     };
     let standing = if model.is_solved || has_verdict && model.reached_violation().is_none() {
         outcome(model, theme, Wording::Shortest)

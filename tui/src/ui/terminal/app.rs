@@ -160,15 +160,12 @@ impl Model {
             },
         };
         let rest = [
-            ("{ }", "jump"),
             ("Tab", "debugger"),
             ("q", "quit"),
-            ("[", "back"),
+            if self.is_free_play() { ("[", "back") } else { ("{ }", "jump") },
             ("Space", "play"),
             ("i", "faults"),
         ];
-        // Free play has no timeline.
-        let rest = &rest[usize::from(self.is_free_play())..];
         let rest = rest.iter().filter(|hint| !first.contains(hint));
         let all = [("?", "help")].iter().chain(first).chain(rest);
         all.map(|(keys, words)| (String::from(*keys), *words)).collect()

@@ -153,7 +153,7 @@ pub(crate) fn present_before(
     prepare(&mut model);
     let mut model = at_start(model, options)?;
     if model.status.is_none() {
-        model.say("Esc lists the lessons and scenarios of this topic");
+        model.say("Enter goes on. r edits the flags. Esc lists the lessons of this topic");
     }
     on_screen(options, move |screen, theme| {
         model.settings.theme = theme;

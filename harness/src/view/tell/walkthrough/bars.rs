@@ -1,44 +1,71 @@
 //! The tracks of a timeline that need the units of a run or its history.
 
+use std::collections::BTreeMap;
+
 use orrery_sim::Duration;
 use orrery_sim::client::HistoryKind;
 use orrery_sim::figure::Tone;
 use orrery_sim::units::Purpose;
 
+use super::outcomes;
 use crate::view::progress::Answer;
 use crate::view::tell::Run;
 use crate::view::tell::service::Availability;
-use crate::view::tell::units::{Outcome, Unit};
+use crate::view::tell::units::{Outcome, Unit, distinct};
 use crate::view::timeline::{Bar, Track, TrackKind};
+use crate::view::words::inflected;
 
-/// Two responses that are closer than this part of the run are in one bar.
+/// Two responses that are closer than this part of the run are in one bar. So are units with one outcome, unless there are few.
 const PARTS: u64 = 20;
+const FEW: usize = 8;
 
 impl Run<'_> {
     /// A bar for each unit that decides or spreads something. `None` if the protocol has no such units.
     pub(super) fn decision_track(&self, units: &[Unit<'_>]) -> Option<Track> {
         let label = self.log.kinds.iter().find_map(|kind| label(kind.purpose))?;
-        let mut bars = vec![];
-        for unit in units.iter().filter(|unit| self::label(unit.kind.purpose) == Some(label)) {
+        let own: Vec<&Unit<'_>> =
+            units.iter().filter(|unit| self::label(unit.kind.purpose) == Some(label)).collect();
+        let near = Duration::from_nanos(self.runner.world().now().as_nanos() / PARTS);
+        let mut bars: Vec<Bar> = vec![];
+        // For each outcome, the place of its last bar.
+        let mut latest: BTreeMap<String, usize> = BTreeMap::new();
+        for unit in &own {
             let from = unit.first().time;
-            let name = self.with_names(&self.name(unit));
-            let mut bar = Bar::new([from, self.until(unit).max(from)], name, Tone::Plain);
-            let (words, tone) = match (unit.outcome, unit.end) {
-                (Outcome::Step(step), Some(end)) if unit.is_for(Purpose::Value) => {
-                    (format!("{} {}", end.mark.taken.text, step.name), Tone::Good)
+            let until = self.until(unit).max(from);
+            let outcome = self.outcome_of_bar(unit);
+            match latest.get(&outcome.0).map(|place| &mut bars[*place]) {
+                Some(bar) if own.len() > FEW && from.since(bar.until.min(from)) <= near => {
+                    bar.until = bar.until.max(until);
+                    bar.label = plural(unit.kind.noun);
                 }
-                (Outcome::Step(step), _) if step.is_success => (step.name.into(), Tone::Good),
-                (Outcome::Step(step), _) => (step.name.into(), Tone::Bad),
-                (Outcome::Replaced, _) => (String::from("replaced"), Tone::Plain),
-                (Outcome::Lost, _) => (String::from("lost"), Tone::Bad),
-                _ if self.is_under_way(unit) => (String::from("under way"), Tone::Plain),
-                _ if unit.is_attempt() => (String::from("failed"), Tone::Warning),
-                _ => (String::from("unfinished"), Tone::Warning),
-            };
-            bar.outcome = Some((words, tone));
-            bars.push(bar);
+                _ => {
+                    latest.insert(outcome.0.clone(), bars.len());
+                    let bar =
+                        Bar::new([from, until], self.with_names(&self.name(unit)), Tone::Plain);
+                    bars.push(Bar { outcome: Some(outcome), ..bar });
+                }
+            }
         }
         Some(Track { kind: TrackKind::Decisions, label, bars })
+    }
+
+    fn outcome_of_bar(&self, unit: &Unit<'_>) -> (String, Tone) {
+        let outcomes = outcomes(unit);
+        let is_split =
+            outcomes.iter().any(|it| it.is_success) && outcomes.iter().any(|it| !it.is_success);
+        match (unit.outcome, unit.end) {
+            _ if is_split => (distinct(outcomes.iter().map(|it| it.name)).join(" and "), Tone::Bad),
+            (Outcome::Step(step), Some(end)) if unit.is_for(Purpose::Value) => {
+                (format!("{} {}", end.mark.taken.text, step.name), Tone::Good)
+            }
+            (Outcome::Step(step), _) if step.is_success => (step.name.into(), Tone::Good),
+            (Outcome::Step(step), _) => (step.name.into(), Tone::Bad),
+            (Outcome::Replaced, _) => (String::from("replaced"), Tone::Plain),
+            (Outcome::Lost, _) => (String::from("lost"), Tone::Bad),
+            _ if self.is_under_way(unit) => (String::from("under way"), Tone::Plain),
+            _ if unit.is_attempt() => (String::from("failed"), Tone::Warning),
+            _ => (String::from("unfinished"), Tone::Warning),
+        }
     }
 
     /// When requests were served, and the gaps of the report. `None` if no client has made a request.
@@ -80,4 +107,8 @@ const fn label(purpose: Purpose) -> Option<&'static str> {
         Purpose::Crash | Purpose::Suspicion => Some("members"),
         _ => None,
     }
+}
+
+fn plural(noun: &str) -> String {
+    if noun.contains('[') { inflected(noun, 2) } else { format!("{noun}s") }
 }

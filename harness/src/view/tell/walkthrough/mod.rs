@@ -6,6 +6,7 @@ mod spread;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use orrery_sim::erased::AnyNode;
 use orrery_sim::plan::MessageAddress;
 use orrery_sim::units::{Key, Purpose, Topic};
 use orrery_sim::{Node, NodeId, SimTime};
@@ -24,6 +25,9 @@ pub use headlines::Headline;
 use spread::Rumors;
 pub use spread::{Reception, Spread};
 
+/// The usual words for an epoch.
+const EPOCHS: [&str; 3] = ["term", "view", "epoch"];
+
 /// Makes a run once more for its [`Walkthrough`], a few events at a time.
 pub struct WalkthroughBuilder {
     narrative: Narrative,
@@ -32,7 +36,7 @@ pub struct WalkthroughBuilder {
 }
 
 /// The protocol's word for an epoch, such as `term`, and its number.
-pub(crate) type Epoch = (&'static str, u64);
+pub(crate) type Epoch = (String, u64);
 
 /// The lines, units and answers of a whole run.
 pub struct Walkthrough {
@@ -115,9 +119,7 @@ impl WalkthroughBuilder {
         self.rumors.watch(&log.kinds, id, node, event);
         let has_new_role = log.new_roles[id.index()].last().is_some_and(|it| it.event == event);
         if has_new_role && leads(node.role()) {
-            let badge = declared(node).and_then(|sketch| sketch.badge);
-            let plain = (node.epoch() > 0).then(|| ("epoch", node.epoch()));
-            self.epochs.extend(badge.or(plain).map(|epoch| (event, epoch)));
+            self.epochs.extend(epoch_of(node).map(|epoch| (event, epoch)));
         }
     }
 
@@ -243,6 +245,16 @@ impl Run<'_> {
             spread: self.spread(unit, rumors),
         }
     }
+}
+
+/// The badge of a node, or else its epoch if a column has a usual word for that.
+fn epoch_of(node: &AnyNode) -> Option<Epoch> {
+    let sketch = declared(node)?;
+    if let Some((word, number)) = sketch.badge {
+        return Some((word.into(), number));
+    }
+    let (heading, _) = sketch.columns.into_iter().find(|(it, _)| EPOCHS.contains(&it.as_str()))?;
+    Some((heading, node.epoch()))
 }
 
 fn outcomes(unit: &Unit<'_>) -> Vec<UnitOutcome> {

@@ -65,11 +65,6 @@ impl Spread {
     pub fn is_spreading(&self, node: NodeId, event: u64) -> bool {
         self.rumors.get(&node).is_some_and(|all| all.iter().any(|it| it.contains(&event)))
     }
-
-    /// Whether any node ever passes it on as a rumor.
-    pub fn is_rumor(&self) -> bool {
-        !self.rumors.is_empty()
-    }
 }
 
 /// When each node spreads each update, as its state says.
@@ -141,7 +136,7 @@ impl Run<'_> {
             let holders = spread.holders(event).len();
             let new = spread.receptions.iter().filter(|it| it.round == round).count();
             let text = format!(
-                "Round {round}: {} of {} nodes {} {}. {} got it in this round",
+                "Round {round}: {} of {} nodes {} {} ({} new)",
                 grouped(holders as u64),
                 grouped(self.lives.nodes().into()),
                 inflected("[has|have]", holders),

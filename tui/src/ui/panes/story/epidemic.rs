@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use orrery_harness::standing::{Obstacle, lasting_faults};
 use orrery_harness::tell::{Reception, Spread};
 use orrery_harness::words::grouped;
 use orrery_sim::NodeId;
@@ -97,6 +98,15 @@ impl<'a> Epidemic<'a> {
         }
     }
 
+    /// The nodes outside the largest side of a partition.
+    fn cut_off(&self) -> Vec<NodeId> {
+        let mut faults = lasting_faults(self.model.session().view()).into_iter();
+        let Some(Obstacle::Partition(mut sides)) = faults.next() else { return vec![] };
+        sides.sort_by_key(Vec::len);
+        sides.pop();
+        sides.concat()
+    }
+
     /// Returns the number of nodes in one cell.
     fn draw_cells(&self, (width, height): (usize, usize), pen: &mut Pen<'_>) -> usize {
         let nodes = self.states.len();
@@ -105,6 +115,7 @@ impl<'a> Epidemic<'a> {
         let per_line = width / across;
         let per_cell = nodes.div_ceil(per_line * (height / down));
         let round = self.spread.round_at(self.model.shown_time());
+        let cut_off = self.cut_off();
         for (place, states) in self.states.chunks(per_cell).enumerate() {
             let x = place % per_line * across;
             let y = place / per_line * down;
@@ -112,7 +123,9 @@ impl<'a> Epidemic<'a> {
             let lowest = states.iter().min().copied().unwrap_or(State::Lacking);
             let highest = states.iter().max().copied().unwrap_or(lowest);
             let (sign, tone) = match (lowest, highest) {
-                (State::Lacking, State::Holding | State::Spreading) => (":", self.sign(highest).1),
+                (State::Lacking, State::Holding | State::Spreading) => {
+                    (self.mixed(), self.sign(highest).1)
+                }
                 _ => self.sign(highest),
             };
             pen.put(x, y, tone, sign);
@@ -120,13 +133,21 @@ impl<'a> Epidemic<'a> {
                 continue;
             }
             let node = NodeId(place as u32 + 1);
-            pen.put(x + 1, y, tone, &node.to_string());
+            let end = pen.put(x + 1, y, tone, &node.to_string());
+            if cut_off.contains(&node) {
+                pen.put(end, y, Tone::Fault, self.theme.signs.cut);
+            }
             if let Some(Reception { from: Some(from), round: told, .. }) = self.holders.get(&node) {
                 let tone = if *told == round { Tone::Title } else { Tone::Faint };
                 pen.put(x, y + 1, tone, &format!("{}{from}", self.told_by()));
             }
         }
         per_cell
+    }
+
+    /// The sign of a cell in which only some nodes have the update.
+    const fn mixed(&self) -> &'static str {
+        if self.theme.is_ascii() { ":" } else { "▪" }
     }
 
     const fn told_by(&self) -> &'static str {
@@ -159,7 +180,7 @@ impl<'a> Epidemic<'a> {
         let mut line = Line::of(Tone::Title, format!("{name}:"));
         for (state, words) in [
             (State::Spreading, "spreading"),
-            (State::Holding, if self.spread.is_rumor() { "only holding" } else { "holding" }),
+            (State::Holding, "holding"),
             (State::Lacking, "without"),
             (State::Down, "down"),
         ] {
@@ -170,7 +191,7 @@ impl<'a> Epidemic<'a> {
             }
         }
         if per_cell > 1 {
-            line.add(Tone::Faint, format!("  {per_cell} in a cell, : mixed"));
+            line.add(Tone::Faint, format!("  {} some of {per_cell}", self.mixed()));
         }
         line
     }

@@ -8,9 +8,12 @@ use orrery_sim::NodeId;
 use super::labels::{self, fate_sign};
 use super::table::Rows;
 use crate::ui::navigation::exchange::{Exchange, Fate, Message};
-use crate::ui::render::text::{Line, Pen};
+use crate::ui::render::text::{Line, Pen, clip};
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
+
+/// The longest label in a list.
+const LABEL: usize = 32;
 
 /// What a row says about one or more messages, or about an outcome.
 struct Entry {
@@ -27,6 +30,22 @@ enum Rank {
     Message,
     /// It is between two other nodes than the one that has begun the exchange.
     Aside,
+}
+
+/// One end of a message.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Side {
+    Sender,
+    Receiver,
+}
+
+impl Side {
+    const fn node(self, message: &Message) -> NodeId {
+        match self {
+            Self::Sender => message.from,
+            Self::Receiver => message.to,
+        }
+    }
 }
 
 struct Column<'a> {
@@ -55,9 +74,11 @@ pub(super) fn draw_column(
     let mut bottom = 0;
     for (node, mut own) in entries {
         let Some(top) = rows.nodes.get(&node) else { continue };
-        // The newest message comes before older losses, because a retry may have made up for them.
+        // A single line has the newest message and no older loss, because a retry may have made up for them.
         let newest = own.iter().filter(|it| it.rank != Rank::Aside).map(|it| it.event).max();
-        own.sort_by_key(|it| (Some(it.event) != newest, it.rank, std::cmp::Reverse(it.event)));
+        let is_first =
+            |it: &Entry| it.rank == Rank::Outcome || (Some(it.event) == newest && rows.pitch == 1);
+        own.sort_by_key(|it| (!is_first(it), it.rank, std::cmp::Reverse(it.event)));
         own.truncate(rows.pitch);
         own.sort_by_key(|it| it.event);
         for (entry, y) in own.iter().zip(*top..) {
@@ -72,71 +93,89 @@ pub(super) fn draw_column(
 }
 
 impl Column<'_> {
+    /// A message is in the row of the node that is not the hub of the exchange. The hub's row sums up what it has sent.
     fn entries(&self, exchange: &Exchange) -> BTreeMap<NodeId, Vec<Entry>> {
         let model = self.model;
         let here = model.cursor();
         let mut entries: BTreeMap<NodeId, Vec<Entry>> = BTreeMap::new();
+        let mut add = |node, event, rank, line| {
+            let own = entries.entry(node).or_default();
+            own.retain(|entry| entry.line != line);
+            own.push(Entry { event, rank, line });
+        };
         let hub = labels::hub(model, exchange);
+        let mut losses: BTreeMap<(NodeId, Side), Vec<&Message>> = BTreeMap::new();
         for group in broadcasts(exchange) {
-            let first = group[0];
-            if Some(first.from) == hub && first.sent.0 <= here {
-                let all = listed(&group.iter().map(|it| it.to).collect::<Vec<_>>());
-                let texts =
-                    [format!("sends {} to {all}", first.kind), format!("sends {}", first.kind)];
-                let line = self.fitting(Tone::Plain, self.theme.signs.to, texts);
-                let entry = Entry { event: first.sent.0, rank: Rank::Message, line };
-                entries.entry(first.from).or_default().push(entry);
-            }
-            for message in group {
+            let mut receivers = vec![];
+            for message in &group {
                 let Some(fate) = message.fate_at(here) else { continue };
-                let is_sent = Some(message.from) != hub;
-                let rank = match fate {
-                    _ if is_sent && Some(message.to) != hub => Rank::Aside,
-                    Fate::Arrived | Fate::UnderWay => Rank::Message,
-                    _ => Rank::Loss,
-                };
-                let line = self.words(message, fate, is_sent);
-                let node = if is_sent { message.from } else { message.to };
-                entries.entry(node).or_default().push(Entry { event: message.sent.0, rank, line });
+                let side = if Some(message.from) == hub { Side::Receiver } else { Side::Sender };
+                let node = side.node(message);
+                if fate.is_loss() {
+                    losses.entry((message.from, Side::Sender)).or_default().push(message);
+                    if side == Side::Receiver {
+                        losses.entry((node, side)).or_default().push(message);
+                    }
+                    continue;
+                }
+                let is_aside = side == Side::Sender && Some(message.to) != hub;
+                let rank = if is_aside { Rank::Aside } else { Rank::Message };
+                add(node, message.sent.0, rank, self.words(&[message], fate, side));
+                receivers.extend((side == Side::Receiver).then_some(message.to));
+            }
+            if !receivers.is_empty() {
+                let Message { from, kind, sent, .. } = group[0];
+                let texts =
+                    [format!("sent {kind} to {}", listed(&receivers)), format!("sent {kind}")];
+                add(
+                    *from,
+                    sent.0,
+                    Rank::Message,
+                    self.fitting(Tone::Plain, self.theme.signs.to, texts),
+                );
             }
         }
+        for ((node, side), lost) in losses {
+            let fates = distinct(lost.iter().filter_map(|message| message.fate_at(here)));
+            let fate = if let [only] = fates[..] { only } else { Fate::Lost };
+            add(node, lost[lost.len() - 1].sent.0, Rank::Loss, self.words(&lost, fate, side));
+        }
         for (event, node, line) in labels::outcomes(model, self.theme, exchange) {
-            entries.entry(node).or_default().push(Entry { event, rank: Rank::Outcome, line });
+            add(node, event, Rank::Outcome, line);
         }
         entries
     }
 
-    /// A message as its sender or its receiver sees it.
-    fn words(&self, message: &Message, fate: Fate, is_sent: bool) -> Line {
-        let Message { from, to, label, .. } = message;
-        let kind = if message.is_answer { "reply" } else { &message.kind };
-        let way = if is_sent { format!("to {to}") } else { format!("from {from}") };
-        let (sign, tone) = fate_sign(message, fate, self.theme);
-        let texts = match (fate, message.refusal) {
-            (Fate::Arrived, Some(_)) if is_sent => vec![format!("says no to {to}")],
-            (Fate::Arrived, _) if is_sent => {
-                vec![
-                    format!("{label} {way}"),
-                    format!("{} {way}", message.kind),
-                    format!("{kind} {way}"),
-                ]
+    /// Messages with one fate, as one side sees them. Only lost ones come several at a time.
+    fn words(&self, messages: &[&Message], fate: Fate, side: Side) -> Line {
+        let first = messages[0];
+        let kinds =
+            distinct(messages.iter().map(|it| if it.is_answer { "reply" } else { &it.kind }));
+        let kind = kinds[0];
+        let peers = |peer: fn(&&Message) -> NodeId| listed(&distinct(messages.iter().map(peer)));
+        let way = match side {
+            Side::Sender => format!("to {}", peers(|it| it.to)),
+            Side::Receiver => format!("from {}", peers(|it| it.from)),
+        };
+        let label = &first.label;
+        let texts = match (fate, side) {
+            (Fate::Arrived, Side::Sender) if first.refusal.is_some() => {
+                vec![format!("said no {way}")]
             }
-            (Fate::Arrived, _) => {
-                vec![
-                    format!("gets {label}"),
-                    format!("gets {}", message.kind),
-                    format!("gets {kind}"),
-                ]
+            (Fate::Arrived, Side::Sender) => {
+                vec![format!("{label} {way}"), format!("{kind} {way}")]
             }
+            (Fate::Arrived, Side::Receiver) => vec![format!("got {label}"), format!("got {kind}")],
             _ => {
                 let [short, long] = labels::fate(fate);
-                vec![
-                    format!("{kind} {way} {long}"),
-                    format!("{kind} {way} {short}"),
-                    format!("{kind} {short}"),
-                ]
+                let all = kinds.join(", ");
+                let mut texts = vec![format!("{all} {way} {long}"), format!("{all} {way} {short}")];
+                texts.push(format!("{all} {short}"));
+                texts.push(format!("{kind} {short}"));
+                texts
             }
         };
+        let (sign, tone) = fate_sign(first, fate, self.theme);
         self.fitting(tone, sign, texts)
     }
 
@@ -151,6 +190,17 @@ impl Column<'_> {
         }
         line
     }
+}
+
+/// Each item once, in the order in which they first come.
+fn distinct<T: PartialEq>(items: impl Iterator<Item = T>) -> Vec<T> {
+    let mut seen = vec![];
+    for item in items {
+        if !seen.contains(&item) {
+            seen.push(item);
+        }
+    }
+    seen
 }
 
 /// The messages in groups that one event has sent, and that have one kind.
@@ -182,7 +232,8 @@ pub(super) fn list(model: &Model, theme: &Theme, exchange: &Exchange, height: us
         let Some(first) = by_fate.values().next().map(|messages| messages[0]) else { continue };
         let label = if first.ended <= here { &first.label } else { &first.kind };
         let mut line = Line::of(Tone::Faint, labels::time(first.sent.1)).pad_to(8);
-        line.add(Tone::Plain, format!("{} {} ", first.from, theme.signs.to));
+        let label = clip(label, LABEL, theme.signs.ellipsis);
+        line.add(Tone::Plain, format!("{label}: {} {} ", first.from, theme.signs.to));
         for (fate, messages) in &by_fate {
             let (sign, tone) = fate_sign(messages[0], *fate, theme);
             let receivers = listed(&messages.iter().map(|it| it.to).collect::<Vec<_>>());
@@ -190,7 +241,7 @@ pub(super) fn list(model: &Model, theme: &Theme, exchange: &Exchange, height: us
             line.add(tone, format!("{receivers} {sign} {words}").trim_end().to_owned() + "  ");
         }
         let has_loss = by_fate.keys().any(|fate| fate.is_loss());
-        lines.push((has_loss, line.then(Tone::Plain, label)));
+        lines.push((has_loss, line));
     }
     while lines.len() > height {
         let older = &lines[..lines.len() - 1];

@@ -45,7 +45,9 @@ pub(super) fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
         lines.extend(answers(model, theme));
     } else {
         let stall = if model.is_free_play() { figure::stall(model) } else { None };
-        let facts = figure::remarks(model).into_iter().chain(stall);
+        // The report has its own line for what the monitors remark.
+        let remarks = if model.follows_report() { vec![] } else { figure::remarks(model) };
+        let facts = remarks.into_iter().chain(stall);
         lines.extend(facts.map(|line| labelled("", line)));
     }
     lines.extend(faults(model));
@@ -53,9 +55,9 @@ pub(super) fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     lines.into_iter().flat_map(|line| line.wrap(width, LABEL)).collect()
 }
 
-/// The headline that Enter leads to, unless the class is to predict it.
+/// The headline that Enter leads to.
 pub(super) fn next(model: &Model) -> Line {
-    if model.hides_future() || model.is_animating() || !model.follows_report() {
+    if model.is_animating() {
         return Line::default();
     }
     let Some(event) = model.landmark(true) else { return Line::default() };
@@ -124,7 +126,8 @@ fn answers(model: &Model, theme: &Theme) -> Vec<Line> {
     if lines.is_empty() || (verdict != Verdict::Pass && model.reached_violation().is_none()) {
         let (sign, tone) = words::verdict_sign(verdict, theme);
         let line = Line::of(tone, format!("{sign} {}. ", verdict.word()));
-        let why = words::stall(model).unwrap_or_else(|| Line::of(Tone::Plain, "! explains it"));
+        let why =
+            words::stall(model).unwrap_or_else(|| Line::of(Tone::Plain, "Press ! to see why."));
         lines.push(with_label(Line::of(Tone::Title, "Verdict"), line.and(why)));
     }
     lines

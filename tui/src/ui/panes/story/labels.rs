@@ -143,7 +143,7 @@ pub(super) fn latency(exchange: &Exchange, event: u64) -> Option<String> {
 /// A time that tells the messages of one exchange apart, in at most six letters.
 pub(in crate::ui) fn time(time: SimTime) -> String {
     match time.as_nanos() / 1_000_000 {
-        1_000..10_000 => in_seconds(time.as_nanos(), 3) + "s",
+        100..10_000 => in_seconds(time.as_nanos(), 3) + "s",
         10_000..100_000 => in_seconds(time.as_nanos(), 2) + "s",
         _ => words::short_time(time),
     }

@@ -27,6 +27,8 @@ use timeline::Chart;
 const HEADLINE: usize = 3;
 /// The most lines that the nodes can claim against the headline.
 const NODES: usize = 8;
+/// With so many lines to spare, the parts have blank lines between them.
+const SPARE: usize = 8;
 /// From these heights on, the view has its timeline and blank lines, and shows the next headline.
 const USUAL: u16 = 18;
 const TALL: u16 = 30;
@@ -82,10 +84,14 @@ fn arrange(model: &Model, theme: &Theme, area: Rect) -> Parts {
     }
     let next = if model.has_offers() {
         foot::offers(model, theme, (height * 3 / 10).min(10))
-    } else if is_tall {
-        vec![Line::default(), headline::next(model), Line::default()]
+    } else if is_tall && model.follows_report() && !model.hides_future() {
+        vec![headline::next(model), Line::default()]
     } else {
-        vec![]
+        // A blank line above the timeline, if the nodes can spare it.
+        vec![
+            Line::default();
+            usize::from(usize::from(rest.height) >= lines.len() + for_nodes + SPARE)
+        ]
     };
     let next = (take_bottom(&mut rest, next.len()), next);
 

@@ -15,7 +15,7 @@ const WIDE: usize = 110;
 /// The columns for the fates beside the table.
 const COLUMN: usize = 28;
 /// The most lines for a node with slanted lines, and with a column.
-const WIRE_PITCH: usize = 5;
+const WIRE_PITCH: usize = 6;
 const COLUMN_PITCH: usize = 3;
 /// The lines that a list of messages below the figure needs.
 const LIST: usize = 3;
@@ -35,9 +35,10 @@ pub(super) fn draw(model: &Model, theme: &Theme, pen: &mut Pen<'_>) {
         return draw_with_list(&table, &exchange, whole, pen);
     }
     if width >= WIDE {
-        // The first line has the times, and the last one the legend.
         let grid = table.grid(width - WIRES, height);
-        let pitch = table::pitch(&grid, height.saturating_sub(2)).min(WIRE_PITCH);
+        let (lines, nodes) = table::extent(&grid);
+        let free = height.saturating_sub(lines + wires::BELOW);
+        let pitch = (1 + free / nodes.saturating_sub(1).max(1)).min(WIRE_PITCH);
         if pitch > 1 && table.has_row_for_each(&grid) {
             let rows = table.draw(&grid, pitch, pen);
             let left = if table.has_strips() { width - WIRES } else { grid.width() };
@@ -46,13 +47,17 @@ pub(super) fn draw(model: &Model, theme: &Theme, pen: &mut Pen<'_>) {
     }
     let beside = width.saturating_sub(COLUMN + GAP);
     let has_room_below = whole.height() + LIST < height;
-    // A script may speak of any column, so its table keeps the whole width if the messages fit below.
-    let needs_width = whole.width() > beside && has_room_below && !table.is_brief;
+    // Logs can fold, but a script may speak of any column. Its table keeps the whole width if the messages fit below.
+    let can_shrink = table.is_brief && table.has_strips();
+    let needs_width = whole.width() > beside && has_room_below && !can_shrink;
     if needs_width || width < 2 * COLUMN || (exchange.messages.is_empty() && !table.is_brief) {
         return draw_with_list(&table, &exchange, whole, pen);
     }
     let grid = table.grid(beside, height);
-    let pitch = table::pitch(&grid, height.saturating_sub(1)).clamp(1, COLUMN_PITCH);
+    let (lines, nodes) = table::extent(&grid);
+    // The room for a wall is kept free, so that a partition does not change the spacing.
+    let free = height.saturating_sub(lines.max(nodes + 2) + usize::from(table.has_strips()) * 2);
+    let pitch = (1 + free / nodes.max(1)).min(COLUMN_PITCH);
     let rows: Rows = table.draw(&grid, pitch, pen);
     let left = if table.has_strips() { beside } else { grid.width() };
     fates::draw_column(model, theme, &exchange, (&rows, left + GAP), pen);

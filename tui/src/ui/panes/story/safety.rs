@@ -74,7 +74,7 @@ pub(super) fn violation(model: &Model) -> Vec<(Line, Line)> {
         Line::of(Tone::Violation, format!("NO. {}.", Standing::of(model.session()).headline()));
     let mut lines = vec![(
         Line::of(Tone::Title, Question::Safe.label()),
-        rule.then(Tone::Faint, " ! explains it"),
+        rule.then(Tone::Faint, " Press ! to see why."),
     )];
     for fact in facts(model) {
         let mark = fact.event.and_then(|event| model.mark(event));

@@ -8,6 +8,7 @@ use orrery_harness::figure::{Emphasis, Figure, Grid, Layout, NodeFigure, Shape, 
 use orrery_harness::marks::leads;
 use orrery_harness::session::NodeView;
 use orrery_sim::figure::{self as sketch, Cell};
+use orrery_sim::units::Purpose;
 use orrery_sim::{Duration, NodeId};
 
 use super::headline::is_opening;
@@ -60,10 +61,11 @@ fn is_wall(line: &[Span]) -> bool {
     matches!(line, [span] if span.part == Emphasis::WALL)
 }
 
-/// The lines that each node of a grid can have within `height`.
-pub(super) fn pitch(grid: &Grid, height: usize) -> usize {
+/// The lines of a grid down to the row of its last node, and the number of these rows.
+pub(super) fn extent(grid: &Grid) -> (usize, usize) {
+    let last = grid.lines.iter().rposition(|line| node_of(line).is_some());
     let nodes = grid.lines.iter().filter(|line| node_of(line).is_some()).count();
-    1 + height.saturating_sub(grid.height()) / nodes.max(1)
+    (last.map_or(0, |last| last + 1), nodes)
 }
 
 impl<'a> Table<'a> {
@@ -94,8 +96,17 @@ impl<'a> Table<'a> {
         let has_leaders = !self.model.walkthrough().is_some_and(|it| it.has_decisions());
         let facts: Vec<String> = self.facts.iter().map(|fact| fact.text.to_lowercase()).collect();
         let cited: Vec<&str> = facts.iter().flat_map(|text| labels::words_of(text)).collect();
+        // The columns are about each node's present transaction, which need not be the violated one.
+        let violated = self.model.walkthrough().and_then(|it| it.units().get(it.violated()?));
+        let is_past = !self.facts.is_empty()
+            && violated.is_some_and(|unit| {
+                unit.purpose == Purpose::Transaction && unit.outcomes.len() > 1
+            });
         for figure in self.before.iter_mut().chain([&mut self.figure]) {
             for node in figure.nodes.iter_mut().map(Rc::make_mut) {
+                if is_past {
+                    node.sketch.columns.clear();
+                }
                 let status = &mut node.status.text;
                 if node.is_down {
                     *status = format!("{} DOWN", signs.crash);

@@ -88,6 +88,10 @@ impl Chart {
                 let span = self.span(bar);
                 let (sign, style) = fill(track.kind, bar, theme);
                 pen.put_styled(span.start, y, style, &sign.repeat(span.len()));
+                // Neighbours of one colour would look like one bar.
+                if track.kind != TrackKind::Service && span.len() > 1 {
+                    pen.put_styled(span.start, y, style, if theme.is_ascii() { "|" } else { "▏" });
+                }
                 owners[span].fill(Some(place));
             }
             let mut order: Vec<usize> = (0..bars.len()).collect();
@@ -118,8 +122,14 @@ impl Chart {
                     .get(start..start + width)
                     .is_some_and(|all| all.iter().all(|it| *it == owner))
             };
-            if let Some(x) = span.clone().take(2).find(|x| are(*x, Some(place))) {
-                pen.put_styled(x, y, colour.add_modifier(Modifier::REVERSED), &text);
+            if let Some(x) = span.clone().find(|x| are(*x, Some(place))) {
+                let skipped = usize::from(x == span.start && kind != TrackKind::Service);
+                pen.put_styled(
+                    x + skipped,
+                    y,
+                    colour.add_modifier(Modifier::REVERSED),
+                    &text[skipped..],
+                );
                 return;
             }
             let before = span.start.checked_sub(width).filter(|x| *x >= NAME);

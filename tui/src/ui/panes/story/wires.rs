@@ -18,6 +18,8 @@ const PAUSE: usize = 5;
 const BURST: usize = 9;
 /// The columns before the first message and after the last one.
 const MARGINS: [usize; 2] = [3, 3];
+/// The lines below the last lane: labels, times, and the legend.
+pub(super) const BELOW: usize = 3;
 /// The longest label on a lane.
 const LABEL: usize = 24;
 
@@ -72,7 +74,7 @@ pub(super) fn draw(
     }
     diagram.add_times();
     diagram.canvas.draw(theme.is_ascii(), pen);
-    let bottom = rows.nodes.values().max().map_or(0, |last| last + 2);
+    let bottom = rows.nodes.values().max().map_or(0, |last| last + BELOW);
     pen.line(left, bottom.min(pen.height().saturating_sub(1)), &legend(model, theme, exchange));
 }
 
@@ -234,7 +236,11 @@ impl Diagram<'_> {
         let [short, _] = labels::fate(fate);
         let texts = match fate {
             Fate::Arrived if message.refusal.is_some() => vec![String::from("no")],
-            Fate::Arrived => vec![message.label.clone(), message.kind.clone()],
+            Fate::Arrived => {
+                let reply = message.is_answer.then(|| String::from("reply"));
+                [message.label.clone(), message.kind.clone()].into_iter().chain(reply).collect()
+            }
+            Fate::UnderWay if message.is_answer => vec![],
             Fate::UnderWay => vec![message.kind.clone()],
             _ => vec![format!("{} {short}", message.kind), short.into()],
         };
@@ -270,6 +276,7 @@ impl Diagram<'_> {
             events.extend(mark.node.map(|node| (event, node, line)));
         }
         let [left, right] = self.columns;
+        let mut marked = vec![];
         for (event, node, line) in events {
             let x = model.mark(event).and_then(|mark| self.x(mark.time));
             let (Some(point), Some((tone, text))) = (x.zip(self.y(node)), line.pieces().first())
@@ -277,6 +284,11 @@ impl Diagram<'_> {
                 continue;
             };
             let (x, y) = cell(point);
+            // An outcome often follows its timeout at once, and matters more.
+            if marked.contains(&(x, y)) {
+                continue;
+            }
+            marked.push((x, y));
             let (sign, words) = text.split_once(' ').unwrap_or((text, ""));
             let words = Line::of(*tone, format!("{words} "));
             let start = x
@@ -296,7 +308,7 @@ impl Diagram<'_> {
 
     /// Writes the times of the bursts below the last lane.
     fn add_times(&mut self) {
-        let y = self.rows.nodes.values().max().map_or(0, |last| last + 1);
+        let y = self.rows.nodes.values().max().map_or(0, |last| last + BELOW - 1);
         let starts = self.bursts.iter().map(|burst| (burst.x, burst.from));
         let end = self.bursts.last().map(|burst| (burst.x + burst.dots, burst.until));
         let times: Vec<(i64, SimTime)> = starts.chain(end).collect();
