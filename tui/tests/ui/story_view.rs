@@ -20,9 +20,9 @@ pub(super) fn story(name: &str, bugs: &[&str]) -> Model {
     model
 }
 
-/// A text without its blanks, and without the lanes beside it.
+/// A text without its blanks.
 fn letters(text: &str) -> String {
-    text.chars().filter(|sign| !sign.is_whitespace() && !"│┊╳‖".contains(*sign)).collect()
+    text.chars().filter(|sign| !sign.is_whitespace()).collect()
 }
 
 /// Presses Enter through the first `events` of a scenario. Returns the number of presses, and those without a new, whole sentence.
@@ -42,7 +42,9 @@ fn read_through(name: &str, events: u64) -> (usize, Vec<String>) {
         assert!(model.cursor() > before, "{name}");
         presses += 1;
         let sentence = model.told(event).unwrap_or_default();
-        let is_shown = letters(&screen(model, SIZE)).contains(&letters(&format!("»{sentence}")));
+        let shown = letters(&screen(model, (80, 36)));
+        let is_shown =
+            model.sentences_at(event).iter().all(|it| shown.contains(&letters(&it.text)));
         if sentence.is_empty() || sentence == last || !is_shown {
             defects.push(format!("{name} #{}: {sentence}", model.cursor()));
         }
@@ -99,7 +101,7 @@ fn the_figure_marks_all_changes_since_the_last_sentence_in_both_directions() {
     let forward = draw(model, SIZE);
     let marked = forward.content.iter().filter(|cell| cell.modifier.contains(Modifier::UNDERLINED));
     let marked: String = marked.map(Cell::symbol).collect();
-    assert!(["down", "x=red", "leader"].iter().all(|text| marked.contains(text)), "{marked}");
+    assert!(["DOWN", "x=red", "LEADER"].iter().all(|text| marked.contains(text)), "{marked}");
     keys(model, "<Enter>[");
     assert_eq!(draw(model, SIZE), forward);
 }
@@ -123,7 +125,7 @@ fn duelling_proposers_are_staged_in_thirteen_presses() {
     take(model, "n2 → n3 Prepare 1.n2");
     take(model, "n3 → n2 Promise 1.n2");
     take(model, "n1 → n3 Accept red");
-    assert_shows(model, &["» n3 refuses ballot 1.n1"]);
+    assert_shows(model, &["n3 refuses ballot 1.n1"]);
     take(model, "n3 → n1 Nack");
     take(model, "n1 timeout");
     take(model, "n1 → n3 Prepare 2.n1");
@@ -196,7 +198,7 @@ fn a_planted_bug_silences_only_the_sentences_that_it_makes_false() {
     for (bug, is_told) in [("P1", false), ("P2", false), ("P3", true)] {
         let model = &mut story("paxos/play", &[bug]);
         keys(model, "D");
-        assert_shows(model, &["» n1 crashes"]);
+        assert_shows(model, &["n1 crashes"]);
         assert_eq!(screen(model, SIZE).contains("stays on disk"), is_told, "{bug}");
     }
 }

@@ -123,7 +123,8 @@ impl Column<'_> {
                 add(node, message.sent.0, rank, self.words(&[message], fate, side));
                 receivers.extend((side == Side::Receiver).then_some(message.to));
             }
-            if !receivers.is_empty() {
+            // The rows of the others have its replies.
+            if !receivers.is_empty() && !group[0].is_answer {
                 let Message { from, kind, sent, .. } = group[0];
                 let texts =
                     [format!("sent {kind} to {}", listed(&receivers)), format!("sent {kind}")];
@@ -161,6 +162,9 @@ impl Column<'_> {
         let texts = match (fate, side) {
             (Fate::Arrived, Side::Sender) if first.refusal.is_some() => {
                 vec![format!("said no {way}")]
+            }
+            (Fate::Arrived, Side::Receiver) if first.refusal.is_some() => {
+                vec![format!("got a no {way}")]
             }
             (Fate::Arrived, Side::Sender) => {
                 vec![format!("{label} {way}"), format!("{kind} {way}")]

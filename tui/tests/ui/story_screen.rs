@@ -1,4 +1,4 @@
-//! What the story view draws: causes, time, partitions and violations.
+//! What the story view draws for scripts and counterexamples: animations, partitions, logs and violations.
 
 use orrery::ui::Place;
 use orrery::ui::action::Action;
@@ -32,7 +32,7 @@ fn own(lines: &str) -> Model {
 }
 
 #[track_caller]
-fn line_with(shown: &str, parts: &[&str]) -> usize {
+pub(super) fn line_with(shown: &str, parts: &[&str]) -> usize {
     let found = shown.lines().position(|line| parts.iter().all(|part| line.contains(part)));
     found.unwrap_or_else(|| panic!("no line has {parts:?}:\n{shown}"))
 }
@@ -54,9 +54,9 @@ fn an_animation_draws_the_causes_first_and_ends_where_a_jump_does() {
         animated.act(Action::Tick);
     }
     let first = |text| frames.iter().position(|frame| frame.contains(text));
-    let order = ["├▶ ", "├──▶ ", "Prepare 1.n1", "◀┤"].map(first);
+    let order = ["under way", "got Prepare"].map(first);
     assert!(order[0].is_some() && order.is_sorted(), "{order:?}");
-    assert_eq!(first("»"), None);
+    assert_eq!(first(&jumped.sentence(jumped.cursor()).unwrap()[..20]), None);
     assert_eq!(draw(&mut animated, SIZE), draw(&mut jumped, SIZE));
 
     skipped.allow_animation();
@@ -88,16 +88,13 @@ fn a_run_without_a_script_shows_its_partition_its_losses_and_its_clocks() {
         "plan = [{ at = '1ms', cut = { isolate = 'n2' } }, { at = '2ms', clock = { node = 'n2', freeze = true } }]",
     );
     keys(model, "<Enter><Enter>");
-    assert_shows(model, &["A partition cuts off n2", "» The clock of n2 stops"]);
-    let election = model.session().rows().find(|row| row.new_role.as_deref() == Some("leader"));
-    model.go(election.unwrap().number);
+    assert_shows(model, &["n2 is cut off", "The clock of n2 stops"]);
+    keys(model, "<Enter>");
     let shown = screen(model, SIZE);
-    let wall = line_with(&shown, &["╳ partition since 1ms ╳"]);
-    assert_eq!(line_with(&shown, &["n3 ", "■"]), wall - 1);
-    assert_eq!(line_with(&shown, &["n2 ", "stopped"]), wall + 1);
-    line_with(&shown, &["✗", "RequestVote lost in the partition"]);
-    line_with(&shown, &["★", "RequestVoteResponse yes"]);
-    assert!(!shown.contains("in flight") && screen(model, (140, 42)).contains("in flight"));
+    let wall = line_with(&shown, &["╳ partition ╳"]);
+    assert!(line_with(&shown, &[" n3  "]) < wall, "{shown}");
+    assert_eq!(line_with(&shown, &[" n2  ", "stopped", "✗ RequestVote from", "lost"]), wall + 1);
+    line_with(&shown, &["★ LEADER", "★ elected"]);
 }
 
 #[test]
@@ -119,39 +116,36 @@ fn long_logs_show_their_first_difference_however_far_back_it_is() {
 
 #[test]
 fn the_header_changes_at_the_violation_and_both_facts_are_marked() {
-    for (name, bug, rule) in
-        [("raft/figure-8", "R1", "Leader Completeness"), ("raft/stale-read", "R18", "linearizable")]
-    {
+    for (name, bug, rule) in [
+        ("raft/figure-8", "R1", "Leader Completeness"),
+        ("raft/stale-read", "R18", "linearizability"),
+    ] {
         let model = &mut story(name, &[bug]);
         make_all(model);
         model.go(model.resolve(Place::Violation).unwrap());
         let shown = screen(model, SIZE);
-        assert_eq!(line_with(&shown, &[&format!("✗ {rule}")]), 1);
+        assert_eq!(line_with(&shown, &["✗ Violated"]), 0);
+        line_with(&shown, &["Safe?", "NO.", rule]);
         for letter in [" A ", " B "] {
-            // Its node in the figure, its event in the lanes, and its words.
-            assert_eq!(
-                shown.lines().skip(1).filter(|line| line.starts_with(letter)).count(),
-                3,
-                "{shown}"
-            );
+            // Its words, and its node in the figure.
+            let marked = shown.lines().filter(|line| line.starts_with(letter));
+            assert_eq!(marked.count(), 2, "{shown}");
         }
         keys(model, "k");
         let shown = screen(model, (160, 24));
-        assert!(shown.contains("✓ Safe so far") && shown.contains(&format!("✓ {rule}")), "{shown}");
+        assert!(shown.contains("✓ Safe so far") && !shown.contains(rule), "{shown}");
         keys(model, "<Tab>");
         assert!(!screen(model, (160, 24)).contains("unexpected"));
     }
 }
 
 #[test]
-fn a_crowd_shows_who_told_whom_and_claims_no_convergence_before_it() {
+fn a_large_crowd_has_dots_and_a_curve_but_no_table() {
     let model = &mut story("gossip/simple", &[]);
     make_all(model);
     keys(model, "<Enter><Enter><Enter>");
-    assert_shows(model, &["who told whom: n1 → ", "─▶ n", "✓ No Creation"]);
-    assert!(!screen(model, SIZE).contains("Everybody Learns"));
-    keys(model, "G");
-    assert_shows(model, &["✓ Everybody Learns"]);
+    assert_shows(model, &["32 susceptible", "sites that know: 32", "Push"]);
+    assert!(!screen(model, SIZE).contains("learned in cycle"));
 }
 
 #[test]
@@ -191,8 +185,11 @@ fn the_exported_animation_hides_a_sentence_until_its_turn() {
 }
 
 #[test]
-fn a_protocol_without_sentences_is_told_by_its_roles_and_notes() {
+fn a_protocol_without_sentences_is_told_by_its_report() {
     let model = &mut story("election/bully-chaos", &[]);
-    keys(model, "<Enter><Enter><Enter>");
-    assert_shows(model, &["n3 timeout: ", "» n3 is now leader: Elected"]);
+    keys(model, "<Enter>");
+    let headline = &model.walkthrough().unwrap().headlines()[0];
+    assert_eq!(model.cursor(), headline.event);
+    let text = headline.text.clone();
+    assert_shows(model, &[&text[..20]]);
 }

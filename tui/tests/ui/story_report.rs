@@ -1,0 +1,190 @@
+//! The story view of an experiment: the lines of its report, its timeline, the messages of a unit, and an epidemic.
+
+use orrery::ui::action::Action;
+use orrery::ui::app::App as _;
+use orrery::ui::model::Model;
+use orrery::ui::mouse::{Gesture, Mouse};
+use orrery::ui::theme::ThemeName;
+use orrery_harness::MarkKind;
+use orrery_sim::SimTime;
+
+use super::free_play::assert_shows;
+use super::story_screen::line_with;
+use super::support::live::{make_all, opened, status};
+use super::support::screens::{keys, screen};
+
+const SIZE: (u16, u16) = (80, 24);
+const LARGE: (u16, u16) = (140, 42);
+const CUT_OFF: &[&str] = &["faults.partition=leader@1s..2s", "stop_at=3s"];
+
+fn experiment(name: &str, set: &[&str]) -> Model {
+    let mut model = opened(name, set, &[]);
+    model.choose_first_view(None);
+    make_all(&mut model);
+    model
+}
+
+/// Presses Enter until the screen has `text`. Returns the number of presses.
+#[track_caller]
+fn read_until(model: &mut Model, text: &str) -> usize {
+    for presses in 1..=30 {
+        keys(model, "<Enter>");
+        if model.sentences_at(model.cursor()).iter().any(|it| it.text.contains(text)) {
+            return presses;
+        }
+    }
+    panic!("no headline has `{text}`:\n{}", screen(model, SIZE));
+}
+
+fn millis(model: &Model) -> u64 {
+    model.session().view().time.as_nanos() / 1_000_000
+}
+
+#[test]
+fn the_fault_is_the_third_headline_and_the_last_screen_has_the_answers() {
+    let model = &mut experiment("raft", CUT_OFF);
+    assert_eq!(read_until(model, "A partition cuts off n5"), 3);
+    read_until(model, "wins term 2");
+    let shown = screen(model, SIZE);
+    line_with(&shown, &["why", "AppendEntries from n5 was lost in the partition"]);
+    line_with(&shown, &["now", "n5 is cut off"]);
+    line_with(&shown, &[" n5 ", "★ LEADER", "✗ RequestVote from", "lost"]);
+    assert!(!shown.contains("voted for") && !shown.contains("Safe?"), "{shown}");
+    keys(model, "G");
+    assert_shows(model, &["Safe?       Yes.", "Decided?    Yes.", "Served?     With gaps."]);
+}
+
+#[test]
+fn a_fold_opens_into_its_units_and_closes_again() {
+    let model = &mut experiment("raft", CUT_OFF);
+    keys(model, "<Enter>X");
+    assert!(status(model).contains("no fold"));
+    read_until(model, "entries are committed");
+    let folded = screen(model, SIZE);
+    assert!(folded.contains("X unfold"));
+    keys(model, "X<Enter>");
+    assert_shows(model, &["n5's entry 2 is committed", "X fold"]);
+    keys(model, "X");
+    assert_eq!(screen(model, SIZE), folded);
+}
+
+#[test]
+fn keys_and_the_mouse_jump_along_the_timeline() {
+    let model = &mut experiment("raft", CUT_OFF);
+    let mut times = vec![];
+    while model.cursor() < model.last() {
+        keys(model, "}");
+        times.push(millis(model));
+    }
+    assert!(times.contains(&1_000) && times.contains(&2_000) && times.len() < 12, "{times:?}");
+    keys(model, "{");
+    assert!(model.cursor() < model.last());
+
+    let shown = screen(model, SIZE);
+    let y = line_with(&shown, &["faults", "n5 is cut off"]) as u16;
+    // The axis has the columns 9 to 78.
+    model.act(Action::Point(Mouse { x: 43, y, gesture: Gesture::Press }));
+    assert!((1_450..=1_500).contains(&millis(model)), "{}", millis(model));
+    let here = model.cursor();
+    model.act(Action::Point(Mouse { x: 20, y: 3, gesture: Gesture::Press }));
+    assert_eq!(model.cursor(), here);
+}
+
+#[test]
+fn a_hidden_run_shows_nothing_of_its_future() {
+    let model = &mut opened("raft", CUT_OFF, &[]);
+    model.predict();
+    model.choose_first_view(None);
+    read_until(model, "entries are committed");
+    let shown = screen(model, LARGE);
+    assert!(!shown.contains("cut off") && !shown.contains("term 2"), "{shown}");
+    // Without `predict`, this line stands at the loss of the entry's messages, a second earlier.
+    read_until(model, "never committed");
+    assert!(millis(model) >= 2_000);
+    assert_eq!(model.last(), model.cursor());
+}
+
+#[test]
+fn a_violation_shows_its_own_transaction_with_the_lost_messages() {
+    let model = &mut experiment("3pc", &["faults.partition=n3@precommit"]);
+    keys(model, "G");
+    let shown = screen(model, SIZE);
+    line_with(&shown, &["✗ PreCommit, Commit to n3 lost in the partition"]);
+    line_with(&shown, &["tx1: aborted and committed"]);
+    line_with(&shown, &["A n1", "★ committed"]);
+    line_with(&screen(model, LARGE), &["╳", "✗ PreCommit lost"]);
+}
+
+#[test]
+fn a_slow_message_is_under_way_and_a_crashed_sender_has_no_lane() {
+    let model = &mut experiment("2pc", &["faults.crash=coordinator@voted", "stop_at=2s"]);
+    read_until(model, "crashes");
+    line_with(&screen(model, SIZE), &["… reply to n1 under way"]);
+    read_until(model, "ask for the decision");
+    let shown = screen(model, LARGE);
+    let lane = shown.lines().nth(line_with(&shown, &[" n1 ", "✝ DOWN"])).unwrap();
+    let (before, after) = lane.rsplit_once('✝').unwrap();
+    assert!(before.contains('─') && !after.contains('─'), "{shown}");
+}
+
+#[test]
+fn an_epidemic_agrees_with_the_states_of_its_nodes() {
+    for nodes in [8, 30, crate::size(60, 1_000)] {
+        let model = &mut experiment("gossip", &[&format!("nodes={nodes}"), "stop_at=2300ms"]);
+        keys(model, "<Enter>");
+        if !model.sentences_at(model.cursor())[0].text.contains("writes") {
+            keys(model, "X");
+        }
+        read_until(model, "Round 2");
+        let states = model.session().view().nodes.iter().map(|node| node.state.to_string());
+        let holders: Vec<String> = states.filter(|state| state.contains("c1.1")).collect();
+        let hot = holders.iter().filter(|state| !state.contains("hot: {}")).count();
+        let of_all = format!("Round 2: {} of ", holders.len());
+        assert_shows(
+            model,
+            &[&of_all, &format!("▲ {hot} spreading"), "last told: n1 → ", "by rounds"],
+        );
+        assert_eq!(screen(model, SIZE).contains("←n1"), nodes <= 30);
+    }
+}
+
+#[test]
+fn every_screen_of_an_experiment_fits_any_size_and_keeps_to_ascii() {
+    for (name, set) in [
+        ("raft", CUT_OFF),
+        ("paxos", &["faults.crash=proposer", "stop_at=1s"]),
+        ("3pc", &["faults.partition=n3@precommit"]),
+        ("gossip", &["nodes=9", "faults.crash=n2@1300ms", "stop_at=2s"]),
+    ] {
+        let model = &mut experiment(name, set);
+        model.settings.is_ascii = true;
+        model.settings.theme = ThemeName::Mono;
+        while model.cursor() < model.last() {
+            keys(model, "<Enter>");
+            for size in [(40, 12), (131, 13), (41, 40), SIZE, LARGE] {
+                let shown = screen(model, size);
+                assert!(shown.is_ascii(), "{shown}");
+            }
+        }
+    }
+}
+
+/// The bars come from the events of faults, and the view from the world.
+#[test]
+fn the_faults_of_the_timeline_are_those_of_the_world() {
+    let model = &mut experiment("raft/chaos", &[]);
+    let is_fault = |event: &u64| matches!(model.mark(*event).unwrap().kind, MarkKind::Fault(_));
+    let faults: Vec<u64> = (1..=model.last()).filter(is_fault).take(crate::size(8, 200)).collect();
+    assert!(faults.len() >= 4);
+    for event in faults {
+        model.go(event);
+        let timeline = model.timeline();
+        let labels: Vec<&str> = timeline.faults_at(event).collect();
+        let view = model.session().view();
+        let is_down = view.nodes.iter().any(|node| !node.is_up);
+        let says =
+            |words: &[&str]| labels.iter().any(|it| words.iter().any(|word| it.contains(word)));
+        assert!(view.time == SimTime::ZERO || says(&["down"]) == is_down, "#{event}: {labels:?}");
+        assert_eq!(says(&["cut", "partition"]), !view.closed.is_empty(), "#{event}: {labels:?}");
+    }
+}
