@@ -74,10 +74,13 @@ fn the_projector_and_the_page_show_a_note_at_its_event() {
     let mut model = opened("raft/figure-8", &[], 107);
     keys(&mut model, "\"ask the class<Enter>P");
     let shown = screen(&mut model, SIZES[0]);
-    assert!(shown.contains("Note: ask the class") && !shown.contains("Space-time"), "{shown}");
+    assert!(
+        shown.contains("your note   ask the class") && !shown.contains("Space-time"),
+        "{shown}"
+    );
     keys(&mut model, "j");
     let shown = screen(&mut model, SIZES[0]);
-    assert!(shown.contains("· The entry of term 2") && !shown.contains("Note:"), "{shown}");
+    assert!(shown.contains("The entry of term 2") && !shown.contains("your note"), "{shown}");
     let page = export(&mut model, Format::Html, None).unwrap();
     assert!(page.contains("\"note\":\"ask the class\"") && page.len() < 1_000_000);
     let slide = export(&mut model, Format::Figure, Some(1..=107)).unwrap();

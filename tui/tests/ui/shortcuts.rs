@@ -78,9 +78,12 @@ fn a_wide_screen_draws_messages_in_flight_and_the_sides_of_a_partition() {
         |shown: &str| shown.lines().any(|line| line.contains('╳') && line.contains("┌ n2"));
     let shown = screen(model, (140, 40));
     assert!(shown.contains("┌ n2") && shown.contains("▼ Prepare") && !has_wall(&shown), "{shown}");
-    keys(model, "pP");
+    keys(model, "p");
     let shown = screen(model, (140, 40));
     assert!(has_wall(&shown), "{shown}");
+    keys(model, "P");
+    let shown = screen(model, (140, 40));
+    assert!(shown.contains("╳ partition ╳") && shown.contains("▶ Prepare"), "{shown}");
 }
 
 #[test]

@@ -5,7 +5,6 @@ use orrery::ui::app::App as _;
 use orrery::ui::model::Model;
 use orrery::ui::mouse::{Gesture, Mouse};
 use orrery::ui::theme::ThemeName;
-use orrery_harness::MarkKind;
 use orrery_sim::SimTime;
 
 use super::free_play::assert_shows;
@@ -173,7 +172,7 @@ fn every_screen_of_an_experiment_fits_any_size_and_keeps_to_ascii() {
 #[test]
 fn the_faults_of_the_timeline_are_those_of_the_world() {
     let model = &mut experiment("raft/chaos", &[]);
-    let is_fault = |event: &u64| matches!(model.mark(*event).unwrap().kind, MarkKind::Fault(_));
+    let is_fault = |event: &u64| model.session().fault(*event).is_some();
     let faults: Vec<u64> = (1..=model.last()).filter(is_fault).take(crate::size(8, 200)).collect();
     assert!(faults.len() >= 4);
     for event in faults {

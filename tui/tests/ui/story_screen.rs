@@ -54,7 +54,7 @@ fn an_animation_draws_the_causes_first_and_ends_where_a_jump_does() {
         animated.act(Action::Tick);
     }
     let first = |text| frames.iter().position(|frame| frame.contains(text));
-    let order = ["under way", "got Prepare"].map(first);
+    let order = ["Prepare: n1", "Prepare 1.n1: n1", "Promise: n2"].map(first);
     assert!(order[0].is_some() && order.is_sorted(), "{order:?}");
     assert_eq!(first(&jumped.sentence(jumped.cursor()).unwrap()[..20]), None);
     assert_eq!(draw(&mut animated, SIZE), draw(&mut jumped, SIZE));
@@ -94,7 +94,7 @@ fn a_run_without_a_script_shows_its_partition_its_losses_and_its_clocks() {
     let wall = line_with(&shown, &["╳ partition ╳"]);
     assert!(line_with(&shown, &[" n3  "]) < wall, "{shown}");
     assert_eq!(line_with(&shown, &[" n2  ", "stopped", "✗ RequestVote from", "lost"]), wall + 1);
-    line_with(&shown, &["★ LEADER", "★ elected"]);
+    line_with(&shown, &["★ elected"]);
 }
 
 #[test]

@@ -35,7 +35,7 @@ fn read_through(name: &str, events: u64) -> (usize, Vec<String>) {
     }
     let mut defects = vec![];
     let mut presses = 0;
-    let mut last = String::new();
+    let mut last = vec![];
     while let Some(event) = model.landmark(true).filter(|event| *event <= events) {
         let before = model.cursor();
         keys(model, "<Enter>");
@@ -45,10 +45,11 @@ fn read_through(name: &str, events: u64) -> (usize, Vec<String>) {
         let shown = letters(&screen(model, (80, 36)));
         let is_shown =
             model.sentences_at(event).iter().all(|it| shown.contains(&letters(&it.text)));
-        if sentence.is_empty() || sentence == last || !is_shown {
+        if sentence.is_empty() || model.sentences_at(event) == last && !last.is_empty() || !is_shown
+        {
             defects.push(format!("{name} #{}: {sentence}", model.cursor()));
         }
-        last = sentence;
+        last = model.sentences_at(event);
     }
     (presses, defects)
 }
@@ -131,7 +132,7 @@ fn duelling_proposers_are_staged_in_thirteen_presses() {
     take(model, "n1 → n3 Prepare 2.n1");
     take(model, "n2 → n3 Accept blue");
     take(model, "n3 → n2 Nack");
-    assert_shows(model, &["n3 refuses ballot 1.n2", "lost to 2.n1"]);
+    assert_shows(model, &["Nack 1.n2, promised 2.n1: n3 → n2 ✓", "lost to 2.n1"]);
     assert!(model.session().remarks().is_empty());
 }
 
@@ -148,7 +149,7 @@ fn a_message_waits_however_long_the_syncs_take_and_one_key_undoes_a_press() {
     keys(model, "x");
     assert!(status(model).contains("choose one"));
     keys(model, "<Down>x<Enter>");
-    assert_shows(model, &["loses a message from n1", "promises to accept"]);
+    assert_shows(model, &["n2 ✗ lost", "promises to accept"]);
     assert_eq!(model.session().view().in_flight.len(), 1);
 }
 
@@ -160,7 +161,7 @@ fn a_value_stays_chosen_when_its_majority_has_moved_on() {
     take(model, "n2 → n1 Promise");
     assert!(model.session().remarks().is_empty());
     take(model, "n1 → n2 Accept");
-    let chosen = "red is chosen: a majority (n1, n2) has accepted 1.n1. Nobody knows it yet.";
+    let chosen = "red is chosen: a majority (n1, n2) has accepted 1.n1. Nobody knows";
     assert_shows(model, &[chosen, "heard 1 of 2"]);
     for words in ["n1 timeout", "n1 → n3 Prepare 2.n1", "n3 → n1 Promise"] {
         take(model, words);

@@ -1,6 +1,6 @@
 //! The node and the test that README.md shows.
 
-use orrery::{node::*, prelude::*};
+use orrery::node::*;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 struct Gossip {

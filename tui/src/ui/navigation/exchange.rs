@@ -219,6 +219,11 @@ impl Search<'_> {
             }
         }
         let is_of_node = |mark: &Mark| !matches!(mark.kind, MarkKind::Fault(_));
+        if model.is_free_play() {
+            // The user's fault meets the messages that were on the screen.
+            let mut earlier = (1..=self.last).rev().take(CAUSES);
+            steps.extend(earlier.find(|event| model.mark(*event).is_some_and(is_of_node)));
+        }
         steps.retain(|step| *step <= self.last && model.mark(*step).is_some_and(is_of_node));
         steps
     }
@@ -261,6 +266,14 @@ impl Search<'_> {
 
     fn is_wanted(&self, address: MessageAddress, sent: u64, depth: usize) -> bool {
         let topic = self.model.walkthrough().and_then(|it| it.topic(address, sent));
+        // One sync can also release the replies to other requests.
+        let is_request = |it: &Message| (it.from, it.to) == (address.to, address.from);
+        if topic.is_some_and(|it| it.is_answer)
+            && depth > 0
+            && !self.messages.iter().any(is_request)
+        {
+            return false;
+        }
         let is_near = match (self.unit, topic) {
             // The key of a request is in no topic.
             (Some(unit), Some(topic)) if unit.purpose != Purpose::Request => {

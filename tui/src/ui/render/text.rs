@@ -220,6 +220,11 @@ impl<'a> Pen<'a> {
         (end - self.area.x) as usize
     }
 
+    /// Writes `text`, and keeps nothing of the style that its cells had.
+    pub(in crate::ui) fn replace(&mut self, x: usize, y: usize, style: Style, text: &str) -> usize {
+        self.put_styled(x, y, Style::reset().patch(style), text)
+    }
+
     /// Writes `line` from `x` on. What does not fit ends with an ellipsis.
     pub fn line(&mut self, x: usize, y: usize, line: &Line) -> usize {
         let ellipsis = self.theme.signs.ellipsis;

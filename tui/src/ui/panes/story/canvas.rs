@@ -2,8 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ratatui::style::Style;
+
 use crate::ui::render::text::{Line, Pen};
-use crate::ui::render::theme::Tone;
+use crate::ui::render::theme::{Theme, Tone};
 
 /// The dots of a cell, across and down.
 pub(super) const ACROSS: i64 = 2;
@@ -67,12 +69,14 @@ impl Canvas {
         is_free
     }
 
-    pub(super) fn draw(&self, is_ascii: bool, pen: &mut Pen<'_>) {
+    pub(super) fn draw(&self, theme: &Theme, pen: &mut Pen<'_>) {
         for ((x, y), (dots, letter, tone)) in &self.cells {
             let braille = char::from_u32(0x2800 + u32::from(*dots)).unwrap_or(*letter);
-            pen.put(*x, *y, *tone, &if is_ascii { *letter } else { braille }.to_string());
+            let sign = if theme.is_ascii() { *letter } else { braille };
+            pen.replace(*x, *y, theme.style(*tone), &sign.to_string());
         }
         for ((x, y), text) in &self.words {
+            pen.replace(*x, *y, Style::new(), &" ".repeat(text.width()));
             pen.line(*x, *y, text);
         }
     }

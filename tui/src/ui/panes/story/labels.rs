@@ -37,8 +37,11 @@ fn fault(model: &Model, row: &Row) -> Option<String> {
     fault.kind.is_lasting().then(|| fault.sentence())
 }
 
-/// The words for an event that has no sentence.
+/// The words for an event that is no headline: the protocol's general sentence, or else what the engine knows.
 pub(super) fn event(model: &Model, row: &Row, theme: &Theme) -> Line {
+    if !row.narration.is_empty() {
+        return Line::of(Tone::Title, row.narration.join("; "));
+    }
     if let Some(words) = fault(model, row) {
         return Line::of(Tone::Fault, words);
     }

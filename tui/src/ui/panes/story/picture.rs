@@ -47,9 +47,10 @@ pub(super) fn draw(model: &Model, theme: &Theme, pen: &mut Pen<'_>) {
     }
     let beside = width.saturating_sub(COLUMN + GAP);
     let has_room_below = whole.height() + LIST < height;
-    // Logs can fold, but a script may speak of any column. Its table keeps the whole width if the messages fit below.
+    // Logs can fold, but a script may speak of any column. Its table keeps the whole width if the messages fit below, and always in a lesson.
     let can_shrink = table.is_brief && table.has_strips();
-    let needs_width = whole.width() > beside && has_room_below && !can_shrink;
+    let needs_width =
+        whole.width() > beside && (model.drawing.is_lesson || (has_room_below && !can_shrink));
     if needs_width || width < 2 * COLUMN || (exchange.messages.is_empty() && !table.is_brief) {
         return draw_with_list(&table, &exchange, whole, pen);
     }

@@ -93,7 +93,8 @@ impl<'a> Table<'a> {
     fn restyle(&mut self) {
         let signs = &self.theme.signs;
         // A proposer of Paxos has the role of a leader for one ballot.
-        let has_leaders = !self.model.walkthrough().is_some_and(|it| it.has_decisions());
+        let has_leaders =
+            self.model.walkthrough().map_or_else(|| self.has_strips(), |it| !it.has_decisions());
         let facts: Vec<String> = self.facts.iter().map(|fact| fact.text.to_lowercase()).collect();
         let cited: Vec<&str> = facts.iter().flat_map(|text| labels::words_of(text)).collect();
         // The columns are about each node's present transaction, which need not be the violated one.

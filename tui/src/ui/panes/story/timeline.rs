@@ -20,6 +20,7 @@ use crate::ui::state::model::Model;
 const NAME: usize = 8;
 /// The fewest columns between two times on the axis.
 const TICK: u64 = 10;
+const HIDDEN: &str = "the rest is hidden";
 
 /// A timeline with the line of each bar.
 pub(super) struct Chart {
@@ -87,10 +88,10 @@ impl Chart {
             for (place, bar) in bars.iter().enumerate() {
                 let span = self.span(bar);
                 let (sign, style) = fill(track.kind, bar, theme);
-                pen.put_styled(span.start, y, style, &sign.repeat(span.len()));
+                pen.replace(span.start, y, style, &sign.repeat(span.len()));
                 // Neighbours of one colour would look like one bar.
                 if track.kind != TrackKind::Service && span.len() > 1 {
-                    pen.put_styled(span.start, y, style, if theme.is_ascii() { "|" } else { "▏" });
+                    pen.replace(span.start, y, style, if theme.is_ascii() { "|" } else { "▏" });
                 }
                 owners[span].fill(Some(place));
             }
@@ -100,7 +101,7 @@ impl Chart {
                 self.draw_label((track.kind, bars[place], place), &mut owners, theme, (y, pen));
             }
         }
-        self.draw_axis(now, theme, pen);
+        self.draw_axis(now, model.is_hiding(), theme, pen);
     }
 
     /// Writes a bar's words on it, or else beside it. `owners` has the bar that each column shows.
@@ -124,7 +125,7 @@ impl Chart {
             };
             if let Some(x) = span.clone().find(|x| are(*x, Some(place))) {
                 let skipped = usize::from(x == span.start && kind != TrackKind::Service);
-                pen.put_styled(
+                pen.replace(
                     x + skipped,
                     y,
                     colour.add_modifier(Modifier::REVERSED),
@@ -135,14 +136,14 @@ impl Chart {
             let before = span.start.checked_sub(width).filter(|x| *x >= NAME);
             if let Some(x) = [Some(span.end), before].into_iter().flatten().find(|x| are(*x, None))
             {
-                pen.put_styled(x, y, colour, &text);
+                pen.replace(x, y, colour, &text);
                 owners[x..x + width].fill(Some(usize::MAX));
                 return;
             }
         }
     }
 
-    fn draw_axis(&self, now: SimTime, theme: &Theme, pen: &mut Pen<'_>) {
+    fn draw_axis(&self, now: SimTime, is_hiding: bool, theme: &Theme, pen: &mut Pen<'_>) {
         let y = self.lanes.len();
         let x = self.column(now);
         let sign = theme.signs.cursor_below;
@@ -152,15 +153,29 @@ impl Chart {
             text = format!("{} {sign}", seconds(now));
             start = (x + 1).saturating_sub(text.width());
         }
+        let right = NAME + self.columns;
+        // The note stands at the end that is further from the cursor.
+        let is_late = start > right / 2;
+        let note = match (is_hiding, is_late) {
+            (false, _) => 0..0,
+            (true, false) => right.saturating_sub(HIDDEN.len())..right,
+            (true, true) => 0..HIDDEN.len(),
+        };
         let end = self.timeline.end.as_nanos();
         let step = round_step(end / (self.columns as u64 / TICK).max(1));
         for time in (0..=end / step).map(|count| SimTime::from_nanos(count * step)) {
             let label = words::short_time(time);
             let at = self.column(time);
-            let is_apart = at + label.len() < start || at > start + text.width();
-            if is_apart && at + label.len() <= NAME + self.columns {
+            let is_apart = |other: &Range<usize>| at + label.len() < other.start || at > other.end;
+            if is_apart(&(start..start + text.width()))
+                && is_apart(&note)
+                && at + label.len() <= right
+            {
                 pen.put(at, y, Tone::Faint, &label);
             }
+        }
+        if is_hiding {
+            pen.put(note.start, y, Tone::Key, HIDDEN);
         }
         pen.put(start, y, Tone::Title, &text);
     }

@@ -73,7 +73,7 @@ pub(super) fn draw(
         }
     }
     diagram.add_times();
-    diagram.canvas.draw(theme.is_ascii(), pen);
+    diagram.canvas.draw(theme, pen);
     let bottom = rows.nodes.values().max().map_or(0, |last| last + BELOW);
     pen.line(left, bottom.min(pen.height().saturating_sub(1)), &legend(model, theme, exchange));
 }
