@@ -221,10 +221,13 @@ pub mod prelude {
 #[cfg(not(target_family = "wasm"))]
 #[track_caller]
 pub fn sweep<N: Testable>(config: ConfigOf<N>) -> PropertyTest<N> {
-    let options =
-        || ui::Options { start_at: Some(ui::Place::Violation), ..ui::Options::from_environment() };
-    let view = move |session| {
-        let shown = ui::run(session, &options(), ui::Files::default());
+    let view = move |mut session: Box<dyn orrery_harness::Session>| {
+        session.complete();
+        // A failed assertion of the test itself violates no rule of the run.
+        let has_violation = session.report().violation.is_some();
+        let place = if has_violation { ui::Place::Violation } else { ui::Place::End };
+        let options = ui::Options { start_at: Some(place), ..ui::Options::from_environment() };
+        let shown = ui::run(session, &options, ui::Files::default());
         shown.map_err(|error| error.to_string())
     };
     let test = orrery_harness::sweep(config).viewer(std::sync::Arc::new(view));

@@ -57,7 +57,10 @@ pub struct Steps<O> {
 }
 
 /// Scripts for [`TestRun::apply`](super::TestRun::apply): requests with these operations, waits, and faults of so many nodes.
-/// proptest shrinks a failing script by removing and simplifying steps.
+/// proptest shrinks a failing script by removing and simplifying steps. `proptest!` needs `cargo add --dev proptest`.
+///
+/// Random steps rarely hit a short window, such as that between a write and its sync. [`check`](super::PropertyTest::check) aims
+/// its faults at such windows, so use it too.
 ///
 /// ```should_panic
 #[doc = include_str!("handle/example.txt")]

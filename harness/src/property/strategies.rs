@@ -171,8 +171,8 @@ pub fn plans(
     })
 }
 
-/// Plans with up to `most` operations before `until`. Each is invoked by one of the clients at one of the nodes. Panics
-/// if an operation cannot be written as text.
+/// Plans with up to `most` operations before `until`. Each is invoked by one of so many clients at one of so many nodes,
+/// which the pair gives in this order. Panics if an operation cannot be written as text.
 pub fn requests<O: Serialize + std::fmt::Debug>(
     operations: impl Strategy<Value = O> + Clone,
     (clients, nodes): (u32, u32),

@@ -153,7 +153,7 @@ fn wait_of<N: Node>(world: &World<N>, id: NodeId, closed: &[(NodeId, NodeId)]) -
         .collect();
     // A node whose only timer is `()` has no name for it.
     if timers == [Value::Null.to_string()] {
-        waits.push("for its timer".into());
+        waits.push("for a timer".into());
     } else if !timers.is_empty() {
         waits.push(format!("for timer {}", timers.join(", ")));
     }

@@ -48,6 +48,6 @@ fn a_hidden_run_stays_hidden() {
     let screen = terminal.screen.screen().contents();
     let events = screen.split(' ').find_map(|word| word.strip_suffix('+')?.split_once('/'));
     assert!(events.is_some_and(|(cursor, made)| cursor == made), "{screen}");
-    terminal.press("q");
+    terminal.press("\u{3}");
     assert_eq!(terminal.closed(), 0);
 }

@@ -7,6 +7,7 @@
 
 mod editor;
 mod panic;
+mod scripted;
 mod sessions;
 
 use std::io::{Read, Write};
@@ -250,7 +251,7 @@ fn one_command_shrinks_a_failure_and_opens_it() {
     let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR"));
     let mut terminal =
         Terminal::open_in(folder, &["run", "raft/figure-8", "--bug", "R1", "--shrink", "--tui"]);
-    terminal.wait_for("Enter next");
+    terminal.wait_for("Tab debugger");
     terminal.wait_for("Leader Completeness");
     terminal.press("q");
     terminal.wait_for("step it:");

@@ -109,10 +109,25 @@ impl<N: Testable> TestRun<N> {
 
     /// Ends the run at the test's own panic.
     fn blame_test(&mut self) -> Report {
-        let facts = vec![format!("it has panicked at {}, after these events", self.now())];
+        // Its recording then reaches to the time of the panic.
+        self.driver.synchronize();
+        let facts = vec![
+            format!(
+                "it has panicked at {}, after these events; its message stands above",
+                self.now()
+            ),
+            String::from(
+                "the debugger and the recording show the run up to there, and judge only its properties",
+            ),
+        ];
         let runner = &mut self.driver.runner;
         let world = runner.world();
-        let finding = Finding::new(FailureKind::Invariant, "the test", "its own code", facts);
+        let finding = Finding::new(
+            FailureKind::Invariant,
+            "the test",
+            "an assertion or another panic",
+            facts,
+        );
         runner.fail(finding.at(world.events(), world.now().as_nanos()));
         runner.conclude()
     }

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use orrery_harness::tell::{Headline, Walkthrough, WalkthroughBuilder};
-use orrery_harness::timeline::Timeline;
+use orrery_harness::timeline::{Timeline, TrackKind};
 use orrery_sim::SimTime;
 
 use super::model::Model;
@@ -174,10 +174,12 @@ impl Model {
         }
     }
 
-    /// Goes to the next or the previous event at which a bar of the timeline begins or ends.
+    /// Goes to the next or the previous event at which a fault, a leader or a unit of the timeline begins or ends.
     pub(super) fn jump(&mut self, is_forward: bool) {
         let timeline = self.timeline();
-        let bars = timeline.tracks.iter().flat_map(|track| &track.bars);
+        // The service changes a moment before or after each of the others.
+        let tracks = timeline.tracks.iter().filter(|track| track.kind != TrackKind::Service);
+        let bars = tracks.flat_map(|track| &track.bars);
         let times = bars.flat_map(|bar| [bar.from, bar.until]);
         let events = times.map(|time| self.session().last_by(time));
         let here = self.cursor();

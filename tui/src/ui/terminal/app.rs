@@ -153,6 +153,7 @@ impl Model {
             }
             Some(Offer::Timer(_)) => &[("Enter", "fire"), ("u", "undo"), explore],
             None if self.is_free_play() => &[("Enter", "next"), ("u", "undo"), explore],
+            None if self.story_end() == Some(self.cursor()) => &[("[", "back"), edit],
             None => match self.fold_here() {
                 Some(fold) if fold.is_unfolded => &[("Enter", "next"), ("X", "fold"), edit],
                 Some(_) => &[("Enter", "next"), ("X", "unfold"), edit],

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use orrery_sim::Duration;
 use orrery_sim::client::HistoryKind;
 use orrery_sim::figure::Tone;
 use orrery_sim::units::Purpose;
+use orrery_sim::{Duration, SimTime};
 
 use super::outcomes;
 use crate::view::progress::Answer;
@@ -31,7 +31,8 @@ impl Run<'_> {
         let mut latest: BTreeMap<String, usize> = BTreeMap::new();
         for unit in &own {
             let from = unit.first().time;
-            let until = self.until(unit).max(from);
+            let ends = outcomes(unit).into_iter().filter_map(|it| self.log.traffic.time(it.event));
+            let until = ends.fold(self.until(unit).max(from), SimTime::max);
             let outcome = self.outcome_of_bar(unit);
             match latest.get(&outcome.0).map(|place| &mut bars[*place]) {
                 Some(bar) if own.len() > FEW && from.since(bar.until.min(from)) <= near => {

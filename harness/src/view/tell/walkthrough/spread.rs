@@ -146,7 +146,7 @@ impl Run<'_> {
             headlines.push(Headline {
                 event,
                 known_from: event,
-                times: [time; 2],
+                times: [traffic.time(event).unwrap_or(time); 2],
                 text,
                 cause: String::new(),
                 tone: Tone::Plain,

@@ -61,23 +61,21 @@ pub(super) fn draw(
         };
         let count = spread.holders(event).len();
         let eighths = (count * lines * 8).div_ceil(nodes);
-        for line in 0..eighths.div_ceil(8) {
+        let bar = (pitch - 1).max(1);
+        // The shade of a later round has no parts of a line.
+        let cells = if first > now { (eighths + 4) / 8 } else { eighths.div_ceil(8) };
+        for line in 0..cells {
             let level = theme.signs.levels[(eighths - line * 8).min(8) - 1];
             let (tone, sign) = match first {
                 _ if is_present => (Tone::Title, level),
                 _ if first < now => (Tone::Good, level),
                 _ => (Tone::Faint, if theme.is_ascii() { "." } else { "░" }),
             };
-            pen.put(x, lines - 1 - line, tone, &sign.repeat((pitch - 1).max(1)));
+            pen.put(x, lines - 1 - line, tone, &sign.repeat(bar));
         }
         if is_present && let Some(y) = lines.checked_sub(eighths.div_ceil(8) + 1) {
             let number = grouped(count as u64);
-            pen.put(
-                (x + pitch.min(2)).saturating_sub(number.len()).max(start),
-                y,
-                Tone::Title,
-                &number,
-            );
+            pen.put((x + bar).saturating_sub(number.len()).max(start), y, Tone::Title, &number);
         }
     }
 }

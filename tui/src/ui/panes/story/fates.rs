@@ -8,12 +8,11 @@ use orrery_sim::NodeId;
 use super::labels::{self, fate_sign};
 use super::table::Rows;
 use crate::ui::navigation::exchange::{Exchange, Fate, Message};
-use crate::ui::render::text::{Line, Pen, clip};
+use crate::ui::render::text::{Line, Pen};
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
 
-/// The longest label in a list.
-const LABEL: usize = 32;
+const INDENT: usize = 2;
 
 /// What a row says about one or more messages, or about an outcome.
 struct Entry {
@@ -62,7 +61,11 @@ pub(super) fn draw_column(
     (rows, left): (&Rows, usize),
     pen: &mut Pen<'_>,
 ) {
-    let column = Column { model, theme, width: pen.width().saturating_sub(left) };
+    let column = Column {
+        model,
+        theme,
+        width: pen.width().saturating_sub(left + usize::from(rows.pitch > 1) * INDENT),
+    };
     let entries = column.entries(exchange);
     if entries.is_empty() {
         return;
@@ -82,7 +85,8 @@ pub(super) fn draw_column(
         own.truncate(rows.pitch);
         own.sort_by_key(|it| it.event);
         for (entry, y) in own.iter().zip(*top..) {
-            pen.line(left, y, &entry.line);
+            // The further lines of a node are indented, so that they do not seem to be the next node's.
+            pen.line(left + usize::from(y > *top) * INDENT, y, &entry.line);
             bottom = bottom.max(y);
         }
     }
@@ -223,7 +227,12 @@ fn broadcasts(exchange: &Exchange) -> Vec<Vec<&Message>> {
 }
 
 /// A line for each broadcast, in at most `height` lines. Losses and the newest ones stay.
-pub(super) fn list(model: &Model, theme: &Theme, exchange: &Exchange, height: usize) -> Vec<Line> {
+pub(super) fn list(
+    model: &Model,
+    theme: &Theme,
+    exchange: &Exchange,
+    (width, height): (usize, usize),
+) -> Vec<Line> {
     let here = model.cursor();
     let mut lines = vec![];
     for group in broadcasts(exchange) {
@@ -235,17 +244,22 @@ pub(super) fn list(model: &Model, theme: &Theme, exchange: &Exchange, height: us
         }
         let Some(first) = by_fate.values().next().map(|messages| messages[0]) else { continue };
         let label = if first.ended <= here { &first.label } else { &first.kind };
-        let mut line = Line::of(Tone::Faint, labels::time(first.sent.1)).pad_to(8);
-        let label = clip(label, LABEL, theme.signs.ellipsis);
-        line.add(Tone::Plain, format!("{label}: {} {} ", first.from, theme.signs.to));
-        for (fate, messages) in &by_fate {
-            let (sign, tone) = fate_sign(messages[0], *fate, theme);
-            let receivers = listed(&messages.iter().map(|it| it.to).collect::<Vec<_>>());
-            let [_, words] = labels::fate(*fate);
-            line.add(tone, format!("{receivers} {sign} {words}").trim_end().to_owned() + "  ");
-        }
+        let line = |label: &str, has_reasons: bool| {
+            let mut line = Line::of(Tone::Faint, labels::time(first.sent.1)).pad_to(8);
+            line.add(Tone::Plain, format!("{label}: {} {} ", first.from, theme.signs.to));
+            for (fate, messages) in &by_fate {
+                let (sign, tone) = fate_sign(messages[0], *fate, theme);
+                let receivers = listed(&messages.iter().map(|it| it.to).collect::<Vec<_>>());
+                let words = labels::fate(*fate)[usize::from(has_reasons)];
+                let gap = if Some(fate) == by_fate.keys().next() { "" } else { "  " };
+                line.add(tone, format!("{gap}{receivers} {sign} {words}").trim_end());
+            }
+            line
+        };
+        let mut forms = [line(label, true), line(label, false)].into_iter();
+        let fitting = forms.find(|line| line.width() <= width);
         let has_loss = by_fate.keys().any(|fate| fate.is_loss());
-        lines.push((has_loss, line));
+        lines.push((has_loss, fitting.unwrap_or_else(|| line(&first.kind, false))));
     }
     while lines.len() > height {
         let older = &lines[..lines.len() - 1];

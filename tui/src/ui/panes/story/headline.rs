@@ -85,7 +85,13 @@ fn opening(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let source = if is_true { model.source() } else { None };
     let about = source.and_then(|it| paragraphs(it.scenario.about()).into_iter().next());
     let text = about.filter(|text| !text.is_empty());
-    let text = text.unwrap_or_else(|| String::from("The nodes have started."));
+    let text = text.unwrap_or_else(|| {
+        String::from(if model.cursor() == 0 {
+            "The run begins."
+        } else {
+            "The nodes have started."
+        })
+    });
     let mut description = Line::of(Tone::Plain, text).wrap(width, 0);
     if description.len() > DESCRIPTION {
         description.truncate(DESCRIPTION - 1);

@@ -140,7 +140,7 @@ pub(super) const fn fate_sign(
 pub(super) fn latency(exchange: &Exchange, event: u64) -> Option<String> {
     let arrived = exchange.messages.iter().filter(|it| it.fate_at(event) == Some(Fate::Arrived));
     let times = arrived.filter_map(|message| Some(message.arrives?.since(message.sent.1)));
-    Some(format!("each took {}", span(times)?))
+    Some(format!("latency {}", span(times)?))
 }
 
 /// A time that tells the messages of one exchange apart, in at most six letters.

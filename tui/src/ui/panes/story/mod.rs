@@ -85,7 +85,7 @@ fn arrange(model: &Model, theme: &Theme, area: Rect) -> Parts {
     let next = if model.has_offers() {
         foot::offers(model, theme, (height * 3 / 10).min(10))
     } else if is_tall && model.follows_report() && !model.hides_future() {
-        vec![headline::next(model), Line::default()]
+        vec![Line::default(), headline::next(model), Line::default()]
     } else {
         // A blank line above the timeline, if the nodes can spare it.
         vec![

@@ -73,11 +73,7 @@ fn draw_with_list(table: &Table<'_>, exchange: &Exchange, mut grid: Grid, pen: &
     table.draw(&grid, 1, pen);
     let free = height.saturating_sub(grid.height());
     let gap = usize::from(free > LIST);
-    let lines = fates::list(
-        table.model,
-        table.theme,
-        exchange,
-        free.saturating_sub(2 * gap).max(free.min(LIST)),
-    );
+    let room = (pen.width(), free.saturating_sub(2 * gap).max(free.min(LIST)));
+    let lines = fates::list(table.model, table.theme, exchange, room);
     draw_lines(&mut pen.below(grid.height() + gap), &lines, 0);
 }

@@ -133,12 +133,16 @@ impl Chart {
                 );
                 return;
             }
-            let before = span.start.checked_sub(width).filter(|x| *x >= NAME);
-            if let Some(x) = [Some(span.end), before].into_iter().flatten().find(|x| are(*x, None))
-            {
-                pen.replace(x, y, colour, &text);
-                owners[x..x + width].fill(Some(usize::MAX));
-                return;
+            // An arrow says that the words are no part of the time that they cover.
+            let after = (Some(span.end), format!("{}{text}", theme.signs.head_left));
+            let before =
+                (span.start.checked_sub(width + 1), format!("{text}{}", theme.signs.head_right));
+            for (x, text) in [after, before] {
+                if let Some(x) = x.filter(|x| *x >= NAME && are(*x, None) && are(*x + 1, None)) {
+                    pen.replace(x, y, colour, &text);
+                    owners[x..=x + width].fill(Some(usize::MAX));
+                    return;
+                }
             }
         }
     }

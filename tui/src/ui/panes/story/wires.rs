@@ -64,6 +64,7 @@ pub(super) fn draw(
     diagram.find_bursts(exchange);
     diagram.place_bursts();
     diagram.draw_lanes(pen);
+    diagram.shorten_walls(pen);
     let ends: Vec<_> = exchange.messages.iter().filter_map(|it| diagram.add_line(it)).collect();
     diagram.add_events(exchange);
     // Losses get their words first.
@@ -189,6 +190,25 @@ impl Diagram<'_> {
                 was_down = lane == Lane::Down;
                 pen.put(x, *y, tone, sign);
             }
+        }
+    }
+
+    /// Removes the walls where the diagram shows a time before the partition.
+    fn shorten_walls(&self, pen: &mut Pen<'_>) {
+        let model = self.model;
+        let cuts = |event: &&u64| {
+            let kind = model.mark(**event).map(|mark| mark.kind);
+            matches!(kind, Some(MarkKind::Fault(word)) if word.traits().closes_links)
+        };
+        let landmarks = model.index().landmarks().iter().rev();
+        let cut = landmarks.skip_while(|event| **event > model.cursor()).find(cuts);
+        let Some(since) = cut.and_then(|event| model.mark(*event)).map(|mark| mark.time) else {
+            return;
+        };
+        let [left, right] = self.columns;
+        let before = (left..right - MARGINS[1]).take_while(|x| self.time_at(*x).0 < since).count();
+        for y in &self.rows.walls {
+            pen.put(left, *y, Tone::Plain, &" ".repeat(before));
         }
     }
 
