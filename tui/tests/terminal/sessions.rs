@@ -13,17 +13,23 @@ fn shell(script: &str) -> Terminal {
     Terminal::start("xterm-256color", Path::new(env!("CARGO_TARGET_TMPDIR")), command)
 }
 
+/// The story view and the debugger write a seed differently.
+fn wait_for_seed(terminal: &mut Terminal, name: &str, seed: u64) {
+    let forms = [format!("{name} --seed {seed}"), format!("{name}@{seed}")];
+    terminal.wait(&forms[0], |screen| forms.iter().any(|it| screen.contents().contains(it)));
+}
+
 #[test]
 fn the_theme_follows_the_background_and_is_remembered_for_it() {
-    let mut terminal = shell(r#"for seed in 1 2 3; do "$0" tui ping/hello --seed $seed; done"#);
+    let mut terminal = shell(r#"for seed in 2 3 4; do "$0" tui ping/hello --seed $seed; done"#);
     // `t` names the theme after the one with which the debugger has opened.
     for (seed, background, next) in [
-        (1, "ffff/ffff/ffff", "colour-blind"),
-        (2, "0000/0000/0000", "light"),
-        (3, "fdfd/f6f6/e3e3", "high-contrast"),
+        (2, "ffff/ffff/ffff", "colour-blind"),
+        (3, "0000/0000/0000", "light"),
+        (4, "fdfd/f6f6/e3e3", "high-contrast"),
     ] {
         terminal.background = background;
-        terminal.wait_for(&format!("ping/hello@{seed}"));
+        wait_for_seed(&mut terminal, "ping/hello", seed);
         terminal.press("t");
         terminal.wait_for(&format!("colours: {next}"));
         terminal.press("q");
@@ -37,7 +43,7 @@ fn the_choice_between_story_and_debugger_is_remembered() {
     for (seed, hint, keys) in
         [(1, "Tab debugger", "\tq"), (2, "P story", "Pq"), (3, "Tab debugger", "q")]
     {
-        terminal.wait_for(&format!("raft/figure-8@{seed}"));
+        wait_for_seed(&mut terminal, "raft/figure-8", seed);
         terminal.wait_for(hint);
         terminal.press(keys);
     }

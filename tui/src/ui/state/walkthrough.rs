@@ -12,14 +12,16 @@ use super::model::Model;
 /// A hidden run whose scenario would allow a longer time than so many times its own gets a shorter axis.
 const LONGEST_AXIS: u64 = 4;
 
+/// The number of events that a timeline was made of, and whether these were all.
+type Extent = (u64, bool);
+
 /// What is known about one run as a whole.
 #[derive(Default)]
 pub(in crate::ui) struct Overview {
     state: State,
     /// The events of the headlines, and the same if the future is hidden.
     stops: [Vec<u64>; 2],
-    /// The timeline, with the number of events that it was made of, and whether these were all.
-    timeline: RefCell<Option<((u64, bool), Rc<Timeline>)>>,
+    timeline: RefCell<Option<(Extent, Rc<Timeline>)>>,
 }
 
 #[derive(Default)]
@@ -191,7 +193,7 @@ impl Model {
         match target {
             Some(event) => self.jump_to(event),
             None if is_forward && self.hides_future() => {
-                self.say("the rest is hidden: Enter goes on")
+                self.say("the rest is hidden: Enter goes on");
             }
             None if is_forward => self.jump_to(self.last()),
             None => self.go_to_started(),

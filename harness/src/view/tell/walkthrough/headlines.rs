@@ -74,7 +74,7 @@ impl<'a> Run<'a> {
                     is_unfolded: true,
                     ..it
                 }));
-            } else if placer.is_fold(line) {
+            } else if is_fold(line) {
                 headlines.extend(placer.one(line).map(|it| Headline { fold: Some(number), ..it }));
             } else {
                 headlines.extend(placer.all(std::slice::from_ref(line)));
@@ -89,13 +89,6 @@ impl<'a> Placer<'_, 'a> {
     fn units_of(&self, line: &Line) -> impl Iterator<Item = (usize, &Unit<'a>)> {
         let places = line.units.iter().filter_map(|id| self.places.get(id));
         places.map(|place| (*place, &self.units[*place]))
-    }
-
-    fn is_fold(&self, line: &Line) -> bool {
-        match line.order.1 {
-            Rank::Fault => line.times.is_some_and(|[from, until]| from < until),
-            _ => line.units.len() > 1,
-        }
     }
 
     /// The lines that a fold stands for.
@@ -159,8 +152,7 @@ impl<'a> Placer<'_, 'a> {
     fn moment(&self, line: &Line, time: SimTime) -> (u64, Option<usize>) {
         if line.order.1 == Rank::Fault {
             // Several nodes that crash together do so in several events.
-            let faults = self.run.log.faults.iter();
-            let last = faults.filter(|fault| fault.time == time).next_back();
+            let last = self.run.log.faults.iter().rfind(|fault| fault.time == time);
             return (last.map_or(line.order.0, |fault| fault.event), None);
         }
         let Some((place, first)) = self.units_of(line).next() else {
@@ -203,5 +195,12 @@ impl<'a> Placer<'_, 'a> {
             }
         }
         last
+    }
+}
+
+fn is_fold(line: &Line) -> bool {
+    match line.order.1 {
+        Rank::Fault => line.times.is_some_and(|[from, until]| from < until),
+        _ => line.units.len() > 1,
     }
 }
