@@ -2,6 +2,7 @@
 
 use orrery::harness::figure::NodeFigure;
 use orrery::harness::marks::leads;
+use orrery::harness::{Mark, MarkKind, NodeChange};
 use orrery::sim::Vocabulary;
 use orrery::sim::figure::{Cell, Tone};
 
@@ -51,4 +52,15 @@ pub(crate) fn of_node(node: &NodeFigure, role: &str, words: Option<&Vocabulary>)
             decided.unwrap_or(Tone::Series([0, 1, 3, 4, 2, 5][(place % 6) as usize]))
         }
     })
+}
+
+pub(crate) fn of_event(mark: &Mark) -> &'static str {
+    match mark.kind {
+        _ if mark.is_violation() => "bad",
+        MarkKind::Fault(word) if word.change() == NodeChange::Down => "bad",
+        MarkKind::Fault(word) if word.traits().closes_links => "bad",
+        MarkKind::Fault(_) | MarkKind::Ask => "s1",
+        _ if mark.has_begun_to_lead() => "good",
+        _ => "faint",
+    }
 }

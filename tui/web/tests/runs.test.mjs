@@ -323,3 +323,12 @@ test("an old link repeats its run after the scenario's defaults have changed", a
   const page = await visit(t, "#run=peers/swarm@5~83d9d2e6&at=1");
   assert.equal(await digest(page), "95910fb37b52e5f15d8322333b9f211c");
 });
+
+test("an experiment has the headlines and the timeline of its report", async (t) => {
+  const page = await visit(t, "#run=raft&set=faults.partition%3Dleader%402s..5s&at=2s", STILL);
+  await shows(page, "#story", "2.00s: A partition cuts off n5 (the leader).");
+  assert.equal(await count(page, '#tracks i[title="n5 is cut off"]'), 1);
+  assert.equal(await count(page, '#tracks i[title="n1, term 2"]'), 1);
+  await page.click("#next");
+  await shows(page, "#story", "was lost in the partition");
+});
