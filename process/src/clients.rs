@@ -156,13 +156,9 @@ pub(crate) fn operations<P: OfBodies>(history: HistoryRef<'_, P>) -> Vec<Operati
 }
 
 /// Checks the history by the rules of the workload.
-pub(crate) fn judge<P: OfBodies>(
-    test: &Test,
-    history: HistoryRef<'_, P>,
-    extent: Extent,
-) -> Judgement {
+pub(crate) fn judge(test: &Test, operations: &[Operation], extent: Extent) -> Judgement {
     let source = || format!("workload {}", test.workload.name());
-    match test.judge(&operations(history), extent) {
+    match test.judge(operations, extent) {
         Finding::Holds => Judgement::Holds,
         Finding::Unknown(reason) => Judgement::Unknown(reason),
         Finding::Violated(violation) => Judgement::Violated(Box::new(Failure {

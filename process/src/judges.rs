@@ -7,7 +7,7 @@ use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::erased::AnyNode;
 use orrery_sim::step::Event;
 use orrery_sim::{Context, Node, OperationId, Protocol, World, WorldRef};
-use serde_json::json;
+use serde_json::{Value as Json, json};
 
 use crate::body::{Body, OfBodies, Reply};
 use crate::breach::Breach;
@@ -29,6 +29,8 @@ pub(crate) struct Judges {
     /// Election Safety does not apply to them.
     pub groups_with_own_leader: Vec<String>,
     pub replies: Replies,
+    /// The types of the requests that the workload does not know.
+    pub administrative: Vec<Json>,
 }
 
 impl Judges {
@@ -49,7 +51,8 @@ impl Judges {
             return None;
         }
         // Under Maelstrom's rules, a malformed reply only makes the outcome of its operation unknown.
-        let test = self.test.as_ref().filter(|test| !test.as_maelstrom);
+        let is_administrative = self.administrative.contains(&request.json()["type"]);
+        let test = self.test.as_ref().filter(|test| !test.as_maelstrom && !is_administrative);
         replies::check(&self.replies, request, reply).or_else(|| {
             let expected = test?.check_reply(request.json(), reply.json()).err()?;
             Some(Breach::new("gave a malformed reply", expected))
@@ -97,7 +100,10 @@ impl Judges {
         history: HistoryRef<'_, P>,
         extent: Extent,
     ) -> Judgement {
-        self.test.as_ref().map_or(Judgement::Holds, |test| clients::judge(test, history, extent))
+        let Some(test) = &self.test else { return Judgement::Holds };
+        let mut operations = clients::operations(history);
+        operations.retain(|operation| !self.administrative.contains(&operation.request["type"]));
+        clients::judge(test, &operations, extent)
     }
 
     /// Judges a run that has ended.

@@ -11,7 +11,9 @@ use serde_json::{Value as Json, json};
 
 use crate::run::adaptive::Stated;
 use crate::run::case::{Case, Swarm};
+use crate::run::definition::Definition;
 use crate::run::kernel::POWER_FAILURE;
+use crate::run::properties::PropertyResult;
 use crate::run::spec::{PlanSpec, RunSpec, start_of_episode};
 use crate::run::upgrade::NewVersion;
 
@@ -192,6 +194,13 @@ impl Case {
     pub fn is_episode(&self) -> bool {
         let start = start_of_episode();
         self.plan.items.iter().any(|item| item.behind() == Some(0) && item.action == start)
+    }
+
+    /// The kinds of the plan's requests that the episodes of a hunt never issue, each with the reason.
+    #[doc(hidden)]
+    pub fn requests_left_out(&self, definition: &dyn Definition) -> Vec<PropertyResult> {
+        let definition = definition.with(&self.parameters);
+        definition.map_or(vec![], |it| crate::run::administration::left_out(&*it, &self.into()))
     }
 
     /// Whether its swarm has drawn a power failure of all machines.

@@ -1,8 +1,9 @@
 //! What [`Checks::always`] carries beside the names of invariants.
 
+use orrery_sim::Duration;
 use serde_json::json;
 
-use crate::run::case::{Checks, Lasting, StateCheck};
+use crate::run::case::{Administration, Checks, Goal, Lasting, StateCheck, Swarm};
 use crate::run::never::Never;
 use crate::run::spec::CheckSpec;
 
@@ -15,6 +16,10 @@ const HARMLESS: &str = "(harmless) ";
 const STATE: &str = "(state) ";
 /// The same for what must never happen.
 const NEVER: &str = "(never) ";
+/// The same for a goal's name with the fields that must converge.
+const CONVERGING: &str = "(converging) ";
+/// The same for the administrative requests and the members.
+const ADMINISTRATION: &str = "(administration) ";
 
 /// The beginning of an entry for a goal that must last. The goal's name follows.
 const fn prefix(lasting: Lasting) -> &'static str {
@@ -62,6 +67,8 @@ fn decode(checks: &Checks) -> CheckSpec {
         let of_goal = |lasting| Some((lasting, entry.strip_prefix(prefix(lasting))?.into()));
         let of_state = || serde_json::from_str(entry.strip_prefix(STATE)?).ok();
         let of_never = || serde_json::from_str(entry.strip_prefix(NEVER)?).ok();
+        let of_converging = || serde_json::from_str(entry.strip_prefix(CONVERGING)?).ok();
+        let of_administration = || serde_json::from_str(entry.strip_prefix(ADMINISTRATION)?).ok();
         if entry == ALL_INVARIANTS {
             spec.invariants = None;
         } else if entry == CONFORMANCE {
@@ -74,6 +81,10 @@ fn decode(checks: &Checks) -> CheckSpec {
             spec.state_checks.push(check);
         } else if let Some(rule) = of_never() {
             spec.never.push(rule);
+        } else if let Some(goal) = of_converging() {
+            spec.converging.push(goal);
+        } else if let Some(administration) = of_administration() {
+            spec.administration = administration;
         } else if let Some(goal) = Lasting::ALL.into_iter().find_map(of_goal) {
             spec.lasting_goals.push(goal);
         } else if let Some(names) = &mut spec.invariants {
@@ -91,6 +102,10 @@ fn encode(spec: &CheckSpec) -> Option<Vec<String>> {
     entries.extend(spec.lasting_goals.iter().map(|(how, goal)| format!("{}{goal}", prefix(*how))));
     entries.extend(spec.state_checks.iter().map(|check| format!("{STATE}{}", json!(check))));
     entries.extend(spec.never.iter().map(|rule| format!("{NEVER}{}", json!(rule))));
+    entries.extend(spec.converging.iter().map(|goal| format!("{CONVERGING}{}", json!(goal))));
+    if spec.administration != Administration::default() {
+        entries.push(format!("{ADMINISTRATION}{}", json!(spec.administration)));
+    }
     (entries != [ALL_INVARIANTS]).then_some(entries)
 }
 
@@ -171,6 +186,33 @@ impl Checks {
         if !self.never().contains(&rule) {
             self.edit(|spec| spec.never.push(rule));
         }
+    }
+
+    /// The administrative requests, and the fields that list the members.
+    pub fn administration(&self) -> Administration {
+        decode(self).administration
+    }
+
+    /// Replaces them.
+    pub fn set_administration(&mut self, administration: Administration) {
+        self.edit(|spec| spec.administration = administration);
+    }
+
+    /// Adds the goal that these fields become equal at all members after the faults.
+    pub fn add_convergence(&mut self, fields: Vec<String>, within: Option<Duration>) {
+        let name = format!("convergence ({})", fields.join(", "));
+        self.set_converging(&name, fields);
+        self.goals.push(Goal { name, when: None, after: Some(Swarm::QUIET.into()), within });
+    }
+
+    /// The fields that the goal with this name compares, if it is one of convergence.
+    pub fn converging(&self, goal: &str) -> Option<Vec<String>> {
+        decode(self).converging(goal).map(<[String]>::to_vec)
+    }
+
+    /// Makes the goal with this name wait for these fields to be equal at all members.
+    pub fn set_converging(&mut self, goal: &str, fields: Vec<String>) {
+        self.edit(|spec| spec.converging.push((goal.into(), fields)));
     }
 
     /// How the goal with this name must last, if it must.

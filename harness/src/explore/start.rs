@@ -168,12 +168,16 @@ pub(super) fn check_histories(judge: &mut Judge<AnyNode>, spec: &RunSpec, runner
     let definition = runner.shared_definition();
     if let Some(model) = spec.checks.linearizable.clone() {
         let definition = runner.shared_definition();
-        let check = move |history: &_| history::check_linearizable(&*definition, &model, history);
+        let kinds = runner.administrative().clone();
+        let check = move |history: &_| {
+            history::check_linearizable(&*definition, &model, &kinds.for_checkers(history))
+        };
         judge.models.push((LINEARIZABILITY.into(), Box::new(check)));
     }
     if let Some(kept) = spec.checks.history.clone() {
-        let (name, administrative) = (kept.asked().into(), definition.administrative());
-        let check = move |history: &_| history::kept(&kept, history, administrative);
+        let name = kept.asked().into();
+        let kinds = runner.administrative().clone();
+        let check = move |history: &_| history::kept(&kept, history, kinds.all());
         judge.models.push((name, Box::new(check)));
     }
     if let Some(workload) = definition.host().and_then(Host::workload) {

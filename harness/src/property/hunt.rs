@@ -147,6 +147,14 @@ fn complete_evidence(
             "the hunt and {FURTHER_RUNS} further runs violate no property, but {reason}"
         ));
     }
+    if let Some(definition) = test.subject.definition() {
+        let mut drawn = test.case.clone();
+        definition.draw(&mut drawn);
+        for result in drawn.requests_left_out(&*definition) {
+            let reason = result.reason.unwrap_or_default();
+            tell(&format!("{}: the hunt left out `{}`: {reason}", name_of(test.case), result.name));
+        }
+    }
     for result in coverage.left_out(std::slice::from_ref(test.case)) {
         let reason = match result.kind {
             PropertyKind::Sometimes if test.case.checks.sometimes.contains(&result.name) => {

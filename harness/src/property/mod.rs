@@ -23,6 +23,7 @@ pub mod faults;
 pub mod strategies;
 
 mod adapter;
+mod administration;
 mod build;
 mod claims;
 mod explore;

@@ -23,6 +23,8 @@ pub(super) struct ClaimWatch<N: Testable> {
     holds: Holds<N>,
     /// The nodes that the property does not see.
     outside: Vec<NodeId>,
+    /// The fields that list the members.
+    members: Vec<String>,
     recurs: bool,
     /// What the property has said when it was last asked.
     result: Result<(), String>,
@@ -30,18 +32,19 @@ pub(super) struct ClaimWatch<N: Testable> {
 
 impl<N: Testable> ClaimWatch<N> {
     pub(super) const fn new(name: &'static str, holds: Holds<N>) -> Self {
-        Self { name, holds, outside: vec![], recurs: false, result: Ok(()) }
+        Self { name, holds, outside: vec![], members: vec![], recurs: false, result: Ok(()) }
     }
 }
 
 impl<N: Testable> Watch<N> for ClaimWatch<N> {
     fn begin(&mut self, case: &Case) {
         self.outside = crate::run::swarm::outside(&case.into());
+        self.members = case.checks.administration().members;
         self.recurs = case.checks.lasting(self.name) == Some(Lasting::Recurs);
     }
 
     fn sees(&mut self, world: WorldRef<'_, N>, since: SimTime) -> bool {
-        let mut seen = Seen::new(world, since, &self.outside);
+        let mut seen = Seen::new(world, since, &self.outside).with_members(&self.members);
         if self.recurs {
             // Otherwise one early response would keep it true for ever.
             seen.hide_responses_before(since);
@@ -62,6 +65,7 @@ impl<N: Testable> Watch<N> for ClaimWatch<N> {
             name: self.name,
             holds: Arc::clone(&self.holds),
             outside: self.outside.clone(),
+            members: self.members.clone(),
             recurs: self.recurs,
             result: self.result.clone(),
         })

@@ -293,13 +293,15 @@ impl Test<'_> {
     fn check_model_fits(&self, case: &Case) -> Result<(), String> {
         let Some(model) = &case.checks.linearizable else { return Ok(()) };
         let Some(runner) = self.finished(case) else { return Ok(()) };
-        let judgement = check_linearizable(runner.definition(), model, runner.world().history());
+        let history = runner.administrative().for_checkers(runner.world().history());
+        let judgement = check_linearizable(runner.definition(), model, &history);
         judgement.map(drop).map_err(|problem| {
             let message = format!("the history cannot be judged: {problem}.");
             if !MODELS.contains(&model.as_str()) {
                 return message;
             }
-            format!("{message}\nRename it for the model `{model}`, or write a model with `model::deterministic`.")
+            let advice = crate::run::administration::advice(runner.definition());
+            format!("{message}\nRename it for the model `{model}`, or write a model with `model::deterministic`.\n{advice}.")
         })
     }
 

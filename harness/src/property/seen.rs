@@ -16,11 +16,33 @@ pub struct Seen<'a, N: Node> {
     window: SimTime,
     /// The nodes outside of the core.
     outside: &'a [NodeId],
+    /// The fields that list the members.
+    members: &'a [String],
 }
 
 impl<'a, N: Node> Seen<'a, N> {
     pub(super) const fn new(world: WorldRef<'a, N>, since: SimTime, outside: &'a [NodeId]) -> Self {
-        Self { world, since, window: SimTime::ZERO, outside }
+        Self { world, since, window: SimTime::ZERO, outside, members: &[] }
+    }
+
+    pub(super) const fn with_members(mut self, fields: &'a [String]) -> Self {
+        self.members = fields;
+        self
+    }
+
+    /// Those nodes of [`up`](Self::up) that are [members](super::PropertyTest::members). Only goals and `sometimes` know them; for
+    /// an invariant, all nodes are members.
+    pub fn members(&self) -> impl Iterator<Item = &'a N> + use<'a, N> {
+        let world = self.world;
+        let outside = self.outside;
+        let members = world.erased().map(|world| {
+            crate::run::state_checks::Cluster { world, fields: self.members, outside }.members()
+        });
+        let is_member = move |id: &NodeId| members.as_ref().is_none_or(|it| it.contains(id));
+        world
+            .up()
+            .filter(move |(id, _)| is_member(id) && !outside.contains(id))
+            .map(|(_, node)| node)
     }
 
     pub(super) const fn hide_responses_before(&mut self, time: SimTime) {

@@ -4,7 +4,7 @@ use orrery_sim::ledger::Group;
 
 use super::PropertyTest;
 use crate::explore::Faults;
-use crate::run::case::Lasting;
+use crate::run::case::{Goal, Lasting};
 use crate::run::definition::Testable;
 
 impl<N: Testable> PropertyTest<N> {
@@ -27,13 +27,20 @@ impl<N: Testable> PropertyTest<N> {
     /// The methods and the groups of faults that need time or chance, or that the bounds rule out.
     pub(super) fn left_to_runs(&self, faults: Faults) -> Vec<String> {
         let checks = &self.case.checks;
-        let has_goal = |kind| checks.goals.iter().any(|goal| checks.lasting(&goal.name) == kind);
+        let converges = |goal: &Goal| checks.converging(&goal.name).is_some();
+        let administration = checks.administration();
+        let has_goal = |kind| {
+            checks.goals.iter().any(|goal| !converges(goal) && checks.lasting(&goal.name) == kind)
+        };
         let draws = |method| self.claims.drawing_methods.contains(&method);
         let has_moments = !self.case.plan.items.is_empty();
         let methods = [
             ("after_heal", has_goal(None)),
             ("stays_after_heal", has_goal(Some(Lasting::Stays))),
             ("recurs_after_heal", has_goal(Some(Lasting::Recurs))),
+            ("converges", checks.goals.iter().any(converges)),
+            ("administration", !administration.requests.is_empty()),
+            ("members", !administration.members.is_empty()),
             ("sometimes", !checks.sometimes.is_empty()),
             ("oracles", checks.has_oracles()),
             ("faults_for", self.storm.is_some()),

@@ -6,6 +6,7 @@ use orrery_sim::Sequence;
 use orrery_sim::client::{HistoryEntry, HistoryKind};
 use orrery_sim::erased::AnyProtocol;
 
+use crate::run::administration::Kinds;
 use crate::run::definition::Definition;
 use crate::run::finding::Finding;
 use crate::run::history::{Judgement, RecordWriter};
@@ -53,6 +54,7 @@ impl OnlineLinearizability {
         definition: &dyn Definition,
         model: &str,
         history: &Sequence<HistoryEntry<AnyProtocol>>,
+        administrative: &Kinds,
     ) -> Option<Finding> {
         if history.len() == self.taken {
             return None;
@@ -62,12 +64,12 @@ impl OnlineLinearizability {
             let live = start.and_then(|start| start(&Options::default()).ok());
             self.way = live.map_or(Way::Whole, Way::Live);
         }
-        let is_suspect = self.is_suspect(history, definition.administrative());
+        let is_suspect = self.is_suspect(history, administrative.all());
         self.taken = history.len();
         if !is_suspect {
             return None;
         }
-        match check(definition, model, history) {
+        match check(definition, model, &administrative.for_checkers(history)) {
             Ok(Judgement::Violated(failure)) => Some(Finding::from(&*failure)),
             Ok(Judgement::Holds) => None,
             Ok(Judgement::Unknown(_)) | Err(_) => {

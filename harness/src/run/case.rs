@@ -13,6 +13,7 @@ use orrery_sim::{
     TiePolicy, WallClock,
 };
 
+pub use crate::run::administration::Administration;
 use crate::run::history;
 use crate::run::report::Verdict;
 pub use crate::run::state_checks::{LogFields, StateCheck};

@@ -2,6 +2,7 @@
 
 pub mod adaptive;
 mod added;
+pub(crate) mod administration;
 mod at_once;
 pub mod case;
 mod checklist;

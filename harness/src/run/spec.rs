@@ -9,6 +9,7 @@ use orrery_sim::plan::{Action, CrashLimit, EngineItem, Item, MessageFilter, Trig
 use orrery_sim::{Clock, Disk, Links, Predicate, SimTime, TiePolicy, WallClock};
 
 use crate::run::adaptive::Stated;
+use crate::run::administration::Administration;
 use crate::run::case::{
     Clients, Goal, HistoryCheck, Lasting, Liveness, Narration, StateCheck, Swarm,
 };
@@ -87,6 +88,9 @@ pub(crate) struct CheckSpec {
     pub never: Vec<Never>,
     /// The goals that must last, by their names.
     pub lasting_goals: Vec<(Lasting, String)>,
+    /// The fields that must become equal at all members, by the names of their goals.
+    pub converging: Vec<(String, Vec<String>)>,
+    pub administration: Administration,
     pub linearizable: Option<String>,
     pub at_once: bool,
     pub history: Option<HistoryCheck>,
@@ -106,6 +110,11 @@ impl CheckSpec {
     pub(crate) fn lasting(&self, goal: &str) -> Option<Lasting> {
         let is_required = |how: &Lasting| self.lasting_goals.contains(&(*how, goal.into()));
         Lasting::ALL.into_iter().find(is_required)
+    }
+
+    /// The fields that the goal with this name compares, if it is one of convergence.
+    pub(crate) fn converging(&self, goal: &str) -> Option<&[String]> {
+        self.converging.iter().find(|(name, _)| name == goal).map(|(_, fields)| &fields[..])
     }
 
     /// The models for which the clients' history is checked, each with the required consistency.

@@ -1,6 +1,7 @@
 //! All of the tests but one in one program: each program links everything, and builds the engine for its nodes again.
 
 mod adaptive;
+mod administration;
 mod classics;
 mod determinism;
 mod evidence;

@@ -1,5 +1,6 @@
 //! A property test as a protocol of scenarios: its own scenario, and the failures that it has saved.
 
+use orrery_harness::case::Administration;
 use orrery_harness::saved::SavedFailure;
 use orrery_harness::{Case, Registry, Subject};
 use orrery_sim::ledger::Family;
@@ -33,6 +34,8 @@ pub fn write_test_scenario(case: &Case) -> String {
     }
     // A test allows faults without an effect, such as those of disks that no node uses.
     case.checks.harmless = Family::ALL.to_vec();
+    // The file inherits them from the test, because TOML has no null.
+    case.checks.set_administration(Administration::default());
     let mut lines = vec![];
     lines.extend(swarm(&case, &moments).map(|table| format!("swarm = {table}")));
     if case.liveness.is_some() {
@@ -62,6 +65,7 @@ pub(crate) fn for_file(case: &Case) -> Case {
     }
     let mut case = case.clone();
     case.checks.harmless.clear();
+    case.checks.set_administration(Administration::default());
     for item in &mut case.plan.items {
         if let Action::Request { operation, .. } = &mut item.action
             && has_null(operation)

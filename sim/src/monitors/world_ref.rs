@@ -66,6 +66,15 @@ impl<'a> WorldRef<'a, AnyNode> {
 }
 
 impl<'a, N: Node> WorldRef<'a, N> {
+    /// The world without its types, if it runs without them.
+    #[doc(hidden)]
+    pub const fn erased(self) -> Option<&'a World<AnyNode>> {
+        match self.world {
+            Form::Erased(world) => Some(world),
+            Form::Known(_) => None,
+        }
+    }
+
     /// The current time of the run.
     pub const fn now(self) -> SimTime {
         either!(self.world, world => world.now())

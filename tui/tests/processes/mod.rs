@@ -1,6 +1,7 @@
 //! Nodes that are programs, as users run them. The tests need `python3`.
 #![cfg(unix)]
 
+mod administration;
 mod bad_nodes;
 mod classics;
 mod commands;

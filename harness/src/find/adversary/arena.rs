@@ -119,14 +119,19 @@ impl Arena {
         let has_lasting_goal =
             base.checks.goals.iter().any(|goal| spec.checks.lasting(&goal.name).is_some());
         // The claims of a property test find the core in the plan of a swarm.
-        let heals_core =
-            spec.liveness.is_some() && base.checks.goals.iter().all(|goal| goal.when.is_some());
+        let converges = |goal: &Goal| spec.checks.converging(&goal.name).is_some();
+        let heals_core = spec.liveness.is_some()
+            && base.checks.goals.iter().all(|goal| goal.when.is_some() || converges(goal));
         let end_share = if has_one_entry { None } else { Some(draw_end_share(&kind, dice)) };
         Ok(Some(Self {
             operations,
             // Links between single nodes can make some of them too slow for a core.
             has_general_goals: base.links.overrides.is_empty()
-                && base.checks.goals.iter().all(|goal| is_general(goal) || is_final(goal)),
+                && base
+                    .checks
+                    .goals
+                    .iter()
+                    .all(|goal| is_general(goal) || is_final(goal) || converges(goal)),
             entries,
             majorities: Majorities::draw(nodes, kind.groups(), dice),
             end_share,

@@ -156,7 +156,7 @@ impl Game<'_> {
 
     /// The client of each request so far, and whether the request is administrative.
     fn requests(&self) -> impl Iterator<Item = (ClientId, bool)> {
-        let names = self.arena.definition.administrative();
+        let names = self.episode.runner.administrative().all();
         self.episode.decisions.iter().filter_map(|decision| {
             let Decision::Request { client, operation, .. } = decision.without_crash() else {
                 return None;

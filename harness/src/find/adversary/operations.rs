@@ -1,7 +1,5 @@
 //! The operations that the adversary lets clients invoke: those of the workload, and those that the scenario's plan requests.
 
-use serde_json::Value as Json;
-
 use orrery_sim::client::{Generator, HistoryKind};
 use orrery_sim::erased::AnyData;
 use orrery_sim::plan::{Action, Target};
@@ -11,11 +9,12 @@ use orrery_sim::{ClientId, NodeId};
 use super::dice::Dice;
 use super::episode::Game;
 use super::odds;
+use crate::run::administration::{Kinds, with_other_nodes};
 use crate::run::case::CaseError;
 use crate::run::definition::Definition;
 use crate::run::spec::RunSpec;
 
-/// How many variants of the plan's administrative requests a campaign has.
+/// How many variants of the administrative requests a campaign has.
 const VARIANTS: usize = 24;
 /// A read or a write is chosen among so many drawn operations.
 const CANDIDATES: usize = 6;
@@ -64,15 +63,16 @@ impl Operations {
             Action::Request { operation, .. } => Some((operation, None)),
             _ => None,
         });
-        let is_administrative = |(request, _): &(&Json, _)| {
-            let name = request.as_object().and_then(|table| table.keys().next());
-            let name = name.map(String::as_str).or(request.as_str());
-            name.is_some_and(|name| definition.administrative().contains(&name))
-        };
-        let (administrative, scripted): (Vec<_>, Vec<_>) = requests.partition(is_administrative);
-        // The plan's own changes of membership would reach only the few configurations that its author chose.
-        let variants = administrative.iter().cycle().take(VARIANTS);
-        let variants = variants.map(|(request, _)| with_other_nodes(request, nodes, dice));
+        let kinds = Kinds::of(definition, spec)?;
+        let (mut administrative, scripted): (Vec<_>, Vec<_>) =
+            requests.partition(|(request, _)| kinds.includes(definition, request));
+        let listed = &spec.checks.administration.requests;
+        administrative.splice(..0, listed.iter().map(|request| (request, None)));
+        // The written changes of membership would reach only the few configurations that their author chose.
+        let groups = definition.groups();
+        let variants = administrative.iter().cycle().take(VARIANTS.max(listed.len()));
+        let variants =
+            variants.map(|(request, _)| with_other_nodes(request, nodes, &groups, &mut dice.0));
         Ok(Self {
             generator: generator.transpose().map_err(CaseError)?,
             administrative: variants.flat_map(|request| definition.operation(&request)).collect(),
@@ -144,27 +144,5 @@ impl Game<'_> {
         let index = self.episode.next_request + skipped;
         self.episode.next_request = index + 1;
         scripted.get(index).cloned()
-    }
-}
-
-/// The request with drawn nodes in place of each node and each list of nodes.
-fn with_other_nodes(request: &Json, nodes: u32, dice: &mut Dice) -> Json {
-    let is_node = |json: &Json| json.as_str().is_some_and(|text| text.parse::<NodeId>().is_ok());
-    let name = |id: NodeId| Json::String(id.to_string());
-    match request {
-        node if is_node(node) => name(NodeId::from_index(dice.below(nodes as usize))),
-        Json::Array(list) if list.iter().any(is_node) => {
-            let mut some: Vec<NodeId> = NodeId::all(nodes).collect();
-            dice.shuffle(&mut some);
-            some.truncate(1 + dice.below(nodes as usize));
-            some.sort_unstable();
-            some.into_iter().map(name).collect()
-        }
-        Json::Object(table) => {
-            let field =
-                |(key, value): (&String, _)| (key.clone(), with_other_nodes(value, nodes, dice));
-            Json::Object(table.iter().map(field).collect())
-        }
-        _ => request.clone(),
     }
 }

@@ -22,7 +22,7 @@ pub fn explanation(
 ) -> Result<Option<(Explanation, ClientNames)>, CaseError> {
     let mut runner = Runner::new(definition, case, &RunOptions::default())?;
     while runner.step() {}
-    let history = runner.world().history();
+    let history = &*runner.administrative().for_checkers(runner.world().history());
     let names = client_names(history);
     let of_model = (case.checks.linearizable.iter())
         .map(|model| examine_run(definition, model, history, Detail::Explanation));
@@ -42,5 +42,5 @@ pub fn explanation(
 pub(crate) fn of_case(definition: &dyn Definition, case: &Case) -> Result<Vec<Record>, CaseError> {
     let mut runner = Runner::new(definition, case, &RunOptions::default())?;
     while runner.step() {}
-    Ok(records(runner.world().history(), definition.administrative()))
+    Ok(records(runner.world().history(), runner.administrative().all()))
 }

@@ -11,7 +11,7 @@ use crate::run::finding::Finding;
 use crate::run::history::{self, Judgement};
 use crate::run::properties::{Checklist, PropertyKind, PropertyResult, PropertyStatus};
 use crate::run::report::{self, FailureKind, Report, Verdict};
-use crate::run::upgrade;
+use crate::run::{administration, upgrade};
 
 impl Runner {
     /// The report of a run that has ended.
@@ -154,7 +154,7 @@ impl Runner {
     /// Checks the history. Returns a judgement for each check of the case, and then that of the host.
     pub(super) fn judge_history(&mut self) -> Vec<Judgement> {
         let definition = &*self.definition;
-        let entries = self.world.history();
+        let entries = &*self.administrative.for_checkers(self.world.history());
         let mut checks = vec![];
         if let Some(model) = &self.spec.checks.linearizable {
             checks.push(("linearizable", (self.check_linearizable)(definition, model, entries)));
@@ -178,7 +178,9 @@ impl Runner {
                     self.incomplete.push(format!("whether the history is {consistency}: {reason}"));
                 }
                 Err(reason) => {
-                    self.incomplete.push(format!("the history cannot be judged: {reason}"));
+                    let advice = administration::advice(definition);
+                    self.incomplete
+                        .push(format!("the history cannot be judged: {reason}. {advice}"));
                 }
             }
             judgements.push(judgement.unwrap_or_else(Judgement::Unknown));

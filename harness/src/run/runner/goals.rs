@@ -17,6 +17,7 @@ use crate::run::definition::{Definition, Watch};
 use crate::run::finding::Finding;
 use crate::run::report::{FailureKind, GoalReport};
 use crate::run::spec::RunSpec;
+use crate::run::state_checks::Convergence;
 use crate::run::words::Words;
 use crate::run::{statistics, stuck};
 
@@ -50,8 +51,10 @@ impl GoalState {
         spec: &RunSpec,
         goal: &Goal,
     ) -> Result<Self, CaseError> {
-        let mut watch = None;
-        if goal.when.is_none() {
+        let mut watch: Option<Box<dyn Watch>> = None;
+        if let Some(fields) = spec.checks.converging(&goal.name) {
+            watch = Some(Box::new(Convergence::new(fields, spec)));
+        } else if goal.when.is_none() {
             let Some(closure) = definition.watch(&goal.name) else {
                 return Err(CaseError(format!(
                     "nothing says when the goal `{}` of `{}` is reached",
@@ -278,9 +281,16 @@ impl Runner {
                 first_missed.get_or_insert((goal.name.clone(), reason));
             }
         }
-        if let Some((name, reason)) = first_missed {
+        if let Some((name, reason)) = first_missed
+            && !self.are_goals_excused()
+        {
             self.fail(self.missed_goal(&name, reason));
         }
+    }
+
+    /// Whether too few members are up for any progress.
+    pub(super) fn are_goals_excused(&self) -> bool {
+        self.has_majority() == Some(false)
     }
 
     /// Starts the goals that wait for the item with this name. A search calls it, because it acts without a plan.
@@ -319,6 +329,9 @@ impl Runner {
 
     /// Fails the run if the deadline of a lasting goal lies between its last event and its end.
     pub(super) fn check_deadlines_at_end(&mut self) {
+        if self.are_goals_excused() {
+            return;
+        }
         for (state, goal) in self.goals.iter_mut().zip(&self.spec.checks.goals) {
             if let Some(reason) = state.missed_deadline(goal, self.spec.stop_at) {
                 state.reached = None;
@@ -331,6 +344,9 @@ impl Runner {
 
     /// Fails the run if it has not reached a goal.
     pub(super) fn check_goals_reached(&mut self) {
+        if self.are_goals_excused() {
+            return;
+        }
         let mut goals = self.goals.iter().zip(&self.spec.checks.goals);
         if let Some((state, goal)) =
             goals.find(|(state, _)| state.reached_at().is_none() && state.undecided.is_none())

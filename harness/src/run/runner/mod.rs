@@ -28,6 +28,7 @@ use orrery_sim::real::Turn;
 use orrery_sim::registration::{Membership, NoteEntry};
 use orrery_sim::{Conformance, Duration, Panel, Sequence, World};
 
+use crate::run::administration::Kinds;
 use crate::run::at_once::{CheckLinearizable, OnlineLinearizability};
 use crate::run::case::{CaseError, RunOptions};
 use crate::run::definition::{Definition, Watch};
@@ -37,7 +38,8 @@ use crate::run::oracles::Oracles;
 use crate::run::properties::{Checklist, PropertyResult};
 use crate::run::report::{self, Report, Verdict};
 use crate::run::spec::{PlanItem, RunSpec};
-use crate::run::{adaptive, history, never, panics, state_checks, statistics, upgrade};
+use crate::run::state_checks::Cluster;
+use crate::run::{adaptive, history, never, panics, state_checks, statistics, swarm, upgrade};
 
 use gauge::Position;
 use goals::GoalState;
@@ -79,6 +81,7 @@ pub struct Runner {
     new_version: Option<Arc<dyn Definition>>,
     spec: Arc<RunSpec>,
     released: Released,
+    administrative: Kinds,
     world: World<AnyNode>,
     /// Present if the nodes are programs outside of the simulator.
     hosted: Option<Hosted>,
@@ -126,7 +129,7 @@ pub struct Runner {
 }
 
 orrery_sim::clone_by_fields! {
-    Runner: definition new_version spec released world hosted is_driven monitors stretch membership conformance oracles
+    Runner: definition new_version spec released administrative world hosted is_driven monitors stretch membership conformance oracles
     goals time_after_goals sometimes upgrades online check_linearizable notes last_note last_fault
     transitions outages finding violated disabled_assertions incomplete has_ended has_panicked
     properties checklist
@@ -161,7 +164,9 @@ impl Runner {
             Some(Sometimes { name: name.clone(), watch, was_true: false })
         });
         let new_version = upgrade::set_up(&*definition, &spec, &mut world)?;
+        state_checks::validate_goals(&spec, &world)?;
         let mut runner = Self {
+            administrative: Kinds::of(&*definition, &spec)?,
             upgrades: new_version.is_some().then(|| Box::new(Upgrades::new(spec.nodes))),
             new_version,
             goals,
@@ -358,8 +363,23 @@ impl Runner {
         let world = (&self.world).into();
         match &self.membership {
             Some(membership) => Some(membership.has_core(world)),
-            None => self.definition.has_core(world),
+            None => self.definition.has_core(world).or_else(|| self.has_majority()),
         }
+    }
+
+    /// Whether a majority of the members is up and in the core. `None` if the case does not say who they are.
+    fn has_majority(&self) -> Option<bool> {
+        let fields = &self.spec.checks.administration.members;
+        if fields.is_empty() {
+            return None;
+        }
+        let outside = &swarm::outside(&self.spec);
+        Some(Cluster { world: &self.world, fields, outside }.has_majority())
+    }
+
+    /// The kinds of operation that checkers pass over.
+    pub(crate) const fn administrative(&self) -> &Kinds {
+        &self.administrative
     }
 
     /// The notes that are [measured](Definition::is_measured).

@@ -127,6 +127,7 @@ impl Runner {
             &*self.definition,
             model,
             self.world.history(),
+            &self.administrative,
         ) {
             let step = self.world.last();
             self.fail(failure.at(step.number, step.time.as_nanos()));

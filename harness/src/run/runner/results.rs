@@ -44,6 +44,7 @@ impl Runner {
         }
         if self.finding.is_none() {
             results.extend(self.service_results());
+            results.extend(self.administrative.results(self.world.history()));
         }
         results
     }
@@ -58,6 +59,7 @@ impl Runner {
         }
         results.extend(self.reads_and_writes_result());
         results.extend(self.version_results());
+        results.extend(self.administrative.results(self.world.history()));
         results
     }
 
@@ -175,7 +177,7 @@ impl Runner {
     fn operations(&self) -> Operations {
         let workload = self.spec.clients.workload.as_ref();
         let reads = self.definition.test_settings().reads;
-        Operations::of(self.world.history(), workload, self.definition.administrative(), &reads)
+        Operations::of(self.world.history(), workload, self.administrative.all(), &reads)
     }
 
     /// Swarms and hunts make some runs with writes alone, which a store that refuses all reads survives. So they also need a run
@@ -217,6 +219,9 @@ impl Runner {
         }
         if let Some(early_end) = early_end {
             return kind.not_checked(name, early_end);
+        }
+        if self.are_goals_excused() {
+            return kind.not_checked(name, "a node lists members of which no majority is up");
         }
         if let Some(reason) = state.missed_deadline(goal, self.spec.stop_at) {
             return kind.violated(name, &reason);

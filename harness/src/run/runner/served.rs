@@ -86,7 +86,7 @@ impl Runner {
 
     /// The operations of the run, without the administrative ones, which checkers ignore.
     fn requests(&self) -> Vec<Request> {
-        let administrative = self.definition.administrative();
+        let administrative = self.administrative.all();
         let reads = self.definition.test_settings().reads;
         let mut requests: Vec<Request> = vec![];
         let mut open = BTreeMap::new();

@@ -104,7 +104,12 @@ pub(super) fn draw_spec(
     let model = crate::run::upgrade::fault_model(&*definition, &spec);
     crate::run::upgrade::check_restarts(&*definition, &spec, &model)?;
     let upgrades = crate::run::upgrade::may_draw(&*definition, &model);
-    let is_core = |set: &[NodeId]| definition.is_core(nodes, set);
+    let administration = &spec.checks.administration;
+    // Without the members, it is unknown which nodes suffice after a change.
+    let needs_all = !administration.requests.is_empty() && administration.members.is_empty();
+    let is_core = |set: &[NodeId]| {
+        if needs_all { set.len() == nodes as usize } else { definition.is_core(nodes, set) }
+    };
     let limits = Limits { model, is_core: &is_core, sites: definition.sites() };
     let settings = definition.test_settings();
     let names = Names {
@@ -114,12 +119,15 @@ pub(super) fn draw_spec(
         aims_at_kernel: definition.node_kind().has_kernel() && !settings.has_own_swarm,
         keeps_to_swarm: !definition.is_property_test(),
         few_runs: definition.node_kind().few_runs(),
+        entries: if pilot.is_some() || !administration.requests.is_empty() {
+            spec.clients.entries.clone().unwrap_or_else(|| definition.entries(nodes))
+        } else {
+            vec![]
+        },
     };
-    let entries = || spec.clients.entries.clone().unwrap_or_else(|| definition.entries(nodes));
-    let entries = if pilot.is_some() { entries() } else { vec![] };
     let traffic = pilot.map(|pilot| Traffic {
         pilot,
-        entries: &entries,
+        entries: &names.entries,
         binds_clients: definition.node_kind().is_external(),
         bears_old_messages: definition.message_lifetime().is_none(),
     });

@@ -65,6 +65,14 @@ fn at<'a>(state: &'a Value, path: &str) -> Result<Option<&'a Value>, String> {
             Value::Variant(variant, content) if *variant == name => content,
             _ if let Some(field) = value.field(name) => field,
             Value::Null | Value::Variant(..) | Value::Map(_) => return Ok(None),
+            Value::List(items) if name == "last" => {
+                let Some(last) = items.last() else { return Ok(None) };
+                last
+            }
+            Value::List(items) if let Ok(index) = name.parse::<usize>() => {
+                let Some(item) = items.get(index) else { return Ok(None) };
+                item
+            }
             // A program may have shown nothing yet.
             Value::Struct(_, fields) if fields.is_empty() => return Ok(None),
             Value::Struct(_, fields) => {

@@ -18,12 +18,14 @@
 pub(crate) mod agreement;
 mod applied;
 mod completeness;
+mod convergence;
 mod decided;
 mod durable;
 mod election;
 mod fields;
 mod hashes;
 mod invariant;
+mod members;
 mod monotonic;
 mod panel;
 mod printed;
@@ -45,10 +47,12 @@ use crate::support::names::constant;
 use agreement::{Agreement, Decisions};
 use applied::EqualStates;
 use completeness::Completeness;
+pub(crate) use convergence::Convergence;
 use decided::{Decided, Origin, Slot};
 use durable::{Copies, Prints, Restarts};
 use election::OnePerEpoch;
 use invariant::Invariant;
+pub(crate) use members::Cluster;
 use monotonic::Monotonic;
 pub(super) use panel::Joined;
 use printed::EachState;
@@ -287,6 +291,31 @@ pub(super) fn add(
         monitors.push(monitor);
     }
     Ok(Box::new(Joined::new(of_protocol, monitors)))
+}
+
+/// Refuses fields of members or of convergence that no node has at its start. `world` has had no event.
+pub(super) fn validate_goals(spec: &RunSpec, world: &World<AnyNode>) -> Result<(), CaseError> {
+    let members = &spec.checks.administration.members;
+    let converging = &spec.checks.converging;
+    if (members.is_empty() && converging.is_empty()) || spec.new_version.is_some() {
+        return Ok(());
+    }
+    let Some(copy) = after_start(world, spec) else { return Ok(()) };
+    let validate = |what: &str, problem_of: &dyn Fn(&AnyNode) -> Option<String>| {
+        let problems: Option<Vec<String>> = copy.up().map(|(_, node)| problem_of(node)).collect();
+        let first = problems.and_then(|problems| problems.into_iter().next());
+        first.map_or(Ok(()), |problem| Err(CaseError(format!("{what}: {problem}"))))
+    };
+    for field in members {
+        validate("the members cannot be read", &|node| members::list(node, field).err())?;
+    }
+    for (name, paths) in converging {
+        let what = format!("`{name}` cannot be checked");
+        for path in paths {
+            validate(&what, &|node| fields::value(node, path).err())?;
+        }
+    }
+    Ok(())
 }
 
 /// A copy of the world in which the nodes have started. `None` if that fails, which the run itself reports.

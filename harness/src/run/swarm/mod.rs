@@ -3,6 +3,7 @@
 //! Each fault type is off in half of the runs. By leaving out features in this way, that paper found 42 % more distinct
 //! compiler crashes.
 
+mod administration;
 mod aims;
 mod core;
 mod few_runs;
@@ -49,6 +50,7 @@ pub(crate) mod purpose {
     pub(crate) const SCALE: u32 = 11;
     pub(super) const MIX: u32 = 12;
     pub(super) const REQUESTS: u32 = 13;
+    pub(super) const ADMINISTRATION: u32 = 14;
     /// The stream of a family has this number plus the family's own, so switching off one family changes no other.
     pub(super) const FAMILIES: u32 = 16;
 }
@@ -125,6 +127,7 @@ pub(crate) fn draw_with(
             faults.crashes_at_disk_calls();
             faults.long_preemptions();
         }
+        faults.administer(&names.entries)?;
         let items = first..faults.spec.plan.items.len();
         // The crash limit does not apply to it.
         faults.push_power_failure();

@@ -35,6 +35,8 @@ pub(crate) struct Names {
     /// Whether those faults stay within the counts and the time of the swarm.
     pub keeps_to_swarm: bool,
     pub few_runs: Option<super::FewRuns>,
+    /// The nodes that clients ask, if any fault needs them.
+    pub entries: Vec<orrery_sim::NodeId>,
 }
 
 /// The moments that the faults of a run can wait for.

@@ -40,8 +40,8 @@ const NO_SETTINGS: [&str; 14] = [
     "adapter",
 ];
 
-/// The modules `groups` and `own_models` cross these with the searches, because they need other nodes.
-const ELSEWHERE: [&str; 5] = ["group", "in_group", "clients_ask", "faults_of", "reads"];
+/// The modules `groups`, `own_models` and `administration` cross these with the searches, because they need other nodes.
+const ELSEWHERE: [&str; 6] = ["group", "in_group", "clients_ask", "faults_of", "reads", "members"];
 
 /// `patience` calls this, so its row tests both.
 const OF_ADAPTERS: [&str; 1] = ["usual_patience"];

@@ -58,6 +58,18 @@ pub(super) const ROWS: &[Row] = &[
         uses: [Effect, Effect, Effect],
     },
     Row {
+        method: "administration",
+        test: || never("read"),
+        set: |test| test.administration([Read]),
+        uses: [Effect, Effect, Named("`.administration`")],
+    },
+    Row {
+        method: "converges",
+        test: base,
+        set: |test| test.converges(["id"], ms(100)),
+        uses: [Effect, Effect, Named("`.converges`")],
+    },
+    Row {
         method: "patience",
         test: || never("retry").clients(1, Just(Ignored)),
         set: |test| test.patience(ms(300)),

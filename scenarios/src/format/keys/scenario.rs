@@ -61,6 +61,7 @@ tables! {
             "Whether a core of nodes must make progress alone after the faults. With `harsh`, other nodes can still reach some of its members.",
             &[json!({ "type": "boolean" }), json!({ "const": "harsh" }), LIVENESS.schema()],
         ),
+        "administration": ADMINISTRATION.schema(),
         "check": reference("check"),
         "play": PLAY.schema(),
         "saved": json!({ "type": "object", "description": "The messages and events of a failing run. Orrery writes them, and follows them when the code has changed." }),
@@ -101,6 +102,10 @@ tables! {
     LIVENESS("The time at which the core is healed, if there is no swarm.", "at") = keys! {
         "at": described("duration", "When a core is healed and all others are shut out."),
         "harsh": json!({ "type": "boolean", "description": "Whether other nodes can still reach some members of the core." }),
+    };
+    ADMINISTRATION("Changes of members, and other requests of administrators.") = keys! {
+        "requests": list(json!({ "type": ["object", "string"] }), "The operations that swarms and hunts draw, with random nodes in place of those that they name. Checkers pass over their kinds."),
+        "members": one_or_more_texts("The fields in which a node lists the members. Goals need a majority of each list."),
     };
     EXPECT("The expected result of the run.") = keys! {
         "verdict": json!({ "enum": ["pass", "fail", "unknown", "error"], "description": "The verdict; `pass` by default." }),
@@ -157,6 +162,7 @@ tables! {
         "always": either("The invariants that are checked; `all` by default.", &[json!({ "const": "all" }), texts("")]),
     }, INVARIANTS.all.clone(), keys! {
         "never": one_or_more_texts("What must never happen: a predicate, or several that `then` joins."),
+        "converge": one_or_more_texts("The fields that must become equal at all members after the faults."),
         "oracles": flag("Whether a run or a hunt fails when a checkpoint resets a durable field or an epoch falls."),
         "harmless_suspects": json!({
             "description": "The kinds of suspects that the protocol intends, such as `late-duplicate/Heartbeat`, or whole oracles.",
@@ -199,9 +205,10 @@ tables! {
         "model": json!({ "enum": history::all_models().collect::<Vec<_>>(), "description": "The model for a consistency other than linearizability." }),
         "consistency": text("The consistency, as `orrery check --model list` names it; the model's first by default."),
     };
-    GOAL("Something that must happen in every run. Only a goal of a property test needs no `when`.", "name") = keys! {
+    GOAL("Something that must happen in every run. It needs `when` or `converge`, unless it is of a property test.", "name") = keys! {
         "name": text("Its name in reports."),
         "when": reference("predicate"),
+        "converge": one_or_more_texts("In place of `when`: the fields that must become equal at all members."),
         "after": text("The plan item from which the bound counts; the start of the run by default."),
         "within": described("duration", "The bound; the end of the run by default."),
         "stays": flag("Whether the condition must be true from the end of the bound to the end of the run."),

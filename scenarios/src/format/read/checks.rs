@@ -2,7 +2,7 @@
 
 use serde_json::Value as Json;
 
-use orrery_harness::case::{Case, Checks, Goal, HistoryCheck, Lasting, Narration};
+use orrery_harness::case::{Case, Checks, Goal, HistoryCheck, Lasting, Narration, Swarm};
 use orrery_harness::history::{self, MODELS};
 use orrery_harness::hunt::Oracle;
 use orrery_harness::report::{Verdict, is_same_rule};
@@ -69,15 +69,7 @@ pub(super) fn checks(
     if let Some(history) = fields.get("history") {
         history_checks(history, &mut checks, subject, problems);
     }
-    if let Some(goals) = fields.get("goals") {
-        let goals = list(goals, "`goals`", problems).iter();
-        for (goal, lasting) in goals.filter_map(|tree| goal(tree, around, problems)) {
-            if let Some(lasting) = lasting {
-                checks.set_lasting(&goal.name, lasting);
-            }
-            checks.goals.push(goal);
-        }
-    }
+    add_goals(&mut fields, &mut checks, around, problems);
     if let Some(sometimes) = fields.get("sometimes") {
         let of_test =
             subject.and_then(case_of).map(|test| test.checks.sometimes).unwrap_or_default();
@@ -97,6 +89,41 @@ pub(super) fn checks(
     }
     fields.finish(&keys::CHECK.names, problems);
     checks
+}
+
+/// Reads `goals` and `converge`.
+fn add_goals(
+    fields: &mut Fields<'_>,
+    checks: &mut Checks,
+    around: &Surroundings<'_>,
+    problems: &mut Problems,
+) {
+    if let Some(goals) = fields.get("goals") {
+        for tree in list(goals, "`goals`", problems) {
+            let Some((goal, lasting)) = goal(tree, around, problems) else { continue };
+            if let Some(lasting) = lasting {
+                checks.set_lasting(&goal.name, lasting);
+            }
+            if let Some(tree) = tree.at("converge") {
+                checks.set_converging(&goal.name, converging(tree, problems));
+            }
+            checks.goals.push(goal);
+        }
+    }
+    if let Some(tree) = fields.get("converge") {
+        if !around.items.contains_key(Swarm::QUIET) {
+            let help = "add a `swarm`, or write a goal with `name`, `converge` and `after`";
+            problems.push(tree.problem("the end of the faults is unknown").help(help));
+        }
+        checks.add_convergence(converging(tree, problems), None);
+    }
+}
+
+fn converging(tree: &Tree, problems: &mut Problems) -> Vec<String> {
+    if one_or_more(tree).is_empty() {
+        problems.push(tree.problem("`converge` names no field").help("name one, or leave it out"));
+    }
+    super::state_checks::paths(tree, problems)
 }
 
 fn add_never(
@@ -131,8 +158,11 @@ pub(super) fn inherit(case: &mut Case, check: Option<&Tree>, test: &Checks) {
         test.harmless_suspects().iter().for_each(|kind| checks.add_harmless_suspect(kind));
     }
     if lacks("goals") && case.swarm.is_some() {
-        checks.goals.clone_from(&test.goals);
+        checks.goals.extend_from_slice(&test.goals);
         for goal in &test.goals {
+            if let Some(fields) = test.converging(&goal.name) {
+                checks.set_converging(&goal.name, fields);
+            }
             if let Some(lasting) = test.lasting(&goal.name) {
                 checks.set_lasting(&goal.name, lasting);
             }
@@ -249,6 +279,7 @@ fn goal(
     let mut fields = Fields::of(tree, "a goal", problems)?;
     let name = fields.get("name").and_then(|tree| text(tree, problems));
     let when = fields.get("when");
+    let converges = fields.get("converge").is_some();
     let after = fields.get("after");
     let within = fields.get("within").and_then(|tree| duration(tree, problems));
     let mut is_set = |lasting: &Lasting| {
@@ -262,7 +293,7 @@ fn goal(
     }
     // A property test recognizes its own goals by their names.
     let watch = || around.subject?.definition()?.watch(name?);
-    if when.is_none() && watch().is_none() {
+    if when.is_none() && !converges && watch().is_none() {
         let help = "write what must happen, as in `when = \"note Elected\"`";
         problems.push(tree.problem("this goal does not say `when` it is reached").help(help));
     }
@@ -275,6 +306,9 @@ fn goal(
         None => None,
     };
     let problem = match lasting[..] {
+        _ if converges && when.is_some() => {
+            Some(("this goal has both `when` and `converge`", "write one of them"))
+        }
         [_, _, ..] => Some(("this goal has both `stays` and `recurs`", "write one of them")),
         [_] if within.is_none() => {
             Some(("a goal that lasts needs a bound", "write one, as in `within = \"2s\"`"))

@@ -1,6 +1,7 @@
 //! Reads a document in which knobs have been replaced by their values. It reads every part and reports all problems.
 
 mod actions;
+mod administration;
 mod checks;
 mod clients;
 mod fields;
@@ -320,7 +321,11 @@ pub(crate) fn case(
     // Goals and notes may refer to items that a plan file removes. These items then never happen.
     let around = Surroundings { items: plans.mentioned, ..around };
     let check = fields.get("check");
-    let checks = checks::checks(check, &parameters, &around, problems);
+    let mut checks = checks::checks(check, &parameters, &around, problems);
+    let of_test = || Some(crate::property_test::case_of(subject?)?.checks.administration());
+    let administration = (fields.get("administration"))
+        .map_or_else(of_test, |tree| administration::administration(tree, &around, problems));
+    checks.set_administration(administration.unwrap_or_default());
     fields.get("play").and_then(|tree| play::play(tree, &around, problems));
     let expect = checks::expect(fields.get("expect"), problems);
     let narration = checks::notes(fields.get("notes"), &around, problems);

@@ -138,6 +138,11 @@ fn log(written: [Option<&Tree>; 4], problems: &mut Problems) -> Option<LogFields
     Some(log)
 }
 
+/// One field or several.
+pub(super) fn paths(tree: &Tree, problems: &mut Problems) -> Vec<String> {
+    one_or_more(tree).iter().filter_map(|tree| path(tree, problems)).collect()
+}
+
 fn path(tree: &Tree, problems: &mut Problems) -> Option<String> {
     let path = text(tree, problems)?;
     if path.split('.').any(str::is_empty) {

@@ -74,6 +74,7 @@ pub(crate) fn scenario_with(case: &Case, words: &Words<'_>, further: Vec<String>
     if !case.plan.items.is_empty() {
         lines.push(plan(case));
     }
+    lines.extend(administration(&case.checks));
     lines.extend(further);
     lines.push(checks(case));
     if case.expect != Verdict::Pass {
@@ -269,6 +270,19 @@ fn clients(clients: &Clients) -> String {
     keys::CLIENTS.write(&entries)
 }
 
+fn administration(checks: &Checks) -> Option<String> {
+    let administration = checks.administration();
+    let mut entries = vec![];
+    if !administration.requests.is_empty() {
+        entries.push(("requests", list(administration.requests.iter().map(json))));
+    }
+    if !administration.members.is_empty() {
+        entries.push(("members", list(administration.members.iter().map(|it| quoted(it)))));
+    }
+    (!entries.is_empty())
+        .then(|| SCENARIO.line("administration", keys::ADMINISTRATION.write(&entries)))
+}
+
 /// The items of the plan, one in a line.
 fn plan(case: &Case) -> String {
     let mut lines = vec![String::from("plan = [")];
@@ -395,6 +409,9 @@ fn log_fields(log: LogFields) -> Vec<(&'static str, String)> {
 fn goal(goal: &Goal, checks: &Checks) -> String {
     let mut entries = vec![("name", quoted(&goal.name))];
     entries.extend(goal.when.iter().map(|when| ("when", quoted(&when.to_string()))));
+    if let Some(fields) = checks.converging(&goal.name) {
+        entries.push(("converge", list(fields.iter().map(|field| quoted(field)))));
+    }
     entries.extend(goal.after.iter().map(|after| ("after", quoted(after))));
     entries.extend(goal.within.map(|within| ("within", duration(within))));
     entries

@@ -1,0 +1,53 @@
+//! The methods of a property test for changes of members, and for other administrative requests.
+
+use orrery_sim::Duration;
+
+use super::PropertyTest;
+use crate::run::definition::{OperationOf, Testable};
+
+impl<N: Testable> PropertyTest<N> {
+    /// Lists administrative requests, such as a change of members, a transfer or a snapshot. Runs and hunts draw them like faults,
+    /// with a random node in place of each [`NodeId`](orrery_sim::NodeId), and models never see operations of these variants. The test
+    /// passes only if each variant has completed in some run. It gets a client if it has none.
+    ///
+    /// ```text
+    /// .administration([Op::Add(NodeId(1)), Op::Remove(NodeId(1)), Op::Snapshot])
+    /// ```
+    ///
+    /// # Panics
+    /// If a request has no form in JSON.
+    #[track_caller]
+    pub fn administration(mut self, requests: impl IntoIterator<Item = OperationOf<N>>) -> Self {
+        let mut administration = self.case.checks.administration();
+        for request in requests {
+            match serde_json::to_value(&request) {
+                Ok(json) => administration.requests.push(json),
+                Err(error) => panic!("`.administration` cannot write {request:?} as JSON: {error}"),
+            }
+        }
+        self.case.checks.set_administration(administration);
+        self.case.clients.count = self.case.clients.count.max(1);
+        self
+    }
+
+    /// Names the fields in which a node lists the members: one, or two for a joint configuration. Goals are then required only while
+    /// a majority of each list is up, and [`converges`](Self::converges) and [`Seen::members`](super::Seen::members) leave out removed nodes.
+    pub fn members<'a>(mut self, fields: impl IntoIterator<Item = &'a str>) -> Self {
+        let mut administration = self.case.checks.administration();
+        administration.members.extend(fields.into_iter().map(String::from));
+        self.case.checks.set_administration(administration);
+        self
+    }
+
+    /// Requires that these fields are equal at all [members](Self::members) that are up, at some moment `within` this time after
+    /// the faults.
+    pub fn converges<'a>(
+        mut self,
+        fields: impl IntoIterator<Item = &'a str>,
+        within: Duration,
+    ) -> Self {
+        let fields = fields.into_iter().map(String::from).collect();
+        self.case.checks.add_convergence(fields, Some(within));
+        self
+    }
+}
