@@ -97,6 +97,12 @@ impl Kinds {
         self.listed.contains(&kind).then_some(kind)
     }
 
+    /// Each listed kind, and whether the history has such a request.
+    pub(crate) fn issued(&self, history: &History) -> impl Iterator<Item = (&'static str, bool)> {
+        let has = move |kind| history.iter().any(|entry| self.listed_kind(entry) == Some(kind));
+        self.listed.iter().map(move |kind| (*kind, has(*kind)))
+    }
+
     /// For each listed kind, how many requests were issued and completed. Some run of a sweep must complete one.
     pub(crate) fn results(&self, history: &History) -> Vec<PropertyResult> {
         let result_of = |kind: &&'static str| {

@@ -39,6 +39,10 @@ pub(in crate::find) struct Reach {
     pub longest_timer: Duration,
     /// The names of the families of faults that have had an effect.
     pub families: BTreeSet<String>,
+    /// For each listed kind of administrative request, the runs and episodes that have one. Episodes share their beginnings, so
+    /// single requests cannot be counted.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub administered: BTreeMap<String, u64>,
     /// Whether some run or episode was not cut short.
     pub has_complete_run: bool,
     /// Why the first one that was cut short has no verdict.
@@ -56,6 +60,9 @@ impl Reach {
             if tally.effective > 0 && !self.families.contains(family.name()) {
                 self.families.insert(family.name().into());
             }
+        }
+        for (kind, is_issued) in runner.administrative().issued(world.history()) {
+            *self.administered.entry(kind.into()).or_default() += u64::from(is_issued);
         }
         match runner.why_incomplete() {
             Some(reason) => drop(self.why_incomplete.get_or_insert_with(|| reason.into())),
@@ -76,6 +83,9 @@ impl Reach {
         }
         self.longest_timer = self.longest_timer.max(other.longest_timer);
         self.families.extend(other.families);
+        for (kind, runs) in other.administered {
+            *self.administered.entry(kind).or_default() += runs;
+        }
         self.has_complete_run |= other.has_complete_run;
         self.why_incomplete = self.why_incomplete.take().or(other.why_incomplete);
     }

@@ -43,7 +43,9 @@ pub struct Mistake {
 impl Never {
     /// `case` with no other check, so that no invariant ends a run on its way to the motif.
     pub fn alone_in(&self, case: &Case) -> Case {
-        let checks = CheckSpec { never: vec![self.clone()], ..CheckSpec::none() }.into();
+        let administration = case.checks.administration();
+        let never = vec![self.clone()];
+        let checks = CheckSpec { never, administration, ..CheckSpec::none() }.into();
         Case { checks, expect: Verdict::Pass, ..case.clone() }
     }
 

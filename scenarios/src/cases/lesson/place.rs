@@ -167,6 +167,7 @@ pub(super) fn reached(
     };
     let goals: Vec<Goal> = predicates.iter().enumerate().map(goal).collect();
     let mut checks = Checks { goals, ..Checks::default() };
+    checks.set_administration(case.checks.administration());
     // Invariants and conformance rules are kept, because a violation ends the run.
     checks.set_invariants(case.checks.invariants());
     case.checks.never().into_iter().for_each(|rule| checks.add_never(rule));
