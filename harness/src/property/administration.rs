@@ -1,5 +1,9 @@
 //! The methods of a property test for changes of members, and for other administrative requests.
 
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::Value as Json;
+
 use orrery_sim::Duration;
 
 use super::PropertyTest;
@@ -21,7 +25,7 @@ impl<N: Testable> PropertyTest<N> {
         let mut administration = self.case.checks.administration();
         for request in requests {
             match serde_json::to_value(&request) {
-                Ok(json) => administration.requests.push(json),
+                Ok(json) => administration.requests.push(with_node_names::<OperationOf<N>>(&json)),
                 Err(error) => panic!("`.administration` cannot write {request:?} as JSON: {error}"),
             }
         }
@@ -50,4 +54,29 @@ impl<N: Testable> PropertyTest<N> {
         self.case.checks.add_convergence(fields, Some(within));
         self
     }
+}
+
+/// The request as a scenario has it, with `"n1"` for a node. In JSON a node is a number, and only a node can also be read from its name.
+fn with_node_names<O: Serialize + DeserializeOwned>(request: &Json) -> Json {
+    let mut named = request.clone();
+    for (pointer, number) in numbers(request, "") {
+        let mut trial = named.clone();
+        let Some(place) = trial.pointer_mut(&pointer) else { continue };
+        *place = format!("n{number}").into();
+        let read = O::deserialize(&trial).and_then(serde_json::to_value);
+        if read.is_ok_and(|read| read == *request) {
+            named = trial;
+        }
+    }
+    named
+}
+
+/// Each whole number in `json` with its JSON pointer. `at` is that of `json` itself.
+fn numbers(json: &Json, at: &str) -> Vec<(String, u64)> {
+    let parts: Vec<(String, &Json)> = match json {
+        Json::Array(items) => (0_usize..).map(|index| index.to_string()).zip(items).collect(),
+        Json::Object(fields) => fields.iter().map(|(key, part)| (key.clone(), part)).collect(),
+        _ => return Vec::from_iter(json.as_u64().map(|number| (at.into(), number))),
+    };
+    parts.iter().flat_map(|(step, part)| numbers(part, &format!("{at}/{step}"))).collect()
 }

@@ -14,7 +14,7 @@ use orrery_sim::erased::AnyProtocol;
 use orrery_sim::groups::Groups;
 use orrery_sim::plan::Action;
 use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
-use orrery_sim::{ClientId, NodeId, Protocol, Sequence};
+use orrery_sim::{ClientId, NodeId, Protocol, Sequence, Value};
 
 use crate::run::case::CaseError;
 use crate::run::definition::Definition;
@@ -61,7 +61,26 @@ impl Kinds {
                 all.to_mut().push(kind);
             }
         }
-        Ok(Self { all, listed })
+        let kinds = Self { all, listed };
+        if !kinds.listed.is_empty() {
+            kinds.check_nodes(definition, spec)?;
+        }
+        Ok(kinds)
+    }
+
+    /// Refuses a plan whose listed requests name a missing node. Shrinking could otherwise make a member of one, and stall the others.
+    fn check_nodes(&self, definition: &dyn Definition, spec: &RunSpec) -> Result<(), CaseError> {
+        for item in &spec.plan.items {
+            if let Some(Action::Request { operation, .. }) = item.action.declared()
+                && let Ok(read) = definition.operation(operation)
+                && self.listed.contains(&AnyProtocol::kind(&read).name)
+                && names_node_beyond(&Value::of(&read), spec.nodes)
+            {
+                let problem = format!("the request {operation} names a node that the run lacks");
+                return Err(CaseError(problem));
+            }
+        }
+        Ok(())
     }
 
     pub(crate) fn all(&self) -> &[&'static str] {
@@ -130,6 +149,19 @@ impl Kinds {
 
 fn kind_of(definition: &dyn Definition, request: &Json) -> Result<&'static str, String> {
     Ok(AnyProtocol::kind(&definition.operation(request)?).name)
+}
+
+fn names_node_beyond(value: &Value, last: u32) -> bool {
+    let names = |part| names_node_beyond(part, last);
+    match value {
+        Value::Id("NodeId", number) => *number > last.into(),
+        Value::Text(text) => text.parse::<NodeId>().is_ok_and(|id| id.0 > last),
+        Value::List(items) => items.iter().any(names),
+        Value::Map(pairs) => pairs.iter().any(|(key, part)| names(key) || names(part)),
+        Value::Struct(_, fields) => fields.iter().any(|(_, part)| names(part)),
+        Value::Variant(_, content) => names(content),
+        Value::Null | Value::Bool(_) | Value::Int(_) | Value::Id(..) => false,
+    }
 }
 
 /// What to do about an operation that a model does not know.

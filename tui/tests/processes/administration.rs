@@ -50,7 +50,7 @@ fn listed_requests_are_drawn_and_passed_over() {
 
     folder.write("node.py", &STORE.replace("pass", "self.data = {}"));
     folder.run("orrery hunt s.toml --events 5000 --out small.toml", 1, &["remove_member"]);
-    folder.run("orrery run small.toml --verbose", 0, &["inearizab"]);
+    folder.run("orrery run small.toml", 1, &["linearizability"]);
 }
 
 #[test]
@@ -61,5 +61,6 @@ fn raft_converges_at_its_members_only() {
         "orrery sweep raft/membership-chaos --seeds 0..3 --set check.converge=state_machine";
     let members = r#"'administration.members=["configurations.last.1.voters"]'"#;
     folder.run(&format!("{sweep} --set {members}"), 0, &["convergence (state_machine)"]);
-    folder.run(sweep, 1, &["convergence (state_machine)"]);
+    let of_all = "orrery run raft/membership-chaos --set check.converge=state_machine";
+    folder.run(of_all, 1, &["goal not reached: convergence (state_machine)"]);
 }

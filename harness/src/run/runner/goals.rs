@@ -208,8 +208,7 @@ impl GoalState {
             Some(after) if self.since.is_none() => {
                 format!("{what}: the plan's `{after}`, after which it counts, never came")
             }
-            // The sentence about a closure is the first line of a test's panic, which users match.
-            Some(after) if goal.within.is_none() && goal.when.is_some() => {
+            Some(after) if goal.within.is_none() => {
                 format!("{what} between `{after}` and {stop_at}")
             }
             Some(after) => format!("{what} {bound} of `{after}`"),
