@@ -152,7 +152,7 @@ impl Definition<Member> for Processes {
     }
 
     fn operation(&self, written: &Json) -> Result<Body, String> {
-        clients::request(self.test(), written)
+        clients::request(self.run.as_ref().and_then(|run| run.judges.test_of(written)), written)
     }
 
     fn generator(&self, workload: &Workload) -> Result<Generator<Body>, String> {

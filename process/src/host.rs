@@ -66,13 +66,14 @@ impl Shared {
             let program = programs.entry((command.clone(), String::new()));
             Checker::new(program.or_insert_with(|| Checker::program(command)), parameters, case)
         });
-        let requests = case.checks.administration().requests;
+        let listed = case.checks.administration().requests;
+        let requests = listed.iter().flat_map(|request| crate::clients::request(None, request));
         Ok(Judges {
             test: parameters.test(case.nodes, case.clients.count)?,
             checker,
             groups_with_own_leader: crate::monitors::groups_with_own_leader(case),
             replies: parameters.replies.clone().unwrap_or_default(),
-            administrative: requests.iter().map(|request| request["type"].clone()).collect(),
+            administrative: requests.map(|request| request.json()["type"].clone()).collect(),
         })
     }
 }

@@ -45,13 +45,26 @@ impl Judges {
             || self.test.as_ref().is_some_and(|test| !test.final_requests().is_empty())
     }
 
+    /// The workload that must know this request of a plan. An administrative request has none.
+    pub(crate) fn test_of(&self, written: &Json) -> Option<&Test> {
+        let request = clients::request(None, written);
+        if request.is_ok_and(|it| self.is_administrative(it.json())) {
+            return None;
+        }
+        self.test.as_ref()
+    }
+
+    fn is_administrative(&self, request: &Json) -> bool {
+        self.administrative.contains(&request["type"])
+    }
+
     /// What is wrong with the form of a reply.
     pub(crate) fn check_reply(&self, request: &Body, reply: &Body) -> Option<Breach> {
         if reply.kind == "error" {
             return None;
         }
         // Under Maelstrom's rules, a malformed reply only makes the outcome of its operation unknown.
-        let is_administrative = self.administrative.contains(&request.json()["type"]);
+        let is_administrative = self.is_administrative(request.json());
         let test = self.test.as_ref().filter(|test| !test.as_maelstrom && !is_administrative);
         replies::check(&self.replies, request, reply).or_else(|| {
             let expected = test?.check_reply(request.json(), reply.json()).err()?;
@@ -102,7 +115,7 @@ impl Judges {
     ) -> Judgement {
         let Some(test) = &self.test else { return Judgement::Holds };
         let mut operations = clients::operations(history);
-        operations.retain(|operation| !self.administrative.contains(&operation.request["type"]));
+        operations.retain(|operation| !self.is_administrative(&operation.request));
         clients::judge(test, &operations, extent)
     }
 
