@@ -125,13 +125,7 @@ impl Arena {
         let end_share = if has_one_entry { None } else { Some(draw_end_share(&kind, dice)) };
         Ok(Some(Self {
             operations,
-            // Links between single nodes can make some of them too slow for a core.
-            has_general_goals: base.links.overrides.is_empty()
-                && base
-                    .checks
-                    .goals
-                    .iter()
-                    .all(|goal| is_general(goal) || is_final(goal) || converges(goal)),
+            has_general_goals: has_general_goals(&base),
             entries,
             majorities: Majorities::draw(nodes, kind.groups(), dice),
             end_share,
@@ -320,6 +314,17 @@ fn relax_goals(base: &mut RunSpec, end: SimTime, quiet: SimTime) -> Duration {
         }
     }
     time
+}
+
+fn has_general_goals(spec: &RunSpec) -> bool {
+    let converges = |goal: &Goal| spec.checks.converging(&goal.name).is_some();
+    // Links between single nodes can make some of them too slow for a core.
+    spec.links.overrides.is_empty()
+        && spec
+            .checks
+            .goals
+            .iter()
+            .all(|goal| is_general(goal) || is_final(goal) || converges(goal))
 }
 
 fn is_general(goal: &Goal) -> bool {
