@@ -342,9 +342,11 @@ def _replace_clock_and_random() -> None:
     for name in ("time", "monotonic", "perf_counter"):
         new[id(getattr(time, name))] = partial(lambda: _source.nanos / 1e9)  # Unlike a lambda, it never binds `self`.
         new[id(getattr(time, name + "_ns"))] = partial(lambda: _source.nanos)
+    replaced = []  # If one were freed, another object could get its `id`.
     for module in [module for module in sys.modules.values() if module not in (threading, queue)]:
         for name, value in list(getattr(module, "__dict__", {}).items()):
             if id(value) in new:
+                replaced.append(value)
                 setattr(module, name, new[id(value)])
 
 

@@ -186,3 +186,25 @@ fn an_epoch_that_is_not_printed_is_not_zero() {
         linux("durable", &command, plan, &[("durable = 'epoch'", code, "durable (epoch)")]);
     }
 }
+
+#[test]
+fn a_python_node_can_import_an_extension_that_makes_its_functions_late() {
+    let node = "import sys
+from orrery import Node, run
+
+class Extension:
+    __dict__ = property(lambda self: {f'f{n}': [].append for n in range(1000)})
+
+    def __setattr__(self, name, value):
+        raise AttributeError(name)
+
+sys.modules['extension'] = Extension()
+run(type('Quiet', (Node,), {}))
+";
+    let folder = Folder::python("extension");
+    folder.write("node.py", node);
+    let scenario =
+        "format = 1\ntitle = 'An import'\nprotocol = 'process'\nnodes = 1\nstop_at = '1s'";
+    folder.write("import.toml", &format!("{scenario}\ncommand = ['python3', 'node.py']"));
+    folder.run("orrery run import.toml", 0, &[]);
+}
