@@ -211,6 +211,27 @@ fn a_hunt_in_a_protocol_tells_a_story_that_its_token_repeats() {
 }
 
 #[test]
+fn a_hunt_that_keeps_going_saves_a_file_for_each_violated_rule() {
+    let folder = scratch("hunt-going");
+    let scenario = "format = 1\ntitle = 'Two rules'\nprotocol = 'ping'\nnodes = 2\nstop_at = '1s'";
+    folder.write("a.toml", &format!("{scenario}\ncheck.never = ['send Ping', 'send Pong']"));
+    let json = |arguments: &[&str]| -> serde_json::Value {
+        let output = folder.orrery(&[arguments, &["--json"]].concat());
+        serde_json::from_str(&out(&output)).unwrap_or_else(|_| panic!("{}", err(&output)))
+    };
+    let command = ["hunt", "a.toml", "--events", "500", "--out", "found.toml"];
+    assert!(json(&command).get("failures").is_none());
+    let hunt = json(&[&command[..], &["--keep-going"]].concat());
+    let failures = hunt["failures"].as_array().unwrap();
+    assert_eq!(failures.len(), 2, "{hunt}");
+    assert_eq!(failures[1]["also_violates"][0], hunt["rule"]);
+    for (failure, file) in failures.iter().zip(["found.toml", "found-2.toml"]) {
+        assert_eq!(failure["file"], file);
+        assert_eq!(json(&["run", file])["violation"]["rule"], failure["rule"]);
+    }
+}
+
+#[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_hunt_that_finds_nothing_says_what_it_covered_and_resumes() {
     let folder = scratch("hunt-nothing");

@@ -12,6 +12,8 @@ const CONFORMANCE: &str = "(conformance rules)";
 const ORACLES: &str = "(oracles)";
 /// The beginning of an entry for a harmless kind of suspect.
 const HARMLESS: &str = "(harmless) ";
+/// The same for an ignored rule.
+const IGNORED: &str = "(ignored) ";
 /// The beginning of an entry for a check of fields. Its JSON follows.
 const STATE: &str = "(state) ";
 /// The same for what must never happen.
@@ -77,6 +79,8 @@ fn decode(checks: &Checks) -> CheckSpec {
             spec.has_oracles = true;
         } else if let Some(kind) = entry.strip_prefix(HARMLESS) {
             spec.harmless_suspects.push(kind.into());
+        } else if let Some(rule) = entry.strip_prefix(IGNORED) {
+            spec.ignored.push(rule.into());
         } else if let Some(check) = of_state() {
             spec.state_checks.push(check);
         } else if let Some(rule) = of_never() {
@@ -99,6 +103,7 @@ fn encode(spec: &CheckSpec) -> Option<Vec<String>> {
     entries.extend(spec.has_conformance.then(|| CONFORMANCE.into()));
     entries.extend(spec.has_oracles.then(|| ORACLES.into()));
     entries.extend(spec.harmless_suspects.iter().map(|kind| format!("{HARMLESS}{kind}")));
+    entries.extend(spec.ignored.iter().map(|rule| format!("{IGNORED}{rule}")));
     entries.extend(spec.lasting_goals.iter().map(|(how, goal)| format!("{}{goal}", prefix(*how))));
     entries.extend(spec.state_checks.iter().map(|check| format!("{STATE}{}", json!(check))));
     entries.extend(spec.never.iter().map(|rule| format!("{NEVER}{}", json!(rule))));
@@ -155,6 +160,17 @@ impl Checks {
     /// Declares a kind of [suspect](crate::hunt::Suspect) harmless, or all kinds of the oracle with this name.
     pub fn add_harmless_suspect(&mut self, kind: &str) {
         self.edit(|spec| spec.harmless_suspects.push(kind.into()));
+    }
+
+    /// The rules that are [ignored](Self::set_ignored).
+    pub fn ignored(&self) -> Vec<String> {
+        decode(self).ignored
+    }
+
+    /// Lets runs go on after a violation of these rules, so that another one can fail them. Such a run cannot pass. Goals are not
+    /// affected.
+    pub fn set_ignored(&mut self, rules: Vec<String>) {
+        self.edit(|spec| spec.ignored = rules);
     }
 
     /// The invariants over fields of the nodes. They are checked in addition to [`invariants`](Self::invariants).

@@ -4,7 +4,7 @@
 pub(super) const RENAMED: [(&str, &str); 1] = [("AC5 Log before Send", "Log before Send")];
 
 /// Earlier releases report all failures of a node library's user under this rule, and with this title.
-const NODE_PROTOCOL: &str = "Node Protocol";
+pub(crate) const NODE_PROTOCOL: &str = "Node Protocol";
 pub(super) const NODE_PROTOCOL_TITLE: &str = "Node Protocol (docs/reference/node-protocol.md)";
 /// The current names of those failures.
 pub(super) const LIBRARY_RULES: [&str; 4] =

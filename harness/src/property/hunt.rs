@@ -6,8 +6,8 @@ use super::progress::{Progress, tell, tell_once};
 use super::run::{Test, cargo_command, name_of};
 use super::settings::{Settings, hunt_events, variable};
 use super::{Adapter, adapter};
-use crate::find::hunt::{Coverage, Search, Survey};
-use crate::find::shrink::Deadline;
+use crate::find::hunt::{Coverage, Found, Search, Survey, Violated};
+use crate::find::shrink::{Deadline, Stop};
 use crate::find::subject::Subject;
 use crate::run::adaptive::Stated;
 use crate::run::case::{Case, CaseError};
@@ -21,6 +21,9 @@ const FURTHER_RUNS: u64 = 100;
 /// The events of [`check`](super::PropertyTest::check). An unoptimised build takes about half a processor minute for them.
 pub(super) const EVENTS: u64 = 1_000_000;
 pub(super) const EVENTS_OF_SERVICES: u64 = 100_000;
+
+/// What stands between the messages of two failures.
+const SEPARATOR: &str = "\n\n--------\n\n";
 
 /// Whether the properties of [`sometimes`](super::PropertyTest::sometimes) must come true.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -39,54 +42,130 @@ pub(super) fn adaptive_case(subject: &dyn Subject, case: &Case) -> Case {
 }
 
 /// Searches the world of a test. Returns a message if a property is violated.
-pub(super) fn hunt(test: &Test<'_>, events: u64, sometimes: Sometimes) -> Result<Coverage, String> {
-    let told = |error: CaseError| error.0;
+pub(super) fn hunt(
+    test: &Test<'_>,
+    events: u64,
+    sometimes: Sometimes,
+    keeps_going: bool,
+) -> Result<Coverage, String> {
     let Test { subject, case, .. } = *test;
     let events = hunt_events()?.unwrap_or(events);
     let seed = test.settings.seed.as_ref().map_or(1, |(seed, _)| *seed);
-    let (name, command) = (name_of(case), cargo_command(&case.scenario));
     test.verify(seed)?;
-    test.replay_saved()?;
+    let mut violated = Violated::default();
+    let mut messages = vec![];
+    test.replay_each_saved(&mut |report, message| {
+        if !keeps_going {
+            return Err(message);
+        }
+        if report.violation.as_ref().is_none_or(|failure| violated.add(failure)) {
+            messages.push(message);
+        }
+        Ok(())
+    })?;
     let definition = subject.definition().ok_or("the test has no definition")?;
     let worlds = |_| Ok(case.clone());
-    let progress = Progress::new(name, events, "events");
-    let search = Search::new(&*definition, &worlds).survey(Survey::of_case(case, seed));
-    let searched = search.seed(seed).events(events).run(&mut |coverage| {
-        progress.reached(coverage.events());
-        ControlFlow::Continue(())
-    });
-    let (coverage, found) = searched.map_err(told)?;
-    let Some(found) = found else {
-        complete_evidence(test, &coverage, sometimes)?;
-        tell(&format!("{name}: {}", summary(&coverage)));
-        if coverage.has_timer_beyond_outages() {
-            tell_once(case, &long_timer_advice(&*definition));
+    let progress = Progress::new(name_of(case), events, "events");
+    let again =
+        format!("ORRERY_SEED={seed} ORRERY_HUNT={events} {}", cargo_command(&case.scenario));
+    let mut coverage = Coverage::default();
+    while violated.can_be_passed() {
+        let before = coverage.events();
+        let search = Search::new(&*definition, &worlds).survey(Survey::of_case(case, seed));
+        let search = search.seed(seed).events(events).past(&violated).after(coverage);
+        let searched = search.run(&mut |coverage| {
+            progress.reached(coverage.events());
+            ControlFlow::Continue(())
+        });
+        let found;
+        (coverage, found) = searched.map_err(|error| after(&messages, error.0))?;
+        let Some(found) = found else {
+            if messages.is_empty() {
+                complete_evidence(test, &coverage, sometimes)?;
+                tell_coverage(test, &*definition, &coverage).map_err(|error| error.0)?;
+                return Ok(coverage);
+            }
+            messages.push(conclusion(case, &violated, &coverage, coverage.events() - before));
+            break;
+        };
+        let is_new = found.failure().is_some_and(|failure| violated.add(failure));
+        let shrunk = shrink_and_save(test, &found, coverage.events(), &again);
+        let (message, stop) = shrunk.map_err(|error| after(&messages, error.0))?;
+        messages.push(message);
+        if !keeps_going || !is_new || stop == Some(Stop::Interrupt) {
+            break;
         }
-        for line in coverage.unvisited().lines() {
-            tell(&format!("{name}: {line}"));
-        }
-        let lists_all = variable("ORRERY_ALL_SUSPECTS").is_some_and(|value| value != "0");
-        for suspect in coverage.suspects().filter(|it| lists_all || !it.is_common()) {
-            let example = suspect.example(subject, &worlds).map_err(told)?;
-            let kind = suspect.kind();
-            let lines = suspect.lines(example.as_ref()).join("\n");
-            let lines = definition.groups().with_names(&lines);
-            tell(&format!(
-                "{name}: suspect {kind}; no harm followed\n{lines}\n  if the protocol intends this, add `.harmless({kind:?})`"
-            ));
-        }
-        return Ok(coverage);
-    };
+    }
+    Err(messages.join(SEPARATOR))
+}
+
+/// An error, after the messages of the failures before it.
+fn after(messages: &[String], error: String) -> String {
+    [messages, &[error]].concat().join(SEPARATOR)
+}
+
+/// Returns the message about a failure that was found after so many events, and what has ended its shrinking early.
+fn shrink_and_save(
+    test: &Test<'_>,
+    found: &Found,
+    events: u64,
+    again: &str,
+) -> Result<(String, Option<Stop>), CaseError> {
     let broken = found.failure().map(crate::run::report::Failure::headline).unwrap_or_default();
     tell(&format!(
-        "{name}: the hunt fails: {broken}\n  looking for the smallest run that fails this way"
+        "{}: the hunt fails: {broken}\n  looking for the smallest run that fails this way",
+        name_of(test.case)
     ));
     let deadline = Deadline::after(test.settings.shrink_time);
-    let finding = test.shrink_found(&found, &deadline).map_err(told)?;
-    let mut origin = format!("The hunt found it after {} events.", coverage.events());
-    origin.extend(longer_limit(case, &finding.case));
-    let again = format!("ORRERY_SEED={seed} ORRERY_HUNT={events} {command}");
-    Err(test.save_and_tell(finding.counterexample(), &origin, &again, deadline))
+    let finding = test.shrink_found(found, &deadline)?;
+    let mut origin = format!("The hunt found it after {events} events.");
+    origin.extend(longer_limit(test.case, &finding.case));
+    let stop = deadline.stop();
+    Ok((test.save_and_tell(finding.counterexample(), &origin, again, deadline), stop))
+}
+
+/// The violated rules, and what the hunt has checked in the `events` after the last of them.
+fn conclusion(case: &Case, violated: &Violated, coverage: &Coverage, events: u64) -> String {
+    let mut lines = vec![
+        format!("violated: {}", violated.rules().join(", ")),
+        format!("no other violation in {} after the last find", counted(events, "event")),
+    ];
+    let checked = violated.still_checked(coverage);
+    if !checked.is_empty() {
+        lines.push(format!("still checked: {}", checked.join(", ")));
+    }
+    for result in violated.left_out(coverage, std::slice::from_ref(case)) {
+        lines.push(format!("left out: {}: {}", result.name, result.reason.unwrap_or_default()));
+    }
+    lines.join("\n")
+}
+
+/// Tells how far a search has reached that has found nothing, and its suspects.
+fn tell_coverage(
+    test: &Test<'_>,
+    definition: &dyn Definition,
+    coverage: &Coverage,
+) -> Result<(), CaseError> {
+    let Test { subject, case, .. } = *test;
+    let name = name_of(case);
+    tell(&format!("{name}: {}", summary(coverage)));
+    if coverage.has_timer_beyond_outages() {
+        tell_once(case, &long_timer_advice(definition));
+    }
+    for line in coverage.unvisited().lines() {
+        tell(&format!("{name}: {line}"));
+    }
+    let lists_all = variable("ORRERY_ALL_SUSPECTS").is_some_and(|value| value != "0");
+    for suspect in coverage.suspects().filter(|it| lists_all || !it.is_common()) {
+        let example = suspect.example(subject, &|_| Ok(case.clone()))?;
+        let kind = suspect.kind();
+        let lines = suspect.lines(example.as_ref()).join("\n");
+        let lines = definition.groups().with_names(&lines);
+        tell(&format!(
+            "{name}: suspect {kind}; no harm followed\n{lines}\n  if the protocol intends this, add `.harmless({kind:?})`"
+        ));
+    }
+    Ok(())
 }
 
 /// A sentence about the missed goal of the `found` run, if the hunt gave it more time than the `test` does.

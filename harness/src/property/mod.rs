@@ -128,6 +128,7 @@ pub struct PropertyTest<N: Testable> {
     /// Makes the links connections, if their timeout is not the usual one.
     connect: Option<claims::Drawn>,
     aimed: u32,
+    keeps_going: bool,
 }
 
 /// A test of nodes with this configuration. By default it has three nodes, no clients, and all faults that a protocol
@@ -178,6 +179,7 @@ pub fn sweep<N: Testable>(config: ConfigOf<N>) -> PropertyTest<N> {
         has_connections: false,
         connect: None,
         aimed: 0,
+        keeps_going: false,
     }
 }
 
@@ -273,15 +275,29 @@ impl<N: Testable> PropertyTest<N> {
         self.search(events, Sometimes::Optional)
     }
 
+    /// Lets [`check`](Self::check) and [`hunt`](Self::hunt) go on after a failure until their events are spent. They then report
+    /// and save one counterexample for each violated property.
+    ///
+    /// ```
+    #[doc = include_str!("example.txt")]
+    /// test.one_per_epoch("leader").keep_going().hunt(2_000_000);
+    /// # }
+    /// ```
+    pub const fn keep_going(mut self) -> Self {
+        self.keeps_going = true;
+        self
+    }
+
     #[track_caller]
     fn search(self, events: u64, sometimes: Sometimes) -> Coverage {
+        let keeps_going = self.keeps_going;
         let (viewer, adapter, store) = (self.viewer.clone(), self.adapter, self.store);
         match self.with_random_faults(None, move |subject, case| {
             let case = &hunt::adaptive_case(subject, case);
             let settings = settings::Settings::read()?;
             let test =
                 run::Test { subject, case, settings, viewer: viewer.as_ref(), adapter, store };
-            hunt::hunt(&test, events, sometimes)
+            hunt::hunt(&test, events, sometimes, keeps_going)
         }) {
             Ok(Ok(coverage)) => coverage,
             Ok(Err(problem)) | Err(problem) => panic!("{problem}"),

@@ -18,6 +18,7 @@ use crate::find::shrink::Deadline;
 use crate::find::subject::Subject;
 use crate::run::case::{Case, CaseError, Checks, RunOptions};
 use crate::run::kernel;
+use crate::run::report::Report;
 use crate::run::spec::RunSpec;
 use crate::support::atomic_file::write_atomically;
 
@@ -62,6 +63,7 @@ impl Test<'_> {
         if case.checks.has_oracles() {
             written.checks.add_oracles();
         }
+        written.checks.set_ignored(case.checks.ignored());
         saved.test = Some(TestSettings {
             conditions: conditions(self.subject, self.case, &saved.rule),
             workload: written.clients.workload.take_if(|it| it.mix.is_empty()).is_some(),
@@ -96,6 +98,14 @@ impl Test<'_> {
     /// Replays the saved failures, unless one seed was requested. Returns a message if one fails, leaves its rule
     /// unchecked, or cannot be read.
     pub(super) fn replay_saved(&self) -> Result<(), String> {
+        self.replay_each_saved(&mut |_, message| Err(message))
+    }
+
+    /// The same, but `failed` gets the report and the message of each that fails.
+    pub(super) fn replay_each_saved(
+        &self,
+        failed: &mut dyn FnMut(&Report, String) -> Result<(), String>,
+    ) -> Result<(), String> {
         let Some((store, folder)) = self.folder().filter(|_| self.settings.seed.is_none()) else {
             return Ok(());
         };
@@ -110,9 +120,8 @@ impl Test<'_> {
                 .map_err(|error| format!("correct or delete this saved failure:\n{error}"))?;
             match self.completed(case, &saved).and_then(|case| saved.replay(self.subject, &case)) {
                 Ok(replay) if replay.fails() => {
-                    return Err(self
-                        .fails_again(&path, &saved, &replay)
-                        .unwrap_or_else(|error| error.0));
+                    let message = self.fails_again(&path, &saved, &replay);
+                    failed(&replay.report, message.unwrap_or_else(|error| error.0))?;
                 }
                 Ok(Replay { fit: Fit::NotChecked(why), .. }) => {
                     return Err(format!(
@@ -211,6 +220,7 @@ impl SavedFailure {
         if case.checks.has_oracles() {
             checks.add_oracles();
         }
+        checks.set_ignored(case.checks.ignored());
         if settings.workload {
             case.clients.workload = test.clients.workload;
         }

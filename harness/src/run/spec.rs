@@ -83,6 +83,8 @@ pub(crate) struct CheckSpec {
     pub has_oracles: bool,
     /// The kinds of suspects, and the oracles, that were declared harmless.
     pub harmless_suspects: Vec<String>,
+    /// The rules whose violation is no failure.
+    pub ignored: Vec<String>,
     /// The invariants over fields of the nodes.
     pub state_checks: Vec<StateCheck>,
     pub never: Vec<Never>,
@@ -104,6 +106,10 @@ impl CheckSpec {
     /// No check at all, not even the protocol's invariants.
     pub(crate) fn none() -> Self {
         Self { invariants: Some(vec![]), ..Self::default() }
+    }
+
+    pub(crate) fn ignores(&self, rule: &str) -> bool {
+        self.ignored.iter().any(|ignored| ignored == rule)
     }
 
     /// How the goal with this name must last, if it must.

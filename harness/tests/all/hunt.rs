@@ -5,7 +5,9 @@ use std::ops::ControlFlow;
 
 use crate::support::{Registered, case, swarm};
 use orrery_harness::case::Checks;
-use orrery_harness::hunt::{Coverage, Found, Hunt, HuntOptions, Method, Search, Strategy};
+use orrery_harness::hunt::{
+    Coverage, Found, Hunt, HuntOptions, Method, Search, Strategy, Violated,
+};
 use orrery_harness::sweep::Shard;
 use orrery_harness::{Case, RunOptions, Verdict, registered};
 use orrery_sim::ledger::Family;
@@ -151,4 +153,37 @@ fn the_adversary_keeps_the_order_of_connections_and_reorder_windows() {
             }
         }
     }
+}
+
+#[test]
+fn a_search_past_its_failures_is_the_same_on_any_number_of_threads() {
+    let all_failures = |jobs| {
+        let mut violated = Violated::default();
+        let mut covered = Coverage::default();
+        loop {
+            let (coverage, found) = search(&stale(), |search| {
+                search.events(6_000).jobs(jobs).past(&violated).after(covered.clone())
+            });
+            let Some(found) = found else { return (violated.rules().to_vec(), coverage) };
+            assert!(violated.add(found.failure().unwrap()), "a rule is found twice");
+            covered = coverage;
+        }
+    };
+    let (rules, coverage) = all_failures(1);
+    assert!(!rules.is_empty());
+    assert_eq!((rules, coverage), all_failures(3));
+}
+
+#[test]
+fn a_run_that_violates_an_ignored_rule_does_not_pass() {
+    let (mut case, mut report) = hunted(&stale(), Strategy::Guided).found.unwrap();
+    while report.verdict == Verdict::Fail {
+        let mut rules = case.checks.ignored();
+        let rule = report.violation.unwrap().rule;
+        assert!(!rules.contains(&rule), "{rule}");
+        rules.push(rule);
+        case.checks.set_ignored(rules);
+        report = registered::<Registered>().run(&case, &RunOptions::default()).unwrap();
+    }
+    assert_eq!(report.verdict, Verdict::Unknown);
 }

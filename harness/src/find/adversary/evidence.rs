@@ -26,6 +26,9 @@ pub(in crate::find) struct Evidence {
     /// Files of earlier releases lack this too.
     #[serde(default)]
     pub reach: Reach,
+    /// Whether each property has always held, in the runs that ignore a rule.
+    #[serde(skip)]
+    pub beside_ignored: BTreeMap<String, bool>,
     /// The number of runs that were stopped early, for sampling them.
     #[serde(skip)]
     unfinished: u64,
@@ -96,6 +99,7 @@ impl Evidence {
     pub(in crate::find) fn add_run(&mut self, runner: &Runner) {
         self.add_faults(runner);
         self.add_results(runner.properties());
+        self.add_beside_ignored(runner, runner.properties());
         if let Some(limit) = runner.reached_limit() {
             self.add_limit(&limit);
         }
@@ -121,6 +125,19 @@ impl Evidence {
     fn add_results(&mut self, results: &[PropertyResult]) {
         let results = results.iter().filter(|result| result.status != PropertyStatus::Violated);
         self.checklist.record_run(results.filter(|result| result.is_required));
+    }
+
+    fn add_beside_ignored(&mut self, runner: &Runner, results: &[PropertyResult]) {
+        if runner.spec().checks.ignored.is_empty() {
+            return;
+        }
+        let held = results.iter().filter(|result| result.status == PropertyStatus::Held);
+        for name in held.map(|result| result.name.as_str()).chain(runner.reached_goals()) {
+            self.beside_ignored.entry(name.into()).or_insert(true);
+        }
+        for ignored in runner.ignored() {
+            self.beside_ignored.insert(ignored.property.clone(), false);
+        }
     }
 
     /// Adds an episode that has not failed.
@@ -151,6 +168,9 @@ impl Evidence {
                 result.is_required |= self.checklist.requires(result.kind, &result.name);
             }
             self.add_results(&results);
+            self.add_beside_ignored(runner, &results);
+        } else {
+            self.add_beside_ignored(runner, &[]);
         }
     }
 
@@ -158,6 +178,9 @@ impl Evidence {
         self.checklist.merge(&other.checklist);
         self.has_crash = self.has_crash.max(other.has_crash);
         self.reach.merge(other.reach);
+        for (name, has_held) in other.beside_ignored {
+            *self.beside_ignored.entry(name).or_insert(true) &= has_held;
+        }
         if let Some(goals) = other.goals_of_episodes {
             self.goals_of_episodes.get_or_insert_default().extend(goals);
         }

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::Method;
+use super::{Method, substitute, violated};
 use crate::find::adversary::{SLACK, Script};
 use crate::find::counterexample::Counterexample;
 use crate::find::shrink::{self, Knowledge, ShrinkOptions};
@@ -18,6 +18,8 @@ pub struct Found {
     pub(super) find: Find,
     pub(super) method: Method,
     failure: Option<Failure>,
+    /// The world of a whole run, if an episode in it may be reported in its place.
+    pub(super) world: Option<Box<RunSpec>>,
 }
 
 /// A failure before it is shrunk.
@@ -77,7 +79,7 @@ impl Found {
             Find::Script(script) => Some(script.failure.to_failure()),
             Find::Run(run) => run.1.violation.clone(),
         };
-        Self { find, method, failure }
+        Self { find, method, failure, world: None }
     }
 
     /// What failed.
@@ -128,12 +130,14 @@ impl Found {
         knowledge: Knowledge,
         is_due: &dyn Fn() -> bool,
     ) -> Result<Finding, CaseError> {
-        let (case, report) = match self.find {
-            Find::Script(script) => {
+        let substitute = self.shrunk_substitute(subject, is_due);
+        let (mut case, report) = match (substitute, self.find) {
+            (Some((spec, report)), _) => (spec.to_case(), report),
+            (None, Find::Script(script)) => {
                 let (spec, report) = script.shrunk(is_due)?;
                 (spec.to_case(), report)
             }
-            Find::Run(run) => {
+            (None, Find::Run(run)) => {
                 let shrunk = shrink::shrink_with(
                     subject,
                     &run.0.to_case(),
@@ -144,7 +148,13 @@ impl Found {
                 (shrunk.case, shrunk.report)
             }
         };
+        if let Some(definition) = subject.definition() {
+            violated::ignore_fewest(&*definition, &mut case)?;
+        }
         let mut found = Counterexample::of(subject, &case, &report)?;
+        for rule in case.checks.ignored() {
+            found.add_fact(&format!("this run also violates `{rule}`, which may be the cause"));
+        }
         // The case has only the goal that was missed.
         if let Some(goal) = case.checks.goals.first()
             && case.is_episode()
@@ -156,5 +166,16 @@ impl Found {
             ));
         }
         Ok(Finding::new(found, report))
+    }
+
+    /// The smallest form of an episode that fails like the whole run. After any error, the whole run is still there.
+    fn shrunk_substitute(
+        &self,
+        subject: &dyn Subject,
+        is_due: &dyn Fn() -> bool,
+    ) -> Option<(RunSpec, Report)> {
+        let world = self.world.as_ref()?;
+        let script = substitute::episode(&*subject.definition()?, world, self.failure()?, is_due);
+        script.ok()??.shrunk(is_due).ok()
     }
 }

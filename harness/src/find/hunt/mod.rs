@@ -13,9 +13,11 @@ mod noise;
 mod portfolio;
 mod reach;
 mod search;
+mod substitute;
 mod survey;
 mod suspect;
 mod swarmed;
+mod violated;
 
 use std::ops::ControlFlow;
 
@@ -30,6 +32,7 @@ pub use portfolio::Method;
 pub use search::{Search, Worlds};
 pub use survey::{Survey, Unvisited};
 pub use suspect::Suspect;
+pub use violated::Violated;
 
 /// Searches for a failing run in the world of `case`, on one core. [`Search`] has more options.
 ///

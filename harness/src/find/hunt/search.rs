@@ -13,11 +13,12 @@ use super::coverage::Coverage;
 use super::found::{Find, Found};
 use super::portfolio::{self, Method};
 use super::survey::{SEEDS, Survey};
+use super::violated::Violated;
 use crate::find::adversary::campaign::Campaign;
 use crate::find::sweep::Shard;
 use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::definition::Definition;
-use crate::run::report::Verdict;
+use crate::run::report::{Report, Verdict};
 use crate::run::runner::Runner;
 use crate::run::sample::failing_run;
 use crate::run::spec::RunSpec;
@@ -41,6 +42,7 @@ pub struct Search<'a> {
     has_strict_oracles: bool,
     coverage: Coverage,
     survey: Survey,
+    violated: Violated,
     /// A case whose ordinary runs are tried too, and further seeds for it.
     plain: Option<(&'a Case, Range<u64>)>,
 }
@@ -63,6 +65,7 @@ impl<'a> Search<'a> {
             has_strict_oracles: false,
             coverage,
             survey: Survey::default(),
+            violated: Violated::default(),
             plain: None,
         }
     }
@@ -110,6 +113,13 @@ impl<'a> Search<'a> {
         Self { coverage, ..self }
     }
 
+    /// Looks only for violations of other rules than these. Runs go on after they have violated one, unless a node has failed,
+    /// and a missed goal is no longer demanded. Use [`after`](Self::after) to continue the search that has found them.
+    #[must_use]
+    pub fn past(self, violated: &Violated) -> Self {
+        Self { violated: violated.clone(), ..self }
+    }
+
     /// Begins with the sweep and the visits of `survey`, whose events count. The sweep belongs to [`Method::Runs`].
     #[must_use]
     pub fn survey(self, survey: Survey) -> Self {
@@ -133,6 +143,7 @@ impl<'a> Search<'a> {
         watch: &mut dyn FnMut(&Coverage) -> ControlFlow<()>,
     ) -> Result<(Coverage, Option<Found>), CaseError> {
         let mut coverage = std::mem::take(&mut self.coverage);
+        coverage.evidence.beside_ignored.retain(|_, has_held| !*has_held);
         if self.methods.as_ref().is_some_and(|methods| !methods.contains(&Method::Runs)) {
             self.survey = self.survey.without_sweep();
         }
@@ -142,7 +153,7 @@ impl<'a> Search<'a> {
         let Some((case, seeds)) = self.plain.take() else {
             return self.run_stages(coverage, watch);
         };
-        let spec = &RunSpec::from(case);
+        let spec = &self.violated.spec_of(case);
         let mut failed = failing_run(self.definition, spec, [spec.seed], &mut |runner| {
             coverage.evidence.add_run(runner);
         })?;
@@ -159,7 +170,20 @@ impl<'a> Search<'a> {
         let mut campaign = Campaign::new(0, &|| false);
         (campaign.episodes, campaign.events) = (1, report.events);
         coverage.add_run(Coverage::of(&spec, campaign));
-        Ok((coverage, Some(Found::new(Find::Run(Box::new((spec, report))), Method::Runs))))
+        Ok((coverage, Some(self.found_by_run(spec, report))))
+    }
+
+    fn found_by_run(&self, spec: RunSpec, report: Report) -> Found {
+        let world = spec.clone();
+        self.in_world(Found::new(Find::Run(Box::new((spec, report))), Method::Runs), &world)
+    }
+
+    /// Lets shrinking replace a whole run by an episode in `world`, unless the methods were chosen.
+    fn in_world(&self, mut found: Found, world: &RunSpec) -> Found {
+        if self.methods.is_none() && matches!(found.find, Find::Run(_)) {
+            found.world = Some(Box::new(world.clone()));
+        }
+        found
     }
 
     /// Makes the sweep, then the visits, and then campaigns in random worlds.
@@ -195,8 +219,8 @@ impl<'a> Search<'a> {
             }
             // No seed of an adaptive case is special, so searches with other seeds need not repeat these runs.
             let first = if case.is_adaptive() { self.seed.wrapping_sub(1) } else { 0 };
-            let spec =
-                RunSpec { seed: first.wrapping_mul(SEEDS).wrapping_add(seed), ..case.into() };
+            let seed = first.wrapping_mul(SEEDS).wrapping_add(seed);
+            let spec = RunSpec { seed, ..self.violated.spec_of(case) };
             let mut runner = Runner::of(self.definition, &spec, RunOptions::default())?;
             runner.run_to_end();
             let report = runner.conclude();
@@ -209,10 +233,7 @@ impl<'a> Search<'a> {
             coverage.add_run(Coverage::of(&spec, campaign));
             coverage.survey.unswept.remove(name);
             if report.verdict == Verdict::Fail {
-                return Ok((
-                    coverage,
-                    Some(Found::new(Find::Run(Box::new((spec, report))), Method::Runs)),
-                ));
+                return Ok((coverage, Some(self.found_by_run(spec, report))));
             }
             if watch(&coverage).is_break() {
                 break;
@@ -312,7 +333,7 @@ impl<'a> Search<'a> {
     fn campaign(&self, planned: Planned, is_cancelled: &dyn Fn() -> bool) -> Outcome {
         let Planned { seed, events } = planned;
         let mut campaign = Campaign::new(events, is_cancelled);
-        let spec = RunSpec { seed, ..RunSpec::from(&(self.worlds)(seed)?) };
+        let spec = RunSpec { seed, ..self.violated.spec_of(&(self.worlds)(seed)?) };
         campaign.has_strict_oracles = self.has_strict_oracles;
         let find =
             portfolio::search(self.definition, &spec, self.methods.as_deref(), &mut campaign)?;
@@ -322,6 +343,6 @@ impl<'a> Search<'a> {
             campaign.evidence.add_limit(&limit);
             return Ok((Coverage::of(&spec, campaign), None));
         }
-        Ok((Coverage::of(&spec, campaign), find))
+        Ok((Coverage::of(&spec, campaign), find.map(|found| self.in_world(found, &spec))))
     }
 }

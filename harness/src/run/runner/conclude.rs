@@ -185,7 +185,8 @@ impl Runner {
             }
             judgements.push(judgement.unwrap_or_else(Judgement::Unknown));
         }
-        for judgement in &judgements {
+        for (index, judgement) in judgements.iter_mut().enumerate() {
+            self.withdraw_ignored(index, judgement);
             if let Judgement::Violated(failure) = judgement {
                 self.add_finding(Finding::from(&**failure));
             }
@@ -267,6 +268,9 @@ impl Runner {
         }
         if let Some(reason) = self.incomplete.first() {
             list.record_incomplete(reason);
+        }
+        if let Some(ignored) = self.ignored.first() {
+            list.record_incomplete(super::ignored::reason(&ignored.rule));
         }
         // Even if the user has named nothing, a run that has skipped all of its properties does not pass.
         if list.verdict() == Verdict::Pass

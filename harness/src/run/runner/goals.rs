@@ -283,7 +283,8 @@ impl Runner {
         if let Some((name, reason)) = first_missed
             && !self.are_goals_excused()
         {
-            self.fail(self.missed_goal(&name, reason));
+            self.add_finding(self.missed_goal(&name, reason));
+            self.has_ended = true;
         }
     }
 

@@ -9,6 +9,7 @@ mod conclude;
 #[doc(hidden)]
 pub mod gauge;
 mod goals;
+mod ignored;
 pub(crate) mod lives;
 mod observe;
 mod outages;
@@ -43,6 +44,7 @@ use crate::run::{adaptive, history, never, panics, state_checks, statistics, swa
 
 use gauge::Position;
 use goals::GoalState;
+use ignored::Ignored;
 use lives::{Lives, Transition};
 pub(crate) use outages::Outage;
 use outages::Outages;
@@ -116,6 +118,7 @@ pub struct Runner {
     finding: Option<Finding>,
     /// The index of each monitor that found a violation, with its facts.
     violated: BTreeMap<usize, String>,
+    ignored: Vec<Ignored>,
     /// The result of the assertions, if they do not apply to this run.
     disabled_assertions: Option<PropertyResult>,
     /// The reasons why the run or a check is incomplete. Such a run cannot pass.
@@ -131,7 +134,7 @@ pub struct Runner {
 orrery_sim::clone_by_fields! {
     Runner: definition new_version spec released administrative world hosted is_driven monitors stretch membership conformance oracles
     goals time_after_goals sometimes upgrades online check_linearizable notes last_note last_fault
-    transitions outages finding violated disabled_assertions incomplete has_ended has_panicked
+    transitions outages finding violated ignored disabled_assertions incomplete has_ended has_panicked
     properties checklist
 }
 
@@ -194,6 +197,7 @@ impl Runner {
             outages: Outages::default(),
             finding: None,
             violated: BTreeMap::new(),
+            ignored: vec![],
             disabled_assertions: None,
             incomplete: vec![],
             has_ended: false,
@@ -206,6 +210,9 @@ impl Runner {
         runner.monitors =
             never::add(runner.monitors, &*runner.definition, &runner.spec, &runner.world)?;
         runner.review_assertions();
+        if runner.spec.checks.ignores(report::LINEARIZABILITY) {
+            runner.skip_explanation();
+        }
         Ok(runner)
     }
 
@@ -296,8 +303,11 @@ impl Runner {
         self.conclude()
     }
 
-    /// Ends the run with this failure, unless it has one.
+    /// Ends the run with this failure, unless it has one or ignores its rule.
     pub(crate) fn fail(&mut self, finding: Finding) {
+        if self.ignore(&finding.rule, &finding.found_by) {
+            return;
+        }
         self.add_finding(finding);
         self.has_ended = true;
     }

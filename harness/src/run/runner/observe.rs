@@ -9,10 +9,11 @@ use orrery_sim::{SimTime, Violation};
 
 use super::Runner;
 use super::lives::Transition;
+use super::results::{CONFORMANCE, ORACLES};
 use super::served::LastFault;
 use crate::run::finding::Finding;
 use crate::run::panics;
-use crate::run::report::{FailureKind, verbatim};
+use crate::run::report::{FailureKind, LINEARIZABILITY, verbatim};
 use crate::run::versioned::Unreadable;
 
 impl Runner {
@@ -45,7 +46,7 @@ impl Runner {
         let violations = self.monitors.after(self.world.last(), (&self.world).into());
         if !violations.is_empty() {
             self.record_violations(violations);
-            self.has_ended = true;
+            self.has_ended |= self.finding.is_some();
         }
         if self.conformance.is_some() {
             self.check_conformance();
@@ -55,7 +56,11 @@ impl Runner {
             && let Some(failure) = oracles.checker.verdict(&self.world)
         {
             oracles.has_held = false;
-            self.fail(failure);
+            if self.ignore(&failure.rule, ORACLES) {
+                self.oracles = None;
+            } else {
+                self.fail(failure);
+            }
         }
         if !self.goals.is_empty() {
             self.update_goals();
@@ -70,7 +75,7 @@ impl Runner {
         }
 
         // One check of the history at the end is cheaper. But only a check after each event stops at the wrong response.
-        if self.spec.checks.at_once {
+        if self.spec.checks.at_once && !self.spec.checks.ignores(LINEARIZABILITY) {
             self.check_linearizability_online();
         }
         // This replaces any other failure, which a node that is not deterministic could not repeat.
@@ -105,7 +110,7 @@ impl Runner {
     pub(super) fn record_violations(&mut self, violations: Vec<(usize, Violation)>) {
         let event = self.world.events();
         let time_ns = self.world.now().as_nanos();
-        for (index, violation) in violations {
+        for (index, violation) in self.without_ignored(violations) {
             self.violated.insert(index, violation.facts.join("; "));
             self.add_finding(Finding::of_violation(violation).at(event, time_ns));
         }
@@ -116,6 +121,10 @@ impl Runner {
         let Some(rules) = &mut self.conformance else { return };
         let Err(violation) = rules.checker.after(&self.world) else { return };
         rules.has_held = false;
+        if self.ignore(violation.rule, CONFORMANCE) {
+            self.conformance = None;
+            return;
+        }
         let time_ns = self.world.now().as_nanos();
         self.fail(Finding::of_violation(violation).at(self.world.events(), time_ns));
     }
@@ -152,7 +161,12 @@ impl Runner {
             ("a node never panics", failure.facts)
         };
         let finding = Finding::new(FailureKind::Panic, rule, "the node's own code", facts);
-        self.set_finding(Some(finding.at(step.number, step.time.as_nanos())));
+        let finding = finding.at(step.number, step.time.as_nanos());
+        if self.ignore(rule, rule) {
+            self.end_at_ignored_failure();
+        } else {
+            self.set_finding(Some(finding));
+        }
         self.has_panicked = true;
         self.has_ended = true;
     }

@@ -18,9 +18,9 @@ pub(super) const STOPPED: &str = "the run stopped at a failure";
 pub(super) const CUT_SHORT: &str = "the run was cut short";
 
 /// The name of the conformance rules among the invariants of a report.
-const CONFORMANCE: &str = "Conformance Rules";
+pub(super) const CONFORMANCE: &str = "Conformance Rules";
 /// The same for the oracles.
-const ORACLES: &str = "Checkpoints and Epochs";
+pub(super) const ORACLES: &str = "Checkpoints and Epochs";
 
 impl Runner {
     /// The results of all properties. `judgements` are those of the history, and `early_end` says why the run ended early.

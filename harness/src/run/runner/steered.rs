@@ -88,6 +88,9 @@ impl Runner {
 
     /// Makes the checks of a run that has come to its end.
     pub(crate) fn check_end(&mut self) {
+        if self.has_panicked {
+            return;
+        }
         if self.finding.is_none() {
             self.finish_monitors();
         }

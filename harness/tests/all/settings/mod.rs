@@ -219,3 +219,26 @@ fn every_search_keeps_the_limit_on_nodes_that_are_down() {
         assert_eq!(found.unwrap().is_some(), fails);
     }
 }
+
+#[test]
+fn keep_going_reports_each_violated_property() {
+    let message = |test: Test| {
+        let hunt = std::panic::AssertUnwindSafe(|| test.hunt(2_000));
+        *std::panic::catch_unwind(hunt).unwrap_err().downcast::<String>().unwrap()
+    };
+    // Each run violates the first property before it can violate the second.
+    let test = base()
+        .always("no write", |w| w.up().all(|node| node.value.is_none()))
+        .always("one write", |w| w.up().all(|node| node.committed == 0))
+        .always("no read", |w| w.up().all(|node| !node.seen.contains("read")))
+        .after_heal("three nodes", ms(100), |w| w.up().count() == 3);
+    assert!(!message(test.clone()).contains("one write"));
+    let all = message(test.keep_going());
+    for text in [
+        "violated: no write, one write, three nodes\n",
+        "this run also violates `no write`",
+        "still checked: no read",
+    ] {
+        assert!(all.contains(text), "{text}: {all}");
+    }
+}

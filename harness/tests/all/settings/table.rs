@@ -137,6 +137,13 @@ pub(super) const ROWS: &[Row] = &[
         set: |test| test.hangs_after(secs(1)),
         uses: [Error("has not returned for 1s"); 3],
     },
+    // It changes no verdict. `keep_going_reports_each_violated_property` tests what it reports.
+    Row {
+        method: "keep_going",
+        test: || never("message"),
+        set: |test| test.keep_going(),
+        uses: [Always, Always, Always],
+    },
     Row {
         method: "aimed",
         test: || never("restart").faults(crashes()).swarm(no_swarm()),

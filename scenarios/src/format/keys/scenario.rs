@@ -169,6 +169,7 @@ tables! {
             "type": "array",
             "items": { "type": "string" },
         }),
+        "ignore": texts("Rules after whose violation a run goes on, so that another can fail it. Such a run cannot pass."),
         "conformance": flag("Whether each call of a handler is checked against the protocol's conformance rules."),
         "history": HISTORY.schema(),
         "goals": list(reference("goal"), "What must happen in every run."),

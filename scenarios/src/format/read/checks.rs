@@ -62,6 +62,10 @@ pub(super) fn checks(
             .filter_map(|tree| suspect(tree, problems))
             .for_each(|kind| checks.add_harmless_suspect(kind));
     }
+    if let Some(rules) = fields.get("ignore") {
+        let trees = list(rules, "`ignore`", problems).iter();
+        checks.set_ignored(trees.filter_map(|tree| text(tree, problems)).map(Into::into).collect());
+    }
     for check in super::state_checks::all(&mut fields, around.parts.groups(), problems) {
         checks.add_state_check(check);
     }

@@ -321,6 +321,8 @@ fn checks(case: &Case) -> String {
     lines.extend(checks.has_oracles().then(|| CHECK.line("oracles", true)));
     let suspects = Some(checks.harmless_suspects()).filter(|kinds| !kinds.is_empty());
     lines.extend(suspects.map(|kinds| CHECK.line("harmless_suspects", names(&kinds))));
+    let ignored = Some(checks.ignored()).filter(|rules| !rules.is_empty());
+    lines.extend(ignored.map(|rules| CHECK.line("ignore", names(&rules))));
     state_checks(checks.state_checks(), &mut lines);
     // A run that was shrunk for another failure may lack a node or client that a rule names.
     let mut never = checks.never();

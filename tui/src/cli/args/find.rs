@@ -61,6 +61,9 @@ pub(in crate::cli) struct Hunt {
     /// Search only with these methods; a configuration in which none of them works gets whole runs [default: all but exhaustive]
     #[arg(long, value_name = "A,B,..", value_delimiter = ',', value_parser = method())]
     pub method: Vec<Method>,
+    /// Go on after a failure until the time or the events are spent, and report one counterexample for each violated rule
+    #[arg(long, conflicts_with = "find")]
+    pub keep_going: bool,
     /// Also list stale replies and late duplicates, which most correct protocols have
     #[arg(long)]
     pub all_suspects: bool,

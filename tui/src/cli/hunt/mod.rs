@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use orrery_harness::hunt::{Coverage, Finding, Found, Method, Search, Suspect};
+use orrery_harness::hunt::{Coverage, Finding, Found, Method, Search, Suspect, Violated};
 use orrery_harness::never::Never;
 use orrery_harness::saved::Fit;
 use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
@@ -55,19 +55,30 @@ impl Ground {
     }
 }
 
+/// A failure that is shrunk and saved.
+struct Saved {
+    finding: Finding,
+    file: String,
+    token: String,
+    /// The method that found it.
+    method: Method,
+    /// What the search had covered by then.
+    coverage: Coverage,
+    /// What ended its shrinking early.
+    stop: Option<Stop>,
+}
+
 /// What a hunt has come to.
+#[derive(Default)]
 struct Outcome {
     coverage: Coverage,
     /// How long the search took, without shrinking.
     searched: Duration,
-    /// The failure, the name of its file, and its token.
-    found: Option<(Finding, String, String)>,
+    /// One failure for each of the violated rules.
+    found: Vec<Saved>,
+    violated: Violated,
     /// Why the search has tested nothing, if it has.
     untested: Option<String>,
-    /// The method that found it.
-    method: Option<Method>,
-    /// What ended its shrinking early.
-    stop: Option<Stop>,
     /// Short runs for the first suspects, if nothing has failed.
     examples: Vec<Option<Finding>>,
 }
@@ -82,20 +93,15 @@ pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<E
     if let Some(text) = &arguments.find {
         return question::hunt(cli, ground, text, arguments, &|| started.elapsed(), output);
     }
-    let (coverage, found) = search(cli, &ground, arguments, &|| started.elapsed())?;
-    let searched = started.elapsed();
-    let method = found.as_ref().map(Found::method);
-    let deadline = Deadline::after(TIME_LIMIT);
-    let found =
-        found.map(|found| shrink(cli, &ground, arguments, found, &deadline, output)).transpose()?;
-    let stop = deadline.stop();
-    let example = |it: Suspect<'_>| it.example(&*ground.subject, &|seed| ground.draw(seed));
-    let listed =
-        listed_suspects(&coverage, arguments).filter(|_| found.is_none() && !arguments.quiet);
-    let examples = listed.take(EXAMPLES).map(example).collect::<Result<_, _>>()?;
-    let untested = if found.is_none() { why_nothing_was_tested(&ground, &coverage) } else { None };
-    let outcome = Outcome { coverage, searched, found, untested, method, stop, examples };
-    let (word, exit) = match (&outcome.found, &outcome.untested) {
+    let mut outcome = find_failures(cli, &ground, arguments, &|| started.elapsed(), output)?;
+    if outcome.found.is_empty() {
+        let example = |it: Suspect<'_>| it.example(&*ground.subject, &|seed| ground.draw(seed));
+        let most = if arguments.quiet { 0 } else { EXAMPLES };
+        let listed = listed_suspects(&outcome.coverage, arguments).take(most);
+        outcome.examples = listed.map(example).collect::<Result<_, _>>()?;
+        outcome.untested = why_nothing_was_tested(&ground, &outcome.coverage);
+    }
+    let (word, exit) = match (outcome.found.first(), &outcome.untested) {
         (Some(_), _) => ("fail", Exit::NotAsExpected),
         (None, Some(_)) => ("error", Exit::Usage),
         (None, None) => ("unknown", Exit::Unknown),
@@ -106,11 +112,41 @@ pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<E
         output.line(word)?;
     } else {
         report::text(&ground, arguments, &outcome, output)?;
-        if let Some((_, file, _)) = &outcome.found {
-            super::shrink::tell_stop(outcome.stop, file, output)?;
-        }
     }
     Ok(exit)
+}
+
+/// Searches, and prints and saves each failure when it is found.
+fn find_failures(
+    cli: &Cli,
+    ground: &Ground,
+    arguments: &Hunt,
+    elapsed: &dyn Fn() -> Duration,
+    output: &mut Output,
+) -> Result<Outcome, CliError> {
+    let mut outcome = Outcome::default();
+    loop {
+        let not_searched = elapsed().saturating_sub(outcome.searched);
+        let searched = || elapsed().saturating_sub(not_searched);
+        let (coverage, found) = search(cli, ground, arguments, &outcome, &searched)?;
+        outcome.searched = searched();
+        outcome.coverage = coverage;
+        let Some(found) = found else { return Ok(outcome) };
+        let is_new = found.failure().is_some_and(|failure| outcome.violated.add(failure));
+        let saved = shrink(cli, ground, arguments, found, &outcome, output)?;
+        if !(arguments.json || arguments.quiet) {
+            report::where_saved(&saved, output)?;
+            if arguments.keep_going {
+                output.line("")?;
+            }
+            output.flush()?;
+        }
+        let is_interrupted = saved.stop == Some(Stop::Interrupt);
+        outcome.found.push(saved);
+        if !arguments.keep_going || !is_new || is_interrupted || !outcome.violated.can_be_passed() {
+            return Ok(outcome);
+        }
+    }
 }
 
 fn why_nothing_was_tested(ground: &Ground, coverage: &Coverage) -> Option<String> {
@@ -218,20 +254,26 @@ fn refuse_unknown_name(cli: &Cli, what: &str) -> Result<(), CliError> {
     Err(CliError::Input(format!("there is no protocol or scenario `{what}`: {hint}")))
 }
 
+/// Searches for the next failure after those of `so_far`.
 fn search(
     cli: &Cli,
     ground: &Ground,
     arguments: &Hunt,
+    so_far: &Outcome,
     elapsed: &dyn Fn() -> Duration,
 ) -> Result<(Coverage, Option<Found>), CliError> {
     let name = ground.subject.name();
     let definition = ground.subject.definition();
     let definition = definition.ok_or_else(|| CaseError(format!("`{name}` cannot be hunted")))?;
-    let shard = sweep::shard(arguments.shard, arguments.quiet)?;
+    let is_first = so_far.found.is_empty();
+    let shard = sweep::shard(arguments.shard, arguments.quiet || !is_first)?;
     let time = arguments.time.map(|time| Duration::from_nanos(time.as_nanos()));
     let usual = if definition.node_kind().has_slow_starts() { EVENTS_OF_MACHINES } else { EVENTS };
     let events = arguments.events.unwrap_or(if time.is_some() { u64::MAX } else { usual });
-    let mut progress = Progress::open(cli, ground, arguments, shard)?;
+    // The file stays before the first failure, so that the same command finds it again.
+    let mut progress =
+        is_first.then(|| Progress::open(cli, ground, arguments, shard)).transpose()?;
+    let covered = progress.as_ref().map_or_else(|| so_far.coverage.clone(), Progress::coverage);
 
     // The bar counts thousandths of the limit that is nearer.
     let bar = bar(1_000, "{bar:30} {elapsed}  {msg}", arguments.json || arguments.quiet);
@@ -249,28 +291,32 @@ fn search(
     if let Some((case, seeds)) = &ground.plain {
         search = search.with_runs(case, seeds.clone());
     }
-    let result = search.jobs(arguments.jobs).after(progress.coverage()).run(&mut |coverage| {
-        let of_time = time.map_or(0, |time| elapsed().as_nanos() * 1_000 / time.as_nanos().max(1));
-        let of_events =
-            u128::from(coverage.events()) * 1_000 / u128::from(events.div_ceil(shard.count()));
-        bar.set_position(of_time.max(of_events).min(1_000) as u64);
-        bar.set_message(format!(
-            "{}, {} different steps",
-            report::extent(coverage),
-            grouped(coverage.steps() as u64)
-        ));
-        problem = progress.save_now_and_then(coverage, elapsed()).err();
-        if 1_000 <= of_time || problem.is_some() {
-            ControlFlow::Break(())
-        } else {
-            ControlFlow::Continue(())
-        }
-    });
+    let result =
+        search.jobs(arguments.jobs).past(&so_far.violated).after(covered).run(&mut |coverage| {
+            let of_time =
+                time.map_or(0, |time| elapsed().as_nanos() * 1_000 / time.as_nanos().max(1));
+            let of_events =
+                u128::from(coverage.events()) * 1_000 / u128::from(events.div_ceil(shard.count()));
+            bar.set_position(of_time.max(of_events).min(1_000) as u64);
+            bar.set_message(format!(
+                "{}, {} different steps",
+                report::extent(coverage),
+                grouped(coverage.steps() as u64)
+            ));
+            problem =
+                progress.as_mut().and_then(|it| it.save_now_and_then(coverage, elapsed()).err());
+            if 1_000 <= of_time || problem.is_some() {
+                ControlFlow::Break(())
+            } else {
+                ControlFlow::Continue(())
+            }
+        });
     bar.finish_and_clear();
     let (coverage, found) = result?;
     problem.map_or(Ok(()), Err)?;
-    // The file stays before a failure, so that the same command finds it again.
-    if found.is_none() {
+    if let Some(progress) = &mut progress
+        && found.is_none()
+    {
         progress.save(&coverage)?;
     }
     Ok((coverage, found))
@@ -282,9 +328,11 @@ fn shrink(
     ground: &Ground,
     arguments: &Hunt,
     found: Found,
-    deadline: &Deadline,
+    so_far: &Outcome,
     output: &mut Output,
-) -> Result<(Finding, String, String), CliError> {
+) -> Result<Saved, CliError> {
+    let method = found.method();
+    let deadline = Deadline::after(TIME_LIMIT);
     let bar = bar(1, "{msg}", arguments.json || arguments.quiet);
     bar.set_message(format!(
         "found: {}. Shrinking it",
@@ -305,7 +353,7 @@ fn shrink(
             parts.collect::<Vec<_>>().join("-").replace(|c: char| !c.is_ascii_alphanumeric(), "-");
         PathBuf::from(format!("{name}-{}.toml", case.seed))
     };
-    let path = arguments.out.clone().unwrap_or_else(default);
+    let path = numbered(arguments.out.clone().unwrap_or_else(default), so_far.found.len() + 1);
     let name = path.display().to_string();
     let failure = finding.report.violation.as_ref();
     let title = format!("A hunt broke {}", failure.map_or("a rule", |failure| &failure.rule));
@@ -315,5 +363,20 @@ fn shrink(
         Output::aside(&format!("{title}. {origin}\n\n{finding}"));
     }
     let token = saved?;
-    Ok((finding, name, token))
+    let coverage = so_far.coverage.clone();
+    Ok(Saved { finding, file: name, token, method, coverage, stop: deadline.stop() })
+}
+
+/// The file of the failure with this number: `a.toml`, `a-2.toml`, and so on.
+fn numbered(path: PathBuf, number: usize) -> PathBuf {
+    if number == 1 {
+        return path;
+    }
+    let mut name = path.file_stem().unwrap_or_default().to_owned();
+    name.push(format!("-{number}"));
+    if let Some(extension) = path.extension() {
+        name.push(".");
+        name.push(extension);
+    }
+    path.with_file_name(name)
 }

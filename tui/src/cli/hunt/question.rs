@@ -5,7 +5,7 @@ use std::time::Duration;
 use orrery_harness::motif::Motif;
 use orrery_harness::shrink::{Deadline, TIME_LIMIT};
 
-use super::{Ground, report, search};
+use super::{Ground, Outcome, report, search};
 use crate::cli::args::Hunt;
 use crate::cli::output::Output;
 use crate::cli::question::{self, Answer, Example};
@@ -40,7 +40,7 @@ pub(super) fn hunt(
     if let Some(mistake) = question::mistakes(rule, &*ground.subject, samples)?.first() {
         question::warn(mistake);
     }
-    let (coverage, found) = search(cli, &ground, arguments, elapsed)?;
+    let (coverage, found) = search(cli, &ground, arguments, &Outcome::default(), elapsed)?;
     let deadline = Deadline::after(TIME_LIMIT);
     let finding = found.map(|found| found.shrink_until(&*ground.subject, &|| deadline.is_due()));
     let example = finding.transpose()?.map(|finding| {

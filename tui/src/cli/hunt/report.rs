@@ -5,10 +5,11 @@ use std::time::Duration;
 
 use orrery_harness::hunt::{Coverage, Method, Strategy, Suspect, Unreached, Unvisited};
 use orrery_harness::properties::{PropertyKind, PropertyResult};
+use orrery_harness::report::Failure;
 use orrery_harness::text::{one_line, shell_path};
 use serde::Serialize;
 
-use super::{Ground, Outcome, listed_suspects};
+use super::{Ground, Outcome, Saved, listed_suspects};
 use crate::cli::args::Hunt;
 use crate::cli::output::{Output, Tone};
 use crate::cli::summary::counted;
@@ -34,6 +35,31 @@ struct Json<'a> {
     nothing_tested: Option<&'a str>,
     left_out: Vec<PropertyResult>,
     suspects: Vec<SuspectJson<'a>>,
+    #[serde(flatten)]
+    first: FailureJson<'a>,
+    #[serde(flatten)]
+    all: Option<AllJson<'a>>,
+    search_ns: u128,
+    wall_ns: u128,
+}
+
+/// What `--keep-going` adds.
+#[derive(Serialize)]
+struct AllJson<'a> {
+    failures: Vec<FindJson<'a>>,
+    still_checked: Vec<&'a str>,
+}
+
+#[derive(Serialize)]
+struct FindJson<'a> {
+    #[serde(flatten)]
+    failure: FailureJson<'a>,
+    after_events: u64,
+    also_violates: Vec<String>,
+}
+
+#[derive(Default, Serialize)]
+struct FailureJson<'a> {
     method: Option<Method>,
     found_by: Option<&'a str>,
     rule: Option<&'a str>,
@@ -42,8 +68,22 @@ struct Json<'a> {
     file: Option<&'a str>,
     token: Option<&'a str>,
     shrinking_stopped_by: Option<orrery_harness::shrink::Stop>,
-    search_ns: u128,
-    wall_ns: u128,
+}
+
+impl<'a> FailureJson<'a> {
+    fn of(saved: &'a Saved) -> Self {
+        let failure = saved.finding.report.violation.as_ref();
+        Self {
+            method: Some(saved.method),
+            found_by: failure.map(|failure| failure.found_by.as_str()),
+            rule: failure.map(|failure| failure.rule.as_str()),
+            facts: failure.map_or(&[], |failure| &failure.facts),
+            story: &saved.finding.story,
+            file: Some(&saved.file),
+            token: Some(&saved.token),
+            shrinking_stopped_by: saved.stop,
+        }
+    }
 }
 
 #[derive(Serialize)]
@@ -60,7 +100,7 @@ pub(super) fn json(
     wall: Duration,
     output: &mut Output,
 ) -> Result<(), CliError> {
-    let Outcome { coverage, searched, found, untested, method, stop, examples } = outcome;
+    let Outcome { coverage, searched, found, violated, untested, examples } = outcome;
     let suspects =
         listed_suspects(coverage, arguments).enumerate().map(|(place, suspect)| SuspectJson {
             kind: suspect.kind(),
@@ -70,7 +110,12 @@ pub(super) fn json(
                 .and_then(Option::as_ref)
                 .map_or(&[], |example| &example.story),
         });
-    let failure = found.as_ref().and_then(|(finding, ..)| finding.report.violation.as_ref());
+    let find = |saved| FindJson {
+        failure: FailureJson::of(saved),
+        after_events: saved.coverage.events(),
+        also_violates: saved.finding.case.checks.ignored(),
+    };
+    let is_cut_short = !found.is_empty() && !arguments.keep_going;
     output.json(&Json {
         scenario: &arguments.which.what,
         seed: ground.seed,
@@ -82,28 +127,25 @@ pub(super) fn json(
         new_states: coverage.new_steps(),
         unreached: unreached(ground, coverage),
         unvisited: coverage.unvisited(),
-        tried_no_crash: found.is_none() && coverage.tried_no_crash(),
-        untried_faults: if found.is_some() { vec![] } else { coverage.untried_faults() },
+        tried_no_crash: !is_cut_short && coverage.tried_no_crash(),
+        untried_faults: if is_cut_short { vec![] } else { coverage.untried_faults() },
         longest_outages_ns: coverage
             .longest_outages()
             .map(|(kind, it)| (kind, it.as_nanos()))
             .collect(),
         longest_timer_ns: coverage.longest_timer().map(orrery_sim::Duration::as_nanos),
         nothing_tested: untested.as_deref(),
-        left_out: if found.is_some() {
+        left_out: if is_cut_short {
             vec![]
         } else {
-            coverage.left_out(&ground.worlds.as_written())
+            violated.left_out(coverage, &ground.worlds.as_written())
         },
         suspects: suspects.collect(),
-        method: *method,
-        found_by: failure.map(|failure| failure.found_by.as_str()),
-        rule: failure.map(|failure| failure.rule.as_str()),
-        facts: failure.map_or(&[], |failure| &failure.facts),
-        story: found.as_ref().map_or(&[], |(finding, ..)| &finding.story),
-        file: found.as_ref().map(|(_, file, _)| file.as_str()),
-        token: found.as_ref().map(|(.., token)| token.as_str()),
-        shrinking_stopped_by: *stop,
+        first: found.first().map(FailureJson::of).unwrap_or_default(),
+        all: arguments.keep_going.then(|| AllJson {
+            failures: found.iter().map(find).collect(),
+            still_checked: violated.still_checked(coverage),
+        }),
         search_ns: searched.as_nanos(),
         wall_ns: wall.as_nanos(),
     })?;
@@ -122,24 +164,75 @@ pub(super) fn text(
         output.line(format!("{word}  in {}", extent(coverage)))?;
         return Ok(output.line(format!("  {}", one_line(reason)))?);
     }
-    let Some((_, file, token)) = &outcome.found else {
+    let Some(last) = outcome.found.last() else {
         let listed: Vec<_> = listed_suspects(coverage, arguments).collect();
         suspects(&listed, outcome, output)?;
         return nothing(ground, coverage, &listed, output);
     };
+    if arguments.keep_going { all_failures(ground, outcome, last, output) } else { Ok(()) }
+}
+
+/// What follows the counterexample of a failure.
+pub(super) fn where_saved(saved: &Saved, output: &mut Output) -> Result<(), CliError> {
+    let Saved { file, token, coverage, stop, .. } = saved;
     if output.screen().is_some() {
-        return Ok(counterexample::step_it(&shell_path(file), output)?);
+        counterexample::step_it(&shell_path(file), output)?;
+    } else {
+        let command = environment::command();
+        output.line("")?;
+        output.line(format!(
+            "  found after {}\n  its parameters and plan are in {}",
+            extent(coverage),
+            shell_path(file)
+        ))?;
+        output.line(format!("  see why:  {command} tui {token} --at violation"))?;
+        output.line(format!("  again:    {command} replay {token}"))?;
     }
-    let command = environment::command();
-    output.line("")?;
+    crate::cli::shrink::tell_stop(*stop, file, output)
+}
+
+/// Lists the violated rules, and what was checked after the `last` of them was found.
+fn all_failures(
+    ground: &Ground,
+    outcome: &Outcome,
+    last: &Saved,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    let Outcome { coverage, found, violated, .. } = outcome;
+    let rules = counted(violated.rules().len() as u64, "rule");
+    let word = output.paint(Tone::Bad, &format!("{rules} violated"));
+    output.line(format!("{word}  in {}", extent(coverage)))?;
+    for Saved { finding, file, .. } in found {
+        let rule = finding.report.violation.as_ref().map(Failure::headline).unwrap_or_default();
+        output.line(format!("  {}: {}", one_line(&rule), shell_path(file)))?;
+    }
+    let events = coverage.events() - last.coverage.events();
+    if events == 0 {
+        return Ok(
+            output.line("  the hunt ended at the last find, so other rules may be violated too")?
+        );
+    }
     output.line(format!(
-        "  found after {}\n  its parameters and plan are in {}",
-        extent(coverage),
-        shell_path(file)
+        "  no other violation in {} after the last find",
+        counted(events, "event")
     ))?;
-    output.line(format!("  see why:  {command} tui {token} --at violation"))?;
-    output.line(format!("  again:    {command} replay {token}"))?;
+    let checked = violated.still_checked(coverage);
+    if !checked.is_empty() {
+        output.line(format!("  still checked: {}", one_line(&checked.join(", "))))?;
+    }
+    for result in violated.left_out(coverage, &ground.worlds.as_written()) {
+        left_out(result, output)?;
+    }
+    for line in coverage.unvisited().lines() {
+        output.line(format!("  {}", one_line(&line)))?;
+    }
     Ok(())
+}
+
+fn left_out(result: PropertyResult, output: &mut Output) -> Result<(), CliError> {
+    let label = output.paint(Tone::Doubtful, "left out:");
+    let text = one_line(&format!("{}: {}", result.name, result.reason.unwrap_or_default()));
+    Ok(output.line(format!("  {label} {text}"))?)
 }
 
 fn suspects(
@@ -179,15 +272,12 @@ fn nothing(
         output.line(format!("  {label} raise `swarm.outage` and the length of the run"))?;
     }
     let unreached = unreached(ground, coverage);
-    for PropertyResult { name, kind, reason, .. } in coverage.left_out(&ground.worlds.as_written())
-    {
+    for result in coverage.left_out(&ground.worlds.as_written()) {
         // The line on probes names these.
-        if kind == PropertyKind::Sometimes && unreached.probes.contains(&name.as_str()) {
+        if result.kind == PropertyKind::Sometimes && unreached.probes.contains(&&*result.name) {
             continue;
         }
-        let label = output.paint(Tone::Doubtful, "left out:");
-        let text = one_line(&format!("{name}: {}", reason.unwrap_or_default()));
-        output.line(format!("  {label} {text}"))?;
+        left_out(result, output)?;
     }
     if coverage.tried_no_crash() {
         let label = output.paint(Tone::Doubtful, "no crash was tried:");
