@@ -213,13 +213,12 @@ fn a_hunt_in_a_protocol_tells_a_story_that_its_token_repeats() {
 #[test]
 fn a_hunt_that_keeps_going_saves_a_file_for_each_violated_rule() {
     let folder = scratch("hunt-going");
-    let scenario = "format = 1\ntitle = 'Two rules'\nprotocol = 'ping'\nnodes = 2\nstop_at = '1s'";
-    folder.write("a.toml", &format!("{scenario}\ncheck.never = ['send Ping', 'send Pong']"));
     let json = |arguments: &[&str]| -> serde_json::Value {
         let output = folder.orrery(&[arguments, &["--json"]].concat());
         serde_json::from_str(&out(&output)).unwrap_or_else(|_| panic!("{}", err(&output)))
     };
-    let command = ["hunt", "a.toml", "--events", "500", "--out", "found.toml"];
+    let rules = "check.never=['send Ping', 'send Pong']";
+    let command = ["hunt", "ping/hello", "--set", rules, "--events", "500", "--out", "found.toml"];
     assert!(json(&command).get("failures").is_none());
     let hunt = json(&[&command[..], &["--keep-going"]].concat());
     let failures = hunt["failures"].as_array().unwrap();

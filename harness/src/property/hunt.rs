@@ -42,13 +42,9 @@ pub(super) fn adaptive_case(subject: &dyn Subject, case: &Case) -> Case {
 }
 
 /// Searches the world of a test. Returns a message if a property is violated.
-pub(super) fn hunt(
-    test: &Test<'_>,
-    events: u64,
-    sometimes: Sometimes,
-    keeps_going: bool,
-) -> Result<Coverage, String> {
+pub(super) fn hunt(test: &Test<'_>, events: u64, sometimes: Sometimes) -> Result<Coverage, String> {
     let Test { subject, case, .. } = *test;
+    let keeps_going = test.settings.keeps_going;
     let events = hunt_events()?.unwrap_or(events);
     let seed = test.settings.seed.as_ref().map_or(1, |(seed, _)| *seed);
     test.verify(seed)?;

@@ -294,10 +294,10 @@ impl<N: Testable> PropertyTest<N> {
         let (viewer, adapter, store) = (self.viewer.clone(), self.adapter, self.store);
         match self.with_random_faults(None, move |subject, case| {
             let case = &hunt::adaptive_case(subject, case);
-            let settings = settings::Settings::read()?;
+            let settings = settings::Settings { keeps_going, ..settings::Settings::read()? };
             let test =
                 run::Test { subject, case, settings, viewer: viewer.as_ref(), adapter, store };
-            hunt::hunt(&test, events, sometimes, keeps_going)
+            hunt::hunt(&test, events, sometimes)
         }) {
             Ok(Ok(coverage)) => coverage,
             Ok(Err(problem)) | Err(problem) => panic!("{problem}"),

@@ -4,8 +4,8 @@ use std::ops::Range;
 use std::panic::Location;
 use std::path::{Path, PathBuf};
 
-use orrery_sim::Duration;
 use orrery_sim::groups::Groups;
+use orrery_sim::{Digest, Duration};
 
 use crate::find::counterexample::Counterexample;
 use crate::find::determinism::{self, Finding};
@@ -352,6 +352,14 @@ impl Test<'_> {
         viewer(self.subject.begin(case).map_err(told)?)
     }
 
+    /// What tells apart the files of the failures of one hunt. Two rules can fail in runs with the same events.
+    pub(super) fn suffix_of(&self, case: &Case) -> String {
+        if !self.settings.keeps_going {
+            return String::new();
+        }
+        format!("-{:.6}", Digest::of(&format!("{case:?}")).unwrap_or_default().to_string())
+    }
+
     /// Writes a recording of the run beside the compiled test, which people without its code can open. Returns its path.
     pub(super) fn record(&self, case: &Case) -> Option<PathBuf> {
         let program = std::env::current_exe().ok()?;
@@ -365,7 +373,7 @@ impl Test<'_> {
         let name = case.scenario.replace("::", "-");
         let name = if name.is_empty() { &case.protocol } else { &name };
         let package = variable("CARGO_PKG_NAME").map(|package| package + "-").unwrap_or_default();
-        let path = folder.join(format!("{package}{name}.orrery"));
+        let path = folder.join(format!("{package}{name}{}.orrery", self.suffix_of(case)));
         let lines = self.subject.record(case, &Source::default()).ok()?;
         recording::write(&path, lines).ok()?;
         // Cargo runs a test in the folder of its package, but people may have called it elsewhere.

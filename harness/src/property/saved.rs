@@ -72,8 +72,8 @@ impl Test<'_> {
             command: Some(command.into()),
             kernel_revision: if has_kernel(self.subject) { Some(kernel::REVISION) } else { None },
         });
-        let (text, path) =
-            ((store.write)(&written, &saved), folder.join(format!("{:.8}.toml", saved.digest)));
+        let text = (store.write)(&written, &saved);
+        let path = folder.join(format!("{:.8}{}.toml", saved.digest, self.suffix_of(case)));
         let result = (store.read)("the file", &text).and_then(|(back, saved)| {
             let report = self
                 .completed(back, &saved)

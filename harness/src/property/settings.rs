@@ -16,6 +16,8 @@ pub(super) struct Settings {
     pub shrink_time: Duration,
     /// Whether to show the failing run in the debugger.
     pub is_shown: bool,
+    /// Whether a hunt goes on after a failure. The test says this.
+    pub keeps_going: bool,
 }
 
 impl Settings {
@@ -47,6 +49,7 @@ impl Settings {
             shrink: count("ORRERY_SHRINK")?.unwrap_or(shrink::RUNS),
             shrink_time: time_limit("ORRERY_SHRINK_TIME")?.unwrap_or(shrink::TIME_LIMIT),
             is_shown: variable("ORRERY_TUI").is_some_and(|value| value != "0"),
+            keeps_going: false,
         })
     }
 }

@@ -254,6 +254,7 @@ const EDGE: [&str; 20] = [
     "find::hunt::search",
     "find::hunt::survey",
     "find::hunt::suspect",
+    "find::hunt::violated",
     "find::saved",
     "find::saved::story",
 ];

@@ -131,7 +131,9 @@ impl Evidence {
         if runner.spec().checks.ignored.is_empty() {
             return;
         }
-        let held = results.iter().filter(|result| result.status == PropertyStatus::Held);
+        let can_fail = [PropertyKind::Invariant, PropertyKind::History, PropertyKind::Goal];
+        let checks = results.iter().filter(|result| can_fail.contains(&result.kind));
+        let held = checks.filter(|result| result.status == PropertyStatus::Held);
         for name in held.map(|result| result.name.as_str()).chain(runner.reached_goals()) {
             self.beside_ignored.entry(name.into()).or_insert(true);
         }

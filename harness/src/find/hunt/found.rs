@@ -12,6 +12,9 @@ use crate::run::report::{Failure, Report};
 use crate::run::spec::RunSpec;
 use crate::view::story::setting;
 
+/// A whole run with at most so many events is shrunk quickly.
+const SHORT_RUN: u64 = 50;
+
 /// A failure that a search has found.
 #[derive(Clone)]
 pub struct Found {
@@ -175,7 +178,11 @@ impl Found {
         is_due: &dyn Fn() -> bool,
     ) -> Option<(RunSpec, Report)> {
         let world = self.world.as_ref()?;
-        let script = substitute::episode(&*subject.definition()?, world, self.failure()?, is_due);
+        let Find::Run(run) = &self.find else { return None };
+        if run.1.events <= SHORT_RUN {
+            return None;
+        }
+        let script = substitute::episode(&*subject.definition()?, world, &run.1.finding()?, is_due);
         script.ok()??.shrunk(is_due).ok()
     }
 }

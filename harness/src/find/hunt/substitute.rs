@@ -6,10 +6,10 @@ use super::portfolio::{self, Method};
 use crate::find::adversary::campaign::Campaign;
 use crate::find::adversary::dice::Dice;
 use crate::find::adversary::{Arena, Script};
-use crate::find::shrink::Fingerprint;
+use crate::find::shrink::are_same;
 use crate::run::case::CaseError;
 use crate::run::definition::Definition;
-use crate::run::report::Failure;
+use crate::run::finding::Finding;
 use crate::run::spec::RunSpec;
 
 const EVENTS: u64 = 6_000;
@@ -21,7 +21,7 @@ const METHODS: &[Method] = &[Method::Episodes, Method::Phases, Method::Races];
 pub(super) fn episode(
     definition: &dyn Definition,
     world: &RunSpec,
-    failure: &Failure,
+    failure: &Finding,
     is_due: &dyn Fn() -> bool,
 ) -> Result<Option<Box<Script>>, CaseError> {
     let kind = definition.with(&world.parameters).map_err(CaseError)?.node_kind();
@@ -37,16 +37,10 @@ pub(super) fn episode(
         let mut campaign = Campaign::new(left, is_due);
         let found = portfolio::search(definition, &world, Some(METHODS), &mut campaign)?;
         let Some(Found { find: Find::Script(script), .. }) = found else { break };
-        if are_alike(failure, &script.failure.to_failure()) {
+        if are_same(failure, &script.failure) {
             return Ok(Some(script));
         }
         left = left.saturating_sub(campaign.events);
     }
     Ok(None)
-}
-
-/// A wrong history can contradict itself in many ways.
-fn are_alike(one: &Failure, other: &Failure) -> bool {
-    one.rule == other.rule
-        && (one.is_of_history() || Fingerprint::of(one) == Fingerprint::of(other))
 }

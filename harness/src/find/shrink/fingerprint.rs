@@ -36,7 +36,7 @@ impl Fingerprint {
 
 /// Whether two failures are the same. An incorrect history stays incorrect, even if a shorter one contradicts itself in
 /// another way.
-pub(super) fn are_same(one: &Finding, other: &Finding) -> bool {
+pub(in crate::find) fn are_same(one: &Finding, other: &Finding) -> bool {
     one.has_rule_of(other)
         && (one.is_of_history() || Fingerprint::of_finding(one) == Fingerprint::of_finding(other))
 }

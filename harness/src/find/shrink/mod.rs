@@ -38,6 +38,7 @@ pub use crate::find::witness::{Asked, Happened, Witness};
 pub use crate::view::story::event_line;
 pub use deadline::{Deadline, Stop, TIME_LIMIT};
 pub use fingerprint::Fingerprint;
+pub(super) use fingerprint::are_same;
 #[expect(deprecated, reason = "programs written for release 0.1.0 call it")]
 pub use released::last_events;
 #[doc(hidden)]
