@@ -1,5 +1,7 @@
 //! Actions on messages: `hold`, `disturb`, and those that name a single message.
 
+use orrery_harness::subject::Subject;
+use orrery_sim::NodeId;
 use orrery_sim::plan::{Disturbance, LinkFault, MessageAddress, MessageFilter};
 
 use crate::error::Problems;
@@ -106,5 +108,10 @@ pub(super) fn message(
         written.parse().map_err(|error: String| problems.push(explained(tree, &error))).ok()?;
     let ends = [address.from, address.to];
     let problem = |message| tree.problem(message);
-    ends.into_iter().all(|id| is_in_run(id, around.nodes, problems, problem)).then_some(address)
+    // The services of programs are one further node.
+    let has_services = around.subject.is_some_and(Subject::runs_programs);
+    let is_service =
+        |id: NodeId| has_services && around.nodes.is_some_and(|nodes| id.0 == nodes + 1);
+    let is_known = |id| is_service(id) || is_in_run(id, around.nodes, problems, problem);
+    ends.into_iter().all(is_known).then_some(address)
 }
