@@ -62,10 +62,7 @@ pub(super) fn checks(
             .filter_map(|tree| suspect(tree, problems))
             .for_each(|kind| checks.add_harmless_suspect(kind));
     }
-    if let Some(rules) = fields.get("ignore") {
-        let trees = list(rules, "`ignore`", problems).iter();
-        checks.set_ignored(trees.filter_map(|tree| text(tree, problems)).map(Into::into).collect());
-    }
+    add_ignored(fields.get("ignore"), &mut checks, problems);
     for check in super::state_checks::all(&mut fields, around.parts.groups(), problems) {
         checks.add_state_check(check);
     }
@@ -370,4 +367,10 @@ pub(super) fn notes(
         }
     }
     notes
+}
+
+fn add_ignored(tree: Option<&Tree>, checks: &mut Checks, problems: &mut Problems) {
+    let Some(tree) = tree else { return };
+    let rules = list(tree, "`ignore`", problems).iter();
+    checks.set_ignored(rules.filter_map(|rule| text(rule, problems)).map(Into::into).collect());
 }
