@@ -208,7 +208,7 @@ fn rule_of<'a>(result: &'a PropertyResult, report: &'a Report) -> &'a str {
     }
 }
 
-/// The operations that have not completed, as in `, 2 refused, 1 unanswered`.
+/// The operations that have not completed, and the administrative ones, as in `, 2 refused, 1 unanswered`.
 fn unserved(properties: &[PropertyResult]) -> String {
     let mut parts = vec![];
     for outcome in ["refused", "unanswered"] {
@@ -217,6 +217,10 @@ fn unserved(properties: &[PropertyResult]) -> String {
         if count > 0 {
             parts.push(format!(", {count} {outcome}"));
         }
+    }
+    for result in properties.iter().filter(|result| result.kind == PropertyKind::Operation) {
+        let issued = result.counts.get("issued");
+        parts.extend(issued.map(|count| format!(", {count} `{}` issued", result.name)));
     }
     parts.concat()
 }

@@ -7,7 +7,7 @@ use super::Coverage;
 use crate::run::case::Case;
 use crate::run::properties::{Checklist, PropertyKind, PropertyResult, PropertyStatus};
 use crate::run::runner::Outage;
-use crate::view::words::{joined, rough};
+use crate::view::words::{counted, joined, rough};
 
 impl Coverage {
     /// The longest crash, pause and partition, as far as there was one.
@@ -56,6 +56,9 @@ impl Coverage {
         let untried = self.untried_faults();
         if !untried.is_empty() {
             parts.push(format!("no {}", joined(&untried, "or")));
+        }
+        for (kind, runs) in &self.evidence.reach.administered {
+            parts.push(format!("`{kind}` issued in {}", counted(*runs, "run")));
         }
         parts.join("; ")
     }

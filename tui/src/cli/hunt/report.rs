@@ -135,11 +135,7 @@ pub(super) fn json(
             .collect(),
         longest_timer_ns: coverage.longest_timer().map(orrery_sim::Duration::as_nanos),
         nothing_tested: untested.as_deref(),
-        left_out: if is_cut_short {
-            vec![]
-        } else {
-            violated.left_out(coverage, &ground.worlds.as_written())
-        },
+        left_out: if is_cut_short { vec![] } else { not_checked(ground, outcome) },
         suspects: suspects.collect(),
         first: found.first().map(FailureJson::of).unwrap_or_default(),
         all: arguments.keep_going.then(|| AllJson {
@@ -167,7 +163,7 @@ pub(super) fn text(
     let Some(last) = outcome.found.last() else {
         let listed: Vec<_> = listed_suspects(coverage, arguments).collect();
         suspects(&listed, outcome, output)?;
-        return nothing(ground, coverage, &listed, output);
+        return nothing(ground, outcome, &listed, output);
     };
     if arguments.keep_going { all_failures(ground, outcome, last, output) } else { Ok(()) }
 }
@@ -220,7 +216,7 @@ fn all_failures(
     if !checked.is_empty() {
         output.line(format!("  still checked: {}", one_line(&checked.join(", "))))?;
     }
-    for result in violated.left_out(coverage, &ground.worlds.as_written()) {
+    for result in not_checked(ground, outcome) {
         left_out(result, output)?;
     }
     for line in coverage.unvisited().lines() {
@@ -250,12 +246,23 @@ fn suspects(
     Ok(())
 }
 
+/// The properties that the search has not checked, and the plan's requests that its episodes never issue.
+fn not_checked(ground: &Ground, outcome: &Outcome) -> Vec<PropertyResult> {
+    let cases = ground.worlds.as_written();
+    let mut results = outcome.violated.left_out(&outcome.coverage, &cases);
+    if let (Some(definition), [case]) = (ground.subject.definition(), &cases[..]) {
+        results.extend(case.requests_left_out(&*definition));
+    }
+    results
+}
+
 fn nothing(
     ground: &Ground,
-    coverage: &Coverage,
+    outcome: &Outcome,
     suspects: &[Suspect<'_>],
     output: &mut Output,
 ) -> Result<(), CliError> {
+    let coverage = &outcome.coverage;
     let word = output.paint(Tone::Doubtful, "nothing found");
     output.line(format!("{word}  in {}", extent(coverage)))?;
     let steps = counted(coverage.steps() as u64, "different step");
@@ -272,7 +279,7 @@ fn nothing(
         output.line(format!("  {label} raise `swarm.outage` and the length of the run"))?;
     }
     let unreached = unreached(ground, coverage);
-    for result in coverage.left_out(&ground.worlds.as_written()) {
+    for result in not_checked(ground, outcome) {
         // The line on probes names these.
         if result.kind == PropertyKind::Sometimes && unreached.probes.contains(&&*result.name) {
             continue;
