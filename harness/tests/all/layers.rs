@@ -235,7 +235,7 @@ const CORE: [&str; 6] =
     ["run", "explore", "find::adversary", "find::hunt", "find::saved", "find::shrink"];
 
 /// Their modules that declare the released types, or are the public interface to a folder. So is each module `released`.
-const EDGE: [&str; 20] = [
+const EDGE: [&str; 21] = [
     "run::case",
     "run::report",
     "run::definition",

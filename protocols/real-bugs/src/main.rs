@@ -7,7 +7,7 @@ mod stories;
 mod table;
 mod trial;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::error::Error;
 use std::fs;
 use std::io::{Write as _, stderr, stdout};
@@ -33,7 +33,7 @@ struct Options {
     /// Leave out the mistakes of students
     #[arg(long)]
     without_students: bool,
-    /// Fail if a column finds fewer bugs
+    /// Fail if a column finds fewer bugs with some seed
     #[arg(long, value_name = "N", default_value_t = 0, conflicts_with = "stories")]
     at_least: usize,
     /// Measure the planted safety bugs of these protocols, in place of the real bugs
@@ -49,9 +49,9 @@ struct Options {
     /// Limit each hunt with assertions by this time instead: a whole number with ms, s, min or h
     #[arg(long, value_name = "LIMIT")]
     time: Option<String>,
-    /// The seed of the hunts
-    #[arg(long)]
-    seed: Option<u64>,
+    /// Hunt once with each of these seeds
+    #[arg(long, value_name = "A,B,..", value_delimiter = ',', default_value = "1")]
+    seed: Vec<u64>,
     /// Hunt only with these methods, which `orrery hunt --help` lists
     #[arg(long, value_name = "A,B,..")]
     method: Option<String>,
@@ -177,46 +177,48 @@ fn print_table(
     let mut out = stdout();
     let columns = options.columns();
     let headings: Vec<_> = columns.iter().copied().flat_map(table::headings).copied().collect();
-    writeln!(out, "| bug | what goes wrong | {} |", headings.join(" | "))?;
-    writeln!(out, "|---|---|{}", "---|".repeat(headings.len()))?;
-    let mut rows = vec![];
+    writeln!(out, "| bug | seed | {} | what goes wrong |", headings.join(" | "))?;
+    writeln!(out, "|---|---|---|{}", "---|".repeat(headings.len()))?;
+    let mut rows_by_seed: BTreeMap<u64, Vec<Row>> = BTreeMap::new();
     let mut code = ExitCode::SUCCESS;
     for bug in bugs {
-        let row = measure(program, bug, options, sweep_limit);
-        let cells: Vec<String> = match &row {
-            Ok(row) => columns.iter().flat_map(|column| row.cells(*column)).collect(),
-            Err(error) => {
-                writeln!(stderr(), "error: {}: {error}", bug.name)?;
-                code = ExitCode::FAILURE;
-                vec!["error".into(); headings.len()]
-            }
-        };
-        writeln!(
-            out,
-            "| {}: {} | {} | {} |",
-            bug.protocol,
-            bug.name,
-            bug.wrong,
-            cells.join(" | ")
-        )?;
-        rows.push(row.unwrap_or_default());
+        for (place, &seed) in options.seed.iter().enumerate() {
+            let row = measure(program, bug, seed, options, sweep_limit);
+            let cells: Vec<String> = match &row {
+                Ok(row) => columns.iter().flat_map(|column| row.cells(*column)).collect(),
+                Err(error) => {
+                    writeln!(stderr(), "error: {}: {error}", bug.name)?;
+                    code = ExitCode::FAILURE;
+                    vec!["error".into(); headings.len()]
+                }
+            };
+            let wrong = if place == 0 { &bug.wrong } else { "" };
+            let cells = cells.join(" | ");
+            writeln!(out, "| {}: {} | {seed} | {cells} | {wrong} |", bug.protocol, bug.name)?;
+            rows_by_seed.entry(seed).or_default().push(row.unwrap_or_default());
+        }
     }
-    for column in columns {
-        writeln!(out, "\n{}", table::totals(column, &rows, options).join("\n"))?;
-        let found = table::found(column, &rows);
-        if found < options.at_least {
-            writeln!(
-                stderr(),
-                "error: this column found {found}, and must find {}",
-                options.at_least
-            )?;
-            code = ExitCode::FAILURE;
+    for (seed, rows) in &rows_by_seed {
+        for &column in &columns {
+            writeln!(out, "\nSeed {seed}: {}", table::totals(column, rows, options).join("\n"))?;
+            let found = table::found(column, rows);
+            if found < options.at_least {
+                let least = options.at_least;
+                writeln!(stderr(), "error: this column found {found}, and must find {least}")?;
+                code = ExitCode::FAILURE;
+            }
         }
     }
     Ok(code)
 }
 
-fn measure(program: &Path, bug: &Bug, options: &Options, sweep_limit: Duration) -> Result<Row> {
+fn measure(
+    program: &Path,
+    bug: &Bug,
+    seed: u64,
+    options: &Options,
+    sweep_limit: Duration,
+) -> Result<Row> {
     // The folder is empty, so the hunt cannot resume an earlier one.
     let folder = root().join("target/real-bugs-found").join(&bug.name);
     if folder.exists() {
@@ -233,13 +235,13 @@ fn measure(program: &Path, bug: &Bug, options: &Options, sweep_limit: Duration) 
             Column::OneLine if bug.assignment.is_some() => {}
             Column::OneLine => {
                 let trial = Trial { checks: Checks::OneLine, ..trial };
-                row.one_line = Some(trial.hunt(options)?);
+                row.one_line = Some(trial.hunt(seed, options)?);
             }
             Column::WithoutAssertions => {
                 let trial = Trial { checks: Checks::WithoutAssertions, ..trial };
-                row.without_assertions = Some(trial.hunt(options)?);
+                row.without_assertions = Some(trial.hunt(seed, options)?);
             }
-            Column::WithAssertions => row.with_assertions = Some(trial.hunt(options)?),
+            Column::WithAssertions => row.with_assertions = Some(trial.hunt(seed, options)?),
             Column::Sweep => row.sweep = trial.sweep(sweep_limit)?,
         }
     }

@@ -184,7 +184,7 @@ impl Trial<'_> {
         }
     }
 
-    pub(crate) fn hunt(&self, options: &Options) -> Result<Outcome> {
+    pub(crate) fn hunt(&self, seed: u64, options: &Options) -> Result<Outcome> {
         #[derive(Deserialize)]
         struct Hunt {
             found_by: Option<String>,
@@ -201,7 +201,7 @@ impl Trial<'_> {
             kind: String,
         }
         let events = options.events.to_string();
-        let seed = options.seed.map(|seed| seed.to_string());
+        let seed = seed.to_string();
         let mut arguments = [vec!["hunt"], self.ground(&self.bug.protocol)].concat();
         arguments.extend(["--jobs", "1", "--out", self.found_file()]);
         arguments.extend(match (self.checks, &options.time) {
@@ -216,7 +216,7 @@ impl Trial<'_> {
         if self.bug.assignment.as_deref() == Some("raft") {
             arguments.extend(RAFT_WORLDS);
         }
-        arguments.extend(seed.iter().flat_map(|seed| ["--seed", seed]));
+        arguments.extend(["--seed", &seed]);
         arguments.extend(options.method.iter().flat_map(|methods| ["--method", methods]));
         let hunt: Hunt = self.json(Switch::On, &arguments)?;
         let Some(found_by) = hunt.found_by else {
