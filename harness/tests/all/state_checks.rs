@@ -225,7 +225,7 @@ fn message_of(test: fn()) -> String {
 fn a_model_that_does_not_fit_blames_no_run() {
     let message = message_of(|| drop(test(Saving::Syncs).linearizable(model::kv()).run(0..1)));
     assert!(
-        message.contains("`model::deterministic`") && message.lines().count() == 2,
+        message.contains("`model::deterministic`") && message.lines().count() == 3,
         "{message}"
     );
 }

@@ -20,7 +20,7 @@ const TUI: &str = "tui";
 /// An experiment for each built-in topic. The start screen has the first one.
 const EXAMPLES: [(&str, &str); 15] = [
     ("Raft", "raft --partition leader@2s..5s"),
-    ("Paxos", "paxos --clients 3 --latency 50ms"),
+    ("Paxos", "paxos --latency 50ms --clients 3"),
     ("Commit", "2pc --crash coordinator@voted"),
     ("Gossip", "gossip --nodes 30 --loss 20%"),
     ("Messages", "causal-broadcast --latency 10ms..80ms"),
