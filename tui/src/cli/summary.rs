@@ -153,14 +153,13 @@ pub(super) fn numbers(
         }
     }
     for result @ PropertyResult { name, status, .. } in of_kind(PropertyKind::History) {
-        let operations = report.stats.get("operations").map_or(0, |measured| measured.value);
+        let operations = report.stats.get("operations").map_or(0, |it| it.value.unsigned_abs());
         let how = match why_not_checked(result) {
             Some(reason) => format!("not checked whether {name}: {reason}"),
             None if *status == PropertyStatus::Held => name.clone(),
             None => format!("not {name}"),
         };
-        let others = unserved(properties);
-        let text = format!("  history:  {operations} operations completed{others}, {how}");
+        let text = format!("  history:  {}, {how}", outcomes(operations, properties));
         output.prose(&text, INDENT)?;
     }
     measurements(report, properties, resolved, output)?;
@@ -208,21 +207,23 @@ fn rule_of<'a>(result: &'a PropertyResult, report: &'a Report) -> &'a str {
     }
 }
 
-/// The operations that have not completed, and the administrative ones, as in `, 2 refused, 1 unanswered`.
-fn unserved(properties: &[PropertyResult]) -> String {
+/// What became of the operations, as in `9 operations completed, 2 refused`. Administrative requests are counted apart.
+fn outcomes(mut completed: u64, properties: &[PropertyResult]) -> String {
+    let kinds = || properties.iter().filter(|result| result.kind == PropertyKind::Operation);
     let mut parts = vec![];
     for outcome in ["refused", "unanswered"] {
-        let kinds = properties.iter().filter(|result| result.kind == PropertyKind::Operation);
-        let count: u64 = kinds.filter_map(|result| result.counts.get(outcome)).sum();
+        let count: u64 = kinds().filter_map(|result| result.counts.get(outcome)).sum();
         if count > 0 {
             parts.push(format!(", {count} {outcome}"));
         }
     }
-    for result in properties.iter().filter(|result| result.kind == PropertyKind::Operation) {
-        let issued = result.counts.get("issued");
-        parts.extend(issued.map(|count| format!(", {count} `{}` issued", result.name)));
+    for PropertyResult { name, counts, .. } in kinds() {
+        if let (Some(done), Some(issued)) = (counts.get("completed"), counts.get("issued")) {
+            completed = completed.saturating_sub(*done);
+            parts.push(format!(", {done} of {issued} `{name}` completed"));
+        }
     }
-    parts.concat()
+    format!("{completed} operations completed{}", parts.concat())
 }
 
 /// What the check of a property has counted, in one line.

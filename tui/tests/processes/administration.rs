@@ -41,6 +41,8 @@ fn listed_requests_are_drawn_and_passed_over() {
     folder.write("s.toml", &format!("{SCENARIO}{LIST}\n"));
     folder.run("orrery run unlisted.toml", 3, &["list it in `administration.requests`"]);
     folder.run("orrery sweep s.toml --seeds 0..5", 0, &["requests  remove_member:", "issued"]);
+    folder.run("orrery run s.toml", 0, &["1 of 5 `remove_member` completed"]);
+    folder.run("orrery hunt s.toml --events 300", 3, &["`remove_member` in ", "% of the runs"]);
     let never = r#"'check.never=["invoke remove_member where time > 310ms or time < 290ms"]'"#;
     folder.run(
         &format!("orrery hunt s.toml --method episodes --events 1000 --set {never}"),

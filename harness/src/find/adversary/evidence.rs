@@ -42,10 +42,10 @@ pub(in crate::find) struct Reach {
     pub longest_timer: Duration,
     /// The names of the families of faults that have had an effect.
     pub families: BTreeSet<String>,
-    /// For each listed kind of administrative request, the runs and episodes that have one. Episodes share their beginnings, so
-    /// single requests cannot be counted.
+    /// For each listed kind of administrative request, how many runs and episodes have one, and of how many. Episodes share
+    /// their beginnings, so single requests cannot be counted.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub administered: BTreeMap<String, u64>,
+    pub administered: BTreeMap<String, (u64, u64)>,
     /// Whether some run or episode was not cut short.
     pub has_complete_run: bool,
     /// Why the first one that was cut short has no verdict.
@@ -65,12 +65,18 @@ impl Reach {
             }
         }
         for (kind, is_issued) in runner.administrative().issued(world.history()) {
-            *self.administered.entry(kind.into()).or_default() += u64::from(is_issued);
+            self.add_administered(kind.into(), u64::from(is_issued), 1);
         }
         match runner.why_incomplete() {
             Some(reason) => drop(self.why_incomplete.get_or_insert_with(|| reason.into())),
             None => self.has_complete_run = true,
         }
+    }
+
+    fn add_administered(&mut self, kind: String, with_request: u64, runs: u64) {
+        let sums = self.administered.entry(kind).or_default();
+        sums.0 += with_request;
+        sums.1 += runs;
     }
 
     fn add_outage(&mut self, kind: Outage, length: Option<Duration>) {
@@ -86,8 +92,8 @@ impl Reach {
         }
         self.longest_timer = self.longest_timer.max(other.longest_timer);
         self.families.extend(other.families);
-        for (kind, runs) in other.administered {
-            *self.administered.entry(kind).or_default() += runs;
+        for (kind, (with_request, runs)) in other.administered {
+            self.add_administered(kind, with_request, runs);
         }
         self.has_complete_run |= other.has_complete_run;
         self.why_incomplete = self.why_incomplete.take().or(other.why_incomplete);

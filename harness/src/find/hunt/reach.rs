@@ -7,7 +7,7 @@ use super::Coverage;
 use crate::run::case::Case;
 use crate::run::properties::{Checklist, PropertyKind, PropertyResult, PropertyStatus};
 use crate::run::runner::Outage;
-use crate::view::words::{counted, joined, rough};
+use crate::view::words::{joined, rough};
 
 impl Coverage {
     /// The longest crash, pause and partition, as far as there was one.
@@ -57,8 +57,11 @@ impl Coverage {
         if !untried.is_empty() {
             parts.push(format!("no {}", joined(&untried, "or")));
         }
-        for (kind, runs) in &self.evidence.reach.administered {
-            parts.push(format!("`{kind}` issued in {}", counted(*runs, "run")));
+        for (kind, (with_request, runs)) in &self.evidence.reach.administered {
+            parts.push(match 100 * with_request / runs {
+                0 if *with_request > 0 => format!("`{kind}` in under 1% of the runs"),
+                percent => format!("`{kind}` in {percent}% of the runs"),
+            });
         }
         parts.join("; ")
     }
