@@ -125,9 +125,9 @@ pub(super) fn numbers(
 ) -> io::Result<()> {
     let time = if resolved.is_real_time() { "real" } else { "simulated" };
     output.line(format!(
-        "  run:      {} events, {} messages, {} s of {time} time",
-        grouped(report.events),
-        grouped(report.messages),
+        "  run:      {}, {}, {} s of {time} time",
+        plural(grouped(report.events), "event"),
+        plural(grouped(report.messages), "message"),
         in_seconds(report.sim_ns, 3)
     ))?;
     let groups = resolved.subject.groups(&resolved.case);
