@@ -4,7 +4,7 @@
 
 # `.ci/thorough` divides the thorough tests among these.
 test_suites=(manual terminal scenarios harness checkers processes coursework labs linux others)
-suites=(features wasmtime "${test_suites[@]}" sweep tokio-tests names web other-systems peers)
+suites=(features wasmtime "${test_suites[@]}" sweep tokio-tests names web other-systems peers adapters)
 
 # A key covers only files, so no variable may change what a test requires.
 set_environment() {
@@ -61,6 +61,7 @@ run_suite() {
     web) .ci/web ;;
     other-systems) .ci/systems lint ;;
     peers) (cd sim/benches && cargo clippy --locked --target-dir "$target/bench/peers" -- -D warnings) ;;
+    adapters) (cd examples/libraries/current && cargo clippy --all-targets --locked --target-dir "$target/adapters" -- -D warnings) ;;
     *)
       install_tools
       .ci/thorough "$1"
@@ -108,6 +109,7 @@ unused_by_suite() {
   only_for harness/tokio tokio-tests names
   only_for tui/web web
   only_for sim/benches peers
+  only_for examples/libraries/current adapters
   only_for scenarios/tests scenarios
   only_for harness/tests harness
   only_for check/tests checkers
@@ -132,7 +134,7 @@ unused_by_suite() {
     tokio-tests) printf '%s\n' "${builtin[@]}" "${programs[@]}" course tui/src/cli ;;
     web) echo tui/src/cli ;;
     harness) printf '%s\n' "${builtin[@]}" "${programs[@]}" scenarios course tui harness/{kernel,real} ;;
-    checkers | linux | wasmtime | other-systems | peers) printf '%s\n' "${all[@]}" ;;
+    checkers | linux | wasmtime | other-systems | peers | adapters) printf '%s\n' "${all[@]}" ;;
   esac
   case $step in
     checkers) keep check ;;
@@ -140,6 +142,7 @@ unused_by_suite() {
     wasmtime) keep process/wasi ;;
     other-systems) keep sandbox ;;
     peers) keep sim/benches ;;
+    adapters) keep examples/libraries/current ;;
   esac
 
   # Any manifest of the workspace can switch on features of a dependency that the tests share.

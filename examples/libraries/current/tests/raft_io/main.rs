@@ -1,0 +1,121 @@
+//! Tests of `raft-io` 1.0.0. The first ones pass, because the node works around the library's bugs. Each of the others
+//! requires that a hunt finds one bug.
+
+mod disk;
+mod guards;
+mod packet;
+mod plain;
+mod properties;
+mod server;
+mod store;
+
+use orrery_harness::property::prelude::*;
+
+use guards::Guard;
+use properties::{
+    ANY, PLAIN, Test, coverage, recovery, rules, safety, service, with_random_settings,
+    with_requests,
+};
+use server::Config;
+use store::Operation::{AddLearner, AddVoter, Promote, Remove, Snapshot, Transfer};
+
+/// Safety with all features.
+#[track_caller]
+fn administered(nodes: u32) -> Test {
+    let test = with_random_settings(safety(nodes, PLAIN), PLAIN);
+    let changes = [AddVoter(ANY), AddLearner(ANY), Promote(ANY), Remove(ANY)];
+    coverage(rules(with_requests(test, changes))).administration([Transfer(ANY), Snapshot])
+}
+
+#[track_caller]
+fn everything(nodes: u32) -> Test {
+    service(administered(nodes)).converges(["voters"], secs(6))
+}
+
+#[track_caller]
+fn assert_found(test: Test, events: u64, property: &str) {
+    let found = test.find_by_hunting(events).expect("the test has a verdict");
+    let finding = found.expect("the hunt finds the bug");
+    assert!(finding.summary().contains(property), "{finding}");
+}
+
+const fn without(lifted: &'static [Guard]) -> Config {
+    Config { lifted, ..PLAIN }
+}
+
+#[test]
+fn fixed_members_survive_faults() {
+    service(rules(safety(3, PLAIN))).heals_only_a_core().keep_going().hunt(100_000);
+}
+
+#[test]
+fn three_nodes_survive_changes() {
+    everything(3).keep_going().hunt(150_000);
+}
+
+#[test]
+fn four_nodes_survive_changes() {
+    everything(4).keep_going().hunt(100_000);
+}
+
+#[test]
+fn a_sweep_reaches_all_features() {
+    administered(3).run(0..100);
+}
+
+#[test]
+fn a_node_that_does_not_sync_is_found() {
+    assert_found(safety(3, Config { syncs: false, ..PLAIN }), 100_000, "one leader per epoch");
+}
+
+#[test]
+fn finds_a_commit_index_that_falls() {
+    let config = without(&[Guard::OldEntries]);
+    let test = with_random_settings(rules(safety(3, config)), config);
+    assert_found(test, 100_000, "never decreases (commit)");
+}
+
+#[test]
+fn finds_two_leaders_after_two_changes() {
+    let test = with_requests(safety(4, without(&[Guard::EarlyChange])), [Remove(ANY)]);
+    assert_found(test, 1_000_000, "one leader per epoch");
+}
+
+#[test]
+#[ignore = "needs more than a million events; the next test finds the same bug sooner"]
+fn finds_a_stale_read_at_a_removed_leader() {
+    let config = without(&[Guard::ReadAtRemovedLeader, Guard::LeaderOfTwoLeaves]);
+    let test = with_requests(safety(2, config), [Remove(ANY)]);
+    assert_found(test.faults(faults::all().down_at_most(1)), 2_000_000, "linearizability");
+}
+
+#[test]
+fn finds_a_read_that_a_removed_leader_confirms() {
+    let test = rules(safety(3, without(&[Guard::ReadAtRemovedLeader])));
+    assert_found(with_requests(test, [Remove(ANY)]), 100_000, "a majority confirms each read");
+}
+
+#[test]
+#[ignore = "needs almost a million events"]
+fn finds_a_read_that_an_old_probe_confirms() {
+    let test = rules(safety(3, without(&[Guard::OldProbe])));
+    assert_found(test, 1_000_000, "a majority confirms each read");
+}
+
+#[test]
+fn finds_a_removal_that_stops_all_elections() {
+    let test = with_requests(safety(3, without(&[Guard::LeaderOfTwoLeaves])), [Remove(ANY)]);
+    assert_found(recovery(test), 500_000, "a write is served");
+}
+
+#[test]
+fn finds_a_transfer_that_never_ends() {
+    let test = with_requests(safety(3, PLAIN), [Transfer(ANY)]).heals_only_a_core();
+    assert_found(recovery(test), 100_000, "a write is served");
+}
+
+#[test]
+fn finds_learners_that_are_dropped() {
+    let test = with_requests(safety(3, PLAIN), [Remove(ANY), AddLearner(ANY), Transfer(ANY)]);
+    assert_found(test.converges(["learners"], secs(4)), 500_000, "convergence (learners)");
+}
