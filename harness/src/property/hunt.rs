@@ -235,12 +235,12 @@ fn complete_evidence(
             PropertyKind::Sometimes if test.case.checks.sometimes.contains(&result.name) => {
                 if sometimes == Sometimes::Required {
                     return Err(format!(
-                        "no property is violated in {}, but they test less than they should: `{}` never came true",
+                        "no property is violated in {}, but they test less than they should: `{}` never came true in a whole run",
                         counted(coverage.events(), "event"),
                         result.name
                     ));
                 }
-                "it never came true, which only `.check` and `.run` require"
+                "no whole run made it true, and episodes do not check it; only `.check` and `.run` require it"
             }
             PropertyKind::Goal => "whole runs checked it, but no episode; a longer hunt may",
             _ => continue,
