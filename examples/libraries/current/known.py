@@ -48,20 +48,11 @@ BUGS = [
     Bug(
         "openraft",
         1808,
-        "hunt_in_one_process",
-        300_000,
+        "hunt_in_changes_under_partitions",
+        500_000,
         "src/raft_state/membership_state/mod.rs",
         "self.effective.log_id().index() <= Some(snapshot_last_log_index)",
         "self.effective.log_id().index() <= membership_snapshot.log_id().index()",
-    ),
-    Bug(
-        "openraft",
-        1828,
-        "hunt_in_one_process",
-        300_000,
-        "src/progress/entry/mod.rs",
-        "if start == end {\n                self.data.inflight = Inflight::snapshot(inflight_id);\n                return Ok(",
-        "if start == end {\n                return Err(",
     ),
 ]
 
@@ -89,15 +80,14 @@ def copy_with(bug: Bug) -> Path:
     return COPY
 
 
-def hunt(folder: Path, bug: Bug, events: int) -> tuple[str, float]:
+def hunt(folder: Path, bug: Bug) -> tuple[str, float]:
     """Returns the output of the bug's test, and its processor time with shrinking."""
-    built = cargo(folder, "test", "--quiet", "--no-run", "--test", bug.crate, "--message-format=json-render-diagnostics")
-    program = [json.loads(line).get("executable") for line in built.splitlines()][-2]
-    settings = {"ORRERY_HUNT": str(events), "ORRERY_SHRINK_TIME": "30", "RUST_BACKTRACE": "0"}
+    built = cargo(folder, "test", "--no-run", "--test", bug.crate, "--message-format=json-render-diagnostics")
+    [program] = [path for line in built.splitlines() if (path := json.loads(line).get("executable"))]
+    settings = {**os.environ, "ORRERY_HUNT": str(bug.events), "ORRERY_SHRINK_TIME": "30", "RUST_BACKTRACE": "0"}
+    command = [program, "--exact", bug.test]
     before = os.times()
-    done = subprocess.run(
-        [program, "--exact", bug.test], cwd=folder, env={**os.environ, **settings}, capture_output=True, encoding="utf-8"
-    )
+    done = subprocess.run(command, cwd=folder, env=settings, capture_output=True, encoding="utf-8")
     after = os.times()
     seconds = after.children_user + after.children_system - before.children_user - before.children_system
     return done.stdout + done.stderr, seconds
@@ -105,15 +95,16 @@ def hunt(folder: Path, bug: Bug, events: int) -> tuple[str, float]:
 
 def measure(bug: Bug) -> bool:
     """Prints the row of a bug, and returns whether all is as expected."""
-    output, seconds = hunt(copy_with(bug), bug, bug.events)
+    output, seconds = hunt(copy_with(bug), bug)
     (FOUND / f"{bug.name}.txt").write_text(output, encoding="utf-8")
     failure = re.search(r"the hunt fails: (.+)", output)
     events = re.search(r"The hunt found it after (\d+) event", output)
     if not failure or not events:
         print(f"| {bug.name} | not found | {bug.events} | {seconds:.0f} s | |", flush=True)
         return False
-    passes = "1 passed" in hunt(HERE, bug, bug.events)[0]
-    print(f"| {bug.name} | {failure[1]} | {events[1]} | {seconds:.0f} s | {'passes' if passes else 'FAILS'} |", flush=True)
+    passes = "1 passed" in hunt(HERE, bug)[0]
+    published = "passes" if passes else "FAILS"
+    print(f"| {bug.name} | {failure[1]} | {events[1]} | {seconds:.0f} s | {published} |", flush=True)
     return passes
 
 

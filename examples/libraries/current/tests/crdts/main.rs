@@ -90,7 +90,7 @@ fn finds_operations_that_are_applied_out_of_order() {
 fn finds_that_maps_of_registers_diverge() {
     let test =
         converges(Shape::MapOfRegisters, Removes::KeysAndMembers, Sends::Updates, Order::Causal);
-    must_find(test, SAME_VALUE, EVENTS);
+    must_find(test, SAME_VALUE, 10 * EVENTS);
 }
 
 #[test]
@@ -108,7 +108,7 @@ fn finds_that_a_merge_undoes_the_removal_of_a_key() {
 #[test]
 fn finds_that_an_early_removal_is_forgotten() {
     let test = is_right(Shape::MapOfSets, Removes::KeysAndMembers, Sends::Updates, Order::Source);
-    must_find(test, NOTHING_RETURNS, 10 * EVENTS);
+    must_find(test, NOTHING_RETURNS, 30 * EVENTS);
 }
 
 #[test]

@@ -14,7 +14,7 @@ mod types;
 use orrery_harness::RunOptions;
 use orrery_tokio::prelude::*;
 
-use properties::under_faults;
+use properties::{changes_under_partitions, under_faults};
 use server::Server;
 use settings::{Settings, Use};
 
@@ -56,6 +56,12 @@ fn hunt_in_processes() {
 #[test]
 fn hunt_in_one_process() {
     in_one_process(Use::Right).hunt(15_000);
+}
+
+/// A smaller space, which a hunt covers better.
+#[test]
+fn hunt_in_changes_under_partitions() {
+    changes_under_partitions(orrery_tokio::sweep::<Server>(Settings::default())).hunt(30_000);
 }
 
 #[test]

@@ -47,15 +47,9 @@ fn administration() -> [Operation; 7] {
     ]
 }
 
-/// Four nodes, of which three are the first voters.
-pub fn under_faults<N: Replica>(test: PropertyTest<N>, usage: Use) -> PropertyTest<N> {
-    let test = test
-        .nodes(4)
-        .configs(Settings::any(usage))
-        .clients(3, operations())
-        .administration(administration())
-        .members(["voters", "old_voters", "nodes"])
-        .faults(faults::all().down_at_most(2))
+/// Nothing wrong happens, whatever the requests and faults are.
+fn safety<N: Replica>(test: PropertyTest<N>) -> PropertyTest<N> {
+    test.members(["voters", "old_voters", "nodes"])
         .outages(ms(0)..ms(2_500))
         .faults_for(secs(5))
         .linearizable(model::kv())
@@ -65,6 +59,31 @@ pub fn under_faults<N: Replica>(test: PropertyTest<N>, usage: Use) -> PropertyTe
             node.membership_holds_at.map(|index| (index, node.membership.clone()))
         })
         .never_decreases(["term", "applied"])
+}
+
+/// Three nodes change their voters, and replace each entry by a snapshot at once.
+pub fn changes_under_partitions<N: Replica>(test: PropertyTest<N>) -> PropertyTest<N> {
+    let settings = Settings::any(Use::Right).prop_map(|settings| Settings {
+        entries_between_snapshots: 1,
+        kept_entries: 0,
+        ..settings
+    });
+    safety(test)
+        .nodes(3)
+        .configs(settings)
+        .clients(2, operations())
+        .administration([Operation::SetVoters { voters: vec![NodeId(1)], retain: true }])
+        .faults(faults::none().and(Partition))
+}
+
+/// Four nodes, of which three are the first voters.
+pub fn under_faults<N: Replica>(test: PropertyTest<N>, usage: Use) -> PropertyTest<N> {
+    let test = safety(test)
+        .nodes(4)
+        .configs(Settings::any(usage))
+        .clients(3, operations())
+        .administration(administration())
+        .faults(faults::all().down_at_most(2))
         .after_heal("a write succeeds", secs(6), |w| {
             let mut answers = w.history().answered_since_heal();
             answers.any(|answer| matches!(answer.operation, Operation::Put(_)))
