@@ -84,8 +84,8 @@ run(Greeter)
     folder.write("s.toml", &SCENARIO.replace("new_version", "#"));
     let hunt = "orrery hunt s.toml --vary nodes=2 --method episodes --jobs 1 --out f.toml";
     folder.run(hunt, 1, &[]);
-    // Releases before 0.1.3 wrote no `[saved]`, and six decimals in the story.
-    folder.run(r"sed -E '/^\[saved\]/,$d; s/^[A ]*([0-9.]+)s +#/\1000s  #/' f.toml > old.toml; orrery run old.toml", 1, &[]);
+    // Releases before 0.1.3 wrote no `[saved]`, and a time with six decimals in each row of the story.
+    folder.run(r"sed -E '/^\[saved\]/,$d; s/^[A ] +#/0.000000s  #/' f.toml > old.toml; orrery run old.toml", 1, &[]);
     folder.write("old.py", &node.replace(r#"["bad"]"#, r#"["hello", "bad"]"#));
     folder.run("orrery run old.toml", 0, &["may miss the bug"]);
     folder.write("old.py", &node.replace("!=", "=="));
