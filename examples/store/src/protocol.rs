@@ -83,7 +83,10 @@ impl Node for Store {
             Message::Ask => self.send_all(ctx),
             // Messages can overtake each other.
             Message::Update { key, entry } if entry.version <= self.version(&key) => {}
-            Message::Update { key, entry } => self.save(key, entry, ctx),
+            Message::Update { key, entry } => {
+                self.save(key.clone(), entry.clone(), ctx);
+                ctx.broadcast(&Message::Update { key, entry });
+            }
         }
     }
 }
