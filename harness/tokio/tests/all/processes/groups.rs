@@ -83,5 +83,5 @@ fn a_missing_sync_is_told_with_the_names_of_the_nodes() {
     let found = message(|| tickets(false, crashes()).run(0..5));
     std::fs::remove_dir_all("tests/all/processes/groups.failures").expect("the run was saved");
     std::fs::remove_file("tests/all/processes/groups.proptest-regressions").expect("and its seed");
-    assert_has(&found, &["tickets ascend", "crash db", "api1 -> db"]);
+    assert_has(&found, &["tickets ascend", "crash db", "db   api1 input"]);
 }
