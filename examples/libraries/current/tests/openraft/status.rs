@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::server::Server;
 
 #[derive(Default, Serialize, Deserialize)]
+#[allow(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Status {
     pub id: u32,
     pub leads: bool,

@@ -77,7 +77,9 @@ impl Server {
         } else {
             committed.extend(self.advance(ready, ctx));
         }
-        committed.iter().for_each(|entry| self.apply(entry));
+        for entry in &committed {
+            self.apply(entry);
+        }
         self.advance_apply();
     }
 
