@@ -50,6 +50,7 @@ SYSTEM = {
     "/proc": ["grep", "^VmRSS:", "/proc/self/status"],
     "Landlock": landlock(1),
     "Landlock 6": landlock(6),
+    "network namespaces": ["unshare", "-Urn", "sh", "-c", "command -v nsenter && ip link add type veth"],
     "root": python(ROOT),
     "seccomp": ["grep", "^Seccomp:", "/proc/self/status"],
     "the host's kernel": python("assert sys.platform == 'linux'"),

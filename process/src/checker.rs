@@ -1,7 +1,7 @@
 //! A program that judges runs. It reads one line for each run, and answers with one.
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
 
 use orrery_harness::Case;
 use orrery_harness::history::Judgement;
@@ -22,7 +22,7 @@ use crate::judges::ProgramNode;
 use crate::member::Member;
 use crate::parameters::Parameters;
 use crate::program::{Command, Mode, Program};
-use crate::traces;
+use crate::{lock, traces};
 
 /// A checker, set up for one run.
 pub(crate) struct Checker {
@@ -33,14 +33,26 @@ pub(crate) struct Checker {
     sees_messages: bool,
     sees_journals: bool,
     is_at_limit: AtomicBool,
+    passed_rules: Mutex<Vec<String>>,
 }
 
 #[derive(Deserialize)]
 #[serde(tag = "verdict", rename_all = "lowercase")]
 enum Answer {
-    Pass,
-    Unknown { reason: String },
-    Fail { rule: String, source: String, facts: Vec<String>, event: Option<u64>, time: Option<u64> },
+    Pass {
+        #[serde(default)]
+        rules: Vec<String>,
+    },
+    Unknown {
+        reason: String,
+    },
+    Fail {
+        rule: String,
+        source: String,
+        facts: Vec<String>,
+        event: Option<u64>,
+        time: Option<u64>,
+    },
 }
 
 impl Checker {
@@ -67,12 +79,18 @@ impl Checker {
             sees_messages,
             sees_journals: parameters.checker_sees_journals == Some(true),
             is_at_limit: false.into(),
+            passed_rules: Mutex::default(),
         }
     }
 
     /// Whether it has used up its time or its memory on this run.
     pub(crate) fn is_at_limit(&self) -> bool {
         self.is_at_limit.load(Ordering::Relaxed)
+    }
+
+    /// The rules that its last pass has named.
+    pub(crate) fn passed_rules(&self) -> Vec<String> {
+        lock(&self.passed_rules).clone()
     }
 
     /// Adds the facts of the last event: what reached the node, what it reported, and what it answered.
@@ -147,7 +165,10 @@ impl Checker {
         observed: &Observed,
     ) -> Judgement {
         match self.ask(&self.question::<N>(world, observed)) {
-            Ok(Answer::Pass) => Judgement::Holds,
+            Ok(Answer::Pass { rules }) => {
+                *lock(&self.passed_rules) = rules.iter().map(|rule| shortened(rule)).collect();
+                Judgement::Holds
+            }
             Ok(Answer::Unknown { reason }) => Judgement::Unknown(reason),
             Ok(Answer::Fail { rule, source, facts, event, time }) => {
                 let mut failure = Failure {

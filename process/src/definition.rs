@@ -69,6 +69,12 @@ impl Processes {
 impl Definition<Member> for Processes {
     fn with(&self, parameters: &Json) -> Result<Arc<dyn Definition<Member>>, String> {
         let (shared, parameters) = (Arc::clone(&self.shared), Parameters::read(parameters)?);
+        if let Some(group) = parameters.groups.iter().find(|group| group.supervisor.is_some()) {
+            let name = &group.name;
+            return Err(format!(
+                "`{name}` has a `supervisor`, but only the machines of `linux` do"
+            ));
+        }
         Ok(Arc::new(Self { shared, parameters, run: None }))
     }
     fn parameters(&self) -> Result<Json, String> {

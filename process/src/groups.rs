@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value as Json};
 
 use crate::definition::NODES;
+use crate::linux::Policy;
 use crate::parameters::{Parameters, Words};
 
 /// The faults that strike single nodes, by their words in `faults`.
@@ -48,6 +49,9 @@ pub(crate) struct Group {
     pub faults: Option<Vec<String>>,
     /// How many of its nodes random faults may take down at once; a minority, and at least one, if absent.
     pub down_at_most: Option<u32>,
+    /// For `linux`: when a command that has ended is started again; as in the scenario if absent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub supervisor: Option<Policy>,
 }
 
 impl Group {

@@ -303,6 +303,10 @@ impl Host for Processes {
         Some(Failure { facts, event: world.events(), time_ns: world.now().as_nanos(), ..failure })
     }
 
+    fn passed_rules(&self) -> Vec<String> {
+        self.run.as_ref().map(|run| run.judges.passed_rules()).unwrap_or_default()
+    }
+
     fn workload(&self) -> Option<&'static str> {
         self.test().map(|test| test.workload.name())
     }

@@ -40,6 +40,10 @@ impl Judges {
         workload.or(self.checker.as_ref().map(|_| "checker"))
     }
 
+    pub(crate) fn passed_rules(&self) -> Vec<String> {
+        self.checker.as_ref().map(Checker::passed_rules).unwrap_or_default()
+    }
+
     pub(crate) fn need_whole_runs(&self) -> bool {
         self.checker.is_some()
             || self.test.as_ref().is_some_and(|test| !test.final_requests().is_empty())

@@ -18,6 +18,8 @@ pub struct Boot {
     /// The last position of the engine's journal.
     pub written: Position,
     pub revision: Revision,
+    /// See [`Rules`](crate::driver::Rules).
+    pub fault_revision: Revision,
 }
 
 impl Boot {

@@ -39,6 +39,11 @@ impl<T> Table<T> {
         self.first.get(&one) == self.first.get(&other)
     }
 
+    /// The first descriptor of an item.
+    pub(crate) fn find(&self, is_meant: impl Fn(&T) -> bool) -> Option<Fd> {
+        self.items.iter().find(|(_, (item, _))| is_meant(item)).map(|(fd, _)| *fd)
+    }
+
     pub fn all(&mut self) -> impl Iterator<Item = &mut T> {
         self.items.values_mut().map(|(item, _)| item)
     }
@@ -93,6 +98,7 @@ impl Kernel {
         if let Some(file) = self.files.remove(fd) {
             self.release_range_locks(file.entry, Owner::File(file.id));
             wakeups::signal(Cause::FileLock);
+            self.report_if_gone(file.entry);
         }
         self.pollables.remove(fd);
         if self.revision >= Revision::TRACER {

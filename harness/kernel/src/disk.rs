@@ -19,6 +19,7 @@ pub struct SyncTicket(u64);
 enum Caller {
     Task(Box<dyn FnOnce(Synced) + Send>),
     Thread,
+    Writeback,
 }
 
 pub struct Disk {
@@ -64,6 +65,17 @@ impl Disk {
         SyncTicket(self.answered + self.syncs.len() as u64)
     }
 
+    pub(crate) fn sync_in_background(&mut self, outbox: &mut Vec<Effect>) {
+        self.sync(Caller::Writeback, outbox);
+    }
+
+    /// Whether this answer is only for writeback.
+    pub(crate) fn concerns_no_program(&self, through: Position) -> bool {
+        let mut answered =
+            self.syncs.iter().take_while(|(covers, _)| *covers <= through).peekable();
+        answered.peek().is_some() && answered.all(|(_, it)| matches!(it, Caller::Writeback))
+    }
+
     pub(crate) fn synced(&mut self, through: Position, result: Synced) {
         self.has_failed |= result.is_err();
         while let Some((_, caller)) = self.syncs.pop_front_if(|(covers, _)| *covers <= through) {
@@ -74,6 +86,7 @@ impl Disk {
             match caller {
                 Caller::Task(answer) => wakeups::notify(move || answer(result)),
                 Caller::Thread => wakeups::signal(Cause::Disk),
+                Caller::Writeback => {}
             }
         }
     }

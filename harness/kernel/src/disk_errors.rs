@@ -34,6 +34,11 @@ impl DiskErrors {
 impl Kernel {
     /// Takes the disk's answer to a sync.
     pub(crate) fn synced(&mut self, through: Position, result: Synced) {
+        // Writeback keeps its pages, and tries again.
+        if result.is_err() && self.disk.concerns_no_program(through) {
+            self.writeback.note_change(self.now);
+            return self.disk.synced(through, Ok(()));
+        }
         let has_failed = result.is_err() && self.revision >= Revision::PROCESSES;
         let errors = &mut self.disk_errors;
         while let Some((position, entry)) =

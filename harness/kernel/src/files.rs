@@ -87,7 +87,15 @@ impl Kernel {
         {
             self.outbox.push(Effect::RareChange);
         }
-        self.record(record);
+        if !record.is_sync() && Mount::of_record(&record, self.revision).is_durable() {
+            self.writeback.note_change(self.now);
+        }
+        if !self.watching.hears_changes() {
+            return self.record(record);
+        }
+        let displaced = self.displaced_by(&record);
+        self.record(record.clone());
+        self.report_change(&record, displaced);
     }
 
     /// Makes a change that the program has not asked for, so that no crash is aimed at it.

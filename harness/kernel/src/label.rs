@@ -1,5 +1,7 @@
 //! Describes packets and records in a few words, each from its own bytes.
 
+use std::collections::BTreeMap;
+
 use orrery_sim::text::{beginning, plural};
 
 use crate::wire::{Item, Packet, Record, Scope};
@@ -26,7 +28,7 @@ pub fn packet(packet: &Packet, decode: fn(u16, &[u8]) -> Option<String>) -> Stri
         Packet::Close { flow, .. } => format!("Close :{}", flow.port),
         Packet::Reset { flow } => match flow {
             Scope::Stream(flow) => format!("Reset :{}", flow.port),
-            Scope::Process => String::from("Close all: the process has ended"),
+            Scope::Process | Scope::Start(_) => String::from("Close all: the process has ended"),
             Scope::Interrupted => String::from("Reset interrupted streams"),
             Scope::Port { closed, .. } => format!("Port unreachable :{closed}"),
         },
@@ -59,9 +61,43 @@ pub fn record(record: &Record) -> String {
         }
         Record::Resize { file, length } => format!("resize {} to {length}", file.path),
         Record::Flush { file } => format!("fsync {}", file.path),
+        Record::WriteBack { .. } => String::from("(the kernel writes back old changes)"),
         Record::FlushRange { file, offset, length } => {
             format!("sync {} from {offset} to {}", file.path, offset + length)
         }
+    }
+}
+
+/// Names each file and folder that these records change. `None` if they change nothing.
+pub fn changes<'a>(records: impl Iterator<Item = &'a Record>) -> Option<String> {
+    // For each file, its first change and the number of the others. A change of a name stands alone.
+    let mut groups: Vec<(&Record, usize)> = vec![];
+    let mut places = BTreeMap::new();
+    for change in records.filter(|record| !record.is_sync()) {
+        if let Record::Write { file, .. } | Record::Resize { file, .. } = change {
+            let place = *places.entry(&file.path).or_insert(groups.len());
+            if let Some((_, others)) = groups.get_mut(place) {
+                *others += 1;
+                continue;
+            }
+        }
+        groups.push((change, 0));
+    }
+    let texts: Vec<_> = groups
+        .into_iter()
+        .map(|(first, others)| match others {
+            0 => without_offset(first),
+            _ => format!("{} (and {})", without_offset(first), plural(others, "later change")),
+        })
+        .collect();
+    if texts.is_empty() { None } else { Some(texts.join("; ")) }
+}
+
+fn without_offset(change: &Record) -> String {
+    let Record::Write { file, bytes, .. } = change else { return record(change) };
+    match first_line(&bytes.0).filter(|line| line.len() + 2 >= bytes.0.len()) {
+        Some(line) => format!("write `{}` to {}", beginning(&line, BYTES, "..."), file.path),
+        None => format!("write {} to {}", plural(bytes.0.len(), "byte"), file.path),
     }
 }
 

@@ -20,6 +20,7 @@ mod errno;
 mod files;
 pub mod front_end;
 mod hosts;
+pub mod inotify;
 pub mod label;
 pub mod mounts;
 mod names;
@@ -44,6 +45,7 @@ mod tree;
 mod unix;
 pub mod wakeups;
 pub mod wire;
+mod writeback;
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -71,6 +73,7 @@ pub use ready::Ready;
 pub use recovery::Recovered;
 pub use revision::Revision;
 pub use sockets::{EPHEMERAL, Setting, State};
+pub use streams::Receipt;
 pub use time::{Clocks, WallJump, draw_delay, earlier, one_in};
 pub use tree::{Entry, Found, ROOT, Status, Tree};
 pub use unix::Domain;
@@ -93,6 +96,11 @@ pub enum Input {
     DiskFull(bool),
     /// A thread may be preempted for long in this event.
     LongPreemption,
+    Receipt(NodeId, Receipt),
+    /// Whether a peer's machine answers with resets from now on, because its processes are gone.
+    Refuses(NodeId, bool),
+    /// The programs are asked to end.
+    Terminate,
 }
 
 /// Something that the engine is to do for the node.
@@ -108,6 +116,7 @@ pub enum Effect {
     Stop,
     /// The next record is of a rare kind.
     RareChange,
+    Receipt(NodeId, Receipt),
 }
 
 /// Hands an operation to the program. Returns false if that takes none.
@@ -141,6 +150,8 @@ pub struct Kernel {
     range_locks: Vec<range_locks::RangeLock>,
     pub disk: Disk,
     disk_errors: disk_errors::DiskErrors,
+    pub watching: inotify::Watching,
+    writeback: writeback::Writeback,
     pub rarity: rarity::Rarity,
     /// The sync that the present call has begun. Its thread waits for it when it has left the kernel.
     pub begun_sync: Option<SyncTicket>,
@@ -157,7 +168,11 @@ pub struct Kernel {
 
 impl Kernel {
     fn new(boot: Boot, options: Options) -> Self {
+        let streams = Streams::new(&boot, options);
         let Boot { id, node_count, groups, incarnation, recovered, written, revision, .. } = boot;
+        // The first revision has other rules for crashes.
+        let writes_back = boot.fault_revision >= Revision::FAULTS && revision > Revision::FIRST;
+        let now = boot.clocks.monotonic;
         Self {
             hosts: Hosts { own: id, count: node_count, names: options.hosts, groups },
             options,
@@ -172,7 +187,7 @@ impl Kernel {
             last_port: incarnation as usize * 1_000,
             may_choose_port: Box::new(|_| true),
             sockets: Table::new(),
-            streams: Streams::new(incarnation, options, revision),
+            streams,
             ends: unix::Ends::default(),
             files: Table::new(),
             lower_files: BTreeMap::new(),
@@ -182,6 +197,8 @@ impl Kernel {
             range_locks: vec![],
             disk: Disk::new(recovered.entries, written),
             disk_errors: disk_errors::DiskErrors::new(options.handles_disk_errors),
+            watching: inotify::Watching::default(),
+            writeback: writeback::Writeback::new(writes_back, recovered.has_cache, now),
             rarity: rarity::Rarity::default(),
             begun_sync: None,
             is_blocked: false,
@@ -196,7 +213,8 @@ impl Kernel {
     /// When something is due next, by the monotonic clock.
     pub fn deadline(&self) -> Option<Duration> {
         let alarm = self.alarms.keys().next().copied();
-        earlier(earlier(alarm, self.streams.deadline()), self.streams.next_check())
+        let others = [self.streams.deadline(), self.streams.next_check(), self.writeback.due];
+        others.into_iter().fold(alarm, earlier)
     }
 
     /// Takes the time and an input, and wakes the tasks that wait for them.
@@ -207,7 +225,12 @@ impl Kernel {
             alarm.remove().wake();
         }
         match input {
-            Input::Time | Input::LongPreemption => {}
+            // Another input follows. Timeouts must wait for it, because a later receipt may end them.
+            Input::Receipt(peer, receipt) => return self.streams.take_in(peer, receipt),
+            Input::Refuses(peer, refuses) => {
+                self.streams.set_refusing(peer, refuses, &mut self.outbox);
+            }
+            Input::Time | Input::LongPreemption | Input::Terminate => {}
             Input::DiskFull(is_full) => self.disk_errors.is_full = is_full,
             Input::Packet(from, packet) => self.arrive(from, packet),
             Input::Connected(peer) => {
@@ -215,7 +238,7 @@ impl Kernel {
                 self.probe(peer);
             }
             Input::Disconnected(peer) => {
-                self.streams.disconnected(peer);
+                self.streams.disconnected(peer, &mut self.outbox);
                 self.probe(peer);
             }
             Input::Synced(through, result) => self.synced(through, result),
@@ -226,6 +249,7 @@ impl Kernel {
             }
         }
         self.streams.check_peers(&mut self.outbox);
+        self.write_back_if_due();
     }
 
     fn arrive(&mut self, peer: NodeId, packet: Packet) {
@@ -236,6 +260,7 @@ impl Kernel {
                 self.offer(peer, flow, [(own, flow.port).into(), there(flow.client_port)]);
             }
             Packet::Reset { flow: Scope::Process } => self.streams.killed(peer),
+            Packet::Reset { flow: Scope::Start(number) } => self.streams.ended(peer, number),
             Packet::Reset { flow: Scope::Interrupted } => self.streams.interrupted(peer),
             Packet::Reset { flow: Scope::Port { closed, sender } } => {
                 self.refuse_datagram(sender, there(closed));

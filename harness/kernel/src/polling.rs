@@ -1,9 +1,10 @@
-//! Epoll, eventfd and timerfd, from which event loops are built. Only a node with threads has them.
+//! Epoll, eventfd, timerfd and inotify, from which event loops are built. Only a node with threads has them.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::io;
 use std::time::Duration;
 
+use crate::inotify::Watcher;
 use crate::{Errno, Fd, Kernel, Ready, Waiter, Waiters, WallJump};
 
 const LARGEST_COUNT: u64 = u64::MAX - 1;
@@ -12,12 +13,12 @@ const DEEPEST: usize = 5;
 
 /// A descriptor that is neither a socket nor a file.
 pub struct Pollable {
-    kind: Kind,
+    pub(crate) kind: Kind,
     pub is_blocking: bool,
     pub on_jump: OnJump,
     /// Whether a jump has cancelled the timer, and no read has reported that.
     is_cancelled: bool,
-    waiters: Waiters,
+    pub(crate) waiters: Waiters,
 }
 
 /// What a jump of the wall clock does to a timer.
@@ -31,6 +32,7 @@ pub enum OnJump {
 
 pub enum Kind {
     Epoll(Epoll),
+    Watcher(Watcher),
     Counter {
         count: u64,
         is_semaphore: bool,
@@ -110,7 +112,8 @@ impl Kernel {
             Kind::Counter { count: LARGEST_COUNT, .. } => Ready::READABLE,
             Kind::Counter { .. } => Ready::READABLE | Ready::WRITABLE,
             Kind::Timer { .. } if pollable.is_cancelled => Ready::READABLE,
-            Kind::Timer { due: None, .. } => Ready::EMPTY,
+            Kind::Watcher(watcher) if watcher.is_readable() => Ready::READABLE,
+            Kind::Timer { due: None, .. } | Kind::Watcher(_) => Ready::EMPTY,
             Kind::Timer { due: Some(due), .. } if *due <= self.now => Ready::READABLE,
             Kind::Timer { due: Some(due), .. } => {
                 self.alarms.entry(*due).or_default().add(waiter);
@@ -141,6 +144,13 @@ impl Kernel {
         depth == 1
             || self.pollables.are_same(epoll, fd)
             || watched.into_iter().any(|next| self.closes_loop(epoll, next, depth - 1))
+    }
+
+    /// Whether `fd` is this socket, or an epoll that watches it.
+    pub fn is_or_watches(&mut self, fd: Fd, socket: Fd) -> bool {
+        let mut all = vec![fd];
+        all.extend(self.epoll(fd).iter().flat_map(|epoll| epoll.interests.keys()));
+        all.into_iter().any(|other| self.sockets.are_same(other, socket))
     }
 
     /// Adds an interest if it `is_new`, and else changes it.
@@ -224,7 +234,7 @@ impl Kernel {
             return Errno::Cancelled.fail();
         }
         match &mut pollable.kind {
-            Kind::Epoll(_) => Errno::Invalid.fail(),
+            Kind::Epoll(_) | Kind::Watcher(_) => Errno::Invalid.fail(),
             Kind::Counter { count: 0, .. } => Errno::WouldBlock.fail(),
             Kind::Counter { count, is_semaphore } => {
                 let taken = if *is_semaphore { 1 } else { *count };

@@ -41,7 +41,10 @@ fn kind(record: &Record, tree: &Tree) -> Kind {
         Record::Rename { to, .. } => ("rename", to),
         Record::Remove { path } => ("remove", path),
         Record::Create { file: Item::File(file) } => ("create", &file.path),
-        Record::Create { .. } | Record::CreateDir { .. } | Record::Entry(_) => ("other", ""),
+        Record::Create { .. }
+        | Record::CreateDir { .. }
+        | Record::Entry(_)
+        | Record::WriteBack { .. } => ("other", ""),
     };
     // Numbered files, such as the segments of a log, are of one sort.
     (call, path.replace(|letter: char| letter.is_ascii_digit(), ""))

@@ -25,6 +25,8 @@ pub struct Recovered {
     pub image: Option<Vec<Record>>,
     /// A line for the log about each loss that is decided here. The event of the crash shows only those of the engine.
     pub losses: String,
+    /// Whether the page cache has outlived the last start.
+    pub has_cache: bool,
 }
 
 /// Writes are torn `by_sectors`, or else after any byte. `below` draws a random number below its argument.
@@ -93,7 +95,7 @@ pub(crate) fn recover(
         }
     }
     if is_cached || !journal.is_damaged() && unsynced.is_empty() && loose.is_empty() {
-        return Recovered { entries, tree, image: None, losses };
+        return Recovered { entries, tree, image: None, losses, has_cache: is_cached };
     }
     let lost = lost_end(&loose, below);
     losses += &loss(lost.iter().map(|place| moves[*place].1), "folder");
@@ -104,7 +106,7 @@ pub(crate) fn recover(
         tree.apply(record);
     }
     image.extend(entries.iter().map(|entry| Record::Entry(Bytes(entry.clone()))));
-    Recovered { entries, tree, image: Some(image), losses }
+    Recovered { entries, tree, image: Some(image), losses, has_cache: false }
 }
 
 /// A line that names the first of the lost records, or nothing if there are none. `unsynced` is "file" or "folder".

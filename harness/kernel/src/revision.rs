@@ -14,8 +14,8 @@ impl Revision {
     pub const TRACER: Self = Self(2);
     /// Adds mounts, syncs of a range, deadlines on the wall clock, and more that the seed draws.
     pub const SERVERS: Self = Self(3);
-    /// Adds random faults that follow the programs' timeouts, and meet their requests.
-    pub const REQUESTS: Self = Self(4);
+    /// Adds retransmission, writeback, `inotify` and asynchronous I/O, and random faults that follow the programs' timeouts.
+    pub const FAULTS: Self = Self(4);
     /// The default of `linux`.
-    pub const LATEST: Self = Self::REQUESTS;
+    pub const LATEST: Self = Self::FAULTS;
 }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::{Cause, Domain, Fd, Kernel, State, earlier, random, wakeups};
+use crate::{Cause, Domain, Fd, Kernel, Revision, State, earlier, random, wakeups};
 
 struct Thread {
     id: i32,
@@ -146,7 +146,12 @@ impl Kernel {
             (Ok(_), Ok(peer)) if peer.ip().is_loopback() => {
                 String::from("a pipe or a local stream")
             }
-            (Ok(_), Ok(peer)) => format!("its stream with {peer}"),
+            (Ok(_), Ok(peer)) => match self.hosts.node_at(peer.ip().to_canonical()) {
+                Ok(node) if self.revision >= Revision::FAULTS => {
+                    format!("its stream with {node}:{}", peer.port())
+                }
+                _ => format!("its stream with {peer}"),
+            },
             (Ok(_), Err(_)) => String::from("its peer to accept"),
         }
     }

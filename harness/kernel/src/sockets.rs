@@ -267,6 +267,7 @@ impl Kernel {
             socket.other_options = other_options;
         }
         let peer = socket.shown(peer);
+        self.streams.hand_over(key);
         self.apply_timeouts(fd);
         Ok((fd, peer))
     }
@@ -317,6 +318,16 @@ impl Kernel {
         all
     }
 
+    /// The sockets whose server has lost their stream, while nothing would tell them. Each has that node and its port.
+    pub fn forgotten_streams(&mut self) -> Vec<(Fd, NodeId, u16)> {
+        let mut all = vec![];
+        for key @ (node, flow) in self.streams.forgotten() {
+            let is_meant = |socket: &Socket| matches!(socket.state, State::Stream(it) if it == key);
+            all.extend(self.sockets.find(is_meant).map(|fd| (fd, node, flow.port)));
+        }
+        all
+    }
+
     /// The result of the attempt to connect. After a failure, the socket can try again.
     pub fn end_connect(&mut self, fd: Fd) -> io::Result<()> {
         let socket = self.sockets.get(fd)?;
@@ -356,7 +367,7 @@ impl Kernel {
     /// Answers a peer that connects.
     pub(crate) fn offer(&mut self, peer: NodeId, flow: Flow, ends @ [local, _]: [SocketAddr; 2]) {
         let key = (peer, flow.reversed());
-        if !self.streams.is_new(key) {
+        if !self.streams.is_new(key, &mut self.outbox) {
             return;
         }
         let mut elsewhere = None;
@@ -389,6 +400,14 @@ impl Kernel {
             _ => None,
         };
         Ok(socket.shown(address.ok_or(Errno::NotConnected)?))
+    }
+
+    /// Whether `fd` is a stream with an error that its program has not been told yet.
+    pub fn has_stream_error(&mut self, fd: Fd) -> bool {
+        match self.sockets.get(fd).map(|socket| &socket.state) {
+            Ok(State::Stream(key)) => self.streams.get(*key).error.is_some(),
+            _ => false,
+        }
     }
 
     pub fn take_error(&mut self, fd: Fd) -> io::Result<Option<io::Error>> {
@@ -517,6 +536,9 @@ impl Kernel {
 
     /// Lets keepalive find the streams to `peer` that are lost.
     pub(crate) fn probe(&mut self, peer: NodeId) {
+        if self.streams.retransmits() {
+            return;
+        }
         for socket in self.sockets.all() {
             if let (State::Stream(key), Some(times)) = (&socket.state, socket.keepalive())
                 && key.0 == peer

@@ -284,6 +284,7 @@ impl Tree {
             }
             Record::Flush { .. }
             | Record::FlushRange { .. }
+            | Record::WriteBack { .. }
             | Record::Entry(_)
             | Record::Create { file: Item::FailedSync { .. } } => return None,
         };

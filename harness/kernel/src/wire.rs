@@ -23,10 +23,15 @@ impl<C: Data, I: Data, O: Data> Protocol for Wire<C, I, O> {
     type Output = O;
 }
 
-/// A node's only timer. It is due when the program's next one is.
+/// The timers of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub enum Wake {
+    /// It is due when the program's next one is.
     Wake,
+    /// The plan has asked the programs to end.
+    Terminate,
+    /// Their time for that is over.
+    Kill,
 }
 
 /// A message between nodes. Offsets count the bytes of a flow.
@@ -93,6 +98,8 @@ pub enum Scope {
     Interrupted,
     /// The UDP socket to which the port `sender` has sent a datagram.
     Port { closed: u16, sender: u16 },
+    /// The processes of the start with this restart count. It replaces [`Self::Process`] from revision 4 on.
+    Start(u32),
     #[serde(untagged)]
     Stream(Flow),
 }
@@ -181,13 +188,23 @@ pub enum Record {
         offset: u64,
         length: u64,
     },
+    /// The kernel has written old changes by itself, at this time of the wall clock.
+    WriteBack {
+        #[serde(skip)]
+        time: Duration,
+    },
 }
 
 impl Record {
+    /// Whether it changes nothing, and only makes changes durable.
+    pub const fn is_sync(&self) -> bool {
+        matches!(self, Self::Flush { .. } | Self::FlushRange { .. } | Self::WriteBack { .. })
+    }
+
     /// A path of the file or folder that it concerns.
-    pub(crate) fn path(&self) -> Option<&str> {
+    pub fn path(&self) -> Option<&str> {
         match self {
-            Self::Entry(_) => None,
+            Self::Entry(_) | Self::WriteBack { .. } => None,
             Self::CreateDir { path } | Self::Remove { path } | Self::Rename { to: path, .. } => {
                 Some(path)
             }

@@ -8,7 +8,7 @@ pub use super::panics::NodeFailure;
 use crate::run::spec::PlanItem;
 
 /// The revision of the kernel's rules. A saved failure is replayed by the rules under which it was found.
-pub const REVISION: u32 = 1;
+pub const REVISION: u32 = 4;
 /// The parameter of a case that names an earlier revision.
 pub(crate) const REVISION_PARAMETER: &str = "kernel_revision";
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use orrery_sim::plan::{
     Action, ActionKind, Behaviour, DiskFault, EngineAction, EngineItem, LinkFault, MessageAddress,
-    MessageFilter, Target, Version,
+    MessageFilter, TERMINATE, Target, Version,
 };
 use orrery_sim::predicate::LEADER;
 use orrery_sim::step::{ActionOutcome, Event};
@@ -54,6 +54,8 @@ pub enum FaultKind {
     Byzantine(Behaviour),
     /// It gets this version.
     Install(Version),
+    /// Its programs get `SIGTERM`.
+    Terminate,
     /// Its clock runs too fast by so many parts per billion.
     ClockRate(i64),
     /// Its wall clock jumps by so many nanoseconds.
@@ -191,6 +193,9 @@ impl FaultKind {
     fn of<N: Node>(outcome: &ActionOutcome, world: &World<N>) -> Option<Self> {
         let nodes = world.node_count();
         let Some(kind) = outcome.kind() else {
+            if outcome.word == TERMINATE {
+                return outcome.changed.then_some(Self::Terminate);
+            }
             let version = Version::of_action(outcome.word)?;
             return outcome.changed.then_some(Self::Install(version));
         };
@@ -283,6 +288,7 @@ impl FaultKind {
                 | Self::Slow(_)
                 | Self::Byzantine(_)
                 | Self::Install(_)
+                | Self::Terminate
                 | Self::ClockRate(_)
                 | Self::ClockJump(_)
                 | Self::Disk(_)
@@ -297,7 +303,7 @@ impl Lasting {
         let declared = match &item.action {
             EngineAction::Declared { 0: declared, .. } => declared,
             // It is over at once. `FaultKind::of` knows each such kind by its word.
-            EngineAction::Install { .. } => return None,
+            EngineAction::Install { .. } | EngineAction::Terminate(_) => return None,
             _ => return None,
         };
         match declared {

@@ -83,6 +83,11 @@ impl<A: App, P: Placement<A>> Node for Process<A, P> {
                 FileSystem::Ext4 => crash::FileSystem::Ext4,
             },
             revision: if is_revised { P::REVISION } else { Revision::FIRST },
+            fault_revision: if ctx.has_kernel_revision(Revision::FAULTS.0) {
+                Revision::FAULTS
+            } else {
+                Revision::FIRST
+            },
             is_like_linux: P::IS_LIKE_LINUX,
             handles_disk_errors: A::HANDLES_DISK_ERRORS,
         };

@@ -155,4 +155,4 @@ def _judge(raw: dict[str, Any]) -> dict[str, Any]:
                 last = None
             place = {"event": last.event, "time": round(last.time * 1e9)} if last else {}
             return {"verdict": "fail", "rule": name, "source": source, "facts": facts, **place}
-    return {"verdict": "unknown", "reason": doubts[0]} if doubts else {"verdict": "pass"}
+    return {"verdict": "unknown", "reason": doubts[0]} if doubts else {"verdict": "pass", "rules": names}

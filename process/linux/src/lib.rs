@@ -25,6 +25,7 @@ pub const CLIENT: &str = "/client";
 /// What a machine runs and sees.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Spec {
     /// For `/bin/sh -c`.
     pub command: String,
@@ -32,6 +33,8 @@ pub struct Spec {
     pub client: Option<String>,
     /// Whether the client's files and processes are out of the reach of the command.
     pub isolates_client: bool,
+    /// Whether the machine goes on after the command has failed, so that the caller can start it again.
+    pub is_supervised: bool,
     /// All variables.
     pub environment: Vec<(String, String)>,
     /// Installed files and folders, which are seen at their own paths. A symbolic link leads only to what is seen.
@@ -76,6 +79,12 @@ pub struct Turn {
     pub handovers: Vec<u64>,
     /// Whether the command itself has just ended. Processes that it has started may go on.
     pub has_exited: bool,
+    /// Its status, unless it was asked to end.
+    pub exit_status: Option<u8>,
+    /// Whether the programs have ended after [`Input::Terminate`](orrery_kernel::Input::Terminate).
+    pub has_terminated: bool,
+    /// A sentence for each wait that nothing will end, because its peer has forgotten the connection.
+    pub hangs: Vec<String>,
     /// A thread that is still in the loop for which it has got a handover.
     pub busy_thread: Option<String>,
     /// Whether the last process of the command has just ended. The machine goes on.

@@ -19,14 +19,18 @@ pub(super) fn sentence(declined: &Declined) -> String {
 }
 
 impl Run {
-    /// The declined requests and the crashed processes of all starts, with their nodes.
+    /// The declined requests, crashed processes and failed commands of all starts, with their nodes.
     pub(super) fn incidents(&self) -> BTreeMap<String, BTreeSet<NodeId>> {
         let mut incidents: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
         for (node, taken) in
             lock(&self.execution).all_turns().chain(self.prepared.incidents.clone())
         {
             let declined = taken.turn.declined.iter().filter(|it| it.risk != Risk::Routine);
-            for text in declined.map(sentence).chain(taken.turn.crashes.clone()) {
+            let status = taken.turn.exit_status.filter(|status| *status != 0);
+            let restart = status.map(|status| {
+                format!("the command ended with status {status}, and its supervisor took over")
+            });
+            for text in declined.map(sentence).chain(taken.turn.crashes.clone()).chain(restart) {
                 incidents.entry(text).or_default().insert(node);
             }
         }

@@ -95,9 +95,14 @@ impl Execution {
         })
     }
 
+    /// The latest state of each start, by node and then by time.
+    pub(super) fn starts(&self) -> impl Iterator<Item = (NodeId, &Place)> {
+        self.latest.iter().map(|((node, _), place)| (*node, place))
+    }
+
     /// The turns of all starts, by node.
     pub(super) fn all_turns(&self) -> impl Iterator<Item = (NodeId, Arc<Taken>)> {
-        self.latest.iter().flat_map(|((node, _), place)| repeat(*node).zip(place.turns()))
+        self.starts().flat_map(|(node, place)| repeat(node).zip(place.turns()))
     }
 
     /// Takes all turns again on new machines. Returns the first node for which that fails.

@@ -15,6 +15,7 @@ use super::parameters::Parameters;
 pub(super) enum CrashKind {
     Kill,
     Power,
+    Term,
 }
 
 impl Parameters {
@@ -26,7 +27,10 @@ impl Parameters {
         let has_leader =
             self.roles.iter().flatten().any(|(role, _)| role.eq_ignore_ascii_case("leader"));
         let kind = kind.with_few_runs(has_leader, self.may_crash_all());
-        if self.revision() < Revision::REQUESTS { kind } else { kind.with_adaptive_swarms() }
+        if self.revision() < Revision::FAULTS {
+            return kind;
+        }
+        kind.with_adaptive_swarms().with_writeback()
     }
 
     /// Whether the scenario leaves open how many machines may be down.
@@ -37,7 +41,7 @@ impl Parameters {
             group.tolerates(Family::Crash)
                 && written.down_at_most.is_some_and(|it| it < group.count)
         });
-        self.down_at_most.is_none() && !limits_group
+        self.down_at_most.is_none() && !limits_group && self.crash_kind != Some(CrashKind::Term)
     }
 
     pub(super) fn fault_model(&self, nodes: u32) -> FaultModel {

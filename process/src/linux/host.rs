@@ -26,6 +26,7 @@ use super::faults::CrashKind;
 use super::node::{LinuxNode, PRINT, Sockets};
 use super::parameters::FileSystem;
 use super::setup::Prepared;
+use super::supervisor::{self, Supervisor};
 use super::verdict::{Halt, HaltKind};
 use super::{MANUAL, software, spec};
 use crate::checker::Checker;
@@ -34,8 +35,10 @@ use crate::monitors::{ELECTION_SAFETY, PROGRAMS_DO_NOT_FAIL, require};
 use crate::parameters::Words;
 use crate::{AT_LIMIT, fingerprint, lock, phases};
 
-/// Linux retransmits for about so long (`tcp_retries2` in tcp(7)).
-const CONNECTION_TIMEOUT: Duration = Duration::from_secs(15 * 60);
+/// The kernel times out each stream by itself, and an idle one outlasts any partition.
+const CONNECTION_TIMEOUT: Duration = Duration::from_secs(365 * 24 * 3600);
+/// Before revision 4, all streams between two machines end together.
+const EARLIER_TIMEOUT: Duration = Duration::from_secs(15 * 60);
 /// A verdict has at most so many denials, and as many hints of each other sort.
 const HINTS: usize = 3;
 
@@ -43,6 +46,7 @@ const HINTS: usize = 3;
 pub(super) struct Run {
     /// One for each node.
     pub specs: Vec<Spec>,
+    pub supervisors: Vec<Supervisor>,
     /// What `setup` has left. Empty without one.
     pub prepared: Arc<Prepared>,
     pub crash_kind: Option<CrashKind>,
@@ -58,10 +62,11 @@ pub(super) struct Run {
 }
 
 /// Makes all links connections, because TCP needs them. Datagrams are still lost and reordered.
-pub(super) fn connect(links: &mut Links) {
+pub(super) fn connect(links: &mut Links, revision: Revision) {
+    let timeout = if revision >= Revision::FAULTS { CONNECTION_TIMEOUT } else { EARLIER_TIMEOUT };
     for link in links.overrides.values_mut().chain([&mut links.default]) {
         if !matches!(link.order, Order::Connection(_)) {
-            link.order = Order::Connection(CONNECTION_TIMEOUT);
+            link.order = Order::Connection(timeout);
         }
     }
 }
@@ -79,6 +84,7 @@ impl Machines {
         let transcripts = shared.linux.transcripts.of_seed(case.seed);
         Ok(Run {
             specs,
+            supervisors: NodeId::all(case.nodes).map(|id| parameters.supervisor_of(id)).collect(),
             prepared: Arc::default(),
             crash_kind: parameters.crash_kind,
             file_system: match parameters.file_system {
@@ -146,13 +152,16 @@ impl Host for Machines {
         if case.has_power_failure() {
             run.crash_kind = Some(*parameters.crash_kind.get_or_insert(CrashKind::Power));
         }
+        if run.crash_kind == Some(CrashKind::Term) {
+            supervisor::terminate_in_place_of_crashes(case);
+        }
         let planned = case.plan.items.len();
         phases::write_into(case, &mut parameters.common, run.judges.test.as_ref())?;
         if run.revision >= Revision::SERVERS {
             phases::repeat_final_reads(case, planned);
         }
         require(case, PROGRAMS_DO_NOT_FAIL);
-        connect(&mut case.links);
+        connect(&mut case.links, run.revision);
         case.set_initial_parameters(parameters.to_json()?);
         let shared = Arc::clone(&self.shared);
         Ok(erased(Arc::new(Self { shared, parameters, run: Some(Arc::new(run)) })))
@@ -206,6 +215,11 @@ impl Host for Machines {
         if let Some(reason) = lock(&self.run.as_ref()?.execution).open_busy_wait() {
             return Some(reason);
         }
+        let calm = case.stop_at.since(observed.last_fault);
+        if let Some((node, text)) = lock(&self.run.as_ref()?.execution).crash_loop(calm) {
+            let name = self.parameters.common.node_groups().name_of(node);
+            return Some(format!("on {name}, {text}"));
+        }
         let checks = &case.checks;
         if let Some(rule) = checks.never().iter().find(|rule| reads_lines(rule))
             && !lock(&self.run.as_ref()?.execution).has_printed()
@@ -248,6 +262,10 @@ impl Host for Machines {
             notes.push(format!("on {}, {text}", groups.with_names(&nodes.join(" "))));
         }
         if notes.is_empty() { None } else { Some(notes.join("; ")) }
+    }
+
+    fn passed_rules(&self) -> Vec<String> {
+        self.judges().map(Judges::passed_rules).unwrap_or_default()
     }
 
     fn workload(&self) -> Option<&'static str> {
@@ -332,6 +350,11 @@ impl Host for Machines {
                 failure.facts.extend(hints(world, |node| Vec::from_iter(node.last_line())));
             }
             _ => {}
+        }
+        // A missed goal has such facts already.
+        if failure.kind() == FailureKind::History && self.parameters.revision() >= Revision::FAULTS
+        {
+            failure.facts.extend(hints(world, LinuxNode::hangs));
         }
         // A denial can keep a program from working, but hardly explains a wrong result.
         if is_unknown || failure.is_goal() || failure.rule == PROGRAMS_DO_NOT_FAIL {

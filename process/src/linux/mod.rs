@@ -1,7 +1,7 @@
 //! The protocol `linux`: each node is a machine that runs a command, with simulated sockets, threads and files.
 //!
 //! 1. `parameters`, `software` and `spec` decide what a machine runs and sees. `setup` prepares its disk, and `faults` limits its swarm.
-//! 2. `node` turns an event into the inputs of a turn, and the turn into effects and notes.
+//! 2. `node` turns an event into the inputs of a turn, and the turn into effects and notes. `supervisor` starts an ended command again.
 //! 3. `transcript` remembers all turns, and `execution` has the crate `orrery-linux` take those that are new.
 //! 4. `verdict` words the end of a machine, and `host` repeats and judges the run.
 //! 5. `flood` ends a storm of messages, and `unserved` follows a request for a student.
@@ -18,6 +18,7 @@ mod parameters;
 mod setup;
 mod software;
 mod spec;
+mod supervisor;
 mod text;
 mod transcript;
 mod unserved;
@@ -29,6 +30,7 @@ use orrery_harness::Subject;
 
 use crate::host::Shared;
 
+pub(crate) use supervisor::Policy;
 pub(crate) use unserved::symptoms;
 
 const MANUAL: &str = "docs/test/linux.md";

@@ -23,6 +23,7 @@ use super::faults::CrashKind;
 use super::fields::{Fields, Values};
 use super::flood::Allowance;
 use super::host::Run;
+use super::supervisor::Supervisor;
 use super::text::{self, plain};
 use super::transcript::Place;
 use super::verdict::{Halt, HaltKind};
@@ -34,6 +35,8 @@ use crate::{figure, lock, traces};
 
 /// The type of the note that a printed line becomes.
 pub(super) const PRINT: &str = "print";
+/// The type of the note that says why a supervisor stops the programs.
+const STOP: &str = "stop";
 /// So many of the last lines are kept for a verdict.
 const KEPT_LINES: usize = 60;
 /// The most threads of a node, and the most denials, that a verdict can name.
@@ -65,6 +68,8 @@ pub(super) struct LinuxNode {
     pub halt: Option<Halt>,
     /// Whether its command has ended.
     pub has_exited: bool,
+    /// Whether it has got `SIGTERM`.
+    is_terminating: bool,
     roles: ReportedRoles,
     /// The epoch that recordings show.
     epoch: u64,
@@ -131,6 +136,11 @@ impl LinuxNode {
     pub(super) fn denials(&self) -> Vec<String> {
         let turns = self.place.turns();
         turns.iter().flat_map(|taken| &taken.turn.denied).rev().take(NAMED).cloned().collect()
+    }
+
+    /// What its programs wait for in vain, or for very long.
+    pub(super) fn hangs(&self) -> Vec<String> {
+        self.place.last_turn().map(|taken| taken.turn.hangs.clone()).unwrap_or_default()
     }
 
     /// The states that it has printed and left in the last event.
@@ -204,6 +214,30 @@ impl LinuxNode {
             if let Err(halt) = self.reply(id, line, ctx) {
                 self.halt.get_or_insert(halt);
             }
+        }
+        let is_supervised = self.run.specs[self.id().index()].is_supervised;
+        if turn.has_terminated {
+            self.restart("its programs have ended", ctx);
+        } else if let Some(status) = turn.exit_status
+            && is_supervised
+            && self.supervisor().restarts(status)
+        {
+            self.restart(&format!("its command ended with status {status}"), ctx);
+        }
+    }
+
+    fn supervisor(&self) -> Supervisor {
+        self.run.supervisors[self.id().index()]
+    }
+
+    /// Kills what still runs, and starts the command again later.
+    fn restart(&mut self, reason: &str, ctx: &mut Ctx<'_>) {
+        if self.halt.is_none() {
+            let delay = self.supervisor().delay;
+            // A note outlives the node, and its printed text does not.
+            let text = format!("{reason}; the next start is in {delay}");
+            ctx.note(Body::of(json!({"type": STOP, "text": text})));
+            self.driver.stop_for(delay, ctx);
         }
     }
 
@@ -295,7 +329,7 @@ impl Node for LinuxNode {
         let (mut driver, mut boot) =
             Driver::start(&start, Rules::traced(run.file_system, run.revision), ctx);
         if let Some(kind) = run.crash_kind {
-            driver.set_machine_survives(kind == CrashKind::Kill);
+            driver.set_machine_survives(kind != CrashKind::Power);
         }
         if let Some(disk) = run.prepared.disks.get(start.id.index())
             && start.journal.as_written().is_empty()
@@ -311,6 +345,7 @@ impl Node for LinuxNode {
             allowance: Allowance::default(),
             halt: None,
             has_exited: false,
+            is_terminating: false,
             roles: ReportedRoles::default(),
             epoch: 0,
             fields: Fields::default(),
@@ -328,9 +363,36 @@ impl Node for LinuxNode {
         self.turn(Input::Packet(from, packet), ctx);
     }
 
-    fn on_timer(&mut self, _: Wake, ctx: &mut Ctx<'_>) {
-        let input = self.driver.on_timer();
-        self.turn(input, ctx);
+    fn on_timer(&mut self, timer: Wake, ctx: &mut Ctx<'_>) {
+        let grace = self.supervisor().grace;
+        match timer {
+            Wake::Wake => {
+                let input = self.driver.on_timer();
+                self.turn(input, ctx);
+            }
+            Wake::Terminate => {
+                if !std::mem::replace(&mut self.is_terminating, true) {
+                    ctx.set_timer(Wake::Kill, grace);
+                }
+                self.turn(Input::Terminate, ctx);
+            }
+            Wake::Kill => {
+                self.printed.clear();
+                self.begin_event();
+                self.restart(
+                    &format!("its programs still run {grace} after SIGTERM, and are killed"),
+                    ctx,
+                );
+            }
+        }
+    }
+
+    fn termination_timer(&self) -> Option<Wake> {
+        Some(Wake::Terminate)
+    }
+
+    fn is_recovering(&self) -> bool {
+        self.is_terminating
     }
 
     fn on_operation(&mut self, id: OperationId, request: Body, ctx: &mut Ctx<'_>) {
@@ -437,6 +499,9 @@ impl Node for LinuxNode {
             Labelled::Record(record) => text::of_record(record),
             Labelled::Note(note) if note.kind == PRINT => {
                 Row::note_of_line(&shortened(note.json()["text"].as_str()?))
+            }
+            Labelled::Note(note) if note.kind == STOP => {
+                format!("supervisor: {}", note.json()["text"].as_str()?)
             }
             Labelled::Note(error) => format!("client: {}", figure::body(error)),
             Labelled::Operation(body) | Labelled::Output(Reply(body)) => figure::body(body),

@@ -13,6 +13,7 @@ use serde_json::{Map, Value as Json};
 
 use super::faults::CrashKind;
 use super::setup::LONGEST;
+use super::supervisor::Policy;
 use crate::body::intern;
 use crate::parameters::{Parameters as Common, Words};
 
@@ -84,7 +85,16 @@ pub(super) struct Parameters {
     /// How many machines random faults may take down at once. If absent, a minority, or all in a power failure.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub down_at_most: Option<u32>,
-    /// Whether each crash kills the processes or is a power failure. The seed decides if absent.
+    /// When a command that has ended is started again; never if absent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub supervisor: Option<Policy>,
+    /// The time before that start, and before the one after a termination; 1s if absent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub restart_delay: Option<Duration>,
+    /// The time from `SIGTERM` to the kill; 10s if absent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub grace: Option<Duration>,
+    /// Whether each crash kills the processes, is a power failure, or begins with `SIGTERM`. If absent, the seed draws one of the first two.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub crash_kind: Option<CrashKind>,
     /// The rules for what survives a power failure; ext4 if absent.
@@ -145,6 +155,9 @@ impl Parameters {
         }
         if parameters.setup_limit.is_some_and(|limit| limit > LONGEST) {
             return Err(format!("`setup_limit` is too long: write at most {LONGEST}"));
+        }
+        if parameters.restart_delay == Some(Duration::ZERO) {
+            return Err("`restart_delay` is zero, so a failing command would stop the time: write at least `1ms`".into());
         }
         if parameters.down_at_most == Some(0) {
             return Err("`down_at_most` rules out all crashes: write at least 1".into());

@@ -69,6 +69,7 @@ impl Machines {
             spec.command = for_node(command, NodeId::from_index(index), &groups);
             spec.client = None;
             spec.shows_calls = false;
+            spec.is_supervised = false;
         }
         run.execution = Mutex::new(Execution::new(Arc::default(), self.shared.end.get().copied()));
         let limit = self.parameters.setup_limit.unwrap_or(LIMIT);
@@ -116,7 +117,7 @@ impl Machines {
         }));
         let mut setup = Setup::new(0, definition.set_up(run.specs.len() as u32)?);
         setup.links.default.latency = Law::Constant(LATENCY);
-        connect(&mut setup.links);
+        connect(&mut setup.links, run.revision);
         // No run finds a file or a timestamp from its future.
         let early = WallClock { offset: -limit.as_nanos().cast_signed(), ..WallClock::default() };
         setup.wall_clocks = vec![early; run.specs.len()];

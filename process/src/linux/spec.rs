@@ -10,6 +10,7 @@ use orrery_sim::NodeId;
 
 use super::parameters::{Parameters, for_node};
 use super::software::{Shims, Software, words};
+use super::supervisor::Policy;
 
 const VARIABLES: [(&str, &str); 6] = [
     ("HOME", HOME),
@@ -44,6 +45,7 @@ pub(super) fn of_nodes(
             Entry::Vacant(new) => new.insert(of_folder(folder, parameters, nodes, shims)?).clone(),
         };
         spec.command = parameters.command_of(node)?;
+        spec.is_supervised = parameters.supervisor_of(node).policy != Policy::None;
         spec.client = spec.client.map(|client| for_node(&client, node, &groups));
         spec.environment.push(("ORRERY_NODE".into(), groups.name_of(node)));
         if let Some(group) = groups.of(node) {

@@ -111,6 +111,7 @@ fn check_keys(group: &Tree, problems: &mut Problems) {
     for word in command.iter().chain(faults).chain(fields.get("name")).chain(fields.get("folder")) {
         text(word, problems);
     }
+    fields.get("supervisor").and_then(|tree| text(tree, problems));
     fields.get("config").and_then(|tree| Fields::of(tree, "`config`", problems));
     if group.at("name").is_none() {
         problems.push(group.problem("this group has no `name`").help(HELP));

@@ -1,15 +1,35 @@
 //! Recordings and saved failures of `linux` keep the revision of the simulated kernel that made them.
 
-use orrery_harness::Case;
+use orrery_harness::{Case, Subject};
 use serde_json::Value as Json;
 
+use crate::error::Problems;
 use crate::overrides::Override;
-use crate::read::EVENT_BUDGET;
-use crate::scenario::Scenario;
+use crate::read::{EVENT_BUDGET, has_slow_syncs};
+use crate::scenario::{Scenario, plain};
+use crate::tree::Tree;
 
 const KEY: &str = "kernel_revision";
 /// The revision of release 0.1.5, whose files name none.
 const UNNAMED: u64 = 2;
+const USUAL_SYNC: &str = r#"{ uniform = "1ms..20ms" }"#;
+
+/// Gives the syncs of machines their usual time, unless the document states one.
+pub(crate) fn add_usual_sync(
+    document: &mut Tree,
+    subject: Option<&dyn Subject>,
+    problems: &mut Problems,
+) {
+    let Some(protocol) = subject.map(Subject::name).filter(|name| *name == "linux") else { return };
+    let parameters = plain(document).at("parameters").map(Tree::to_json).unwrap_or_default();
+    if has_slow_syncs(protocol, &parameters)
+        && document.at("disk.sync").is_none()
+        && document.at("disk").is_none_or(|disk| disk.as_table().is_some())
+    {
+        let usual = Override { key: "disk.sync".into(), value: USUAL_SYNC.into() };
+        usual.apply(document, subject, problems);
+    }
+}
 
 impl Scenario {
     /// The override that selects the kernel of files that name none. `None` if this one does, or has no choice.

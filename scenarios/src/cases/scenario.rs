@@ -317,6 +317,7 @@ impl Scenario {
         for change in overrides {
             change.apply(&mut document, subject, problems);
         }
+        super::kernel::add_usual_sync(&mut document, subject, problems);
         // With `nodes = "$servers"`, all that counts the servers must follow an override of `nodes`.
         if let Some(knob) = size
             && let Some(nodes) = document.at("nodes").filter(|it| it.as_count().is_some())

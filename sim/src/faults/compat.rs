@@ -1,6 +1,6 @@
 //! Data that released types carry in a special value or a text, because they cannot gain a variant or a field.
 //!
-//! Only this module knows the encodings. A change of version is an [`Action::Fire`] of a reserved timer. No file contains it,
+//! Only this module knows the encodings. A change of version or a termination is an [`Action::Fire`] of a reserved timer. No file contains it,
 //! and the engine sees only the [`EngineAction`] that it stands for. The kind of a [`PredicateError`] is in its help.
 
 use crate::faults::plan::{Action, EngineAction, Family, Target, Version};
@@ -8,6 +8,12 @@ use crate::faults::predicate::PredicateError;
 
 const UPGRADE: &str = "(upgrade)";
 const ROLLBACK: &str = "(rollback)";
+const TERMINATE: &str = "(terminate)";
+
+const fn is_termination(timer: &str) -> bool {
+    const BYTES: &[u8] = TERMINATE.as_bytes();
+    matches!(timer.as_bytes(), BYTES)
+}
 
 const fn version_of(timer: &str) -> Option<Version> {
     const NEW: &[u8] = UPGRADE.as_bytes();
@@ -19,9 +25,13 @@ const fn version_of(timer: &str) -> Option<Version> {
     }
 }
 
-/// The family of an [`Action::Fire`]. A change of version counts as a crash.
+/// The family of an [`Action::Fire`]. A change of version and a termination count as crashes.
 pub(crate) const fn family_of_fire(timer: &str) -> Family {
-    if version_of(timer).is_some() { Family::Crash } else { Family::Intervention }
+    if version_of(timer).is_some() || is_termination(timer) {
+        Family::Crash
+    } else {
+        Family::Intervention
+    }
 }
 
 impl<O> Action<O> {
@@ -47,9 +57,18 @@ impl<O> Action<O> {
         }
     }
 
+    pub(crate) const fn is_termination(&self) -> bool {
+        matches!(self, Self::Fire { timer, .. } if is_termination(timer.as_str()))
+    }
+
     /// The action that this one stands for, if it is of no declared kind.
     #[doc(hidden)]
     pub fn undeclared(&self) -> Option<EngineAction<O>> {
+        if let Self::Fire { node, timer } = self
+            && is_termination(timer)
+        {
+            return Some(EngineAction::Terminate(node.clone()));
+        }
         let (node, version) = self.installed()?;
         Some(EngineAction::Install { node: node.clone(), version })
     }
@@ -67,6 +86,7 @@ impl<O> From<EngineAction<O>> for Action<O> {
         match action {
             EngineAction::Declared(action) => action,
             EngineAction::Install { node, version } => Self::install(node, version),
+            EngineAction::Terminate(node) => Self::Fire { node, timer: TERMINATE.into() },
         }
     }
 }

@@ -9,6 +9,7 @@ use crate::faults::ledger::Probes;
 use crate::network::Topology;
 use crate::nodes::alone::Choices;
 use crate::nodes::erased::{EnvelopePool, ErasedEffects};
+use crate::nodes::machines::Machines;
 use crate::nodes::node::Protocol;
 use crate::nodes::tape::{Tape, answer};
 use crate::nodes::wall_clock::WallClockState;
@@ -186,14 +187,6 @@ pub(crate) struct SharedState {
     /// The different probes that were reached since the world last observed a handler; `None` if it never did.
     pub recent: Option<Vec<&'static str>>,
     pub machines: Machines,
-}
-
-/// What a node that simulates an operating system may know.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Machines {
-    pub full_disks: Vec<NodeId>,
-    pub kernel_revision: Option<u32>,
-    pub notices_jumps: bool,
 }
 
 crate::support::reuse::clone_by_fields!(SharedState: probes sites envelopes groups recent machines);
@@ -549,19 +542,6 @@ impl<P: Protocol> Context<'_, P> {
             self.fault_flags.set(FaultFlags::BUGGIFIED);
         }
         strikes
-    }
-
-    /// Whether this node's disk is full. It is for a simulated kernel: a protocol learns this from a sync.
-    #[doc(hidden)]
-    pub fn is_disk_full(&self) -> bool {
-        answer(self.tape, || self.shared.machines.full_disks.contains(&self.id).into()) != 0
-    }
-
-    /// Whether a simulated kernel may follow the rules of this revision. See [`World::limit_kernels`](crate::World::limit_kernels).
-    #[doc(hidden)]
-    pub fn has_kernel_revision(&self, revision: u32) -> bool {
-        let limit = self.shared.machines.kernel_revision;
-        answer(self.tape, || limit.is_none_or(|limit| revision <= limit).into()) != 0
     }
 
     /// Runs a handler of a node that this one wraps, and takes over its effects.

@@ -9,6 +9,7 @@ pub mod context;
 pub(crate) mod erased;
 pub mod figure;
 pub mod foreign;
+pub(crate) mod machines;
 pub mod node;
 mod protocol_macro;
 pub mod replayed;

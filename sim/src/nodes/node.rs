@@ -265,6 +265,12 @@ pub trait Node: Sized + Serialize + 'static {
         vec![]
     }
 
+    /// The timer that fires when the plan [asks the node to end](crate::plan::EngineAction::Terminate).
+    #[doc(hidden)]
+    fn termination_timer(&self) -> Option<<Self::Protocol as Protocol>::Timer> {
+        None
+    }
+
     /// The probe that counts a crash of the node in its present state.
     #[doc(hidden)]
     fn crash_probe(&self) -> Option<&'static str> {

@@ -137,6 +137,9 @@ impl<N: Node> World<N> {
             QueuedEvent::ConnectionTimeout { connection, since } => {
                 return self.time_out(connection, since);
             }
+            QueuedEvent::Restart { node, incarnation } => {
+                return self.restart_by_itself(node, incarnation, cause);
+            }
             QueuedEvent::ConnectionNotice(notice) => return self.notify_connection(notice, true),
             QueuedEvent::Timer { node, entry } => return self.pop_timer(node, entry, order, cause),
             QueuedEvent::Fire { node, incarnation, timer } => {

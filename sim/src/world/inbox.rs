@@ -87,6 +87,7 @@ impl<N: Node> World<N> {
             | QueuedEvent::Damaged { .. }
             | QueuedEvent::Flap(_)
             | QueuedEvent::ConnectionTimeout { .. }
+            | QueuedEvent::Restart { .. }
             | QueuedEvent::WakeClient { .. }
             | QueuedEvent::Item(_) => return self.dispatch(0, pending),
         }

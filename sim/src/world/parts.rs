@@ -131,6 +131,7 @@ impl<N: Node + Clone> World<N> {
                 | QueuedEvent::Item(_)
                 | QueuedEvent::ConnectionNotice(_)
                 | QueuedEvent::ConnectionTimeout { .. }
+                | QueuedEvent::Restart { .. }
                 | QueuedEvent::Flap(_) => {}
             }
         }

@@ -32,6 +32,7 @@ impl<P: Protocol> Pending<P> {
             | QueuedEvent::Flap(_)
             | QueuedEvent::ConnectionNotice(_)
             | QueuedEvent::ConnectionTimeout { .. }
+            | QueuedEvent::Restart { .. }
             | QueuedEvent::Item(_) => None,
         }
     }
@@ -52,6 +53,7 @@ impl<P: Protocol> Pending<P> {
             | QueuedEvent::Flap(_)
             | QueuedEvent::ConnectionNotice(_)
             | QueuedEvent::ConnectionTimeout { .. }
+            | QueuedEvent::Restart { .. }
             | QueuedEvent::Item(_) => None,
         }
     }
@@ -126,6 +128,11 @@ pub(super) enum QueuedEvent<P: Protocol> {
     ConnectionTimeout {
         connection: usize,
         since: u64,
+    },
+    /// A node that has stopped itself starts again. The entry is stale if it has done so already.
+    Restart {
+        node: NodeId,
+        incarnation: u32,
     },
     Item(usize),
     /// The flapping with this number starts or ends a cut.

@@ -75,6 +75,7 @@ impl<N: Node> World<N> {
             | QueuedEvent::Start(_)
             | QueuedEvent::Fire { .. }
             | QueuedEvent::Request { .. }
+            | QueuedEvent::Restart { .. }
             | QueuedEvent::Item(_)
             | QueuedEvent::ConnectionNotice(_)
             | QueuedEvent::Flap(_) => self.queue.next_order(),

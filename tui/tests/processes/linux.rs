@@ -245,8 +245,8 @@ int main(int count, char **words) { syscall(atoi(words[1]), 0, 0); perror(0); }"
     folder.write("ask.c", program);
     folder.run("cc ask.c -o ask", 0, &[]);
     for (command, code, part) in [
-        ("./ask 294", 0, "`inotify_init1`"),
-        ("./ask 294; echo bad", 3, "`inotify_init1`"),
+        ("./ask 68", 0, "`msgget`"),
+        ("./ask 68; echo bad", 3, "`msgget`"),
         ("./ask 252 2>log; exit 1", 3, "`ioprio_get`"),
         ("./ask 252; echo bad", 1, "`ioprio_get`"),
         ("./ask 425; exit 1", 3, "`io_uring_setup`"),

@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+use std::time::Duration;
 
 use orrery_sim::journal::Damage;
 
@@ -71,6 +72,17 @@ impl<'a> Contents<'a> {
     pub(super) fn sync_before(&mut self, place: usize) {
         self.synced = self.synced.max(self.steps.partition_point(|step| step.change.place < place));
         self.committed = self.committed.max(self.synced);
+    }
+
+    /// Covers the changes up to this time of the wall clock.
+    pub(super) fn sync_until(&mut self, time: Duration) {
+        let is_old = |step: &&Step<'_>| match step.change.record {
+            Record::Write { file, .. } | Record::Resize { file, .. } => file.time <= time,
+            _ => false,
+        };
+        if let Some(last) = self.steps[self.synced..].iter().rfind(is_old) {
+            self.sync_before(last.change.place + 1);
+        }
     }
 
     /// Such a sync writes whole pages, and the metadata that is needed to read them (msync(2), and `O_DSYNC` in open(2)).

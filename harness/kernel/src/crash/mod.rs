@@ -17,11 +17,12 @@ use std::collections::BTreeMap;
 use orrery_sim::JournalRef;
 use orrery_sim::journal::Damage;
 
-use crate::Revision;
 use crate::mounts::Mount;
 use crate::recovery::{Recovered, listed};
 use crate::tree::Tree;
 use crate::wire::{Bytes, Item, Record};
+use crate::writeback::{EXPIRY, PERIODS_TO_EXPIRY};
+use crate::{Revision, label};
 use contents::Contents;
 use names::Names;
 
@@ -67,7 +68,15 @@ impl Crash<'_> {
         why: &str,
         records: impl IntoIterator<Item = &'a Record>,
     ) {
-        if let Some(records) = listed(records.into_iter()) {
+        if self.revision >= Revision::FAULTS {
+            // One line has all files that share a reason.
+            let start = format!("orrery: {what} in the crash, because {why}: ");
+            let Some(changes) = label::changes(records.into_iter()) else { return };
+            match self.losses.iter_mut().find(|line| line.starts_with(&start)) {
+                Some(line) => line.insert_str(line.len() - 1, &format!("; {changes}")),
+                None => self.losses.push(format!("{start}{changes}\n")),
+            }
+        } else if let Some(records) = listed(records.into_iter()) {
             let rules = if self.revision >= Revision::TRACER {
                 String::new()
             } else {
@@ -89,7 +98,7 @@ fn changes(journal: JournalRef<'_, Record>, file_system: FileSystem) -> Vec<Chan
         match record {
             Record::Write { .. } | Record::Resize { .. } => {}
             // This sync has not ended.
-            Record::Flush { .. } | Record::FlushRange { .. } if has_gap => continue,
+            _ if record.is_sync() && has_gap => continue,
             // The copy of a real file gets its name only with its data.
             Record::Create { file: Item::RealFile { .. } } if has_gap => break,
             // ext4 commits names in order with lengths, and after the data of those (ext4.rst, `data=ordered`).
@@ -161,7 +170,7 @@ fn recover_changes(changes: &[Change<'_>], is_cached: bool, mut crash: Crash<'_>
         for change in changes {
             tree.apply(change.record);
         }
-        return Recovered { entries, tree, image: None, losses: String::new() };
+        return Recovered { entries, tree, image: None, losses: String::new(), has_cache: true };
     }
 
     let is_on_disk =
@@ -183,7 +192,7 @@ fn recover_changes(changes: &[Change<'_>], is_cached: bool, mut crash: Crash<'_>
     crash.note_loss("lost", "its file system is in memory", created);
     let losses = crash.losses.concat();
     if is_certain {
-        return Recovered { entries, tree, image: None, losses };
+        return Recovered { entries, tree, image: None, losses, has_cache: false };
     }
     let mut image =
         std::mem::take(&mut tree).image(moves.into_iter(), crash.revision >= Revision::TRACER);
@@ -191,7 +200,7 @@ fn recover_changes(changes: &[Change<'_>], is_cached: bool, mut crash: Crash<'_>
         tree.apply(record);
     }
     image.extend(entries.iter().map(|entry| Record::Entry(Bytes(entry.clone()))));
-    Recovered { entries, tree, image: Some(image), losses }
+    Recovered { entries, tree, image: Some(image), losses, has_cache: false }
 }
 
 /// The changes of each file, by its number.
@@ -206,6 +215,7 @@ fn follow<'a>(
     let failed = failed_syncs(changes);
     let mut names = Names::new(file_system);
     let mut files = Files::new();
+    let mut writebacks = vec![];
     for change in changes {
         match change.record {
             Record::Write { file, .. } | Record::Resize { file, .. } => {
@@ -226,6 +236,19 @@ fn follow<'a>(
                 let contents = files.entry(file.number).or_default();
                 contents.sync_range(*offset..offset + length);
                 names.sync(file, contents.last_new_length(), tree);
+            }
+            Record::WriteBack { time } => {
+                writebacks.push(change.place);
+                // The wall clock may have jumped back, so the number of periods counts too.
+                let expired = writebacks.iter().rev().nth(PERIODS_TO_EXPIRY - 1).copied();
+                names.commit(match file_system {
+                    FileSystem::Ext4 => Some(change.place),
+                    FileSystem::Posix => expired,
+                });
+                for contents in files.values_mut() {
+                    contents.sync_before(expired.unwrap_or(0));
+                    contents.sync_until(time.saturating_sub(EXPIRY));
+                }
             }
             _ => names.add(*change, tree),
         }

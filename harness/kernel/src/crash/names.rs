@@ -64,6 +64,12 @@ impl<'a> Names<'a> {
         }
     }
 
+    /// All changes up to this place have reached the disk.
+    pub(super) fn commit(&mut self, place: Option<usize>) {
+        self.committed = self.committed.max(place);
+        self.unsynced.retain(|index| Some(self.all[*index].change.place) > place);
+    }
+
     /// The changes that survive. Tells the files what must have reached the disk before these.
     pub(super) fn survive(mut self, crash: &mut Crash<'_>, files: &mut Files<'_>) -> Vec<Move> {
         let lost = self.unsynced.split_off(crash.survivors(self.unsynced.len()));

@@ -5,17 +5,19 @@
 
 pub mod probes;
 
+use std::collections::BTreeMap;
+
 use orrery_sim::erased::AnyData;
 use orrery_sim::journal::{Damaged, DiskError};
 use orrery_sim::ledger::Family;
 use orrery_sim::{
-    Context, Data, Duration, Ending, LocalTime, OperationId, Position, Protocol, Start,
+    Context, Data, Duration, Ending, LocalTime, NodeId, OperationId, Position, Protocol, Start,
 };
 
 use crate::crash::{self, FileSystem};
 use crate::mounts::Mount;
 use crate::wire::{Packet, Record, Scope, Wake};
-use crate::{Boot, Clocks, Effect, Input, Revision, recovery};
+use crate::{Boot, Clocks, Effect, Input, Receipt, Revision, earlier, recovery};
 use probes::{
     DISK_CHANGE, LONG_PREEMPTION, RARE_DISK_CHANGE, SYNCED_CRASH, UNSYNCED_KILL,
     UNSYNCED_POWER_FAILURE,
@@ -25,6 +27,8 @@ use probes::{
 const UPTIME: u64 = 1_000_000_000;
 /// What `SystemTime` reads then: the beginning of 2026.
 const DATE: u64 = 1_767_225_600;
+/// The initial timeout of TCP (RFC 6298, section 2.1).
+const RETRY: std::time::Duration = std::time::Duration::from_secs(1);
 
 /// A protocol that carries the packets and records of a kernel.
 pub trait Carrier: Protocol<Message = Packet, Timer = Wake, Record = Record> {}
@@ -36,13 +40,21 @@ impl<P: Protocol<Message = Packet, Timer = Wake, Record = Record>> Carrier for P
 pub struct Rules {
     pub file_system: FileSystem,
     pub revision: Revision,
+    /// The revision of the rules for TCP and writeback. The nodes of `orrery-tokio` get the latest without those in between.
+    pub fault_revision: Revision,
     pub is_like_linux: bool,
     pub handles_disk_errors: bool,
 }
 
 impl Rules {
     pub const fn traced(file_system: FileSystem, revision: Revision) -> Self {
-        Self { file_system, revision, is_like_linux: true, handles_disk_errors: false }
+        Self {
+            file_system,
+            revision,
+            fault_revision: revision,
+            is_like_linux: true,
+            handles_disk_errors: false,
+        }
     }
 }
 
@@ -58,6 +70,10 @@ pub struct Driver {
     /// Whether its files are in the page cache. The program's journal bypasses that.
     has_cache: bool,
     revision: Revision,
+    incarnation: u32,
+    has_receipts: bool,
+    /// The peers whose processes may be gone, and whether the kernel believes that their machines answer.
+    killed: BTreeMap<NodeId, bool>,
     /// What the kernel was last told.
     is_disk_full: bool,
     /// The program's last change of the disk, if no sync has followed it.
@@ -91,6 +107,12 @@ impl Driver {
         } else {
             recovery::recover(journal, rules.is_like_linux, below)
         };
+        let has_receipts = rules.fault_revision >= Revision::FAULTS;
+        let mut killed = BTreeMap::new();
+        if has_receipts {
+            ctx.use_receipts();
+            killed.extend(NodeId::all(ctx.node_count()).map(|peer| (peer, false)));
+        }
         let boot = Boot {
             id,
             node_count: ctx.node_count(),
@@ -101,6 +123,7 @@ impl Driver {
             recovered,
             written: journal.written(),
             revision,
+            fault_revision: rules.fault_revision,
         };
         let driver = Self {
             handles_disk_errors: rules.handles_disk_errors,
@@ -108,6 +131,9 @@ impl Driver {
             machine_survives: ctx.below(2) == 0,
             has_cache: journal.as_written().any(is_of_file),
             revision,
+            incarnation,
+            has_receipts,
+            killed,
             is_disk_full: false,
             unsynced: None,
             blocked: None,
@@ -127,7 +153,16 @@ impl Driver {
         input: Input,
         ctx: &mut Context<'_, impl Carrier>,
     ) -> Option<Vec<Input>> {
+        while self.has_receipts
+            && let Some((peer, words)) = ctx.take_receipt()
+        {
+            self.inputs.push(Input::Receipt(peer, Receipt::from_words(words)));
+        }
+        if let Input::Packet(peer, Packet::Reset { flow: Scope::Start(_) }) = input {
+            self.killed.insert(peer, false);
+        }
         self.inputs.push(input);
+        self.pass_on_refusals(ctx);
         if self.is_blocked() {
             return None;
         }
@@ -154,6 +189,9 @@ impl Driver {
         if self.is_blocked() {
             return;
         }
+        // No event tells this node when it reaches the machine of a killed peer again.
+        let is_cut_off = self.killed.values().any(|refuses| !refuses);
+        let sleep = earlier(sleep, is_cut_off.then_some(RETRY));
         let sleep = sleep.map(|sleep| Duration::from_nanos(sleep.as_nanos() as u64));
         let deadline = sleep.map(|sleep| ctx.now() + sleep);
         if deadline != std::mem::replace(&mut self.deadline, deadline) {
@@ -174,6 +212,24 @@ impl Driver {
         ctx.stop();
     }
 
+    /// Kills the processes, and starts them again after `delay`.
+    pub fn stop_for(&mut self, delay: Duration, ctx: &mut Context<'_, impl Carrier>) {
+        self.machine_survives = true;
+        ctx.stop_for(delay);
+    }
+
+    /// The engine calls no handler of a killed node. So its peers answer for its machine, while they reach that.
+    fn pass_on_refusals(&mut self, ctx: &Context<'_, impl Carrier>) {
+        self.killed.retain(|peer, believed| {
+            let is_killed = ctx.is_killed(*peer);
+            let refuses = is_killed && ctx.reaches(*peer);
+            if std::mem::replace(believed, refuses) != refuses {
+                self.inputs.push(Input::Refuses(*peer, refuses));
+            }
+            is_killed
+        });
+    }
+
     /// Tells the kernel of the faults that show in its calls.
     fn pass_on_faults(&mut self, ctx: &mut Context<'_, impl Carrier>) {
         if self.handles_disk_errors && ctx.is_disk_full() != self.is_disk_full {
@@ -190,7 +246,7 @@ impl Driver {
             Effect::Send(to, packet) => ctx.send(to, packet),
             Effect::Append(record) => {
                 self.has_cache |= is_of_file(&record);
-                let is_sync = matches!(record, Record::Flush { .. } | Record::FlushRange { .. });
+                let is_sync = record.is_sync();
                 let is_on_disk = Mount::of_record(&record, self.revision).is_durable();
                 let position = ctx.append(record);
                 if self.revision >= Revision::PROCESSES && is_on_disk && !is_sync {
@@ -198,6 +254,7 @@ impl Driver {
                     ctx.probe(DISK_CHANGE);
                 }
             }
+            Effect::Receipt(to, receipt) => ctx.send_receipt(to, receipt.to_words()),
             Effect::RareChange => ctx.probe(RARE_DISK_CHANGE),
             Effect::Checkpoint(records) => drop(ctx.checkpoint(records)),
             // Other tasks go on meanwhile. So a message that is sent too early shows as a bug.
@@ -257,7 +314,8 @@ impl Driver {
     }
 
     pub fn crash_message(&self) -> Option<Packet> {
-        self.machine_survives.then_some(Packet::Reset { flow: Scope::Process })
+        let flow = if self.has_receipts { Scope::Start(self.incarnation) } else { Scope::Process };
+        self.machine_survives.then_some(Packet::Reset { flow })
     }
 
     pub fn keeps_unsynced_writes(&self) -> bool {

@@ -35,7 +35,9 @@ impl Kernel {
             Lower::Descriptor(_) => return Errno::Denied.fail(),
             Lower::File { .. } | Lower::Text(_) => self.copy_file(path, lower)?,
         }
-        self.real.copies.insert(self.look_up(located.at(), false)?, lower.status(path).inode);
+        let copy = self.look_up(located.at(), false)?;
+        self.real.copies.insert(copy, lower.status(path).inode);
+        self.follow_copy(path, copy);
         self.reopen(path)
     }
 

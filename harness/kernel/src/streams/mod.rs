@@ -1,9 +1,10 @@
 //! The kernel's side of TCP.
 //!
 //! The engine tells both nodes when their connection breaks, but real TCP tells a program nothing. So its streams are then only
-//! [lost](Phase::Lost). A program learns that when it writes, from keepalive, or from a peer that has survived.
+//! [lost](Phase::Lost). A program learns that from bytes that are sent again, from keepalive, or from a peer that has survived.
 
 mod pipe;
+mod receipts;
 mod segments;
 mod timeouts;
 
@@ -15,8 +16,9 @@ use std::time::Duration;
 use orrery_sim::NodeId;
 
 use crate::wire::{Bytes, Flow, Packet, Scope};
-use crate::{Effect, Errno, Options, Ready, Revision, Waiter, Waiters, one_in};
+use crate::{Boot, Effect, Errno, Options, Ready, Revision, Waiter, Waiters, one_in};
 use pipe::Pipe;
+pub use receipts::Receipt;
 use segments::LOOPBACK_SEGMENT;
 
 /// How many bytes a writer may be ahead of the reader.
@@ -37,11 +39,15 @@ pub(crate) const ATOMIC_WRITE: usize = 4096;
 /// This node's end of a stream: the peer, and the flow to it.
 pub(crate) type Key = (NodeId, Flow);
 
-#[derive(Default)]
 pub(crate) struct Streams {
+    own: NodeId,
     now: Duration,
     revision: Revision,
     has_short_reads: bool,
+    pub(crate) has_receipts: bool,
+    /// Whether the streams are [watched](timeouts).
+    times_out: bool,
+    unsent_receipts: BTreeMap<Key, Receipt>,
     window: u64,
     open: BTreeMap<Key, Stream>,
     /// When streams will fail, and how.
@@ -58,7 +64,7 @@ pub(crate) struct Streams {
 #[derive(Default)]
 struct Peer {
     is_connected: bool,
-    /// Whether its process has ended, while its machine runs.
+    /// Whether its process has ended, while its machine answers.
     is_killed: bool,
     had_stream: bool,
 }
@@ -94,6 +100,7 @@ pub(crate) struct Stream {
     heard: Duration,
     /// Whether it has written since then.
     is_unanswered: bool,
+    receipts: receipts::Receipts,
     reads: bool,
     writes: bool,
     waiters: Waiters,
@@ -113,6 +120,7 @@ impl Stream {
             acknowledged: 0,
             heard: now,
             is_unanswered: false,
+            receipts: receipts::Receipts::default(),
             reads: true,
             writes: true,
             waiters: Waiters::default(),
@@ -177,15 +185,34 @@ pub(crate) const fn reset((peer, flow): Key) -> Effect {
 }
 
 impl Streams {
-    pub(crate) fn new(incarnation: u32, options: Options, revision: Revision) -> Self {
-        let window = if revision >= Revision::TRACER { TRACED_WINDOW } else { WINDOW };
+    pub(crate) fn new(boot: &Boot, options: Options) -> Self {
         Self {
-            last: (incarnation, 0),
-            revision,
+            own: boot.id,
+            now: Duration::ZERO,
+            revision: boot.revision,
             has_short_reads: options.has_short_reads,
-            window,
-            ..Self::default()
+            has_receipts: boot.fault_revision >= Revision::FAULTS,
+            times_out: options.is_like_linux,
+            unsent_receipts: BTreeMap::new(),
+            window: if boot.revision >= Revision::TRACER { TRACED_WINDOW } else { WINDOW },
+            open: BTreeMap::new(),
+            doomed: BTreeMap::new(),
+            watched: BTreeMap::new(),
+            offered: BTreeSet::new(),
+            peers: BTreeMap::new(),
+            last: (boot.incarnation, 0),
         }
+    }
+
+    fn insert(&mut self, key: Key, phase: Phase, ends: [SocketAddr; 2]) {
+        let mut stream = Stream::new(phase, ends, self.now, self.window);
+        stream.receipts.are_used = self.has_receipts && key.0 != self.own;
+        self.open.insert(key, stream);
+    }
+
+    /// Whether a lost stream goes on sending, and learns of its loss from the peer's reset or from a timeout.
+    pub(crate) const fn retransmits(&self) -> bool {
+        self.has_receipts && self.times_out
     }
 
     pub(crate) fn get(&mut self, key: Key) -> &mut Stream {
@@ -221,10 +248,16 @@ impl Streams {
     }
 
     pub(crate) fn connected(&mut self, node: NodeId, outbox: &mut Vec<Effect>) {
+        let has_receipts = self.has_receipts;
         let peer = self.peer(node);
-        (peer.is_connected, peer.is_killed) = (true, false);
-        if peer.had_stream {
+        peer.is_killed = false;
+        // With receipts, the connection outlives the peer's processes.
+        let was_kept = std::mem::replace(&mut peer.is_connected, true) && has_receipts;
+        if peer.had_stream && !was_kept {
             outbox.push(Effect::Send(node, Packet::Reset { flow: Scope::Interrupted }));
+        }
+        if has_receipts {
+            return self.retry(node, outbox);
         }
         for key in self.keys(node, Phase::Unsent) {
             self.doomed.remove(&key);
@@ -232,12 +265,16 @@ impl Streams {
         }
     }
 
-    pub(crate) fn disconnected(&mut self, peer: NodeId) {
+    pub(crate) fn disconnected(&mut self, peer: NodeId, outbox: &mut Vec<Effect>) {
         self.peer(peer).is_connected = false;
-        self.lose(peer);
+        if self.has_receipts {
+            self.lose_silently(peer, outbox);
+        } else {
+            self.lose(peer);
+        }
     }
 
-    /// The peer's process has ended, and its machine has closed its sockets.
+    /// [`ended`](Self::ended), for the revisions without receipts.
     pub(crate) fn killed(&mut self, peer: NodeId) {
         self.peer(peer).is_killed = true;
         let open = self.keys(peer, Phase::Open);
@@ -283,15 +320,24 @@ impl Streams {
     }
 
     pub(crate) fn receive(&mut self, key: Key, packet: Packet, outbox: &mut Vec<Effect>) {
-        let is_live = |it: &&mut Stream| !matches!(it.phase, Phase::Lost | Phase::Failed);
+        let is_reset = matches!(packet, Packet::Reset { .. });
+        let is_live = |stream: &&mut Stream| match stream.phase {
+            Phase::Failed => false,
+            Phase::Lost => is_reset && stream.receipts.are_used,
+            Phase::Unsent | Phase::Connecting | Phase::Open => true,
+        };
         let Some(stream) = self.open.get_mut(&key).filter(is_live) else {
-            if matches!(packet, Packet::Data { .. }) {
+            let is_accept = matches!(packet, Packet::Accept { .. });
+            if matches!(packet, Packet::Data { .. }) || is_accept && self.has_receipts {
                 outbox.push(reset(key));
             }
             return;
         };
+        if stream.is_abandoned_by_peer() && !is_reset {
+            return;
+        }
         if let Some(watch) = self.watched.get_mut(&key) {
-            watch.note_answer();
+            watch.note_answer(self.now, stream);
         }
         match packet {
             // A probe of keepalive.
@@ -307,10 +353,14 @@ impl Streams {
         }
         (stream.phase, stream.heard, stream.is_unanswered) = (Phase::Open, self.now, false);
         stream.waiters.wake();
+        self.acknowledge(key, false);
     }
 
-    /// Whether the peer offers this stream for the first time.
-    pub(crate) fn is_new(&mut self, key: Key) -> bool {
+    /// Whether the peer offers this stream for the first time. It resets one that was lost meanwhile.
+    pub(crate) fn is_new(&mut self, key: Key, outbox: &mut Vec<Effect>) -> bool {
+        if self.has_receipts && self.open.get(&key).is_some_and(|it| it.phase == Phase::Lost) {
+            outbox.push(reset(key));
+        }
         self.offered.insert(key)
     }
 
@@ -321,7 +371,9 @@ impl Streams {
         outbox: &mut Vec<Effect>,
     ) {
         self.peer(peer).had_stream = true;
-        self.open.insert(key, Stream::new(Phase::Open, ends, self.now, self.window));
+        self.insert(key, Phase::Open, ends);
+        self.get(key).receipts.is_queued = true;
+        self.acknowledge(key, false);
         outbox.push(Effect::Send(peer, Packet::Accept { flow }));
     }
 
@@ -333,7 +385,7 @@ impl Streams {
             stream: self.last,
             to_server: true,
         };
-        self.open.insert((peer, flow), Stream::new(Phase::Unsent, ends, self.now, self.window));
+        self.insert((peer, flow), Phase::Unsent, ends);
         (peer, flow)
     }
 
@@ -388,7 +440,11 @@ impl Streams {
         {
             outbox.push(Effect::Send(peer, Packet::Window { flow, offset }));
         }
-        Ok((bytes, stream.ends[1]))
+        let sender = stream.ends[1];
+        if count > 0 && stream.phase == Phase::Open {
+            self.acknowledge(key, false);
+        }
+        Ok((bytes, sender))
     }
 
     /// Sends the bytes for which there is room. They join the last effect if that wrote to the same stream.
@@ -409,8 +465,9 @@ impl Streams {
         };
         let offset = stream.written;
         (stream.written, stream.is_unanswered) = (offset + more.len() as u64, true);
+        let is_lost = stream.phase == Phase::Lost;
         match outbox.last_mut() {
-            _ if stream.phase == Phase::Lost => self.send_in_vain(key),
+            _ if is_lost && !self.retransmits() => self.send_in_vain(key),
             Some(Effect::Send(to, Packet::Data { flow, bytes, .. })) if (*to, *flow) == key => {
                 bytes.0.extend_from_slice(more);
             }
@@ -419,10 +476,17 @@ impl Streams {
                 outbox.push(Effect::Send(peer, Packet::Data { flow, offset, bytes }));
             }
         }
+        self.note_write(key);
+        Ok(more.len())
+    }
+
+    fn note_write(&mut self, key: Key) {
         if let Some(watch) = self.watched.get_mut(&key) {
             watch.note_write(self.now);
         }
-        Ok(more.len())
+        if self.has_receipts && self.peer(key.0).is_killed && self.get(key).is_unacknowledged() {
+            self.doom(key, ROUND_TRIP, Errno::Reset);
+        }
     }
 
     fn send_in_vain(&mut self, key: Key) {
@@ -443,17 +507,26 @@ impl Streams {
         if how == Shutdown::Read || !std::mem::take(&mut stream.writes) {
             return;
         }
-        match stream.phase {
+        let offset = stream.written;
+        let phase = stream.phase;
+        match phase {
             Phase::Connecting | Phase::Open => {
-                outbox.push(Effect::Send(peer, Packet::Close { flow, offset: stream.written }));
+                outbox.push(Effect::Send(peer, Packet::Close { flow, offset }));
             }
+            Phase::Lost if self.retransmits() => self.retransmit(key, outbox),
             Phase::Lost => self.send_in_vain(key),
             Phase::Unsent | Phase::Failed => {}
+        }
+        if self.has_receipts {
+            self.note_write(key);
         }
     }
 
     /// Closes a stream. If the program has left bytes unread, that resets it, as on Linux.
     pub(crate) fn close(&mut self, key: Key, resets: bool, outbox: &mut Vec<Effect>) {
+        if self.get(key).phase == Phase::Connecting {
+            self.acknowledge(key, true);
+        }
         let stream = self.get(key);
         if stream.phase == Phase::Open && (resets || !stream.incoming.unread().is_empty()) {
             outbox.push(reset(key));

@@ -11,7 +11,7 @@ pub(super) struct Pipe {
     /// What has overtaken earlier bytes, by its offset.
     early: BTreeMap<u64, Vec<u8>>,
     /// The offsets up to which bytes have arrived, and up to which the writer knows that they were read.
-    arrived: u64,
+    pub(super) arrived: u64,
     pub(super) reported: u64,
     end: Option<u64>,
 }
@@ -41,6 +41,10 @@ impl Pipe {
     /// Whether nothing more will arrive.
     pub(super) fn is_complete(&self) -> bool {
         self.end == Some(self.arrived)
+    }
+
+    pub(super) fn unread_count(&self) -> usize {
+        self.unread.len()
     }
 
     pub(super) fn unread(&mut self) -> &[u8] {

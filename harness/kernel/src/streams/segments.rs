@@ -14,9 +14,9 @@ pub(super) fn draw_first_part(count: usize, segment: usize) -> usize {
 }
 
 impl Kernel {
-    /// Empties the outbox at the end of an event, and splits some of its long packets.
+    /// Empties the outbox at the end of an event, adds the receipts, and splits some of the long packets.
     pub fn take_effects(&mut self) -> Vec<Effect> {
-        let mut effects = vec![];
+        let mut effects = self.streams.take_receipts();
         for mut effect in std::mem::take(&mut self.outbox) {
             while self.revision >= Revision::SERVERS
                 && let Some(rest) = split(&mut effect)

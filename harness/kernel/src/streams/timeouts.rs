@@ -1,13 +1,14 @@
-//! Ends streams whose peer is silent, while the connection between the two nodes lasts.
+//! Ends streams whose peer is silent.
 //!
-//! Data is not acknowledged here, which saves half of all events. So a stream that needs a sign of life sends a probe: an empty
-//! segment, which the peer's kernel answers. The engine retransmits it.
+//! A stream that needs a sign of life sends a probe: an empty segment, which the peer's kernel answers. The engine retransmits it.
 
 use std::time::Duration;
 
-use super::{CONNECT_TIMEOUT, Phase, Stream, Streams};
-use crate::wire::{Bytes, Packet};
+use super::{CONNECT_TIMEOUT, Phase, Stream, Streams, receipts};
 use crate::{Effect, Errno, Fd, Kernel, Setting, State, earlier};
+
+/// Linux gives up after retransmitting for so long (`tcp_retries2` in `Documentation/networking/ip-sysctl.rst`).
+const RETRANSMISSIONS: Duration = Duration::from_millis(924_600);
 
 #[derive(Default)]
 pub(super) struct Watch {
@@ -15,26 +16,45 @@ pub(super) struct Watch {
     keepalive: Option<[Duration; 2]>,
     /// `TCP_USER_TIMEOUT`.
     user_timeout: Option<Duration>,
-    /// When the first write was made that nothing has answered.
+    /// Since when a write waits for its acknowledgement. Without receipts, any packet counts as one.
     written: Option<Duration>,
+    pub last_write: Duration,
     /// When the stream fails, unless its probe is answered.
     gives_up: Option<Duration>,
 }
 
 impl Watch {
-    pub(super) const fn note_answer(&mut self) {
-        self.written = None;
+    /// A packet has arrived.
+    pub(super) fn note_answer(&mut self, now: Duration, stream: &Stream) {
+        // A peer that answers but takes no bytes meets only the user's timeout.
+        if self.user_timeout.is_none() || !stream.is_unacknowledged() {
+            self.note_progress(now, stream.is_unacknowledged());
+        }
+    }
+
+    pub(super) const fn note_progress(&mut self, now: Duration, is_unacknowledged: bool) {
+        self.written = if is_unacknowledged { Some(now) } else { None };
         self.gives_up = None;
     }
 
     pub(super) fn note_write(&mut self, now: Duration) {
         self.written.get_or_insert(now);
+        self.last_write = now;
+    }
+
+    pub(super) const fn is_probing(&self) -> bool {
+        self.gives_up.is_some()
     }
 
     /// When the next probe is due, and how long its answer may take.
     fn next_probe(&self, stream: &Stream) -> Option<(Duration, Duration)> {
-        if let (Some(written), Some(timeout)) = (self.written, self.user_timeout) {
-            // Most writes get a response soon, and need no probe.
+        let timeout = match (stream.receipts.are_used, stream.is_unacknowledged()) {
+            (false, _) => self.user_timeout,
+            (true, false) => None,
+            (true, true) => Some(self.user_timeout.unwrap_or(RETRANSMISSIONS)),
+        };
+        if let (Some(written), Some(timeout)) = (self.written, timeout) {
+            // Most writes are acknowledged soon, and need no probe.
             return Some((written + timeout / 4, timeout * 3 / 4));
         }
         let [idle, probing] = self.keepalive?;
@@ -47,8 +67,9 @@ impl Watch {
             Phase::Unsent | Phase::Connecting => {
                 Some(stream.heard + self.user_timeout.unwrap_or(CONNECT_TIMEOUT))
             }
-            Phase::Open => self.gives_up.or_else(|| Some(self.next_probe(stream)?.0)),
-            Phase::Lost | Phase::Failed => None,
+            Phase::Failed => None,
+            Phase::Lost if !stream.receipts.are_used => None,
+            Phase::Open | Phase::Lost => self.gives_up.or_else(|| Some(self.next_probe(stream)?.0)),
         }
     }
 }
@@ -60,25 +81,39 @@ impl Streams {
 
     /// Sends the probes that are due, and fails the streams that have waited too long.
     pub(crate) fn check_peers(&mut self, outbox: &mut Vec<Effect>) {
-        self.watched.retain(|&(peer, flow), watch| {
-            let Some(stream) = self.open.get_mut(&(peer, flow)) else { return false };
+        let mut probed = vec![];
+        let mut failed = vec![];
+        self.watched.retain(|key, watch| {
+            let Some(stream) = self.open.get_mut(key) else { return false };
             let Some(deadline) = watch.deadline(stream) else {
-                // Only the user's timeout can begin later, with a write.
-                return watch.user_timeout.is_some();
+                // These timeouts can begin later, with a write.
+                return watch.user_timeout.is_some() || stream.receipts.are_used;
             };
             if deadline > self.now {
                 return true;
             }
-            match (stream.phase, watch.gives_up, watch.next_probe(stream)) {
-                (Phase::Open, None, Some((_, patience))) => {
-                    watch.gives_up = Some(self.now + patience);
-                    let probe = Packet::Data { flow, offset: stream.written, bytes: Bytes(vec![]) };
-                    outbox.push(Effect::Send(peer, probe));
-                }
-                _ => stream.fail(Errno::TimedOut),
+            if stream.is_established()
+                && !watch.is_probing()
+                && let Some((_, patience)) = watch.next_probe(stream)
+            {
+                watch.gives_up = Some(self.now + patience);
+                probed.push(*key);
+            } else {
+                stream.fail(Errno::TimedOut);
+                failed.push(*key);
             }
             true
         });
+        for key in probed {
+            if self.has_receipts {
+                self.retransmit(key, outbox);
+            } else {
+                outbox.push(receipts::probe(key, self.get(key)));
+            }
+        }
+        for key in failed {
+            self.acknowledge(key, true);
+        }
     }
 }
 

@@ -384,7 +384,7 @@ fn allowed_by(action: &EngineAction<serde_json::Value>, spec: &RunSpec) -> Optio
         }
         EngineAction::Declared { .. } => action.family(),
         // It counts as a crash, but a node that bears it need not bear one at any moment.
-        EngineAction::Install { .. } => None,
+        EngineAction::Install { .. } | EngineAction::Terminate(_) => None,
         _ => None,
     }
 }

@@ -78,6 +78,12 @@ pub trait Host {
         None
     }
 
+    /// The rules that a checker program has applied, once [`judge`](Self::judge) has found that they hold.
+    #[doc(hidden)]
+    fn passed_rules(&self) -> Vec<String> {
+        vec![]
+    }
+
     /// The name of what the history is checked for; `None` if nothing is.
     fn workload(&self) -> Option<&'static str>;
 

@@ -344,6 +344,11 @@ impl Runner {
     /// Makes the invariants of the report agree with the results.
     fn align_invariants(&mut self, report: &mut Report) {
         let is_invariant = |result: &PropertyResult| result.kind == PropertyKind::Invariant;
+        for rule in self.passed_rules() {
+            if self.properties.iter().any(|result| result.name == rule) {
+                report.invariants.entry(rule).or_insert(true);
+            }
+        }
         // An invariant that a host has removed from the report does not apply to its programs. It has no result, unless the
         // scenario names it.
         let applies = |result: &PropertyResult| {

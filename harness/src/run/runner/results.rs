@@ -10,6 +10,7 @@ use super::goals::GoalState;
 use crate::run::case::Goal;
 use crate::run::finding::Finding;
 use crate::run::history::Judgement;
+use crate::run::host::Host;
 use crate::run::panics;
 use crate::run::properties::{PropertyKind, PropertyResult, history_name};
 use crate::run::vacuity::Operations;
@@ -34,6 +35,13 @@ impl Runner {
         for (index, name) in self.history_names().enumerate() {
             results.push(self.history_result(index, &name, judgements.get(index), early_end));
         }
+        if matches!(judgements.last(), Some(Judgement::Holds)) {
+            for rule in self.passed_rules() {
+                if results.iter().all(|result| result.name != rule) {
+                    results.push(PropertyKind::Invariant.held(&rule));
+                }
+            }
+        }
         for (state, goal) in self.goals.iter().zip(&self.spec.checks.goals) {
             results.push(self.goal_result(state, goal, early_end));
         }
@@ -47,6 +55,11 @@ impl Runner {
             results.extend(self.administrative.results(self.world.history()));
         }
         results
+    }
+
+    /// The rules that a checker program has named in its pass.
+    pub(super) fn passed_rules(&self) -> Vec<String> {
+        self.definition.host().map(Host::passed_rules).unwrap_or_default()
     }
 
     /// The results of all properties but the goals, in a run that a search stops before its end.

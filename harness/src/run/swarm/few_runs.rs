@@ -66,7 +66,10 @@ impl Faults<'_> {
             if most == 1 {
                 return self.crash_at_disk_call_or_later(periods[0], draw);
             }
-            if rules.may_crash_all {
+            if rules.may_crash_all && rules.writes_back && draw.below(2) == 0 {
+                // What servers write once, at their start, is soon written back.
+                self.power_failure = Some(self.brought_forward(periods.remove(0), draw));
+            } else if rules.may_crash_all {
                 // The last one has the most writes to lose.
                 self.power_failure = periods.pop();
             }
@@ -122,6 +125,13 @@ impl Faults<'_> {
             }
         }
         periods
+    }
+
+    /// An outage of the same length, nearer to the first moment of the faults.
+    fn brought_forward(&self, (start, end): Window, draw: &mut Draw<'_>) -> Window {
+        let offset = start.since(self.swarm.from).as_nanos() >> (1 + draw.below(HALVINGS));
+        let earlier = self.swarm.from.saturating_add(Duration::from_nanos(offset));
+        (earlier, earlier.saturating_add(end.since(start)))
     }
 
     /// Three of four outages are in the upper half of the swarm's range.

@@ -34,6 +34,7 @@ impl Fault {
             }
             FaultKind::Byzantine(behaviour) => of_nodes(deviation(*behaviour)),
             FaultKind::Install(version) => of_nodes(&format!("[gets|get] the {version} version")),
+            FaultKind::Terminate => of_nodes("[gets|get] SIGTERM"),
             FaultKind::ClockRate(0) => of_part("[clock|clocks]", "[runs|run] at the right speed"),
             FaultKind::ClockRate(ppb) if *ppb <= STOPPED => {
                 of_part("[clock|clocks]", "[stops|stop], and so do [its|their] timers")
@@ -209,6 +210,7 @@ impl FaultKind {
             Self::Slow(_) => "[change|changes] of speed",
             Self::Byzantine(_) => "[change|changes] of honesty",
             Self::Install(_) => "[change|changes] of version",
+            Self::Terminate => "termination",
             Self::ClockRate(_) | Self::ClockJump(_) => "[change|changes] of a clock",
             Self::Disk(_) => "[change|changes] of a disk",
             Self::Cut(_) => "partition",

@@ -117,8 +117,7 @@ pub(super) fn begin_turn(describe_threads: impl Fn() -> Vec<String>) -> (Clocks,
 
 /// Tells the test what the node has done. `deadline` is the earliest one of its threads.
 pub(super) fn end_turn(now: Duration, deadline: Option<Duration>) {
-    let (mut effects, alarm) =
-        with_kernel(|kernel| (std::mem::take(&mut kernel.outbox), kernel.deadline()));
+    let (mut effects, alarm) = with_kernel(|kernel| (kernel.take_effects(), kernel.deadline()));
     or_fail(messages::convert_outputs(&mut effects, link().pack_output));
     let sleep = earlier(deadline, alarm).map(|due| due.saturating_sub(now).min(LONGEST_SLEEP));
     failure::forget_note();

@@ -10,7 +10,9 @@ use orrery::sim::groups::{Groups, NodeGroup};
 use orrery::sim::journal::DiskError;
 use orrery::sim::{ClientId, Ending, NodeId, OperationId, Position};
 use orrery_kernel::wire::{Bytes, Flow, Inode, Item, Packet, Payload, Record, Scope};
-use orrery_kernel::{Boot, Clocks, Content, Effect, Entry, Input, Recovered, Revision, Tree};
+use orrery_kernel::{
+    Boot, Clocks, Content, Effect, Entry, Input, Receipt, Recovered, Revision, Tree,
+};
 
 use super::codec::{Codec, by_conversion, for_enum, for_struct};
 use super::value::Value;
@@ -104,7 +106,8 @@ for_struct!(Boot {
     clocks,
     recovered,
     written,
-    revision
+    revision,
+    fault_revision
 });
 for_struct!(Bytes { 0 });
 for_struct!(ClientId { 0 });
@@ -116,7 +119,8 @@ for_struct!(Inode { number, path, time });
 for_struct!(NodeId { 0 });
 for_struct!(OperationId { client, number });
 for_struct!(Position { 0 });
-for_struct!(Recovered { entries, tree, image, losses });
+for_struct!(Receipt { flow, incarnation, received, has_unread, is_abandoned });
+for_struct!(Recovered { entries, tree, image, losses, has_cache });
 for_struct!(Revision { 0 });
 for_struct!(Stack { 0 });
 for_struct!(Tree { names, folders, last_folder, contents, modes, times, whiteouts });
@@ -135,6 +139,7 @@ for_enum!(Effect {
     5 => Answer(id, ending),
     6 => Stop,
     7 => RareChange,
+    8 => Receipt(peer, receipt),
 });
 for_enum!(Ending<T> {
     0 => Ok(output),
@@ -157,6 +162,9 @@ for_enum!(Input {
     5 => Operation(id, operation),
     6 => DiskFull(is_full),
     7 => LongPreemption,
+    8 => Receipt(peer, receipt),
+    9 => Refuses(peer, refuses),
+    10 => Terminate,
 });
 for_enum!(IpAddr {
     0 => V4(ip),
@@ -197,6 +205,7 @@ for_enum!(Record {
     6 => Resize { file, length },
     7 => Flush { file },
     8 => FlushRange { file, offset, length },
+    9 => WriteBack { time },
 });
 for_enum!(Reply {
     0 => Turn(turn),
@@ -216,6 +225,7 @@ for_enum!(Scope {
     1 => Interrupted,
     2 => Port { closed, sender },
     3 => Stream(flow),
+    4 => Start(incarnation),
 });
 for_enum!(Value {
     0 => Postcard(bytes),

@@ -288,7 +288,7 @@ impl Worker {
         let deadlines = kernel::with(|kernel| kernel.deadline()).into_iter().chain(self.jobs_due);
         let sleeps = deadlines.map(|deadline| deadline.saturating_sub(self.now));
         failure::check().map(|()| Turn {
-            effects: kernel::with(|kernel| std::mem::take(&mut kernel.outbox)),
+            effects: kernel::with(orrery_kernel::Kernel::take_effects),
             sleep: sleeps.chain(self.driver.next_sleep()).min(),
             view,
             printed: print::take(),

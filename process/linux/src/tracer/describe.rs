@@ -13,6 +13,7 @@ use crate::Source;
 /// A thread that waits for a peer explains more than an idle one of a runtime.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
+    Hang,
     Peer,
     Call,
     Idle,
@@ -42,6 +43,9 @@ impl Tracer {
                 (Rank::Peer, format!("an attempt to connect to {peer}:{port} has got no answer")),
                 1,
             );
+        }
+        for hang in self.describe_hangs() {
+            counts.insert((Rank::Hang, hang), 1);
         }
         for (id, thread) in &self.threads {
             let process = &self.processes[&thread.process];
@@ -77,6 +81,30 @@ impl Tracer {
         let line =
             |((_, text), count)| if count > 1 { format!("{text} ({count} threads)") } else { text };
         counts.into_iter().map(line).collect()
+    }
+
+    /// The threads that wait for a server which no longer knows their connection.
+    pub(super) fn describe_hangs(&mut self) -> Vec<String> {
+        let mut hangs = vec![];
+        for (fd, server, port) in self.kernel.forgotten_streams() {
+            let mut is_awaited = |cause: &Wakeup| match *cause {
+                Wakeup::Descriptor(other) => self.kernel.is_or_watches(other, fd),
+                _ => false,
+            };
+            for (id, thread) in &self.threads {
+                if let Some(call) = thread.call.as_ref().and_then(Call::name)
+                    && self.scheduler.causes(*id).iter().any(&mut is_awaited)
+                {
+                    let name = &self.processes[&thread.process].name;
+                    hangs.push(format!(
+                        "{name} waits in `{call}` for {server}:{port}, which lost that connection in a fault; \
+                         nothing is unacknowledged, so TCP does not notice"
+                    ));
+                }
+            }
+        }
+        hangs.dedup();
+        hangs
     }
 
     pub(super) fn show_call(&mut self, answer: &Answer) {

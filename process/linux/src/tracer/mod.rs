@@ -21,6 +21,7 @@ pub(crate) mod real;
 mod spinning;
 mod system_files;
 mod terminal;
+mod termination;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -60,6 +61,8 @@ pub(crate) struct Tracer {
     last_id: Id,
     /// The process of the node's command, once it has started.
     command: Option<Id>,
+    /// The processes that were asked to end, once that has happened.
+    terminated: Option<Vec<Id>>,
     /// The sync of the recovered disk, for which the command waits.
     recovery: Option<SyncTicket>,
     clients: clients::Clients,
@@ -72,6 +75,7 @@ pub(crate) struct Tracer {
     /// It decides the order in which folders are listed.
     folder_seed: u64,
     ipc: calls::Ipc,
+    aio: calls::Contexts,
     /// Each with its set of signals.
     signalfds: BTreeMap<Fd, u64>,
     sigio_epoll: Option<Fd>,
@@ -119,6 +123,7 @@ impl Tracer {
             // Programs seed their generators with their ids.
             last_id: 100 + (random() % 20_000) as Id,
             command: None,
+            terminated: None,
             clients: clients::Clients::default(),
             open: BTreeMap::new(),
             devices: BTreeMap::new(),
@@ -126,6 +131,7 @@ impl Tracer {
             futexes: vec![],
             folder_seed,
             ipc: calls::Ipc::default(),
+            aio: calls::Contexts::default(),
             signalfds: BTreeMap::new(),
             sigio_epoll: None,
             running: 0,
@@ -146,8 +152,9 @@ impl Tracer {
         self.kernel.now = clocks.monotonic;
         self.kernel.wall = clocks.wall;
         self.preemption.may_last_long = inputs.contains(&Input::LongPreemption);
+        let terminates = inputs.contains(&Input::Terminate);
         for input in inputs {
-            if input != Input::Time {
+            if !matches!(input, Input::Time | Input::Receipt(..)) {
                 self.note_progress();
             }
             if let Input::Operation(id, request) = input {
@@ -157,8 +164,10 @@ impl Tracer {
                 self.kernel.deliver(clocks.monotonic, input);
             }
         }
-        match self.run_until_all_wait() {
+        let signalled = if terminates { self.terminate() } else { Ok(()) };
+        match signalled.and_then(|()| self.run_until_all_wait()) {
             Ok(()) => {
+                self.turn.has_terminated = self.has_terminated();
                 let due = earlier(
                     earlier(self.scheduler.deadline(), self.kernel.deadline()),
                     self.next_timer(),
@@ -197,7 +206,7 @@ impl Tracer {
 
     fn run_until_all_wait(&mut self) -> Result {
         if self.command.is_none() {
-            if self.clock.end_of_boot().is_some() {
+            if self.clock.end_of_boot().is_some() || self.terminated.is_some() {
                 return Ok(());
             }
             if self.recovery.is_some_and(|sync| self.kernel.sync_result(sync).is_none()) {
@@ -208,6 +217,7 @@ impl Tracer {
         loop {
             self.assign_requests()?;
             self.fire_timers()?;
+            self.complete_requests();
             self.feed_clients();
             self.kernel.loop_back();
             self.send_sigio()?;
@@ -220,6 +230,7 @@ impl Tracer {
         }
         self.note_rest();
         self.turn.busy_thread = self.busy_thread();
+        self.turn.hangs = self.describe_hangs();
         self.write_back_named()
     }
 

@@ -15,6 +15,8 @@ use crate::Source;
 const POLLS: u32 = 16;
 /// The mean of its pauses doubles after so many, within these bounds.
 const PAUSES_PER_DOUBLING: u32 = 4;
+/// Readings of a clock count so much less towards that, because programs make many without waiting for anything.
+const READINGS_PER_POLL: u32 = 64;
 const FIRST_PAUSE: Duration = Duration::from_micros(50);
 const LONGEST_PAUSE: Duration = Duration::from_millis(5);
 /// The pause of a spinning thread, which costs more to stop.
@@ -48,6 +50,8 @@ pub(super) enum Work {
 pub(super) struct Pace {
     /// How many calls have found nothing since the thread last worked or rested.
     polls: u32,
+    /// How many of those have read a clock.
+    readings: u32,
     state: State,
 }
 
@@ -65,6 +69,10 @@ enum State {
 impl Pace {
     pub(super) const fn resume(&mut self) {
         self.state = State::Free;
+    }
+
+    pub(super) const fn count_reading(&mut self) {
+        self.readings += 1;
     }
 
     const fn is_polling(&self) -> bool {
@@ -90,6 +98,7 @@ impl Tracer {
             pace.polls += 1;
         } else if has_rested || matches!(work, Work::Transfer | Work::File | Work::RareChange) {
             pace.polls = 0;
+            pace.readings = 0;
         }
         // After unlocking, a polling thread would take the lock again before the woken one runs.
         if pace.is_polling()
@@ -107,11 +116,19 @@ impl Tracer {
     }
 
     fn pause_polling_thread(&mut self) {
-        let mut doublings = self.thread().pace.polls / POLLS - 1;
+        let Pace { mut polls, readings, .. } = self.thread().pace;
+        if self.kernel.revision >= Revision::FAULTS {
+            polls = polls.saturating_sub(readings - readings / READINGS_PER_POLL);
+        }
+        let mut doublings = (polls / POLLS).saturating_sub(1);
         if self.kernel.revision >= Revision::SERVERS {
             doublings /= PAUSES_PER_DOUBLING;
             // Otherwise each pause could come at the same place of a loop.
-            self.thread().pace.polls += random() as u32 % (POLLS / 4);
+            let skipped = random() as u32 % (POLLS / 4);
+            let pace = &mut self.thread().pace;
+            // These count like the calls that they stand for.
+            pace.readings += if readings > pace.polls / 2 { skipped } else { 0 };
+            pace.polls += skipped;
         }
         let pause = FIRST_PAUSE * 2_u32.saturating_pow(doublings);
         self.pause_busy_thread(self.clock.draw_time_around(pause.min(LONGEST_PAUSE)));
@@ -141,6 +158,7 @@ impl Tracer {
 
     pub(super) fn pause_spinning_thread(&mut self) {
         self.thread().pace.polls = POLLS * u32::BITS;
+        self.thread().pace.readings = 0;
         self.pause_busy_thread(SPIN_PAUSE);
     }
 

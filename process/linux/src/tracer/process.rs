@@ -207,9 +207,15 @@ impl Tracer {
         self.undo_semops(id);
         self.pass_on_children(id)?;
         self.processes.retain(|_, process| process.parent != INIT || process.status.is_none());
-        if self.command == Some(id) && status != 0 {
+        if self.command == Some(id) && self.terminated.is_none() {
             let (how, code) = ending(status);
-            return Err(End::new(Cause::CommandFailed(code), format!("its command {how}")).into());
+            // A supervisor cannot help a command that the shell is unable to start.
+            let is_restarted = self.spec.is_supervised && !matches!(code, 126 | 127);
+            if status != 0 && !is_restarted {
+                let reason = format!("its command {how}");
+                return Err(End::new(Cause::CommandFailed(code), reason).into());
+            }
+            self.turn.exit_status = Some(code);
         }
         // A pipe or `&` hides this from the status of the command.
         if libc::WIFSIGNALED(status) && FAULT_SIGNALS.contains(&libc::WTERMSIG(status)) {
@@ -218,7 +224,9 @@ impl Tracer {
             self.note_hidden_error(text);
         }
         self.turn.has_exited |= self.command == Some(id);
-        if !is_of_client && !self.turn.has_finished && self.is_finished() {
+        let is_stopping = self.terminated.is_some()
+            || self.spec.is_supervised && self.turn.exit_status.is_some_and(|code| code != 0);
+        if !is_of_client && !is_stopping && !self.turn.has_finished && self.is_finished() {
             self.turn.has_finished = true;
             self.add_line(Source::Orrery, FINISHED.into());
         }

@@ -99,7 +99,7 @@ macro_rules! programs {
 }
 
 programs! {
-    clocks counters descriptors files folders futexes identity internet ipc mappings memory mounted optional pipes polling processes signals threads unix workers
+    asynchronous clocks counters descriptors files folders futexes identity internet ipc mappings memory mounted optional pipes polling processes signals threads unix watches workers
 }
 
 #[test]

@@ -58,6 +58,7 @@ impl Run {
             recovered,
             written,
             revision: Revision::LATEST,
+            fault_revision: Revision::LATEST,
         };
         let mut machine = Machine::start(boot, spec).unwrap();
         let mut turns = vec![];
@@ -66,6 +67,8 @@ impl Run {
             let turn = machine.turn(clocks, std::mem::take(&mut inputs));
             for effect in &turn.effects {
                 match effect {
+                    // The tests want to see what a power failure loses at once.
+                    Effect::Append(Record::WriteBack { .. }) => written.0 += 1,
                     Effect::Append(record) => {
                         disk.push(record.clone());
                         written.0 += 1;

@@ -81,6 +81,14 @@ fn a_tick_can_fall_between_any_two_readings() {
 
 #[test]
 #[ignore = "needs tracing"]
+fn readings_of_the_clock_take_little_time() {
+    let folder = Folder::with("machine");
+    let millis = Run::of(folder.spec("./machine readings")).output().concat();
+    assert!((10..200).contains(&millis.parse::<u32>().unwrap()), "{millis}");
+}
+
+#[test]
+#[ignore = "needs tracing"]
 fn the_seed_draws_the_start_and_the_order_of_a_folder() {
     let folder = Folder::new();
     let mut starts = BTreeSet::new();

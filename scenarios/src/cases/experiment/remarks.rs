@@ -42,7 +42,9 @@ impl Scenario {
         let mut items = case.plan.items.iter().chain(&case.interventions);
         let has_requests = (case.clients.count > 0 && case.clients.workload.is_some())
             || items.any(|item| matches!(item.action, Action::Request { .. }));
-        if is_idle && !has_requests {
+        // A machine can work by itself, and its goals and its checker see what it prints.
+        let is_watched = !case.checks.goals.is_empty() || !case.parameters["checker"].is_null();
+        if is_idle && !has_requests && !(is_watched && subject.name() == "linux") {
             remarks.push(idle(case, &document, subject));
         }
         let has_checker = ["workload", "checker"].iter().any(|key| !case.parameters[key].is_null());

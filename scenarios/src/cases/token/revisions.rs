@@ -90,7 +90,7 @@ const REVISIONS: &[Change] = &[
     ),
     of(
         &["linux"],
-        "random faults follow the programs' timeouts, and meet their requests; `--set kernel_revision=3` gives the earlier run",
+        "TCP retransmits, disks write back, and random faults follow the programs' timeouts; `--set kernel_revision=3` gives the earlier run",
     ),
     Change {
         scope: Scope::Scenarios(has_random_three_phase),

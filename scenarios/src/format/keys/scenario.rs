@@ -88,6 +88,7 @@ tables! {
         "config": json!({ "type": "object", "description": "Keys that replace those of `parameters.config`." }),
         "faults": list(json!({ "enum": ["crash", "pause", "clock", "disk", "wipe", "rot"] }), "The random faults that its nodes may get; all by default."),
         "down_at_most": whole("How many of its nodes random faults may take down at once; by default a minority, and at least one."),
+        "supervisor": json!({ "enum": ["none", "on-failure", "always"], "description": "When a `linux` machine starts its ended command again." }),
     };
     NAMED_GROUP("A group.", "name") = GROUP.all.clone(), keys! { "name": text("Its name.") };
     SETTING("A setting.", "key", "values") = keys! {

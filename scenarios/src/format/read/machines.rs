@@ -1,14 +1,17 @@
-//! Reads `clocks` and `disk`.
+//! Reads `clocks` and `disk`, and checks what only Linux machines have.
 
+use orrery_harness::subject::Subject;
+use orrery_sim::plan::TERMINATE;
 use orrery_sim::{Clock, Correction, DamageBudget, Disk, Duration, WallClock};
 
-use crate::error::Problems;
+use crate::error::{Problem, Problems};
 use crate::keys;
 use crate::tree::Tree;
 
 use super::fields::{Fields, drift, duration, list, needed, probability, signed_duration, whole};
 use super::law::law;
 use super::parts::Parts;
+use super::plan::Written;
 
 /// The two clocks of each node.
 pub(super) struct Clocks {
@@ -84,6 +87,21 @@ fn wall(tree: &Tree, problems: &mut Problems) -> Option<WallClock> {
     Some(WallClock { offset: offset.unwrap_or(0), correction, drift_bound })
 }
 
+/// Refuses the action `terminate` for nodes that are no Linux machines.
+pub(super) fn check_terminations(
+    plan: &Written<'_>,
+    subject: Option<&dyn Subject>,
+    problems: &mut Problems,
+) {
+    if subject.is_none_or(|subject| subject.name() == "linux") {
+        return;
+    }
+    for entry in plan.iter().filter_map(|(_, tree)| tree.as_table()?.get(TERMINATE)) {
+        let problem = Problem::at(&entry.key_place, "only the machines of `linux` get signals");
+        problems.push(problem.help("write `crash`, and `restart` in a later item"));
+    }
+}
+
 /// Reads `disk`.
 pub(super) fn disk(tree: Option<&Tree>, problems: &mut Problems) -> Disk {
     let Some(mut fields) = tree.and_then(|tree| Fields::of(tree, "`disk`", problems)) else {
@@ -107,4 +125,9 @@ fn budget(tree: &Tree, problems: &mut Problems) -> Option<DamageBudget> {
     fields.finish(&keys::BUDGET.names, problems);
     let [nodes, records] = written.map(|tree| tree.and_then(|tree| whole(tree, 0, problems)));
     Some(DamageBudget { nodes: nodes?, records: records? })
+}
+
+/// Whether a sync takes time unless `disk` says otherwise. It does on Linux machines, from revision 4 of their kernel on.
+pub(crate) fn has_slow_syncs(protocol: &str, parameters: &serde_json::Value) -> bool {
+    protocol == "linux" && parameters["kernel_revision"].as_u64().is_none_or(|it| it >= 4)
 }

@@ -44,6 +44,7 @@ use parts::Parts;
 use settings::{NUMBERS, SETTINGS};
 
 pub(crate) use fields::{Fields, SCENARIO, boolean, list, one_or_more, scaled, text, whole};
+pub(crate) use machines::has_slow_syncs;
 pub(crate) use parameters::parameter_names;
 pub(crate) use play::free_play;
 pub(crate) use predicate::in_words_of;
@@ -314,6 +315,7 @@ pub(crate) fn case(
     plan::no_places(&others, problems);
     written.extend(others);
     order::check(&written, stop_at, problems);
+    machines::check_terminations(&written, subject, problems);
     let new_version = upgrade::new_version(&mut fields, &written, counted, subject, problems);
     let mut items: Vec<Item<Json>> = written.into_iter().map(|(item, _)| item).collect();
     let interventions = items.split_off(count);

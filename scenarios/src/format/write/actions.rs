@@ -61,7 +61,7 @@ pub(crate) fn action(action: &Action<Json>) -> (&'static str, String) {
 #[deny(clippy::wildcard_enum_match_arm)]
 fn undeclared(action: &EngineAction<Json>) -> String {
     match action {
-        EngineAction::Install { node: whose, .. } => node(whose),
+        EngineAction::Install { node: whose, .. } | EngineAction::Terminate(whose) => node(whose),
         EngineAction::Declared { .. } => unreachable!("a declared kind is written by its parts"),
         _ => unreachable!("`{}` has no form in files", action.word()),
     }

@@ -17,7 +17,7 @@ use crate::expression::mentions_knob;
 use crate::folders::RELATIVE_FOLDERS;
 use crate::keys::{self, CHECK, SCENARIO, declare::Keys};
 use crate::property_test::MIX_OF_TEST;
-use crate::read::EVENT_BUDGET;
+use crate::read::{EVENT_BUDGET, has_slow_syncs};
 
 /// The parts of the file that are not in the case.
 pub(crate) struct Words<'a> {
@@ -129,7 +129,8 @@ fn world(case: &Case, lines: &mut Vec<String>) {
     rows(&SCENARIO, "links", &overrides.collect::<Vec<_>>(), lines);
     let clocks = NodeId::all(case.nodes).filter_map(|id| clock(case, id)).collect::<Vec<_>>();
     rows(&SCENARIO, "clocks", &clocks, lines);
-    if case.disk != Disk::default() {
+    // Without the line, a machine would get its usual time for a sync.
+    if case.disk != Disk::default() || has_slow_syncs(&case.protocol, &case.parameters) {
         lines.push(SCENARIO.line("disk", disk(&case.disk)));
     }
 }

@@ -118,6 +118,7 @@ impl<O> Action<O> {
     pub const fn word(&self) -> &'static str {
         match self.installed() {
             Some((_, version)) => version.action(),
+            None if self.is_termination() => super::TERMINATE,
             None => self.kind().word(),
         }
     }

@@ -26,7 +26,13 @@ pub enum EngineAction<O> {
         /// The version that it runs next.
         version: Version,
     },
+    /// The programs of a Linux machine get `SIGTERM`, and are killed after its grace period. The machine then starts them again.
+    Terminate(Target),
 }
+
+/// The word of [`EngineAction::Terminate`].
+#[doc(hidden)]
+pub const TERMINATE: &str = "terminate";
 
 #[doc(hidden)]
 #[deny(clippy::wildcard_enum_match_arm)]
@@ -35,7 +41,7 @@ impl<O> EngineAction<O> {
     pub const fn declared(&self) -> Option<&Action<O>> {
         match self {
             Self::Declared(action) => Some(action),
-            Self::Install { .. } => None,
+            Self::Install { .. } | Self::Terminate(_) => None,
         }
     }
 
@@ -43,7 +49,7 @@ impl<O> EngineAction<O> {
     pub const fn declared_mut(&mut self) -> Option<&mut Action<O>> {
         match self {
             Self::Declared(action) => Some(action),
-            Self::Install { .. } => None,
+            Self::Install { .. } | Self::Terminate(_) => None,
         }
     }
 
@@ -57,6 +63,7 @@ impl<O> EngineAction<O> {
         match self {
             Self::Declared(action) => action.kind().word(),
             Self::Install { version, .. } => version.action(),
+            Self::Terminate(_) => TERMINATE,
         }
     }
 
@@ -64,7 +71,7 @@ impl<O> EngineAction<O> {
     pub const fn family(&self) -> Option<Family> {
         match self {
             Self::Declared(action) => action.family(),
-            Self::Install { .. } => Some(Family::Crash),
+            Self::Install { .. } | Self::Terminate(_) => Some(Family::Crash),
         }
     }
 
@@ -72,7 +79,7 @@ impl<O> EngineAction<O> {
     pub const fn traits(&self) -> Traits {
         match self {
             Self::Declared(action) => action.kind().traits(),
-            Self::Install { .. } => Traits::USUAL,
+            Self::Install { .. } | Self::Terminate(_) => Traits::USUAL,
         }
     }
 
@@ -81,7 +88,7 @@ impl<O> EngineAction<O> {
     pub fn parts(&self) -> Vec<Part<'_, O>> {
         match self {
             Self::Declared(action) => action.parts(),
-            Self::Install { node, .. } => vec![Part::Node(node)],
+            Self::Install { node, .. } | Self::Terminate(node) => vec![Part::Node(node)],
         }
     }
 
@@ -89,7 +96,7 @@ impl<O> EngineAction<O> {
     pub fn parts_mut(&mut self) -> Vec<PartMut<'_, O>> {
         match self {
             Self::Declared(action) => action.parts_mut(),
-            Self::Install { node, .. } => vec![PartMut::Node(node)],
+            Self::Install { node, .. } | Self::Terminate(node) => vec![PartMut::Node(node)],
         }
     }
 
@@ -101,6 +108,7 @@ impl<O> EngineAction<O> {
         Ok(match self {
             Self::Declared(action) => EngineAction::Declared(action.try_map(read)?),
             Self::Install { node, version } => EngineAction::Install { node, version },
+            Self::Terminate(node) => EngineAction::Terminate(node),
         })
     }
 

@@ -23,7 +23,7 @@ pub use action::{Behaviour, DiskFault};
 pub use declare::{Declaration, NodeChange, PartText, Traits};
 pub use declared::{Action, ActionKind, Family};
 pub use disturbance::{Disturbance, LinkFault, MessageFilter};
-pub use engine::{EngineAction, EngineItem};
+pub use engine::{EngineAction, EngineItem, TERMINATE};
 pub use family::{Drawn, FamilyTraits, Group, Strikes};
 pub use part::{Part, PartMut};
 pub use reach::{Cut, Flapping};

@@ -100,6 +100,7 @@ trait DynNode: Any + Send + Sync {
     fn sketch(&self) -> Option<Sketch>;
     fn printed(&self) -> &str;
     fn thread_waits(&self) -> Vec<String>;
+    fn termination_timer(&self) -> Option<AnyTimer>;
     fn crash_probe(&self) -> Option<&'static str>;
     fn copies_by_replay(&self) -> bool;
     fn replay_alone(&self) -> Option<(usize, String)>;
@@ -182,6 +183,9 @@ impl<N: Node + Clone + Send + Sync> DynNode for TypedNode<N> {
     }
     fn thread_waits(&self) -> Vec<String> {
         self.node.thread_waits()
+    }
+    fn termination_timer(&self) -> Option<AnyTimer> {
+        self.node.termination_timer().map(AnyTimer::new)
     }
     fn crash_probe(&self) -> Option<&'static str> {
         self.node.crash_probe()
@@ -384,6 +388,10 @@ impl Node for AnyNode {
 
     fn thread_waits(&self) -> Vec<String> {
         self.0.thread_waits()
+    }
+
+    fn termination_timer(&self) -> Option<AnyTimer> {
+        self.0.termination_timer()
     }
 
     fn crash_probe(&self) -> Option<&'static str> {

@@ -54,6 +54,8 @@ struct Connection {
     up: Option<[u32; 2]>,
     /// Whether its ends were told that it is up.
     is_announced: bool,
+    /// Whether an end has restarted on a machine that has kept the connection, and the ends have yet to be told.
+    is_renewed: bool,
     /// The event since which its ends cannot reach each other.
     unreachable_since: Option<u64>,
 }
@@ -91,6 +93,7 @@ impl Connections {
                 timeout,
                 up: Some([0; 2]),
                 is_announced: false,
+                is_renewed: false,
                 unreachable_since: None,
             })
         };
@@ -181,6 +184,9 @@ impl<N: Node> World<N> {
     fn review(&mut self, indices: Vec<usize>, starting: Option<NodeId>) -> Result<(), QueueError> {
         let mut reopened = false;
         for index in indices {
+            if self.shared.machines.has_receipts {
+                self.review_machines(index, starting);
+            }
             let connection = &self.connections.all[index];
             let ends = connection.ends;
             let is_up =
@@ -197,7 +203,8 @@ impl<N: Node> World<N> {
             let connection = &mut self.connections.all[index];
             if is_reached {
                 reopened |= connection.unreachable_since.take().is_some();
-                if connection.up.is_none() || !connection.is_announced {
+                let is_renewed = std::mem::take(&mut connection.is_renewed);
+                if connection.up.is_none() || !connection.is_announced || is_renewed {
                     connection.up = Some(incarnations);
                     connection.is_announced = true;
                     self.add_notices(ends, incarnations, true);
@@ -223,6 +230,24 @@ impl<N: Node> World<N> {
             self.release_clogged()?;
         }
         Ok(())
+    }
+
+    /// Lets receipts pass the open links of a connection. A killed node that starts again keeps the connection, because its machine has
+    /// gone on sending what the processes had written.
+    fn review_machines(&mut self, index: usize, starting: Option<NodeId>) {
+        let machines = &mut self.shared.machines;
+        let connection = &mut self.connections.all[index];
+        let [one, other] = connection.ends;
+        for (end, from, to) in [(0, one, other), (1, other, one)] {
+            machines.set_link(from, to, self.network.barriers.between(from, to).is_none());
+            if starting == Some(from)
+                && machines.killed.contains(&from)
+                && let Some(incarnations) = &mut connection.up
+            {
+                incarnations[end] = self.nodes[from.index()].incarnation;
+                connection.is_renewed = true;
+            }
+        }
     }
 
     /// Breaks a connection whose ends could not reach each other for its timeout. Returns whether this was still the
@@ -289,8 +314,12 @@ impl<N: Node> World<N> {
         let last_crashed =
             self.last_crashed.as_ref().filter(|last_crashed| last_crashed.node == id);
         let Some(message) = last_crashed.and_then(|it| it.state.crash_message()) else {
+            if self.shared.machines.has_receipts {
+                self.switch_off(id);
+            }
             return Ok(());
         };
+        self.shared.machines.killed.insert(id);
         for peer in NodeId::all(self.node_count()) {
             if self.connections.is_up(id, peer) {
                 self.transmit(id, peer, message.clone())?;
@@ -312,6 +341,7 @@ impl<N: Node> World<N> {
         for (from, to) in [(one, other), (other, one)] {
             let sent = self.network.link(from, to).sent;
             self.network.barriers.sever(from, to, sent);
+            self.shared.machines.drop_waiting_receipts(from, to);
         }
         if was_announced && let Some(incarnations) = incarnations {
             self.add_notices(ends, incarnations, false);

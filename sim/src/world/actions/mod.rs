@@ -7,6 +7,7 @@ pub(super) mod disks;
 pub(super) mod flap;
 pub(super) mod heal;
 pub(super) mod links;
+pub(super) mod machines;
 pub(super) mod messages;
 pub(super) mod nodes;
 pub(super) mod requests;
@@ -180,6 +181,7 @@ impl<N: Node> World<N> {
                 };
                 self.step.cause = Some(event);
                 self.record_action(ActionOutcome { detail, ..outcome("crash", Some(node)) });
+                self.schedule_own_restart(node)?;
                 self.announce_crash(node)
             }
             Urgent::Upgrading(next) => self.continue_upgrade(next),
@@ -202,6 +204,9 @@ impl<N: Node> World<N> {
             EngineAction::Declared(action) => return self.execute_declared(item, action),
             EngineAction::Install { node, version } => {
                 self.resolve(node).map(|id| self.do_install(item, id, *version))
+            }
+            EngineAction::Terminate(node) => {
+                self.resolve(node).map(|id| self.do_terminate(item, id)).transpose()?
             }
         };
         self.count_and_finish(item, action.family(), outcome)

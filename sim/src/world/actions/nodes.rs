@@ -180,6 +180,7 @@ impl<N: Node> World<N> {
         }
         // The connections are reviewed first, because messages that the node sends when it starts use them.
         self.review_connections(Some(id))?;
+        self.shared.machines.killed.remove(&id);
         self.start(id)
     }
 

@@ -76,7 +76,7 @@ fn disconnects(action: &EngineAction<Json>) -> bool {
         EngineAction::Declared { 0: action, .. } => {
             matches!(action, Action::Restart(_) | Action::Disconnect(_))
         }
-        EngineAction::Install { .. } => true,
+        EngineAction::Install { .. } | EngineAction::Terminate(_) => true,
         _ => false,
     }
 }

@@ -43,6 +43,8 @@ pub(crate) struct Open {
     watched: BTreeMap<i32, Fd>,
     /// The clock of a timer.
     pub(super) clock: i32,
+    /// What inotify reports when it is closed.
+    pub(super) event_at_close: Option<u32>,
 }
 
 impl Tracer {
@@ -83,6 +85,9 @@ impl Tracer {
         }
         for other in std::mem::take(&mut open.watched).into_values().chain(open.netlink) {
             self.kernel.close(other);
+        }
+        if let Some(event) = self.about(fd).event_at_close {
+            self.kernel.report_use(fd, event);
         }
         self.finish_line(fd);
         self.devices.remove(&fd);
@@ -311,6 +316,9 @@ impl Tracer {
         let fd = self.fd(number)?;
         if self.kernel.sockets.has(fd) {
             return Ok(self.kernel.unread(fd)? as u64);
+        }
+        if let Ok(count) = self.kernel.unread_events(fd) {
+            return Ok(count as u64);
         }
         let position = self.lseek(number, 0, libc::SEEK_CUR).or(fail(libc::ENOTTY))?;
         Ok(self.status_of_fd(fd)?.length.saturating_sub(position))

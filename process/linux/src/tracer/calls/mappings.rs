@@ -211,7 +211,10 @@ impl Tracer {
             let pages = old.chunks(PAGE as usize).zip(new.chunks(PAGE as usize));
             for (offset, (old, new)) in (start..).step_by(PAGE as usize).zip(pages) {
                 if old != new {
-                    self.kernel.write(*writer, new, Some(offset))?;
+                    self.kernel.watching.is_muted = true;
+                    let written = self.kernel.write(*writer, new, Some(offset));
+                    self.kernel.watching.is_muted = false;
+                    written?;
                 }
             }
         }

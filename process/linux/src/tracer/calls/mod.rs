@@ -1,12 +1,14 @@
 //! The system calls. One that is not in this table is declined (`optional`).
 
 mod addresses;
+mod aio;
 mod ancillary;
 mod buffers;
 mod descriptors;
 mod exec;
 mod files;
 mod futex;
+mod inotify;
 mod interfaces;
 mod ipc;
 mod mappings;
@@ -25,6 +27,7 @@ mod time;
 mod transfer;
 
 use libc::{AT_FDCWD, AT_REMOVEDIR, AT_SYMLINK_NOFOLLOW};
+use orrery_kernel::Revision;
 use syscalls::Sysno;
 
 use super::Tracer;
@@ -33,6 +36,7 @@ use super::process::USER;
 use buffers::Buffers;
 use time::Unit::{Micros, Nanos};
 
+pub(super) use aio::Contexts;
 pub(super) use descriptors::Open;
 pub(super) use futex::FutexWait;
 pub(super) use ipc::Ipc;
@@ -55,6 +59,10 @@ impl Tracer {
             return Err(self.decline(&request, libc::ENOSYS));
         };
         let arguments @ [a, b, c, d, e, f] = self.call.at.arguments();
+        let is_newer = name.name().starts_with("inotify_") || name.name().starts_with("io_");
+        if is_newer && self.kernel.revision < Revision::FAULTS {
+            return Err(self.decline_call(name));
+        }
         match name {
             Sysno::read => self.read(int(a), &Buffers::one(b, c), None),
             Sysno::pread64 => self.read(int(a), &Buffers::one(b, c), Some(d)),
@@ -110,6 +118,11 @@ impl Tracer {
             Sysno::timerfd_create => self.timerfd_create(int(a), int(b)),
             Sysno::signalfd => self.signalfd(int(a), b, c, 0),
             Sysno::signalfd4 => self.signalfd(int(a), b, c, int(d)),
+            Sysno::inotify_init => self.inotify_init(0),
+            Sysno::inotify_init1 => self.inotify_init(int(a)),
+            Sysno::inotify_add_watch => self.inotify_add_watch(int(a), b, c as u32),
+            Sysno::io_submit => self.io_submit(a, b as i64, c),
+            Sysno::io_getevents => self.io_getevents(a, [b as i64, c as i64], d, e),
 
             Sysno::shmget => self.shmget(int(a), b, int(c)),
             Sysno::shmat => self.shmat(int(a), b, int(c)),
@@ -231,6 +244,11 @@ impl Tracer {
             Sysno::msync => self.msync(a, b, int(c)),
             Sysno::madvise => self.madvise(a, b, int(c)),
             Sysno::mincore => self.mincore(a, b, c),
+            Sysno::inotify_rm_watch => self.inotify_rm_watch(int(a), int(b)),
+            Sysno::io_setup => self.io_setup(a as u32, b),
+            Sysno::io_destroy => self.io_destroy(a),
+            // Linux cannot cancel a request for a file.
+            Sysno::io_cancel => fail(libc::EINVAL),
 
             Sysno::shmdt => self.shmdt(a),
             Sysno::shmctl => self.shmctl(int(a), int(b), c),

@@ -38,6 +38,7 @@ const HARMLESS: &[Sysno] = &[
     Sysno::cachestat,
     Sysno::capset,
     Sysno::clock_adjtime,
+    // Only revisions before 4 decline it, and their verdicts stay.
     Sysno::io_setup,
     Sysno::ioprio_get,
     Sysno::ioprio_set,

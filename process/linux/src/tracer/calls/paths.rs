@@ -145,7 +145,11 @@ impl Tracer {
         if let Err(Halt::Error(libc::ENOENT)) = fd {
             self.note_missing(&path);
         }
-        self.add_number(fd?, flags)
+        let fd = fd?;
+        if !has(libc::O_PATH) {
+            self.report_open(fd);
+        }
+        self.add_number(fd, flags)
     }
 
     pub(crate) fn open_located(&mut self, located: &Located, bits: i32, mode: u32) -> Result<Fd> {

@@ -106,7 +106,7 @@ impl Tracer {
         Ok(())
     }
 
-    fn children_of(&self, parent: Id) -> Vec<Id> {
+    pub(crate) fn children_of(&self, parent: Id) -> Vec<Id> {
         self.processes.iter().filter(|(_, it)| it.parent == parent).map(|(id, _)| *id).collect()
     }
 

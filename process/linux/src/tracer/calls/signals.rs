@@ -28,6 +28,10 @@ impl Action {
         self.handler == IGNORE
     }
 
+    pub(crate) const fn is_caught(self) -> bool {
+        self.handler != DEFAULT
+    }
+
     /// Without job control, the signals of a terminal stop no process.
     const fn ignores(self, number: i32) -> bool {
         let is_harmless = matches!(
@@ -61,7 +65,7 @@ pub(super) const fn bit(number: i32) -> u64 {
 }
 
 impl Signal {
-    pub(super) const fn new(number: i32, code: i32, sender: Id, value: u64) -> Self {
+    pub(crate) const fn new(number: i32, code: i32, sender: Id, value: u64) -> Self {
         Self { number, code, sender, value, is_for_process: false }
     }
 
@@ -96,7 +100,7 @@ impl Tracer {
         self.process().actions.get(&number).copied().unwrap_or_default()
     }
 
-    pub(super) fn send_signal(&mut self, id: Id, only: Option<Id>, signal: Signal) -> Result {
+    pub(crate) fn send_signal(&mut self, id: Id, only: Option<Id>, signal: Signal) -> Result {
         let mut threads = self.threads_of(id);
         threads.retain(|thread| only.is_none_or(|only| only == *thread));
         if signal.number == 0 || threads.is_empty() {

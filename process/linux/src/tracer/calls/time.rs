@@ -91,6 +91,7 @@ impl Tracer {
 
     fn read_clock(&mut self, clock: i32) -> Result<Duration> {
         self.call.work = Work::Polling;
+        self.thread().pace.count_reading();
         self.clock.read(clock)
     }
 

@@ -3,7 +3,7 @@
 use std::io::{self, ErrorKind};
 use std::net::SocketAddr;
 
-use orrery_kernel::{Cause as Wakeup, Domain, Errno, Fd, Ready, posix};
+use orrery_kernel::{Cause as Wakeup, Domain, Errno, Fd, Ready, Revision, inotify, posix};
 
 use super::addresses::{Given, Wanted, unix_address};
 use super::buffers::{Buffers, LONGEST};
@@ -88,7 +88,14 @@ impl Tracer {
         } else if self.kernel.sockets.has(fd) {
             return if most == 0 { Ok(0) } else { Ok(self.receive(number, buffers, 0)?.count) };
         } else if !self.kernel.pollables.has(fd) {
-            self.read_file(fd, most, offset)?
+            let bytes = self.read_file(fd, most, offset)?;
+            if !bytes.is_empty() {
+                self.kernel.report_use(fd, inotify::ACCESS);
+            }
+            bytes
+        } else if self.kernel.watcher(fd).is_ok() {
+            let events = self.kernel.read_events(fd, most);
+            self.or_wait(events, number, 0, libc::SO_RCVTIMEO)?
         } else if most < size_of::<u64>() {
             return fail(libc::EINVAL);
         } else {
@@ -153,6 +160,13 @@ impl Tracer {
         Ok(std::mem::take(&mut self.call.done) as u64)
     }
 
+    /// A call that has moved some bytes returns their count, and leaves the error of its stream to the next call.
+    fn keeps_error(&mut self, fd: Fd) -> bool {
+        self.call.done > 0
+            && self.kernel.revision >= Revision::FAULTS
+            && self.kernel.has_stream_error(fd)
+    }
+
     fn send_bytes(
         &mut self,
         number: i32,
@@ -163,6 +177,9 @@ impl Tracer {
         let fd = self.fd(number)?;
         if let Some(far) = self.about(fd).netlink {
             return self.answer_netlink(far, bytes);
+        }
+        if self.keeps_error(fd) {
+            return fail(libc::EPIPE);
         }
         let sent = if self.kernel.domain(fd) == Some(Domain::Unix) {
             let passed = extras.passed.clone();
@@ -278,6 +295,9 @@ impl Tracer {
             Received { sender_name: self.kernel.next_unix_sender(fd), ..Received::default() };
         loop {
             let room = buffers.length().saturating_sub(self.call.done);
+            if self.keeps_error(fd) && self.kernel.unread(fd)? == 0 {
+                break;
+            }
             let attempt = self.kernel.receive(fd, room, peeks);
             self.call.received.extend(self.kernel.take_unloaded());
             let (bytes, sender) = match self.or_wait(attempt, number, flags, libc::SO_RCVTIMEO) {

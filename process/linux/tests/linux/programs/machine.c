@@ -74,6 +74,15 @@ void ticks(void) {
     printf("%ld\n", millis_of(CLOCK_MONOTONIC) - start);
 }
 
+// Prints the milliseconds that half a million readings take.
+void readings(void) {
+    long start = millis_of(CLOCK_MONOTONIC);
+    for (int i = 0; i < 500000; i++) {
+        millis_of(CLOCK_REALTIME);
+    }
+    printf("%ld\n", millis_of(CLOCK_MONOTONIC) - start);
+}
+
 // Prints how many of 16 messages to itself arrive whole.
 void receive(long length) {
     struct sockaddr_in address = {AF_INET, htons(7000), {htonl(INADDR_LOOPBACK)}};
@@ -102,6 +111,8 @@ int main(int count, char **words) {
         sync_pages(words[2]);
     } else if (strcmp(words[1], "ticks") == 0) {
         ticks();
+    } else if (strcmp(words[1], "readings") == 0) {
+        readings();
     } else {
         receive(atol(words[2]));
     }

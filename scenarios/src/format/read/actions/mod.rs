@@ -10,7 +10,7 @@ use std::sync::LazyLock;
 
 use serde_json::Value as Json;
 
-use orrery_sim::plan::{Action, ActionKind, Part, Version};
+use orrery_sim::plan::{Action, ActionKind, EngineAction, Part, Version};
 use orrery_sim::text::joined;
 
 use crate::error::{Problem, Problems};
@@ -26,7 +26,7 @@ pub(super) use parts::operation;
 type Read = fn(&Tree, &Surroundings<'_>, &mut Problems) -> Option<Action<Json>>;
 
 /// Keys that are not read part by part.
-const OTHERS: [(&str, Read); 6] = [
+const OTHERS: [(&str, Read); 7] = [
     ("clock", machines::clock),
     ("disk", machines::disk),
     ("mend", machines::mend),
@@ -36,6 +36,9 @@ const OTHERS: [(&str, Read); 6] = [
     }),
     ("rollback", |tree, around, problems| {
         Some(Action::install(target::target(tree, around, problems)?, Version::Old))
+    }),
+    ("terminate", |tree, around, problems| {
+        Some(EngineAction::Terminate(target::target(tree, around, problems)?).into())
     }),
 ];
 
