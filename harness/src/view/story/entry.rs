@@ -68,6 +68,8 @@ pub struct Entry {
 
 const PRINTED: char = '|';
 pub(super) const NARRATION: char = '*';
+/// A line of the kernel about a crash. It is never shortened.
+pub(super) const LOSS: char = '!';
 pub(super) const DOUBT: char = '^';
 
 impl Entry {
@@ -168,7 +170,7 @@ impl Entry {
 
     /// Its texts, without what a node has printed.
     pub(super) fn own_texts_mut(&mut self) -> impl Iterator<Item = &mut String> {
-        self.texts_with_signs(|sign| sign != PRINTED)
+        self.texts_with_signs(|sign| sign != PRINTED && sign != LOSS)
     }
 
     fn texts_with_signs(

@@ -11,6 +11,7 @@ use orrery_sim::step::{self, ActionOutcome, Step};
 use orrery_sim::{Digest, NodeId, OperationId, Protocol, SimTime, Value};
 
 use super::changes::{Change, Scalars, add_scalars};
+use super::contents;
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(super) enum Input {
@@ -80,6 +81,11 @@ pub(super) struct Event {
     pub key: Option<String>,
     /// Those of its input, its changes and its output.
     pub scalars: Scalars,
+    /// For a traced program: the words with a digit in its request, and in what it has received, written and printed.
+    pub arguments: Scalars,
+    pub contents: Scalars,
+    /// The [shapes](super::contents::shape_of_line) of the lines that it has printed.
+    pub lines: Vec<String>,
 
     /// The digests of its input and of the messages that it sent.
     pub exchange: Vec<u128>,
@@ -169,6 +175,39 @@ impl Event {
             event.key = data.field("key").map(Value::to_string);
         }
         event
+    }
+
+    /// Adds what is known only of traced programs.
+    pub(super) fn add_contents(&mut self, step: &Step<AnyProtocol>) {
+        match &step.event {
+            step::Event::Arrive { payload, .. } => {
+                contents::add_words(&Value::of(payload), &mut self.contents);
+            }
+            step::Event::Ask { payload, .. } => {
+                add_scalars(&Value::of(payload), &mut self.arguments);
+                self.arguments.retain(|word| word.contains(char::is_numeric));
+            }
+            _ => {}
+        }
+        for write in &self.writes {
+            if let Write::Append(record) = write {
+                contents::add_words(&Value::of(record), &mut self.contents);
+            }
+        }
+        for note in &step.notes {
+            if let Some(Value::Text(line)) = Value::of(note).field("text") {
+                contents::add_words_of_text(line, &mut self.contents);
+                self.lines.push(contents::shape_of_line(line));
+            }
+        }
+    }
+
+    /// Whether its program has changed the disk.
+    pub(super) fn has_own_writes(&self) -> bool {
+        self.writes.iter().any(|write| match write {
+            Write::Append(record) => !contents::is_writeback(&Value::of(record)),
+            _ => true,
+        })
     }
 
     pub(super) fn add_answer<O>(&mut self, operation: OperationId, ending: &Ending<O>) {

@@ -8,6 +8,7 @@
 
 mod cells;
 mod changes;
+mod contents;
 mod entry;
 mod event;
 mod heartbeats;
@@ -25,6 +26,7 @@ pub(crate) mod table;
 mod timers;
 mod trace;
 mod traced;
+mod value;
 mod wording;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -157,7 +159,7 @@ impl Story {
             is_traced: definition.node_kind().has_printed_state(),
         };
         let compared = if kind.is_shrunk { COMPARED_IF_SHRUNK } else { COMPARED };
-        let trace = Trace::of(&mut start()?, last, compared);
+        let trace = Trace::of(&mut start()?, last, compared, kind.is_traced);
         let slice = Slice::of(&trace, failure, evidence(&trace, failure, suspected));
         let selection = Selection::new(&trace, &slice, kind);
         let relevance = Relevance::new(&trace, &slice);

@@ -8,9 +8,10 @@ use orrery_sim::plan::ActionKind;
 use orrery_sim::text::plural;
 
 use super::event::{Event, Input};
-use super::slice::Slice;
+use super::slice::{Slice, of_cited_operations};
 use super::stall::Stall;
 use super::trace::Trace;
+use super::value::Way;
 use super::{Kind, heartbeats, traced};
 
 /// A shrunk run is whole up to so many events that tell something, and any other run up to `SHORT`.
@@ -42,6 +43,8 @@ pub(super) struct Selection<'a> {
     /// The event with which the faults of an episode end.
     pub end_of_moves: Option<u64>,
     pub stall: Option<Stall>,
+    /// The ways of the cited values through traced programs.
+    pub ways: Vec<Way>,
     groups: BTreeMap<Group, Vec<u64>>,
 }
 
@@ -52,6 +55,7 @@ impl<'a> Selection<'a> {
             shown: slice.evidence.clone(),
             end_of_moves: if kind.is_episode { end_of_moves(trace) } else { None },
             stall: None,
+            ways: vec![],
             groups: BTreeMap::new(),
         };
         for event in &trace.events {
@@ -61,7 +65,9 @@ impl<'a> Selection<'a> {
         selection.shown.extend(narrated.clone().take(NARRATED).map(|event| event.number));
         if kind.is_traced {
             selection.add_faults(slice, kind, Event::is_fault);
-            selection.shown.extend(traced::events(trace, &slice.evidence));
+            selection.ways = Way::all(trace, &of_cited_operations(trace, &slice.evidence));
+            selection.shown.extend(traced::events(trace, &slice.evidence, &selection.ways));
+            traced::add_pauses(trace, &mut selection.shown);
         } else if narrated.count() >= WHOLE_NARRATION {
             selection.add_faults(slice, kind, Event::is_crash);
         } else {

@@ -7,7 +7,7 @@ use orrery_sim::text::in_seconds;
 use orrery_sim::{NodeId, SimTime};
 use unicode_width::UnicodeWidthStr;
 
-use super::entry::{Entry, NARRATION, Origin, names};
+use super::entry::{Entry, LOSS, NARRATION, Origin, names};
 use crate::support::wrap::{clipped, hanging, indented, padded};
 
 /// The spaces between two columns.
@@ -134,7 +134,8 @@ impl Table<'_> {
                 margin.clone_from(&blank);
             }
             for (sign, text) in &entry.below {
-                let limit = if *sign == NARRATION { usize::MAX } else { LONGEST_PRINTED };
+                let limit =
+                    if matches!(*sign, NARRATION | LOSS) { usize::MAX } else { LONGEST_PRINTED };
                 let lines = hanging(&format!("  {sign} "), &clipped(text, limit), self.room());
                 rows.extend(lines.iter().map(|line| format!("{blank}{line}")));
             }

@@ -53,7 +53,7 @@ struct NodeTrace {
 impl Trace {
     /// The events up to `last`. `runner` is tracing, and has not begun.
     /// A comparison costs as much as a state is large, so only `compared` events at each end of the run have one.
-    pub(super) fn of(runner: &mut Runner, last: u64, compared: u64) -> Self {
+    pub(super) fn of(runner: &mut Runner, last: u64, compared: u64, is_traced: bool) -> Self {
         let mut trace = Self::default();
         if last > 2 * compared + 1 {
             trace.uncompared = Some((compared + 1, last - compared - 1));
@@ -72,6 +72,9 @@ impl Trace {
             let Some(id) = world.last().event.node() else { continue };
             trace.add_effects(world, id);
             trace.add_losses(world, id);
+            if is_traced {
+                trace.event_mut(number).add_contents(world.last());
+            }
             if world.last().handled_by.is_some() {
                 let is_compared = number.min(last - number) <= compared;
                 trace.add_state(world, id, is_compared);

@@ -6,22 +6,22 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::context::Effect;
-use orrery_sim::erased::AnyProtocol;
+use orrery_sim::erased::{AnyData, AnyProtocol};
 use orrery_sim::journal::Change as Write;
 use orrery_sim::plan::ActionKind;
 use orrery_sim::text::joined;
-use orrery_sim::{Labelled, NodeId, SimTime};
+use orrery_sim::{Labelled, NodeId, SimTime, Value};
 
 use super::cells::{self, CellChange};
 use super::changes::{self, ChangeKind};
-use super::entry::{DOUBT, Entry, NARRATION, Origin, Part};
+use super::entry::{DOUBT, Entry, LOSS, NARRATION, Origin, Part};
 use super::event::{Durability, Event, Input, Sent};
 use super::relevance::{Relevance, Tie};
 use super::rounds::{self, Round};
 use super::scenes::Scene;
 use super::select::Selection;
 use super::trace::Trace;
-use super::{Kind, Notation, answers, new_role, table, traced};
+use super::{Kind, Notation, answers, contents, new_role, table, traced};
 use crate::run::finding::Fact;
 use crate::run::words::Words;
 use crate::support::text::one_line;
@@ -105,6 +105,17 @@ impl Writer<'_> {
                 if is_last { "nothing more happens." } else { "only events like these happen:" };
             entries[place].then = Some(format!("{then} {rest}"));
         }
+        for way in &self.selection.ways {
+            let is_seen_later = self
+                .cited
+                .iter()
+                .any(|event| way.last() <= *event && way.carriers.contains_key(event));
+            if !is_seen_later && let Some(place) = rounds::place_of(&rounds, way.last()) {
+                let words = joined(&way.words, "or");
+                entries[place].then =
+                    Some(format!("No later packet, write or printed line contains {words}."));
+            }
+        }
         entries
     }
 
@@ -176,7 +187,7 @@ impl Writer<'_> {
             *input = without_unit_timer(input).into();
         }
         if self.kind.is_traced {
-            traced::reword_input(input, event);
+            traced::reword_input(input, event, self.trace);
         }
     }
 
@@ -344,7 +355,11 @@ impl Writer<'_> {
         let is_read = later().any(|restart| restart.checkpoint == Some(event.number));
         // A figure does not show that its node has taken a snapshot.
         let is_snapshot = has_figure && event.has_checkpoint() && event.input != Input::Start;
-        if event.writes.is_empty() || !has_crash && !is_snapshot && !parts.list.is_empty() {
+        let has_value =
+            self.selection.ways.iter().any(|it| it.carriers.contains_key(&event.number));
+        if event.writes.is_empty()
+            || !has_crash && !is_snapshot && !has_value && !parts.list.is_empty()
+        {
             return;
         }
         let width = if is_read { CRASH_WIDTH } else { WIDTH / 2 };
@@ -368,11 +383,15 @@ impl Writer<'_> {
             Durability::Sync => None,
         };
         let is_lost = later().flat_map(|it| &it.losses).any(|(writer, _)| *writer == event.number);
-        let is_optional = has_figure && !is_lost && !is_snapshot && !parts.list.is_empty();
+        let is_optional =
+            has_figure && !is_lost && !is_snapshot && !has_value && !parts.list.is_empty();
         // These records are calls such as `fsync`, so they say themselves what is durable.
         if self.kind.is_traced {
-            let text = traced::with_verb(listed(&texts, ", ", WIDTH));
-            return parts.push(Part::new(&text).optional_if(is_optional));
+            let texts = self.of_records(event.writes.iter());
+            if !texts.is_empty() {
+                parts.push(Part::new(&listed(&texts, ", ", WIDTH)).optional_if(is_optional));
+            }
+            return;
         }
         parts.push(
             Part::new(&format!("write {}", listed(&texts, ", ", width))).optional_if(is_optional),
@@ -382,6 +401,18 @@ impl Writer<'_> {
         parts
             .list
             .extend(sync.map(|sync| Part::new(&format!("[{sync}]")).optional_if(is_optional)));
+    }
+
+    /// The words for the changes of a traced program.
+    fn of_records<'w>(&self, writes: impl Iterator<Item = &'w Write<AnyData>>) -> Vec<String> {
+        let mut records = vec![];
+        for write in writes {
+            if let Write::Append(record) = write {
+                records
+                    .push((Value::of(record), one_line(&self.words.of(Labelled::Record(record)))));
+            }
+        }
+        contents::of_records(&records)
     }
 
     /// The messages that are worth telling.
@@ -406,11 +437,24 @@ impl Writer<'_> {
     fn add_printed(&self, entry: &mut Entry, row: &Row) {
         let mut lines: Vec<_> = row.effects_of(EffectKind::Print).collect();
         if self.kind.is_traced {
-            // The kernel's lines come first at a restart, and otherwise follow those of the program.
-            let place = if self.trace.event(row.number).is_fault() { lines.len() } else { 0 };
+            // At a restart and at a stop, these lines are the kernel's.
+            let event = self.trace.event(row.number);
+            let of_kernel = if event.is_crash() { std::mem::take(&mut lines) } else { vec![] };
             let notes = row.notes.iter().map(|note| Row::line_of_note(note).unwrap_or(note));
-            lines.splice(place..place, notes);
+            lines.splice(0..0, notes);
+            let banner = traced::banner(self.trace, event.node);
+            if lines.len() > LOGGED_LINES && row.number != self.trace.last() {
+                lines.retain(|line| !banner.contains(contents::shape_of_line(line).as_str()));
+            }
+            self.add_lines(entry, row, &lines);
+            entry.below.extend(of_kernel.into_iter().map(|line| (LOSS, one_line(line))));
+        } else {
+            self.add_lines(entry, row, &lines);
         }
+    }
+
+    fn add_lines(&self, entry: &mut Entry, row: &Row, lines: &[&str]) {
+        let mut lines = lines.to_vec();
         // The facts quote the trace of an exception.
         if row.number == self.trace.last() {
             lines.truncate(traceback::start(&lines).unwrap_or(lines.len()));
@@ -435,9 +479,24 @@ impl Writer<'_> {
     fn remarks(&self, event: &Event, row_of: &dyn Fn(u64) -> u64) -> Vec<Part> {
         let mut remarks = vec![];
         let mut add = |text: String| remarks.push(Part::new(&format!("[{text}]")));
-        let losses: Vec<_> = event.losses.iter().filter_map(|(_, it)| self.loss(it)).collect();
+        let mut losses: Vec<_> = event.losses.iter().filter_map(|(_, it)| self.loss(it)).collect();
+        if self.kind.is_traced {
+            // Any of these files can be the cause, so none is left out.
+            let writes = event.losses.iter().filter_map(|(_, effect)| match effect {
+                Effect::Write(write) => Some(write),
+                _ => None,
+            });
+            losses.splice(0..0, self.of_records(writes));
+        }
         if !losses.is_empty() {
-            add(format!("lost in the crash: {}", listed(&losses, "; ", WIDTH)));
+            let all =
+                if self.kind.is_traced { losses.join("; ") } else { listed(&losses, "; ", WIDTH) };
+            add(format!("lost in the crash: {all}"));
+        }
+        for way in &self.selection.ways {
+            if let Some(word) = way.carriers.get(&event.number) {
+                add(format!("has {word} of {}", way.operation));
+            }
         }
         if let Some(first) = event.duplicate_of {
             add(format!("duplicate of #{}", row_of(first)));
@@ -500,9 +559,7 @@ impl Writer<'_> {
     fn loss(&self, effect: &Effect<AnyProtocol>) -> Option<String> {
         match effect {
             Effect::Write(Write::Checkpoint(_)) => Some(String::from("checkpoint")),
-            Effect::Write(Write::Append(record)) if self.kind.is_traced => {
-                Some(traced::with_verb(self.words.of(Labelled::Record(record))))
-            }
+            Effect::Write(Write::Append(_)) if self.kind.is_traced => None,
             Effect::Sync { .. } => Some(String::from("sync")),
             Effect::Write(_) | Effect::Send { .. } | Effect::Complete { .. } => {
                 Some(self.words.effect(effect))
