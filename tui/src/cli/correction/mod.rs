@@ -177,6 +177,10 @@ impl<'a> Correction<'a> {
         }
         let shown = command.get_arguments().filter(|it| !it.is_hide_set());
         if let Some(name) = shown.filter_map(Arg::get_long).find(|it| is_slip(&word, it)) {
+            // Only `--set` takes a list.
+            if flag.name == "--set" && change.value.starts_with('[') {
+                return Err(None);
+            }
             return Ok(Flag { name: format!("--{name}"), value });
         }
         self.name().ok_or(None)?;
