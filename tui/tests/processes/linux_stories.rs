@@ -48,6 +48,12 @@ fn a_lost_value_is_followed_by_its_id() {
         ["write `job", "-> worker job", "crash worker", "No later packet, write or printed line"];
     queue("lost-job", plan).run("orrery run scenario.toml", 1, &parts);
     queue("no-fault", "[]").run("orrery run scenario.toml", 0, &[]);
+
+    let encoded = queue("encoded-job", plan);
+    let program =
+        encoded.read("jobs.py").replace("{request['element']}", "{'x' * request['element']}x");
+    encoded.write("jobs.py", &program.replace("int(element)", "len(element) - 1"));
+    encoded.run("orrery run scenario.toml", 1, &parts);
 }
 
 #[test]

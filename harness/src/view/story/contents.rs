@@ -54,6 +54,14 @@ fn write(record: &Value) -> Option<(&str, &str)> {
     Some((path, bytes(record)?))
 }
 
+/// Whether the beginning of a text is worth quoting. Random bytes seldom have four letters in a row.
+fn has_words(text: &str) -> bool {
+    let is_word = |word: &str| word.len() >= 4 && word.chars().all(|it| it.is_ascii_alphanumeric());
+    let beginning = &text[..text.floor_char_boundary(QUOTED)];
+    let is_number = !text.is_empty() && text.chars().all(|it| it.is_ascii_digit());
+    is_number || beginning.split(|it: char| !it.is_alphanumeric()).any(is_word)
+}
+
 /// Words for records, each given with its label. The writes to one file become one entry, without their offsets.
 pub(super) fn of_records(records: &[(Value, String)]) -> Vec<String> {
     let mut texts: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
@@ -68,8 +76,7 @@ pub(super) fn of_records(records: &[(Value, String)]) -> Vec<String> {
         };
         let Some(all) = texts.remove(path) else { continue };
         let text = plain(all[0]);
-        let is_binary =
-            text.len() < all[0].len() / 2 || all[0].contains('\0') || all[0].contains("\\x00");
+        let is_binary = !has_words(&text);
         entries.push(match all.len() {
             1 if is_binary => format!("write {label}"),
             count if is_binary => format!("{} to {path}", plural(count, "write")),
@@ -87,6 +94,12 @@ pub(super) fn of_records(records: &[(Value, String)]) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_text_is_quoted() {
+        assert!(has_words(&plain("*1\r\n$5\r\nMULTI\r\n")) && has_words("41"));
+        assert!(!has_words(&plain(r"\x00\x05k`\x9d*%")));
+    }
 
     #[test]
     fn framing_is_no_value() {

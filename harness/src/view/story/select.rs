@@ -67,6 +67,7 @@ impl<'a> Selection<'a> {
             selection.add_faults(slice, kind, Event::is_fault);
             selection.ways = Way::all(trace, &of_cited_operations(trace, &slice.evidence));
             selection.shown.extend(traced::events(trace, &slice.evidence, &selection.ways));
+            traced::add_crashes(trace, &mut selection.shown);
             traced::add_pauses(trace, &mut selection.shown);
         } else if narrated.count() >= WHOLE_NARRATION {
             selection.add_faults(slice, kind, Event::is_crash);
@@ -74,7 +75,7 @@ impl<'a> Selection<'a> {
             selection.add_run(slice, kind);
         }
         if kind.has_kernel {
-            traced::add_writes(trace, &mut selection.shown, kind.is_traced);
+            traced::add_writes(trace, &mut selection.shown, kind.is_traced, &selection.ways);
         }
         selection.shown.extend(slice.evidence.iter().filter_map(|it| trace.event(*it).origin()));
         for event in selection.shown.clone() {

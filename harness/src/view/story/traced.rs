@@ -47,13 +47,17 @@ pub(super) fn events(trace: &Trace, evidence: &BTreeSet<u64>, ways: &[Way]) -> V
         event.has_new_role && (event.is_of_leader || earlier.any(|it| it.has_new_role))
     };
     events.extend(trace.events.iter().rev().filter(is_news).take(ROLES));
-    // Operations and roles say more than the end of a log.
-    let room = PRINTING.saturating_sub(events.len());
+    // Operations, roles and values say more than the end of a log.
+    let room = if ways.is_empty() { PRINTING.saturating_sub(events.len()) } else { 0 };
     let has_news = |event: &&Event| event.has_notes && !is_all_banner(trace, event);
     events.extend(trace.events.iter().rev().filter(has_news).take(room));
     for way in ways {
         events.extend(way.shown().map(|number| trace.event(number)));
         events.extend(faults_after(trace, trace.event(way.last())));
+        // The fault may have come while the last message was under way.
+        let mut carriers = way.carriers.keys().map(|number| trace.event(*number));
+        let handled = carriers.rfind(|event| event.is_handled);
+        events.extend(handled.into_iter().flat_map(|event| faults_after(trace, event)));
     }
     // A supervisor says why it stops the programs.
     events.extend(
@@ -105,6 +109,28 @@ fn faults_after<'a>(trace: &'a Trace, last: &'a Event) -> impl Iterator<Item = &
     trace.after(last.number).iter().filter(is_near).take(NEXT_FAULTS)
 }
 
+/// Shows the crash before each restart, and the restart between a crash and what its node does later.
+pub(super) fn add_crashes(trace: &Trace, shown: &mut BTreeSet<u64>) {
+    let is = |event: &Event, kind| event.input == Input::Fault(Some(kind));
+    for crash in shown.clone().into_iter().map(|number| trace.event(number)) {
+        let mut later = shown.range(crash.number + 1..).map(|number| trace.event(*number));
+        if is(crash, ActionKind::Crash) && later.any(|it| it.node == crash.node && it.is_handled) {
+            let mut later = trace.after(crash.number).iter();
+            let restart = later.find(|it| it.node == crash.node && is(it, ActionKind::Restart));
+            shown.extend(restart.map(|restart| restart.number));
+        }
+    }
+    for restart in shown.clone().into_iter().map(|number| trace.event(number)) {
+        if is(restart, ActionKind::Restart) {
+            let mut earlier = trace.events[..restart.number as usize].iter();
+            let crash = earlier.rfind(|it| {
+                it.node == restart.node && is(it, ActionKind::Crash) && it.is_telling()
+            });
+            shown.extend(crash.map(|crash| crash.number));
+        }
+    }
+}
+
 /// Shows what each machine does first after a pause, when it may act on what it knew before.
 pub(super) fn add_pauses(trace: &Trace, shown: &mut BTreeSet<u64>) {
     let resumes = shown.iter().map(|it| trace.event(*it));
@@ -137,13 +163,14 @@ fn losses(trace: &Trace) -> Vec<&Event> {
 }
 
 /// Shows between which calls each crash has come. A program has no state from which the slice could tell that.
-pub(super) fn add_writes(trace: &Trace, shown: &mut BTreeSet<u64>, is_traced: bool) {
+pub(super) fn add_writes(trace: &Trace, shown: &mut BTreeSet<u64>, is_traced: bool, ways: &[Way]) {
     let before = |event: &Event| {
         let number = event.number;
         event.node.into_iter().flat_map(move |id| trace.handled_before(id, number))
     };
     for crash in shown.clone().into_iter().map(|it| trace.event(it)).filter(|it| it.is_crash()) {
-        let writes = before(crash).filter(|event| event.has_own_writes());
+        // A way has the writes that matter.
+        let writes = before(crash).filter(|event| event.has_own_writes() && ways.is_empty());
         shown.extend(writes.take(WRITES_BEFORE_CRASH).map(|write| write.number));
     }
     if is_traced {

@@ -10,12 +10,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::OperationId;
+use orrery_sim::text::beginning;
 
 use super::event::Event;
 use super::trace::Trace;
 
 /// A shorter word is no id.
 const ID_LENGTH: usize = 8;
+/// The most characters that are quoted of a word.
+const QUOTED: usize = 24;
 /// A word in more events names something that many requests share, such as a connection.
 const MOST_CARRIERS: usize = 60;
 /// So many of the first and of the last events with a value are shown.
@@ -38,7 +41,7 @@ impl Way {
         cited.iter().filter_map(|event| Self::of(trace, event)).take(REQUESTS).collect()
     }
 
-    fn of(trace: &Trace, request: &Event) -> Option<Self> {
+    fn of<'a>(trace: &'a Trace, request: &Event) -> Option<Self> {
         let operation = request.request()?;
         let earlier = &trace.events[..request.number as usize - 1];
         let since = &trace.events[request.number as usize - 1..];
@@ -47,13 +50,20 @@ impl Way {
         values.retain(|value| earlier.iter().all(|event| !event.arguments.contains(value)));
 
         let end = since.iter().position(|event| event.answers.contains(&operation));
-        let first = since[..end.map_or(since.len(), |end| end + 1)]
-            .iter()
-            .find(|event| !event.contents.is_disjoint(&values));
-        let mut ids: Vec<_> = first.into_iter().flat_map(|event| &event.contents).collect();
-        ids.retain(|word| is_id(word) && is_new(word));
-        // One digit stands in any message.
-        let values = values.iter().filter(|value| value.len() > 1 && is_new(value));
+        let until_answer = &since[..end.map_or(since.len(), |end| end + 1)];
+        let new_ids = |event: &'a Event| -> Vec<&'a String> {
+            event.contents.iter().filter(|word| is_id(word) && is_new(word)).collect()
+        };
+        let first = until_answer.iter().find(|event| !event.contents.is_disjoint(&values));
+        let mut ids = first.map(new_ids).unwrap_or_default();
+        if ids.is_empty() {
+            // The value may be encoded, so the request's own work names the ids.
+            let work = until_answer.iter().filter(|event| follows_from(trace, event, request));
+            ids = work.map(new_ids).find(|ids| !ids.is_empty()).unwrap_or_default();
+        }
+        // One digit stands in any message. An encoded value occurs later only by chance.
+        let is_plain = |value: &String| until_answer.iter().any(|it| it.contents.contains(value));
+        let values = values.iter().filter(|it| it.len() > 1 && is_new(it) && is_plain(it));
 
         let mut way = Self { operation, words: vec![], carriers: BTreeMap::new() };
         for word in values.chain(ids) {
@@ -64,7 +74,12 @@ impl Way {
                 .collect();
             let is_news = events.iter().any(|event| !way.carriers.contains_key(event));
             let is_value = request.arguments.contains(word);
-            if is_news && (is_value || (2..=MOST_CARRIERS).contains(&events.len())) {
+            // A word that other requests also bring belongs to their client.
+            let is_shared = events.iter().map(|number| trace.event(*number)).any(|event| {
+                !event.arguments.is_empty() && event.request().is_some_and(|it| it != operation)
+            });
+            let is_own_id = !is_shared && (2..=MOST_CARRIERS).contains(&events.len());
+            if is_news && (is_value || is_own_id) {
                 way.words.push(word.clone());
                 for event in events {
                     way.carriers.entry(event).or_insert_with(|| word.clone());
@@ -81,6 +96,16 @@ impl Way {
     pub(super) fn shown(&self) -> impl Iterator<Item = u64> {
         self.carriers.keys().take(FIRST).chain(self.carriers.keys().rev().take(LAST)).copied()
     }
+}
+
+/// Whether `event` is the `request`, or has it among its causes.
+fn follows_from(trace: &Trace, event: &Event, request: &Event) -> bool {
+    let causes = std::iter::successors(Some(event.number), |number| trace.event(*number).cause);
+    causes.take_while(|number| *number >= request.number).any(|number| number == request.number)
+}
+
+pub(super) fn shortened(word: &str) -> String {
+    beginning(word, QUOTED, "..")
 }
 
 fn is_id(word: &str) -> bool {

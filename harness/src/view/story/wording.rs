@@ -21,6 +21,7 @@ use super::rounds::{self, Round};
 use super::scenes::Scene;
 use super::select::Selection;
 use super::trace::Trace;
+use super::value::shortened;
 use super::{Kind, Notation, answers, contents, new_role, table, traced};
 use crate::run::finding::Fact;
 use crate::run::words::Words;
@@ -111,7 +112,8 @@ impl Writer<'_> {
                 .iter()
                 .any(|event| way.last() <= *event && way.carriers.contains_key(event));
             if !is_seen_later && let Some(place) = rounds::place_of(&rounds, way.last()) {
-                let words = joined(&way.words, "or");
+                let words: Vec<_> = way.words.iter().map(|word| shortened(word)).collect();
+                let words = joined(&words, "or");
                 entries[place].then =
                     Some(format!("No later packet, write or printed line contains {words}."));
             }
@@ -441,6 +443,13 @@ impl Writer<'_> {
             let event = self.trace.event(row.number);
             let of_kernel = if event.is_crash() { std::mem::take(&mut lines) } else { vec![] };
             let notes = row.notes.iter().map(|note| Row::line_of_note(note).unwrap_or(note));
+            // The program's own lines say more than those of its client, or those about denied files.
+            if notes.len() >= LOGGED_LINES
+                && row.number != self.trace.last()
+                && !self.is_cited(event)
+            {
+                lines.clear();
+            }
             lines.splice(0..0, notes);
             let banner = traced::banner(self.trace, event.node);
             if lines.len() > LOGGED_LINES && row.number != self.trace.last() {
@@ -495,7 +504,7 @@ impl Writer<'_> {
         }
         for way in &self.selection.ways {
             if let Some(word) = way.carriers.get(&event.number) {
-                add(format!("has {word} of {}", way.operation));
+                add(format!("has {} of {}", shortened(word), way.operation));
             }
         }
         if let Some(first) = event.duplicate_of {

@@ -7,9 +7,9 @@ use orrery_sim::step::Arrival;
 pub const fn short_fate(arrival: Arrival) -> Option<&'static str> {
     match arrival {
         Arrival::Handled => None,
-        Arrival::Waits => Some("waits"),
+        Arrival::Waits | Arrival::Clogged => Some("waits"),
         Arrival::Damaged => Some("damaged"),
-        Arrival::Down | Arrival::CutOff | Arrival::Clogged => Some("not delivered"),
+        Arrival::Down | Arrival::CutOff => Some("not delivered"),
     }
 }
 
