@@ -3,7 +3,7 @@
 use orrery_harness::Registry;
 use serde::{Deserialize, Serialize};
 
-use crate::assignment::Answer;
+use crate::assignment::{Answer, Kind};
 use crate::evaluate::{evaluate_until, failure_in};
 use crate::idle_faults::IdleFaults;
 use crate::{
@@ -151,10 +151,12 @@ fn calibrate_with(
         let built = assignment.reference()?;
         evaluate_until(registry, tests, &built, options, None, &[], &idle_faults).map(Results::from)
     };
-    let mut reference = try_reference(assignment)?;
+    let mut reference = try_reference(&whole)?;
     // A budget can hold for the mean of some scenarios and not for that of others, so both are tried.
-    if assignment.has_hidden_scenarios() && reference.first_failing().is_none() {
-        reference = try_reference(&whole)?;
+    let has_two_means =
+        |it: &Requirement| it.kind == Kind::Budget && !assignment.hidden_scenarios(it).is_empty();
+    if assignment.requirements.iter().any(has_two_means) && reference.first_failing().is_none() {
+        reference = try_reference(assignment)?;
     }
     let public = Options {
         seeds: &Requirement::public_seeds,

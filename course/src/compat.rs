@@ -6,50 +6,59 @@
 use std::collections::BTreeMap;
 
 use serde::Deserialize;
+use serde::de::DeserializeOwned;
 use serde_json::{Map, Value as Json};
 use toml::de::{DeTable, DeValue, Deserializer, ValueDeserializer};
 
-use crate::assignment::{Hunt, Spec};
+use crate::assignment::{Corners, Hunt, Spec};
 use crate::results::{Evaluation, Judged};
 use crate::{Assignment, DetailedResults, Failure, Results};
 
-/// The hunts of an assignment, by the names of their requirements.
+/// The keys that a `Requirement` lacks, by its name.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Hunts(BTreeMap<String, Hunt>);
+pub(crate) struct Additions(BTreeMap<String, (Option<Hunt>, Option<Corners>)>);
+
+/// Removes a key from a requirement, and parses its value.
+fn take<T: DeserializeOwned>(
+    requirement: &mut DeValue<'_>,
+    key: &str,
+) -> Result<Option<T>, toml::de::Error> {
+    let DeValue::Table(table) = requirement else { return Ok(None) };
+    table.remove(key).map(ValueDeserializer::from).map(T::deserialize).transpose()
+}
 
 impl Assignment {
-    /// Parses `assignment.toml`. Each `hunt` is taken out first, because a `Requirement` would refuse that key.
+    /// Parses `assignment.toml`. The [`Additions`] are taken out first, because a `Requirement` would refuse them.
     pub(crate) fn from_manifest(text: &str) -> Result<Self, toml::de::Error> {
-        let (mut document, mut hunts) = (DeTable::parse(text)?, Vec::new());
+        let mut document = DeTable::parse(text)?;
+        let mut additions = Vec::new();
         let list = document.get_mut().get_mut("requirements").map(toml::Spanned::get_mut);
         if let Some(DeValue::Array(list)) = list {
-            for requirement in list.iter_mut() {
-                let hunt = match requirement.get_mut() {
-                    DeValue::Table(table) => table.remove(Hunt::KEY),
-                    _ => None,
-                };
-                hunts.push(hunt.map(ValueDeserializer::from).map(Hunt::deserialize).transpose()?);
+            for requirement in list.iter_mut().map(toml::Spanned::get_mut) {
+                additions.push((take(requirement, Hunt::KEY)?, take(requirement, Corners::KEY)?));
             }
         }
         let parsed = Self::deserialize(Deserializer::from(document))?;
-        let pairs = parsed.requirements.iter().cloned().zip(hunts);
-        Ok(parsed.with_specs(pairs.map(|(requirement, hunt)| Spec { requirement, hunt })))
+        let pairs = parsed.requirements.iter().cloned().zip(additions);
+        let specs = pairs.map(|(requirement, (hunt, corners))| Spec { requirement, hunt, corners });
+        Ok(parsed.with_specs(specs))
     }
 
     /// The requirements, with all that `assignment.toml` declares for them.
     pub(crate) fn specs(&self) -> impl Iterator<Item = Spec> {
-        self.requirements.iter().map(|requirement| Spec {
-            requirement: requirement.clone(),
-            hunt: self.hunts.0.get(&requirement.name).cloned(),
+        self.requirements.iter().map(|requirement| {
+            let (hunt, corners) =
+                self.additions.0.get(&requirement.name).cloned().unwrap_or_default();
+            Spec { requirement: requirement.clone(), hunt, corners }
         })
     }
 
     /// The same assignment with these requirements.
     pub(crate) fn with_specs(&self, specs: impl Iterator<Item = Spec>) -> Self {
         let mut assignment = self.clone();
-        (assignment.requirements, assignment.hunts) = Default::default();
-        for Spec { requirement, hunt } in specs {
-            assignment.hunts.0.extend(hunt.map(|hunt| (requirement.name.clone(), hunt)));
+        (assignment.requirements, assignment.additions) = Default::default();
+        for Spec { requirement, hunt, corners } in specs {
+            assignment.additions.0.insert(requirement.name.clone(), (hunt, corners));
             assignment.requirements.push(requirement);
         }
         assignment

@@ -30,6 +30,7 @@ mod refresh;
 mod results;
 mod skeleton;
 mod solutions;
+mod strength;
 mod submission;
 mod working_folder;
 #[doc(hidden)]
@@ -50,5 +51,7 @@ pub use refresh::FileChange;
 pub use results::{
     Counts, DetailedResults, Failure, Mishap, Outcome, Remark, Results, SavedRun, Verdict,
 };
+#[doc(hidden)]
+pub use strength::{CheatResult, Strength, strength};
 pub use submission::{Marker, Submission};
 pub use working_folder::{HandIn, WorkingFolder};

@@ -111,6 +111,7 @@ impl Assignment {
             "assignment.toml",
             "handout.md",
             "tests/calm.toml",
+            "tests/cluster.toml",
             "tests/crashes.toml",
             "tests/check.py",
             "solutions/reference.py",

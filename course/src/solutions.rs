@@ -1,12 +1,18 @@
 //! An assignment's own solutions: the reference, the wrong ones and the skeleton.
 
+use std::path::Path;
+
 use orrery_harness::Registry;
 use orrery_process::libraries::PYTHON_FILES;
+use orrery_scenarios::{Override, Token};
 
 use crate::assignment::{Answer, SOLUTIONS};
 use crate::files::{self, Files};
+use crate::project::{self, Keep, read_folder};
 use crate::submission::ANSWERS;
-use crate::{Assignment, Built, Error, Language, Options, Outcome, Results, Submission, evaluate};
+use crate::{
+    Assignment, Built, Error, Failure, Language, Options, Outcome, Results, Submission, evaluate,
+};
 
 /// The folder in `solutions/` of a reference that is laid out like a submission.
 pub(crate) const REFERENCE: &str = "reference/";
@@ -50,6 +56,43 @@ impl Assignment {
             files.insert(format!("{ANSWERS}{}.{extension}", requirement.name), content.clone());
         }
         Built::temporary(String::new(), files)
+    }
+
+    /// Writes the reference and the tests into `folder`. Returns a token of the `failure`'s run that works in the current folder.
+    ///
+    /// # Errors
+    /// Returns an error if a file cannot be written.
+    #[doc(hidden)]
+    pub fn keep_run_of_reference(
+        &self,
+        failure: &Failure,
+        folder: &Path,
+    ) -> Result<Option<String>, Error> {
+        let saved = failure.saved.as_ref();
+        let token = saved.map(|run| &run.token).or(failure.token.as_ref());
+        let Some(Ok(mut token)) = token.map(|token| token.parse::<Token>()) else {
+            return Ok(None);
+        };
+        let reference = self.reference()?;
+        let built = read_folder(reference.folder(), Keep::Products).map_err(Error::Other)?;
+        let mut files = self.with_hidden_scenarios()?.test_files();
+        files.extend(saved.map(|run| (run.path.clone(), run.text.clone().into())));
+        // It may be missing.
+        let _ = std::fs::remove_dir_all(folder);
+        project::write(folder, &built)?;
+        files::write(folder, &files)?;
+
+        let path = folder.to_string_lossy().replace('\\', "/");
+        let within = |inner: &String| format!("{path}/{inner}");
+        if files.contains_key(&token.scenario) {
+            token.scenario = within(&token.scenario);
+        }
+        token.plan = token.plan.as_ref().map(within);
+        if saved.is_none() && self.answer != Answer::Run {
+            let key = if self.answer == Answer::Checker { "checker_folder" } else { "folder" };
+            token.overrides.push(Override { key: key.into(), value: path });
+        }
+        Ok(Some(token.to_string()))
     }
 
     pub(crate) fn solutions(&self) -> Files {

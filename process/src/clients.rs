@@ -15,16 +15,19 @@ use serde_json::{Value as Json, json};
 
 use crate::body::{Body, OfBodies, Reply};
 use crate::from_replies::{self, FromReplies};
+use crate::parameters::Parameters;
 
 /// The values that a request may have, by its type and their key.
 pub(crate) type RequestValues = BTreeMap<String, BTreeMap<String, Vec<Json>>>;
 
-/// Generates requests of the types in the mix: those of `test` or `values`, or else requests with a key and a value.
+/// Generates requests of the types in the mix: those of `test` or of `request_values`, or else requests with a key and a value.
 pub(crate) fn generator(
     test: Option<Test>,
-    values: RequestValues,
+    parameters: &Parameters,
     workload: &Workload,
 ) -> Result<Generator<Body>, String> {
+    let values = parameters.request_values.clone().unwrap_or_default();
+    let has_equal_values = parameters.equal_values == Some(true);
     let Workload { keys, mix } = workload.clone();
     if let Some(workload) = test.as_ref().map(|test| test.workload)
         && let Some(kind) = mix.keys().find(|kind| !workload.operations().contains(&kind.as_str()))
@@ -43,6 +46,9 @@ pub(crate) fn generator(
         Some(Body::of(match &test {
             Some(test) => test.generate(kind, client.0, number, &mut |bound| draw.below(bound)),
             None if values.contains_key(kind) => drawn(kind, &values[kind], draw),
+            None if has_equal_values => {
+                keyed(kind, draw.below(keys.into()), ClientId(0), number / 2)
+            }
             None => keyed(kind, draw.below(keys.into()), client, number),
         }))
     }))
@@ -66,7 +72,7 @@ fn drawn(kind: &str, values: &BTreeMap<String, Vec<Json>>, draw: &mut Draw<'_>) 
     fields.chain([("type", kind.into())]).collect()
 }
 
-/// A request without a workload. No two have the same value.
+/// A request without a workload. Its value is made of the client and the number.
 fn keyed(kind: &str, key: u64, client: ClientId, number: u64) -> Json {
     let key = format!("k{key}");
     let value = |number: u64| u64::from(client.0) * 1_000_000 + number;
@@ -76,7 +82,8 @@ fn keyed(kind: &str, key: u64, client: ClientId, number: u64) -> Json {
             json!({"type": kind, "key": key, "value": format!("{client}.{number}")})
         }
         "cas" => {
-            let [expected, new] = [number - 1, number].map(|number| format!("{client}.{number}"));
+            let [expected, new] =
+                [number.saturating_sub(1), number].map(|number| format!("{client}.{number}"));
             json!({"type": kind, "key": key, "expected": expected, "new": new})
         }
         _ => json!({"type": kind, "key": key, "value": value(number)}),

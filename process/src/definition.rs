@@ -162,8 +162,7 @@ impl Definition<Member> for Processes {
     }
 
     fn generator(&self, workload: &Workload) -> Result<Generator<Body>, String> {
-        let values = self.parameters.request_values.clone().unwrap_or_default();
-        clients::generator(self.test().cloned(), values, workload)
+        clients::generator(self.test().cloned(), &self.parameters, workload)
     }
 
     fn completion(&self) -> Option<Completion<Lines>> {

@@ -96,6 +96,9 @@ pub(crate) struct Parameters {
     /// For types in the clients' `mix`: the keys of such a request, each with the values that it is drawn from.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub request_values: Option<RequestValues>,
+    /// Whether all clients use the same values, each twice in a row. If absent, no two requests have the same.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub equal_values: Option<bool>,
     /// For types of requests: the types that a reply may have, each with the fields that it needs.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub replies: Option<crate::replies::Replies>,

@@ -62,6 +62,15 @@ impl Pool {
         self.diagnose(case, traffic::inputs)
     }
 
+    /// A sentence for each of the first syncs of a run that make a record durable.
+    ///
+    /// # Errors
+    /// If the case cannot be run.
+    #[doc(hidden)]
+    pub fn forced_writes(&self, case: &Case) -> Result<Vec<String>, CaseError> {
+        self.diagnose(case, traffic::forced_writes)
+    }
+
     /// Says what fills a run that has used up its events.
     ///
     /// # Errors

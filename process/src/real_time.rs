@@ -210,8 +210,11 @@ impl Outside for RealTime<'_> {
     fn obstacle(&self, world: &World<AnyNode>) -> Option<String> {
         (self.lag_limit < self.lag).then(|| {
             let (limit, now, sent) = (self.lag_limit, world.now(), world.counters().total().sent);
+            let frequent = world.counters().messages().max_by_key(|(_, count)| count.sent);
+            let frequent = frequent.map(|(kind, count)| format!(" ({} of type `{kind}`)", count.sent));
+            let frequent = frequent.unwrap_or_default();
             format!(
-                "this machine fell more than {limit} behind the clock at {now}, after {sent} messages, so timeouts and \
+                "this machine fell more than {limit} behind the clock at {now}, after {sent} messages{frequent}, so timeouts and \
                  final reads would prove nothing: it is busy, or the nodes send too much. Lower `--rate`, or allow more with \
                  `--set lag_limit=DURATION`"
             )

@@ -4,10 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_harness::Runner;
 use orrery_maelstrom::Outcome;
+use orrery_sim::context::Effect;
 use orrery_sim::erased::AnyProtocol;
+use orrery_sim::journal::Change;
 use orrery_sim::step::{self, Event, Step};
 use orrery_sim::{Duration, Node, Value, WorldRef};
 
+use crate::body::Raw;
+use crate::breach::shortened;
 use crate::clients;
 use crate::member::{Member, Message, Timer};
 
@@ -15,6 +19,7 @@ use crate::member::{Member, Message, Timer};
 const COMPARED_EVENTS: u64 = 1_000;
 /// A flood is looked for in so many.
 const FLOOD_EVENTS: u64 = 10_000;
+const LISTED_SYNCS: usize = 12;
 
 /// For each type of request and type of its replies: the fields that any such reply had.
 pub type ReplyFields = BTreeMap<(String, String), BTreeSet<String>>;
@@ -85,6 +90,35 @@ pub(crate) fn inputs(runner: &mut Runner) -> Vec<Input> {
         input.is_set_once = input.name.as_ref().is_some_and(|name| !set_later.contains(name));
     }
     inputs
+}
+
+/// The first syncs that make a record durable, each with its records. `runner` is tracing.
+pub(crate) fn forced_writes(runner: &mut Runner) -> Vec<String> {
+    let mut unsynced: BTreeMap<_, Vec<String>> = BTreeMap::new();
+    let mut sentences = vec![];
+    while runner.step() {
+        let step = runner.world().last();
+        let Some(node) = step.handled_by else { continue };
+        let records = unsynced.entry(node).or_default();
+        for outcome in &step.outcomes {
+            match outcome {
+                step::Outcome::Done(Effect::Write(Change::Append(record))) => {
+                    records.push(record.get::<Raw>().0.to_string());
+                }
+                step::Outcome::Done(Effect::Write(_)) => records.push("a checkpoint".into()),
+                step::Outcome::Done(Effect::Sync { .. }) if !records.is_empty() => {
+                    let listed = shortened(&std::mem::take(records).join(", "));
+                    sentences.push(format!("at {}, {node} syncs {listed}", step.time));
+                }
+                _ => {}
+            }
+        }
+    }
+    if sentences.len() > LISTED_SYNCS {
+        let more = sentences.split_off(LISTED_SYNCS).len();
+        sentences.push(format!(".. and {more} more"));
+    }
+    sentences
 }
 
 /// Names the timer or the message with the most events in the beginning of a run that has too many. `runner` is tracing.

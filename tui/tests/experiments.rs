@@ -59,6 +59,7 @@ fn no_command_with_another_meaning_is_proposed() {
         ("run raft --crash 2s --at 3s", "has its times"),
         ("run raft --nemesis kill", "`random_faults`"),
         ("run raft --bug R99", "no planted bug"),
+        ("run raft --set plan=[]", "neither a variable nor a parameter"),
         ("run raft --no-fsync", "`--bug fsync`"),
         ("run raft --nodes n1,n2,n3", "`--nodes` takes a number"),
         ("sweep raft 100", "unexpected argument"),

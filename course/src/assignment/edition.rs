@@ -1,16 +1,44 @@
 //! The editions of built-in assignments. Tests that can change marks come as a new edition, so that a running course
-//! keeps its own. The folders have the newest edition, and the first is derived from it.
+//! keeps its own. The folders have the newest edition, and the earlier ones are derived from it.
 
 use std::ops::Range;
 use std::path::Path;
 
 use orrery_scenarios::read_text;
 use serde::Deserialize;
+use toml::Table;
 use toml::de::{DeTable, DeValue};
-use toml::{Table, Value};
 
-use super::{Assignment, HANDOUT, MANIFEST, builtin};
+use super::{Assignment, HANDOUT, MANIFEST, TESTS, builtin};
 use crate::{Error, Marker, files};
+
+/// What a new edition has added to some assignments.
+struct Change {
+    /// For each of them, the values that its requirements had before.
+    earlier_values: &'static str,
+    /// The headings of new sections in handouts.
+    sections: &'static [&'static str],
+    /// The new parts of manifests: how each begins, and what follows it.
+    keys: &'static [(&'static str, &'static str)],
+}
+
+/// The oldest is first.
+static CHANGES: [Change; 2] = [
+    Change {
+        earlier_values: include_str!("before-long-runs.toml"),
+        sections: &["Long runs"],
+        keys: &[("\n[[requirements]]\nname = \"old-age\"", "\n[rules")],
+    },
+    Change {
+        earlier_values: include_str!("before-limits.toml"),
+        sections: &["Limits", "Commits"],
+        keys: &[
+            ("\n[limits]", "\n["),
+            ("\ncorners = ", "\n"),
+            ("\n[[requirements]]\nname = \"commits\"", "\n[rules"),
+        ],
+    },
+];
 
 /// The key of a marker's file for which [`Marker`] has no field.
 #[derive(Deserialize)]
@@ -59,12 +87,13 @@ impl Assignment {
         if edition == newest {
             return Self::load(name);
         }
-        match first_values(name) {
-            Some(values) if edition == Self::FIRST_EDITION => Self::first_edition(name, &values),
-            _ => Err(Error::Other(format!(
+        if !(Self::FIRST_EDITION..newest).contains(&edition) {
+            return Err(Error::Other(format!(
                 "`{name}` has no edition {edition} in this release: take {newest}, which is its newest, or install a newer Orrery"
-            ))),
+            )));
         }
+        let kept = (edition - Self::FIRST_EDITION) as usize;
+        Self::without(name, &changes_of(name)[kept..], edition)
     }
 
     /// The same built-in assignment in the edition that a working folder has.
@@ -87,37 +116,53 @@ impl Assignment {
         }
     }
 
-    fn first_edition(name: &str, values: &Table) -> Result<Self, Error> {
+    /// The assignment without its last `changes`.
+    fn without(name: &str, changes: &[(&Change, Table)], edition: u32) -> Result<Self, Error> {
         let mut files = builtin::files(name);
         let mut handout = files::text(&files, HANDOUT).unwrap_or_default();
-        remove_section(&mut handout, "\n## Long runs", "\n## ");
-        files.insert(HANDOUT.into(), handout.into());
-
         let mut manifest = files::text(&files, MANIFEST).unwrap_or_default();
-        remove_section(&mut manifest, "\n[[requirements]]\nname = \"old-age\"", "\n[rules");
-        for (requirement, keys) in values {
-            for (key, value) in keys.as_table().into_iter().flatten() {
-                let place = place_of(&manifest, requirement, key).expect("both editions have it");
-                manifest.replace_range(place, &value.to_string());
+        for (change, values) in changes.iter().rev() {
+            for heading in change.sections {
+                remove_section(&mut handout, &format!("\n## {heading}"), "\n## ");
+            }
+            for (start, next) in change.keys {
+                while manifest.contains(start) {
+                    remove_section(&mut manifest, start, next);
+                }
+            }
+            for (requirement, keys) in values {
+                for (key, value) in keys.as_table().into_iter().flatten() {
+                    let place =
+                        place_of(&manifest, requirement, key).expect("both editions have it");
+                    manifest.replace_range(place, &value.to_string());
+                }
             }
         }
+        files.insert(HANDOUT.into(), handout.into());
         files.insert(MANIFEST.into(), manifest.into());
 
-        let mut first = Self::parse(name, None, files)?;
-        let unused: Vec<_> = first.unused_scenarios().into_iter().map(String::from).collect();
-        first.files.retain(|path, _| !unused.contains(path));
-        Ok(Self { earlier_edition: Some(Self::FIRST_EDITION), ..first })
+        let mut earlier = Self::parse(name, None, files)?;
+        let unused: Vec<_> = earlier.unused_scenarios().into_iter().map(String::from).collect();
+        // A checker goes with the last scenario.
+        let has_tests = earlier.named_scenarios().iter().any(|path| path.starts_with(TESTS));
+        earlier
+            .files
+            .retain(|path, _| !unused.contains(path) && (has_tests || !path.starts_with(TESTS)));
+        Ok(Self { earlier_edition: Some(edition), ..earlier })
     }
 }
 
 fn newest(name: &str) -> u32 {
-    if first_values(name).is_some() { 2 } else { Assignment::FIRST_EDITION }
+    Assignment::FIRST_EDITION + changes_of(name).len() as u32
 }
 
-/// The values that differ in the first edition, by requirement, if the assignment has a second one.
-fn first_values(name: &str) -> Option<Table> {
-    let all: Table = include_str!("first-edition.toml").parse().expect("the file is TOML");
-    all.get(name).and_then(Value::as_table).cloned()
+/// The changes that have given an assignment a new edition, each with the values that its requirements had before.
+fn changes_of(name: &str) -> Vec<(&'static Change, Table)> {
+    let with_values = |change: &'static Change| {
+        let all: Table = change.earlier_values.parse().expect("the file is TOML");
+        Some((change, all.get(name)?.as_table()?.clone()))
+    };
+    CHANGES.iter().filter_map(with_values).collect()
 }
 
 /// Removes the text from the `heading` up to the `next` one, or up to the end.

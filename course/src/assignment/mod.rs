@@ -1,6 +1,7 @@
 //! An assignment: `assignment.toml` and the files beside it. `docs/teach/assignments.md` describes the format.
 
 mod builtin;
+mod corners;
 mod edition;
 mod handed_out;
 mod hidden;
@@ -10,7 +11,7 @@ mod systems;
 mod validate;
 mod version;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use orrery_scenarios::{Catalogue, Scenario, did_you_mean, read_text};
@@ -18,9 +19,10 @@ use serde::Deserialize;
 use serde_json::{Map, Value as Json};
 
 use crate::Error;
-use crate::compat::Hunts;
+use crate::compat::Additions;
 use crate::files::{self, Files, Links};
 
+pub(crate) use corners::Corners;
 pub use requirement::{Band, Bounds, Hints, Kind, ManualRequirement, Requirement, Task};
 pub(crate) use requirement::{Hunt, Spec};
 pub(crate) use systems::RUNNING;
@@ -81,8 +83,13 @@ pub struct Assignment {
     /// The files that come from built-in assignments: for each path here, `ASSIGNMENT/PATH`.
     #[serde(default)]
     shared: BTreeMap<String, String>,
+    #[serde(default)]
+    limits: corners::Limits,
     #[serde(skip)]
-    pub(crate) hunts: Hunts,
+    pub(crate) additions: Additions,
+    /// The scenarios that are generated from the limits.
+    #[serde(skip)]
+    corner_names: BTreeSet<String>,
     /// The hidden scenarios, by requirement. They are not among its `scenarios`.
     #[serde(skip)]
     hidden: BTreeMap<String, Vec<String>>,
@@ -195,6 +202,7 @@ impl Assignment {
             validate::assignment(&assignment).map_err(|mistake| mistake.located(&path, &text))?;
         }
         assignment.separate_hidden_scenarios();
+        assignment.add_public_corners();
         Ok(assignment)
     }
 

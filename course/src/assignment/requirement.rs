@@ -9,10 +9,13 @@ use orrery_scenarios::Override;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 
+use super::Corners;
+
 /// All that `assignment.toml` declares for a requirement. A new key belongs here.
 pub(crate) struct Spec {
     pub requirement: Requirement,
     pub hunt: Option<Hunt>,
+    pub corners: Option<Corners>,
 }
 
 /// A requirement that the lecturer marks by hand, such as a report.

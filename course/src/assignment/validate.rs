@@ -5,8 +5,8 @@ use serde_json::Value as Json;
 use toml::de::{DeTable, DeValue};
 
 use super::{
-    Answer, Assignment, HANDOUT, HIDDEN, Hunt, Kind, Requirement, SOLUTIONS, Spec, TESTS, builtin,
-    is_private, is_public,
+    Answer, Assignment, Corners, HANDOUT, HIDDEN, Hunt, Kind, Requirement, SOLUTIONS, Spec, TESTS,
+    builtin, is_private, is_public,
 };
 use crate::{Error, Language, Marker, files};
 
@@ -49,6 +49,9 @@ pub(super) fn assignment(assignment: &Assignment) -> Result<(), Mistake> {
     ensure(!requirements.is_empty(), "requirements", "write at least one requirement")?;
     shared_files(assignment)?;
     commands(assignment)?;
+    if let Some((key, message)) = assignment.limits.mistake() {
+        return Err(Mistake { path: format!("limits.{key}"), message: message.into() });
+    }
     if assignment.answer == Answer::Checker {
         let has_nodes =
             files.contains_key("tests/reference.py") && files.contains_key("tests/wrong.py");
@@ -76,6 +79,7 @@ pub(super) fn assignment(assignment: &Assignment) -> Result<(), Mistake> {
             .and_then(|()| kind(requirement, assignment.answer))
             .and_then(|()| hunt(&spec, assignment))
             .and_then(|()| searches(&spec, assignment))
+            .and_then(|()| corners(&spec, assignment))
             .and_then(|()| points(requirement))
             .map_err(|mistake| Mistake {
                 path: format!("requirements.{at}.{}", mistake.path),
@@ -215,7 +219,7 @@ fn kind(requirement: &Requirement, answer: Answer) -> Result<(), Mistake> {
 }
 
 fn hunt(spec: &Spec, assignment: &Assignment) -> Result<(), Mistake> {
-    let Spec { requirement, hunt: Some(hunt) } = spec else { return Ok(()) };
+    let Spec { requirement, hunt: Some(hunt), .. } = spec else { return Ok(()) };
     ensure(requirement.kind == Kind::Safety, Hunt::KEY, "a hunt needs `kind = \"safety\"`")?;
     let message = format!("write a number from 1 to {}", Hunt::MOST_EVENTS);
     ensure((1..=Hunt::MOST_EVENTS).contains(&hunt.events), "hunt.events", &message)?;
@@ -235,6 +239,28 @@ fn searches(spec: &Spec, assignment: &Assignment) -> Result<(), Mistake> {
         ensure(!is_present || !assignment.is_for_servers(), key, message)?;
     }
     Ok(())
+}
+
+fn corners(spec: &Spec, assignment: &Assignment) -> Result<(), Mistake> {
+    let Some(corners) = &spec.corners else { return Ok(()) };
+    let is_judged = matches!(spec.requirement.kind, Kind::Safety | Kind::Liveness);
+    ensure(is_judged, Corners::KEY, "corners need the kind `safety` or `liveness`")?;
+    let message =
+        "corners need limits: add a table `[limits]`, with a line such as `outage = \"1s\"`";
+    ensure(!assignment.limits().is_empty(), Corners::KEY, message)?;
+    let message = format!("write a number from 1 to {}", Corners::MOST);
+    ensure((1..=Corners::MOST).contains(&corners.count), "corners.count", &message)?;
+    let message = format!("write a number up to {}", Corners::MOST);
+    ensure(corners.short <= Corners::MOST, "corners.short", &message)?;
+    ensure(!corners.scenarios.is_empty(), "corners.scenarios", "name at least one scenario")?;
+    for (at, name) in corners.scenarios.iter().enumerate() {
+        let path = format!("corners.scenarios.{at}");
+        assignment.scenario(name).map_err(|error| Mistake { path, message: error.to_string() })?;
+    }
+    match spec.corner_files(assignment, None) {
+        Ok(_) => Ok(()),
+        Err(message) => Err(Mistake { path: Corners::KEY.into(), message }),
+    }
 }
 
 fn points(requirement: &Requirement) -> Result<(), Mistake> {

@@ -93,10 +93,11 @@ impl Assignment {
 }
 
 impl Spec {
-    /// The scenarios of the runs and of the hunt.
+    /// The scenarios of the runs and of the hunt, and the bases of the corners.
     pub(crate) fn scenarios(&self) -> impl Iterator<Item = &String> {
         let hunted = self.hunt.as_ref().and_then(|hunt| hunt.scenario.as_ref());
-        self.requirement.scenarios.iter().chain(hunted)
+        let bases = self.corners.iter().flat_map(|corners| &corners.scenarios);
+        self.requirement.scenarios.iter().chain(hunted).chain(bases)
     }
 }
 

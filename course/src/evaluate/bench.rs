@@ -1,6 +1,7 @@
 //! Builds the cases of a test. Their parameters refer to temporary folders, and their tokens refer to the student's
 //! working folder.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use orrery_harness::{Case, Registry, Subject};
@@ -89,7 +90,7 @@ impl<'a> Bench<'a> {
         requirement.scenarios.iter().map(|name| self.assignment.scenario(name)).collect()
     }
 
-    /// The runs of a requirement with nodes of this `command`, ordered by seed. There is at least one.
+    /// The runs of a requirement with nodes of this `command`, in the [order](Self::seeded) of the test. There is at least one.
     pub(super) fn recipes<'s>(
         &self,
         requirement: &Requirement,
@@ -107,26 +108,58 @@ impl<'a> Bench<'a> {
             }
         }
         let mut recipes = Vec::new();
-        for seed in (self.options.seeds)(requirement) {
-            for scenario in scenarios {
-                // A newer kernel has faults that the author has never tried on a correct solution.
-                let mut overrides = Vec::from_iter(scenario.kernel_if_unnamed());
-                overrides.extend(scenario.isolation_if_unnamed());
-                overrides.extend_from_slice(&requirement.set);
-                let recipe = Recipe { scenario, seed, overrides };
-                let mut recipe = self.with_programs(recipe, command);
-                if scenario.protocol() == "linux" {
-                    // A program that polls makes an event each time that it wakes.
-                    let case = self.case(&recipe)?;
-                    recipe.overrides.extend(Override::for_budget_of_messages(&case));
-                }
-                recipes.push(recipe);
+        for (scenario, seed) in self.seeded(requirement, scenarios) {
+            // A newer kernel has faults that the author has never tried on a correct solution.
+            let mut overrides = Vec::from_iter(scenario.kernel_if_unnamed());
+            overrides.extend(scenario.isolation_if_unnamed());
+            overrides.extend_from_slice(&requirement.set);
+            let recipe = Recipe { scenario, seed, overrides };
+            let mut recipe = self.with_programs(recipe, command);
+            if scenario.protocol() == "linux" {
+                // A program that polls makes an event each time that it wakes.
+                let case = self.case(&recipe)?;
+                recipe.overrides.extend(Override::for_budget_of_messages(&case));
             }
+            recipes.push(recipe);
         }
         if recipes.is_empty() {
             return Err(Error::Other(format!("`{}` needs at least one seed", requirement.name)));
         }
         Ok(recipes)
+    }
+
+    /// Each written scenario with each seed, and then the corners. A corner gets one of the requirement's number of seeds.
+    fn seeded<'s>(
+        &self,
+        requirement: &Requirement,
+        scenarios: &'s [Scenario],
+    ) -> Vec<(&'s Scenario, u64)> {
+        let seeds = (self.options.seeds)(requirement);
+        let (corners, written): (Vec<_>, Vec<_>) =
+            scenarios.iter().partition(|scenario| self.assignment.is_corner(scenario.name()));
+        let mut all = vec![];
+        for seed in &seeds {
+            all.extend(written.iter().map(|scenario| (*scenario, *seed)));
+        }
+        for group in seeds.chunks(requirement.seeds.max(1) as usize) {
+            all.extend(corners.iter().copied().zip(group.iter().copied().cycle()));
+        }
+        all
+    }
+
+    /// One run of each scenario of the `requirements`, as their tests make it.
+    pub(super) fn first_cases(&self, requirements: &[Requirement]) -> Result<Vec<Case>, Error> {
+        let mut cases: Vec<Case> = vec![];
+        for requirement in requirements {
+            let scenarios = self.scenarios(requirement)?;
+            let mut seen = BTreeSet::new();
+            for recipe in self.recipes(requirement, &scenarios, &self.built.command)? {
+                if seen.insert(recipe.scenario.name()) {
+                    cases.push(self.case(&recipe)?);
+                }
+            }
+        }
+        Ok(cases)
     }
 
     /// A group without a command runs the submission's Python file of its name. All other nodes without one run `command`.

@@ -2,18 +2,24 @@
 
 use orrery_harness::sim::Millionths;
 
+use super::bench::Bench;
 use super::trials::Trial;
 use crate::assignment::Band;
-use crate::{Counts, Failure, Outcome, Requirement};
+use crate::{Counts, Error, Failure, Outcome, Requirement};
 
 /// Awards the points for trials that all pass.
-pub(super) fn judge(requirement: &Requirement, trials: &[Trial<'_>], counts: Counts) -> Outcome {
+pub(super) fn judge(
+    bench: &Bench<'_>,
+    requirement: &Requirement,
+    trials: &[Trial<'_>],
+    counts: Counts,
+) -> Result<Outcome, Error> {
     let bands = requirement.bands.iter().map(|band| (band, exceeded(band, trials)));
     let kept = bands.clone().filter(|(_, exceeded)| exceeded.is_empty());
     let points = kept.map(|(band, _)| band.points).max().unwrap_or(0);
     let better = bands.filter(|(band, _)| points < band.points);
     let Some((band, exceeded)) = better.min_by_key(|(band, _)| band.points) else {
-        return Outcome::passed(requirement, counts);
+        return Ok(Outcome::passed(requirement, counts));
     };
     let compared = |name: &str| match mean(name, trials) {
         Some(mean) => format!(
@@ -26,7 +32,7 @@ pub(super) fn judge(requirement: &Requirement, trials: &[Trial<'_>], counts: Cou
     let name = exceeded[0];
     let within = band.most.keys().filter(|statistic| !exceeded.contains(&statistic.as_str()));
     let costliest = trials.iter().rev().max_by_key(|trial| value(name, trial).unwrap_or(u128::MAX));
-    let failure = Failure {
+    let mut failure = Failure {
         sentence: exceeded
             .iter()
             .map(|statistic| compared(statistic))
@@ -37,6 +43,11 @@ pub(super) fn judge(requirement: &Requirement, trials: &[Trial<'_>], counts: Cou
         token: costliest.map(|trial| trial.recipe.token()),
         ..Failure::default()
     };
+    if let Some(trial) = costliest
+        && exceeded.contains(&"forced_writes")
+    {
+        failure.facts.extend(bench.pool.forced_writes(&bench.case(&trial.recipe)?)?);
+    }
     let limits: Vec<String> =
         band.most.iter().map(|(name, most)| format!("{name} at most {most}")).collect();
     let next = format!(
@@ -45,7 +56,7 @@ pub(super) fn judge(requirement: &Requirement, trials: &[Trial<'_>], counts: Cou
         band.points,
         requirement.points
     );
-    Outcome::lost(requirement, counts, points, failure, next)
+    Ok(Outcome::lost(requirement, counts, points, failure, next))
 }
 
 /// The statistics that are not within their limits.

@@ -9,7 +9,8 @@ use orrery_harness::hunt::Found;
 use orrery_harness::report::place_of_call;
 use orrery_harness::report::{self, FailureKind};
 use orrery_harness::shrink::{self, Knowledge, ShrinkOptions};
-use orrery_harness::{Case, Report, RunOptions, Verdict};
+use orrery_harness::{Case, Report, Verdict};
+use orrery_process::traffic::Input;
 use orrery_process::{FLOODED, is_breach};
 use orrery_sandbox::Instant;
 use orrery_scenarios::{Scenario, Token, write_case};
@@ -115,7 +116,10 @@ pub(super) fn complete(bench: &Bench<'_>, judged: &mut Judged) -> Result<(), Err
         if let Some(source) = bench.source
             && slips.is_empty()
         {
-            let inputs = bench.pool.inputs(&run.case)?;
+            let mut inputs = bench.pool.inputs(&run.case)?;
+            if !source.unhandled(&inputs).is_empty() || source.doubt(&inputs).is_some() {
+                add_other_runs(bench, &judged.outcome.name, &mut inputs)?;
+            }
             slips.extend(source.unhandled(&inputs));
             doubt = source.doubt(&inputs);
         }
@@ -159,6 +163,24 @@ pub(super) fn complete(bench: &Bench<'_>, judged: &mut Judged) -> Result<(), Err
     failure.story = found.story();
     failure.saved = saved.or(failure.saved.take());
     judged.counterexample = Some(found);
+    Ok(())
+}
+
+/// Corrects the `inputs` of one run by the other tests of its requirement. A handler may do nothing in one run, and be right.
+fn add_other_runs(bench: &Bench<'_>, name: &str, inputs: &mut [Input]) -> Result<(), Error> {
+    let requirement = bench.assignment.requirement(name)?;
+    for case in bench.first_cases(std::slice::from_ref(requirement))? {
+        if !bench.is_in_time() {
+            break;
+        }
+        for other in bench.pool.inputs(&case)? {
+            let is_same = |it: &&mut Input| it.name == other.name && it.is_timer == other.is_timer;
+            if let Some(input) = inputs.iter_mut().find(is_same) {
+                input.has_effect |= other.has_effect;
+                input.is_set_once &= other.is_set_once;
+            }
+        }
+    }
     Ok(())
 }
 
@@ -273,7 +295,7 @@ fn smallest(
     let is_due = || started.elapsed() > share.unwrap_or(SHRINK_TIME).min(SHRINK_TIME);
     let subject = bench.subject(&case);
     let runs = bench.options.shrink.saturating_mul(USUAL_EVENTS) / report.events.max(USUAL_EVENTS);
-    let mut knowledge = Knowledge::default();
+    let mut knowledge = Knowledge::default().with_sizes(&promised_sizes(bench));
     knowledge.checker_judges_any_run = report
         .violation
         .as_ref()
@@ -290,8 +312,7 @@ fn smallest(
         }
         _ => None,
     };
-    if let Some((small, report, about)) = shrunk
-        && let Some((case, report)) = with_all_nodes(bench, small, report, case.nodes)
+    if let Some((case, report, about)) = shrunk
         && let Some(saved) = save(bench, requirement, &case, about)
     {
         return (case, report, Some(saved));
@@ -299,20 +320,10 @@ fn smallest(
     (case, report, None)
 }
 
-/// Gives a shrunk crash its nodes back. With fewer nodes than the handout promises, a right program can crash too.
-fn with_all_nodes(
-    bench: &Bench<'_>,
-    mut case: Case,
-    report: Report,
-    nodes: u32,
-) -> Option<(Case, Report)> {
-    let rule = &report.violation.as_ref()?.rule;
-    if case.nodes == nodes || !is_breach(rule) {
-        return Some((case, report));
-    }
-    case.nodes = nodes;
-    let again = bench.subject(&case).run(&case, &RunOptions::default()).ok()?;
-    if again.violation.as_ref()?.rule == *rule { Some((case, again)) } else { None }
+/// The numbers of nodes that the assignment promises: those of its limits and of its tests. With another, a right program can fail.
+fn promised_sizes(bench: &Bench<'_>) -> Vec<u32> {
+    let cases = bench.first_cases(&bench.assignment.requirements).unwrap_or_default();
+    cases.iter().map(|case| case.nodes).chain(bench.assignment.declared_sizes()).collect()
 }
 
 /// The run as a scenario file of the working folder.

@@ -28,7 +28,7 @@ pub(super) fn search(
     counts: &mut Counts,
     remarks: &mut Vec<Remark>,
 ) -> Result<Option<Lost>, Error> {
-    let Spec { requirement, hunt: Some(hunt) } = spec else { return Ok(None) };
+    let Spec { requirement, hunt: Some(hunt), .. } = spec else { return Ok(None) };
     let named = hunt.scenario.as_ref().map(|name| bench.assignment.scenario(name)).transpose()?;
     let (scenario, worlds) = (named.as_ref().unwrap_or(first.scenario), hunt.worlds());
     let shares = requirement.seeds.max(1).saturating_mul(worlds.len() as u64);

@@ -12,6 +12,7 @@ mod exploration;
 mod fairness;
 mod hunt;
 mod node;
+mod probes;
 mod replies;
 mod saved;
 mod shared_runs;
@@ -39,6 +40,7 @@ use crate::{
 use bench::Bench;
 pub(crate) use explain::FailedRun;
 pub(crate) use fairness::failure_in;
+pub(crate) use probes::{Usage, failures_in_empty_runs, usage_of_reference};
 use shared_runs::SharedRuns;
 use source::Source;
 pub use timeouts::untested_timeouts;
@@ -94,7 +96,12 @@ pub trait Observer: Sync {
     fn run_has_planned(&self, _scenario: &str, _faults: &[PlannedFault]) {}
     /// The test of a wrong solution begins, after so many of `all` others.
     #[doc(hidden)]
-    fn wrong_solution_begins(&self, _name: &str, _earlier: usize, _all: usize) {}
+    fn wrong_solution_begins(&self, name: &str, earlier: usize, all: usize) {
+        self.solution_begins(&format!("wrong solution {} of {all}, `{name}`", earlier + 1));
+    }
+    /// The test of one of the assignment's own solutions begins.
+    #[doc(hidden)]
+    fn solution_begins(&self, _what: &str) {}
     /// A hunt has found nothing so far.
     fn hunt_continues(&self) {}
     /// A requirement has lost points, and its failure is about to be shrunk and told.

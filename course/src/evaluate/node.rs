@@ -30,12 +30,13 @@ pub(super) fn judge(
         let counts = Counts { seeds: 1, runs: 1, schedules: 1, ..Counts::default() };
         return Ok(nothing(counts, failure));
     }
-    let trials = match trials::run(bench, &recipes, requirement.crash_points, is_last) {
+    let mut trials = match trials::run(bench, &recipes, requirement.crash_points, is_last) {
         Err(Error::Submission(why)) => {
             return Ok(nothing(Counts::default(), Failure::saying(&why).into()));
         }
         other => other?,
     };
+    let planned = recipes.len() - trials::remove_idle_corners(bench, &mut trials);
     let mut counts = trials::count(&trials);
     if let Some(worst) = trials::worst(&trials) {
         let mut lost = Lost::of_trial(bench, worst)?;
@@ -53,7 +54,7 @@ pub(super) fn judge(
         if !is_liveness || worst.mishap == Some(Mishap::NotDeterministic) {
             return Ok(nothing(counts, lost));
         }
-        let (points, next) = in_proportion(requirement, &trials, recipes.len());
+        let (points, next) = in_proportion(requirement, &trials, planned);
         let outcome = Outcome::lost(requirement, counts, points, lost.failure, next);
         return Ok(Judged { run: lost.run, ..outcome.into() });
     }
@@ -64,7 +65,7 @@ pub(super) fn judge(
         return Ok(nothing(counts, failure));
     }
     Ok(match requirement.kind {
-        Kind::Budget => budget::judge(requirement, &trials, counts).into(),
+        Kind::Budget => budget::judge(bench, requirement, &trials, counts)?.into(),
         _ => Outcome::passed(requirement, counts).into(),
     })
 }

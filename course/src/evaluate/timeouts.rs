@@ -36,7 +36,7 @@ pub fn untested_timeouts(
         let scenarios = bench.scenarios(requirement)?;
         for recipe in bench.recipes(requirement, &scenarios, &reference.command)? {
             let scenario = recipe.scenario;
-            if !seen.insert(scenario.name().to_owned()) {
+            if !seen.insert(scenario.name().to_owned()) || assignment.is_corner(scenario.name()) {
                 continue;
             }
             let case = bench.case(&recipe)?;

@@ -54,7 +54,7 @@ impl<'a> Trial<'a> {
             checklist,
             faults,
         };
-        if has_crash_points && trial.may_pass() {
+        if has_crash_points && trial.may_pass() && !trial.is_corner(bench) {
             for recipe in crash_points(bench, recipe, &case)? {
                 let crashed = Self::make(bench, &recipe, false)?;
                 trial.digests.push(crashed.report.digest.clone());
@@ -64,6 +64,10 @@ impl<'a> Trial<'a> {
             }
         }
         Ok(trial)
+    }
+
+    fn is_corner(&self, bench: &Bench<'_>) -> bool {
+        bench.assignment.is_corner(self.recipe.scenario.name())
     }
 
     pub(super) fn passes(&self) -> bool {
@@ -168,23 +172,40 @@ pub(super) fn run<'a>(
     });
     let trials = slots.into_iter().take(end.into_inner()).filter_map(OnceLock::into_inner);
     let mut trials = trials.collect::<Result<Vec<_>, _>>()?;
-    share_evidence(&mut trials);
-    for trial in &trials {
+    share_evidence(bench, &mut trials);
+    // Nobody has chosen the faults of a corner.
+    for trial in trials.iter().filter(|trial| !trial.is_corner(bench)) {
         bench.observer.run_has_planned(&trial.report.scenario, &trial.faults);
     }
     Ok(trials)
 }
 
-/// Judges the runs of each scenario as a sweep does: a property must have held in some run, and not in each.
-fn share_evidence(trials: &mut [Trial<'_>]) {
-    let mut sweeps: BTreeMap<String, Checklist> = BTreeMap::new();
+/// Judges the runs of each scenario as a sweep does: a property must have held in some run, and not in each. All corners are one sweep.
+fn share_evidence(bench: &Bench<'_>, trials: &mut [Trial<'_>]) {
+    let sweep_of = |trial: &Trial<'_>| {
+        if trial.is_corner(bench) { None } else { Some(trial.report.scenario.clone()) }
+    };
+    let mut sweeps: BTreeMap<_, Checklist> = BTreeMap::new();
     for trial in trials.iter().filter(|trial| trial.may_pass()) {
-        let sweep = sweeps.entry(trial.report.scenario.clone()).or_default();
+        let sweep = sweeps.entry(sweep_of(trial)).or_default();
         sweep.record_run(trial.checklist.results());
     }
     for trial in trials.iter_mut().filter(|trial| trial.may_pass()) {
-        trial.checklist.record_run(sweeps[&trial.report.scenario].results());
+        let sweep = &sweeps[&sweep_of(trial)];
+        trial.checklist.record_run(sweep.results());
     }
+}
+
+/// Removes the corners that have shown nothing, as when their faults let no request through, and returns their number.
+///
+/// Nobody has tried a generated run before, so a correct node can leave it without a verdict. They stay if no corner has passed.
+pub(super) fn remove_idle_corners(bench: &Bench<'_>, trials: &mut Vec<Trial<'_>>) -> usize {
+    let all = trials.len();
+    if trials.iter().any(|trial| trial.is_corner(bench) && trial.passes()) {
+        trials
+            .retain(|it| !it.is_corner(bench) || it.passes() || it.fails() || it.mishap.is_some());
+    }
+    all - trials.len()
 }
 
 /// The failing trial that ended the test, or else the first one that fails, or else the first one without a verdict.

@@ -10,9 +10,9 @@ use orrery_scenarios::{ScenarioErrors, read_text};
 use serde::Deserialize;
 use toml::Spanned;
 
-use super::secret;
 use super::time::Moment;
 use super::uploads::{children, name_of};
+use super::{places, secret};
 use crate::assignment::{Answer, Hints};
 use crate::{Assignment, Error, Requirement};
 
@@ -22,6 +22,8 @@ pub struct Course {
     pub units: Vec<Unit>,
     /// The course file and the folders of its assignments.
     pub(super) paths: Vec<PathBuf>,
+    /// Sentences about the assignments that may be those of another copy of the course.
+    doubts: Vec<String>,
     pub(super) secret: String,
     pub(super) hidden_factor: u64,
     pub(super) hint_costs: [u64; Hints::LEVELS as usize],
@@ -111,7 +113,8 @@ impl Course {
             let name = if assignment.is_builtin {
                 name.clone()
             } else {
-                dunce::canonicalize(name).map_err(failed)?.display().to_string()
+                fs::create_dir_all(folder).map_err(failed)?;
+                places::relative(Path::new(name), folder).map_err(failed)?
             };
             text += &include_str!("templates/unit.toml")
                 .replace("@EDITION@", &assignment.edition_line())
@@ -157,6 +160,7 @@ impl Course {
         let mut course = Self {
             units: Vec::new(),
             paths: vec![path.into()],
+            doubts: Vec::new(),
             secret: written.secret.map(Spanned::into_inner).unwrap_or_default(),
             hidden_factor: written.hidden_factor.get_ref().0,
             hint_costs: written.hint_costs.map(|cost| cost.0),
@@ -191,6 +195,7 @@ impl Course {
             } else if assignment.is_builtin {
                 assignment = assignment.in_edition(Assignment::FIRST_EDITION)?;
             }
+            course.add_hidden_corners(&mut assignment);
             if course.unit(&assignment.name).is_ok() {
                 return Err(at(
                     name.span(),
@@ -211,12 +216,27 @@ impl Course {
         Ok(course)
     }
 
+    fn add_hidden_corners(&self, assignment: &mut Assignment) {
+        if self.hidden_factor > 0 {
+            let unit = assignment.name.clone();
+            let seed_of =
+                |name: &str| secret::seed(&self.secret, &unit, &format!("{name}/corners"), 0);
+            assignment.add_hidden_corners(seed_of);
+        }
+    }
+
     /// Loads a built-in assignment, or a folder relative to the course `file`.
     fn open(&mut self, file: &Path, name: &str) -> Result<Assignment, Error> {
         if Assignment::builtin_names().contains(&name) {
             return Assignment::load(name);
         }
         let folder = file.with_file_name(name);
+        if let Some(doubt) = places::doubt(Path::new(name), &file.with_file_name(".")) {
+            if !folder.is_dir() {
+                return Err(Error::Other(doubt));
+            }
+            self.doubts.push(doubt);
+        }
         self.paths.push(folder.clone());
         let assignment = Assignment::load(&folder.to_string_lossy())?;
         // A copy for students loads without its hidden scenarios, but must not grade.
@@ -236,6 +256,11 @@ impl Course {
                 names.join(", ")
             ))
         })
+    }
+
+    /// A sentence for each assignment that the course takes from elsewhere, although it has one of that name nearby.
+    pub fn doubts(&self) -> &[String] {
+        &self.doubts
     }
 
     /// Takes the class from this CSV file, whatever the course file says.

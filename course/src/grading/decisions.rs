@@ -1,4 +1,4 @@
-//! Marks that the lecturer has entered, and excused students. Both take the place of a test's result.
+//! Marks that the lecturer has entered or withheld, and excused students. All take the place of a test's result.
 
 use orrery_harness::sim::Millionths;
 use orrery_harness::text::one_line;
@@ -13,8 +13,9 @@ use crate::Error;
 /// A cell of a gradebook that is not empty.
 #[derive(Clone, Debug)]
 pub(super) struct Decision {
-    /// `None` if the student is excused.
+    /// `None` if the student is excused, or if the mark is withheld.
     pub points: Option<Millionths>,
+    pub is_withheld: bool,
     /// The cell that leaves Canvas's gradebook as it is.
     pub for_canvas: String,
     /// The number in the cell, before scaling.
@@ -26,6 +27,10 @@ pub(super) struct Decision {
 }
 
 impl Decision {
+    pub(super) const fn is_excuse(&self) -> bool {
+        self.points.is_none() && !self.is_withheld
+    }
+
     /// Reads a cell, unless it is an adjustment. Its points are scaled if the platform has another maximum than the assignment.
     pub(super) fn read(
         sheet: &Sheet,
@@ -46,11 +51,19 @@ impl Decision {
         }
         // Canvas writes `N/A` if the assignment was not given to the student.
         let is_unassigned = cell == "N/A" && is_canvas(sheet);
-        if is_excuse(cell) || is_unassigned {
-            let for_canvas = if is_unassigned { cell } else { "EX" }.into();
+        let is_withheld = key(cell) == "withheld";
+        if is_excuse(cell) || is_unassigned || is_withheld {
+            let for_canvas = if is_excuse(cell) {
+                "EX"
+            } else if is_withheld {
+                ""
+            } else {
+                cell
+            };
             return Ok(Some(Self {
                 points: None,
-                for_canvas,
+                is_withheld,
+                for_canvas: for_canvas.into(),
                 written: None,
                 is_from_platform,
                 place,
@@ -70,13 +83,22 @@ impl Decision {
             .map(|points| (points * own).checked_div(number(most).unwrap_or(0)).unwrap_or(points));
         let Some(points) = scaled.filter(|points| *points <= 100 * own) else {
             let (cell, name) = (one_line(cell), &unit.assignment.name);
-            let why = format!("`{cell}` is no mark for `{name}`: write points, `EX` or nothing");
+            let why = format!(
+                "`{cell}` is no mark for `{name}`: write points, `EX`, `withheld` or nothing"
+            );
             return Err(sheet.invalid(row, &why));
         };
         let points = super::marks::rounded(points as u64);
         let for_canvas = if cell.parse() == Ok(points) { cell.into() } else { points.to_string() };
         let written = cell.replace(',', ".").parse().ok();
-        Ok(Some(Self { points: Some(points), for_canvas, written, is_from_platform, place }))
+        Ok(Some(Self {
+            points: Some(points),
+            is_withheld: false,
+            for_canvas,
+            written,
+            is_from_platform,
+            place,
+        }))
     }
 }
 

@@ -131,6 +131,10 @@ impl Entry<'_> {
         self.standings.students.get(&self.student).filter(|_| !self.is_stray)
     }
 
+    pub(super) fn is_withheld(&self) -> bool {
+        self.decision().is_some_and(|decision| decision.is_withheld)
+    }
+
     pub(super) fn decision(&self) -> Option<&Decision> {
         self.standing()?.decision.as_ref()
     }

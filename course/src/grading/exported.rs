@@ -102,7 +102,7 @@ impl Marks<'_> {
                 let points = match self.score(cell) {
                     Score::Points(points) => points.to_string(),
                     Score::Missing => String::from("0"),
-                    Score::Excused | Score::NotGraded => continue,
+                    Score::Excused | Score::Withheld | Score::NotGraded => continue,
                 };
                 let name = &cell.unit.assignment.name;
                 let students = exported.marks.entry(name.clone()).or_default();

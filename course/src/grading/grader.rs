@@ -30,6 +30,13 @@ pub(super) const SAVED: &str = "saved-results";
 /// Is called with the name of each step of a submission.
 type OnStep<'a> = &'a (dyn Fn(&str) + Sync);
 
+/// What is called during the tests of a submission.
+#[derive(Clone, Copy)]
+struct Steps<'a> {
+    begins: OnStep<'a>,
+    after_public: &'a dyn Fn(&Results) -> Result<(), Error>,
+}
+
 /// A submission with its results.
 #[derive(Debug)]
 pub struct Graded<'c> {
@@ -251,7 +258,17 @@ impl<'c> Grader<'c> {
             other => other,
         };
         let known = saved.as_ref().map(|saved| saved.known(&inputs)).unwrap_or_default();
-        let mut record = Record { inputs, ..self.record(assignment, submission, &known, on_step)? };
+        // An interrupted grading goes on with the hidden test. The last record also has that, so it stays.
+        let after_public = |public: &Results| {
+            if saved.is_some() {
+                return Ok(());
+            }
+            let inputs = inputs.iter().map(Inputs::without_hidden_test).collect();
+            record::save(Record { inputs, ..Record::new(public.clone(), vec![]) }, &path).map(drop)
+        };
+        let steps = Steps { begins: on_step, after_public: &after_public };
+        let record = self.record(assignment, submission, &known, steps)?;
+        let mut record = Record { inputs, ..record };
         // The known outcomes may come from a machine with less isolation.
         if let Some(mut saved) = saved
             && !known.public.is_empty()
@@ -269,9 +286,9 @@ impl<'c> Grader<'c> {
         assignment: &Assignment,
         submission: &Submission,
         known: &Known,
-        on_step: OnStep<'_>,
+        steps: Steps<'_>,
     ) -> Result<Record, Error> {
-        let record = match self.test(assignment, submission, known, on_step) {
+        let record = match self.test(assignment, submission, known, steps) {
             Err(Error::Submission(why)) => Record::refused(assignment, why),
             other => other?,
         };
@@ -294,7 +311,7 @@ impl<'c> Grader<'c> {
         assignment: &Assignment,
         submission: &Submission,
         known: &Known,
-        on_step: OnStep<'_>,
+        Steps { begins: on_step, after_public }: Steps<'_>,
     ) -> Result<Record, Error> {
         let end = Instant::now() + self.course.time_limit();
         let limit = self.course.time_limit().as_millis() as u64;
@@ -332,7 +349,11 @@ impl<'c> Grader<'c> {
         let mut only: Vec<_> = earning.map(|outcome| outcome.name.clone()).collect();
         only.retain(|name| assignment.requirement(name).is_ok());
         let mut hidden = Vec::new();
+        public.requirements.iter_mut().for_each(make_repeatable);
         if has_hidden_test && !only.is_empty() {
+            if !is_out_of_time {
+                after_public(&public)?;
+            }
             let seeds =
                 |requirement: &Requirement| self.course.hidden_seeds(&assignment, requirement);
             let progress = |_: &Requirement| on_step("the hidden test");
@@ -349,7 +370,7 @@ impl<'c> Grader<'c> {
             is_out_of_time |= evaluation.is_out_of_time();
             hidden = Results::from(evaluation).requirements;
         }
-        public.requirements.iter_mut().chain(&mut hidden).for_each(make_repeatable);
+        hidden.iter_mut().for_each(make_repeatable);
         Ok(Record { reached_limit: is_out_of_time.then_some(limit), ..Record::new(public, hidden) })
     }
 

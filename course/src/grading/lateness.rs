@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::Entry;
+use super::decisions::Decision;
 use super::standings::TIMES;
 use super::time::Moment;
 use super::uploads::name_of;
@@ -22,7 +23,7 @@ pub(super) struct Lateness {
 
 /// Sets the days by which an entry is late.
 pub(super) fn measure(entry: &mut Entry<'_>) -> Result<(), Error> {
-    let is_excused = entry.decision().is_some_and(|decision| decision.points.is_none());
+    let is_excused = entry.decision().is_some_and(Decision::is_excuse);
     let Some(due) = entry.unit.due.filter(|_| !is_excused) else { return Ok(()) };
     let (listed, extension) =
         entry.standing().map_or((None, None), |own| (own.time, own.extension));

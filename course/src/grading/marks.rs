@@ -52,6 +52,8 @@ pub(super) enum Score {
     /// Nothing was handed in, which counts as 0.
     Missing,
     Excused,
+    /// The lecturer keeps the mark back, as during an inquiry.
+    Withheld,
     NotGraded,
 }
 
@@ -195,6 +197,7 @@ impl<'a> Marks<'a> {
 
     pub(super) fn score(&self, cell: &Cell<'a>) -> Score {
         match (cell.decision(), cell.graded) {
+            (Some(decision), _) if decision.is_withheld => Score::Withheld,
             (Some(decision), _) => decision.points.map_or(Score::Excused, Score::Points),
             (None, Some(graded)) => self
                 .mark(graded)
@@ -218,7 +221,7 @@ impl<'a> Marks<'a> {
                     without_weights = Score::Excused;
                     continue;
                 }
-                Score::NotGraded => return Score::NotGraded,
+                open @ (Score::Withheld | Score::NotGraded) => return open,
             };
             let weight = u128::from(cell.unit.weight);
             sum += points * 100 / u128::from(cell.unit.assignment.points().max(1)) * weight;

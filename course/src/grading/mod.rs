@@ -17,6 +17,7 @@ mod isolation;
 mod kit;
 mod lateness;
 mod marks;
+mod places;
 mod progress;
 mod record;
 mod roster;

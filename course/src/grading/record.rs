@@ -47,6 +47,11 @@ impl Inputs {
         };
         assignment.requirements.iter().map(of_requirement).collect()
     }
+
+    /// The inputs of a record that has only the public test so far.
+    pub(super) fn without_hidden_test(&self) -> Self {
+        Self { hidden: String::new(), ..self.clone() }
+    }
 }
 
 /// The outcomes that need no new test.

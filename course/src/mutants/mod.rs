@@ -164,6 +164,17 @@ pub fn measure(
     Ok(Measurement::new(assignment, all, mutants, problems))
 }
 
+impl Assignment {
+    /// Reads the reasons for harmless mutants, so that a mistake there shows before any test has run.
+    ///
+    /// # Errors
+    /// Returns an error if their file is invalid.
+    #[doc(hidden)]
+    pub fn validate_reasons(&self) -> Result<(), Error> {
+        reasons::of(self).map(drop)
+    }
+}
+
 impl Measurement {
     fn new(
         assignment: &Assignment,

@@ -76,7 +76,7 @@ pub(crate) fn write_for_build(root: &Path, files: &Files) -> Result<(), Error> {
     Ok(())
 }
 
-/// What could be a product, such as a jar or the copy of a script, is older than the sources. So `make` renews it.
+/// What could be a product, such as a jar or the copy of a script, is older than the sources. So a tool that compares times renews it.
 fn set_times(root: &Path, files: &Files) -> io::Result<()> {
     for (path, content) in files {
         let mut time = UNIX_EPOCH + SOURCE_TIME;

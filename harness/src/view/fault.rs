@@ -191,7 +191,8 @@ impl Fault {
 
 impl FaultKind {
     fn of<N: Node>(outcome: &ActionOutcome, world: &World<N>) -> Option<Self> {
-        let nodes = world.node_count();
+        // A service is no bridge, although both sides reach it.
+        let nodes = world.divided_nodes();
         let Some(kind) = outcome.kind() else {
             if outcome.word == TERMINATE {
                 return outcome.changed.then_some(Self::Terminate);
@@ -262,7 +263,7 @@ impl FaultKind {
         }
         let has_repaired = !outcome.pairs.is_empty() || ended == [Lasting::Partition];
         let rest = if has_repaired { world.closed_pairs() } else { vec![] };
-        Self::Heal { ended, rest: Links::of(rest, world.node_count()) }
+        Self::Heal { ended, rest: Links::of(rest, world.divided_nodes()) }
     }
 
     /// Whether it changes nodes or links, and not just one message.
@@ -330,6 +331,8 @@ impl Links {
         if nodes > 2 && links == [(first_from, first_to), (first_to, first_from)] {
             return Some(Self::Pair(first_from, first_to));
         }
+        // A plan can also cut the links of a service.
+        let nodes = from.iter().chain(&to).map(|id| id.0).fold(nodes, u32::max);
         let (touched, bridges): (Vec<NodeId>, Vec<NodeId>) =
             NodeId::all(nodes).partition(|node| from.contains(node) || to.contains(node));
         let mut sides = Cuts::of_links(&links).groups(touched.iter().copied());

@@ -84,8 +84,7 @@ impl Definition<LinuxNode> for Machines {
     }
 
     fn generator(&self, workload: &Workload) -> Result<Generator<Body>, String> {
-        let values = self.parameters.common.request_values.clone().unwrap_or_default();
-        clients::generator(self.test().cloned(), values, workload)
+        clients::generator(self.test().cloned(), &self.parameters.common, workload)
     }
 
     fn completion(&self) -> Option<Completion<Sockets>> {

@@ -32,6 +32,7 @@ const COMMON: &[&str] = &[
     "checker_config",
     "checker_sees_messages",
     "request_values",
+    "equal_values",
     "replies",
     "from_replies",
     "bound_clients",

@@ -39,7 +39,9 @@ pub(crate) fn request_stack(memory: &mut Memory<'_>, goroutine: u32) -> Result<(
 /// The calls of the running goroutine, innermost first, once the runtime has `printed` them all.
 pub(crate) fn stack(printed: &str) -> Option<Vec<String>> {
     let (_, rest) = printed.split_once("[running")?;
-    let lines: Vec<&str> = rest.split_once("\n\n")?.0.lines().skip(1).collect();
+    let mut lines: Vec<&str> = rest.split_once("\n\n")?.0.lines().skip(1).collect();
+    // One line stands for the middle of a deep stack.
+    lines.retain(|line| !line.starts_with("..."));
     let calls = lines.chunks_exact(2).filter_map(|call| {
         let function = call[0].strip_suffix(')')?.rsplit_once('(')?.0;
         let place =

@@ -18,6 +18,12 @@ impl<N: Node> World<N> {
         self.services = count;
     }
 
+    /// The number of nodes that a partition divides: all but the [services](Self::set_services).
+    #[doc(hidden)]
+    pub fn divided_nodes(&self) -> u32 {
+        self.node_count().saturating_sub(self.services)
+    }
+
     /// Calls [`Node::on_timer`] of `node` at the time `at`, unless the node crashes before. The event `cause` is shown
     /// as the cause.
     ///

@@ -177,6 +177,17 @@ fn a_change_of_the_configuration_completes() {
 }
 
 #[test]
+#[ignore = "needs Go"]
+fn a_lab_in_a_gopath_must_apply_both_of_two_equal_appends() {
+    let folder = Folder::new("kv-gopath", FIXTURE);
+    folder.run(r#"rm go.mod; sed -i.old 's#"6.5840/#"6.824/src/#' */*.go"#, 0, &[]);
+    // This server takes an equal value for a retry.
+    let test = "export XDG_STATE_HOME=$PWD/state; cd kvraft; orrery test service --seeds 1";
+    let text = folder.run(test, 1, &["a write is missing that equals the one before it"]);
+    assert!(!text.contains("a bug in Raft"), "{text}");
+}
+
+#[test]
 fn the_folder_chooses_the_lab() {
     let folder = Folder::new("kv-folders", FIXTURE);
     let parts =

@@ -100,6 +100,13 @@ class WrapsItsNumbers(Link):
         super().transmit(number % 256, value)
 
 
+class KeepsAWindow(Link):
+    """Whatever is far behind the highest number counts as a duplicate."""
+
+    def is_new(self, number: int) -> bool:
+        return super().is_new(number) and number >= max(self.ahead, default=0) - 100
+
+
 MISTAKES: dict[str, type[Node]] = {
     "delivers-at-the-sender": DeliversAtTheSender,
     "trusts-the-network": TrustsTheNetwork,
@@ -116,6 +123,7 @@ MISTAKES: dict[str, type[Node]] = {
     "retries-too-soon": RetriesTooSoon,
     "forgets-old-numbers": ForgetsOldNumbers,
     "wraps-its-numbers": WrapsItsNumbers,
+    "keeps-a-window": KeepsAWindow,
 }
 
 if __name__ == "__main__":

@@ -7,7 +7,7 @@ import sys
 from reference import OwnedLogs
 
 from kafka import Kafka
-from orrery import Node, run
+from orrery import Message, Node, run
 
 
 class KeepsLogsPerNode(OwnedLogs):
@@ -19,9 +19,18 @@ class AlwaysAsksTheService(Kafka):
     """The logs are correct, but each key of each request costs a round trip or two."""
 
 
+class ForgetsCommits(OwnedLogs):
+    def on_request(self, request: Message) -> None:
+        if request.type == "commit_offsets":
+            self.reply(request, {"type": "commit_offsets_ok"})
+        else:
+            super().on_request(request)
+
+
 MISTAKES: dict[str, type[Node]] = {
     "keeps-logs-per-node": KeepsLogsPerNode,
     "always-asks-the-service": AlwaysAsksTheService,
+    "forgets-commits": ForgetsCommits,
 }
 
 if __name__ == "__main__":

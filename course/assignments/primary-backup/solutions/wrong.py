@@ -196,6 +196,24 @@ class BuriesSilentServers(ViewService):
         return super().ping(server, acknowledged)
 
 
+class ReadsUnderALease(Server):
+    """The lease counts from the arrival of the view service's reply, which may be old."""
+
+    lease_ends = 0.0
+
+    def on_view(self, view: Body) -> None:
+        super().on_view(view)
+        if view["number"] == self.view["number"]:
+            self.lease_ends = self.node.now + 0.15
+
+    def on_request(self, request: Message) -> None:
+        is_idle = not self.unconfirmed and self.copied_in == self.view["number"]
+        if request.type == "get" and self.node.role == "primary" and is_idle and self.node.now < self.lease_ends:
+            self.node.reply(request, self.apply(request.body))
+        else:
+            super().on_request(request)
+
+
 MISTAKES: dict[str, type[ViewService] | type[Server]] = {
     "picks-dead-spares": PicksDeadSpares,
     "keeps-dead-backup": KeepsDeadBackup,
@@ -224,6 +242,7 @@ MISTAKES: dict[str, type[ViewService] | type[Server]] = {
     "takes-old-confirmations": TakesOldConfirmations,
     "compares-views-as-text": ComparesViewsAsText,
     "buries-silent-servers": BuriesSilentServers,
+    "reads-under-a-lease": ReadsUnderALease,
 }
 
 if __name__ == "__main__":

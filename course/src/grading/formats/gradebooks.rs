@@ -23,7 +23,7 @@ impl Marks<'_> {
                     (Some(decision), _) if is_for_canvas => decision.for_canvas.clone(),
                     (_, Score::Points(points)) => points.to_string(),
                     (_, Score::Missing) => String::from("0"),
-                    (_, Score::Excused | Score::NotGraded) => String::new(),
+                    (_, Score::Excused | Score::Withheld | Score::NotGraded) => String::new(),
                 }
             });
             columns(student).into_iter().map(String::from).chain(points).collect()

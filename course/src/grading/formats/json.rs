@@ -7,7 +7,7 @@ use crate::grading::marks::Score;
 
 impl Marks<'_> {
     /// An array with an object for each student: `student`, `total` in percent, and `assignments`. Each has `assignment`,
-    /// `points`, `possible` and `excused`, and a missing submission that counts as 0 is left out. `points` and `total`
+    /// `points`, `possible`, `excused` and `withheld`, and a missing submission that counts as 0 is left out. `points` and `total`
     /// are null if there is no mark.
     pub fn json(&self) -> Json {
         let number = |score| match score {
@@ -21,6 +21,7 @@ impl Marks<'_> {
                 json!({
                     "assignment": assignment.name, "points": number(score),
                     "possible": assignment.points(), "excused": score == Score::Excused,
+                    "withheld": score == Score::Withheld,
                 })
             });
             let (assignments, total) = (assignments.collect::<Json>(), number(self.total(&row)));

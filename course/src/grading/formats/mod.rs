@@ -37,7 +37,10 @@ impl Marks<'_> {
         let _ = fs::remove_file(out.join("moodle.csv"));
         self.save_for_comparison(out)?;
         files::write(out, &self.files())?;
-        for graded in self.graded.iter().filter(|graded| !graded.entry.is_stray) {
+        for graded in self.graded {
+            if graded.entry.is_stray || graded.entry.is_withheld() {
+                continue;
+            }
             let Some(mark) = self.mark(graded) else { continue };
             let folder = out.join("students").join(file_name(&graded.entry.student));
             files::write(
@@ -67,7 +70,8 @@ impl Marks<'_> {
                 format!("students/{stem}/marks.md"),
                 page::page(self, student, &row).into(),
             );
-            let submissions = || row.iter().filter_map(|cell| cell.graded);
+            let submissions =
+                || row.iter().filter_map(|cell| cell.graded).filter(|it| !it.entry.is_withheld());
             for graded in submissions().filter(|graded| graded.error().is_some()) {
                 let path =
                     format!("gradescope/{}/{stem}/results.json", graded.entry.unit.assignment.name);

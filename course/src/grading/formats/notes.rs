@@ -78,6 +78,7 @@ impl Marks<'_> {
     /// The notes on the roster, on whole assignments, and on marks that no test has given.
     fn class_notes(&self) -> Vec<String> {
         let mut notes = Vec::from_iter(self.roster().and_then(Roster::note));
+        notes.extend_from_slice(self.course.doubts());
         notes.extend(self.course.unread_roster().map(|name| {
             format!("{name} is not read, so the class is whoever handed in: save it as CSV, with the name roster.csv")
         }));
@@ -109,10 +110,14 @@ impl Marks<'_> {
                 ));
             }
             notes.extend(row.iter().filter_map(|cell| {
-                let (Decision { points, place, is_from_platform, .. }, name) = (cell.decision()?, &cell.unit.assignment.name);
+                let (Decision { points, place, is_from_platform, is_withheld, .. }, name) = (cell.decision()?, &cell.unit.assignment.name);
                 let tested = cell.graded.and_then(|graded| self.mark(graded)).map(|mark| mark.points);
                 let option = if *is_from_platform { " or add `--replace-marks`" } else { "" };
                 let note = match (*points, tested) {
+                    (None, None) if *is_withheld => format!("withheld in {place}"),
+                    (None, Some(tested)) if *is_withheld => format!(
+                        "withheld in {place}; the tests give {tested}: to release that, empty the cell"
+                    ),
                     (None, _) => format!("excused in {place}"),
                     (Some(points), None) => format!("the mark {points} from {place} stays"),
                     (Some(points), Some(tested)) if points == tested => return None,

@@ -22,8 +22,13 @@ pub(super) fn page<'a>(marks: &Marks<'a>, student: &str, row: &[Cell<'a>]) -> St
             Score::Points(points) => format!("## {name}: {points} of {possible} points"),
             Score::Missing => format!("## {name}: nothing handed in"),
             Score::Excused => format!("## {name}: excused"),
+            Score::Withheld => format!("## {name}: withheld"),
             Score::NotGraded => format!("## {name}: not graded yet"),
         });
+        if score == Score::Withheld {
+            blocks.push("Your lecturer has not released this mark.".into());
+            continue;
+        }
         match cell.graded.map(|graded| marks.mark(graded).ok_or(graded)) {
             None => {}
             Some(Err(graded)) => blocks.push(verbatim(&feedback::of_no_mark(graded))),

@@ -10,6 +10,7 @@ fn shown(score: Score) -> String {
         Score::Points(points) => points.to_string(),
         Score::Missing => String::new(),
         Score::Excused => "excused".into(),
+        Score::Withheld => "withheld".into(),
         Score::NotGraded => "not graded".into(),
     }
 }

@@ -1,4 +1,4 @@
-"""A node that earns all points."""
+"""A node that earns all points. The first node keeps the counter, and the others ask it."""
 
 from orrery import Message, Node, run
 
@@ -9,7 +9,16 @@ class Tickets(Node):
     def on_start(self, journal: list) -> None:
         self.last = max(journal, default=0)
 
+    def keeper(self) -> str:
+        return self.node_ids[0]
+
+    def on_message(self, message: Message) -> None:
+        self.on_request(message)
+
     def on_request(self, request: Message) -> None:
+        if self.id != self.keeper():
+            self.rpc(self.keeper(), request.body, lambda reply: self.reply(request, reply.body))
+            return
         self.last += self.step
         self.append(self.last)
         self.sync()

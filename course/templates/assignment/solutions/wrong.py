@@ -10,9 +10,14 @@ class NeverCounts(Tickets):
     step = 0
 
 
+class CountsAlone(Tickets):
+    def keeper(self) -> str:
+        return self.id
+
+
 class NeverSyncs(Tickets):
     def sync(self) -> None:
         pass
 
 
-run({"never-counts": NeverCounts, "never-syncs": NeverSyncs}[sys.argv[1]])
+run({"never-counts": NeverCounts, "counts-alone": CountsAlone, "never-syncs": NeverSyncs}[sys.argv[1]])

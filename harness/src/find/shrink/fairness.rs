@@ -33,6 +33,7 @@ const SILENT_EVENTS: u64 = 5_000;
 /// The faults that a candidate may have.
 pub(super) struct Limits {
     bears_any_delay: bool,
+    knowledge: Knowledge,
     /// The largest number of nodes that the plan of the first run kept down at one time.
     down_at_most: usize,
     /// The addresses of the crashes of a swarm's power failure. They do not count for that number.
@@ -62,6 +63,7 @@ impl Search<'_> {
         let power_failure = crashes.map(|(place, _)| first.plan.address(place)).collect();
         let mut limits = Limits {
             bears_any_delay: self.rule_bears_any_delay(first, knowledge),
+            knowledge,
             down_at_most: down_apart_from(&self.best, &power_failure),
             power_failure,
             keeps_to_model: !self.exceeds_model(&self.best),
@@ -134,9 +136,12 @@ impl Search<'_> {
         self.fails(&silent).is_some()
     }
 
-    /// Whether the plan of a candidate has too many nodes down, or a fault that has lost its end and can prevent the goal.
+    /// Whether a candidate has a size that nobody has promised, too many nodes down, or a fault that has lost its end and can prevent the goal.
     pub(super) fn is_harsher(&self, candidate: &RunSpec) -> bool {
         let Some(limits) = &self.limits else { return false };
+        if candidate.nodes != self.best.nodes && !limits.knowledge.allows_size(candidate.nodes) {
+            return true;
+        }
         if down_apart_from(candidate, &limits.power_failure) > limits.down_at_most {
             return true;
         }

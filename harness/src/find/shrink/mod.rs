@@ -72,6 +72,21 @@ pub struct Knowledge {
     pub lacks_control: bool,
     /// Whether the violated rule of a checker program holds for correct nodes under any delays.
     pub checker_judges_any_run: bool,
+    /// The numbers of nodes to which a run may shrink, one bit for each. Without them, any will do.
+    sizes: Option<u128>,
+}
+
+impl Knowledge {
+    /// The nodes are right only in clusters of these `sizes`.
+    #[must_use]
+    pub fn with_sizes(self, sizes: &[u32]) -> Self {
+        let bits = sizes.iter().filter_map(|size| 1_u128.checked_shl(*size));
+        Self { sizes: Some(bits.fold(0, |all, bit| all | bit)), ..self }
+    }
+
+    fn allows_size(self, nodes: u32) -> bool {
+        self.sizes.is_none_or(|all| all.checked_shr(nodes).is_some_and(|rest| rest & 1 == 1))
+    }
 }
 
 /// The size of a run.

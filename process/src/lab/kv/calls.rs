@@ -32,7 +32,7 @@ pub(in crate::lab) struct Invocation {
     pub method: Method,
     pub key: Option<String>,
     pub shard: Option<u64>,
-    /// No two writes have the same value, and none contains another.
+    /// No value contains another. Only [twins](Call::is_twin_of) have the same.
     pub value: Option<String>,
     pub version: Option<i64>,
     /// The number of the new configuration, and how it differs.
@@ -110,6 +110,13 @@ impl Calls {
             Note::Replaced { client } => _ = self.open.remove(client),
             Note::Applied { index, command } => {
                 let writer = self.writer_of(command)?;
+                // A slow server applies the first of two equal writes after the second has begun.
+                let is_of_twin = |twin: &Call| {
+                    twin.is_twin_of(&self.all[&writer]) && twin.indexes.contains(index)
+                };
+                if self.all.values().any(is_of_twin) {
+                    return None;
+                }
                 self.all.get_mut(&writer)?.indexes.insert(*index);
             }
             _ => {}
@@ -167,6 +174,13 @@ impl Call {
     pub(super) fn occurrences_of(&self, write: &Self) -> usize {
         let values = self.read().zip(write.invocation.value.as_deref());
         values.map_or(0, |(read, written)| read.matches(written).count())
+    }
+
+    /// Whether it is another write with the same value.
+    pub(super) fn is_twin_of(&self, other: &Self) -> bool {
+        self.invocation.call != other.invocation.call
+            && self.invocation.value.is_some()
+            && self.invocation.value == other.invocation.value
     }
 
     pub(super) fn is_successful_write(&self) -> bool {

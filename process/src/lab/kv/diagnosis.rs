@@ -5,32 +5,68 @@
 use orrery_sim::Violation;
 
 use super::calls::{Call, Method};
+use super::model::is_linearizable;
 use crate::lab::rules::{self, Rule};
 
-/// How many earlier calls are listed if no usual mistake fits.
-const LISTED: usize = 3;
+/// The most writers of quoted values that are named.
+const WRITERS: usize = 8;
 
 pub(super) fn diagnose(calls: &[&Call], last: &Call) -> Violation {
+    // A value does not say which of two equal writes it is from.
+    let has_twin = |call: &Call| calls.iter().any(|other| other.is_twin_of(call));
+    let mut distinct = calls.to_vec();
+    distinct.retain(|call| !has_twin(call));
+    let reads_twin = calls.iter().any(|write| has_twin(write) && last.occurrences_of(write) > 0);
     unknown_status(last)
-        .or_else(|| applied_twice(calls, last))
-        .or_else(|| reappeared(calls, last))
-        .or_else(|| wrong_rejection(calls, last))
-        .or_else(|| shared_version(calls, last))
-        .or_else(|| missed_write(calls, last))
-        .unwrap_or_else(|| {
-            let others = calls
-                .iter()
-                .filter(|call| call.invocation != last.invocation && call.returned.is_some());
-            let mut cited: Vec<&Call> = others.rev().take(LISTED).copied().collect();
-            // The retries of the Put whose value was read can explain it.
-            let mut puts = calls.iter().filter(|call| call.is(Method::Put));
-            cited.extend(puts.find(|put| last.occurrences_of(put) > 0));
-            cited.sort_by_key(|call| call.invoked.order);
-            cited.dedup_by_key(|call| call.invoked.order);
-            cited.push(last);
-            let problem = "no order of the calls on this key explains the last result";
-            violation(rules::LINEARIZABLE, problem, &cited)
-        })
+        .or_else(|| missed_twin(calls, last))
+        .or_else(|| applied_twice(&distinct, last))
+        .or_else(|| reappeared(&distinct, last))
+        .or_else(|| if reads_twin { None } else { wrong_rejection(&distinct, last) })
+        .or_else(|| shared_version(&distinct, last))
+        .or_else(|| if reads_twin { None } else { missed_write(&distinct, last) })
+        .unwrap_or_else(|| without_order(calls, last))
+}
+
+/// Cites the results that contradict each other, and the writers of their values.
+fn without_order(calls: &[&Call], last: &Call) -> Violation {
+    let is_last = |call: &Call| call.invocation == last.invocation;
+    let mut needed = calls.to_vec();
+    for read in calls.iter().filter(|call| call.is(Method::Get) && !is_last(call)) {
+        let mut fewer = needed.clone();
+        fewer.retain(|call| call.invocation != read.invocation);
+        if is_linearizable(&fewer) == Some(false) {
+            needed = fewer;
+        }
+    }
+    let mut cited = needed.clone();
+    cited.retain(|call| call.is(Method::Get) && !is_last(call));
+    let is_quoted = |write: &Call| {
+        cited.iter().chain([&last]).any(|read| read.occurrences_of(write) > 0) && !is_last(write)
+    };
+    let mut writers: Vec<_> =
+        needed.iter().rev().filter(|it| is_quoted(it)).take(WRITERS).collect();
+    // The result may also lack what the latest write has done.
+    writers.extend(needed.iter().rfind(|it| it.is_successful_write() && it.precedes(last)));
+    cited.extend(writers);
+    cited.sort_by_key(|call| call.invoked.order);
+    cited.dedup_by_key(|call| call.invoked.order);
+    cited.push(last);
+    violation(
+        rules::LINEARIZABLE,
+        "no order of the calls on this key explains the last result",
+        &cited,
+    )
+}
+
+/// Finds two equal Appends of which a read shows only one.
+fn missed_twin(calls: &[&Call], last: &Call) -> Option<Violation> {
+    let is_due = |call: &&&Call| call.is(Method::Append) && call.precedes(last);
+    calls.iter().filter(is_due).find_map(|first| {
+        let second = calls.iter().filter(is_due).find(|it| it.is_twin_of(first) && first.precedes(it))?;
+        let problem = "a write is missing that equals the one before it: only the number of a request shows a retry";
+        (last.occurrences_of(first) == 1)
+            .then(|| violation(rules::LINEARIZABLE, problem, &[first, second, last]))
+    })
 }
 
 pub(super) fn violation(rule: &Rule, problem: &str, cited: &[&Call]) -> Violation {

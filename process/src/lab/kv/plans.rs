@@ -9,6 +9,7 @@ use crate::lab::{Lab, Layout, Part, storm};
 pub(super) const MAX_RAFT_STATE: u64 = 1_000;
 /// In the sharded lab, the first change moves the shards of three of these.
 const KEYS: [&str; 4] = ["a", "b", "c", "d"];
+pub(super) const KEY_OF_EQUAL_WRITES: &str = "same";
 /// The clients up to this one have clerks.
 const CLERKS: u64 = 4;
 const CONTROLLERS: [u64; 2] = [8, 9];
@@ -53,7 +54,9 @@ pub(in crate::lab) fn scenario(layout: &Layout, part: Part, seed: u64) -> String
     let longest_call = plan.pick(&[0, 0, 1_500]);
     let mut run = Run { plan, keys, clients: format!("n{}", servers + 1), values: 0 };
     run.operations();
-    if seed > 0 {
+    if seed == 0 {
+        run.equal_writes();
+    } else {
         let mut families = Families::of(seed);
         // The server of 2024 must forget old requests to save memory. A replaced controller is silent until the last part.
         if layout.lab == Lab::Kvsrv || part == Part::Recovery {
@@ -133,6 +136,19 @@ impl Run {
                 self.reconfigure(time);
             }
         }
+    }
+
+    /// A client makes the same Append twice in a row, which is no retry. It has a key of its own, so that no Put hides a loss.
+    fn equal_writes(&mut self) {
+        if self.plan.part == Part::Lock {
+            return;
+        }
+        let time = self.plan.end / 2;
+        let key = format!(r#", key = "{KEY_OF_EQUAL_WRITES}""#);
+        for _ in 0..2 {
+            self.ask(time, "append", 1, &format!(r#"{key}, value = "<0>""#));
+        }
+        self.ask(time, "get", 1, &key);
     }
 
     fn reconfigure(&mut self, time: u64) {

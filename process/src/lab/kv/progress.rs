@@ -9,7 +9,7 @@ use serde::Serialize;
 
 use super::CLIENTS;
 use super::calls::{Call, Calls, Method};
-use super::plans::MAX_RAFT_STATE;
+use super::plans::{KEY_OF_EQUAL_WRITES, MAX_RAFT_STATE};
 use crate::lab::progress::{PATIENCE, is_calm};
 use crate::lab::server::{self, Note};
 use crate::lab::{Part, rules, stacks};
@@ -86,7 +86,7 @@ impl Progress {
                 && calm.settled.is_some_and(|settled| call.invoked.time >= settled)
                 && (call.is(Method::Get) || call.is(Method::Acquire))
             {
-                calm.read_keys.extend(call.invocation.key);
+                calm.read_keys.extend(call.invocation.key.filter(|key| key != KEY_OF_EQUAL_WRITES));
             }
         }
         if !self.is_reached {

@@ -171,7 +171,9 @@ impl<'a> Story<'a> {
                 if index != wanted {
                     continue;
                 }
-                let is_own = self.calls.writer_of(command) == Some(call.invocation.call);
+                // Two writes can have one value, so the writers need not be the same call.
+                let writer = self.calls.writer_of(command).and_then(|it| self.calls.get(it));
+                let is_own = writer.is_some_and(|it| it.invocation.value == call.invocation.value);
                 if is_own && (is_first || self.is_on_asked_server(moment)) {
                     let again = if place > 0 { "another copy of " } else { "" };
                     self.add(moment, format!("applies index {index}: {again}{write}"));

@@ -201,9 +201,18 @@ impl<'a> Copy<'a> {
         } else if let Some(module) = self.directive("module ") {
             path.strip_prefix(module)?.strip_prefix('/')?.trim_start_matches("src/").into()
         } else {
-            path.into()
+            // In a GOPATH, the path begins with the folders above the lab's packages. Those of the standard library are plain words.
+            let first = path.split('/').next()?;
+            let may_be_standard = first.chars().all(char::is_alphabetic) && !path.contains("src/");
+            let inner = path.match_indices('/').map(|(slash, _)| &path[slash + 1..]);
+            let mut suffixes = [path].into_iter().chain(inner.take_while(|_| !may_be_standard));
+            suffixes.find(|suffix| self.has_folder(suffix))?.into()
         };
-        crate::parameters::is_go_folder(&self.layout.source.join(&folder)).then_some(folder)
+        self.has_folder(&folder).then_some(folder)
+    }
+
+    fn has_folder(&self, folder: &str) -> bool {
+        crate::parameters::is_go_folder(&self.layout.source.join(folder))
     }
 
     fn directive(&self, start: &str) -> Option<&str> {

@@ -180,13 +180,27 @@ fn steps_of_turn(shared: &Shared) -> u64 {
     shared.command.turn_limit.as_nanos() / NANOSECONDS_PER_STEP
 }
 
+/// The innermost `calls`. If these are all in libraries, half of them give way to those of the program.
+fn quoted_calls(calls: &[String]) -> Vec<&String> {
+    let is_own = |call: &&String| {
+        call.starts_with("main.") || (call.starts_with("lab/") && !call.starts_with("lab/labrpc."))
+    };
+    let mut quoted: Vec<_> = calls.iter().take(CALLS).collect();
+    let own: Vec<_> = calls.iter().filter(is_own).take(CALLS / 2).collect();
+    if !quoted.iter().any(is_own) && !own.is_empty() {
+        quoted.truncate(CALLS / 2);
+        quoted.extend(own);
+    }
+    quoted
+}
+
 fn breach(shared: &Shared, stop: Stop) -> Breach {
     let breach = match stop {
         Stop::OutOfSteps(calls) => {
             let what = format!("never waits: it ran {} steps in one turn", steps_of_turn(shared));
             let expected = "a loop that sleeps or blocks, or a higher `turn_limit`; \
                             Orrery pauses the busy loops of a Go program if `--bin` names its folder";
-            let calls = calls.iter().take(CALLS).rev();
+            let calls = quoted_calls(&calls).into_iter().rev();
             calls
                 .fold(Breach::new(what, expected), |breach, call| breach.quoting("it was in", call))
         }
@@ -201,4 +215,17 @@ fn breach(shared: &Shared, stop: Stop) -> Breach {
         _ => return Breach::ended(stop.to_string()),
     };
     Breach { is_at_limit: true, ..breach }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_deep_stack_keeps_a_call_of_the_program() {
+        let mut calls = vec![String::from("encoding/json.encode"); 3 * CALLS];
+        assert_eq!(quoted_calls(&calls).len(), CALLS);
+        calls.push("main.retry".into());
+        assert_eq!(quoted_calls(&calls).last(), calls.last().as_ref());
+    }
 }

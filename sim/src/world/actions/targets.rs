@@ -100,8 +100,7 @@ impl<N: Node> World<N> {
     /// The directed pairs that a partition closes, in order; `None` if no node has one of the roles. Random shapes use
     /// `draw`.
     pub(in crate::world) fn cut_pairs(&self, cut: &Cut, draw: &mut Draw<'_>) -> Option<Pairs> {
-        // Services are the last nodes, and stay reachable from both sides.
-        let count = self.node_count().saturating_sub(self.services);
+        let count = self.divided_nodes();
         let resolve_all = |targets: &[Target]| self.resolve_list(targets);
         let mut pairs = match cut {
             Cut::Isolate(target) => shapes::isolate(self.resolve(target)?, count),

@@ -11,7 +11,7 @@ use super::args::{MAELSTROM, Shorthands};
 use super::output::{Output, wrap};
 use super::resolve::{is_recording, load_for};
 use super::{Cli, CliError};
-use aliases::{ADVICE, COUNTS, OPTIONS, lists, look_up};
+use aliases::{ADDING, ADVICE, COUNTS, OPTIONS, lists, look_up};
 use typed::{Flag, Typed, option};
 
 /// The most values that are corrected in one command.
@@ -71,6 +71,7 @@ impl<'a> Correction<'a> {
 
     fn propose(mut self) -> Corrected<Typed> {
         let wrong = self.typed.clone();
+        self.correct_teaching()?;
         self.correct_name();
         let flags = self.typed.flags.iter().map(|it| self.meant(it.clone()).map(with_right_value));
         self.typed.flags = flags.collect::<Corrected<_>>()?;
@@ -94,6 +95,19 @@ impl<'a> Correction<'a> {
             }
         }
         Err(None)
+    }
+
+    /// Corrects `assignment new NAME`, and explains `course add`.
+    fn correct_teaching(&mut self) -> Corrected<()> {
+        let Typed { commands, operands, .. } = &mut self.typed;
+        let verb = operands.first().map_or("", String::as_str);
+        if *commands == ["assignment"] && lists("new create init add", verb) {
+            operands.remove(0);
+            commands.insert(0, "new".into());
+        } else if *commands == ["course"] && verb == "add" {
+            return Err(Some(ADDING.into()));
+        }
+        Ok(())
     }
 
     fn command(&self) -> &Command {

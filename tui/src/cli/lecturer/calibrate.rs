@@ -47,6 +47,9 @@ fn all(
     let path = arguments.course.as_deref().unwrap_or(Path::new(Course::FILE));
     let is_needed = arguments.course.is_some() || arguments.assignments.is_empty();
     let course = (is_needed || path.exists()).then(|| Course::load(path)).transpose()?;
+    for doubt in course.iter().flat_map(Course::doubts) {
+        Output::aside(&format!("note: {doubt}"));
+    }
     let (mut exit, mut results) = (Exit::AsExpected, Vec::new());
     for assignment in chosen(course.as_ref(), &arguments.assignments)? {
         note_unused_files(&assignment);

@@ -49,6 +49,9 @@ pub(super) fn export(arguments: &ExportCourse, output: &mut Output) -> Result<Ex
         (None, None) => Installation::Git(git_address(arguments.git.as_deref())),
     };
     note_unused_files(assignment);
+    for doubt in course.doubts() {
+        Output::aside(&format!("note: {doubt}"));
+    }
     if !installation.is_for_students() {
         Output::aside(
             "note: students can get the built-in solutions from what the template repositories install. For these, name the students' wheel with `--wheel`",

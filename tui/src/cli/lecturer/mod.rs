@@ -23,6 +23,6 @@ pub(super) fn execute(cli: &Cli, command: &Command, output: &mut Output) -> Resu
     }
 }
 
-fn jobs(chosen: Option<NonZero<usize>>) -> usize {
+pub(super) fn jobs(chosen: Option<NonZero<usize>>) -> usize {
     chosen.or_else(|| std::thread::available_parallelism().ok()).map_or(1, NonZero::get)
 }

@@ -1,5 +1,6 @@
 //! The options of the commands for students and authors.
 
+use std::num::NonZero;
 use std::path::PathBuf;
 
 use clap::{ArgGroup, Args, Subcommand, value_parser};
@@ -60,9 +61,18 @@ pub(in crate::cli) struct Test {
     /// Try this many seeds for each scenario [default: as the requirement says]
     #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..=Requirement::MOST_SEEDS))]
     pub seeds: Option<u64>,
+    /// How many runs to make at a time [default: one per core]
+    #[arg(long)]
+    pub jobs: Option<NonZero<usize>>,
     /// Print one JSON object
     #[arg(long)]
     pub json: bool,
+}
+
+impl Test {
+    pub(super) fn jobs(&self) -> usize {
+        crate::cli::lecturer::jobs(self.jobs)
+    }
 }
 
 #[derive(Debug, Args)]
@@ -93,7 +103,7 @@ pub(in crate::cli) struct NewAssignment {
     /// Start from an assignment whose answer is a server on plain sockets
     #[arg(long, conflicts_with_all = ["trial", "from"])]
     pub sockets: bool,
-    /// Write nothing: check that the reference earns all points, the skeleton none, and that each wrong solution fails
+    /// Check that the reference earns all points and that wrong solutions fail, and try cheats and some mutants
     #[arg(long)]
     pub check: bool,
     /// Try the reference with this many seeds for each scenario
@@ -105,11 +115,11 @@ pub(in crate::cli) struct NewAssignment {
     /// Write nothing: count the mutants of the reference that the tests reject
     #[arg(long, conflicts_with = "seeds")]
     pub mutants: bool,
-    /// Try only this many mutants, drawn at random
-    #[arg(long, requires = "mutants", conflicts_with = "check", value_name = "N", value_parser = value_parser!(u32).range(1..))]
+    /// Try only this many mutants, drawn at random [default: all; with --check, 8]
+    #[arg(long, requires = "trial", value_name = "N")]
     pub sample: Option<u32>,
     /// The seed that draws the sample [default: 0]
-    #[arg(long, requires = "sample")]
+    #[arg(long, requires = "sample", conflicts_with = "check")]
     pub seed: Option<u64>,
     /// Print one JSON object
     #[arg(long, requires = "trial")]

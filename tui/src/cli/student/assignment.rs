@@ -14,6 +14,13 @@ use crate::cli::{CliError, Exit, environment};
 pub(super) fn assignment(arguments: &Assignments, output: &mut Output) -> Result<Exit, CliError> {
     match (&arguments.action, &arguments.name) {
         (Some(Action::Start(arguments)), _) => start(arguments, output)?,
+        (None, Some(name)) if name == "list" && !Path::new(name).is_dir() => list(output)?,
+        (None, Some(name)) if name == "new" && !Path::new(name).is_dir() => {
+            let command = environment::command();
+            return Err(CliError::Input(format!(
+                "to write an assignment, run `{command} new assignment NAME`"
+            )));
+        }
         (None, Some(name)) => describe(name, output)?,
         (None, None) => list(output)?,
     }
@@ -55,6 +62,12 @@ fn describe(name: &str, output: &mut Output) -> Result<(), CliError> {
             "  {:width$}  {:>3}  {} (marked by hand)",
             manual.name, manual.points, manual.title
         ))?;
+    }
+    if !assignment.limits().is_empty() {
+        output.prose(
+            &format!("The tests combine these limits: {}.", assignment.limits().join("; ")),
+            0,
+        )?;
     }
     Ok(output.line(format!(
         "\nstart it:  {} assignment start {}",

@@ -1,16 +1,13 @@
-//! `orrery new assignment`: writes an assignment, or checks one.
+//! `orrery new assignment`: writes an assignment, or loads one to check it.
 
 use std::path::Path;
 
-use orrery_course::{
-    Assignment, Error, Options, Rejection, calibrate_with_shown_runs, files, untested_timeouts,
-};
+use orrery_course::{Assignment, Error, files};
 use orrery_harness::text::shell_path;
 
 use super::args::NewAssignment;
-use super::{mutants, report, with_progress};
-use crate::cli::lecturer::calibrate::as_json;
-use crate::cli::output::{Output, Tone};
+use super::{check, mutants};
+use crate::cli::output::Output;
 use crate::cli::{Cli, CliError, Exit, environment, new};
 
 pub(in crate::cli) fn new_assignment(
@@ -19,8 +16,11 @@ pub(in crate::cli) fn new_assignment(
     output: &mut Output,
 ) -> Result<Exit, CliError> {
     if arguments.check {
-        return output
-            .text_or_json(arguments.json, "assignments", |output| check(cli, arguments, output));
+        let assignment = load(&arguments.name)?;
+        note_unused_files(&assignment);
+        return output.text_or_json(arguments.json, "assignments", |output| {
+            check::check(cli, &assignment, arguments, output)
+        });
     }
     if arguments.mutants {
         let assignment = load(&arguments.name)?;
@@ -37,7 +37,7 @@ pub(in crate::cli) fn new_assignment(
     }
     let folder = Path::new(&arguments.name);
     let files = match original {
-        Some(assignment) => assignment.files,
+        Some(assignment) => assignment.own_files(),
         None if arguments.sockets => Assignment::template_with_sockets(),
         None => Assignment::template(),
     };
@@ -83,67 +83,4 @@ fn load(name: &str) -> Result<Assignment, Error> {
     } else {
         Assignment::load(name)
     }
-}
-
-fn check(
-    cli: &Cli,
-    arguments: &NewAssignment,
-    output: &mut Output,
-) -> Result<(Exit, [serde_json::Value; 1]), CliError> {
-    let assignment = load(&arguments.name)?;
-    note_unused_files(&assignment);
-    let (calibration, problems) =
-        with_progress(arguments.seeds, arguments.json, |usual, progress| {
-            calibrate_with_shown_runs(
-                &cli.registry,
-                &assignment,
-                &Options { only: &arguments.only, ..usual },
-                progress,
-            )
-        })?;
-    if calibration.reference.first_failing().is_none() {
-        let options = Options { only: &arguments.only, ..Options::default() };
-        for text in untested_timeouts(&cli.registry, &assignment, &options)? {
-            Output::aside(&format!("note: {}", text.replace('\n', "\n  ")));
-        }
-    }
-    if let Some(outcome) = calibration.reference.first_failing() {
-        report::failure(&assignment, outcome, output)?;
-        if let Some(token) = outcome.failure.as_ref().and_then(|failure| failure.token.as_ref()) {
-            output.line(format!("  whole run:  {token}\n"))?;
-        }
-    }
-    output.line(output.paint(Tone::Strong, "The reference"))?;
-    report::table(&calibration.reference.requirements, output)?;
-    output.line(output.paint(Tone::Strong, "\nThe wrong solutions"))?;
-    rejections(&calibration.wrong, output)?;
-    let results = [as_json(&calibration, &problems)];
-    output.line("")?;
-    for problem in &problems {
-        output.line(format!("{}  {problem}", output.paint(Tone::Bad, "fail")))?;
-    }
-    if !problems.is_empty() {
-        return Ok((Exit::NotAsExpected, results));
-    }
-    let (word, points) = (output.paint(Tone::Good, "pass"), calibration.reference.points());
-    output.line(format!("{word}  the reference earns all {points} points, the skeleton none, and each wrong solution is rejected"))?;
-    Ok((Exit::AsExpected, results))
-}
-
-fn rejections(all: &[Rejection], output: &mut Output) -> Result<(), CliError> {
-    let width = all.iter().map(|rejection| rejection.solution.len()).max().unwrap_or(0);
-    for rejection in all {
-        let name = &rejection.outcome.name;
-        let fate = match rejection.seed().zip(rejection.outcome.failure.as_ref()) {
-            Some((seed, failure)) => {
-                format!(
-                    "fails `{name}` at seed {seed}: {}",
-                    failure.rule.as_ref().unwrap_or(&failure.sentence)
-                )
-            }
-            None => output.paint(Tone::Bad, &format!("is not rejected by `{name}`")),
-        };
-        output.line(format!("  {:width$}  {fate}", rejection.solution))?;
-    }
-    Ok(())
 }

@@ -73,9 +73,14 @@ fn first_failing(
         order::last_failing_first(
             cli,
             folder,
-            &Options { only, stop_at_first: true, stories: 0, ..usual },
+            &Options { only, stop_at_first: true, ..usual },
             progress,
         )
     })?;
-    Ok(results.first_failing().cloned())
+    // The run was shrunk so that the facts cite the events that `test` shows.
+    let mut outcome = results.first_failing().cloned();
+    if let Some(failure) = outcome.as_mut().and_then(|outcome| outcome.failure.as_mut()) {
+        failure.story.clear();
+    }
+    Ok(outcome)
 }

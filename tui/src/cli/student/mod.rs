@@ -4,6 +4,7 @@ pub(super) mod args;
 mod assignment;
 pub(super) mod author;
 mod breakpoints;
+mod check;
 mod hand_in;
 mod hint;
 mod lab;

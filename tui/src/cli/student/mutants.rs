@@ -1,6 +1,8 @@
 //! `orrery new assignment --mutants`: counts the mutants of the reference that the tests reject.
 
-use orrery_course::{Assignment, Fate, Measurement, Options, Sample};
+use std::io;
+
+use orrery_course::{Assignment, Fate, Measurement, Mutant, Options, Sample};
 
 use super::args::NewAssignment;
 use crate::cli::output::{Output, Tone, bar};
@@ -24,7 +26,17 @@ pub(super) fn measure(
     let measured = orrery_course::measure(&cli.registry, assignment, sample, jobs, &progress);
     bar.finish_and_clear();
     let measured = measured?;
-    let Measurement { all, wrong, rejected, mutants, problems, .. } = &measured;
+    show(&measured, "", output)?;
+    for problem in &measured.problems {
+        output.line(format!("{}  {problem}", output.paint(Tone::Bad, "fail")))?;
+    }
+    let exit = if measured.problems.is_empty() { Exit::AsExpected } else { Exit::NotAsExpected };
+    Ok((exit, [measured]))
+}
+
+/// Lists the mutants that the tests have not rejected, and counts all.
+pub(super) fn show(measured: &Measurement, indent: &str, output: &mut Output) -> io::Result<()> {
+    let Measurement { all, wrong, rejected, mutants, .. } = measured;
     for mutant in mutants.iter().filter(|mutant| mutant.harmless.is_none()) {
         let word = match mutant.fate {
             Fate::Survived => "survives",
@@ -32,14 +44,18 @@ pub(super) fn measure(
             _ => continue,
         };
         let word = output.paint(Tone::Doubtful, word);
-        output.line(format!("{word}  {}:{}  {}", mutant.file, mutant.line, mutant.name))?;
+        output.line(format!("{indent}{word}  {}:{}  {}", mutant.file, mutant.line, mutant.name))?;
     }
-    let (tried, harmless) = (mutants.len(), mutants.len() - wrong);
+    let tried = mutants.len();
+    let harmless = tried - wrong;
     output.line(format!(
-        "{tried} of {all} mutants tried, {harmless} of them harmless. The tests reject {rejected} of the other {wrong}."
+        "{indent}{tried} of {all} mutants tried, {harmless} of them harmless. The tests reject {rejected} of the other {wrong}."
     ))?;
-    for problem in problems {
-        output.line(format!("{}  {problem}", output.paint(Tone::Bad, "fail")))?;
-    }
-    Ok((if problems.is_empty() { Exit::AsExpected } else { Exit::NotAsExpected }, [measured]))
+    let is_open = |it: &&Mutant| it.harmless.is_none() && matches!(it.fate, Fate::Survived);
+    let Some(survivor) = mutants.iter().find(is_open) else { return Ok(()) };
+    let name = serde_json::Value::from(survivor.name.as_str());
+    output.line(format!(
+        "{indent}If a survivor is wrong, add a test. If not, write in solutions/mutants.toml:\n\
+         {indent}  [[harmless]]\n{indent}  why = \"..\"\n{indent}  mutants = [{name}]"
+    ))
 }

@@ -31,7 +31,8 @@ impl Progress {
 
     pub(super) fn begin(&self, requirement: &str) {
         let solution = self.solution.lock().expect("printing does not panic");
-        self.bar.set_prefix(format!("testing {requirement}{solution}"));
+        let activity = format!("testing {requirement}");
+        self.bar.set_prefix(format!("{}{solution}", activity.trim_end()));
         self.show(String::new());
     }
 
@@ -57,9 +58,9 @@ impl Observer for Progress {
         self.show(format!(": run {} of {all}", earlier + 1));
     }
 
-    fn wrong_solution_begins(&self, name: &str, earlier: usize, all: usize) {
-        *self.solution.lock().expect("printing does not panic") =
-            format!(" with wrong solution {} of {all}, `{name}`", earlier + 1);
+    fn solution_begins(&self, what: &str) {
+        *self.solution.lock().expect("printing does not panic") = format!(" with {what}");
+        self.begin("");
     }
 
     fn hunt_continues(&self) {

@@ -112,7 +112,8 @@ fn once(
     let only = arguments.requirement.as_slice();
     let DetailedResults { results, remarks, counterexamples, .. } =
         with_progress(arguments.seeds, arguments.json, |usual, progress| {
-            let options = Options { only, stop_at_first: !arguments.all, ..usual };
+            let jobs = arguments.jobs();
+            let options = Options { only, stop_at_first: !arguments.all, jobs, ..usual };
             // What a script reads must not depend on an earlier test.
             if arguments.all || arguments.json {
                 order::as_listed(cli, folder, &options, progress)

@@ -123,3 +123,18 @@ fn an_option_lets_the_tests_replace_the_marks_of_the_roster() {
     class.shell("orrery grade in --replace-marks");
     assert_eq!(class.canvas_marks()[0], "2");
 }
+
+#[test]
+fn a_withheld_mark_reaches_neither_the_student_nor_the_gradebook() {
+    let class = Class::new("hidden_factor = 0");
+    class.upload("ann/node.py");
+    class.upload("bo/node.py");
+    class.write("in/mini/times.csv", "student,mark\nann,Withheld\n");
+    let printed = class.assert_marks(0, "ann,withheld,withheld|bo,10,100");
+    assert_has(&printed, "the tests give 10: to release that, empty the cell");
+    assert!(!class.shell("cat marks/students/ann/*").contains("10"));
+    assert!(!class.shell("cat marks/junit.xml; ls marks/gradescope/mini").contains("ann"));
+    assert_has(&class.read("marks/canvas.csv"), ",\r\nbo");
+    class.write("in/mini/times.csv", "student,mark\nann,\n");
+    class.assert_marks(0, "ann,10,100|bo,10,100");
+}

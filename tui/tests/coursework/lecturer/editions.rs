@@ -20,6 +20,21 @@ const FIRST_VERSIONS: [(&str, &str); 12] = [
     ("sharded-kv", "29977a1c"),
 ];
 
+const SECOND_VERSIONS: [(&str, &str); 12] = [
+    ("broadcast", "8c7a7f6c"),
+    ("commit", "c980d521"),
+    ("crdt", "4faf30f8"),
+    ("delivery", "ab0fcf3d"),
+    ("echo", "572b716a"),
+    ("membership", "639a5852"),
+    ("paxos", "28ef199d"),
+    ("primary-backup", "60b95890"),
+    ("raft-kv", "1b70c1c1"),
+    ("raft", "c6d957eb"),
+    ("register", "2d97f590"),
+    ("sharded-kv", "c5793304"),
+];
+
 const EARLIER_COURSE: &str = "format = 1\nhidden_factor = 0\n[[assignments]]\nname = \"paxos\"\n";
 
 #[test]
@@ -36,17 +51,30 @@ fn first_editions_keep_their_tests() {
 }
 
 #[test]
+fn editions_before_the_limits_keep_their_tests() {
+    let second = SECOND_VERSIONS.map(|(name, version)| (name, 2, version));
+    for (name, edition, version) in second.into_iter().chain([("glomers-5-kafka", 1, "addf5415")]) {
+        let newest = Assignment::load(name).unwrap();
+        let earlier = newest.in_edition(edition).unwrap();
+        assert_eq!(earlier.tests_version(), version, "{name}");
+        assert_ne!(newest.tests_version(), version, "{name}");
+        assert_eq!(earlier.points(), newest.points(), "{name}");
+        assert!(!earlier.files.keys().any(|path| path.contains("corner")), "{name}");
+    }
+}
+
+#[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_course_keeps_its_edition_until_the_lecturer_names_another() {
     let class = Class::empty();
     class.write("course.toml", EARLIER_COURSE);
     class.shell("orrery assignment start paxos --edition 1 --out in/paxos/ann");
     let printed = class.grade();
-    assert_has(&printed, "write `edition = 2`");
+    assert_has(&printed, "write `edition = 3`");
     assert!(!printed.contains("other tests"), "{printed}");
     assert!(!class.read("marks/requirements.csv").contains("old-age"));
 
-    class.append("course.toml", "edition = 2");
+    class.append("course.toml", "edition = 3");
     let printed = class.grade();
     assert!(!printed.contains("edition"), "{printed}");
     assert_has(&printed, "the working folder had other tests");
@@ -58,7 +86,7 @@ fn a_working_folder_keeps_its_edition_until_the_student_names_another() {
     let class = Class::empty();
     class.shell("orrery assignment start paxos --edition 1");
     assert!(!class.read("paxos/submission.toml").contains("edition"));
-    assert_has(&class.shell("orrery assignment start paxos"), "`--edition 2`");
+    assert_has(&class.shell("orrery assignment start paxos"), "`--edition 3`");
     assert_has(&class.exits(2, "cd paxos; orrery test old-age"), "no requirement `old-age`");
 
     assert_has(&class.shell("orrery assignment start paxos --edition 2"), "tests/old-age.toml");
@@ -75,7 +103,7 @@ fn new_courses_and_their_kits_name_the_newest_edition() {
         "export/paxos/github/submission.toml",
         "export/paxos/classroom/.github/orrery/course.toml",
     ] {
-        assert_has(&class.read(&format!("c/{file}")), "edition = 2");
+        assert_has(&class.read(&format!("c/{file}")), "edition = 3");
     }
 }
 
@@ -84,7 +112,7 @@ fn an_edition_that_does_not_exist_is_refused() {
     let class = Class::new("hidden_factor = 0");
     class.append("course.toml", "edition = 1");
     assert_has(&class.exits(2, "orrery grade in"), "only built-in assignments have editions");
-    class.write("course.toml", format!("{EARLIER_COURSE}edition = 3"));
-    assert_has(&class.exits(2, "orrery grade in"), "no edition 3");
-    assert_has(&class.exits(2, "orrery assignment start echo --edition 0"), "take 2");
+    class.write("course.toml", format!("{EARLIER_COURSE}edition = 4"));
+    assert_has(&class.exits(2, "orrery grade in"), "no edition 4");
+    assert_has(&class.exits(2, "orrery assignment start echo --edition 0"), "take 3");
 }

@@ -187,3 +187,39 @@ fn grading_and_calibration_print_one_json_object() {
     let failed = json(1, "course calibrate --seeds 1");
     assert!(failed["as_expected"] == false && failed["assignments"][0]["problems"][0].is_string());
 }
+
+#[test]
+fn a_course_moves_with_its_assignment_and_doubts_an_absolute_path() {
+    let class = Class::new("");
+    class.shell("mkdir old; mv mini old; cd old; orrery course new class ./mini");
+    class.write("old/class/in/mini/ann/node.py", super::class::node("pass"));
+    assert_has(&class.read("old/class/course.toml"), "name = \"../mini\"");
+    class.shell("mv old new; cd new/class; orrery grade in; grep ann,10 marks/marks.csv");
+
+    let absolute = class.read("new/class/course.toml").replace("../mini", &class.path("new/mini"));
+    class.write("new/class/course.toml", absolute);
+    let copy = class.shell("cp -R new copy; cd copy/class; orrery grade in");
+    assert_has(&copy, "If it is a copy, write \"../mini\"");
+    assert!(!class.shell("cd new/class; orrery grade in").contains("If it is a copy"));
+    let moved = class.exits(2, "rm -r new; cd copy/class; orrery grade in");
+    assert_has(&moved, "the course has moved: write \"../mini\"");
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn the_secret_draws_further_corners() {
+    let class = Class::empty();
+    class.shell("orrery new assignment mine; mkdir -p in/mine/ann; cp mine/solutions/reference.py in/mine/ann/node.py");
+    let corners = |secret: &str| {
+        let course = format!(
+            "format = 1\nsecret = '{secret}'\n[[assignments]]\nname = 'mine'\nreveal = true"
+        );
+        class.write("course.toml", course);
+        class.assert_marks(0, "ann,10,100");
+        class.shell("cat marks/students/ann/mine/hidden/corner-restarts-[5-8].toml")
+    };
+    let drawn = corners(SECRET);
+    assert_eq!(drawn.matches("At the limits").count(), 4, "{drawn}");
+    assert_eq!(drawn, corners(SECRET));
+    assert_ne!(drawn, corners(&SECRET.replace('0', "1")));
+}

@@ -116,6 +116,25 @@ fn a_working_folder_is_built_anew_and_its_products_are_not_handed_in() {
 }
 
 #[test]
+#[ignore = "needs tracing and make"]
+fn a_build_trusts_nothing_that_an_earlier_one_has_left() {
+    let class = class_with(MAKE);
+    class.write("mini/tests/echo.toml", READY);
+    for (student, makefile) in [
+        ("stamp", "done:\n\tcp new.sh server\n\ttouch done\n"),
+        ("script", "server: new.sh\n\tcp new.sh server\n"),
+        ("folder", "server: | out\n\tcp new.sh server\nout:\n\tmkdir out\n"),
+    ] {
+        class.write(&format!("in/mini/{student}/Makefile"), makefile);
+        class.write(&format!("in/mini/{student}/new.sh"), "#!/bin/sh\necho ready\n");
+        class.write(&format!("in/mini/{student}/server"), "#!/bin/sh\necho old\n");
+        class.write(&format!("in/mini/{student}/done"), "");
+        class.write(&format!("in/mini/{student}/out/log"), "");
+    }
+    class.assert_marks(0, "folder,10,100|script,10,100|stamp,10,100");
+}
+
+#[test]
 fn solutions_are_folders_and_a_wrong_one_replaces_files_of_the_reference() {
     let class = class_with("build = './build.sh'\ncommand = 'python3 main.py'");
     class.append("mini/assignment.toml", "rejects = ['raises']");

@@ -21,7 +21,14 @@ fn mistakes_in_the_manifest_have_their_line() {
         ("seeds = 3", "hunt = { events = 0 }", "from 1"),
         ("seeds = 3", "hunt = { events = 9, scenario = 'none.toml' }", "neither a file"),
         ("kind = \"safety\"", "hunt = { events = 9 }\nkind = 'liveness'", "a hunt needs"),
-        ("tests/calm.toml", "hidden/calm.toml", "not hidden"),
+        ("\"tests/calm.toml\", \"tests/cluster.toml\"", "'hidden/calm.toml'", "not hidden"),
+        ("nodes = [1, 3]", "nodes = [0]", "sizes from 1"),
+        ("nodes = [1, 3]", "node = [3]", "`nodes`"),
+        ("down = \"all\"", "down = 'some'", "\"minority\""),
+        ("count = 4", "count = 0", "from 1"),
+        ("until = \"1300ms\"", "until = '200ms'", "does not fit"),
+        ("until = \"1300ms\"", "until = '9s'", "raise `stop_at`"),
+        (", until = \"1300ms\"", "", "nothing says when the faults end"),
         ("\"tests/calm.toml\"", "'tests/calm.toml', 'hidden/none.toml'", "neither a file"),
         ("seeds = 3", "hunt = { events = 9, scenario = 'hidden/a.toml' }", "run the hunt too"),
         ("calm.toml", "clam.toml", "neither a file"),
@@ -77,6 +84,56 @@ fn a_check_finds_a_rule_that_is_wrong_for_shrunk_runs() {
 
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn a_check_names_the_cheat_that_earns_all_points() {
+    const COMMAND: &str = "new assignment mine --check --sample 0";
+    let desk = Desk::with_template();
+    desk.says(COMMAND, 0, "no sync           fails `restarts`");
+    desk.edit(MANIFEST, "rejects = [\"never-syncs\"]", "");
+    desk.edit(MANIFEST, "outage = ", "# outage = ");
+    desk.edit("mine/tests/crashes.toml", "plan = ", "# plan = ");
+    desk.says(COMMAND, 1, "a node with no sync earns all points: add `crash_points = true`");
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn a_check_finds_a_rule_that_fails_an_empty_run() {
+    let desk = Desk::with_template();
+    let replies = "    replies = run.select(\"ok\")\n";
+    let demand = "    if not replies:\n        raise Violation(\"no ticket at all\")\n";
+    desk.edit("mine/tests/check.py", replies, &format!("{replies}{demand}"));
+    desk.says("new assignment mine --check --sample 0", 1, "without requests and faults");
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn the_token_of_a_failing_reference_works_as_printed() {
+    let desk = Desk::with_template();
+    desk.edit("mine/solutions/reference.py", "step = 1", "step = 0");
+    let text = desk.run("new assignment mine --check --only increasing", 1);
+    let (_, command) = text.split_once(" tui ").unwrap();
+    let (token, _) = command.split_once(' ').unwrap();
+    desk.says(&format!("replay {token}"), 1, "Tickets Increase");
+}
+
+#[test]
+fn guessed_commands_lead_to_the_right_ones() {
+    let desk = Desk::new();
+    desk.says("assignment list", 0, "raft-kv");
+    desk.says("assignment new mine", 2, "new assignment mine");
+    desk.says("course add ./mine", 2, "[[assignments]]");
+}
+
+/// Marks depend on this text.
+#[test]
+fn the_corners_of_the_template_stay_as_they_are() {
+    let desk = Desk::with_template().start("./mine");
+    let names = ["1", "2", "3", "4", "short-1", "short-2", "short-3"];
+    let corners = names.map(|name| desk.read(&format!("tests/corner-restarts-{name}.toml")));
+    insta::assert_snapshot!(corners.join("\n"));
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_mutant_that_survives_needs_a_test_or_a_true_reason() {
     const COMMAND: &str = "new assignment mine --mutants";
     let desk = Desk::with_template();
@@ -85,25 +142,31 @@ fn a_mutant_that_survives_needs_a_test_or_a_true_reason() {
         let text = format!("[[harmless]]\nwhy = 'No rule reads it.'\nmutants = [\"{name}\"]");
         desk.write("mine/solutions/mutants.toml", &text);
     };
-    desk.says(COMMAND, 1, "survives  reference.py:16  on_request: delete self.note('é')");
+    desk.says(
+        &format!("{COMMAND} --only note"),
+        1,
+        "survives  reference.py:25  on_request: delete",
+    );
+    desk.write("mine/solutions/mutants.toml", "harmles = 1");
+    desk.says("new assignment mine --check", 2, "expected `harmless`");
     excuse("on_request: delete self.note('é')");
     desk.says(
         COMMAND,
         0,
-        "6 of 6 mutants tried, 1 of them harmless. The tests reject 5 of the other 5.",
+        "12 of 12 mutants tried, 1 of them harmless. The tests reject 11 of the other 11.",
     );
     let sample = || desk.run(&format!("{COMMAND} --sample 2 --seed 7 --json"), 0);
     assert_eq!(sample().matches("\"fate\"").count(), 2);
     assert_eq!(sample(), sample());
     excuse("on_request: delete self.last += self.step");
     desk.says(
-        COMMAND,
+        &format!("{COMMAND} --only step"),
         1,
         "`increasing` rejects a mutant that solutions/mutants.toml calls harmless",
     );
-    desk.says(&format!("{COMMAND} --only sync"), 0, "1 of 6 mutants tried");
+    desk.says(&format!("{COMMAND} --only sync"), 0, "1 of 12 mutants tried");
     excuse("gone");
-    desk.says(COMMAND, 1, "names no mutant: gone");
+    desk.says(&format!("{COMMAND} --sample 1"), 1, "names no mutant: gone");
     desk.says("new assignment stale-read --mutants", 2, "only programs have mutants");
 }
 

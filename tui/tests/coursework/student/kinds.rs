@@ -8,6 +8,7 @@ use super::Desk;
 fn tickets(keys: &str, old: &str, new: &str) -> Desk {
     let desk = Desk::with_template();
     desk.edit("mine/assignment.toml", "kind = \"safety\"", keys);
+    desk.edit("mine/assignment.toml", ", \"tests/cluster.toml\"]", "]");
     let desk = desk.start("./mine");
     desk.write("node.py", &desk.read("../mine/solutions/reference.py"));
     desk.edit("node.py", old, new);
@@ -57,6 +58,7 @@ fn a_budget_measures_the_same_after_another_requirement_with_its_scenario() {
         );
         let old = "kind = \"safety\"\npoints = 6\nscenarios = [\"tests/crashes.toml\"]\nseeds = 10";
         desk.edit("mine/assignment.toml", old, &budget);
+        desk.edit("mine/assignment.toml", "corners = ", "# corners = ");
         let desk = desk.start("./mine");
         desk.write("node.py", &desk.read("../mine/solutions/reference.py"));
         let alone = desk.failing("restarts");
@@ -167,7 +169,7 @@ serve()";
     let desk = Desk::with_template();
     desk.edit("mine/tests/check.py", "serve()", RULE);
     desk.edit("mine/tests/crashes.toml", "nodes", "parameters.checker_sees_journals = true\nnodes");
-    desk.edit("mine/assignment.toml", "tests/calm.toml", "tests/crashes.toml");
+    desk.edit("mine/assignment.toml", "calm.toml\", \"tests/cluster.toml", "crashes.toml");
     let desk = desk.start("./mine");
     desk.write("node.py", &desk.read("../mine/solutions/reference.py"));
     desk.edit(

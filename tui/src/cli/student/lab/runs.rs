@@ -52,7 +52,7 @@ pub(super) fn test(
     let progress = Progress::new(arguments.json);
     progress.show(format!("building your {}", lab.title()));
     resolve(cli, lab, part, 0)?;
-    let trials = trials(cli, lab, part, arguments.seeds, &progress)?;
+    let trials = trials(cli, lab, part, arguments, &progress)?;
     let last = trials.last().expect("a part has at least one run");
     let failure =
         if last.report.verdict == Verdict::Pass { None } else { last.report.violation.clone() };
@@ -103,9 +103,10 @@ fn trials(
     cli: &Cli,
     lab: &Layout,
     part: Part,
-    seeds: Option<u64>,
+    arguments: &Test,
     progress: &Progress,
 ) -> Result<Vec<Trial>, CliError> {
+    let seeds = arguments.seeds;
     let next = AtomicU64::new(0);
     let end = AtomicU64::new(seeds.unwrap_or(u64::MAX));
     let done = Mutex::new(BTreeMap::new());
@@ -140,7 +141,7 @@ fn trials(
         }
     };
     std::thread::scope(|scope| {
-        for _ in 1..std::thread::available_parallelism().map_or(1, usize::from) {
+        for _ in 1..arguments.jobs() {
             scope.spawn(work);
         }
         work();

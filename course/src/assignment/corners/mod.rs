@@ -1,0 +1,177 @@
+//! Generates scenarios at the corners of an assignment's limits.
+//!
+//! A mistake often needs two limits at once, such as the highest rate during the longest loss. So each corner takes a base
+//! scenario to some of the limits, and the corners of a requirement combine the limits pair by pair.
+//!
+//! Marks depend on the generated text. A change of it needs a new `format` of assignments.
+
+mod document;
+mod faults;
+mod limits;
+mod pairs;
+mod scenario;
+mod short;
+
+use orrery_harness::sim::Duration;
+use orrery_harness::sim::random::{Domain, Draw, Randomness, StreamId};
+use serde::Deserialize;
+
+use super::{Assignment, HIDDEN, Spec, TESTS};
+use crate::files::{self, Files};
+use crate::grading::fingerprint;
+
+pub(crate) use limits::Limits;
+use pairs::Coverage;
+use scenario::Base;
+
+/// The `corners` of a requirement.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Corners {
+    /// The bases, which have the workload and the checks.
+    pub scenarios: Vec<String>,
+    /// How many corners students get. Grading adds as many.
+    pub count: usize,
+    /// How many [`short`] corners they get.
+    #[serde(default)]
+    pub short: usize,
+    /// When the faults begin and end. By default they end with the clients' requests.
+    from: Option<Duration>,
+    until: Option<Duration>,
+    /// The role whose node gets half of the faults.
+    role: Option<String>,
+    /// The request that a node gets right after a pause or a delay.
+    ask: Option<toml::Table>,
+}
+
+impl Corners {
+    pub(crate) const KEY: &str = "corners";
+    pub(crate) const MOST: usize = 100;
+    /// Grading adds so many short corners for each public one. Each finds little, and costs little.
+    const HIDDEN_SHORT: usize = 4;
+
+    fn bases<'a>(&'a self, assignment: &'a Assignment) -> Result<Vec<Base<'a>>, String> {
+        let mut bases = vec![];
+        for name in &self.scenarios {
+            let text = files::text(&assignment.files, name)
+                .filter(|_| name.starts_with(TESTS) && name.matches('/').count() == 1)
+                .ok_or_else(|| format!("`{name}` is no file in {TESTS}"))?;
+            let base = Base::read(name, &text, self, &assignment.limits);
+            bases.push(base.map_err(|why| format!("{name}: {why}"))?);
+        }
+        Ok(bases)
+    }
+
+    /// The texts of `count` corners for each of the `seeds`. The later ones prefer the pairs that the earlier ones lack.
+    fn texts(&self, bases: &[Base<'_>], limits: &Limits, seeds: &[u64]) -> Vec<String> {
+        let mut coverage = Coverage::new(limits.dimensions(bases.len()));
+        let mut texts = vec![];
+        for seed in seeds {
+            for _ in 0..self.count {
+                let draw = &mut stream(*seed, texts.len() as u32);
+                let levels = coverage.next_corner(draw);
+                let base = levels.iter().find_map(|level| level.base()).unwrap_or(0);
+                texts.push(bases[base].at_corner(&levels, draw));
+            }
+        }
+        texts
+    }
+}
+
+/// Each corner has its own draws, so a higher `count` keeps the earlier corners.
+fn stream(seed: u64, corner: u32) -> Draw<'static> {
+    Randomness::new(seed).at(StreamId::new(Domain::Config, corner, 0), 0)
+}
+
+fn short_stream(seed: u64, corner: u32) -> Draw<'static> {
+    Randomness::new(seed).at(StreamId::new(Domain::Config, corner, 1), 0)
+}
+
+fn public_seed(requirement: &str) -> u64 {
+    u64::from_str_radix(&fingerprint(&[requirement.as_bytes()])[..16], 16)
+        .expect("a fingerprint is hexadecimal")
+}
+
+impl Spec {
+    /// The files of its public corners, or those that `hidden_seed` adds to them.
+    pub(super) fn corner_files(
+        &self,
+        assignment: &Assignment,
+        hidden_seed: Option<u64>,
+    ) -> Result<Vec<(String, String)>, String> {
+        let Some(corners) = &self.corners else { return Ok(vec![]) };
+        let name = &self.requirement.name;
+        let seeds: Vec<_> = [public_seed(name)].into_iter().chain(hidden_seed).collect();
+        let (folder, skipped) =
+            if hidden_seed.is_some() { (HIDDEN, corners.count) } else { (TESTS, 0) };
+        let bases = corners.bases(assignment)?;
+        let texts = corners.texts(&bases, &assignment.limits, &seeds);
+        let mut files = vec![];
+        for (number, text) in (1..).zip(texts).skip(skipped) {
+            files.push((format!("{folder}corner-{name}-{number}.toml"), text));
+        }
+        let public = corners.short;
+        let all = public * (1 + Corners::HIDDEN_SHORT);
+        for place in if hidden_seed.is_some() { public..all } else { 0..public } {
+            let draw = &mut short_stream(hidden_seed.unwrap_or(seeds[0]), place as u32);
+            let text = bases[place % bases.len()].at_short_corner(draw);
+            files.push((format!("{folder}corner-{name}-short-{}.toml", place + 1), text));
+        }
+        Ok(files)
+    }
+}
+
+impl Assignment {
+    /// Adds the public corners to the files and to the scenarios of their requirements.
+    pub(super) fn add_public_corners(&mut self) {
+        for (place, spec) in self.specs().enumerate().collect::<Vec<_>>() {
+            let names = self.add_corners(&spec, None);
+            self.requirements[place].scenarios.extend(names);
+        }
+    }
+
+    /// Adds the hidden corners, which `seed_of` the requirement's name draws.
+    pub(crate) fn add_hidden_corners(&mut self, seed_of: impl Fn(&str) -> u64) {
+        for spec in self.specs().filter(|spec| spec.corners.is_some()).collect::<Vec<_>>() {
+            let name = &spec.requirement.name;
+            let names = self.add_corners(&spec, Some(seed_of(name)));
+            self.hidden.entry(name.clone()).or_default().extend(names);
+        }
+    }
+
+    /// Adds as hidden corners those that higher numbers would make public.
+    pub(crate) fn add_next_corners(&mut self) {
+        self.add_hidden_corners(public_seed);
+    }
+
+    fn add_corners(&mut self, spec: &Spec, hidden_seed: Option<u64>) -> Vec<String> {
+        let mut names = vec![];
+        for (name, text) in spec.corner_files(self, hidden_seed).expect("the corners are valid") {
+            self.files.insert(name.clone(), text.into());
+            self.corner_names.insert(name.clone());
+            names.push(name);
+        }
+        names
+    }
+
+    /// Whether this scenario is generated.
+    pub(crate) fn is_corner(&self, scenario: &str) -> bool {
+        self.corner_names.contains(scenario)
+    }
+
+    pub(crate) fn declared_sizes(&self) -> Vec<u32> {
+        self.limits.nodes.clone()
+    }
+
+    /// The files that its author has written.
+    pub fn own_files(&self) -> Files {
+        let mut files = self.files.clone();
+        files.retain(|path, _| !self.is_corner(path));
+        files
+    }
+
+    /// What the tests may do at most, each in a few words. Empty if the assignment declares no limits.
+    pub fn limits(&self) -> Vec<String> {
+        self.limits.in_words()
+    }
+}

@@ -1,0 +1,128 @@
+//! Tries what an author has not written down: cheats, mutants, empty runs, and the corners that only grading would draw.
+
+mod cheats;
+
+use orrery_harness::Registry;
+use serde::Serialize;
+
+use crate::assignment::{Answer, Spec};
+use crate::evaluate::{failures_in_empty_runs, usage_of_reference};
+use crate::{Assignment, Error, Measurement, Observer, Options, Sample, evaluate, measure};
+
+use cheats::Cheat;
+pub use cheats::CheatResult;
+
+/// How well the tests of an assignment tell right solutions from wrong ones.
+#[derive(Clone, Debug, Default, Serialize)]
+#[non_exhaustive]
+pub struct Strength {
+    /// Each stock cheat.
+    pub cheats: Vec<CheatResult>,
+    /// A sample of the mutants, if the reference has any.
+    pub mutants: Option<Measurement>,
+    /// The number of empty runs that the rules have judged.
+    pub empty_runs: usize,
+    /// The number of runs of the reference at corners that students do not get.
+    pub other_corners: u64,
+    /// The kinds of test that the assignment lacks, each with the line to add.
+    pub advice: Vec<&'static str>,
+    /// What the author must correct, each in one sentence.
+    #[serde(skip)]
+    pub problems: Vec<String>,
+}
+
+/// Measures the tests of an assignment whose reference earns all points. `None` unless its answer is a node.
+///
+/// # Errors
+/// Returns an error if the assignment is invalid, or has no reference.
+pub fn strength(
+    registry: &Registry,
+    assignment: &Assignment,
+    mutants: usize,
+    options: &Options<'_>,
+    observer: &dyn Observer,
+) -> Result<Option<Strength>, Error> {
+    if assignment.answer != Answer::Node {
+        return Ok(None);
+    }
+    let mut strength = Strength::default();
+    let options = Options { stories: 0, verify_below: Some(0), ..*options };
+    let whole = assignment.with_hidden_scenarios()?;
+    observer.solution_begins("the reference");
+    strength.try_other_corners(registry, assignment, &options)?;
+    let (empty_runs, problems) = failures_in_empty_runs(registry, &whole)?;
+    strength.empty_runs = empty_runs;
+    strength.problems.extend(problems);
+
+    let reference = whole.reference()?;
+    let usage = usage_of_reference(registry, &whole)?;
+    if usage.sends {
+        strength.advice = missing_searches(assignment);
+    }
+    let public = Options { seeds: &crate::Requirement::public_seeds, ..options };
+    for cheat in Cheat::ALL {
+        observer.solution_begins(&format!("the cheat `{}`", cheat.name()));
+        let result = cheat.try_on(registry, &whole, (&reference, usage), &public)?;
+        if let (None, Some(advice)) = (&result.rejected_by, result.advice) {
+            strength
+                .problems
+                .push(format!("a node with {} earns all points: {advice}", result.name));
+        }
+        strength.cheats.push(result);
+    }
+    if mutants > 0 && reference.files.contains_key("reference.py") {
+        let progress = |done: usize, all: usize| {
+            observer.solution_begins(&format!("mutant {} of {all}", all.min(done + 1)));
+        };
+        let sample = Sample::drawn(mutants, 0);
+        strength.mutants = Some(measure(registry, assignment, sample, options.jobs, &progress)?);
+    }
+    Ok(Some(strength))
+}
+
+/// Scripts and cheats try only the mistakes that somebody has thought of.
+fn missing_searches(assignment: &Assignment) -> Vec<&'static str> {
+    let mut advice = vec![];
+    if !assignment.specs().filter_map(|spec| spec.corners).any(|corners| corners.short > 0) {
+        advice.push(
+            "No test combines many brief faults. Declare `[limits]`, and give a requirement `corners` with `short = 30`.",
+        );
+    }
+    if assignment.specs().all(|spec| spec.hunt.is_none()) && !assignment.is_for_servers() {
+        advice.push(
+            "No test searches among the orders of messages. Add `hunt = { events = 30000 }` to a requirement whose rules hold under any delay.",
+        );
+    }
+    advice
+}
+
+impl Strength {
+    /// Gives the reference the corners that the secret of some course could draw.
+    fn try_other_corners(
+        &mut self,
+        registry: &Registry,
+        assignment: &Assignment,
+        options: &Options<'_>,
+    ) -> Result<(), Error> {
+        let mut drawn = assignment.clone();
+        drawn.add_next_corners();
+        let specs = drawn.specs().filter(|spec| spec.corners.is_some()).map(|mut spec| {
+            let hidden = drawn.hidden_scenarios(&spec.requirement).iter();
+            spec.requirement.scenarios = hidden.filter(|it| drawn.is_corner(it)).cloned().collect();
+            spec.requirement.needs.clear();
+            spec.requirement.explore = None;
+            Spec { hunt: None, ..spec }
+        });
+        let drawn = drawn.with_specs(specs);
+        for outcome in evaluate(registry, &drawn, &drawn.reference()?, options)?.requirements {
+            self.other_corners += outcome.counts.runs;
+            let Some(failure) = outcome.failure else { continue };
+            self.problems.push(format!(
+                "the reference loses points in `{}` at a corner that grading can draw: {}. \
+                To see that run, double the `count` of the corners, and multiply `short` by five",
+                outcome.name, failure.sentence
+            ));
+        }
+        Ok(())
+    }
+}
