@@ -89,15 +89,49 @@ fn rules(mark: &str) -> String {
         let comment = lines[..at].iter().rev().take_while(|line| line.starts_with("///")).count();
         let (mut text, mut open) = (String::new(), 0);
         for line in lines[at - comment..].iter().take_while(|line| **line != "}") {
-            if 0 < open || line.trim_start().starts_with("bug!(") {
+            if open > 0 || line.trim_start().starts_with("bug!(") {
                 open = open + line.matches('(').count() - line.matches(')').count();
             } else {
                 text.extend([line, "\n"]);
             }
         }
-        text + "}"
+        without_leftovers(&text) + "}"
     };
     words.map(rule).collect::<Vec<_>>().join("\n\n")
+}
+
+/// Removes what only the planted bugs need: a `mut` without a change, and an `else` without a statement.
+fn without_leftovers(code: &str) -> String {
+    let lines: Vec<&str> = code.lines().collect();
+    let mut text = String::new();
+    let mut place = 0;
+    while let Some(line) = lines.get(place) {
+        place += 1;
+        let is_comment = |line: &&&str| line.trim_start().starts_with("//");
+        let comments = lines[place..].iter().take_while(is_comment).count();
+        if line.trim() == "} else {" && lines[place + comments].trim() == "}" {
+            text.extend([lines[place + comments], "\n"]);
+            text.extend(lines[place..place + comments].iter().flat_map(|it| [&it[4..], "\n"]));
+            place += comments + 1;
+            continue;
+        }
+        let name = line.trim_start().strip_prefix("let mut ").and_then(|it| it.split(' ').next());
+        let is_changed = |name: &str| {
+            let changes =
+                [" = ", " += ", " -= ", " |= ", " &= ", "."].map(|it| format!("{name}{it}"));
+            let mut later = lines[place..].iter().map(|it| it.trim_start());
+            later.any(|it| {
+                it.contains("&mut") || changes.iter().any(|change| it.starts_with(change))
+            })
+        };
+        if name.is_some_and(|name| !is_changed(name)) {
+            text.push_str(&line.replacen("let mut ", "let ", 1));
+        } else {
+            text.push_str(line);
+        }
+        text.push('\n');
+    }
+    text
 }
 
 /// The updated page, and the number of its blocks.
@@ -292,8 +326,10 @@ fn every_path_in_backticks_exists() {
 fn the_index_lists_every_page() {
     let docs = root().join("docs");
     let listed = links(&docs.join("README.md"));
-    // The other files beside the index only point to pages that have moved.
-    for page in pages_in(&docs).iter().filter(|page| page.parent() != Some(&docs)) {
+    // Released links lead to these files, which only say where their page is now.
+    let has_moved = |page: &PathBuf| prose(page)[0].starts_with("This page is now");
+    let index = docs.join("README.md");
+    for page in pages_in(&docs).iter().filter(|page| **page != index && !has_moved(page)) {
         let is_listed = listed.iter().any(|(file, _)| file == page);
         assert!(is_listed, "docs/README.md does not list {}", page.display());
     }

@@ -211,7 +211,7 @@ impl Stall {
     pub fn reason(&self) -> String {
         let sentences: Vec<_> =
             self.obstacles.iter().map(|obstacle| format!("{obstacle}.")).collect();
-        let end = if self.lacks_progress() { "" } else { " The story went differently." };
+        let end = if self.lacks_progress() { "" } else { " The scenario expects another outcome." };
         sentences.join(" ") + end
     }
 }

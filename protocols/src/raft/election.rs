@@ -81,7 +81,7 @@ impl Server {
         if vote_granted {
             self.grant_vote(from, ctx);
         } else {
-            // The election timer keeps running: this server's log may be the better one.
+            // A refusal leaves the election timer running: this server's log may be the better one.
             bug!(ctx, REFUSAL_RESETS_TIMER, self.reset_election_timer(ctx));
         }
         if !log_ok {

@@ -202,8 +202,9 @@ fn a_failure_fits_the_screen_and_ends_with_its_verdict() {
 
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
-fn the_readme_shows_a_counterexample_as_it_is() {
-    let (_, block) = include_str!("../../../README.md").split_once("```text\n$ orrery ").unwrap();
+fn the_manual_shows_a_counterexample_as_it_is() {
+    let page = include_str!("../../../docs/test/counterexamples.md");
+    let (_, block) = page.split_once("```text\n$ orrery ").unwrap();
     let mut rows = block.lines().take_while(|row| !row.contains("step it:"));
     let arguments: Vec<_> = rows.next().unwrap().split(' ').collect();
     let mut terminal = Terminal::open_in(env!("CARGO_TARGET_TMPDIR").as_ref(), &arguments);

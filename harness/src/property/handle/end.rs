@@ -143,7 +143,7 @@ impl<N: Testable> TestRun<N> {
             let joined = std::thread::scope(|scope| scope.spawn(tell).join());
             joined.unwrap_or_else(|_| Err(CaseError("repeating it has panicked".into())))
         });
-        told.unwrap_or_else(|error| format!("{}\n\nThe run has no story: {error}", summary(report)))
+        told.unwrap_or_else(|error| format!("{}\n\nThe run has no trace: {error}", summary(report)))
     }
 }
 

@@ -1,4 +1,4 @@
-//! Oracles that know no protocol. They notice a wrong step before it harms a client (docs/test/suspects.md).
+//! Oracles that know no protocol. They notice a wrong step before it harms a client (docs/test/hunting.md).
 //!
 //! They are no monitors: they start copies of a node and compare whole states, which is too slow for every event. So a
 //! hunt samples, and an ordinary run has them only on request. Correct protocols trip each of them, so only their

@@ -99,14 +99,15 @@ pub struct Topic {
 }
 
 impl Topic {
-    /// What it has: `5 lessons, play, 30 stories, 41 more`.
+    /// What it has: `5 lessons, play, 30 examples, 41 more`.
     pub fn contents(&self) -> String {
         let count = |kind| self.entries.iter().filter(|entry| entry.kind == kind).count();
         let words = |kind| match (kind, count(kind)) {
             (_, 0) => None,
             (Kind::Play, _) => Some(String::from("play")),
             (Kind::Lesson, count @ 2..) => Some(format!("{count} lessons")),
-            (Kind::Story, count @ 2..) => Some(format!("{count} stories")),
+            (Kind::Story, 1) => Some(String::from("1 example")),
+            (Kind::Story, count) => Some(format!("{count} examples")),
             (_, count) => Some(format!("{count} {}", kind.word())),
         };
         let kinds = [Kind::Lesson, Kind::Play, Kind::Story, Kind::More];

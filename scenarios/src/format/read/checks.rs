@@ -47,8 +47,7 @@ pub(super) fn checks(
     {
         checks.add_conformance();
         if let Some(subject) = subject.filter(|subject| !subject.has_conformance_rules()) {
-            let help =
-                "leave this out; docs/test/conformance.md lists the protocols that have rules";
+            let help = "leave this out; CONTRIBUTING.md lists the protocols that have rules";
             let problem = tree.problem(format!("`{}` has no conformance rules", subject.name()));
             problems.push(problem.help(help));
         }
