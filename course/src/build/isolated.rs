@@ -21,12 +21,14 @@ const APP: &str = "app";
 ///
 /// An upload has no times, so `make` cannot know what is up to date, and `-B` lets it make everything. That includes folders,
 /// whose rules expect that they are missing. So `mkdir` accepts one that exists.
+/// Its script overwrites the copy of a program, because `chmod` has no effect here.
 const SCRIPT: &str = r#"read -r _ && cd app && exec 2>&1 </dev/null &&
 export GOCACHE="$TMPDIR/cache" GOPATH="$TMPDIR/go" GOENV=off GOFLAGS=-trimpath XDG_CONFIG_HOME="$TMPDIR" &&
 export XDG_CACHE_HOME="$TMPDIR" CARGO_HOME="$TMPDIR/cargo" CARGO_NET_OFFLINE=true &&
 export npm_config_cache="$TMPDIR/npm" npm_config_offline=true PIP_NO_INDEX=1 &&
-mkdir "$TMPDIR/bin" && printf '#!/bin/sh\nexec %s -p "$@"\n' "$(command -v mkdir)" >"$TMPDIR/bin/mkdir" &&
-chmod +x "$TMPDIR/bin/mkdir" && export MAKEFLAGS=-B PATH="$TMPDIR/bin:$PATH" && eval "$1""#;
+mkdir "$TMPDIR/bin" && cp /bin/sh "$TMPDIR/bin/mkdir" &&
+printf '#!/bin/sh\nexec %s -p "$@"\n' "$(command -v mkdir)" >"$TMPDIR/bin/mkdir" &&
+export MAKEFLAGS=-B PATH="$TMPDIR/bin:$PATH" && eval "$1""#;
 /// What build tools read besides that which the sandbox allows.
 const TOOL_FILES: [&str; 5] = [
     "/etc/maven",

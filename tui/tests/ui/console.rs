@@ -222,10 +222,10 @@ fn a_long_list_begins_with_topics_and_folds_the_tests() {
     let entries = names.map(|name| PickerEntry { name, ..entries().remove(0) }).collect();
     let mut picker = Picker::new(entries, Settings::default());
     for (typed, chosen, seen) in [
-        ("<Down>", None, "1 story, 1 more"),
+        ("<Down>", None, "1 example, 1 more"),
         ("<Enter>", Some("commit/transfer"), "1 more"),
         ("<Down><Enter>", Some("commit/chaos"), "Commit"),
-        ("<Esc>", None, "1 story, 1 more"),
+        ("<Esc>", None, "1 example, 1 more"),
         ("<Up><Enter>2pc", Some("commit/transfer"), "2 of 11"),
     ] {
         assert_eq!(keys(&mut picker, typed), None);

@@ -22,7 +22,8 @@ def no_forgotten_commits(run: Run) -> None:
             lowest = min((commit.request for commit in own), key=lambda request: request["offsets"][key])
             listed = listing.reply["offsets"].get(key)
             if listed is None or listed < lowest["offsets"][key]:
-                raise Violation(f"{listing.reply.node} has forgotten the commits of the key {key}", lowest, listing.reply)
+                sentence = f"{listing.reply.node} has forgotten the commits of the key {key}"
+                raise Violation(sentence, lowest, listing.reply)
     if not has_compared:
         raise Unknown(f"no offsets were listed {SETTLE_TIME} s after a commit")
 

@@ -5,6 +5,7 @@
 
 use orrery_harness::sim::random::Draw;
 
+use super::Corners;
 use super::document::Item;
 use super::limits::Fault;
 use super::scenario::{Base, milliseconds};
@@ -15,6 +16,7 @@ const ROUNDS: u64 = 40;
 const QUICK_RESTART: u64 = 1;
 /// So many clients ask a node after its pause or delay.
 const ASKING: u32 = 2;
+const TIME_FOR_ANSWER: u64 = 10;
 
 #[derive(Default)]
 pub(super) struct Cluster {
@@ -32,6 +34,8 @@ pub(super) struct Plan<'a, 'd> {
     pub cluster: &'a Cluster,
     pub draw: &'a mut Draw<'d>,
     pub items: Vec<String>,
+    /// When the next fault may begin.
+    from: u64,
     /// The number of named items.
     count: usize,
 }
@@ -46,7 +50,7 @@ impl<'a, 'd> Plan<'a, 'd> {
         cluster: &'a Cluster,
         draw: &'a mut Draw<'d>,
     ) -> Self {
-        Self { base, cluster, draw, items: vec![], count: 0 }
+        Self { base, cluster, draw, items: vec![], from: base.from, count: 0 }
     }
 
     /// Adds these `faults`, each given with its length.
@@ -63,7 +67,10 @@ impl<'a, 'd> Plan<'a, 'd> {
 
     fn add_rounds(&mut self, faults: &[(Fault, u64)]) {
         let Some(longest) = faults.iter().map(|(_, length)| *length).max() else { return };
-        let time = self.base.until - self.base.from;
+        if let Some((_, length)) = faults.iter().find(|(fault, _)| *fault == Fault::Delay) {
+            self.add_takeover(*length, longest);
+        }
+        let time = self.base.until - self.from;
         let rounds = ((time + longest / 2) / (longest + longest / 2)).clamp(1, ROUNDS);
         let width = if rounds == 1 { time } else { longest };
         let order = self.shuffled(faults);
@@ -167,22 +174,47 @@ impl<'a, 'd> Plan<'a, 'd> {
                 length,
                 &format!("clog = {{ from = {victim}, to = {others} }}"),
             )),
-            // The replies to a node wait. Soon its peers miss it and go on, and then it gets what they said before.
-            _ => {
-                self.lasting(
-                    start,
-                    length,
-                    &format!("clog = {{ from = {others}, to = [{victim}] }}"),
-                );
-                let silence = length - length.div_ceil(4);
-                let may_lose =
-                    self.base.limits.loss.is_some_and(|loss| milliseconds(loss) >= silence);
-                let word = if may_lose { "cut" } else { "clog" };
-                let isolate = format!("{word} = {{ isolate = {victim} }}");
-                let name = self.lasting(start + length / 4, silence.saturating_sub(1), &isolate);
-                self.ask(&node, &name, length - length / 4);
-            }
+            _ => drop(self.add_late_replies(&node, start, length)),
         }
+    }
+
+    /// The replies to a `node` wait. Soon its peers miss it and go on, and then it gets what they said before.
+    /// Returns the name of the fault that isolates it.
+    fn add_late_replies(&mut self, node: &str, start: u64, length: u64) -> String {
+        let others = self.others(node);
+        let victim = Item::text(node);
+        self.lasting(start, length, &format!("clog = {{ from = {others}, to = [{victim}] }}"));
+        let silence = length - length.div_ceil(4);
+        let may_lose = self.base.limits.loss.is_some_and(|loss| milliseconds(loss) >= silence);
+        let word = if may_lose { "cut" } else { "clog" };
+        let isolate = format!("{word} = {{ isolate = {victim} }}");
+        let name = self.lasting(start + length / 4, silence.saturating_sub(1), &isolate);
+        self.ask(node, &name, length - length / 4);
+        name
+    }
+
+    /// Replaces the node with the role, and gives its successor a change. The workload begins afterwards, because any request
+    /// could show the old node that it is cut off.
+    fn add_takeover(&mut self, length: u64, longest: u64) {
+        let Corners { role: Some(role), change: Some(change), .. } = self.base.corners else {
+            return;
+        };
+        let end = self.from + length + TIME_FOR_ANSWER;
+        if self.base.until < end + longest {
+            return;
+        }
+        let name = self.add_late_replies(role, self.from, length);
+        let operation = toml::Value::from(change.clone());
+        let request =
+            format!(r#"{{ client = "c1", to = {}, operation = {operation} }}"#, Item::text(role));
+        self.follow(&name, length * 2 / 3, &format!("request = {request}"));
+        self.start_workload(end);
+        self.from = end;
+    }
+
+    pub(super) fn start_workload(&mut self, time: u64) {
+        self.items
+            .push(format!(r#"{{ name = "start-workload", at = "{time}ms", moment = true }}"#));
     }
 
     pub(super) fn add_pause(&mut self, start: u64, length: u64) {

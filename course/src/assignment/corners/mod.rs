@@ -42,6 +42,8 @@ pub(crate) struct Corners {
     role: Option<String>,
     /// The request that a node gets right after a pause or a delay.
     ask: Option<toml::Table>,
+    /// A request that changes the answer to `ask`.
+    change: Option<toml::Table>,
 }
 
 impl Corners {

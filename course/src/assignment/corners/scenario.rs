@@ -49,6 +49,17 @@ impl<'a> Base<'a> {
                 ));
             }
         }
+        let has_takeover =
+            corners.role.is_some() && corners.ask.is_some() && limits.delay.is_some();
+        if corners.change.is_some() && !has_takeover {
+            return Err("`change` also needs `role` and `ask`, and `delay` in the limits".into());
+        }
+        let is_start =
+            |item: &&Item| item.value::<String>("name").as_deref() == Some("start-workload");
+        let plan = base.document.at("plan").map(Item::children).unwrap_or_default();
+        if plan.iter().any(is_start) && (corners.short > 0 || corners.change.is_some()) {
+            return Err("corners choose when the workload starts: remove `start-workload`".into());
+        }
         if base.document.at("groups").is_some() && !limits.nodes.is_empty() {
             return Err("its groups fix its size: leave `nodes` out of the limits".into());
         }
@@ -100,18 +111,16 @@ impl<'a> Base<'a> {
             }
         }
         let phases = Phases::draw(self, draw);
-        let mut items = vec![];
         if has_mix {
             self.confine_requests(&mut document, &phases, draw);
-            let start = phases.start();
-            items
-                .push(format!(r#"{{ name = "start-workload", at = "{start}ms", moment = true }}"#));
         }
         let cluster = cluster(&document);
         let mut plan = Plan::new(self, &cluster, draw);
+        if has_mix {
+            plan.start_workload(phases.start());
+        }
         plan.add_phases(&phases);
-        items.extend(plan.items);
-        self.file(document, "A few requests among many brief faults", items)
+        self.file(document, "A few requests among many brief faults", plan.items)
     }
 
     /// Lets each client make a few requests, which may end before the `phases` do.

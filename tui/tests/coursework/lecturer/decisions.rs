@@ -133,7 +133,7 @@ fn a_withheld_mark_reaches_neither_the_student_nor_the_gradebook() {
     let printed = class.assert_marks(0, "ann,withheld,withheld|bo,10,100");
     assert_has(&printed, "the tests give 10: to release that, empty the cell");
     assert!(!class.shell("cat marks/students/ann/*").contains("10"));
-    assert!(!class.shell("cat marks/junit.xml; ls marks/gradescope/mini").contains("ann"));
+    assert!(!class.shell("ls marks/gradescope/mini marks/classroom/mini").contains("ann"));
     assert_has(&class.read("marks/canvas.csv"), ",\r\nbo");
     class.write("in/mini/times.csv", "student,mark\nann,\n");
     class.assert_marks(0, "ann,10,100|bo,10,100");

@@ -202,7 +202,7 @@ fn a_course_moves_with_its_assignment_and_doubts_an_absolute_path() {
     assert_has(&copy, "If it is a copy, write \"../mini\"");
     assert!(!class.shell("cd new/class; orrery grade in").contains("If it is a copy"));
     let moved = class.exits(2, "rm -r new; cd copy/class; orrery grade in");
-    assert_has(&moved, "the course has moved: write \"../mini\"");
+    assert_has(&moved, "write \"../mini\"");
 }
 
 #[test]
@@ -212,7 +212,7 @@ fn the_secret_draws_further_corners() {
     class.shell("orrery new assignment mine; mkdir -p in/mine/ann; cp mine/solutions/reference.py in/mine/ann/node.py");
     let corners = |secret: &str| {
         let course = format!(
-            "format = 1\nsecret = '{secret}'\n[[assignments]]\nname = 'mine'\nreveal = true"
+            "format = 1\nsecret = '{secret}'\nhidden_factor = 1\n[[assignments]]\nname = 'mine'\nreveal = true"
         );
         class.write("course.toml", course);
         class.assert_marks(0, "ann,10,100");

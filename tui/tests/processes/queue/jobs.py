@@ -6,9 +6,10 @@ import socket
 import sys
 import threading
 import time
+from pathlib import Path
 
 
-def client():
+def client() -> None:
     for line in sys.stdin:
         request = json.loads(line)
         if request["type"] == "add":
@@ -21,19 +22,20 @@ def client():
         print(json.dumps(reply), flush=True)
 
 
-def answer_reads():
+def answer_reads() -> None:
     listener = socket.create_server(("", 71))
     while True:
         with listener.accept()[0] as stream:
-            done = open("done").read().split()
-            elements = [int(element) for job, element in map(str.split, open("jobs")) if job in done]
+            done = Path("done").read_text().split()
+            jobs = map(str.split, Path("jobs").read_text().splitlines())
+            elements = [int(element) for job, element in jobs if job in done]
             stream.send(json.dumps(elements).encode())
 
 
-def server():
-    jobs = open("jobs", "a+")
+def server() -> None:
+    jobs = open("jobs", "a+")  # noqa: SIM115 (the server never ends)
     jobs.seek(0)
-    done = open("done", "a", buffering=1)
+    done = open("done", "a", buffering=1)  # noqa: SIM115
     threading.Thread(target=answer_reads).start()
     listener = socket.create_server(("", 70))
     while True:
@@ -45,7 +47,7 @@ def server():
             stream.send(line.split()[0].encode())
 
 
-def worker():
+def worker() -> None:
     stream = socket.create_connection(("db", 70))
     job = b"none"
     while job:

@@ -4,19 +4,23 @@ usage: compare.py simulated | real
 `real` must run as `unshare -Urn python3 compare.py real`. It makes two network namespaces for each case.
 """
 
+from __future__ import annotations
+
 import json
 import subprocess
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from typing import Any, Dict, Iterator
 
 END = 8
 NODES = ["n1", "n2"]
 OTHER = {"n1": "n2", "n2": "n1"}
+Case = Dict[str, Any]
 
 
-def read_cases():
+def read_cases() -> Iterator[Case]:
     for paragraph in Path("cases.txt").read_text().split("\n\n")[1:]:
         name, *lines = paragraph.strip().split("\n")
         keys = dict(line.strip().split(":") for line in lines)
@@ -29,7 +33,7 @@ def read_cases():
         }
 
 
-def simulate(numbered):
+def simulate(numbered: tuple[int, Case]) -> str | None:
     number, case = numbered
     commands = []
     for node in NODES:
@@ -71,30 +75,33 @@ parameters = {{ crash_kind = "{kind}", verify = false, checker_config = {{ {prin
 class Machine:
     """A network namespace, which lives as long as a sleeping process."""
 
-    def __init__(self, node):
+    def __init__(self, node: str) -> None:
         self.node = node
         self.holder = subprocess.Popen(["unshare", "-n", "sh", "-c", "echo; exec sleep 60"], stdout=subprocess.PIPE)
+        assert self.holder.stdout
         self.holder.stdout.readline()
         self.enter = ["nsenter", "-n", "-t", str(self.holder.pid)]
 
-    def ip(self, *commands):
+    def ip(self, *commands: str) -> None:
         subprocess.run([*self.enter, "ip", "-batch", "-"], input="\n".join(commands), text=True, check=True)
 
-    def connect(self):
+    def connect(self) -> None:
         number = self.node[1]
-        self.ip(f"link set {self.node} address 02:00:00:00:00:0{number} up", f"addr add 10.0.0.{number}/24 dev {self.node}")
+        self.ip(f"link set {self.node} address 02:00:00:00:00:0{number} up")
+        self.ip(f"addr add 10.0.0.{number}/24 dev {self.node}")
 
-    def set_link(self, is_open):
+    def set_link(self, is_open: bool) -> None:
         """The peer drops frames for another address without a word."""
         peer = OTHER[self.node][1]
-        self.ip(f"neigh replace 10.0.0.{peer} lladdr 02:00:00:00:00:0{peer if is_open else 9} dev {self.node} nud permanent")
+        address = f"02:00:00:00:00:0{peer if is_open else 9}"
+        self.ip(f"neigh replace 10.0.0.{peer} lladdr {address} dev {self.node} nud permanent")
 
-    def start(self, steps):
+    def start(self, steps: str) -> subprocess.Popen[str]:
         command = [*self.enter, "./peer", f"10.0.0.{OTHER[self.node][1]}", *steps.split()]
         return subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
 
 
-def run_for_real(case):
+def run_for_real(case: Case) -> dict[str, list[str]]:
     machines = {node: Machine(node) for node in NODES}
     holders = [machine.holder for machine in machines.values()]
     machines["n1"].ip(f"link add n1 type veth peer name n2 netns {machines['n2'].holder.pid}")
@@ -103,13 +110,13 @@ def run_for_real(case):
         machine.set_link(True)
     # The namespaces of the other cases are made meanwhile.
     time.sleep(2)
-    cut = set()
-    off = set()
+    cut: set[str] = set()
+    off: set[str] = set()
     start = time.monotonic()
     programs = {node: [machines[node].start(case["steps"][node][0])] for node in NODES}
     for seconds, word, *nodes in [*case["faults"], [END, "end"]]:
         time.sleep(max(0, start + float(seconds) - time.monotonic()))
-        node = nodes[0] if nodes else None
+        node = nodes[0] if nodes else ""
         if word in ("cut", "heal"):
             cut = set(nodes or NODES) if word == "cut" else set()
         elif word == "power":
@@ -130,13 +137,14 @@ def run_for_real(case):
             programs[node][-1].kill()
         elif word == "start":
             programs[node].append(machines[node].start(case["steps"][node][1]))
-    for process in [*holders, *programs["n1"], *programs["n2"]]:
+    processes: list[subprocess.Popen[Any]] = [*holders, *programs["n1"], *programs["n2"]]
+    for process in processes:
         process.kill()
         process.wait()
-    return {node: [line.strip() for program in programs[node] for line in program.stdout] for node in NODES}
+    return {node: [line.strip() for program in programs[node] for line in program.stdout or []] for node in NODES}
 
 
-def compare_with_linux(numbered):
+def compare_with_linux(numbered: tuple[int, Case]) -> str | None:
     _, case = numbered
     # On a busy machine, a fault can come too late.
     for _ in range(3):
@@ -146,7 +154,7 @@ def compare_with_linux(numbered):
     return f"Linux prints {prints}"
 
 
-def main():
+def main() -> None:
     cases = list(read_cases())
     is_real = sys.argv[1] == "real"
     with ThreadPoolExecutor(len(cases) if is_real else 2) as pool:
