@@ -40,6 +40,9 @@ impl<'a> Base<'a> {
         }
         let from = corners.from.map_or(milliseconds(until) / 10, milliseconds);
         let base = Self { name, document, corners, limits, from, until: milliseconds(until) };
+        if base.until <= from {
+            return Err(format!("the faults begin at {from}ms: write a later time as `until`"));
+        }
         for level in limits.extremes() {
             if let Level::Fault(_, length) = level
                 && base.until < from + milliseconds(length).max(1)

@@ -27,6 +27,7 @@ fn mistakes_in_the_manifest_have_their_line() {
         ("down = \"all\"", "down = 'some'", "\"minority\""),
         ("count = 4", "count = 0", "from 1"),
         ("until = \"1300ms\"", "until = '200ms'", "does not fit"),
+        ("until = \"1300ms\"", "until = '1s', from = '2s'", "a later time"),
         ("until = \"1300ms\"", "until = '9s'", "raise `stop_at`"),
         (", until = \"1300ms\"", "", "nothing says when the faults end"),
         ("\"tests/calm.toml\"", "'tests/calm.toml', 'hidden/none.toml'", "neither a file"),
