@@ -52,6 +52,7 @@ fn each_mistake_is_named_without_the_protocol() {
 #[test]
 fn a_reply_that_the_tests_accept_costs_no_point() {
     let desk = Desk::with_template();
+    desk.edit("mine/tests/check.py", "reply.type != \"take_ok\" or ", "");
     let reference = desk.read("mine/solutions/reference.py");
     let desk = desk.start("./mine");
     desk.write("node.py", &reference.replace("take_ok", "taken"));
