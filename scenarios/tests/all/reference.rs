@@ -102,12 +102,17 @@ fn code(cell: &str) -> Vec<&str> {
 #[track_caller]
 fn action(word: &str, written: &str) -> Action<Json> {
     let named = if word == "release" { "hold = {}" } else { "cut = \"halves\"" };
+    let (head, moment) = if word == "terminate" {
+        let machines = "protocol = \"linux\"\ncommand = \"sleep 9\"\nclient = \"cat\"";
+        (with_head(machines), "at = \"1s\"")
+    } else {
+        (head().to_string(), "when = \"deliver AppendEntries\"")
+    };
     let text = format!(
-        "{}clients = {{ count = 1 }}\nnew_version = {{}}\nplan = [\n\
+        "{head}clients = {{ count = 1 }}\nnew_version = {{}}\nplan = [\n\
          {{ name = \"crash\", at = \"0s\", crash = \"n2\" }},\n\
          {{ name = \"NAME\", at = \"0s\", {named} }},\n\
-         {{ when = \"deliver AppendEntries\", {word} = {written} }},\n]\n",
-        head()
+         {{ {moment}, {word} = {written} }},\n]\n"
     );
     let case = case_of(&text).unwrap_or_else(|errors| panic!("{text}\n{}", errors.plain()));
     case.plan.items.into_iter().next_back().expect("three items").action

@@ -98,7 +98,8 @@ impl Row {
         let file = self.command.rsplit(' ').next().unwrap();
         self.write(
             "groups = { given.command = 'COMMAND right', own = {} }
-            check.groups.own.never_decreases = 'latest'",
+            check.groups.own.never_decreases = 'latest'
+            check.goals = [{ name = 'heard', when = 'all(count == 3)' }]",
         );
         let line = format!(
             "mkdir -p task/tests task/solutions && cp assignment.toml task && echo Task > task/handout.md &&

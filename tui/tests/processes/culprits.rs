@@ -42,7 +42,10 @@ fn the_crash_that_lost_the_value_is_shown_among_harmless_ones() {
         );
         folder.write("s.toml", &scenario);
         if culprit == "n1" {
-            folder.run("orrery run s.toml", 1, &[" 7.000s ", "Left out: 12 faults"]);
+            // A node that had the value also shows its second crash after it.
+            let left_out =
+                if after == "n1" { "Left out: 10 faults" } else { "Left out: 12 faults" };
+            folder.run("orrery run s.toml", 1, &[" 7.000s ", left_out]);
         } else {
             folder.run("orrery run s.toml", 0, &["pass"]);
         }

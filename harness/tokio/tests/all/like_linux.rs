@@ -24,6 +24,7 @@ enum Program {
     ShortWrites,
     NoTimeout,
     Keepalive,
+    IdleKeepalive,
     UserTimeout,
     Machine,
     SyncAll,
@@ -43,7 +44,9 @@ impl App for Program {
         let seen = match *host.config() {
             Self::LongWrite => overwrite(&host, 512, 1)?,
             Self::ShortWrites => overwrite(&host, 8, 3)?,
-            Self::NoTimeout | Self::Keepalive | Self::UserTimeout => ask(&host).await?,
+            Self::NoTimeout | Self::Keepalive | Self::IdleKeepalive | Self::UserTimeout => {
+                ask(&host).await?
+            }
             Self::Machine => {
                 std::fs::create_dir("/data")?;
                 let has_room = rustix::fs::statvfs("/data")?.f_bavail > 0;
@@ -76,7 +79,7 @@ fn overwrite(host: &Host<Program>, size: usize, writes: usize) -> Result<String>
     Ok(std::fs::read("data")?.chunks(size).map(letter).collect())
 }
 
-/// `n1` asks after a second, and `n2` responds after ten.
+/// `n1` asks after a second, or with `IdleKeepalive` at once. `n2` responds after ten seconds.
 async fn ask(host: &Host<Program>) -> Result<String> {
     if host.id() != N1 {
         let (mut stream, _) = TcpListener::bind("0.0.0.0:80").await?.accept().await?;
@@ -86,7 +89,7 @@ async fn ask(host: &Host<Program>) -> Result<String> {
     }
     let start = Instant::now();
     let mut stream = TcpStream::connect("n2:80").await?;
-    if *host.config() == Program::Keepalive {
+    if matches!(host.config(), Program::Keepalive | Program::IdleKeepalive) {
         sockopt::set_socket_keepalive(&stream, true)?;
         sockopt::set_tcp_keepidle(&stream, Duration::from_secs(2))?;
         sockopt::set_tcp_keepintvl(&stream, Duration::from_secs(1))?;
@@ -94,7 +97,9 @@ async fn ask(host: &Host<Program>) -> Result<String> {
     } else if *host.config() == Program::UserTimeout {
         sockopt::set_tcp_user_timeout(&stream, 2_000)?;
     }
-    sleep(1_000).await;
+    if *host.config() != Program::IdleKeepalive {
+        sleep(1_000).await;
+    }
     stream.write_u8(1).await?;
     let response = stream.read_u8().await.map_err(|error| error.kind());
     Ok(format!("{response:?} after {} s", start.elapsed().as_secs()))
@@ -134,7 +139,9 @@ fn each_sector_survives_or_not_with_its_writes_in_order() {
 fn only_its_own_timeouts_end_a_stream_in_a_partition() {
     for (program, result) in [
         (Program::NoTimeout, "Ok(7) after 30 s"),
-        (Program::Keepalive, "Err(TimedOut) after 5 s"),
+        // Linux sends no keepalive probes while it retransmits.
+        (Program::Keepalive, "Ok(7) after 30 s"),
+        (Program::IdleKeepalive, "Err(TimedOut) after 5 s"),
         (Program::UserTimeout, "Err(TimedOut) after 3 s"),
     ] {
         assert_eq!(outcomes(program, &partition(), 1), [result]);

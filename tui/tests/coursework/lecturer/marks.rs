@@ -209,13 +209,15 @@ fn a_course_moves_with_its_assignment_and_doubts_an_absolute_path() {
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn the_secret_draws_further_corners() {
     let class = Class::empty();
-    class.shell("orrery new assignment mine; mkdir -p in/mine/ann; cp mine/solutions/reference.py in/mine/ann/node.py");
+    // Only a student who fails a test gets the files of the tests.
+    class.shell("orrery new assignment mine; mkdir -p in/mine/ann");
+    class.shell("sed 's/self.sync()/pass/' mine/solutions/reference.py > in/mine/ann/node.py");
     let corners = |secret: &str| {
         let course = format!(
             "format = 1\nsecret = '{secret}'\nhidden_factor = 1\n[[assignments]]\nname = 'mine'\nreveal = true"
         );
         class.write("course.toml", course);
-        class.assert_marks(0, "ann,10,100");
+        class.assert_marks(0, "ann,4,40");
         class.shell("cat marks/students/ann/mine/hidden/corner-restarts-[5-8].toml")
     };
     let drawn = corners(SECRET);
