@@ -115,6 +115,21 @@ fn the_order_of_options_does_not_change_the_token() {
 }
 
 #[test]
+fn links_that_are_cut_together_are_one_step() {
+    let text = out(&scratch("cuts").typed("run raft --duration 2s --cut n1-n4,n2-n5@1s..1500ms"));
+    assert!(has(&text, "Links are cut: n1-n4 and n2-n5") && has(&text, "heals"), "{text}");
+    assert!(!has(&text, "The link between"), "{text}");
+}
+
+#[test]
+fn a_sweep_says_what_the_statistics_of_commit_count() {
+    let text = out(&scratch("commit-statistics").typed("sweep 2pc --loss 1% --seeds 0..2"));
+    let rows: Vec<_> = text.lines().filter(|row| row.starts_with("  messages")).collect();
+    assert!(rows.len() == 1 && rows[0].contains("(of commits)"), "{text}");
+    assert!(text.contains("blocked (by locks)"), "{text}");
+}
+
+#[test]
 fn a_short_file_restarts_a_role_and_tells_a_bridge() {
     let folder = scratch("short-plan");
     let file = "protocol = 'raft'\nduration = '3s'\nplan = [

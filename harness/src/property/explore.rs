@@ -231,8 +231,8 @@ fn search(subject: &dyn Subject, case: &Case, bounds: Bounds) -> Result<Explored
     };
     let reason = exploration.doubt.or(exploration.bound).unwrap_or_default();
     Err(format!(
-        "the exploration of {} states has no verdict: {}.\n{advice}",
-        exploration.states,
+        "the exploration of {} has no verdict: {}.\n{advice}",
+        counted(exploration.states, "state"),
         groups.with_names(&reason)
     ))
 }

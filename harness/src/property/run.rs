@@ -331,7 +331,8 @@ impl Test<'_> {
             Stop::Interrupt => "\nA smaller run may exist: the search was interrupted.".into(),
         }));
         if self.settings.is_shown && deadline.stop() != Some(Stop::Interrupt) {
-            let problem = self.show(case).err();
+            let title = format!("A failure of {}", name_of(case));
+            let problem = self.show(&Case { title, ..case.clone() }).err();
             parts.extend(problem.map(|it| format!("\nThe debugger did not open: {it}")));
             return parts.join("\n");
         }

@@ -35,9 +35,9 @@ pub(super) fn replay(
     output.line("")?;
     let event = arguments.at.map_or_else(|| String::from("EVENT"), |event| event.to_string());
     if library == Library::Python {
-        output.line(format!(
-            "  stop in pdb:   add --at {event}, or write breakpoint() in your code"
-        ))?;
+        if arguments.at.is_none() {
+            output.line("  stop in pdb:   add --at EVENT, or write breakpoint() in your code")?;
+        }
         output.line(format!("  in an IDE:     debug {SCRIPT}"))?;
     } else {
         let name = match library {

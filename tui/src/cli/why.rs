@@ -54,9 +54,10 @@ pub(super) fn why(cli: &Cli, arguments: &Why, output: &mut Output) -> Result<Exi
         let chain = why::cone(session, number).chain;
         tell_chain(session, &chain[chain.len().saturating_sub(LAST)..], output)?;
     }
-    let (all, nodes) = (cone.events.len(), nodes(session, &cone));
+    let all = cone.events.len();
+    let nodes = summary::counted(nodes(session, &cone) as u64, "node");
     output.line(format!(
-        "\nIn all, {all} of the {event} events can have influenced event {event}, on {nodes} nodes."
+        "\nIn all, {all} of the {event} events can have influenced event {event}, on {nodes}."
     ))?;
     if !cone.faults.is_empty() {
         output.line("Faults among them:")?;

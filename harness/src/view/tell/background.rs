@@ -26,6 +26,17 @@ struct Reign {
     until: SimTime,
 }
 
+/// Whether both faults cut links, or both repair cut links.
+fn is_same_change(one: &Fault, other: &Fault) -> bool {
+    match (&one.kind, &other.kind) {
+        (FaultKind::Cut(_), FaultKind::Cut(_)) => true,
+        (FaultKind::Heal { ended: one, .. }, FaultKind::Heal { ended: other, .. }) => {
+            *one == [Lasting::Partition] && one == other
+        }
+        _ => false,
+    }
+}
+
 impl Run<'_> {
     /// Whether the scenario has a sentence about this event.
     pub(super) fn is_noted(&self, event: u64) -> bool {
@@ -42,8 +53,9 @@ impl Run<'_> {
     }
 
     /// The faults, without the end of a partition that has cut no link, such as one with all nodes on one side.
+    /// Of several cuts or repairs at one time, the last says which links are cut.
     fn told_faults(&self) -> Vec<&Timed<Fault>> {
-        let mut faults = vec![];
+        let mut faults: Vec<&Timed<Fault>> = vec![];
         let mut is_cut = false;
         for fault in &self.log.faults {
             match &fault.what.kind {
@@ -56,6 +68,8 @@ impl Run<'_> {
                 }
                 _ => {}
             }
+            faults
+                .pop_if(|last| last.time == fault.time && is_same_change(&last.what, &fault.what));
             faults.push(fault);
         }
         faults

@@ -7,7 +7,8 @@ use orrery_course::{Assignment, Calibration, Error, Options, Rejection, Requirem
 use serde_json::{Value as Json, json};
 
 use super::args::Calibrate;
-use crate::cli::output::{Output, Tone, bar};
+use crate::cli::output::{Output, Tone};
+use crate::cli::student::Progress;
 use crate::cli::student::author::note_unused_files;
 use crate::cli::{Cli, CliError, Exit};
 
@@ -53,14 +54,14 @@ fn all(
     let (mut exit, mut results) = (Exit::AsExpected, Vec::new());
     for assignment in chosen(course.as_ref(), &arguments.assignments)? {
         note_unused_files(&assignment);
-        let bar = bar(0, "testing {msg}", arguments.json);
+        let progress = Progress::new(arguments.json);
         let options = Options {
             seeds: &|requirement: &Requirement| {
                 (0..arguments.seeds.max(requirement.seeds)).collect()
             },
             verify_below: Some(VERIFIED_SEEDS),
             progress: &|requirement| {
-                bar.set_message(format!("{}/{}", assignment.name, requirement.name));
+                progress.begin(&format!("{}/{}", assignment.name, requirement.name));
             },
             jobs: super::jobs(arguments.jobs),
             stories: 0,
@@ -71,7 +72,7 @@ fn all(
         if let Some(course) = course.as_ref().filter(|course| course.has_hidden_test(&assignment)) {
             problems.extend(hidden_problem(cli, course, &assignment, options)?);
         }
-        bar.finish_and_clear();
+        drop(progress);
         report(&calibration, &problems, output)?;
         results.push(as_json(&calibration, &problems));
         if !problems.is_empty() {

@@ -23,7 +23,7 @@ use orrery_process::lab::Layout;
 use super::output::Output;
 use super::{Cli, CliError, Exit};
 use args::Command;
-use progress::Progress;
+pub(super) use progress::Progress;
 
 impl From<Error> for CliError {
     fn from(error: Error) -> Self {

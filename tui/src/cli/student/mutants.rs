@@ -4,8 +4,9 @@ use std::io;
 
 use orrery_course::{Assignment, Fate, Measurement, Mutant, Options, Sample};
 
+use super::Progress;
 use super::args::NewAssignment;
-use crate::cli::output::{Output, Tone, bar};
+use crate::cli::output::{Output, Tone};
 use crate::cli::{Cli, CliError, Exit};
 
 pub(super) fn measure(
@@ -17,14 +18,12 @@ pub(super) fn measure(
     let seed = arguments.seed.unwrap_or(0);
     let sample = arguments.sample.map_or(Sample::ALL, |size| Sample::drawn(size as usize, seed));
     let sample = sample.named(&arguments.only);
-    let bar = bar(0, "{bar:30} {pos} of {len} mutants", arguments.json);
-    let progress = |done: usize, all: usize| {
-        bar.set_length(all as u64);
-        bar.set_position(done as u64);
-    };
+    let progress = Progress::new(arguments.json);
+    progress.begin("mutants");
+    let count = |done: usize, all: usize| progress.show(format!(": {done} of {all}"));
     let jobs = Options::default().jobs;
-    let measured = orrery_course::measure(&cli.registry, assignment, sample, jobs, &progress);
-    bar.finish_and_clear();
+    let measured = orrery_course::measure(&cli.registry, assignment, sample, jobs, &count);
+    drop(progress);
     let measured = measured?;
     show(&measured, "", output)?;
     for problem in &measured.problems {

@@ -12,7 +12,7 @@ use crate::cli::output::{Output, bar};
 /// A pipe or a log gets a line after so long a silence.
 const SILENCE: Duration = Duration::from_secs(30);
 
-pub(super) struct Progress {
+pub(in crate::cli) struct Progress {
     bar: ProgressBar,
     is_silent: bool,
     last_line: Mutex<Instant>,
@@ -21,7 +21,7 @@ pub(super) struct Progress {
 }
 
 impl Progress {
-    pub(super) fn new(is_silent: bool) -> Self {
+    pub(in crate::cli) fn new(is_silent: bool) -> Self {
         let bar = bar(0, "{prefix}{msg} ({elapsed})", is_silent);
         if !bar.is_hidden() {
             bar.enable_steady_tick(Duration::from_secs(1));
@@ -29,7 +29,7 @@ impl Progress {
         Self { bar, is_silent, last_line: Mutex::new(Instant::now()), solution: Mutex::default() }
     }
 
-    pub(super) fn begin(&self, requirement: &str) {
+    pub(in crate::cli) fn begin(&self, requirement: &str) {
         let solution = self.solution.lock().expect("printing does not panic");
         let activity = format!("testing {requirement}");
         self.bar.set_prefix(format!("{}{solution}", activity.trim_end()));

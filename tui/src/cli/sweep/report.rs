@@ -81,7 +81,8 @@ pub(super) fn print(
                 ))?;
             }
         } else {
-            statistics(header, report, output)?;
+            let protocol = resolved.map(|it| it.case.protocol.as_str());
+            statistics(header, report, protocol, output)?;
             output.line("")?;
             properties(results, output)?;
             rates(report, output)?;
@@ -269,6 +270,7 @@ pub(super) fn verdicts(results: &SweepResults, output: &mut Output) -> Result<()
 fn statistics(
     header: &SweepHeader,
     report: &SweepReport,
+    protocol: Option<&str>,
     output: &mut Output,
 ) -> Result<(), CliError> {
     if report.stats.is_empty() {
@@ -279,11 +281,18 @@ fn statistics(
         "  {:<22} {:>14} {:>12} {:>12} {:>12} {:>12}",
         "per run", "mean", "sd", "min", "median", "max"
     ))?;
-    for known in &header.statistics {
+    for (place, known) in header.statistics.iter().enumerate() {
         let Some(summary) = report.stats.get(&known.name) else { continue };
-        let name = match known.unit.as_str() {
-            "" => known.name.clone(),
-            unit => format!("{} ({unit})", known.name),
+        // A statistic of the protocol replaces the engine's with the same name.
+        if header.statistics[place + 1..].iter().any(|later| later.name == known.name) {
+            continue;
+        }
+        let name = match (protocol, known.name.as_str(), known.unit.as_str()) {
+            // These released names suggest all messages, and blocked transactions.
+            (Some("commit"), "messages", _) => String::from("messages (of commits)"),
+            (Some("commit"), "blocked", _) => String::from("blocked (by locks)"),
+            (_, name, "") => name.to_string(),
+            (_, name, unit) => format!("{name} ({unit})"),
         };
         let numbers = [summary.mean, summary.sd, summary.min, summary.p50, summary.max];
         let cells = numbers.map(|number| format!("{:>12}", significant(number, 4, 4)));

@@ -93,7 +93,7 @@ impl Model {
             {
                 self.schedule(larger);
             }
-            None => self.say(told(&found)),
+            None => self.say(told(&found, round.faults)),
         }
     }
 
@@ -130,17 +130,23 @@ fn under_way(round: Round) -> String {
 }
 
 /// The message if no rule is violated.
-fn told(found: &Exploration) -> String {
+fn told(found: &Exploration, faults: Faults) -> String {
     let states = found.states;
+    let tried = match faults {
+        Faults { drops: 1.., .. } => "with one lost message",
+        Faults { duplicates: 1.., .. } => "with one duplicate",
+        Faults { crashes: 1.., .. } => "with one crash",
+        _ => "without faults",
+    };
     let reach = match (&found.bound, found.depth) {
         (None, _) if found.doubt.is_some() => format!("nothing was found in all {states} states"),
         (None, _) => {
-            format!("whatever follows, no rule is violated: these are all {states} states")
+            format!("no rule is violated {tried}: these are all {states} states")
         }
         (Some(_), Some(depth)) => {
-            format!("no rule is violated within {depth} steps, whatever happens: {states} states")
+            format!("no rule is violated within {depth} steps {tried}: {states} states")
         }
-        (Some(bound), None) => format!("no rule is violated in {states} states: {bound}"),
+        (Some(bound), None) => format!("no rule is violated in {states} states {tried}: {bound}"),
     };
     // An incomplete search decides no rule, and `reach` says so.
     let rules = if found.bound.is_none() { &found.rules[..] } else { &[] };

@@ -84,6 +84,21 @@ impl Fault {
     }
 }
 
+/// The faults that need a line. Of several cuts or repairs at one time, that is the last.
+pub(super) fn to_tell(run: &Run) -> Vec<&Fault> {
+    let mut faults: Vec<&Fault> = vec![];
+    for fault in &run.faults {
+        let is_of_links = fault.what == "partition" || fault.amount == "partition";
+        faults.pop_if(|last| {
+            is_of_links
+                && (last.what, &last.amount) == (fault.what, &fault.amount)
+                && run.time(last.event) == run.time(fault.event)
+        });
+        faults.push(fault);
+    }
+    faults
+}
+
 /// Each sentence about nodes, with its kind of fault and its amount, in which `$` is the second hole.
 const OF_NODES: [(&str, &str, &str); 10] = [
     ("The [clock|clocks] of <any> [runs|run] at the right speed", "rate", "0"),

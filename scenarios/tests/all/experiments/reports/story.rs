@@ -35,7 +35,7 @@ fn readings(text: &str) -> impl Iterator<Item = (&str, &str)> {
 pub(super) fn check(run: &Run, units: &[Unit], rows: &[(bool, String)]) -> Checked {
     let nothing = vec![Told::default(); units.len()];
     let mut told = nothing.clone();
-    let mut untold: Vec<_> = run.faults.iter().collect();
+    let mut untold = faults::to_tell(run);
     let mut folds = vec![];
     let mut is_example = false;
     for (is_fault, row) in rows {
