@@ -150,7 +150,7 @@ fn a_late_append_comes_back_after_a_put() {
     let lab = Lab::new("kvraft", Part::Service);
     let late = r#"{ name = "late", at = "99ms", disturb = { from = "n4", delay = "700ms" } }, { at = "150ms", heal = "late" }"#;
     let put = lab.ask(600, r#"put = { client = 2, key = "$key", value = "<2>" }"#);
-    let told = ["it is back after a Put", "some messages from n4 are delayed", "[late: sent at"];
+    let told = ["it is back after a Put", "Messages from n4 take 700ms longer", "[late: sent at"];
     lab.fails("repeats", &[&lab.write("append"), late, &put], "At Most Once", &told);
 }
 

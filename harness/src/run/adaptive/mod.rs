@@ -1,7 +1,7 @@
 //! Adaptive swarms: random faults that follow the nodes' timeouts, and meet their requests.
 //!
-//! An outage of 500 ms tests nothing of a lease of 15 s. So a [pilot run](pilot) first observes the nodes. Each seed then draws a
-//! [time scale](scales) that suits their timeouts, and the swarm aims [some faults](super::swarm) at the requests that the pilot
+//! An outage of 500 ms tests nothing of a lease of 15 s. So a pilot run first observes the nodes. Each seed then draws a
+//! time scale that suits their timeouts, and the swarm aims [some faults](super::swarm) at the requests that the pilot
 //! has seen. For that lease, with a heartbeat each second:
 //!
 //! | longest outage | faults occur for | rough share of the runs |
