@@ -55,16 +55,18 @@ fn a_hunt_finds_the_mistakes_of_python_nodes() {
 
 #[test]
 #[ignore = "needs tracing"]
-fn twenty_runs_find_the_mistakes_of_linux_programs() {
+fn a_short_sweep_finds_the_mistakes_of_linux_programs() {
     let folder = Folder::new("classic-machines", &format!("{FOLDER}/machines"));
     for (name, _, rule) in MISTAKES {
         if !is_whole() && name != "retry_without_key" {
             continue;
         }
         let sweep = format!("orrery sweep {name}.toml --set verify=false --stop-at-failure");
-        for first in seeds().map(|seed| 20 * (seed - 1)) {
+        // Only about one run in fourteen shows a missing fence, so twenty runs often miss it.
+        let runs = if name == "lock_without_fencing" { 60 } else { 20 };
+        for first in seeds().map(|seed| runs * (seed - 1)) {
             folder.run(
-                &format!("{sweep} --set wrong=true --seeds {first}..{}", first + 20),
+                &format!("{sweep} --set wrong=true --seeds {first}..{}", first + runs),
                 1,
                 &[rule],
             );
