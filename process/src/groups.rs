@@ -12,7 +12,6 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value as Json};
 
 use crate::definition::NODES;
-use crate::linux::Policy;
 use crate::parameters::{Parameters, Words};
 
 /// The faults that strike single nodes, by their words in `faults`.
@@ -52,6 +51,16 @@ pub(crate) struct Group {
     /// For `linux`: when a command that has ended is started again; as in the scenario if absent.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub supervisor: Option<Policy>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[schemars(inline)]
+pub(crate) enum Policy {
+    #[default]
+    None,
+    OnFailure,
+    Always,
 }
 
 impl Group {

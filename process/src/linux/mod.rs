@@ -30,7 +30,6 @@ use orrery_harness::Subject;
 
 use crate::host::Shared;
 
-pub(crate) use supervisor::Policy;
 pub(crate) use unserved::symptoms;
 
 const MANUAL: &str = "docs/test/linux.md";

@@ -13,8 +13,8 @@ use serde_json::{Map, Value as Json};
 
 use super::faults::CrashKind;
 use super::setup::LONGEST;
-use super::supervisor::Policy;
 use crate::body::intern;
+use crate::groups::Policy;
 use crate::parameters::{Parameters as Common, Words};
 
 /// The parameters that mean the same as in `process`.

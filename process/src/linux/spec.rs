@@ -10,7 +10,7 @@ use orrery_sim::NodeId;
 
 use super::parameters::{Parameters, for_node};
 use super::software::{Shims, Software, words};
-use super::supervisor::Policy;
+use crate::groups::Policy;
 
 const VARIABLES: [(&str, &str); 6] = [
     ("HOME", HOME),

@@ -6,27 +6,16 @@ use std::time::Duration as ProgramTime;
 use orrery_harness::Case;
 use orrery_sim::plan::{Action, EngineAction};
 use orrery_sim::{Duration, NodeId};
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
 
 use super::execution::Execution;
 use super::parameters::Parameters;
+use crate::groups::Policy;
 
 const RESTART_DELAY: Duration = Duration::from_secs(1);
 /// That of `docker stop`.
 const GRACE: Duration = Duration::from_secs(10);
 /// After so many failed starts in a row, a machine counts as broken.
 const FAILED_STARTS: usize = 3;
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-#[schemars(inline)]
-pub(crate) enum Policy {
-    #[default]
-    None,
-    OnFailure,
-    Always,
-}
 
 /// The supervisor of one machine.
 #[derive(Clone, Copy)]
