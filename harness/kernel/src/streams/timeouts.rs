@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use super::{CONNECT_TIMEOUT, Phase, Stream, Streams, receipts};
+use super::{CONNECT_TIMEOUT, Key, Phase, Stream, Streams, receipts};
 use crate::{Effect, Errno, Fd, Kernel, Setting, State, earlier};
 
 /// Linux gives up after retransmitting for so long (`tcp_retries2` in `Documentation/networking/ip-sysctl.rst`).
@@ -72,11 +72,25 @@ impl Watch {
             Phase::Open | Phase::Lost => self.gives_up.or_else(|| Some(self.next_probe(stream)?.0)),
         }
     }
+
+    /// When the stream looks for the receipt of a write. Keepalive begins with that receipt, which causes no event.
+    fn next_look(&self, stream: &Stream, now: Duration) -> Option<Duration> {
+        let [idle, _] = self.keepalive?;
+        if !stream.is_unacknowledged() {
+            return None;
+        }
+        let first_probe = stream.heard.max(self.last_write) + idle;
+        Some(if first_probe > now { first_probe } else { now + idle.max(Duration::from_secs(1)) })
+    }
 }
 
 impl Streams {
     pub(crate) fn next_check(&self) -> Option<Duration> {
-        self.watched.iter().map(|(key, watch)| watch.deadline(&self.open[key])).fold(None, earlier)
+        let next = |(key, watch): (&Key, &Watch)| {
+            let stream = &self.open[key];
+            earlier(watch.deadline(stream), watch.next_look(stream, self.now))
+        };
+        self.watched.iter().map(next).fold(None, earlier)
     }
 
     /// Sends the probes that are due, and fails the streams that have waited too long.
