@@ -18,7 +18,16 @@ struct Case<'a> {
 pub(super) fn report(marks: &Marks<'_>) -> String {
     let mut xml = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n");
     for graded in marks.graded {
-        let mut cases = marks.mark(graded).map(|mark| cases(&mark)).unwrap_or_default();
+        let mut cases = if graded.entry.is_withheld() {
+            vec![Case {
+                name: "grading",
+                problem: Some("skipped"),
+                message: "withheld".into(),
+                text: String::new(),
+            }]
+        } else {
+            marks.mark(graded).map(|mark| cases(&mark)).unwrap_or_default()
+        };
         if let Some(error) = graded.error() {
             cases.push(Case {
                 name: "grading",

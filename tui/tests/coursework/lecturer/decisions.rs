@@ -135,6 +135,10 @@ fn a_withheld_mark_reaches_neither_the_student_nor_the_gradebook() {
     assert!(!class.shell("cat marks/students/ann/*").contains("10"));
     assert!(!class.shell("ls marks/gradescope/mini marks/classroom/mini").contains("ann"));
     assert_has(&class.read("marks/canvas.csv"), ",\r\nbo");
+    let junit = class.read("marks/junit.xml");
+    let (of_ann, of_bo) = junit.split_once("mini.bo").unwrap();
+    assert_has(of_ann, r#"<skipped message="withheld">"#);
+    assert!(!of_ann.contains("points") && of_bo.contains("points"), "{junit}");
     class.write("in/mini/times.csv", "student,mark\nann,\n");
     class.assert_marks(0, "ann,10,100|bo,10,100");
 }
