@@ -702,3 +702,23 @@ fn a_missed_goal_is_told_from_a_violation_and_in_the_protocols_words() {
     let violated = told("run raft/liar");
     assert!(violated.contains("violated:") && !violated.contains("no progress"), "{violated}");
 }
+
+#[test]
+fn a_failure_without_its_saved_events_is_said_to_have_changed_only_if_it_has() {
+    let folder = scratch("without-saved-events");
+    for (protocol, event) in [("paxos", "note Learned #3"), ("2pc", "deliver Commit #2")] {
+        folder.write("first.toml", &format!("protocol = '{protocol}'\ncheck.never = ['{event}']"));
+        folder.typed(&format!("shrink first.toml --out {protocol}.toml"));
+        let saved = folder.read(&format!("{protocol}.toml"));
+        // Without its rule, the same run passes.
+        let (same, _) = saved.split_once("never = [").unwrap();
+        let other_times = same.replace("8ms..14ms", "2ms..4ms");
+        let other_message = same.replace(" Prepare ", " Other ");
+        for (text, has_changed) in [(same, false), (&other_times, true), (&other_message, true)] {
+            folder.write("edited.toml", text);
+            let output = folder.typed("run edited.toml");
+            let run = err(&output) + &printed(&output, 0);
+            assert_eq!(run.contains("the run has changed"), has_changed, "{run}");
+        }
+    }
+}

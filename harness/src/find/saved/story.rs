@@ -27,8 +27,8 @@ impl Fit {
         session.use_labels(true);
         let differs = |(time, event, text): &&(&str, u64, &str)| {
             session.row(*event).is_none_or(|row| {
-                let is_other = |told| message(&event_line(&row)) != Some(told);
-                row.time.to_string() != *time || message(text).is_some_and(is_other)
+                !is_same_time(time, &row.time.to_string())
+                    || is_other_message(text, &event_line(&row))
             })
         };
         let first = told.iter().find(differs).filter(|_| session.report().verdict == Verdict::Pass);
@@ -38,17 +38,34 @@ impl Fit {
     }
 }
 
-/// The time, the event and the text of a line such as `0.152000s  #17  n1 -> n2 Vote`.
+/// The time, the event and the text of a line such as `0.152s  #17  n1 -> n2 Vote`.
 fn stamp(line: &str) -> Option<(&str, u64, &str)> {
-    let (time, rest) = line.trim().split_once("  #")?;
+    let (time, rest) = line.trim().split_once(" #")?;
+    let time = time.trim_end();
     let (event, text) = rest.split_once(' ')?;
     time.parse::<orrery_sim::Duration>().ok()?;
     Some((time, event.parse().ok()?, text.trim_start()))
 }
 
-/// The sender, the receiver and the first word of a message.
-fn message(text: &str) -> Option<[String; 3]> {
-    let (from, rest) = text.split_once(" -> ").filter(|(from, _)| !from.contains(' '))?;
-    let mut words = rest.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
-    Some([from, words.next()?, words.next()?].map(String::from))
+/// A trace can leave out the last digits of a time.
+fn is_same_time(told: &str, actual: &str) -> bool {
+    actual.starts_with(told.trim_end_matches('s'))
+}
+
+/// Whether `told` is about a message, and `actual` is not about that one. One line of a trace can have several receivers.
+fn is_other_message(told: &str, actual: &str) -> bool {
+    let Some((told_sender, told_words)) = message(told) else { return false };
+    let Some((sender, words)) = message(actual) else { return true };
+    let mut receiver_and_kind = words.iter().take(2);
+    sender != told_sender || receiver_and_kind.any(|word| !told_words.contains(word))
+}
+
+/// The sender of a message, and the words after the arrow. Two spaces separate these from its effects.
+fn message(text: &str) -> Option<(&str, Vec<&str>)> {
+    let (sender, rest) = text.split("  ").next()?.split_once(" -> ")?;
+    if sender.contains(' ') {
+        return None;
+    }
+    let words = rest.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
+    Some((sender, words.collect()))
 }
