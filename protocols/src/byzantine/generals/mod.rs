@@ -129,8 +129,11 @@ fn ic1(given: &mut Given, node: NodeId, note: &Note, world: WorldRef<'_, General
 fn loyal_commander(given: &Given, world: WorldRef<'_, General>) -> Result<(), String> {
     match given.order {
         _ if given.is_checked => Ok(()),
-        Some((by, _)) if world.node(by).is_some() => Err("no loyal lieutenant has decided".into()),
-        _ => Err("the commander is a traitor or has crashed".into()),
+        Some((by, _)) if world.node(by).is_some() => {
+            Err("no loyal lieutenant has decided after the order".into())
+        }
+        Some(_) => Err("the commander has crashed".into()),
+        None => Err("no loyal commander has given an order".into()),
     }
 }
 
