@@ -225,7 +225,8 @@ fn search(subject: &dyn Subject, case: &Case, bounds: Bounds) -> Result<Explored
     let advice = if exploration.states >= u64::from(states) {
         "Lower the bounds, set `Bounds::depth`, or raise `Bounds::states`."
     } else if exploration.bound.is_none() {
-        "If the nodes need more to get that far, raise `Bounds::timers` or `Bounds::operations`."
+        "If the nodes need more to get that far, raise `Bounds::timers` or `Bounds::operations`.\n\
+         If only a run can decide it, use `.check` or `.hunt`."
     } else {
         "`.hunt` needs no bounds."
     };
