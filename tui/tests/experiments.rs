@@ -274,3 +274,46 @@ fn a_spent_budget_blames_a_node_only_if_events_are_dense() {
         assert!(has(&text, advice), "{text}");
     }
 }
+
+#[test]
+fn a_run_with_incomplete_evidence_is_not_called_safe() {
+    let folder = scratch("incomplete-evidence");
+    let ignoring = "3pc --duration 2s --set \"check.ignore=['AC1 Agreement','Money Conserved']\"";
+    let violating = format!("{ignoring} --partition n3@precommit");
+    let plan = "plan = [{ when = 'note Elected #9', crash = 'n1' }]";
+    folder.write("no-crash.toml", &format!("protocol = 'raft'\nstop_at = '1s'\n{plan}"));
+    for (case, answer, reason) in [
+        (&*violating, "Unknown", "`AC1 Agreement` is violated, and ignored"),
+        ("no-crash.toml", "Unknown", "The evidence is incomplete"),
+        (ignoring, "Yes", "No rule was broken"),
+    ] {
+        let run = out(&folder.typed(&format!("run {case}")));
+        assert!(has(&run, &format!("Safe?       {answer}. {reason}.")), "{run}");
+        let sweep = out(&folder.typed(&format!("sweep {case} --seeds 1..2")));
+        assert!(has(&sweep, &format!("Safe?       {answer} in 1 run")), "{sweep}");
+    }
+}
+
+#[test]
+fn a_minority_is_mentioned_only_if_it_is_no_quorum() {
+    let folder = scratch("small-quorum");
+    for (quorum, is_stuck) in [(2, false), (3, true)] {
+        let command = format!("run paxos --nodes 5 --crash n3,n4,n5@0s --quorum {quorum}");
+        let run = out(&folder.typed(&format!("{command} --duration 3s")));
+        assert_eq!(has(&run, "no majority of 5 nodes"), is_stuck, "{run}");
+        assert_eq!(has(&run, "Decided?    No."), is_stuck, "{run}");
+    }
+}
+
+#[test]
+fn a_late_commander_is_not_called_a_traitor() {
+    let folder = scratch("late-commander");
+    for (fault, reason) in [
+        ("--pause n1@0s", "no loyal commander has given an order"),
+        ("--pause n1@0s..5s", "no loyal lieutenant has decided after the order"),
+        ("--crash n1@5ms", "the commander has crashed"),
+    ] {
+        let run = out(&folder.typed(&format!("run generals {fault}")));
+        assert!(has(&run, &format!("not checked: IC2: {reason}")), "{run}");
+    }
+}

@@ -140,6 +140,11 @@ impl Checklist {
         self.incomplete.get_or_insert_with(|| reason.into());
     }
 
+    /// Whether nothing was [recorded as incomplete](Self::record_incomplete).
+    pub(crate) const fn is_complete(&self) -> bool {
+        self.incomplete.is_none()
+    }
+
     /// Fail if anything is violated. Pass if the evidence is complete, and all required properties have held. Otherwise unknown.
     pub fn verdict(&self) -> Verdict {
         let is_violated = |result: &PropertyResult| result.status == PropertyStatus::Violated;

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use orrery_sim::text::plural;
 use orrery_sim::{ClientId, NodeId, SimTime};
 
-use crate::run::properties::{PropertyKind, PropertyResult, PropertyStatus};
+use crate::run::properties::{Checklist, PropertyKind, PropertyResult, PropertyStatus};
 use crate::run::report::{Failure, FailureKind, Report, Verdict};
 use crate::run::runner::Runner;
 use crate::run::runner::lives::{Condition, Lives};
@@ -92,16 +92,17 @@ impl Answer {
     }
 
     /// All answers of a run. After a violation, only that on safety counts.
-    pub(crate) fn of_run<'p>(
+    pub(crate) fn of_run(
         report: &Report,
-        properties: impl Iterator<Item = &'p PropertyResult>,
+        checklist: &Checklist,
         progress: Option<Progress>,
     ) -> Answers {
         let mut answers = match progress {
             Some(progress) if Self::violation(report).is_none() => progress.answers,
             _ => Answers::new(),
         };
-        answers.insert(Question::Safe, Self::of_safety(report, properties));
+        let safety = Self::of_safety(report, checklist.results(), checklist.is_complete());
+        answers.insert(Question::Safe, safety);
         answers
     }
 
@@ -112,13 +113,17 @@ impl Answer {
         report.violation.as_ref().filter(is_unsafe)
     }
 
-    /// Whether a run was safe. That needs a check that has held, and none that was left undecided.
+    /// Whether a run was safe. That needs complete evidence, a check that has held, and none that was left undecided.
     pub(crate) fn of_safety<'p>(
         report: &Report,
         properties: impl Iterator<Item = &'p PropertyResult>,
+        is_complete: bool,
     ) -> Self {
         if Self::violation(report).is_some() {
             return if report.verdict == Verdict::Fail { Self::No } else { Self::Unknown };
+        }
+        if !is_complete {
+            return Self::Unknown;
         }
         // A history without a completed operation has nothing to decide.
         let has_operations = report.stats.get("operations").is_some_and(|it| it.value > 0);

@@ -93,5 +93,10 @@ fn a_limit_gives_no_verdict_and_names_its_key() {
         for command in ["run s.toml", "sweep s.toml --seeds 0..1", "explore s.toml"] {
             folder.run(&format!("orrery {command} --set {key}={value}"), 3, &[&format!("`{key}`")]);
         }
+        folder.run(
+            &format!("orrery run s.toml --set {key}={value}"),
+            3,
+            &["Unknown. The evidence"],
+        );
     }
 }

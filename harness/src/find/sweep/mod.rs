@@ -226,7 +226,7 @@ impl<'a> Sweep<'a> {
                 let outcome = run.map(|(report, checklist, progress)| {
                     let of_faults = faults::results(&case, is_test, &report);
                     let status = progress.as_ref().map(|progress| progress.status);
-                    let answers = Answer::of_run(&report, checklist.results(), progress);
+                    let answers = Answer::of_run(&report, &checklist, progress);
                     let messages = Some(report.messages);
                     let is_failed = report.violation.is_some();
                     let report =

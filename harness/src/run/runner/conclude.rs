@@ -270,7 +270,7 @@ impl Runner {
             list.record_incomplete(reason);
         }
         if let Some(ignored) = self.ignored.first() {
-            list.record_incomplete(super::ignored::reason(&ignored.rule));
+            list.record_incomplete(ignored.reason());
         }
         // Even if the user has named nothing, a run that has skipped all of its properties does not pass.
         if list.verdict() == Verdict::Pass

@@ -14,8 +14,15 @@ pub(crate) struct Ignored {
     pub property: String,
 }
 
+impl Ignored {
+    /// Why the run cannot pass.
+    pub(crate) fn reason(&self) -> String {
+        reason(&self.rule)
+    }
+}
+
 /// Why a run that has violated this ignored rule cannot pass.
-pub(super) fn reason(rule: &str) -> String {
+fn reason(rule: &str) -> String {
     format!("`{rule}` is violated, and ignored")
 }
 

@@ -44,7 +44,7 @@ use crate::run::{adaptive, history, never, panics, state_checks, statistics, swa
 
 use gauge::Position;
 use goals::GoalState;
-use ignored::Ignored;
+pub(crate) use ignored::Ignored;
 use lives::{Lives, Transition};
 pub(crate) use outages::Outage;
 use outages::Outages;

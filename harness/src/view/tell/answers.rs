@@ -13,6 +13,7 @@ use super::{Explained, Run};
 use crate::run::finding::{Fact, Finding};
 use crate::run::properties::{PropertyKind, PropertyResult, PropertyStatus};
 use crate::run::report::{Failure, Report};
+use crate::run::runner::Ignored;
 use crate::view::progress::{Answer, Question};
 use crate::view::words::{
     capitalised, counted, grouped, inflected, joined, listed, listed_clients, seconds, span,
@@ -46,7 +47,9 @@ fn of_nodes(nodes: &[NodeId], text: &str) -> String {
 
 impl Run<'_> {
     pub(super) fn safety(&self, report: &Report, properties: &[PropertyResult]) -> Explained {
-        let answer = Answer::of_safety(report, properties.iter());
+        let is_complete = self.runner.checklist().is_complete();
+        let ignored = self.runner.ignored();
+        let answer = Answer::of_safety(report, properties.iter(), is_complete);
         let is_safety = |it: &&PropertyResult| {
             matches!(it.kind, PropertyKind::Invariant | PropertyKind::History)
         };
@@ -55,6 +58,8 @@ impl Run<'_> {
         let sentences = match self.violation {
             Some(failure) => self.facts(failure),
             None if answer == Answer::Yes => vec![String::from("No rule was broken")],
+            None if !ignored.is_empty() => ignored.iter().map(Ignored::reason).collect(),
+            None if !is_complete => vec![String::from("The evidence is incomplete")],
             None if has_held => vec![String::from("No rule was broken, but not all were checked")],
             None => vec![String::from("No invariant and no history was checked")],
         };

@@ -206,7 +206,9 @@ impl Run<'_> {
             let until = transitions.get(place + 1).map_or(self.ending.time, |next| next.time);
             let up: Vec<NodeId> = self.lives.running(transition.event).collect();
             let is_minority = !up.is_empty() && up.len() * 2 <= nodes as usize;
-            if is_minority && until.since(transition.time) >= NOTABLE {
+            // With a smaller quorum, a minority can be enough.
+            let is_stuck = is_minority && !self.runner.definition().is_core(nodes, &up);
+            if is_stuck && until.since(transition.time) >= NOTABLE {
                 let verb = inflected("[is|are]", up.len());
                 let text = format!("Only {} {verb} up: no majority of {nodes} nodes", listed(&up));
                 let times = [transition.time, until];

@@ -152,6 +152,7 @@ impl Experiment {
     fn check_safety(&self, word: &str, sentences: &[&str]) -> Checked {
         let is_true = match (word, sentences) {
             ("NO", _) => self.verdict == Verdict::Fail,
+            ("Unknown", ["The evidence is incomplete"]) => self.verdict != Verdict::Pass,
             ("Yes", ["No rule was broken"])
             | (
                 "Unknown",
