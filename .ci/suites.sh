@@ -11,6 +11,8 @@ set_environment() {
   unset UPDATE_DOCS UPDATE_GOLDEN UPDATE_SCHEMA INSTA_UPDATE INSTA_FORCE_PASS PROPTEST_CASES PROPTEST_RNG_SEED ORRERY_CASES
   # Only `.ci/quick` builds again and again. Elsewhere, what would make a second build fast only costs time.
   export CARGO_INCREMENTAL=${CARGO_INCREMENTAL:-0}
+  # The compiler's allocator is faster with huge pages, which many systems give only on request.
+  export MALLOC_CONF=thp:always,metadata_thp:always
   # A missing tool is an error.
   export ORRERY_REQUIRE_TOOLS=1
   # A snapshot that differs leaves no new file.
