@@ -26,6 +26,7 @@ mod idle_faults;
 mod language;
 mod mutants;
 mod project;
+mod reasons;
 mod refresh;
 mod results;
 mod skeleton;

@@ -2,7 +2,6 @@
 #![expect(clippy::disallowed_types, reason = "a mutant has a limit of real time")]
 
 mod changes;
-mod reasons;
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -15,6 +14,7 @@ use serde::Serialize;
 
 use crate::assignment::{Answer, Kind, Spec};
 use crate::evaluate::evaluate_until;
+use crate::reasons::{self, Reasons};
 use crate::{Assignment, Built, Error, Options, Results, evaluate};
 
 use changes::Change;
@@ -137,7 +137,8 @@ pub fn measure(
         )));
     }
     let assignment = &assignment.with_hidden_scenarios()?;
-    let (reference, reasons) = (assignment.reference()?, reasons::of(assignment)?);
+    let reference = assignment.reference()?;
+    let reasons = Reasons::of(assignment)?.by_mutant();
     let changes = changes::of(&reference)?;
     let stale = reasons.keys().filter(|name| changes.iter().all(|change| change.name != **name));
     let problems = stale.map(|name| format!("{} names no mutant: {name}", reasons::FILE)).collect();
@@ -162,17 +163,6 @@ pub fn measure(
     });
     let mutants = slots.into_iter().filter_map(OnceLock::into_inner).collect::<Result<_, _>>()?;
     Ok(Measurement::new(assignment, all, mutants, problems))
-}
-
-impl Assignment {
-    /// Reads the reasons for harmless mutants, so that a mistake there shows before any test has run.
-    ///
-    /// # Errors
-    /// Returns an error if their file is invalid.
-    #[doc(hidden)]
-    pub fn validate_reasons(&self) -> Result<(), Error> {
-        reasons::of(self).map(drop)
-    }
 }
 
 impl Measurement {

@@ -2,19 +2,24 @@
 
 use orrery_harness::Registry;
 use orrery_process::libraries::PYTHON;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::evaluate::Usage;
+use crate::reasons::Reasons;
 use crate::{Assignment, Built, Error, Options, evaluate};
 
 const FILE: &str = "orrery_cheat.py";
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Cheat {
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
+pub(crate) enum Cheat {
+    #[serde(rename = "constant replies")]
     ConstantReplies,
+    #[serde(rename = "random replies")]
     RandomReplies,
+    #[serde(rename = "no messages")]
     NoMessages,
+    #[serde(rename = "no sync")]
     NoSync,
 }
 
@@ -73,7 +78,11 @@ impl Cheat {
         assignment: &Assignment,
         reference: &Built,
         usage: Usage,
+        reasons: &Reasons,
     ) -> Option<&'static str> {
+        if reasons.is_harmless(self) {
+            return Some("solutions/mutants.toml calls it harmless");
+        }
         if self != Self::NoSync && assignment.is_for_servers() {
             return Some("the messages of a server are not known");
         }
@@ -113,7 +122,7 @@ impl Cheat {
     ) -> Result<CheatResult, Error> {
         let mut result = CheatResult {
             name: self.name(),
-            skipped: self.why_not(assignment, reference, usage),
+            skipped: self.why_not(assignment, reference, usage, &Reasons::of(assignment)?),
             rejected_by: None,
             undeserved: vec![],
             points: 0,

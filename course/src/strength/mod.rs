@@ -7,9 +7,11 @@ use serde::Serialize;
 
 use crate::assignment::{Answer, Spec};
 use crate::evaluate::{failures_in_empty_runs, usage_of_reference};
-use crate::{Assignment, Error, Measurement, Observer, Options, Sample, evaluate, measure};
+use crate::{
+    Assignment, Error, Measurement, Observer, Options, Sample, evaluate, measure, reasons,
+};
 
-use cheats::Cheat;
+pub(crate) use cheats::Cheat;
 pub use cheats::CheatResult;
 
 /// How well the tests of an assignment tell right solutions from wrong ones.
@@ -64,9 +66,12 @@ pub fn strength(
         observer.solution_begins(&format!("the cheat `{}`", cheat.name()));
         let result = cheat.try_on(registry, &whole, (&reference, usage), &public)?;
         if let (None, Some(advice)) = (&result.rejected_by, result.advice) {
-            strength
-                .problems
-                .push(format!("a node with {} earns all points: {advice}", result.name));
+            let name = result.name;
+            strength.problems.push(format!(
+                "a node with {name} earns all points: {advice}. \
+                If the handout allows such a node, add `[[harmless]]` with `why` and `cheats = [\"{name}\"]` to {}",
+                reasons::FILE
+            ));
         }
         strength.cheats.push(result);
     }

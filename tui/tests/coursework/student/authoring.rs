@@ -93,6 +93,18 @@ fn a_check_names_the_cheat_that_earns_all_points() {
     desk.edit(MANIFEST, "outage = ", "# outage = ");
     desk.edit("mine/tests/crashes.toml", "plan = ", "# plan = ");
     desk.says(COMMAND, 1, "a node with no sync earns all points: add `crash_points = true`");
+
+    let excuse = |name: &str| {
+        let text = format!("[[harmless]]\nwhy = 'The handout allows it.'\ncheats = ['{name}']");
+        desk.write("mine/solutions/mutants.toml", &text);
+    };
+    excuse("no syncs");
+    let text = desk.run(COMMAND, 2);
+    assert!(text.contains("mutants.toml:3:") && text.contains("`no sync`"), "{text}");
+    excuse("random replies");
+    desk.says(COMMAND, 1, "`cheats = [\"no sync\"]`");
+    excuse("no sync");
+    desk.says(COMMAND, 0, "no sync           not tried: solutions/mutants.toml calls it harmless");
 }
 
 #[test]
