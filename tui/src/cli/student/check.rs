@@ -69,11 +69,16 @@ pub(super) fn check(
     let points = calibration.reference.points();
     output.line(format!("{word}  the reference earns all {points} points, the skeleton none, and each wrong solution is rejected"))?;
     match measured {
-        Some(Strength { empty_runs, other_corners, .. }) => output.line(format!(
-            "      It also passes {} that students do not get, and fails none of {} without requests.",
-            plural(other_corners, "corner"),
-            plural(empty_runs, "run")
-        ))?,
+        Some(Strength { empty_runs, other_corners, .. }) => {
+            if other_corners > 0 {
+                let corners = plural(other_corners, "corner");
+                output.line(format!("      It also passes {corners} that students do not get."))?;
+            }
+            if empty_runs > 0 {
+                let runs = plural(empty_runs, "run");
+                output.line(format!("      It does not fail in {runs} without requests."))?;
+            }
+        }
         None if !only.is_empty() => {
             output.line("      With `--only`, no cheat and no mutant is tried.")?;
         }
