@@ -212,9 +212,13 @@ impl Kernel {
 
     /// When something is due next, by the monotonic clock.
     pub fn deadline(&self) -> Option<Duration> {
-        let alarm = self.alarms.keys().next().copied();
-        let others = [self.streams.deadline(), self.streams.next_check(), self.writeback.due];
-        others.into_iter().fold(alarm, earlier)
+        let own = [self.streams.deadline(), self.streams.next_check(), self.writeback.due];
+        own.into_iter().fold(self.next_alarm(), earlier)
+    }
+
+    /// Like [`deadline`](Self::deadline), but only for the timers that programs have set.
+    pub fn next_alarm(&self) -> Option<Duration> {
+        self.alarms.keys().next().copied()
     }
 
     /// Takes the time and an input, and wakes the tasks that wait for them.

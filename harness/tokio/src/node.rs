@@ -37,10 +37,10 @@ impl<A: App, P> Process<A, P> {
         let Some(inputs) = self.driver.begin_turn(input, ctx) else { return };
         self.reveal_view();
         let runner = self.runner.get_mut().unwrap_or_else(PoisonError::into_inner);
-        let Turn { effects, sleep, view, printed } =
+        let Turn { effects, sleep, program_sleep, view, printed } =
             or_fail(runner.turn(driver::clocks(ctx), inputs));
         self.printed = printed;
-        self.driver.end_turn(effects, sleep, ctx);
+        self.driver.end_turn(effects, sleep, program_sleep, ctx);
         self.hidden_view = view.and_then(|view| view.downcast().ok()).map(|view| *view);
         if !self.driver.is_blocked() {
             self.reveal_view();

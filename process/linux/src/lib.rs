@@ -65,6 +65,8 @@ pub struct Turn {
     pub effects: Vec<Effect>,
     /// The time until its next timer.
     pub sleep: Option<Duration>,
+    /// The same without the kernel's own timers, such as those of TCP.
+    pub program_sleep: Option<Duration>,
     /// The lines that were completed.
     pub lines: Vec<Line>,
     /// What was denied with an error that a program may hide, for the first time since the start. Also the processes that have crashed.

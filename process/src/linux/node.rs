@@ -208,7 +208,7 @@ impl LinuxNode {
                 other => effects.push(other.clone()),
             }
         }
-        self.driver.end_turn(effects, turn.sleep, ctx);
+        self.driver.end_turn(effects, turn.sleep, turn.program_sleep, ctx);
         self.halt = turn.end.as_ref().map(Halt::of_end);
         for (id, line) in replies {
             if let Err(halt) = self.reply(id, line, ctx) {

@@ -25,6 +25,10 @@ pub(crate) struct Machines {
     pub killed: BTreeSet<NodeId>,
     /// After how long the node that has just stopped itself starts again.
     pub restart_delay: Option<Duration>,
+    /// The timer that a program has set in the latest turn of any machine. See [`Context::report_program_timer`].
+    pub last_program_timer: Option<Duration>,
+    /// `None` if the nodes have no kernel.
+    pub longest_program_timer: Option<Duration>,
     closed_links: BTreeSet<(NodeId, NodeId)>,
     /// The receipts for each node, with their senders.
     arrived: BTreeMap<NodeId, VecDeque<(NodeId, Receipt)>>,
@@ -111,6 +115,14 @@ impl<P: Protocol> Context<'_, P> {
     /// Whether the links to and from `peer` are open.
     pub fn reaches(&self, peer: NodeId) -> bool {
         answer(self.tape, || self.shared.machines.are_joined(self.id, peer).into()) != 0
+    }
+
+    /// Says which timer the program has set in this turn. The node's own timer also serves its kernel, so it does not show that.
+    pub fn report_program_timer(&mut self, length: Option<Duration>) {
+        let machines = &mut self.shared.machines;
+        machines.last_program_timer = length;
+        let longest = machines.longest_program_timer.max(length);
+        machines.longest_program_timer = Some(longest.unwrap_or(Duration::ZERO));
     }
 
     /// Like [`stop`](Self::stop), but the node starts again after `delay`.

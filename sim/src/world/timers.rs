@@ -12,10 +12,19 @@ use crate::world::step::{Event, Outcome};
 use super::{Pending, QueuedEvent, World, tag};
 
 impl<N: Node> World<N> {
-    /// The longest time for which a node has set a timer so far.
+    /// The longest time for which a node has set a timer so far. The timers of a simulated kernel do not count.
     #[doc(hidden)]
     pub const fn longest_timer(&self) -> Duration {
-        self.longest_timer
+        match self.shared.machines.longest_program_timer {
+            Some(length) => length,
+            None => self.longest_timer,
+        }
+    }
+
+    /// The timer that a program on a simulated kernel has set in the latest turn.
+    #[doc(hidden)]
+    pub const fn last_program_timer(&self) -> Option<Duration> {
+        self.shared.machines.last_program_timer
     }
 
     /// [`World::set_timer_inline`], out of line.

@@ -66,6 +66,27 @@ fn the_kernel_writes_old_changes_back() {
 
 #[test]
 #[ignore = "needs tracing"]
+fn only_the_timers_of_programs_count_as_timeouts() {
+    let folder = folder("timeouts");
+    folder.run("orrery new server store", 0, &[]);
+    // Its longest timer has half a second. The kernel writes back after 5 s, and TCP waits for minutes.
+    let text = folder.read("store/scenario.toml");
+    let text = text.replace("format = 2", "format = 1").replace("outage = \"500ms\", ", "");
+    folder.write("store/s.toml", &text);
+    let sweep = "orrery sweep store/s.toml --seeds 0..2 --set verify=false";
+    let hunt = "orrery hunt store/s.toml --events 200 --set verify=false";
+    let shown = folder.run(sweep, 0, &[]);
+    assert!(!shown.contains("a timeout: "), "{shown}");
+    folder.run(hunt, 3, &["longest timer 500 ms"]);
+
+    let command = "sleep 15 & python3 server.py";
+    folder.write("store/s.toml", &text.replace("python3 server.py", command));
+    folder.run(sweep, 0, &["a node sets a timer of 15 s"]);
+    folder.run(hunt, 3, &["longest timer 15 s"]);
+}
+
+#[test]
+#[ignore = "needs tracing"]
 fn a_sync_takes_time_unless_the_scenario_says_otherwise() {
     let folder = folder("sync-time");
     let command = "a=$(date +%s%N); for i in $(seq 10); do sync .; done; [ $(($(date +%s%N) - a)) -gt 40000000 ]";

@@ -65,6 +65,8 @@ pub struct Driver {
     handles_disk_errors: bool,
     /// When the node's timer is due.
     deadline: Option<LocalTime>,
+    /// When the program's earliest timer is due.
+    program_deadline: Option<LocalTime>,
     /// Whether a crash ends only the process, so that its peers are told.
     machine_survives: bool,
     /// Whether its files are in the page cache. The program's journal bypasses that.
@@ -89,6 +91,10 @@ pub struct Driver {
 struct Blocked {
     until: Position,
     stops: bool,
+}
+
+const fn simulated(duration: std::time::Duration) -> Duration {
+    Duration::from_nanos(duration.as_nanos() as u64)
 }
 
 impl Driver {
@@ -128,6 +134,7 @@ impl Driver {
         let driver = Self {
             handles_disk_errors: rules.handles_disk_errors,
             deadline: None,
+            program_deadline: None,
             machine_survives: ctx.below(2) == 0,
             has_cache: journal.as_written().any(is_of_file),
             revision,
@@ -173,10 +180,13 @@ impl Driver {
     }
 
     /// Carries out the effects, and sets the timer. An answer must hold the protocol's output.
+    ///
+    /// `sleep` is the time until the next timer of the program or its kernel, and `program_sleep` counts only the program.
     pub fn end_turn(
         &mut self,
         effects: Vec<Effect>,
         sleep: Option<std::time::Duration>,
+        program_sleep: Option<std::time::Duration>,
         ctx: &mut Context<'_, impl Carrier>,
     ) {
         for effect in effects {
@@ -189,10 +199,10 @@ impl Driver {
         if self.is_blocked() {
             return;
         }
+        self.report_program_timer(program_sleep.map(simulated), ctx);
         // No event tells this node when it reaches the machine of a killed peer again.
         let is_cut_off = self.killed.values().any(|refuses| !refuses);
-        let sleep = earlier(sleep, is_cut_off.then_some(RETRY));
-        let sleep = sleep.map(|sleep| Duration::from_nanos(sleep.as_nanos() as u64));
+        let sleep = earlier(sleep, is_cut_off.then_some(RETRY)).map(simulated);
         let deadline = sleep.map(|sleep| ctx.now() + sleep);
         if deadline != std::mem::replace(&mut self.deadline, deadline) {
             match sleep {
@@ -200,6 +210,16 @@ impl Driver {
                 None => ctx.cancel_timer(Wake::Wake),
             }
         }
+    }
+
+    fn report_program_timer(
+        &mut self,
+        sleep: Option<Duration>,
+        ctx: &mut Context<'_, impl Carrier>,
+    ) {
+        let deadline = sleep.map(|sleep| ctx.now() + sleep);
+        let is_new = deadline != std::mem::replace(&mut self.program_deadline, deadline);
+        ctx.report_program_timer(sleep.filter(|_| is_new));
     }
 
     /// Whether it waits in a sync. A node with threads never does.

@@ -272,16 +272,11 @@ impl Observer {
             let request = Unanswered { kind: kind.name, arrived: step.time, pause };
             self.unanswered.insert((message.from, message.to), request);
         }
+        self.add_timers(world);
         for outcome in &step.outcomes {
-            match outcome {
-                Outcome::TimerSet { due: Some(due), .. } => {
-                    self.pilot.add_timeout(due.since(step.time), true);
-                }
-                Outcome::Sent { message, kind, .. } => {
-                    let flow = Flow { kind: kind.name, from: message.from, to: message.to };
-                    self.add_message(flow, step.time);
-                }
-                _ => {}
+            if let Outcome::Sent { message, kind, .. } = outcome {
+                let flow = Flow { kind: kind.name, from: message.from, to: message.to };
+                self.add_message(flow, step.time);
             }
         }
     }
@@ -295,6 +290,18 @@ impl Observer {
             return;
         }
         self.pilot.add_timeout(step.time.since(start), false);
+        self.add_timers(world);
+    }
+
+    /// Adds the timers that the last event has set. Those of a kernel are no timeouts of the design.
+    fn add_timers(&mut self, world: &World<AnyNode>) {
+        if self.has_kernel {
+            if let Some(length) = world.last_program_timer() {
+                self.pilot.add_timeout(length, true);
+            }
+            return;
+        }
+        let step = world.last();
         for outcome in &step.outcomes {
             if let Outcome::TimerSet { due: Some(due), .. } = outcome {
                 self.pilot.add_timeout(due.since(step.time), true);

@@ -117,11 +117,14 @@ pub(super) fn begin_turn(describe_threads: impl Fn() -> Vec<String>) -> (Clocks,
 
 /// Tells the test what the node has done. `deadline` is the earliest one of its threads.
 pub(super) fn end_turn(now: Duration, deadline: Option<Duration>) {
-    let (mut effects, alarm) = with_kernel(|kernel| (kernel.take_effects(), kernel.deadline()));
+    let mut effects = with_kernel(|kernel| kernel.take_effects());
     or_fail(messages::convert_outputs(&mut effects, link().pack_output));
-    let sleep = earlier(deadline, alarm).map(|due| due.saturating_sub(now).min(LONGEST_SLEEP));
+    let until = |due: Duration| due.saturating_sub(now).min(LONGEST_SLEEP);
+    let sleep = earlier(deadline, with_kernel(|kernel| kernel.deadline())).map(until);
+    let program_sleep = earlier(deadline, with_kernel(|kernel| kernel.next_alarm())).map(until);
     failure::forget_note();
-    reply(&Reply::Turn(Turn { effects, sleep, view: view::take(), printed: print::take() }));
+    let view = view::take();
+    reply(&Reply::Turn(Turn { effects, sleep, program_sleep, view, printed: print::take() }));
 }
 
 pub(super) fn pack_view(view: &View) -> Value {

@@ -124,7 +124,7 @@ for_struct!(Recovered { entries, tree, image, losses, has_cache });
 for_struct!(Revision { 0 });
 for_struct!(Stack { 0 });
 for_struct!(Tree { names, folders, last_folder, contents, modes, times, whiteouts });
-for_struct!(Turn<Value> { effects, sleep, view, printed });
+for_struct!(Turn<Value> { effects, sleep, program_sleep, view, printed });
 
 for_enum!(DiskError {
     0 => Full,

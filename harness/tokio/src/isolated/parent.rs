@@ -208,7 +208,7 @@ impl<A: Portable> Runner for Remote<A> {
             }
         }
         *locked(&self.family.running) = None;
-        let Turn { mut effects, sleep, view, printed } = match reply {
+        let Turn { mut effects, sleep, program_sleep, view, printed } = match reply {
             Some(Reply::Turn(turn)) => turn,
             Some(Reply::Failure(failure)) => return Err(Failure(failure)),
             _ => return Err(self.why_ended().into()),
@@ -218,6 +218,6 @@ impl<A: Portable> Runner for Remote<A> {
             Some(view) => Some(Box::new(view.read::<A::View>()?) as View),
             None => None,
         };
-        Ok(Turn { effects, sleep, view, printed })
+        Ok(Turn { effects, sleep, program_sleep, view, printed })
     }
 }

@@ -285,11 +285,15 @@ impl Worker {
     fn end_turn(&self) -> Reply {
         let show = VIEW.with_borrow(Clone::clone);
         let view = show.and_then(|show| catch_unwind(AssertUnwindSafe(&*show)).ok());
-        let deadlines = kernel::with(|kernel| kernel.deadline()).into_iter().chain(self.jobs_due);
-        let sleeps = deadlines.map(|deadline| deadline.saturating_sub(self.now));
+        let sleep = |of_kernel: Option<Duration>| {
+            let deadlines = of_kernel.into_iter().chain(self.jobs_due);
+            let sleeps = deadlines.map(|deadline| deadline.saturating_sub(self.now));
+            sleeps.chain(self.driver.next_sleep()).min()
+        };
         failure::check().map(|()| Turn {
             effects: kernel::with(orrery_kernel::Kernel::take_effects),
-            sleep: sleeps.chain(self.driver.next_sleep()).min(),
+            sleep: sleep(kernel::with(|kernel| kernel.deadline())),
+            program_sleep: sleep(kernel::with(|kernel| kernel.next_alarm())),
             view,
             printed: print::take(),
         })

@@ -167,6 +167,21 @@ fn a_sweep_has_runs_in_which_a_stream_outlasts_a_partition_and_others() {
 }
 
 #[test]
+fn a_hunt_names_the_timers_of_the_program_and_not_those_of_tcp() {
+    let tests = [
+        orrery_tokio::sweep::<Program>(Program::NoTimeout),
+        orrery_tokio::sweep::<Program>(Program::Keepalive),
+    ];
+    for test in tests {
+        let test = test.nodes(2).faults(faults::none()).faults_for(secs(40));
+        let coverage = test.always("anything", |_| true).hunt(200);
+        // tokio divides the sleep of ten seconds at the slots of its wheel.
+        let longest = coverage.longest_timer().unwrap();
+        assert!(secs(5) < longest && longest < secs(11), "{longest}");
+    }
+}
+
+#[test]
 fn the_name_and_the_free_space_are_those_of_the_node() {
     assert_eq!(outcomes(Program::Machine, &[], 1), ["n1 true"]);
 }

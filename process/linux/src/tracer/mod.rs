@@ -168,12 +168,10 @@ impl Tracer {
         match signalled.and_then(|()| self.run_until_all_wait()) {
             Ok(()) => {
                 self.turn.has_terminated = self.has_terminated();
-                let due = earlier(
-                    earlier(self.scheduler.deadline(), self.kernel.deadline()),
-                    self.next_timer(),
-                );
-                self.turn.sleep =
-                    due.map(|due| due.saturating_sub(clocks.monotonic).min(LONGEST_SLEEP));
+                let own = earlier(self.scheduler.deadline(), self.next_timer());
+                let until = |due: Duration| due.saturating_sub(clocks.monotonic).min(LONGEST_SLEEP);
+                self.turn.sleep = earlier(own, self.kernel.deadline()).map(until);
+                self.turn.program_sleep = earlier(own, self.kernel.next_alarm()).map(until);
             }
             Err(halt) => {
                 self.turn.end = Some(halt.into_end());
