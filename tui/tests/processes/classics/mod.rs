@@ -62,8 +62,9 @@ fn a_short_sweep_finds_the_mistakes_of_linux_programs() {
             continue;
         }
         let sweep = format!("orrery sweep {name}.toml --set verify=false --stop-at-failure");
-        // Only about one run in fourteen shows a missing fence, so twenty runs often miss it.
-        let runs = if name == "lock_without_fencing" { 60 } else { 20 };
+        // Fewer than one run in ten shows these two, so twenty runs often miss them.
+        let is_rare = matches!(name, "lock_without_fencing" | "lease_from_reply");
+        let runs = if is_rare { 60 } else { 20 };
         for first in seeds().map(|seed| runs * (seed - 1)) {
             folder.run(
                 &format!("{sweep} --set wrong=true --seeds {first}..{}", first + runs),
