@@ -10,6 +10,8 @@ struct Thread {
     causes: Vec<Cause>,
     is_woken: bool,
     deadline: Option<Duration>,
+    /// Whether the scheduler has set the deadline, and not the program.
+    is_preempted: bool,
 }
 
 /// Its methods ignore a thread that it does not have.
@@ -33,7 +35,9 @@ impl Scheduler {
 
     /// Adds a thread that is ready to run.
     pub fn add(&mut self, id: i32) {
-        self.threads.push(Thread { id, causes: vec![], is_woken: true, deadline: None });
+        let thread =
+            Thread { id, causes: vec![], is_woken: true, deadline: None, is_preempted: false };
+        self.threads.push(thread);
     }
 
     pub fn remove(&mut self, id: i32) {
@@ -45,6 +49,15 @@ impl Scheduler {
         causes.clone_into(&mut thread.causes);
         thread.is_woken = false;
         thread.deadline = deadline;
+        thread.is_preempted = false;
+    }
+
+    /// Holds back a thread that could go on.
+    pub fn preempt(&mut self, id: i32, until: Option<Duration>) {
+        self.wait(id, &[], until);
+        if let Some(thread) = self.get_mut(id) {
+            thread.is_preempted = true;
+        }
     }
 
     /// Ends the wait of a thread, which stays ready until its next one. Returns false if its deadline came first.
@@ -109,6 +122,12 @@ impl Scheduler {
     /// The earliest deadline of all threads.
     pub fn deadline(&self) -> Option<Duration> {
         self.threads.iter().map(|thread| thread.deadline).fold(None, earlier)
+    }
+
+    /// The earliest deadline that a thread has chosen itself.
+    pub fn next_timeout(&self) -> Option<Duration> {
+        let waiting = self.threads.iter().filter(|thread| !thread.is_preempted);
+        waiting.map(|thread| thread.deadline).fold(None, earlier)
     }
 
     pub fn move_deadline(&mut self, id: i32, due: Duration) {

@@ -39,7 +39,7 @@ pub(crate) struct Turn<V = View> {
     pub(crate) effects: Vec<Effect>,
     /// The time until its next timer.
     pub(crate) sleep: Option<Duration>,
-    /// The same without the kernel's own timers, such as those of TCP.
+    /// The same without preemptions and the kernel's own timers, such as those of TCP.
     pub(crate) program_sleep: Option<Duration>,
     /// `None` keeps the last one.
     pub(crate) view: Option<V>,

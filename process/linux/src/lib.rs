@@ -65,7 +65,7 @@ pub struct Turn {
     pub effects: Vec<Effect>,
     /// The time until its next timer.
     pub sleep: Option<Duration>,
-    /// The same without the kernel's own timers, such as those of TCP.
+    /// The same without preemptions and the kernel's own timers, such as those of TCP.
     pub program_sleep: Option<Duration>,
     /// The lines that were completed.
     pub lines: Vec<Line>,

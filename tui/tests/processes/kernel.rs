@@ -83,6 +83,11 @@ fn only_the_timers_of_programs_count_as_timeouts() {
     folder.write("store/s.toml", &text.replace("python3 server.py", command));
     folder.run(sweep, 0, &["a node sets a timer of 15 s"]);
     folder.run(hunt, 3, &["longest timer 15 s"]);
+
+    // These processes are preempted, but never sleep.
+    let rest = "swarm = { until = '1s', pauses = 1 }\ncheck.always = ['Programs Do Not Fail']";
+    write_scenario(&folder, "seq 100000 | sort >file; sync", rest);
+    folder.run("orrery hunt s.toml --events 200", 3, &["no timer"]);
 }
 
 #[test]

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use orrery_kernel::scheduler::Scheduler;
 use orrery_kernel::wire::Record;
 use orrery_kernel::{Cause, Clocks, Effect, Input, Kernel, Revision, earlier};
 use orrery_seal::scheduler::Gate;
@@ -115,13 +116,14 @@ pub(super) fn begin_turn(describe_threads: impl Fn() -> Vec<String>) -> (Clocks,
     (clocks, may_preempt_long)
 }
 
-/// Tells the test what the node has done. `deadline` is the earliest one of its threads.
-pub(super) fn end_turn(now: Duration, deadline: Option<Duration>) {
-    let mut effects = with_kernel(|kernel| kernel.take_effects());
+/// Tells the test what the node has done.
+pub(super) fn end_turn(now: Duration, threads: &Scheduler) {
+    let mut effects = with_kernel(Kernel::take_effects);
     or_fail(messages::convert_outputs(&mut effects, link().pack_output));
     let until = |due: Duration| due.saturating_sub(now).min(LONGEST_SLEEP);
-    let sleep = earlier(deadline, with_kernel(|kernel| kernel.deadline())).map(until);
-    let program_sleep = earlier(deadline, with_kernel(|kernel| kernel.next_alarm())).map(until);
+    let sleep = earlier(threads.deadline(), with_kernel(|kernel| kernel.deadline())).map(until);
+    let program_sleep =
+        earlier(threads.next_timeout(), with_kernel(|kernel| kernel.next_alarm())).map(until);
     failure::forget_note();
     let view = view::take();
     reply(&Reply::Turn(Turn { effects, sleep, program_sleep, view, printed: print::take() }));
@@ -171,7 +173,7 @@ pub(crate) fn stop() -> ! {
     bypass(|| {
         report::check_panic_hook("stops the node");
         with_kernel(|kernel| kernel.outbox.push(Effect::Stop));
-        end_turn(Duration::ZERO, None);
+        end_turn(Duration::ZERO, &Scheduler::new());
         exit()
     })
 }

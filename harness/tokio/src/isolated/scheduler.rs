@@ -149,7 +149,7 @@ impl Scheduler {
     }
 
     fn next_turn(&mut self) {
-        child::end_turn(self.clocks.monotonic, self.order.deadline());
+        child::end_turn(self.clocks.monotonic, &self.order);
         self.begin_turn();
         self.is_ending = false;
         if self.preempted == 0 {
@@ -222,10 +222,15 @@ pub(crate) fn deadline(timeout: Timeout) -> Deadline {
 
 /// Lets other threads run until one of `causes` wakes this one. Returns false if the deadline came first.
 pub(crate) fn wait(causes: &[Cause], deadline: Deadline) -> bool {
+    switch_after(|order, id| order.wait(id, causes, deadline))
+}
+
+/// Lets other threads run, after `suspend` has said when this one goes on.
+fn switch_after(suspend: impl FnOnce(&mut Order, i32)) -> bool {
     report::check_panic_hook("waits");
     let (own, next) = SCHEDULER.with(|scheduler| {
         let thread = &scheduler.threads[scheduler.running];
-        scheduler.order.wait(thread.id, causes, deadline);
+        suspend(&mut scheduler.order, thread.id);
         (Arc::clone(&thread.gate), scheduler.choose())
     });
     if !Arc::ptr_eq(&own, &next) {
@@ -251,7 +256,8 @@ pub(crate) fn preempt(point: Point) {
     let pause = SCHEDULER.with(|scheduler| scheduler.pause(point));
     if pause.is_some() {
         SCHEDULER.with(|scheduler| scheduler.preempted += 1);
-        wait(&[], deadline(pause));
+        let until = deadline(pause);
+        switch_after(|order, id| order.preempt(id, until));
         SCHEDULER.with(|scheduler| scheduler.preempted -= 1);
     }
 }

@@ -23,7 +23,7 @@ use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
 use orrery::sim::NodeId;
-use orrery_kernel::{Boot, Clocks, Input, draw_delay};
+use orrery_kernel::{Boot, Clocks, Input, draw_delay, earlier};
 use tokio::runtime::Builder;
 use tokio::task::LocalSet;
 
@@ -285,14 +285,12 @@ impl Worker {
     fn end_turn(&self) -> Reply {
         let show = VIEW.with_borrow(Clone::clone);
         let view = show.and_then(|show| catch_unwind(AssertUnwindSafe(&*show)).ok());
-        let sleep = |of_kernel: Option<Duration>| {
-            let deadlines = of_kernel.into_iter().chain(self.jobs_due);
-            let sleeps = deadlines.map(|deadline| deadline.saturating_sub(self.now));
-            sleeps.chain(self.driver.next_sleep()).min()
+        let sleep = |deadline: Option<Duration>| {
+            earlier(deadline.map(|due| due.saturating_sub(self.now)), self.driver.next_sleep())
         };
         failure::check().map(|()| Turn {
             effects: kernel::with(orrery_kernel::Kernel::take_effects),
-            sleep: sleep(kernel::with(|kernel| kernel.deadline())),
+            sleep: sleep(earlier(kernel::with(|kernel| kernel.deadline()), self.jobs_due)),
             program_sleep: sleep(kernel::with(|kernel| kernel.next_alarm())),
             view,
             printed: print::take(),

@@ -161,6 +161,6 @@ impl Tracer {
         let pause = FIRST_PAUSE * 2_u32.pow(self.thread().slices.count / 4);
         // It may have set a flag on which another thread spins.
         self.note_progress();
-        self.scheduler.wait(self.running, &[], Some(self.clock.deadline(pause.min(LONGEST_PAUSE))));
+        self.scheduler.preempt(self.running, Some(self.clock.deadline(pause.min(LONGEST_PAUSE))));
     }
 }

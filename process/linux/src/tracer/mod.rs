@@ -30,7 +30,7 @@ use std::time::Duration;
 
 use orrery_kernel::preemption::Preemption;
 use orrery_kernel::scheduler::Scheduler;
-use orrery_kernel::{Boot, Clocks, Fd, Input, Kernel, Options, SyncTicket, earlier, random};
+use orrery_kernel::{Boot, Clocks, Fd, Input, Kernel, Options, SyncTicket, random};
 
 use crate::{Cause, End, Risk, Source, Spec, Turn};
 use call::{Call, Halt, Result};
@@ -168,10 +168,16 @@ impl Tracer {
         match signalled.and_then(|()| self.run_until_all_wait()) {
             Ok(()) => {
                 self.turn.has_terminated = self.has_terminated();
-                let own = earlier(self.scheduler.deadline(), self.next_timer());
-                let until = |due: Duration| due.saturating_sub(clocks.monotonic).min(LONGEST_SLEEP);
-                self.turn.sleep = earlier(own, self.kernel.deadline()).map(until);
-                self.turn.program_sleep = earlier(own, self.kernel.next_alarm()).map(until);
+                let sleep = |deadlines: &[Option<Duration>]| {
+                    let due = deadlines.iter().flatten().min()?;
+                    Some(due.saturating_sub(clocks.monotonic).min(LONGEST_SLEEP))
+                };
+                let timer = self.next_timer();
+                let own = self.clock.end_of_boot().or(self.requests_due());
+                self.turn.sleep =
+                    sleep(&[timer, self.scheduler.deadline(), self.kernel.deadline(), own]);
+                self.turn.program_sleep =
+                    sleep(&[timer, self.scheduler.next_timeout(), self.kernel.next_alarm()]);
             }
             Err(halt) => {
                 self.turn.end = Some(halt.into_end());

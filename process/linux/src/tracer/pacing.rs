@@ -111,7 +111,7 @@ impl Tracer {
         }
         if let Some(pause) = self.draw_pause(work) {
             self.thread().pace.state = State::Preempted;
-            self.scheduler.wait(self.running, &[], Some(self.kernel.now + pause));
+            self.scheduler.preempt(self.running, Some(self.kernel.now + pause));
         }
     }
 
@@ -171,7 +171,7 @@ impl Tracer {
 
     fn pause_busy_thread(&mut self, most: Duration) {
         self.thread().pace.state = State::Busy;
-        self.scheduler.wait(self.running, &[], Some(self.clock.deadline(most)));
+        self.scheduler.preempt(self.running, Some(self.clock.deadline(most)));
     }
 
     /// Notes that something has happened for which a busy thread may be looking.

@@ -313,7 +313,7 @@ impl Tracer {
             .values()
             .flat_map(|process| process.timers.values())
             .map(|timer| timer.due)
-            .fold(self.clock.end_of_boot().or(self.requests_due()), earlier)
+            .fold(None, earlier)
     }
 
     pub(crate) fn fire_timers(&mut self) -> Result {
