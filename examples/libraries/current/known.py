@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Puts public bugs back into copies of `raft` and `openraft`, hunts for each, and prints a table.
 
-It fails if a hunt misses its bug, or if the published version fails the same hunt. The counterexamples are kept in
-target/libraries/found.
+It fails if the hunts of all seeds miss a bug, or if the published version fails the hunt that found it. The
+counterexamples are kept in target/libraries/found.
 """
 
 from __future__ import annotations
@@ -23,6 +23,8 @@ ROOT = HERE.parents[2]
 COPY = ROOT / "target" / "libraries" / "current"
 FOUND = COPY.parent / "found"
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")).resolve()
+# Most hunts miss a rare bug, and any change of the simulated kernel decides anew which seeds find it.
+SEEDS = range(1, 13)
 
 
 @dataclass(frozen=True)
@@ -80,11 +82,12 @@ def copy_with(bug: Bug) -> Path:
     return COPY
 
 
-def hunt(folder: Path, bug: Bug) -> tuple[str, float]:
+def hunt(folder: Path, bug: Bug, seed: int) -> tuple[str, float]:
     """Returns the output of the bug's test, and its processor time with shrinking."""
     built = cargo(folder, "test", "--no-run", "--test", bug.crate, "--message-format=json-render-diagnostics")
     [program] = [path for line in built.splitlines() if (path := json.loads(line).get("executable"))]
     settings = {**os.environ, "ORRERY_HUNT": str(bug.events), "ORRERY_SHRINK_TIME": "30", "RUST_BACKTRACE": "0"}
+    settings["ORRERY_SEED"] = str(seed)
     command = [program, "--exact", bug.test]
     before = os.times()
     done = subprocess.run(command, cwd=folder, env=settings, capture_output=True, encoding="utf-8")
@@ -94,18 +97,20 @@ def hunt(folder: Path, bug: Bug) -> tuple[str, float]:
 
 
 def measure(bug: Bug) -> bool:
-    """Prints the row of a bug, and returns whether all is as expected."""
-    output, seconds = hunt(copy_with(bug), bug)
-    (FOUND / f"{bug.name}.txt").write_text(output, encoding="utf-8")
-    failure = re.search(r"the hunt fails: (.+)", output)
-    events = re.search(r"The hunt found it after (\d+) event", output)
-    if not failure or not events:
-        print(f"| {bug.name} | not found | {bug.events} | {seconds:.0f} s | |", flush=True)
-        return False
-    passes = "1 passed" in hunt(HERE, bug)[0]
-    published = "passes" if passes else "FAILS"
-    print(f"| {bug.name} | {failure[1]} | {events[1]} | {seconds:.0f} s | {published} |", flush=True)
-    return passes
+    """Prints a row for each hunt, up to the first that finds the bug. Returns whether all is as expected."""
+    copy = copy_with(bug)
+    for seed in SEEDS:
+        output, seconds = hunt(copy, bug, seed)
+        (FOUND / f"{bug.name}.txt").write_text(output, encoding="utf-8")
+        failure = re.search(r"the hunt fails: (.+)", output)
+        events = re.search(r"The hunt found it after (\d+) event", output)
+        if failure and events:
+            passes = "1 passed" in hunt(HERE, bug, seed)[0]
+            published = "passes" if passes else "FAILS"
+            print(f"| {bug.name} | {seed} | {failure[1]} | {events[1]} | {seconds:.0f} s | {published} |", flush=True)
+            return passes
+        print(f"| {bug.name} | {seed} | not found | {bug.events} | {seconds:.0f} s | |", flush=True)
+    return False
 
 
 def main() -> None:
@@ -113,7 +118,8 @@ def main() -> None:
     parser.add_argument("--only", choices=[bug.name for bug in BUGS])
     only = parser.parse_args().only
     FOUND.mkdir(parents=True, exist_ok=True)
-    print("| bug | violation | events | processor time | published version |\n|---|---|---|---|---|", flush=True)
+    print("| bug | seed | violation | events | processor time | published version |")
+    print("|---|---|---|---|---|---|", flush=True)
     wrong = [bug.name for bug in BUGS if only in (None, bug.name) and not measure(bug)]
     if wrong:
         sys.exit(f"not as expected: {', '.join(wrong)}. The output of the tests is in {FOUND}.")
