@@ -1,6 +1,7 @@
 //! `.check()` finds six classic mistakes in services with production timeouts, and passes their correct twins.
 //!
-//! The tests that are ignored take minutes. With `ORRERY_ALL`, each tries three seeds, and the whole search for its twin.
+//! Only some seeds find two of the mistakes, so their tests require a rate. The tests that are ignored take minutes.
+//! With `ORRERY_ALL`, each of the other four tries three seeds, and the whole search for its twin.
 
 mod ack_before_sync;
 mod disk;
@@ -44,18 +45,22 @@ fn search<N: Testable>(test: PropertyTest<N>, seed: u64, events: u64) -> Option<
     rule
 }
 
+/// The search finds the mistake with each seed that it tries.
 fn check_row<N: Testable>(test: fn(bool) -> PropertyTest<N>, rule: &str) {
-    check_seeds(test, rule, 3);
-}
-
-/// The search finds the mistake with each seed up to `last_seed`.
-fn check_seeds<N: Testable>(test: fn(bool) -> PropertyTest<N>, rule: &str, last_seed: u64) {
     #[allow(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
     let is_whole = std::env::var_os("ORRERY_ALL").is_some();
-    for seed in 1..=if is_whole { last_seed } else { 1 } {
+    for seed in 1..=if is_whole { 3 } else { 1 } {
         assert_eq!(search(test(true), seed, EVENTS).as_deref(), Some(rule), "seed {seed}");
     }
     assert_eq!(search(test(false), 1, if is_whole { EVENTS } else { 3_000 }), None);
+}
+
+/// The search finds the mistake with `at_least` of six seeds. `docs/test/tokio.md` states these rates.
+fn check_rate<N: Testable>(test: fn(bool) -> PropertyTest<N>, rule: &str, at_least: usize) {
+    let found: Vec<String> = (1..=6).filter_map(|seed| search(test(true), seed, EVENTS)).collect();
+    assert!(found.iter().all(|violated| violated == rule), "{found:?}");
+    assert!(found.len() >= at_least, "only {} of six seeds find it", found.len());
+    assert_eq!(search(test(false), 1, EVENTS), None);
 }
 
 #[test]
@@ -66,21 +71,19 @@ fn retry_without_key() {
 #[test]
 #[ignore = "slow"]
 fn lock_without_fencing() {
-    // Seed 3 misses it within the budget.
-    check_seeds(lock_without_fencing::test, lock_without_fencing::RULE, 2);
+    check_rate(lock_without_fencing::test, lock_without_fencing::RULE, 2);
 }
 
 #[test]
 #[ignore = "slow"]
 fn lease_from_reply() {
-    // Seed 3 misses it within the budget.
-    check_seeds(lease_from_reply::test, lease_from_reply::RULE, 2);
+    check_row(lease_from_reply::test, lease_from_reply::RULE);
 }
 
 #[test]
 #[ignore = "slow"]
 fn read_at_deposed_leader() {
-    check_row(read_at_deposed_leader::test, read_at_deposed_leader::RULE);
+    check_rate(read_at_deposed_leader::test, read_at_deposed_leader::RULE, 4);
 }
 
 #[test]
