@@ -77,14 +77,11 @@ def is_met(need: str) -> bool:
         return False
 
 
-def is_probed(reason: str) -> bool:
-    """Whether probes decide if a test that is ignored for this reason runs."""
-    return reason.startswith("needs ") and reason not in PROVIDED_ELSEWHERE
-
-
 def can_run(name: str, reason: str) -> bool:
     """Whether a test that is ignored for this reason has all that it needs."""
-    if not is_probed(reason):
+    if reason == "slow":
+        return True
+    if not reason.startswith("needs ") or reason in PROVIDED_ELSEWHERE:
         return False
     needs = reason[len("needs ") :].split(" and ")
     for need in needs:

@@ -1,28 +1,14 @@
 # shellcheck shell=bash
-# Runs named steps, and keeps their results and logs. The caller defines the array `steps`, the function `run_step NAME`, and
-# the function `unused_by NAME`, which prints the pathspecs of the files that a step does not depend on, one in a line.
+# What `.ci/quick`, `.ci/run`, `.ci/release` and `.ci/nightly` share: they run named steps, go on after a failure, and end with a table.
 #
-# The key of a step is git's id of the files that it depends on. A suite is a step in the array `suites`. When a suite passes,
-# its key also goes into the committed file `$keys`, so that every clone knows the result.
+# The caller is at the root of the repository. It defines the array `steps` and the function `run_step NAME`.
+# It then calls `begin "$@"`, `run_chosen STEP..` for all its steps, and `finish`.
 
-# The exit code of a step that cannot run on this machine.
+# The exit code of a step that cannot run on this machine. Such a step has not passed.
 SKIPPED=77
 
-keys=.ci/passed.txt
-
-# `files_of STEP` prints the key of a step, from the files as they are now, committed or not.
-files_of() (
-  scratch=$(mktemp -d)
-  trap 'rm -rf "$scratch"' EXIT
-  export GIT_INDEX_FILE=$scratch/index
-  # Callers use this function in conditions, where bash ignores `set -e`.
-  unused_by "$1" >"$scratch/unused" &&
-    git read-tree HEAD &&
-    git add --all &&
-    git rm -r --cached --force --quiet --ignore-unmatch --pathspec-from-file="$scratch/unused" &&
-    git rm --cached --force --quiet --ignore-unmatch "$keys" &&
-    git write-tree
-)
+target=$(mkdir -p "${CARGO_TARGET_DIR:-target}" && cd "${CARGO_TARGET_DIR:-target}" && pwd)
+logs=$target/steps/${0##*/}
 
 # `is_among WORD WORD..` says whether the first word is one of the others.
 is_among() {
@@ -33,115 +19,144 @@ is_among() {
   return 1
 }
 
-# Two helpers for `unused_by`, which has the step in its variable `step`.
-# `only_for PATHSPEC STEP..` says that no other step depends on these files.
-only_for() { is_among "$step" "${@:2}" || echo "$1"; }
-# `keep PATHSPEC..` says that the step depends on these files, whatever the other lines say.
-keep() { printf ':(exclude)%s\n' "$@"; }
-
-# `has_valid_key SUITE` says whether the committed file has the present key of a suite.
-has_valid_key() {
-  local files
-  files=$(files_of "$1") && grep -qsxF "$1 $files" "$keys"
-}
-
-# `write_key SUITE [KEY]` replaces the line of a suite, or removes it.
-write_key() (
-  # Suites run side by side.
-  flock 9
-  {
-    echo "# Each suite has passed on the files with this key. .ci/run and .ci/release write these lines."
-    for suite in "${suites[@]}"; do
-      if [ "$suite" != "$1" ]; then
-        grep -s "^$suite " "$keys" || true
-      elif [ $# = 2 ]; then
-        echo "$suite $2"
-      fi
-    done
-  } >"$results/keys.new"
-  mv "$results/keys.new" "$keys"
-) 9>"$results/keys.lock"
-
-# `result_of STEP` prints "passed" only if the step has passed on the present files.
-result_of() {
-  local result tested files
-  if [ ! -s "$results/$1" ]; then
-    echo "not run"
-    return
-  fi
-  read -r result tested _ <"$results/$1"
-  files=$(files_of "$1")
-  if [ "$tested" = "$files" ]; then
-    echo "$result"
-  else
-    echo "$result on other files (git diff ${tested:0:8} ${files:0:8})"
-  fi
-}
-
-run_and_record() {
-  local step=$1 start=$SECONDS files result
-  files=$(files_of "$step")
-  printf '\n== %s\n' "$step"
-  echo "unfinished $files" >"$results/$step"
-  # Bash would ignore `set -e` in a step that is the condition of an `if`.
-  set +e
-  (set -e; run_step "$step") 2>&1 | tee "$results/$step.log"
-  case $? in
-    0) result=passed ;;
-    "$SKIPPED") result=skipped ;;
-    *) result=failed ;;
-  esac
-  set -e
-  echo "$result $files $((SECONDS - start)) s" >"$results/$step"
-
-  is_among "$step" "${suites[@]}" || return 0
-  if [ "$result" = failed ]; then
-    write_key "$step"
-  elif [ "$(result_of "$step")" = passed ]; then
-    write_key "$step" "$files"
-  fi
-}
-
-list_results() {
-  local step time
-  printf '\n== the steps; their logs are in %s\n' "$results"
-  for step in "${steps[@]}"; do
-    time=$(cut -d ' ' -f 3- "$results/$step" 2>/dev/null || true)
-    printf '%-14s %7s  %s\n' "$step" "$time" "$(result_of "$step")"
-  done
-}
-
-# `check_names STEP..` ends the script unless all these steps exist.
-check_names() {
+# `begin [--help | --list | STEP..]` reads the arguments of the command. Without any, it chooses all steps.
+begin() {
   local step
+  case $* in
+    -h | --help)
+      # The help is the comment at the top of the command.
+      sed -n '2,/^[^#]/s/^# \{0,1\}//p' ".ci/${0##*/}"
+      exit
+      ;;
+    --list)
+      printf '%s\n' "${steps[@]}"
+      exit
+      ;;
+  esac
   for step; do
     if ! is_among "$step" "${steps[@]}"; then
       echo "there is no step '$step': give --list, or some of ${steps[*]}" >&2
       exit 2
     fi
   done
+  chosen=("${@:-${steps[@]}}")
+
+  set_environment
+  mkdir -p "$logs"
+  # This folder ends with the run, so no result of an earlier run can count.
+  results=$(mktemp -d)
+  # Jobs in the background announce their results here.
+  exec 3>&1
+  trap 'end_background_jobs; rm -rf "$results"' EXIT
+  trap 'print_results; exit 130' INT TERM
 }
 
-# `run_steps FOLDER [--list | STEP..]` goes on after a failed step. It fails unless all chosen steps have passed.
-run_steps() {
-  results=$1
-  shift
-  mkdir -p "$results"
-  if [ "$*" = --list ]; then
-    list_results
-    return
-  fi
-  check_names "$@"
+set_environment() {
+  # No variable may change what a test requires.
+  unset UPDATE_DOCS UPDATE_GOLDEN UPDATE_SCHEMA INSTA_UPDATE INSTA_FORCE_PASS PROPTEST_CASES PROPTEST_RNG_SEED
+  unset ORRERY_ALL ORRERY_CASES ORRERY_KILLS
+  # A snapshot that differs leaves no new file.
+  export CI=true
+  # The compiler's allocator is faster with huge pages, which many systems give only on request.
+  export MALLOC_CONF=thp:always,metadata_thp:always
+}
 
-  local step chosen=("${@:-${steps[@]}}")
-  trap list_results EXIT
-  trap 'exit 130' INT TERM
-  for step in "${chosen[@]}"; do
-    if [ $# -gt 0 ] || [ "$(result_of "$step")" != passed ]; then
-      run_and_record "$step"
+# `install_from_conda FOLDER PROGRAM PACKAGE` installs a package into a folder below `target`, unless the program is there.
+install_from_conda() {
+  [ -x "$target/$1/bin/$2" ] || micromamba create --quiet --yes --prefix "$target/$1" --channel conda-forge "$3"
+}
+
+# Installs the programs that the thorough tests need. From then on, a test that lacks a tool fails.
+install_tools() {
+  # The tests of nodes in WebAssembly need a Go that builds for WASI.
+  if ! go tool dist list 2>/dev/null | grep wasip1 >/dev/null; then
+    install_from_conda go go go-nocgo
+    PATH=$target/go/bin:$PATH
+  fi
+  # A test follows the manual's page on Linux programs. Debian's package would also start a server.
+  if ! command -v redis-server >/dev/null; then
+    install_from_conda redis redis-server redis-server=8.8
+    PATH=$PATH:$target/redis/bin
+  fi
+  if ! command -v initdb >/dev/null && ! ls /usr/lib/postgresql/*/bin/initdb >/dev/null 2>&1; then
+    install_from_conda postgres initdb postgresql
+    PATH=$PATH:$target/postgres/bin
+  fi
+  command -v javac >/dev/null || .ci/install default-jdk-headless
+  export ORRERY_REQUIRE_TOOLS=1
+}
+
+# `run_chosen STEP..` runs those of these steps that `begin` has chosen, one after the other.
+run_chosen() {
+  local step
+  for step; do
+    if is_among "$step" "${chosen[@]}"; then
+      run_and_record "$step" 3>&-
+      echo "== $step: $(result_of "$step") (after $SECONDS s)" >&3
     fi
   done
-  for step in "${chosen[@]}"; do
-    [ "$(result_of "$step")" = passed ] || exit 1
+}
+
+run_and_record() {
+  local step=$1 start=$SECONDS result
+  printf '\n== %s\n' "$step"
+  echo unfinished >"$results/$step"
+  # Bash would ignore `set -e` in a step that is the condition of an `if`.
+  set +e
+  (set -e; run_step "$step") 2>&1 | tee "$logs/$step.log"
+  case $? in
+    0) result=passed ;;
+    "$SKIPPED") result=skipped ;;
+    *) result=failed ;;
+  esac
+  set -e
+  echo "$((SECONDS - start)) s" >"$results/$step.time"
+  echo "$result" >"$results/$step"
+}
+
+result_of() {
+  cat "$results/$1" 2>/dev/null || echo "not run"
+}
+
+# Starts a job with a low priority, so that it takes the time which the other steps leave idle.
+# The job has a process group of its own, so that the end of the command can end all of it.
+in_background() {
+  set -m
+  with_low_priority "$@" </dev/null >/dev/null &
+  set +m
+}
+
+with_low_priority() {
+  renice -n 19 -p "$BASHPID"
+  "$@"
+}
+
+end_background_jobs() {
+  local job
+  for job in $(jobs -p); do
+    kill -- "-$job" 2>/dev/null || true
   done
+}
+
+print_results() {
+  local step
+  printf '\n== the steps of .ci/%s after %s s; their logs are in %s\n' "${0##*/}" "$SECONDS" "$logs"
+  for step in "${chosen[@]}"; do
+    printf '%-18s %7s  %s\n' "$step" "$(cat "$results/$step.time" 2>/dev/null)" "$(result_of "$step")"
+  done
+}
+
+# Prints the end of each failed step's log, and then all results. Ends the command unless all chosen steps have passed.
+finish() {
+  local step has_failed=false
+  wait
+  for step in "${chosen[@]}"; do
+    if [ "$(result_of "$step")" = failed ]; then
+      printf '\n== the end of %s\n' "$logs/$step.log"
+      tail -n 100 "$logs/$step.log"
+    fi
+    if [ "$(result_of "$step")" != passed ]; then has_failed=true; fi
+  done
+  print_results
+  if [ "$has_failed" = true ]; then exit 1; fi
 }

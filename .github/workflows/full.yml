@@ -18,8 +18,6 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-          # `.ci/compatible` reads the last release.
-          fetch-depth: 0
       - name: Install the Rust of rust-toolchain.toml
         run: rustup toolchain install
       - uses: mamba-org/setup-micromamba@v3

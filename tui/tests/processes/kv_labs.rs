@@ -134,7 +134,7 @@ fn each_rule_holds_for_the_service_and_fails_for_its_twin() {
 }
 
 #[test]
-#[ignore = "`.ci/release` runs it"]
+#[ignore = "needs Go"]
 fn an_append_is_applied_once_in_the_labs_until_2024() {
     for (folder, part) in [("kvraft", Part::Service), ("kvsrv", Part::Server)] {
         let lab = Lab::new(folder, part);
@@ -145,7 +145,7 @@ fn an_append_is_applied_once_in_the_labs_until_2024() {
 }
 
 #[test]
-#[ignore = "`.ci/release` runs it"]
+#[ignore = "needs Go"]
 fn a_late_append_comes_back_after_a_put() {
     let lab = Lab::new("kvraft", Part::Service);
     let late = r#"{ name = "late", at = "99ms", disturb = { from = "n4", delay = "700ms" } }, { at = "150ms", heal = "late" }"#;
@@ -155,7 +155,7 @@ fn a_late_append_comes_back_after_a_put() {
 }
 
 #[test]
-#[ignore = "`.ci/release` runs it"]
+#[ignore = "needs Go"]
 fn a_lock_has_one_holder() {
     let lab = Lab::new("kvsrv1", Part::Lock);
     let first = lab.ask(100, r#"lock = { client = 1, key = "$key", ms = 50 }"#);
@@ -165,7 +165,7 @@ fn a_lock_has_one_holder() {
 }
 
 #[test]
-#[ignore = "`.ci/release` runs it"]
+#[ignore = "needs Go"]
 fn a_change_of_the_configuration_completes() {
     let lab = Lab::new("shardkv1", Part::Recovery);
     let change = |ms, gid| lab.ask(ms, &format!("reconfigure = {{ client = 8, leaving = {gid} }}"));
@@ -201,7 +201,7 @@ fn the_folder_chooses_the_lab() {
 }
 
 #[test]
-#[ignore = "`.ci/release` runs it"]
+#[ignore = "needs Go"]
 fn the_drawn_scenarios_are_valid() {
     let registry = Registry::default().with(orrery_process::subject());
     for folder in ["kvsrv1", "kvraft1", "shardkv1"] {
@@ -217,7 +217,7 @@ fn the_drawn_scenarios_are_valid() {
 }
 
 #[test]
-#[ignore = "`.ci/release` runs it"]
+#[ignore = "needs Go"]
 fn one_command_tells_why_a_write_was_applied_twice() {
     let folder = Folder::new("kv-command", FIXTURE);
     let clerk = folder.read("toy/clerk.go");
@@ -229,7 +229,7 @@ fn one_command_tells_why_a_write_was_applied_twice() {
 }
 
 #[test]
-#[ignore = "`.ci/release` runs it"]
+#[ignore = "needs Go"]
 fn a_lost_wake_up_is_found_and_told() {
     let folder = Folder::new("kv-wake-up", FIXTURE);
     folder.run(r#"sed -i.old 's/case "oversleeps"/default/' toy/server.go"#, 0, &[]);
@@ -238,7 +238,7 @@ fn a_lost_wake_up_is_found_and_told() {
 }
 
 #[test]
-#[ignore = "`.ci/release` runs it"]
+#[ignore = "needs Go"]
 fn raft_is_tested_first_and_again_only_after_a_change() {
     let folder = Folder::new("kv-raft", "tui/tests/processes/go/lab");
     // This service does not compile, so each test ends after Raft.

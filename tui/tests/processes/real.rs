@@ -128,7 +128,7 @@ fn append_until(is_over: &AtomicBool, peers: &[SocketAddr], name: usize) -> Vec<
     acknowledged
 }
 
-/// `ORRERY_KILLS` is the number of times that each process is killed. `.ci/release` sets it to 100.
+/// `ORRERY_KILLS` is the number of times that each process is killed. `.ci/nightly` sets it to 100.
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn no_acknowledged_write_is_lost_while_processes_are_killed() {

@@ -60,7 +60,7 @@ export function writeManual(root, out) {
       if (statSync(join(root, target)).isDirectory()) return `${label} (\`${target}\` in the sources)`;
       if (target.endsWith(".md")) {
         pages.add(target);
-        return whole;
+        return `[${label}](${published(path)}${anchor})`;
       }
       if (/\.(svg|png)$/.test(target)) {
         write(target, readFileSync(join(root, target)));
@@ -77,12 +77,21 @@ export function writeManual(root, out) {
     });
     const crates = [...CRATES].map(([name, path]) => `[\`${name}\`](${site}api/${path})`);
     const links = `[Open the lab](${lab}), or the API documentation of ${crates.join(" and ")}.`;
-    write(page, ["README.md", CONTENTS].includes(page) ? linked.replace("\n\n", `\n\n${links}\n\n`) : linked);
+    const isFrontPage = ["README.md", CONTENTS].includes(page);
+    write(published(page), isFrontPage ? linked.replace("\n\n", `\n\n${links}\n\n`) : linked);
   }
   write("SUMMARY.md", summary(root, pages));
   writeFileSync(join(book, "book.toml"), SETTINGS + redirects(root));
   execFileSync("mdbook", ["build", book, "--dest-dir", out], { stdio: "inherit" });
   rmSync(book, { recursive: true });
+}
+
+/**
+ * The path of a page in the book. Servers hide a folder whose name begins with a dot, so `.ci` becomes `ci`.
+ * @param {string} path
+ */
+function published(path) {
+  return path.replace(/(^|\/)\.ci\//, "$1ci/");
 }
 
 /**
@@ -130,7 +139,7 @@ function summary(root, pages) {
   /** @type {(page: string) => string} */
   const title = (page) => /^# (.+)/m.exec(readFileSync(join(root, page), "utf8"))?.[1] ?? page;
   /** @type {(page: string) => string[]} */
-  const entry = (page) => (unlisted.delete(page) ? [`- [${title(page)}](${page})`] : []);
+  const entry = (page) => (unlisted.delete(page) ? [`- [${title(page)}](${published(page)})`] : []);
   const lines = [...entry("README.md"), ...entry(CONTENTS)];
   for (const line of readFileSync(join(root, CONTENTS), "utf8").split("\n")) {
     if (line.startsWith("##")) lines.push("", line.replace(/^#+/, "#"), "");

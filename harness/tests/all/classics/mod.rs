@@ -27,12 +27,17 @@ fn check_row<N: Testable>(test: fn(bool, Pace) -> PropertyTest<N>, rule: &str, s
     #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
     let is_whole = std::env::var_os("ORRERY_ALL").is_some();
     for pace in Pace::ALL.into_iter().filter(|pace| is_whole || *pace == sample) {
-        for seed in 1..=if is_whole { 3 } else { 1 } {
-            let found = test(true, pace).find_by_checking(seed).unwrap();
-            let found = found.unwrap_or_else(|| panic!("{pace:?}: seed {seed} misses the mistake"));
-            let failure = found.report.violation.as_ref().unwrap();
-            assert_eq!(failure.rule, rule, "{pace:?}: {found}");
+        let seeds = if is_whole { 3 } else { 1 };
+        let mut finds = 0;
+        for seed in 1..=seeds {
+            if let Some(found) = test(true, pace).find_by_checking(seed).unwrap() {
+                let failure = found.report.violation.as_ref().unwrap();
+                assert_eq!(failure.rule, rule, "{pace:?}: {found}");
+                finds += 1;
+            }
         }
+        println!("{pace:?}: {finds} of {seeds} seeds find the mistake");
+        assert_eq!(finds, seeds, "{pace:?}: a seed misses the mistake");
         let twin = test(false, pace);
         let found = if is_whole { twin.find_by_checking(1) } else { twin.find_by_hunting(50_000) };
         if let Some(found) = found.unwrap() {

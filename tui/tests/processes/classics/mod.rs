@@ -65,6 +65,9 @@ fn a_short_sweep_finds_the_mistakes_of_linux_programs() {
         // Fewer than one run in ten shows these two, so twenty runs often miss them.
         let is_rare = matches!(name, "lock_without_fencing" | "lease_from_reply");
         let runs = if is_rare { 60 } else { 20 };
+        if is_rare {
+            print_rate(&folder, name, runs);
+        }
         for first in seeds().map(|seed| runs * (seed - 1)) {
             folder.run(
                 &format!("{sweep} --set wrong=true --seeds {first}..{}", first + runs),
@@ -74,6 +77,14 @@ fn a_short_sweep_finds_the_mistakes_of_linux_programs() {
         }
         folder.run(&format!("{sweep} --seeds 0..{}", if is_whole() { 20 } else { 2 }), 0, &[]);
     }
+}
+
+/// Prints how many runs show a mistake. `docs/test/linux.md` states these counts.
+fn print_rate(folder: &Folder, name: &str, runs: u64) {
+    let sweep = format!("orrery sweep {name}.toml --set verify=false --set wrong=true --json");
+    let printed = folder.run(&format!("{sweep} --seeds 0..{runs} 2>/dev/null"), 1, &[]);
+    let report: serde_json::Value = serde_json::from_str(&printed).unwrap();
+    println!("{name}: {} of {runs} runs show the mistake", report["counts"]["fail"]);
 }
 
 /// Nodes with a lease of 15 s, in a file of format 1.

@@ -58,6 +58,7 @@ fn check_row<N: Testable>(test: fn(bool) -> PropertyTest<N>, rule: &str) {
 /// The search finds the mistake with `at_least` of six seeds. `docs/test/tokio.md` states these rates.
 fn check_rate<N: Testable>(test: fn(bool) -> PropertyTest<N>, rule: &str, at_least: usize) {
     let found: Vec<String> = (1..=6).filter_map(|seed| search(test(true), seed, EVENTS)).collect();
+    println!("{} of 6 seeds find the mistake", found.len());
     assert!(found.iter().all(|violated| violated == rule), "{found:?}");
     assert!(found.len() >= at_least, "only {} of six seeds find it", found.len());
     assert_eq!(search(test(false), 1, EVENTS), None);
