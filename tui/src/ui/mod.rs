@@ -46,7 +46,7 @@ use orrery_scenarios::lesson::Prepared;
 use app::{Console, drive};
 use dashboard::{Dashboard, FAILURES};
 use lesson::LessonApp;
-use model::{Model, Settings};
+use model::{Model, OpenedFrom, Settings};
 use picker::Picker;
 use theme::{ThemeName, Tone};
 use update::Command;
@@ -185,6 +185,7 @@ fn choose_with(
                 LessonApp::new(lesson, look.settings(true), |model| model.with_files(files.clone()))
             });
             let Some(mut lesson) = unless_refused(lesson, &name, picker) else { continue };
+            lesson.model.opened_from = Some(OpenedFrom::List);
             let command = drive(&mut lesson, console)?;
             picker.settings.theme = lesson.model.settings.theme;
             command
@@ -216,6 +217,7 @@ fn unless_refused<T>(opened: Result<T, String>, name: &str, picker: &mut Picker)
 
 /// Shows a run that was opened from the list, until the user closes it.
 fn visit(mut model: Model, picker: &mut Picker, console: &mut dyn Console) -> io::Result<Command> {
+    model.opened_from = Some(OpenedFrom::List);
     let driven = drive(&mut model, console);
     model.keep();
     picker.settings.theme = model.settings.theme;

@@ -314,6 +314,7 @@ fn bare_it_offers_the_catalogue_and_the_first_lesson_of_a_topic() {
     terminal.wait_for("raft/first-election");
     terminal.press("\u{1b}[B\r");
     terminal.wait_for("The nodes have started");
+    terminal.wait_for("q back to list");
     terminal.press("q");
     terminal.wait_for("Esc returns to the topics");
     terminal.press("\u{1b}[200~quorum\r\u{1b}[201~");

@@ -61,6 +61,17 @@ fn it_reads_the_terminal_if_its_input_is_an_ended_pipe() {
 }
 
 #[test]
+fn q_quits_an_experiment_that_was_opened_from_the_shell() {
+    // Tab leads from the story view to the debugger.
+    for keys in ["q", "\tq"] {
+        let mut terminal = Terminal::open(&["tui", "2pc", "--crash", "coordinator@voted"]);
+        terminal.wait_for("q quit");
+        terminal.press(keys);
+        assert_eq!(terminal.closed(), 0);
+    }
+}
+
+#[test]
 fn a_protocol_opens_its_run_and_one_key_its_list() {
     let mut terminal = Terminal::open(&["tui", "gossip", "--duration", "2s"]);
     terminal.wait_for("Esc lists the lessons");

@@ -16,7 +16,7 @@ use crate::ui::input::action::Action;
 use crate::ui::input::key::Key;
 use crate::ui::input::keys::Context;
 use crate::ui::render::theme::{Theme, Tone};
-use crate::ui::state::model::Settings;
+use crate::ui::state::model::{OpenedFrom, Settings};
 use crate::ui::state::update::Command;
 use crate::ui::terminal::app::{App, Console, drive};
 use crate::ui::{Files, Open, Options, Place};
@@ -218,6 +218,7 @@ pub fn watch(
         match opened {
             Err(problem) => dashboard.say(Tone::Bad, format!("{token} does not open: {problem}")),
             Ok(mut model) => {
+                model.opened_from = Some(OpenedFrom::List);
                 let driven = drive(&mut model, console);
                 model.keep();
                 dashboard.settings.theme = model.settings.theme;

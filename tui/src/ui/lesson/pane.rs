@@ -122,7 +122,9 @@ fn hints(app: &LessonApp, has_more: bool) -> Vec<(String, &'static str)> {
         ("i", "faults"),
         ("j/k", "step"),
     ];
-    hints.map(|(keys, words)| (keys.into(), words)).into()
+    let mut hints = hints.map(|(keys, words)| (keys.into(), words));
+    app.model.say_where_q_leads(&mut hints);
+    hints.into()
 }
 
 /// The text of a step.

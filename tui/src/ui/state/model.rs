@@ -85,6 +85,15 @@ pub struct Settings {
     pub has_picker: bool,
 }
 
+/// Where the user has opened a run. That decides where `q` leads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::ui) enum OpenedFrom {
+    /// The list of scenarios, or a sweep's list of failures. `q` goes back there.
+    List,
+    /// The shell. `q` ends the program, even if Esc leads to a list.
+    Shell,
+}
+
 /// Saves the interventions in a run to a plan file.
 pub type Saver = Rc<dyn Fn(&Case) -> Result<Saved, String>>;
 
@@ -119,6 +128,8 @@ pub struct Model {
     pub(in crate::ui) reseeds: u64,
     /// The functions that access files.
     pub(in crate::ui) files: Files,
+    /// Where the run was opened. Without it, `q` closes the run, and the caller decides what follows.
+    pub(in crate::ui) opened_from: Option<OpenedFrom>,
     /// What is called when free play is closed.
     pub(crate) on_leaving_play: Option<Callback>,
     /// The command line, if the program has one.
@@ -194,6 +205,7 @@ impl Model {
             sought: Sought::default(),
             reseeds: 0,
             files: Files::default(),
+            opened_from: None,
             on_leaving_play: None,
             experiments: None,
             editor: None,

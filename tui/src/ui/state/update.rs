@@ -4,7 +4,7 @@ use orrery_harness::Mark;
 use orrery_sim::NodeId;
 
 use super::free_play::QUIET;
-use super::model::{Model, SPEEDS, Sheet};
+use super::model::{Model, OpenedFrom, SPEEDS, Sheet};
 use super::shortcuts::Shortcut;
 use crate::ui::editor::EDIT;
 use crate::ui::input::action::{Action, Pane};
@@ -174,6 +174,9 @@ pub(in crate::ui) fn in_run(model: &mut Model, action: Action) -> Option<Command
         Action::Theme => next_theme(model),
         Action::Mouse => return Some(hand_mouse_over(model)),
         Action::Back => return back(model),
+        Action::Quit if model.opened_from == Some(OpenedFrom::Shell) => {
+            return Some(Command::Leave);
+        }
         Action::Quit => return Some(Command::Close),
         Action::PageDown | Action::PageUp if model.focus != Pane::SpaceTime => {
             let page = view::page(model, model.focus).saturating_sub(1).max(1);
@@ -268,10 +271,12 @@ fn travel(model: &mut Model, action: &Action) {
             model.say(QUIET);
         }
         None if *action == Action::NextLandmark && model.landmarks_in_use() == Landmarks::Told => {
-            model.say(if model.session().is_complete() {
-                "this is the end: [ goes back, r edits the flags, q quits"
-            } else {
+            model.say(if !model.session().is_complete() {
                 "no further sentence so far: the run has not been made to its end"
+            } else if model.opened_from == Some(OpenedFrom::List) {
+                "this is the end: [ goes back, r edits the flags, q returns to the list"
+            } else {
+                "this is the end: [ goes back, r edits the flags, q quits"
             });
         }
         None => model.say(otherwise),

@@ -13,7 +13,7 @@ use crate::ui::input::mouse::Mouse;
 use crate::ui::menus::menu::Then;
 use crate::ui::render::view;
 use crate::ui::state::by_hand::{DOWN, Offer, UP};
-use crate::ui::state::model::Model;
+use crate::ui::state::model::{Model, OpenedFrom};
 use crate::ui::state::update::{Command, update};
 
 /// The largest number of characters that are taken from pasted text.
@@ -135,8 +135,20 @@ impl Model {
             hints.insert(1, ("P".into(), "story"));
             let quit = hints.iter().position(|(keys, _)| keys == "q").unwrap_or(0);
             hints[..=quit].sort_by_key(|(keys, _)| keys == "Space");
+            self.say_where_q_leads(&mut hints);
         }
         hints
+    }
+
+    /// In a run that was opened from a list, `q quit` becomes `q back to list`.
+    pub(in crate::ui) fn say_where_q_leads(&self, hints: &mut [(String, &'static str)]) {
+        if self.opened_from != Some(OpenedFrom::List) {
+            return;
+        }
+        let Some(index) = hints.iter().position(|(keys, _)| keys == "q") else { return };
+        hints[index].1 = "back to list";
+        // A narrow footer leaves out its last hints. These words are longer, so they move ahead of one other hint.
+        hints.swap(index, index.saturating_sub(1));
     }
 
     fn is_in_story(&self) -> bool {
@@ -169,7 +181,9 @@ impl Model {
         ];
         let rest = rest.iter().filter(|hint| !first.contains(hint));
         let all = [("?", "help")].iter().chain(first).chain(rest);
-        all.map(|(keys, words)| (String::from(*keys), *words)).collect()
+        let mut hints: Vec<_> = all.map(|(keys, words)| (String::from(*keys), *words)).collect();
+        self.say_where_q_leads(&mut hints);
+        hints
     }
 }
 

@@ -16,7 +16,7 @@ use crate::ui::menus::picker::{Picker, PickerEntry};
 use crate::ui::render::theme::ThemeName;
 use crate::ui::state::model::{Model, Settings};
 #[cfg(feature = "cli")]
-use crate::ui::state::update::Command;
+use crate::ui::state::{model::OpenedFrom, update::Command};
 use crate::ui::{Files, Options, UiError, at_start, choose_with};
 
 impl Options {
@@ -140,7 +140,7 @@ pub(crate) fn pick_with(
     })
 }
 
-/// Like [`pick_with`], but it begins with a run. Closing that leads to the list.
+/// Like [`pick_with`], but it begins with a run. There Esc leads to the list, and `q` quits.
 #[cfg(feature = "cli")]
 pub(crate) fn present_before(
     session: Box<dyn Session>,
@@ -152,6 +152,7 @@ pub(crate) fn present_before(
     let mut model = Model::new(session, options.settings(true)).with_files(with.1.clone());
     prepare(&mut model);
     let mut model = at_start(model, options)?;
+    model.opened_from = Some(OpenedFrom::Shell);
     if model.status.is_none() {
         model.say("Enter goes on. r edits the flags. Esc lists the lessons of this topic");
     }
