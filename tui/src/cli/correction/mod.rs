@@ -54,6 +54,8 @@ pub(super) fn arguments(cli: &Cli, root: Command, words: Vec<String>) -> Correct
 struct Correction<'a> {
     cli: &'a Cli,
     root: Command,
+    /// The command line as it was typed.
+    words: Vec<String>,
     typed: Typed,
 }
 
@@ -66,16 +68,39 @@ impl<'a> Correction<'a> {
 
     fn of(cli: &'a Cli, mut root: Command, words: Vec<String>) -> Self {
         root.build();
-        Self { cli, typed: Typed::parse(cli, &root, words), root }
+        Self { cli, typed: Typed::parse(cli, &root, words.clone()), root, words }
     }
 
     fn propose(mut self) -> Corrected<Typed> {
-        let wrong = self.typed.clone();
+        let parsed = self.typed.clone();
         self.correct_teaching()?;
         self.correct_name();
-        let flags = self.typed.flags.iter().map(|it| self.meant(it.clone()).map(with_right_value));
-        self.typed.flags = flags.collect::<Corrected<_>>()?;
-        // Unlike a sweep, a comparison adds no faults.
+
+        // An option without a correction is set aside, so that the others still get theirs.
+        let mut originals = vec![];
+        let mut reasons = vec![];
+        self.typed.flags.clear();
+        for flag in &parsed.flags {
+            match self.meant(flag.clone()) {
+                Ok(meant) => {
+                    self.typed.flags.push(with_right_value(meant));
+                    originals.push(flag);
+                }
+                Err(reason) => reasons.push((flag, reason)),
+            }
+        }
+        self.choose_comparison();
+        let errors = self.correct_values();
+        if reasons.is_empty() && errors.as_ref().is_some_and(Vec::is_empty) {
+            // Parsing has already corrected a wrong command, such as `simulate`.
+            let was_refused = self.root.clone().try_get_matches_from(&self.words).is_err();
+            return if was_refused || self.typed != parsed { Ok(self.typed) } else { Err(None) };
+        }
+        Err(self.explain(&originals, reasons, &errors.unwrap_or_default()))
+    }
+
+    /// Takes `compare` for many runs of a command that has one. Unlike a sweep, a comparison adds no faults.
+    fn choose_comparison(&mut self) {
         let is_of_many = self.typed.flags.iter().any(|it| lists("--vary --seeds", &it.name));
         let is_varied = self.typed.flags.iter().any(|it| it.name == "--vary");
         if (is_of_many && self.typed.commands == ["run"])
@@ -83,18 +108,66 @@ impl<'a> Correction<'a> {
         {
             self.typed.commands = vec!["compare".into()];
         }
+    }
+
+    /// Takes the corrections that the scenario's errors offer. Returns the errors that remain, unless clap refuses the command.
+    fn correct_values(&mut self) -> Option<Vec<ScenarioError>> {
+        let mut errors = self.try_out()?;
         for _ in 0..MISTAKES {
-            let errors = self.try_out().ok_or(None)?;
-            let Some(error) = errors.first() else {
-                return if self.typed == wrong { Err(None) } else { Ok(self.typed) };
-            };
-            if !self.typed.flags.iter_mut().any(|flag| flag.respell(error)) {
-                let cause = error.argument().map(|it| format!("With `{it}`: ")).unwrap_or_default();
-                let help = error.help().map(|help| format!("; {help}")).unwrap_or_default();
-                return Err(Some(format!("{cause}{}{help}", error.message())));
+            let flags = &mut self.typed.flags;
+            if !errors.iter().any(|error| flags.iter_mut().any(|flag| flag.respell(error))) {
+                break;
+            }
+            errors = self.try_out()?;
+        }
+        Some(errors)
+    }
+
+    /// Says why no command is proposed, after the corrections that were found. A proposal without the wrong option would
+    /// mean something else. For `run 2pc --participants 4 --colour blue`:
+    ///
+    /// ```text
+    /// Write `--nodes 5` for `--participants 4`.
+    /// With `--colour blue`: there is neither a variable nor a parameter `colour`
+    /// ```
+    ///
+    /// `originals` are the corrected flags as they were typed, and `set_aside` are the other ones with their reasons.
+    fn explain(
+        &self,
+        originals: &[&Flag],
+        set_aside: Vec<(&Flag, Option<String>)>,
+        errors: &[ScenarioError],
+    ) -> Option<String> {
+        let pairs = || originals.iter().zip(&self.typed.flags);
+        let mut lines = vec![];
+        if let Some((command, word)) = self.typed.commands.first().zip(self.words.first())
+            && command != word
+        {
+            lines.push(format!("The command is `{command}`."));
+        }
+        for (original, flag) in pairs() {
+            if *original != flag && !errors.iter().any(|error| flag.has_caused(error)) {
+                lines.push(format!("Write `{flag}` for `{original}`."));
             }
         }
-        Err(None)
+        let has_corrections = !lines.is_empty();
+
+        if let Some((flag, reason)) = set_aside.into_iter().next() {
+            match reason {
+                Some(reason) if has_corrections => lines.push(format!("With `{flag}`: {reason}")),
+                Some(reason) => lines.push(reason),
+                None if has_corrections => lines.push(format!("`{flag}` has no correction.")),
+                // Clap's own message says more.
+                None => return None,
+            }
+        } else {
+            let error = errors.first()?;
+            let typed = pairs().find(|(_, flag)| flag.has_caused(error));
+            let cause = typed.map(|(original, _)| format!("With `{original}`: "));
+            let help = error.help().map(|help| format!("; {help}")).unwrap_or_default();
+            lines.push(format!("{}{}{help}", cause.unwrap_or_default(), error.message()));
+        }
+        Some(lines.join("\n"))
     }
 
     /// Corrects `assignment new NAME`, and explains `course add`.

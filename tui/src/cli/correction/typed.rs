@@ -1,10 +1,12 @@
 //! A command line, with its words sorted by their roles.
 
+use std::fmt;
+
 use clap::{Arg, Command};
 use orrery_scenarios::usual::{is_slip, numbers};
 use orrery_scenarios::{Override, ScenarioError};
 
-use super::aliases::{COMMANDS, lists, look_up};
+use super::aliases::{COMMANDS, OPTIONS, lists, look_up};
 use crate::cli::resolve::is_protocol_or_topic;
 use crate::cli::{Cli, environment};
 
@@ -59,11 +61,25 @@ impl Flag {
         is_same
     }
 
+    /// Whether the error lies in this option.
+    pub(super) fn has_caused(&self, error: &ScenarioError) -> bool {
+        error.argument().is_some_and(|argument| Flag::of(argument).setting() == self.setting())
+    }
+
     fn lacks_time(&self) -> bool {
         let who = self.value.as_deref().unwrap_or_default();
         lists("--partition --cut --crash --kill --restart --pause --wipe", &self.name)
             && !who.contains('@')
             && !who.starts_with(|first: char| !first.is_alphabetic())
+    }
+}
+
+impl fmt::Display for Flag {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.value {
+            Some(value) => write!(f, "{} {}", self.name, environment::value(value)),
+            None => f.write_str(&self.name),
+        }
     }
 }
 
@@ -141,15 +157,38 @@ fn take_command<'c>(
 ) -> Option<&'c Command> {
     let word = words.first()?;
     let alias = look_up(COMMANDS, word).next().unwrap_or(word);
-    let command = match parent.find_subcommand(word).or(parent.find_subcommand(alias)) {
+    let meant = check_of_protocol(cli, words).and_then(|name| parent.find_subcommand(name));
+    let command = match meant.or(parent.find_subcommand(word)).or(parent.find_subcommand(alias)) {
         Some(command) => command,
         None if is_name(cli, word) => {
+            // The two words may be swapped, as in `raft run`.
+            if let Some(command) = words.get(1).and_then(|next| parent.find_subcommand(next)) {
+                words.remove(1);
+                return Some(command);
+            }
             return parent.find_subcommand("run").or(parent.find_subcommand("scenario"));
         }
         None => parent.get_subcommands().find(|it| is_slip(word, it.get_name()))?,
     };
     words.remove(0);
     Some(command)
+}
+
+/// The command that `check raft` or `verify raft --seeds 100` means. `check` itself reads a file, and `explore` has no seeds.
+fn check_of_protocol(cli: &Cli, words: &[String]) -> Option<&'static str> {
+    let [verb, name, options @ ..] = words else { return None };
+    if !lists("check verify", verb) || !is_name(cli, name) || std::path::Path::new(name).is_file() {
+        return None;
+    }
+    let asks_for_seeds = options.iter().any(|option| {
+        let name = option.trim_start_matches('-').split('=').next().unwrap_or_default();
+        look_up(OPTIONS, name).any(|meant| meant == "--seeds")
+    });
+    match verb.as_str() {
+        _ if asks_for_seeds => Some("sweep"),
+        "check" => Some("run"),
+        _ => None,
+    }
 }
 
 /// The option of `command` with this name, such as `--seed` or `-q`.
