@@ -258,7 +258,15 @@ impl Monitor<Peer> for OneAnswerEach {
 
     fn after(&mut self, step: &Step<Ping>, world: WorldRef<'_, Peer>) -> Result<(), Violation> {
         for note in &step.notes {
-            let Note::Answered { by, greeting } = note else { continue };
+            let (by, greeting) = match note {
+                Note::Answered { by, greeting } => (by, greeting),
+                Note::Greeted { greeting } => {
+                    // A client's late retry starts this greeting again, and then each node may answer again.
+                    self.counted.retain(|(counted, _)| counted != greeting);
+                    self.events.retain(|(counted, _)| counted != greeting);
+                    continue;
+                }
+            };
             if self.incarnation != world.incarnation(GREETER) {
                 *self = Self { incarnation: world.incarnation(GREETER), ..Self::default() };
             }

@@ -7,7 +7,7 @@ use serde::Serialize;
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
-use crate::undisturbed::{require_elapsed, require_repaired};
+use crate::undisturbed::{Timeliness, require_elapsed, require_repaired};
 
 use super::dot::{Dot, ReplicaId, Versions};
 use super::fingerprint::Fingerprint;
@@ -178,6 +178,8 @@ impl Monitor<Replica> for StatesOnlyGrow {
 pub struct Convergence {
     settle: Option<Duration>,
     disturbed: SimTime,
+    #[serde(skip)]
+    timeliness: Timeliness,
 }
 
 impl Convergence {
@@ -185,14 +187,21 @@ impl Convergence {
     pub fn new(period: Duration, nodes: u32) -> Self {
         // The duration of a simple epidemic, exceeded by chance in one run of 10^12, plus half of it for lost messages.
         let cycles = 3 * u64::from(nodes.max(2).ilog2() + 1) + 45;
-        Self { settle: period.checked_mul_ratio(cycles, 1), disturbed: SimTime::ZERO }
+        let settle = period.checked_mul_ratio(cycles, 1);
+        Self { settle, disturbed: SimTime::ZERO, timeliness: Timeliness::default() }
     }
 
     /// Whether the check at the end applies, or why it does not.
     fn require_due(&self, world: WorldRef<'_, Replica>) -> Result<(), String> {
         require_repaired(world)?;
         let settle = self.settle.ok_or("`period` is too long for any run")?;
-        require_elapsed(settle, ("the last update or fault", self.disturbed), world.now())
+        require_elapsed(settle, ("the last update or fault", self.disturbed), world.now())?;
+        let mut known = world.up().map(|(_, replica)| &replica.known);
+        let first = known.next();
+        if known.all(|other| Some(other) == first) {
+            return Ok(());
+        }
+        self.timeliness.require(world)
     }
 }
 
@@ -201,11 +210,12 @@ impl Monitor<Replica> for Convergence {
         "Convergence"
     }
 
-    fn after(&mut self, step: &Step<Crdt>, _world: WorldRef<'_, Replica>) -> Result<(), Violation> {
+    fn after(&mut self, step: &Step<Crdt>, world: WorldRef<'_, Replica>) -> Result<(), Violation> {
         let is_update = |note: &Note| matches!(note, Note::Updated { .. });
         if matches!(step.event, Event::Deed(_)) || step.notes.iter().any(is_update) {
             self.disturbed = step.time;
         }
+        self.timeliness.after(step, world, self.disturbed);
         Ok(())
     }
 

@@ -362,9 +362,9 @@ impl Registration for Flp {
         vec![SCHEDULER]
     }
 
-    /// None. The scheduler is the only adversary.
-    fn fault_model(_parameters: &Parameters, _nodes: u32) -> FaultModel {
-        FaultModel { families: vec![], down_at_most: 0, drift_ppb: 0, bears_harsh: false }
+    /// The system is asynchronous, so any step may take any time. Links are reliable, and the scheduler needs no crash.
+    fn fault_model(_parameters: &Parameters, nodes: u32) -> FaultModel {
+        crate::kit::only_delays(nodes)
     }
 
     fn is_core(_parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {

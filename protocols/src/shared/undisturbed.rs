@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use serde::Serialize;
 
+use orrery_sim::ledger::MessageCount;
 use orrery_sim::plan::ActionKind::{
     Calm, ClockRate, Heal, Moment, Release, Request, Restart, Resume,
 };
@@ -62,6 +63,43 @@ pub(crate) fn require_repaired<N: Node>(world: WorldRef<'_, N>) -> Result<(), St
     require_all_working(world)?;
     require(world.closed_pairs().is_empty(), "a link is cut at the end")?;
     require(world.clogged_pairs().is_empty(), "a link is clogged at the end")
+}
+
+/// Whether periodic exchanges have taken place as a time limit for convergence assumes: they begin on time, and most of
+/// their messages arrive soon. A stopped clock or a loss of 90 % keeps correct replicas apart for longer.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Timeliness {
+    /// The counts of all messages at the last update or fault.
+    messages_before: MessageCount,
+    /// Whether the plan has changed the rate of a clock.
+    has_odd_clocks: bool,
+}
+
+impl Timeliness {
+    /// Sees an event. `disturbed` is the time of the last update or fault, which may be this event.
+    pub(crate) fn after<N: Node>(
+        &mut self,
+        step: &Step<N::Protocol>,
+        world: WorldRef<'_, N>,
+        disturbed: SimTime,
+    ) {
+        if let Event::Deed(outcome) = &step.event {
+            self.has_odd_clocks |= outcome.kind() == Some(ClockRate);
+        }
+        if disturbed == step.time {
+            self.messages_before = world.counters().total();
+        }
+    }
+
+    pub(crate) fn require<N: Node>(&self, world: WorldRef<'_, N>) -> Result<(), String> {
+        require(!self.has_odd_clocks, "the plan changes the rate of a clock")?;
+        let total = world.counters().total();
+        let sent = total.sent - self.messages_before.sent;
+        let delivered = total.delivered - self.messages_before.delivered;
+        require(delivered * 3 >= sent * 2, "over a third of the messages do not arrive")?;
+        // By Little's law, a message then travels for over a twentieth of the limit.
+        require(world.in_flight() as u64 * 20 <= sent, "messages take longer than a cycle")
+    }
 }
 
 /// The time since which there has been no fault. The network is calm, and the rest of the plan has

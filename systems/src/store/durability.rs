@@ -13,7 +13,7 @@ use orrery_protocols::bug;
 use orrery_protocols::figure::listed;
 use orrery_protocols::kit::{Facts, Invariant};
 use orrery_sim::figure::{Combine, Tone};
-use orrery_sim::registration::{NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Duration, Law, Millionths, Monitor, Node, NodeId, Probability, Protocol,
     Registration, Sketch, Start, Step, Vocabulary, WorldRef,
@@ -254,6 +254,11 @@ impl Registration for Durability {
             counted,
             "the master never counted while no message was in transit",
         )]
+    }
+
+    /// None. The nodes simulate the failures of their disks themselves, and the master relies on every message.
+    fn fault_model(_: &Parameters, _: u32) -> FaultModel {
+        FaultModel { families: vec![], down_at_most: 0, drift_ppb: 0, bears_harsh: false }
     }
 
     fn is_measured(note: &Note) -> bool {

@@ -270,6 +270,10 @@ impl Monitor<Member> for Quorum {
             return Ok(());
         }
         self.done = coordinator.done;
+        // A coordinator that has restarted counts from zero again, and has no quorum yet.
+        if self.done == 0 {
+            return Ok(());
+        }
         let is_asked = |id: &&NodeId| self.done <= self.known[id.index() - 1];
         let asked = coordinator.last_quorum.iter().filter(is_asked).count();
         if self.needed <= asked {

@@ -5,8 +5,6 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use orrery_sim::borrowed::Records;
-use orrery_sim::ledger::MessageCount;
-use orrery_sim::plan::ActionKind;
 use orrery_sim::step::Event;
 use orrery_sim::{
     Duration, EventTime, Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef,
@@ -15,7 +13,7 @@ use orrery_sim::{
 use crate::assertion::differs;
 use crate::kit::FirstEvents;
 use crate::kv::Operation;
-use crate::undisturbed::{require, require_elapsed, require_repaired};
+use crate::undisturbed::{Timeliness, require_elapsed, require_repaired};
 
 use super::entry::{Entry, Item, Timestamp};
 use super::message::Note;
@@ -208,12 +206,8 @@ pub struct Convergence {
     /// The event in which each site last adopted a value of a deleted key.
     #[serde(skip)]
     revivals: BTreeMap<(NodeId, String), EventTime>,
-    /// The counts of all messages at the time `disturbed`.
     #[serde(skip)]
-    messages_before: MessageCount,
-    /// Whether the plan has changed the rate of a clock.
-    #[serde(skip)]
-    has_odd_clocks: bool,
+    timeliness: Timeliness,
 }
 
 impl Convergence {
@@ -230,8 +224,7 @@ impl Convergence {
             deleted: BTreeMap::new(),
             deletions: FirstEvents::default(),
             revivals: BTreeMap::new(),
-            messages_before: MessageCount::default(),
-            has_odd_clocks: false,
+            timeliness: Timeliness::default(),
         }
     }
 
@@ -262,18 +255,7 @@ impl Convergence {
         if world.up().all(|(id, _)| values(world, id) == first) {
             return Ok(());
         }
-        self.require_timely_cycles(world)
-    }
-
-    /// The time limit assumes that cycles begin on time, and that most of their messages arrive soon.
-    fn require_timely_cycles(&self, world: WorldRef<'_, Site>) -> Result<(), String> {
-        require(!self.has_odd_clocks, "the plan changes the rate of a clock")?;
-        let total = world.counters().total();
-        let sent = total.sent - self.messages_before.sent;
-        let delivered = total.delivered - self.messages_before.delivered;
-        require(delivered * 3 >= sent * 2, "over a third of the messages do not arrive")?;
-        // By Little's law, a message then travels for over a twentieth of the limit.
-        require(world.in_flight() as u64 * 20 <= sent, "messages take longer than a cycle")
+        self.timeliness.require(world)
     }
 }
 
@@ -283,8 +265,7 @@ impl Monitor<Site> for Convergence {
     }
 
     fn after(&mut self, step: &Step<Database>, world: WorldRef<'_, Site>) -> Result<(), Violation> {
-        if let Event::Deed(outcome) = &step.event {
-            self.has_odd_clocks |= outcome.kind() == Some(ActionKind::ClockRate);
+        if let Event::Deed(_) = &step.event {
             self.disturbed = step.time;
         }
         for note in &step.notes {
@@ -307,9 +288,7 @@ impl Monitor<Site> for Convergence {
                 }
             }
         }
-        if self.disturbed == step.time {
-            self.messages_before = world.counters().total();
-        }
+        self.timeliness.after(step, world, self.disturbed);
         Ok(())
     }
 
