@@ -189,7 +189,7 @@ impl Subject for SubjectOf {
         definition.host().map(|host| host.hosting(case)).transpose().map_err(CaseError)
     }
     fn run(&self, case: &Case, options: &RunOptions) -> Result<Report, CaseError> {
-        let mut report = Runner::new(&*self.0, case, options)?.finish();
+        let mut report = Runner::at_end(&*self.0, &case.into(), *options)?.conclude();
         if let Some(verdict) = &self.1 {
             verdict.apply(&mut report, &mut vec![]);
         }
@@ -200,8 +200,7 @@ impl Subject for SubjectOf {
         case: &Case,
         options: &RunOptions,
     ) -> Result<(Report, Vec<PropertyResult>), CaseError> {
-        let mut runner = Runner::new(&*self.0, case, options)?;
-        runner.run_to_end();
+        let mut runner = Runner::at_end(&*self.0, &case.into(), *options)?;
         Ok(self.conclude(&mut runner))
     }
     fn run_told(
@@ -219,8 +218,7 @@ impl Subject for SubjectOf {
         case: &Case,
         options: &RunOptions,
     ) -> Result<(Report, Checklist), CaseError> {
-        let mut runner = Runner::new(&*self.0, case, options)?;
-        runner.run_to_end();
+        let runner = Runner::at_end(&*self.0, &case.into(), *options)?;
         Ok(self.conclude_with_checklist(runner))
     }
     fn run_with_progress(
@@ -228,8 +226,7 @@ impl Subject for SubjectOf {
         case: &Case,
         options: &RunOptions,
     ) -> Result<(Report, Checklist, Option<Progress>), CaseError> {
-        let mut runner = Runner::new(&*self.0, case, options)?;
-        runner.run_to_end();
+        let runner = Runner::at_end(&*self.0, &case.into(), *options)?;
         let progress = Progress::of(&runner);
         let (report, checklist) = self.conclude_with_checklist(runner);
         Ok((report, checklist, progress))

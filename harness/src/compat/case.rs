@@ -121,14 +121,15 @@ fn converted<A: Into<B>, B>(items: Vec<A>) -> Vec<B> {
     items.into_iter().map(Into::into).collect()
 }
 
-fn bits_of(Stated { outage, length, delay, think, timeouts }: Stated) -> u32 {
-    let flags = [outage, length, delay, think, timeouts];
+fn bits_of(Stated { outage, length, delay, think, timeouts, leaves_limits }: Stated) -> u32 {
+    let flags = [outage, length, delay, think, timeouts, leaves_limits];
     flags.iter().rfold(0, |bits, it| bits << 1 | u32::from(*it))
 }
 
 fn stated_of(bits: u32) -> Stated {
-    let [outage, length, delay, think, timeouts] = std::array::from_fn(|bit| bits >> bit & 1 == 1);
-    Stated { outage, length, delay, think, timeouts }
+    let [outage, length, delay, think, timeouts, leaves_limits] =
+        std::array::from_fn(|bit| bits >> bit & 1 == 1);
+    Stated { outage, length, delay, think, timeouts, leaves_limits }
 }
 
 /// The parameters that are meant for the protocol.

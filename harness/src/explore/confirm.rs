@@ -6,6 +6,7 @@
 //! The run for a missed goal keeps the times of timers and requests, so an early timeout misses no goal. The same holds for
 //! the invariants of a protocol that needs bounded delays.
 
+use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
 use orrery_sim::erased::AnyNode;
@@ -41,6 +42,8 @@ pub(super) struct Runs<'a> {
     pub doubts: BTreeMap<String, String>,
     /// The limit that a program has reached.
     pub limit: Option<String>,
+    /// Why the exploration cannot pass, once a run has violated a rule of `check.ignore`. It outlives a repeated search.
+    pub ignored_by_scenario: &'a OnceCell<String>,
 }
 
 const NEEDS_TIME: &str =
@@ -66,10 +69,11 @@ impl Runs<'_> {
         }
         let mut problem = None;
         for attempt in 0..ATTEMPTS {
-            let Retraced { runner, steps, deviation, .. } =
+            let Retraced { mut runner, steps, deviation, .. } =
                 retrace(self.start(pace), self.nodes, path, pace, attempt);
             let spec = self.spec_of(&runner);
-            let report = runner.finish();
+            runner.run_to_end();
+            let report = runner.conclude();
             if let Some(limit) = report.reached_limit() {
                 return Err(self.limit.insert(limit).clone());
             }
@@ -88,6 +92,10 @@ impl Runs<'_> {
                 let found = Counterexample::of_run(&spec, report, self.steps(path, steps));
                 return Ok(if is_same { Counterexample { rule, facts, ..found } } else { found });
             }
+            self.note_ignored(&runner);
+            if runner.ignored().iter().any(|it| it.property == rule || it.rule == rule) {
+                return Err("it is violated, and ignored".into());
+            }
             if pace == Pace::Timed {
                 return Err(NEEDS_TIME.into());
             }
@@ -104,6 +112,13 @@ impl Runs<'_> {
         }
         let run = Err(CaseError(problem.unwrap_or_default()));
         Ok(Counterexample { rule, facts, steps: self.steps(path, path.steps.len()), run })
+    }
+
+    /// Keeps the first rule that a run has violated and that the scenario ignores.
+    fn note_ignored(&self, runner: &Runner) {
+        if let Some(ignored) = runner.ignored().first() {
+            self.ignored_by_scenario.get_or_init(|| ignored.reason());
+        }
     }
 
     fn is_ignored(&self, rule: &str) -> bool {
@@ -210,6 +225,7 @@ impl Runs<'_> {
             self.events = self.events.checked_sub(1)?;
         }
         let report = run.runner.conclude();
+        self.note_ignored(&run.runner);
         let listed = self.listed.get_or_insert_default();
         for result in run.runner.properties().iter().filter(|it| it.kind == PropertyKind::Invariant)
         {

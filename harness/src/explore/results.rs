@@ -179,6 +179,7 @@ impl Evidence<'_> {
         let checklist = self.checklist(&mut properties);
         let doubt = checklist.missing().find(|it| it.reason != bound || self.wide_draw().is_some());
         let doubt = doubt.map(PropertyResult::not_checked_sentence);
+        let doubt = runs.ignored_by_scenario.get().cloned().or(doubt);
         let depth = match report.bound {
             _ if self.wide_draw().is_some() => None,
             None => Some(report.depth),
@@ -240,6 +241,9 @@ impl Evidence<'_> {
                 checklist.require(result.kind, &result.name, Checklist::NO_RESULT);
             }
             checklist.record(result.clone());
+        }
+        if let Some(reason) = self.runs.ignored_by_scenario.get() {
+            checklist.record_incomplete(reason);
         }
         checklist
     }

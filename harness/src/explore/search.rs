@@ -1,5 +1,6 @@
 //! One search of a case, with the runs that confirm what it finds.
 
+use std::cell::OnceCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -102,6 +103,7 @@ impl<'a> Search<'a> {
         let make: Option<MakeNodes<'_>> =
             if definition.node_kind().is_cloned() { Some(&make) } else { None };
         let mut cost = 0;
+        let ignored_by_scenario = OnceCell::new();
         loop {
             let (report, to_ends, mut ends) =
                 threads::search(nodes, &explorer, make, checks_ends).map_err(refusal)?;
@@ -117,6 +119,7 @@ impl<'a> Search<'a> {
                 listed: None,
                 doubts: BTreeMap::new(),
                 limit: None,
+                ignored_by_scenario: &ignored_by_scenario,
             };
             let mut paths = report.judged.iter().filter_map(|judged| judged.finding.path());
             let found = match paths.find_map(|path| Some((path, path.last().broken()?))) {

@@ -21,6 +21,7 @@ use crate::run::runner::Runner;
 use crate::support::text::shell_path;
 use crate::view::recording::{self, Source};
 use crate::view::words;
+use crate::view::words::counted;
 
 use super::failing::{Smallest, message, summary, token};
 use super::progress::{Progress, name_slow_claim, tell, tell_once};
@@ -149,6 +150,9 @@ impl Test<'_> {
         expect_evidence(self.subject, self.case, &results, self.adapter)?;
         if let Some(summary) = adapter::crash_summary(&results.report) {
             tell(&format!("{name}: {summary}"));
+        }
+        if let Some(recovery) = crate::find::sweep::report::slowest_recovery(&results) {
+            tell(&format!("{name}: no violation in {}; {recovery}", counted(runs, "run")));
         }
         self.warn_of_long_timeout();
         Ok(results.report)

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::compat::rules::is_same_rule;
 use crate::run::properties::{
-    NEW_VERSION_RUNS, PropertyKind, PropertyResult, PropertyStatus, history_name,
+    NEW_VERSION_RUNS, PropertyKind, PropertyResult, PropertyStatus, Recovery, history_name,
 };
 use crate::run::report::Verdict;
 use crate::run::spec::RunSpec;
@@ -32,6 +32,8 @@ pub struct Checklist {
     has_failure: bool,
     /// The first reason why the evidence is incomplete, such as a spent budget.
     incomplete: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) slowest_recovery: Option<Recovery>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -16,6 +16,13 @@ pub(crate) fn history_name(model: &str, consistency: &str) -> String {
     format!("{consistency} ({model})")
 }
 
+/// How long a goal has taken after the end of the faults. A slower one is greater.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) struct Recovery {
+    pub time: orrery_sim::Duration,
+    pub goal: String,
+}
+
 /// What a property is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

@@ -178,6 +178,11 @@ impl RunSpec {
     }
 }
 
+/// Whether a goal counts from the end of the random faults.
+pub(crate) fn follows_faults(goal: &Goal) -> bool {
+    goal.after.as_deref() == Some(Swarm::QUIET)
+}
+
 /// The moment of an item that [aims the swarm](Swarm::aim_at).
 const fn aimed_moment(item: &PlanItem) -> Option<&Predicate> {
     match (&item.name, &item.trigger, item.action.declared()) {

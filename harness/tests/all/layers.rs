@@ -43,7 +43,7 @@ const HARNESS: Layers = &[
 
 /// The first two are items of other crates.
 const SCENARIOS: Layers =
-    &["registry shell_word", "support", "document", "format", "cases", "tools"];
+    &["registry shell_word", "support", "document", "format", "cases", "tools", "internal"];
 
 const CHECK: Layers = &[
     "cycle",

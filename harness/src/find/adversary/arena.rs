@@ -255,7 +255,7 @@ fn prepared(definition: &dyn Definition, spec: &RunSpec) -> Result<Option<Prepar
     if !definition.node_kind().can_be_copied() {
         return Ok(None);
     }
-    let (mut spec, _) = adaptive::adapted(&*definition, spec);
+    let (mut spec, _) = adaptive::adapted(&*definition, spec, adaptive::Limits::Grown);
     spec.nodes = spec.drawn_nodes();
     if spec.swarm.is_some() {
         spec.edit_as_case(|case| definition.draw(case));

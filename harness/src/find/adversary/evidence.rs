@@ -7,6 +7,7 @@ use orrery_sim::ledger::Family;
 use serde::{Deserialize, Serialize};
 
 use crate::run::host::WITHIN_LIMITS;
+use crate::run::properties::Recovery;
 use crate::run::properties::{Checklist, PropertyKind, PropertyResult, PropertyStatus};
 use crate::run::runner::{Outage, Runner};
 
@@ -50,6 +51,12 @@ pub(in crate::find) struct Reach {
     pub has_complete_run: bool,
     /// Why the first one that was cut short has no verdict.
     pub why_incomplete: Option<String>,
+    /// Only whole runs under the scenario's own faults count for it, because the others have longer limits.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub slowest_recovery: Option<Recovery>,
+    /// The ignored rules that a run or an episode has violated, each with the name of its check.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub ignored: BTreeMap<String, String>,
 }
 
 impl Reach {
@@ -66,6 +73,9 @@ impl Reach {
         }
         for (kind, is_issued) in runner.administrative().issued(world.history()) {
             self.add_administered(kind.into(), u64::from(is_issued), 1);
+        }
+        for ignored in runner.ignored() {
+            self.ignored.insert(ignored.rule.clone(), ignored.property.clone());
         }
         match runner.why_incomplete() {
             Some(reason) => drop(self.why_incomplete.get_or_insert_with(|| reason.into())),
@@ -96,6 +106,8 @@ impl Reach {
             self.add_administered(kind, with_request, runs);
         }
         self.has_complete_run |= other.has_complete_run;
+        self.slowest_recovery = self.slowest_recovery.take().max(other.slowest_recovery);
+        self.ignored.extend(other.ignored);
         self.why_incomplete = self.why_incomplete.take().or(other.why_incomplete);
     }
 }
@@ -109,6 +121,12 @@ impl Evidence {
         if let Some(limit) = runner.reached_limit() {
             self.add_limit(&limit);
         }
+    }
+
+    /// Adds the recovery of a run whose goals had to keep their stated limits.
+    pub(in crate::find) fn add_recovery(&mut self, runner: &Runner) {
+        let slowest = &mut self.reach.slowest_recovery;
+        *slowest = slowest.take().max(runner.slowest_recovery());
     }
 
     pub(in crate::find) fn add_limit(&mut self, reason: &str) {

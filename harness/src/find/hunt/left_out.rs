@@ -21,6 +21,13 @@ impl Coverage {
         }
         list.merge(&self.evidence.checklist);
         let mut left_out: Vec<PropertyResult> = list.missing().cloned().collect();
+        for (rule, property) in &self.evidence.reach.ignored {
+            if specs.iter().any(|spec| spec.checks.ignores(rule)) {
+                left_out.retain(|result| result.name != *property);
+                let reason = "it is violated, and ignored";
+                left_out.push(PropertyKind::Invariant.undecided(rule, reason));
+            }
+        }
 
         let Some(of_episodes) = &self.evidence.goals_of_episodes else { return left_out };
         for spec in &specs {

@@ -7,7 +7,7 @@ use super::Coverage;
 use crate::run::case::Case;
 use crate::run::properties::{Checklist, PropertyKind, PropertyResult, PropertyStatus};
 use crate::run::runner::Outage;
-use crate::view::words::{joined, rough};
+use crate::view::words::{joined, recovery, rough};
 
 impl Coverage {
     /// The longest crash, pause and partition, as far as there was one.
@@ -53,6 +53,7 @@ impl Coverage {
         if !outages.is_empty() {
             parts.push(format!("longest {outages}"));
         }
+        parts.extend(self.evidence.reach.slowest_recovery.as_ref().map(recovery));
         let untried = self.untried_faults();
         if !untried.is_empty() {
             parts.push(format!("no {}", joined(&untried, "or")));

@@ -221,14 +221,14 @@ impl<'a> Search<'a> {
             let first = if case.is_adaptive() { self.seed.wrapping_sub(1) } else { 0 };
             let seed = first.wrapping_mul(SEEDS).wrapping_add(seed);
             let spec = RunSpec { seed, ..self.violated.spec_of(case) };
-            let mut runner = Runner::of(self.definition, &spec, RunOptions::default())?;
-            runner.run_to_end();
+            let mut runner = Runner::at_end(self.definition, &spec, RunOptions::default())?;
             let report = runner.conclude();
 
             let mut campaign = Campaign::new(0, &|| false);
             campaign.episodes = 1;
             campaign.events = report.events.max(1);
             campaign.evidence.add_run(&runner);
+            campaign.evidence.add_recovery(&runner);
             campaign.novelty.note_report(&report);
             coverage.add_run(Coverage::of(&spec, campaign));
             coverage.survey.unswept.remove(name);

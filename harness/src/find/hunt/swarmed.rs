@@ -36,7 +36,7 @@ use crate::run::case::{CaseError, Goal, RunOptions, Swarm};
 use crate::run::definition::Definition;
 use crate::run::finding::Finding;
 use crate::run::report::Report;
-use crate::run::runner::Runner;
+use crate::run::runner::{Attempt, Runner};
 use crate::run::spec::RunSpec;
 
 /// How many faults are aimed during the time that the longest outage of a swarm lasts.
@@ -72,10 +72,12 @@ pub(super) fn run(
 ) -> Result<Option<Find>, CaseError> {
     let initial = definition.with(&spec.parameters).map_err(CaseError)?;
     let model = crate::run::upgrade::fault_model(&*initial, spec);
-    let start = |spec: &RunSpec| Runner::of(definition, spec, RunOptions::default());
+    let options = RunOptions::default();
+    let finished =
+        |spec: &RunSpec| Runner::at_end(definition, spec, options).map(|mut it| it.conclude());
     let kind = initial.node_kind();
     // The arena has this time scale too.
-    let (scaled, _) = adaptive::adapted(&*initial, spec);
+    let (scaled, _) = adaptive::adapted(&*initial, spec, adaptive::Limits::Grown);
     for style in styles(&*initial, spec).iter().copied().cycle() {
         if !campaign.goes_on() {
             break;
@@ -89,7 +91,7 @@ pub(super) fn run(
         if style != Style::Plain && !seed.is_multiple_of(6) && !definition.is_property_test() {
             crowd::gather(&mut seeded);
         }
-        let mut runner = start(&seeded)?;
+        let mut runner = Runner::attempt(definition, &seeded, options, Attempt::First)?;
         // Only a scenario with a swarm leaves time to recover from any faults.
         let is_unfair = style == Style::Harsh && arena.is_some() && spec.swarm.is_none();
         // Where the adversary can play, the checks are right for a run that stops anywhere.
@@ -105,7 +107,8 @@ pub(super) fn run(
                 continue;
             }
             let Some(early) = runner.finding().filter(|it| !it.is_goal()) else { continue };
-            let report = start(&seeded)?.finish();
+            seeded = with_clients_of(&runner, seeded, true);
+            let report = finished(&seeded)?;
             if report
                 .finding()
                 .is_some_and(|it| it.rule == early.rule || !(is_unfair || it.is_goal()))
@@ -114,8 +117,17 @@ pub(super) fn run(
             }
             continue;
         }
+        if seeded.interventions.is_empty() && runner.second_attempt().is_some() {
+            runner = runner.into_counted(definition, &seeded, options)?;
+            campaign.events += runner.world().events();
+        }
         let report = runner.conclude();
         campaign.evidence.add_run(&runner);
+        // These are the runs that a sweep would make, so their goals have the stated limits.
+        let is_as_stated = is_adaptive || (style == Style::Plain && definition.is_property_test());
+        if is_as_stated {
+            campaign.evidence.add_recovery(&runner);
+        }
         campaign.novelty.note_report(&report);
         // A hunt may have made the swarm adaptive.
         let has_same_faults = !spec.is_adaptive()
@@ -128,17 +140,34 @@ pub(super) fn run(
         if !is_finding(&report, spec, is_fair) {
             continue;
         }
-        if !report.finding().is_some_and(|it| it.is_goal()) {
-            return Ok(Some(Find::Run(Box::new((seeded, report)))));
+        let has_missed_goal = report.finding().is_some_and(|it| it.is_goal());
+        let found = with_clients_of(&runner, seeded.clone(), !has_missed_goal);
+        if !has_missed_goal {
+            return Ok(Some(Find::Run(Box::new((found, report)))));
         }
-        // With other limits, an adaptive case would draw another run.
-        let patient = if is_adaptive { seeded.clone() } else { with_slack(seeded.clone()) };
-        let report = start(&patient)?.finish();
+        let patient = if is_as_stated { found } else { with_slack(found) };
+        let report = finished(&patient)?;
         if is_finding(&report, spec, is_fair) {
             return Ok(Some(Find::Run(Box::new((patient, report)))));
         }
     }
     Ok(None)
+}
+
+/// `spec` with the clients that its first attempt `runner` has drawn, if their mix lacks an operation and the hunt has added faults.
+/// Without those faults, the same seed could miss a goal, and then have other clients. A missed goal needs the stated mix.
+fn with_clients_of(runner: &Runner, mut spec: RunSpec, keeps_drawn_mix: bool) -> RunSpec {
+    if spec.interventions.is_empty() || !runner.lacks_operation() {
+        return spec;
+    }
+    let stated = std::mem::replace(&mut spec.clients, runner.spec().clients.clone());
+    if !keeps_drawn_mix {
+        spec.clients.workload = stated.workload;
+    }
+    if let Some(swarm) = &mut spec.swarm {
+        swarm.workload = false;
+    }
+    spec
 }
 
 /// The styles of consecutive runs of `spec`.

@@ -47,8 +47,11 @@ impl Violated {
     /// The other properties of `cases` that were [left out](Coverage::left_out).
     pub fn left_out(&self, coverage: &Coverage, cases: &[Case]) -> Vec<PropertyResult> {
         let mut results = coverage.left_out(cases);
+        let is_ignored_by_case =
+            |name: &String| cases.iter().any(|case| case.checks.ignored().contains(name));
         results.retain(|PropertyResult { name, .. }| {
-            !self.rules.contains(name) && coverage.evidence.beside_ignored.get(name) != Some(&false)
+            let has_violation = coverage.evidence.beside_ignored.get(name) == Some(&false);
+            is_ignored_by_case(name) || !(self.rules.contains(name) || has_violation)
         });
         results
     }

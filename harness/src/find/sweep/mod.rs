@@ -10,7 +10,7 @@ mod outcome;
 mod planned;
 mod progress;
 mod properties;
-mod report;
+pub(crate) mod report;
 mod shard;
 mod summary;
 
@@ -232,9 +232,16 @@ impl<'a> Sweep<'a> {
                     let report =
                         if is_failed { report.with_names(&subject.groups(&case)) } else { report };
                     let outcome = Outcome::of(&header, report, &checklist, token);
+                    let recovery = checklist.slowest_recovery.clone();
                     let mut results = checklist.into_results();
                     results.extend(of_faults);
-                    Run { progress: status, answers, messages, ..Run::new(outcome, results) }
+                    Run {
+                        progress: status,
+                        answers,
+                        messages,
+                        recovery,
+                        ..Run::new(outcome, results)
+                    }
                 });
                 // A thread panics while it holds the lock only because of a bug, and then the panic reports it.
                 let mut order = order.lock().unwrap_or_else(PoisonError::into_inner);

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Outcome;
 use crate::compat::rules::is_same_rule;
-use crate::run::properties::{PropertyResult, PropertyStatus};
+use crate::run::properties::{PropertyResult, PropertyStatus, Recovery};
 use crate::view::progress::{Answers, Status};
 
 /// A run with the results of its properties. It is a line of a progress file.
@@ -25,6 +25,8 @@ pub(super) struct Run {
     /// All its messages. A protocol's statistic of that name may count only some.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub messages: Option<u64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recovery: Option<Recovery>,
 }
 
 impl Run {
@@ -36,6 +38,7 @@ impl Run {
             progress: None,
             answers: Answers::new(),
             messages: None,
+            recovery: None,
         }
     }
 

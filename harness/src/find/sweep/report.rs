@@ -7,6 +7,7 @@ use serde::Serialize;
 use orrery_sim::ledger::Family;
 
 use crate::run::properties::Checklist;
+use crate::run::properties::Recovery;
 use crate::run::report::Verdict;
 use crate::view::progress::{Answer, Question, Status};
 
@@ -119,6 +120,13 @@ pub struct SweepResults {
     pub answers: BTreeMap<Question, BTreeMap<Answer, AnswerOfRuns>>,
     /// The messages of the runs that have answers.
     pub messages: u64,
+    #[serde(skip)]
+    pub(super) slowest_recovery: Option<Recovery>,
+}
+
+/// How long the slowest goal of a sweep has taken after the faults, in words. `None` without such a goal.
+pub fn slowest_recovery(results: &SweepResults) -> Option<String> {
+    results.slowest_recovery.as_ref().map(crate::view::words::recovery)
 }
 
 /// The runs that gave one answer.
@@ -176,6 +184,7 @@ pub(super) struct Totals {
     progress: ProgressOfRuns,
     answers: BTreeMap<Question, BTreeMap<Answer, AnswerOfRuns>>,
     messages: u64,
+    slowest_recovery: Option<Recovery>,
     /// The number of runs.
     runs: u64,
     /// Has the runs that were not as expected.
@@ -210,6 +219,7 @@ impl Totals {
             progress: ProgressOfRuns::default(),
             answers: BTreeMap::new(),
             messages: 0,
+            slowest_recovery: None,
             runs: 0,
             checklist: Checklist::default(),
         }
@@ -225,8 +235,9 @@ impl Totals {
         &self.report
     }
 
-    pub(super) fn add(&mut self, header: &SweepHeader, run: Run) {
+    pub(super) fn add(&mut self, header: &SweepHeader, mut run: Run) {
         self.progress.add(&run);
+        self.slowest_recovery = self.slowest_recovery.take().max(run.recovery.take());
         self.messages += run.messages.unwrap_or(0);
         for (question, answer) in &run.answers {
             let first = AnswerOfRuns { runs: 0, first: run.outcome.seed };
@@ -313,6 +324,7 @@ impl Totals {
             progress: self.progress,
             answers: self.answers,
             messages: self.messages,
+            slowest_recovery: self.slowest_recovery,
         }
     }
 }

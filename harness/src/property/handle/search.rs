@@ -11,12 +11,13 @@ use crate::property::hunt::adaptive_case;
 use crate::property::progress::{Progress, tell};
 use crate::property::run::{Test, name_of};
 use crate::property::settings::{Settings, hunt_events};
+use crate::run::adaptive::Limits;
 use crate::run::case::{Case, CaseError, RunOptions};
 use crate::run::definition::Testable;
 use crate::run::properties::Checklist;
 use crate::run::report::Verdict;
-use crate::run::runner::Runner;
-use crate::run::spec::{PlanItem, RunSpec, start_of_workload};
+use crate::run::runner::{Attempt, Runner};
+use crate::run::spec::{PlanItem, RunSpec, start_of_workload, starts_workload};
 use crate::view::words::counted;
 
 /// What follows a script begins so much later, so that it changes no event of the script.
@@ -52,7 +53,12 @@ impl Continuation {
     fn with_faults_of(&self, drawn: &RunSpec) -> RunSpec {
         let mut spec = self.with_checks_of(drawn);
         spec.clients.think = drawn.clients.think.clone();
+        spec.clients.until = spec.clients.until.min(drawn.clients.until);
+        let workload_start = spec.workload_start().max(drawn.workload_start());
         let plan = &mut spec.plan;
+        if let Some(item) = plan.items.iter_mut().find(|item| starts_workload(item)) {
+            *item = start_of_workload(workload_start);
+        }
         let reseed = Action::Reseed(drawn.seed).into();
         plan.items.push(PlanItem::new(Trigger::Behind(self.events), reseed));
         if let Some(CrashLimit { items, nodes }) = &drawn.plan.crash_limit {
@@ -161,9 +167,13 @@ fn hunt(test: Test<'_>, continuation: &Continuation, budget: u64) -> Result<(), 
     let mut events = 0;
     let mut runs = 0;
     let mut seed = 0;
+    let stated = continuation.with_checks_of(&test.case.into()).checks;
     while events < budget {
         seed += 1;
-        let mut runner = start(test.subject, test.case, continuation, seed).map_err(|it| it.0)?;
+        let start = |attempt| {
+            start(test.subject, test.case, continuation, seed, attempt).map_err(|it| it.0)
+        };
+        let mut runner = start(Attempt::First)?;
         runner.run_while(&|world| world.events() < continuation.events);
         // Some faults of services are aimed at their first start.
         if runner.world().digest() != continuation.digest {
@@ -172,7 +182,14 @@ fn hunt(test: Test<'_>, continuation: &Continuation, budget: u64) -> Result<(), 
         }
         runs += 1;
         runner.run_to_end();
-        let report = runner.conclude();
+        let mut report = runner.conclude();
+        // The limits have grown with the outages. A late run is repeated with the stated ones, as any other run of the test.
+        if report.verdict == Verdict::Pass && runner.exceeds_limits_of(&stated) {
+            events += report.events;
+            runner = start(Attempt::Second(Limits::Stated))?;
+            runner.run_to_end();
+            report = runner.conclude();
+        }
         if report.verdict != Verdict::Pass && !runner.checklist().lacks_only_evidence() {
             let message = Test { case: runner.case(), ..test }.check_seed(report.seed).err();
             return Err(message.unwrap_or_else(|| {
@@ -202,6 +219,7 @@ fn start(
     case: &Case,
     continuation: &Continuation,
     seed: u64,
+    attempt: Attempt,
 ) -> Result<Runner, CaseError> {
     let definition = subject.definition().expect("a test has a definition");
     let mut spec = RunSpec { seed, ..case.into() };
@@ -210,6 +228,6 @@ fn start(
     if seed.is_multiple_of(2) && !settings.has_own_swarm && !settings.has_shortest_outage() {
         spec.aimed = spec.aimed.max(AIMED);
     }
-    let drawn = Runner::of(&*definition, &spec, RunOptions::default())?;
+    let drawn = Runner::attempt(&*definition, &spec, RunOptions::default(), attempt)?;
     Runner::of(&*definition, &continuation.with_faults_of(drawn.spec()), RunOptions::default())
 }

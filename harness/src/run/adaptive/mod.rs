@@ -12,6 +12,8 @@
 //! | 50 s, which outlasts the lease | 4 min | a third |
 //! | 200 s and more, for timeouts that no timer shows | 17 min and more | the rest |
 //!
+//! A stated time limit of a goal does not grow: `runner/repetition.rs` says how it is checked.
+//!
 //! The pilot has no seed of its own, so a run is still a function of its case.
 
 pub(crate) mod pilot;
@@ -46,6 +48,21 @@ pub struct Stated {
     pub think: bool,
     /// The clients' timeouts.
     pub timeouts: bool,
+    /// Whether Orrery has chosen the time limits of the goals, as for a scenario that takes them from a base. Only such
+    /// limits grow with the outages.
+    pub leaves_limits: bool,
+}
+
+/// The time limits that the goals of an adaptive run get.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Limits {
+    /// They grow with the outages, as the clients' pauses do. Such a run cannot show that a stated limit holds, unless its
+    /// goals are reached within that.
+    Grown,
+    /// The goals that follow the faults have their stated limits, and the clients are quick enough for those.
+    Stated,
+    /// The faults keep the length that they have without adaptation, so all limits are as stated.
+    OfOwnScale,
 }
 
 /// A timeout of the nodes that no pause or partition of a swarm can outlast.
@@ -80,14 +97,21 @@ impl Adaptation {
 pub(crate) fn adapted(
     definition: &dyn Definition,
     spec: &RunSpec,
+    limits: Limits,
 ) -> (RunSpec, Option<Adaptation>) {
     let mut fixed = spec.clone();
     let Some(stated) = fixed.adaptation.take() else { return (fixed, None) };
     let Some(pilot) = pilot_at_own_scale(definition, &fixed, stated) else { return (fixed, None) };
     let scales = Scales::new(definition, &fixed, stated, &pilot);
-    let outage = scales.draw();
-    let time_after_goals = scales.time_after_goals(outage);
-    (scales.spec_with(outage), Some(Adaptation { pilot, time_after_goals }))
+    let outage = if limits == Limits::OfOwnScale { scales.shortest() } else { scales.draw() };
+    let mut scaled = scales.spec_with(outage);
+    let mut time_after_goals = scales.time_after_goals(outage);
+    if limits == Limits::Stated
+        && let Some(limit) = scales.keep_stated_limits(&mut scaled)
+    {
+        time_after_goals = time_after_goals.map(|time| time.min(limit));
+    }
+    (scaled, Some(Adaptation { pilot, time_after_goals }))
 }
 
 /// The longest timeout of the nodes, if the swarm of `spec` cannot outlast it.

@@ -21,7 +21,7 @@ use super::Stated;
 use super::pilot::Pilot;
 use crate::run::case::Swarm;
 use crate::run::definition::{Definition, NodeKind};
-use crate::run::spec::RunSpec;
+use crate::run::spec::{RunSpec, follows_faults, start_of_workload};
 use crate::run::swarm::purpose;
 
 /// The factor from one scale to the next.
@@ -39,6 +39,8 @@ const OUTAGES_OF_MACHINES: u64 = 8;
 const OPERATIONS: u64 = 100;
 /// The clients' timeouts grow so many times less than the outages. A client that waits for a paused node cannot ask its successor.
 const IMPATIENCE: u64 = 16;
+/// Clients that are quick enough for the limit of a goal work for so many times that limit before the faults end.
+const BUSY_LIMITS: u64 = 3;
 
 /// The longest outage for a timeout: three times as long, rounded up to one digit. Most outages are far below the longest.
 pub(super) fn outage_for(timeout: Duration) -> Duration {
@@ -89,6 +91,10 @@ impl<'a> Scales<'a> {
         });
         let possible = choices.filter(|outage| self.is_possible(*outage, MAIN_FACTOR));
         possible.fold(self.swarm.outage, Duration::max)
+    }
+
+    pub(super) const fn shortest(&self) -> Duration {
+        self.swarm.outage
     }
 
     pub(super) fn longest(&self) -> Duration {
@@ -282,11 +288,8 @@ impl<'a> Scales<'a> {
         }
         for goal in &mut spec.checks.goals {
             // Another goal may count from the start, and so has to outlast the faults too.
-            let wait = if goal.after.as_deref() == Some(Swarm::QUIET) {
-                Duration::ZERO
-            } else {
-                until.since(self.swarm.until)
-            };
+            let wait =
+                if follows_faults(goal) { Duration::ZERO } else { until.since(self.swarm.until) };
             goal.within = goal.within.map(|it| it.saturating_add(recovery).saturating_add(wait));
         }
         if !self.stated.timeouts {
@@ -296,6 +299,52 @@ impl<'a> Scales<'a> {
             }
         }
         spec
+    }
+
+    /// Gives the goals of `scaled` that follow the faults their stated limits again. Returns the shortest of these.
+    ///
+    /// What has grown with the scale must then not make the nodes late. With a limit of 60 s, a client pauses for about
+    /// 600 ms, and repeats a request after at most 6 s. Such clients make many requests, so they begin only 180 s before the
+    /// faults end.
+    pub(super) fn keep_stated_limits(&self, scaled: &mut RunSpec) -> Option<Duration> {
+        let mut shortest: Option<Duration> = None;
+        for (goal, stated) in scaled.checks.goals.iter_mut().zip(&self.spec.checks.goals) {
+            if let Some(limit) = stated.within.filter(|_| follows_faults(goal)) {
+                goal.within = Some(limit);
+                shortest = Some(shortest.map_or(limit, |other| other.min(limit)));
+            }
+        }
+        let limit = shortest?;
+        // A time goes down to this part of the limit, but not below its own value.
+        let shorten = |time: &mut Duration, own: Duration, parts: u64| {
+            *time = (*time).min(times(limit, 1, parts).max(own));
+        };
+        let swarm = scaled.swarm.as_mut()?;
+        shorten(&mut swarm.delay, self.swarm.delay, 100);
+        let own = &self.spec.clients;
+        let clients = &mut scaled.clients;
+        shorten(&mut clients.retry, own.retry, 100);
+        shorten(&mut clients.timeout, own.timeout, 10);
+        shorten(&mut clients.patience, own.patience, 4);
+
+        let fault_time = swarm.until.since(swarm.from);
+        let think = self.think(fault_time.min(limit));
+        if think == clients.think {
+            return Some(limit);
+        }
+        clients.think = think;
+        let idle_time = fault_time.saturating_sub(times(limit, BUSY_LIMITS, 1));
+        if idle_time > Duration::ZERO {
+            scaled.plan.items.push(start_of_workload(swarm.from.saturating_add(idle_time)));
+        }
+        // The time that the run has gained for its recovery needs no requests.
+        let end_of_goals = swarm.until.saturating_add(self.rest());
+        if scaled.checks.lasting_goals.is_empty() {
+            clients.until = end_of_goals;
+        } else if !self.judges_end {
+            scaled.stop_at = end_of_goals;
+        }
+        Some(limit)
     }
 }
 

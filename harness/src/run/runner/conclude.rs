@@ -263,6 +263,7 @@ impl Runner {
             list.record(result.clone());
         }
         list.merge(&named);
+        list.slowest_recovery = self.slowest_recovery();
         if self.finding.is_some() {
             list.record_failure();
         }

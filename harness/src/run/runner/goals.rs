@@ -1,22 +1,25 @@
 //! Goals: the liveness properties of a run.
 //!
 //! A plain goal must be reached once, and is missed only at the end of the run. A [lasting](Lasting) goal must stay true or
-//! recur, and fails the run at the first event that shows that it has not.
+//! recur, and fails the run at the first event that shows that it has not. A goal of convergence is judged after the last fault.
 
 use std::sync::Arc;
 
 use orrery_sim::erased::AnyNode;
-use orrery_sim::predicate::{EventFacts, Occurrences};
-use orrery_sim::step::Event;
+use orrery_sim::plan::ActionKind;
+use orrery_sim::predicate::{Culprit, EventFacts, Occurrences};
+use orrery_sim::step::{ActionOutcome, Event};
 use orrery_sim::world::{facts, may_match};
-use orrery_sim::{EventTime, Labelled, Predicate, SimTime, World};
+use orrery_sim::{Duration, EventTime, Labelled, Predicate, SimTime, World};
 
 use super::Runner;
+use super::lateness::Lateness;
 use crate::run::case::{CaseError, Goal, Lasting};
 use crate::run::definition::{Definition, Watch};
 use crate::run::finding::Finding;
+use crate::run::properties::Recovery;
 use crate::run::report::{FailureKind, GoalReport};
-use crate::run::spec::RunSpec;
+use crate::run::spec::{RunSpec, follows_faults};
 use crate::run::state_checks::Convergence;
 use crate::run::words::Words;
 use crate::run::{statistics, stuck};
@@ -33,6 +36,8 @@ pub(super) struct GoalState {
     watch: Option<Box<dyn Watch>>,
     /// When the goal started to count. `None` while it waits for an item of the plan.
     since: Option<SimTime>,
+    /// The number of the event at that time.
+    first_event: u64,
     /// When it was reached. For a lasting goal: when it last recurred, or since when it has stayed true.
     reached: Option<Moment>,
     /// The event from which it counts, if its closure was true there. That decides only if the nodes are idle from then on.
@@ -42,6 +47,12 @@ pub(super) struct GoalState {
     has_recurred: bool,
     /// The first comparison that could not be made. The goal may have been reached there, so it cannot fail.
     pub undecided: Option<String>,
+    /// The longest time between two occurrences of a goal that must recur.
+    longest_gap: Duration,
+    /// Whether it is a goal of convergence whose nodes have been equal since the last fault. They must stay so, or become so again.
+    is_still_equal: bool,
+    /// A copy of this state that goes on after the limit, and what it has seen.
+    overtime: Option<Box<(Self, Lateness)>>,
 }
 
 impl GoalState {
@@ -68,11 +79,15 @@ impl GoalState {
             occurrences: Occurrences::default(),
             watch,
             since: goal.after.is_none().then_some(SimTime::ZERO),
+            first_event: 0,
             reached: None,
             true_at_start: None,
             lasting: spec.checks.lasting(&goal.name),
             has_recurred: false,
             undecided: None,
+            longest_gap: Duration::ZERO,
+            is_still_equal: false,
+            overtime: None,
         })
     }
 
@@ -84,9 +99,55 @@ impl GoalState {
         self.lasting == Some(Lasting::Recurs) && !self.has_recurred
     }
 
+    /// Whether it fails a run that has ended at `end` without another failure.
+    pub(super) fn is_missed(&self, goal: &Goal, end: SimTime) -> bool {
+        self.undecided.is_none()
+            && (self.reached_at().is_none() || self.missed_deadline(goal, end).is_some())
+    }
+
+    /// The shortest limit with which it is reached in a run that ends at `end`. `None` if it is not reached.
+    pub(super) fn time_taken(&self, end: SimTime) -> Option<Duration> {
+        let (_, reached) = self.reached_at()?;
+        if self.lasting == Some(Lasting::Recurs) {
+            return Some(self.longest_gap.max(end.max(reached).since(reached)));
+        }
+        Some(reached.since(self.since?))
+    }
+
+    /// Whether it was reached, or has at least come true after its limit.
+    fn needs_no_more_time(&self) -> bool {
+        self.reached.is_some() || self.overtime.as_ref().is_some_and(|it| it.1.has_come_true())
+    }
+
+    /// Lets a goal of convergence count anew from the last event, which is a fault, a repair or the start of a node.
+    fn restart_convergence(&mut self, goal: &Goal, world: &World<AnyNode>) {
+        // A limit that has passed stays missed. Without `after`, it only begins with the last fault.
+        if self.overtime.is_some() && goal.after.is_some() {
+            return;
+        }
+        self.reached = None;
+        self.overtime = None;
+        self.start(world);
+        self.is_still_equal = self.true_at_start.is_some();
+    }
+
+    /// Sees an event after the limit. A copy does so, because the failure quotes what this state has seen within the limit.
+    fn observe_overtime(&mut self, goal: &Goal, world: &World<AnyNode>, since: SimTime) {
+        if self.overtime.is_none() {
+            let lateness = Lateness::after_event(world.events() - 1);
+            self.overtime = Some(Box::new((self.clone(), lateness)));
+        }
+        if let Some((copy, lateness)) = self.overtime.as_deref_mut()
+            && !lateness.has_come_true()
+        {
+            lateness.observe(world, copy.matches_last_event(goal, world, since));
+        }
+    }
+
     /// Lets the goal count from the last event on.
     fn start(&mut self, world: &World<AnyNode>) {
         self.since = Some(world.now());
+        self.first_event = world.events();
         let is_true = self.lasting.is_none() && self.is_closure_true(world, world.now());
         self.true_at_start = is_true.then_some((world.events(), world.now()));
     }
@@ -150,6 +211,8 @@ impl GoalState {
         let this_event = Some((world.events(), now));
         match (lasting, self.matches_last_event(goal, world, since)) {
             (Lasting::Recurs, true) => {
+                let last = self.reached.map_or(since, |(_, last)| last);
+                self.longest_gap = self.longest_gap.max(now.since(last));
                 self.has_recurred = self.reached.is_some();
                 self.reached = this_event;
             }
@@ -220,11 +283,14 @@ impl GoalState {
 impl Runner {
     /// Starts the goals that have waited for the last event, and updates those that count.
     pub(super) fn update_goals(&mut self) {
+        if !self.spec.checks.converging.is_empty() {
+            self.restart_convergence_at_fault();
+        }
         self.update_plain_goals();
         if self.goals.iter().any(|goal| goal.lasting.is_some()) {
             self.update_lasting_goals();
         }
-        if self.time_after_goals.is_some() && self.goals.iter().all(|goal| goal.reached.is_some()) {
+        if self.time_after_goals.is_some() && self.goals.iter().all(GoalState::needs_no_more_time) {
             self.end_early();
         }
     }
@@ -237,6 +303,22 @@ impl Runner {
         let end = self.world.now().max(swarm.until).saturating_add(time);
         if end < self.spec.stop_at {
             Arc::make_mut(&mut self.spec).stop_at = end;
+        }
+    }
+
+    /// Nodes that were equal before a fault have shown nothing about it. Nor have nodes that are equal because they have just started.
+    fn restart_convergence_at_fault(&mut self) {
+        let event = &self.world.last().event;
+        let is_fault = matches!(event, Event::Deed(outcome) if begins_or_ends_fault(outcome));
+        for (state, goal) in self.goals.iter_mut().zip(&self.spec.checks.goals) {
+            let is_first_start = goal.after.is_none() && matches!(event, Event::Start { .. });
+            let counts = state.since.is_some() && state.lasting.is_none();
+            if (is_fault || is_first_start)
+                && counts
+                && self.spec.checks.converging(&goal.name).is_some()
+            {
+                state.restart_convergence(goal, &self.world);
+            }
         }
     }
 
@@ -263,10 +345,18 @@ impl Runner {
             }
             // A late goal stays open. The run goes on, because it may still violate a safety property, which says more.
             if goal.within.is_some_and(|within| world.now() > since.saturating_add(within)) {
+                if state.true_at_start.is_none() {
+                    state.observe_overtime(goal, world, since);
+                }
+                continue;
+            }
+            let is_true = state.matches_last_event(goal, world, since);
+            state.is_still_equal &= is_true;
+            if state.is_still_equal {
                 continue;
             }
             state.true_at_start = None;
-            if state.matches_last_event(goal, world, since) {
+            if is_true {
                 state.reached = Some((world.events(), world.now()));
             }
         }
@@ -362,21 +452,38 @@ impl Runner {
     fn missed_goal(&self, name: &str, reason: String) -> Finding {
         let mut facts = vec![reason];
         let mut culprits = vec![];
+        let mut of_lateness = vec![];
+        let mut has_come_true = false;
         let mut goals = self.goals.iter().zip(&self.spec.checks.goals);
         if let Some((state, goal)) =
             goals.find(|(state, goal)| goal.name == name && state.reached_at().is_none())
-            && state.since.is_some()
+            && let Some(since) = state.since
         {
             facts.extend(state.watch.as_ref().and_then(|watch| watch.reason()).map(String::from));
             if let Some(when) = &goal.when {
                 culprits = when.culprits(&self.world);
-                if goal.within.is_some() && when.occurrence == 1 && when.holds(&self.world) {
-                    facts.push("it is true at the end of the run".into());
-                }
+            }
+            let in_time = Lateness::after_event(self.world.events());
+            let lateness = state.overtime.as_ref().map_or(&in_time, |overtime| &overtime.1);
+            let nodes: Vec<_> = culprits.iter().filter_map(Culprit::node).collect();
+            if state.lasting.is_none() {
+                of_lateness = lateness.facts(goal, (state.first_event, since), &nodes, &self.world);
+            }
+            has_come_true = lateness.has_come_true();
+            let is_true_now = |when: &Predicate| when.occurrence == 1 && when.holds(&self.world);
+            if !has_come_true
+                && goal.within.is_some()
+                && goal.when.as_ref().is_some_and(is_true_now)
+            {
+                facts.push("it is true at the end of the run".into());
             }
         }
-        facts.extend(stuck::culprits(&culprits));
-        if culprits.iter().all(|culprit| culprit.node().is_none()) {
+        // Once the goal has come true, the final state does not show why it was late.
+        if !has_come_true {
+            facts.extend(stuck::culprits(&culprits));
+        }
+        facts.extend(of_lateness);
+        if !has_come_true && culprits.iter().all(|culprit| culprit.node().is_none()) {
             facts.push(statistics::standing(&self.world));
             facts.extend(stuck::reasons(&self.world));
             if let Some(last) = &self.last_note {
@@ -387,6 +494,15 @@ impl Runner {
         }
         let finding = Finding::new(FailureKind::Goal, name, "a goal of the scenario", facts);
         finding.at(self.world.events(), self.world.now().as_nanos())
+    }
+
+    /// The longest time that a goal with a limit has taken after the random faults. `None` if the run has reached no such goal.
+    pub(crate) fn slowest_recovery(&self) -> Option<Recovery> {
+        let goals = self.goals.iter().zip(&self.spec.checks.goals);
+        let limited = goals.filter(|(_, goal)| follows_faults(goal) && goal.within.is_some());
+        let times = limited
+            .filter_map(|(state, goal)| Some((state.time_taken(self.world.now())?, &goal.name)));
+        times.max().map(|(time, goal)| Recovery { time, goal: goal.clone() })
     }
 
     pub(crate) fn goal_reports(&self) -> Vec<GoalReport> {
@@ -410,6 +526,15 @@ fn awaited_item<'a>(world: &World<AnyNode>, spec: &'a RunSpec) -> Option<&'a str
     let name = spec.plan.items[index].name.as_deref()?;
     let is_awaited = spec.checks.goals.iter().any(|goal| goal.after.as_deref() == Some(name));
     (is_awaited && !world.undone_items().contains(&index)).then_some(name)
+}
+
+fn begins_or_ends_fault(outcome: &ActionOutcome) -> bool {
+    use ActionKind::{Calm, Clog, Crash, Cut, Disturb, Heal, Pause, Restart, Resume, Wipe};
+    outcome.changed
+        && matches!(
+            outcome.kind(),
+            Some(Crash | Restart | Wipe | Pause | Resume | Cut | Clog | Disturb | Heal | Calm)
+        )
 }
 
 fn is_condition_on_state(goal: &Goal) -> bool {

@@ -10,10 +10,12 @@ mod conclude;
 pub mod gauge;
 mod goals;
 mod ignored;
+mod lateness;
 pub(crate) mod lives;
 mod observe;
 mod outages;
 mod released;
+mod repetition;
 mod results;
 mod served;
 mod setup;
@@ -49,6 +51,8 @@ use lives::{Lives, Transition};
 pub(crate) use outages::Outage;
 use outages::Outages;
 use released::Released;
+use repetition::Allowances;
+pub(crate) use repetition::Attempt;
 use served::LastFault;
 use setup::typed_item;
 use stretches::Stretch;
@@ -99,6 +103,8 @@ pub struct Runner {
     goals: Vec<GoalState>,
     /// An adaptive run ends so long after its goals are reached.
     time_after_goals: Option<Duration>,
+    /// `None` if the run counts, whatever becomes of its goals.
+    allowances: Option<Arc<Allowances>>,
     sometimes: Vec<Sometimes>,
     upgrades: Option<Box<Upgrades>>,
     /// Checks linearizability during the run, if the case asks for that.
@@ -133,25 +139,28 @@ pub struct Runner {
 
 orrery_sim::clone_by_fields! {
     Runner: definition new_version spec released administrative world hosted is_driven monitors stretch membership conformance oracles
-    goals time_after_goals sometimes upgrades online check_linearizable notes last_note last_fault
+    goals time_after_goals allowances sometimes upgrades online check_linearizable notes last_note last_fault
     transitions outages finding violated ignored disabled_assertions incomplete has_ended has_panicked
     properties checklist
 }
 
 impl Runner {
-    /// Prepares the run of `spec`, and draws its swarm.
-    pub(crate) fn of(
+    /// Prepares one attempt at the run of `spec`, and draws its swarm. [`of`](Self::of) prepares the attempt that counts.
+    pub(crate) fn attempt(
         definition: &dyn Definition,
-        spec: &RunSpec,
+        stated: &RunSpec,
         options: RunOptions,
+        attempt: Attempt,
     ) -> Result<Self, CaseError> {
-        let definition = definition.with(&spec.parameters).map_err(|error| {
+        let definition = definition.with(&stated.parameters).map_err(|error| {
             CaseError(format!("the parameters of `{}`: {error}", definition.name()))
         })?;
-        let (spec, adaptation) = adaptive::adapted(&*definition, spec);
+        let (spec, adaptation) = adaptive::adapted(&*definition, stated, attempt.limits());
         let pilot = adaptation.as_ref().map(|adaptation| &*adaptation.pilot);
         // The engine draws no faults. They become items of the plan here, so that they can be shown, saved and shrunk.
-        let (definition, spec) = setup::draw_spec(definition, spec, pilot)?;
+        let (definition, spec) = setup::draw_spec(definition, spec, pilot, attempt)?;
+        let allowances =
+            if attempt == Attempt::First { Allowances::of(stated, &spec) } else { None };
         let released = Released::default();
         let mut world = setup::world(&*definition, &spec, &released, options)?;
 
@@ -174,6 +183,7 @@ impl Runner {
             new_version,
             goals,
             time_after_goals: adaptation.and_then(|adaptation| adaptation.time_after_goals),
+            allowances: allowances.map(Arc::new),
             sometimes: sometimes.collect(),
             monitors: setup::monitors(&*definition, &spec)?,
             stretch: Stretch::FIRST,

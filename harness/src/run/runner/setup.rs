@@ -9,6 +9,7 @@ use orrery_sim::predicate::{EventKind, Predicate};
 use orrery_sim::{Bugs, Conformance, Duration, NodeId, Panel, Setup, World};
 
 use super::released::Released;
+use super::repetition::{Attempt, lacks_operation};
 use crate::compat::rules::is_same_rule;
 use crate::run::adaptive::pilot::Pilot;
 use crate::run::case::{CaseError, RunOptions};
@@ -85,6 +86,7 @@ pub(super) fn draw_spec(
     mut definition: Arc<dyn Definition>,
     mut spec: RunSpec,
     pilot: Option<&Pilot>,
+    attempt: Attempt,
 ) -> Result<(Arc<dyn Definition>, RunSpec), CaseError> {
     // A swarm can draw fewer nodes. What the scenario says about the others no longer applies.
     let nodes = spec.drawn_nodes();
@@ -132,7 +134,11 @@ pub(super) fn draw_spec(
         bears_old_messages: definition.message_lifetime().is_none(),
     });
     let groups = definition.groups();
-    let mut spec = swarm::draw_with(&spec, &limits, &names, &groups, upgrades, traffic)?;
+    let drawn = swarm::draw_with(&spec, &limits, &names, &groups, upgrades, traffic)?;
+    let stated = std::mem::replace(&mut spec, drawn);
+    if attempt != Attempt::First && lacks_operation(&stated, &spec) {
+        spec.clients.workload = stated.clients.workload;
+    }
     if settings.never_retries {
         spec.clients.timeout = spec.clients.patience;
     }

@@ -67,6 +67,9 @@ pub(super) struct FirstLine {
     pub(super) header: RecordingHeader,
     #[serde(default, skip_serializing_if = "Groups::is_empty")]
     pub(super) groups: Groups,
+    /// The scenario after its overrides, its base and its short faults have been expanded.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) expanded: Option<String>,
 }
 
 /// What the seed decided before the first event, and what the scenario itself planned, in words.

@@ -7,6 +7,7 @@
 
 mod change;
 mod error;
+pub(crate) mod expanded;
 mod file;
 mod follow;
 mod lines;

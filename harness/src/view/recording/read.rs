@@ -55,6 +55,7 @@ pub struct Reader {
     events: u64,
     header: RecordingHeader,
     pub(super) groups: Groups,
+    pub(super) expanded: Option<String>,
     end: Option<RecordingEnd>,
 }
 
@@ -73,7 +74,7 @@ impl Reader {
         let broken = Broken { path: &shown, is_marked, start: 0, events: 0 };
         let (text, end) = decoded.map_err(|cut| broken.frame(&cut))?;
         let line = text.lines().next().unwrap_or_default();
-        let FirstLine { header, groups } = match serde_json::from_str::<FirstLine>(line) {
+        let FirstLine { header, groups, expanded } = match serde_json::from_str::<FirstLine>(line) {
             Ok(first) if first.header.orrery_recording == super::FORMAT => first,
             Ok(_) | Err(_) => return Err(other_format(&shown, line)),
         };
@@ -93,6 +94,7 @@ impl Reader {
             events: 0,
             header,
             groups,
+            expanded,
             end: None,
         })
     }

@@ -153,7 +153,7 @@ impl Recorder {
             interventions: case.interventions.iter().map(intervention).collect(),
         };
         let groups = self.runner.world().groups().clone();
-        self.line(Part::Header, json(&FirstLine { header, groups }))
+        self.line(Part::Header, json(&FirstLine { header, groups, expanded: None }))
     }
 
     fn view(&mut self) -> Line {

@@ -136,6 +136,11 @@ pub(crate) fn rough(duration: Duration) -> String {
     format!("{} {name}", quotient(rounded as u64, scale as u64))
 }
 
+/// Such as "slowest recovery 4.2 s (`connected`)".
+pub(crate) fn recovery(recovery: &crate::run::properties::Recovery) -> String {
+    format!("slowest recovery {} (`{}`)", rough(recovery.time), recovery.goal)
+}
+
 /// The statement that a swarm cannot outlast a timeout.
 pub fn long_timeout(long: &crate::run::adaptive::LongTimeout) -> String {
     let timeout = rough(long.timeout);

@@ -1,0 +1,196 @@
+//! Repeats a run whose goals say nothing about the nodes, because of what its seed has drawn for the clients.
+//!
+//! | the first attempt | what it lacks | the second attempt |
+//! |---|---|---|
+//! | misses "a write completes", with a drawn mix of only reads | a request that could reach the goal | has the stated mix |
+//! | reaches a goal after 90 s, with a stated limit of 60 s | clients that are quick enough: they pause for 70 s, because the outages last minutes | has the stated limit, and quicker clients |
+//!
+//! The first attempt allows for slow clients by limits that [grow with the outages](crate::run::adaptive). It counts if it
+//! reaches its goals within the stated limits, so most runs need no second one. Which attempt counts depends only on
+//! the case, so all tools show the same run.
+
+use orrery_sim::{Duration, SimTime};
+
+use super::{Runner, gauge};
+use crate::run::adaptive::Limits;
+use crate::run::case::{CaseError, RunOptions};
+use crate::run::definition::Definition;
+use crate::run::finding::Finding;
+use crate::run::spec::{CheckSpec, RunSpec, follows_faults};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Attempt {
+    /// The clients are as the seed draws them.
+    First,
+    /// Their mix lacks no operation, and the goals have these limits.
+    Second(Limits),
+}
+
+impl Attempt {
+    pub(super) const fn limits(self) -> Limits {
+        match self {
+            Self::First => Limits::Grown,
+            Self::Second(limits) => limits,
+        }
+    }
+}
+
+/// How a first attempt differs from what its user has stated.
+pub(super) struct Allowances {
+    lacks_operation: bool,
+    /// For each goal, its stated limit if that has grown.
+    stated_limits: Vec<Option<Duration>>,
+}
+
+impl Allowances {
+    /// `None` if `drawn` has no goals, or does not differ from `stated` in these ways.
+    pub(super) fn of(stated: &RunSpec, drawn: &RunSpec) -> Option<Self> {
+        let has_stated_limits = stated.adaptation.is_some_and(|it| !it.leaves_limits);
+        let goals = stated.checks.goals.iter().zip(&drawn.checks.goals);
+        let stated_limits: Vec<_> = goals
+            .map(|(own, grown)| {
+                own.within.filter(|_| has_stated_limits && own.within != grown.within)
+            })
+            .collect();
+        let lacks_operation = !drawn.checks.goals.is_empty() && lacks_operation(stated, drawn);
+        let differs = lacks_operation || stated_limits.iter().any(Option::is_some);
+        differs.then_some(Self { lacks_operation, stated_limits })
+    }
+}
+
+/// Whether the swarm has drawn the weight 0 for an operation of the stated mix.
+pub(super) fn lacks_operation(stated: &RunSpec, drawn: &RunSpec) -> bool {
+    let (Some(stated), Some(drawn)) = (&stated.clients.workload, &drawn.clients.workload) else {
+        return false;
+    };
+    stated.mix.iter().any(|(kind, weight)| *weight > 0 && drawn.mix.get(kind) == Some(&0))
+}
+
+impl Runner {
+    /// Prepares the run of `spec`. It may have to make a first attempt, to know which one counts.
+    pub(crate) fn of(
+        definition: &dyn Definition,
+        spec: &RunSpec,
+        options: RunOptions,
+    ) -> Result<Self, CaseError> {
+        let first = Self::attempt(definition, spec, options, Attempt::First)?;
+        if first.allowances.is_none() || first.is_in_real_time() {
+            return Ok(first);
+        }
+        // An intervention must not change the events before it, so it has no say in the choice.
+        let undisturbed =
+            RunSpec { interventions: vec![], only_interventions: false, ..spec.clone() };
+        let attempt = gauge::hidden(|| {
+            let mut trial = Self::attempt(definition, &undisturbed, options, Attempt::First)?;
+            trial.run_to_end();
+            trial.attempt_that_counts(definition, &undisturbed, options)
+        })?;
+        if attempt == Attempt::First {
+            return Ok(first);
+        }
+        Self::attempt(definition, spec, options, attempt)
+    }
+
+    /// The run of `spec` at its end, before it is concluded. Unlike [`of`](Self::of), it makes most runs only once.
+    pub(crate) fn at_end(
+        definition: &dyn Definition,
+        spec: &RunSpec,
+        options: RunOptions,
+    ) -> Result<Self, CaseError> {
+        if !spec.interventions.is_empty() || spec.only_interventions {
+            let mut counted = Self::of(definition, spec, options)?;
+            counted.run_to_end();
+            return Ok(counted);
+        }
+        let mut first = Self::attempt(definition, spec, options, Attempt::First)?;
+        first.run_to_end();
+        first.into_counted(definition, spec, options)
+    }
+
+    /// Takes the ended first attempt at `spec`, and returns the one that counts, also at its end.
+    pub(crate) fn into_counted(
+        self,
+        definition: &dyn Definition,
+        spec: &RunSpec,
+        options: RunOptions,
+    ) -> Result<Self, CaseError> {
+        if self.second_attempt().is_none() || self.is_in_real_time() {
+            return Ok(self);
+        }
+        let attempt = self.attempt_that_counts(definition, spec, options)?;
+        let mut counted = Self::attempt(definition, spec, options, attempt)?;
+        counted.run_to_end();
+        Ok(counted)
+    }
+
+    /// Whether this is a first attempt whose drawn mix lacks an operation.
+    pub(crate) fn lacks_operation(&self) -> bool {
+        self.allowances.as_ref().is_some_and(|allowances| allowances.lacks_operation)
+    }
+
+    /// Whether a goal that follows the faults has taken longer in this ended run than it may in `stated`.
+    pub(crate) fn exceeds_limits_of(&self, stated: &CheckSpec) -> bool {
+        let mut goals =
+            self.goals.iter().zip(&stated.goals).filter(|(_, goal)| follows_faults(goal));
+        goals.any(|(state, goal)| {
+            goal.within.is_some_and(|limit| state.time_taken(self.spec.stop_at) > Some(limit))
+        })
+    }
+
+    fn is_in_real_time(&self) -> bool {
+        let hosting = self.definition.host().and_then(|host| host.hosting(self.case()).ok());
+        hosting.is_some_and(|hosting| hosting.is_real_time)
+    }
+
+    /// The attempt that the goals of this ended first one call for. `None` if they are in order.
+    pub(crate) fn second_attempt(&self) -> Option<Attempt> {
+        let allowances = self.allowances.as_ref()?;
+        let has_failed_by_goal = self.finding.as_ref().is_some_and(Finding::is_goal);
+        let is_whole = self.finding.is_none() && !self.is_cut_short();
+        if !(has_failed_by_goal || is_whole) || self.are_goals_excused() {
+            return None;
+        }
+        // A lasting goal can fail early. The others have had no time then.
+        let end = if is_whole { self.spec.stop_at } else { SimTime::ZERO };
+        let mut limits = None;
+        let goals = self.goals.iter().zip(&self.spec.checks.goals);
+        for ((state, goal), stated_limit) in goals.zip(&allowances.stated_limits) {
+            let is_missed = match &self.finding {
+                Some(finding) => finding.rule == goal.name,
+                None => state.is_missed(goal, end),
+            };
+            let is_late = stated_limit.is_some_and(|limit| state.time_taken(end) > Some(limit));
+            if stated_limit.is_some() && (is_missed || is_late) {
+                if follows_faults(goal) {
+                    return Some(Attempt::Second(Limits::Stated));
+                }
+                // A goal that counts from the start has a limit that was stated for faults of the usual length.
+                limits = Some(Limits::OfOwnScale);
+            } else if is_missed && allowances.lacks_operation {
+                limits = limits.or(Some(Limits::Grown));
+            }
+        }
+        limits.map(Attempt::Second)
+    }
+
+    /// Concludes this ended first attempt at `spec`, and decides whether it counts.
+    fn attempt_that_counts(
+        mut self,
+        definition: &dyn Definition,
+        spec: &RunSpec,
+        options: RunOptions,
+    ) -> Result<Attempt, CaseError> {
+        let Some(second) = self.second_attempt() else { return Ok(Attempt::First) };
+        let failure = self.conclude().failing();
+        match failure {
+            // A violation of safety counts, whatever the clients have done.
+            Some(failure) if !failure.is_goal() => Ok(Attempt::First),
+            // Even the grown limit was missed, which is a failure. The second attempt shows it better, if it fails too.
+            Some(_) if !self.lacks_operation() => {
+                let report = Self::attempt(definition, spec, options, second)?.finish();
+                Ok(if report.failing().is_some() { second } else { Attempt::First })
+            }
+            Some(_) | None => Ok(second),
+        }
+    }
+}
