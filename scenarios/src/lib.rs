@@ -12,6 +12,8 @@ pub struct Readme;
 mod cases;
 mod document;
 mod format;
+#[doc(hidden)]
+pub mod internal;
 mod support;
 mod tools;
 

@@ -9,7 +9,7 @@ use serde_json::json;
 use crate::catalogue::is_builtin;
 use crate::overrides::Override;
 use crate::property_test::case_of;
-use crate::scenario::Scenario;
+use crate::scenario::{Origin, Scenario};
 use crate::tree::{Tree, Value};
 
 /// The keys that fix the length of a run.
@@ -31,6 +31,7 @@ fn stated_in(document: &Tree) -> Stated {
     stated.delay = has_any(&["swarm.delay"]);
     stated.think = has_any(&["clients.think", "clients.rate"]);
     stated.timeouts = has_any(&["clients.timeout", "clients.patience", "clients.retry"]);
+    stated.leaves_limits = !has_any(&["check.goals"]);
     stated
 }
 
@@ -101,10 +102,18 @@ fn usual_length(document: &Tree, is_machine: bool) -> (SimTime, SimTime) {
 }
 
 /// Makes the swarm of `case` adaptive, if its file or its nodes ask for that. `document` has only what the user has written.
-pub(crate) fn apply(case: &mut Case, document: &Tree, subject: Option<&dyn Subject>) {
+pub(crate) fn apply(
+    case: &mut Case,
+    document: &Tree,
+    subject: Option<&dyn Subject>,
+    origin: Origin,
+) {
     let has_adaptive_nodes = || subject.is_some_and(|it| it.node_kind(case).has_adaptive_swarms());
     if case.swarm.is_some() && (has_format_2(document) || has_adaptive_nodes()) {
-        case.make_adaptive(stated_in(document));
+        let mut stated = stated_in(document);
+        // Release 0.1.7 treated all limits as its own choice.
+        stated.leaves_limits |= origin == Origin::RecordingOf017;
+        case.make_adaptive(stated);
     }
 }
 

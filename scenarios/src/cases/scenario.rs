@@ -21,7 +21,7 @@ use crate::read::settings::{NUMBERS, SETTINGS};
 use crate::read::{self, Header};
 use crate::text::plain as plain_text;
 use crate::token::Token;
-use crate::tree::{Tree, Value, parse_document};
+use crate::tree::{Tree, Value, parse_document, parse_other_file};
 
 /// A parsed document, before seed, overrides and bugs are applied.
 #[derive(Clone, Debug)]
@@ -33,6 +33,38 @@ pub struct Scenario {
     plan_file: Option<PlanFile>,
     saved: Option<Arc<SavedFailure>>,
     is_as_released: bool,
+    origin: Origin,
+    /// The [expanded document](Expansion::document) that a recording holds. It replaces the text and the overrides.
+    expanded: Option<Arc<str>>,
+}
+
+/// Where the overrides of a run come from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Origin {
+    /// A person has just typed them. A fault without effect is an error.
+    Typed,
+    /// A token, a link or a file holds them. A fault without effect gets a note.
+    Stored,
+    /// A recording of release 0.1.6 holds them. Two later steps of the expansion are left out, so that it keeps its run.
+    RecordingOf016,
+    /// A recording of release 0.1.7 holds them. The limits of its goals grow with the outages, so that it keeps its run.
+    RecordingOf017,
+}
+
+/// A case, with what its scenario and its overrides were expanded to.
+pub struct Expansion {
+    /// The case.
+    pub case: Case,
+    /// A sentence for each mistake that does not keep it from running, such as a partition that cuts nothing.
+    pub notes: Vec<String>,
+    ready: Tree,
+}
+
+impl Expansion {
+    /// The scenario as TOML, with its overrides, variables and base filled in, and with its short faults as items of the plan.
+    pub fn document(&self) -> String {
+        crate::write::document(&self.ready)
+    }
 }
 
 impl Scenario {
@@ -65,13 +97,15 @@ impl Scenario {
                 plan_file: None,
                 saved,
                 is_as_released: false,
+                origin: Origin::Typed,
+                expanded: None,
             });
         }
         // The file must be corrected anyway, so all other errors are reported too.
         let mut all = Problems::default();
         compare::check(&document, &mut all);
         if let Some(mut ready) = prepare(&first, &mut all) {
-            experiment::complete(&mut ready, None, &mut all);
+            experiment::complete(&mut ready, None, Origin::Typed, &mut all);
             read::case(&ready, None, None, &mut all);
         }
         Err(all.into_errors(name, &text))
@@ -88,7 +122,15 @@ impl Scenario {
     #[doc(hidden)]
     #[must_use]
     pub fn into_released(self) -> Self {
-        Self { is_as_released: true, ..self }
+        Self { is_as_released: true, origin: Origin::Stored, ..self }
+    }
+
+    pub(crate) fn with_origin(self, origin: Origin) -> Self {
+        Self { origin, ..self }
+    }
+
+    pub(crate) fn with_expanded(self, document: &str) -> Self {
+        Self { expanded: Some(document.into()), ..self }
     }
 
     pub(crate) const fn is_as_released(&self) -> bool {
@@ -233,27 +275,32 @@ impl Scenario {
         overrides: &[Override],
         bugs: &[String],
     ) -> Result<Case, ScenarioErrors> {
+        Ok(self.expand(registry, seed, overrides, bugs)?.case)
+    }
+
+    pub(crate) fn expand(
+        &self,
+        registry: &Registry,
+        seed: Option<u64>,
+        overrides: &[Override],
+        bugs: &[String],
+    ) -> Result<Expansion, ScenarioErrors> {
         let mut problems = Problems::default();
         let (document, subject) = self.changed(registry, overrides, bugs, &mut problems);
         let of_test = self.saved_failure().filter(|saved| saved.is_of_test());
-        let mut ready = prepare(&document, &mut problems);
-        if let Some((document, subject)) = ready.as_mut().zip(subject) {
-            let known = problems.len();
-            crate::groups::move_to_parameters(document, &self.name, subject, &mut problems);
-            // Without its groups, each name of a node would be a further error.
-            if problems.len() > known {
-                ready = None;
-            }
-        }
-        if let Some(ready) = &mut ready {
-            experiment::complete(ready, subject, &mut problems);
-        }
+        let ready = if let Some(expanded) = &self.expanded {
+            // What today's code thinks of the overrides does not matter.
+            problems = Problems::default();
+            Some(parse_other_file("the recording", expanded, &mut problems))
+        } else {
+            self.completed(&document, subject, &mut problems)
+        };
         let plan_file = self.plan_file.as_ref();
         if let Some(file) = plan_file {
             file.check_scenario(&self.name, &mut problems);
         }
         let mut case =
-            ready.and_then(|ready| read::case(&ready, plan_file, subject, &mut problems));
+            ready.as_ref().and_then(|ready| read::case(ready, plan_file, subject, &mut problems));
         if let Some((saved, subject)) = of_test.zip(subject) {
             case =
                 case.and_then(|case| property_test::complete(case, saved, subject, &mut problems));
@@ -261,10 +308,10 @@ impl Scenario {
         if let Some(subject) = subject {
             check_bugs(bugs, subject, &mut problems);
         }
-        let Some(mut case) = case.filter(|_| problems.is_empty()) else {
+        let (Some(mut case), Some(ready), true) = (case, ready, problems.is_empty()) else {
             return Err(problems.into_errors(&self.name, &self.text));
         };
-        crate::adaptive::apply(&mut case, &document, subject);
+        crate::adaptive::apply(&mut case, &document, subject, self.origin);
         case.scenario.clone_from(&self.name);
         if document.at("title").is_none() {
             case.title.clone_from(&self.name);
@@ -278,10 +325,30 @@ impl Scenario {
             self.check_settings(registry, &case, &mut problems);
         }
         if problems.is_empty() {
-            Ok(case)
+            Ok(Expansion { case, notes: problems.notes(&self.name, &self.text), ready })
         } else {
             Err(problems.into_errors(&self.name, &self.text))
         }
+    }
+
+    /// The document in the full format, which the reader knows. `None` after an error that would cause further ones.
+    fn completed(
+        &self,
+        document: &Tree,
+        subject: Option<&dyn Subject>,
+        problems: &mut Problems,
+    ) -> Option<Tree> {
+        let mut ready = prepare(document, problems)?;
+        if let Some(subject) = subject {
+            let known = problems.len();
+            crate::groups::move_to_parameters(&mut ready, &self.name, subject, problems);
+            // Without its groups, each name of a node would be a further error.
+            if problems.len() > known {
+                return None;
+            }
+        }
+        experiment::complete(&mut ready, subject, self.origin, problems);
+        Some(ready)
     }
 
     /// The document with the overrides, and its protocol.
@@ -313,7 +380,9 @@ impl Scenario {
         let size = document.at("nodes").and_then(Tree::as_text).and_then(sole_knob);
         let size = size.map(|knob| format!("knobs.{knob}"));
         self.check_clients(overrides, problems);
-        experiment::inherit_before(overrides, &mut document, subject);
+        if self.origin != Origin::RecordingOf016 {
+            experiment::inherit_before(overrides, &mut document, subject);
+        }
         for change in overrides {
             change.apply(&mut document, subject, problems);
         }

@@ -137,24 +137,54 @@ impl Problem {
 
 /// The errors found so far. Reading continues after an error, so that all errors of a file are reported together.
 #[derive(Debug, Default)]
-pub(crate) struct Problems(Vec<Problem>);
+pub(crate) struct Problems {
+    errors: Vec<Problem>,
+    /// The problems that are no errors, each with what the run does about it.
+    tolerated: Vec<(Problem, &'static str)>,
+}
 
 impl Problems {
     pub(crate) fn push(&mut self, problem: Problem) {
-        self.0.push(problem);
+        self.errors.push(problem);
+    }
+
+    /// Adds a mistake with which a release has run, such as a partition that cuts nothing. Files and tokens must keep
+    /// their runs, so they only get a note. It ends with the `consequence`, such as "it has no effect".
+    pub(crate) fn tolerate(&mut self, problem: Problem, consequence: &'static str) {
+        self.tolerated.push((problem, consequence));
+    }
+
+    /// Turns the tolerated mistakes in arguments into errors. A person who has just typed them can correct them.
+    pub(crate) fn refuse_tolerated_arguments(&mut self) {
+        let is_in_argument = |(problem, _): &mut (Problem, &str)| {
+            problem.place.as_ref().is_some_and(Place::is_argument)
+        };
+        let refused = self.tolerated.extract_if(.., is_in_argument);
+        self.errors.extend(refused.map(|(problem, _)| problem));
+    }
+
+    /// A sentence for each tolerated mistake in the scenario `name`, whose file is `text`.
+    pub(crate) fn notes(&self, name: &str, text: &Arc<str>) -> Vec<String> {
+        let mut notes = vec![];
+        for (problem, consequence) in self.tolerated.iter().take(PROBLEMS_MAX) {
+            let place = ScenarioError::new(name, text, problem, &[]).place(name);
+            notes.push(format!("{place}{}, so {consequence}", problem.message));
+        }
+        notes.dedup();
+        notes
     }
 
     pub(crate) const fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.errors.is_empty()
     }
 
     pub(crate) const fn len(&self) -> usize {
-        self.0.len()
+        self.errors.len()
     }
 
     /// The errors of the scenario `name`, whose file is `text`, in the order of the file.
     pub(crate) fn into_errors(self, name: &str, text: &Arc<str>) -> ScenarioErrors {
-        let mut problems = self.0;
+        let mut problems = self.errors;
         problems.sort_by_key(|problem| problem.place.as_ref().map(Place::rank));
         // Several errors at the same place have the same cause.
         problems.dedup_by(|next, first| next.place == first.place && next.message == first.message);
@@ -166,6 +196,12 @@ impl Problems {
         let errors =
             problems.iter().map(|problem| ScenarioError::new(name, text, problem, &problems));
         ScenarioErrors { name: name.into(), errors: errors.collect() }
+    }
+}
+
+impl From<Problem> for Problems {
+    fn from(problem: Problem) -> Self {
+        Self { errors: vec![problem], tolerated: vec![] }
     }
 }
 
@@ -242,6 +278,18 @@ impl ScenarioError {
 }
 
 impl ScenarioError {
+    /// What stands before the message: `FILE:LINE:COLUMN: `, or the argument and a colon.
+    fn place(&self, scenario: &str) -> String {
+        match (self.argument(), self.line_and_column()) {
+            (Some(argument), _) => format!("{argument}: "),
+            (None, Some((line, column))) => {
+                let file = self.source.as_ref().map_or(scenario, NamedSource::name);
+                format!("{file}:{line}:{column}: ")
+            }
+            (None, None) => String::new(),
+        }
+    }
+
     /// The text to draw around the mistake; `None` if its line is too long for a useful drawing.
     fn drawn(&self) -> Option<&NamedSource<Arc<str>>> {
         self.source.as_ref().filter(|source| {
@@ -303,7 +351,7 @@ impl ScenarioErrors {
 
     /// An error at the bytes `span` of a file that refers to scenarios, such as an assignment.
     pub fn in_file(name: &str, text: &str, span: Range<usize>, message: &str) -> Self {
-        Problems(vec![Problem::at(&Place::in_file(span), message)]).into_errors(name, &text.into())
+        Problems::from(Problem::at(&Place::in_file(span), message)).into_errors(name, &text.into())
     }
 
     /// The error of a TOML file whose syntax a typographic character breaks. It quotes `shown`, which has the offsets
@@ -312,7 +360,7 @@ impl ScenarioErrors {
     pub fn of_typography(name: &str, text: &str, shown: &str) -> Option<Self> {
         let span = toml::de::DeTable::parse(text).err()?.span()?;
         let problem = crate::tree::typographic(text, &span, &Place::in_file)?;
-        Some(Problems(vec![problem]).into_errors(name, &shown.into()))
+        Some(Problems::from(problem).into_errors(name, &shown.into()))
     }
 
     /// The name of the scenario.
@@ -329,14 +377,7 @@ impl ScenarioErrors {
     /// Each error as one paragraph without drawings: `FILE:LINE:COLUMN: message`, then the help.
     pub fn plain(&self) -> String {
         let paragraph = |error: &ScenarioError| {
-            let place = match (error.argument(), error.line_and_column()) {
-                (Some(argument), _) => format!("{argument}: "),
-                (None, Some((line, column))) => {
-                    let file = error.source.as_ref().map_or(self.name.as_str(), NamedSource::name);
-                    format!("{file}:{line}:{column}: ")
-                }
-                (None, None) => String::new(),
-            };
+            let place = error.place(&self.name);
             let help = error.help.as_ref().map(|help| help.replace('\n', "\n        "));
             let help = help.map_or_else(String::new, |help| format!("  help: {help}\n"));
             format!("{place}{}\n{help}", error.message)

@@ -1,12 +1,13 @@
 //! A TOML document as a tree in which every value has its place in the text.
 
 use std::ops::Range;
+use std::sync::Arc;
 
 use serde_json::Value as Json;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use crate::error::{PROBLEMS_MAX, Place, Problem, Problems};
+use crate::error::{PROBLEMS_MAX, Place, Problem, Problems, Source};
 
 /// A value and its place.
 #[derive(Clone, Debug)]
@@ -177,6 +178,12 @@ pub(crate) fn parse_document(
     let mut convert = Convert { text, place, problems };
     let value = convert.table(table.get_ref());
     Tree::new(place(table.span()), value)
+}
+
+/// Parses a text that is not the scenario's own file, such as a base. Its errors call it `name`.
+pub(crate) fn parse_other_file(name: &str, text: &str, problems: &mut Problems) -> Tree {
+    let source = Source::OtherFile(Arc::new((name.into(), text.into())));
+    parse_document(text, &|span| Place { source: source.clone(), span }, problems)
 }
 
 /// Parses a single value that begins at `offset` in `argument`; `None` if it is not valid TOML.

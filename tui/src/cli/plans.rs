@@ -5,6 +5,7 @@ use std::path::Path;
 
 use orrery_harness::Case;
 use orrery_harness::text::shell_path;
+use orrery_scenarios::internal::for_stored_overrides;
 use orrery_scenarios::{Catalogue, PlanFile, Token};
 use orrery_sim::real::fingerprint;
 
@@ -99,7 +100,7 @@ pub(super) fn resolve(cli: &Cli, plan: PlanFile, which: &Which) -> Result<Resolv
     let mut bugs = plan.bugs().to_vec();
     bugs.extend(which.bugs.iter().filter(|bug| !plan.bugs().contains(bug)).cloned());
     let scenario = cli.catalogue.load(plan.scenario().unwrap_or_default())?.with_plan(plan);
-    let run = complete(cli, scenario, seed, overrides, bugs)?;
+    let run = complete(cli, for_stored_overrides(scenario), seed, overrides, bugs)?;
     // Free play goes on after its scenario's `stop_at`, and files of release 0.1.3 do not say how far.
     if run.overrides.iter().all(|change| change.key != "stop_at")
         && let Some(play) = run.scenario.play(&run.overrides)

@@ -4,14 +4,17 @@ use std::path::Path;
 use std::sync::Arc;
 
 use orrery_harness::host::Hosting;
-use orrery_harness::recording::{self, RecordedSession, RecordingHeader, Source};
+use orrery_harness::internal::expanded_scenario;
+use orrery_harness::recording::{self, Reader, RecordedSession, RecordingHeader, Source};
 use orrery_harness::text::shell_path;
 use orrery_harness::{Case, Registry, Subject};
+use orrery_scenarios::internal::{Expansion, expand, for_recording};
 use orrery_scenarios::{Override, PlanFile, Scenario, Token};
+use serde_json::Value as Json;
 
 use super::args::Which;
 use super::output::Output;
-use super::{Cli, CliError, environment, plans};
+use super::{Cli, CliError, plans};
 
 /// What all output says about a run in real time.
 pub(super) const REAL_TIME: &str =
@@ -30,6 +33,10 @@ pub(super) struct Resolved {
     pub hosting: Option<Hosting>,
     /// How the scenario fits the code, if it is a saved failure.
     pub fit: Option<orrery_harness::saved::Fit>,
+    /// The mistakes in a file or a token that do not keep it from running.
+    pub notes: Vec<String>,
+    /// The scenario with all options expanded, for a recording.
+    pub expanded: String,
 }
 
 impl Resolved {
@@ -47,11 +54,11 @@ impl Resolved {
         Ok(self)
     }
 
-    /// Says on standard error what must be known about the programs before they run.
+    /// Says on standard error what must be known about the scenario and its programs before they run.
     pub(super) fn announced(self) -> Self {
         let remarks = self.hosting.iter().flat_map(|hosting| &hosting.remarks).map(String::as_str);
         let of_fit = self.fit_remark();
-        let remarks = remarks.chain(of_fit.as_deref());
+        let remarks = remarks.chain(of_fit.as_deref()).chain(self.notes.iter().map(String::as_str));
         for remark in self.is_real_time().then_some(REAL_TIME).into_iter().chain(remarks) {
             Output::aside(&format!("note: {remark}"));
         }
@@ -75,6 +82,10 @@ impl Resolved {
 
     /// The arguments of `orrery run` for the run of `seed`, as a person would type them.
     pub(super) fn arguments(&self, seed: u64) -> String {
+        // An option that has got a note here would be refused if it were typed.
+        if !self.notes.is_empty() && !self.overrides.is_empty() {
+            return self.token(seed);
+        }
         crate::arguments::of_run(&self.scenario, seed, &self.overrides, &self.bugs)
     }
 
@@ -159,20 +170,11 @@ pub(super) fn resolve(cli: &Cli, which: &Which) -> Result<Resolved, CliError> {
     overrides.extend(which.shorthands.and(&which.set));
     bugs.extend(which.bugs.iter().filter(|bug| !bugs.contains(bug)).cloned().collect::<Vec<_>>());
     let resolved = complete(cli, scenario, Some(which.seed.unwrap_or(seed)), overrides, bugs)?;
-    match token.revised(&resolved.scenario) {
-        Some(revised) if revised.is_of_protocol => {
-            let Resolved { scenario, case, overrides, bugs, .. } = &resolved;
-            let today = Token::of(scenario, case.seed, overrides, bugs);
-            return Err(CliError::Input(format!(
-                "{revised}\nThe same seed on today's code has the token {today}:\n  {} run {}",
-                environment::command(),
-                today.arguments()
-            )));
-        }
-        Some(revised) => {
-            Output::aside(&format!("note: {revised}\nThis is its run on today's code."));
-        }
-        None => {}
+    if let Some(revised) = token.revised(&resolved.scenario) {
+        let today = resolved.token(resolved.case.seed);
+        Output::aside(&format!(
+            "note: {revised}\nThis is its run on today's code, which has the token {today}"
+        ));
     }
     Ok(resolved)
 }
@@ -192,9 +194,33 @@ pub(super) fn load(
         } else {
             Output::aside(&format!("note: `{name}` runs its introductory scenario, {other}"));
         }
+    } else if let Some(introduction) = stand_in(cli, name, &[])
+        && let Ok(introduction) = cli.catalogue.load(introduction)
+        && let Some(difference) = other_algorithm(cli, &scenario, &introduction)
+    {
+        Output::aside(&format!(
+            "note: with options, `{name}` runs {} ({}). Without them it runs {}, which has {difference}",
+            scenario.name(),
+            scenario.title(),
+            introduction.name()
+        ));
     }
     overrides.extend(scenario.usual_victim(overrides));
     Ok(scenario)
+}
+
+/// The parameter by which `other` chooses another algorithm than `scenario`, such as `algorithm = "central"`.
+fn other_algorithm(cli: &Cli, scenario: &Scenario, other: &Scenario) -> Option<String> {
+    let parameters = |it: &Scenario| Some(it.case(&cli.registry, None, &[], &[]).ok()?.parameters);
+    let (own, others) = (parameters(scenario)?, parameters(other)?);
+    // A word chooses among variants. A number or a time, such as "50ms", only tunes one.
+    let is_word =
+        |value: &Json| value.as_str().is_some_and(|it| it.starts_with(char::is_alphabetic));
+    let is_other_word = |(key, value): &(&String, &Json)| {
+        is_word(value) && is_word(&own[key]) && own[key] != **value
+    };
+    let (key, value) = others.as_object()?.iter().find(is_other_word)?;
+    Some(format!("`{key} = {value}`"))
 }
 
 /// The scenario that a name means with these overrides. If a file's name looks like an option, its folder is added, so that
@@ -255,10 +281,9 @@ fn recorded_scenario(
     header: &RecordingHeader,
     text: &str,
 ) -> Result<(Scenario, Vec<Override>), CliError> {
-    let mut scenario = Scenario::from_text(&header.scenario, text)?;
-    if (0..=5).any(|patch| header.engine.starts_with(&format!("0.1.{patch}+"))) {
-        scenario = scenario.into_released();
-    }
+    let reader = Reader::open(Path::new(path))?;
+    let scenario = Scenario::from_text(&header.scenario, text)?;
+    let mut scenario = for_recording(scenario, &header.engine, expanded_scenario(&reader));
     if let Some((name, text)) = &header.plan {
         scenario = scenario.with_plan(PlanFile::from_text(name, text)?);
     }
@@ -308,7 +333,9 @@ pub(super) fn complete(
     overrides: Vec<Override>,
     bugs: Vec<String>,
 ) -> Result<Resolved, CliError> {
-    let mut case = scenario.case(&cli.registry, seed, &overrides, &bugs)?;
+    let expansion = expand(&scenario, &cli.registry, seed, &overrides, &bugs)?;
+    let expanded = expansion.document();
+    let Expansion { mut case, notes, .. } = expansion;
     case.token = Token::of(&scenario, case.seed, &overrides, &bugs).to_string();
     let subject = cli.registry.get(&case.protocol).cloned();
     let Some(subject) = subject else {
@@ -317,5 +344,6 @@ pub(super) fn complete(
     #[cfg(feature = "course")]
     super::student::build_for(&case)?;
     let hosting = subject.hosting(&case)?;
-    Resolved { scenario, subject, case, overrides, bugs, hosting, fit: None }.fitted()
+    Resolved { scenario, subject, case, overrides, bugs, hosting, fit: None, notes, expanded }
+        .fitted()
 }

@@ -6,6 +6,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use orrery_check::formats;
+use orrery_harness::internal::with_expanded_scenario;
 use orrery_harness::progress::Progress;
 use orrery_harness::properties::PropertyResult;
 use orrery_harness::recording::{self, Recorder};
@@ -184,11 +185,13 @@ fn record(resolved: &Resolved, path: &Path) -> Result<(Report, Vec<PropertyResul
     let (Resolved { subject, case, .. }, source) = (resolved, resolved.source());
     // Only the subject knows the verdict of a saved failure.
     let (Some(definition), None) = (subject.definition(), &resolved.fit) else {
-        recording::write(path, subject.record(case, &source)?)?;
+        let lines = subject.record(case, &source)?;
+        recording::write(path, with_expanded_scenario(lines, &resolved.expanded))?;
         return Ok(subject.run_with_properties(case, &RunOptions::default())?);
     };
     let mut recorder = Recorder::new(&*definition, case, &source)?;
-    Ok((recording::write(path, &mut recorder)?, recorder.properties().to_vec()))
+    let report = recording::write(path, with_expanded_scenario(&mut recorder, &resolved.expanded))?;
+    Ok((report, recorder.properties().to_vec()))
 }
 
 /// Says what can be done with the recording, and with the history of so many entries.

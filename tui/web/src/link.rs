@@ -80,7 +80,7 @@ impl Link {
                 "the nodes of this scenario are programs, and a link runs no code",
             ));
         }
-        Ok(Run { notice, ..run })
+        Ok(Run { notice: notice.or(run.notice), ..run })
     }
 }
 
@@ -90,7 +90,7 @@ pub(crate) struct Run {
     pub(crate) case: Case,
     /// The run without its plan file.
     pub(crate) unplanned: Resolved,
-    /// What has changed since the token was made.
+    /// What has changed since the token was made, or else a fault that has no effect.
     pub(crate) notice: Option<String>,
 }
 
@@ -102,13 +102,14 @@ impl Run {
         plan: Option<(&str, &str)>,
     ) -> Result<Self, String> {
         let (scenario, seed, overrides, bugs) = &unplanned;
-        let scenario = planned(scenario, plan)?;
-        let case = scenario.case(registry, Some(*seed), overrides, bugs);
-        let mut case = case.map_err(|errors| errors.plain())?;
+        let scenario = for_stored_overrides(planned(scenario, plan)?);
+        let expansion = expand(&scenario, registry, Some(*seed), overrides, bugs);
+        let Expansion { mut case, notes, .. } = expansion.map_err(|errors| errors.plain())?;
         case.token = Token::of(&scenario, *seed, overrides, bugs).to_string();
         let subject = registry.get(&case.protocol).ok_or("the run has lost its protocol")?;
         let fitted = scenario.fit(subject, case).map_err(|error| error.to_string())?;
-        Ok(Self { subject: fitted.subject, case: fitted.case, unplanned, notice: None })
+        let notice = notes.into_iter().next();
+        Ok(Self { subject: fitted.subject, case: fitted.case, unplanned, notice })
     }
 
     /// How a complete session of this scenario has ended.

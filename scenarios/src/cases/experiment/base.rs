@@ -1,21 +1,20 @@
 //! Fills in what a file without `format` leaves out.
 
-use std::sync::Arc;
-
 use orrery_harness::Subject;
 use orrery_sim::base::Base;
 use orrery_sim::ledger::Family;
 use orrery_sim::{Digest, Duration};
 use serde_json::json;
 
+use super::fault_model::usual_swarm;
 use super::{FaultKind, RANDOM_FAULTS, names, short};
 use crate::catalogue::Catalogue;
 use crate::compare;
-use crate::error::{Place, Problems, Source};
+use crate::error::Problems;
 use crate::overrides::Override;
 use crate::read::boolean;
 use crate::scenario::{Scenario, plain};
-use crate::tree::{Table, Tree, Value, parse_document};
+use crate::tree::{Table, Tree, Value, parse_other_file};
 
 /// The setting of a protocol without a base.
 const PLAIN: &str = r#"
@@ -26,7 +25,7 @@ link = { latency = { uniform = "8ms..14ms" } }
 /// Every base has time to recover from a fault at this time. A later fault makes the run as much longer.
 const LAST_FAULT: Duration = Duration::from_secs(6);
 /// The keys that a file takes from its base.
-const INHERITED: [&str; 9] =
+pub(super) const INHERITED: [&str; 9] =
     ["nodes", "stop_at", "parameters", "link", "disk", "clients", "swarm", "liveness", "check"];
 
 /// The digests of the bases and their scenarios with random faults, as tokens meant them before they covered them. Never add one.
@@ -124,11 +123,11 @@ pub(super) fn inherit(
     let is_typed_empty =
         |swarm: &Tree| is_short && swarm.place.is_argument() && has_only_times(swarm);
     if is_random && document.at("swarm").is_none_or(is_typed_empty) {
-        let swarm = json!({ "crashes": 6, "partitions": 4, "loss": "10%", "duplicate": "10%" });
-        merge(document, &document.made(&json!({ "swarm": swarm })));
+        merge(document, &document.made(&json!({ "swarm": usual_swarm() })));
     } else if let Some(swarm) = document.at("swarm").filter(|it| is_typed_empty(it)) {
         let help = "add `--random-faults`, or a kind of fault such as `--set swarm.crashes=3`";
-        problems.push(swarm.problem("this swarm has no faults").help(help));
+        let problem = swarm.problem("this swarm has no faults").help(help);
+        problems.tolerate(problem, "it has no effect");
     }
 }
 
@@ -190,8 +189,7 @@ pub(crate) fn changed_base(document: &Tree) -> Option<String> {
 }
 
 fn parse(name: &str, text: &str) -> Tree {
-    let source = Source::OtherFile(Arc::new((name.into(), text.into())));
-    parse_document(text, &|span| Place { source: source.clone(), span }, &mut Problems::default())
+    parse_other_file(name, text, &mut Problems::default())
 }
 
 /// The setting for random faults, without what the keys of `document` make false.

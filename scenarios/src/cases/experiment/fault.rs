@@ -92,9 +92,9 @@ pub(super) fn read_all(document: &Tree, problems: &mut Problems) -> Vec<Fault> {
                 (Value::Boolean(true), _) => String::new(),
                 (_, Some(text)) if text.trim().is_empty() => {
                     let help = format!("write one such as `{}`, or leave it out", kind.example());
-                    problems
-                        .push(tree.problem(format!("this {} is empty", kind.word())).help(help));
-                    continue;
+                    let problem = tree.problem(format!("this {} is empty", kind.word())).help(help);
+                    problems.tolerate(problem, "it means the same as `true`");
+                    String::new()
                 }
                 (_, Some(text)) => text,
                 (_, None) => {
@@ -103,6 +103,12 @@ pub(super) fn read_all(document: &Tree, problems: &mut Problems) -> Vec<Fault> {
                     continue;
                 }
             };
+            // The first value for the whole run has become a setting of the links.
+            if Kind::OF_LINKS.contains(&kind) && Kind::of_links(kind.word(), &text).is_none() {
+                let message = format!("`{}` has two values for the whole run", kind.word());
+                let help = "give one of them a time, or leave it out";
+                problems.tolerate(tree.problem(message).help(help), "both hold");
+            }
             for part in parts(&text) {
                 match parse(kind, part.trim()) {
                     Some((who, when)) => {

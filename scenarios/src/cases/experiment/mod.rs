@@ -3,7 +3,9 @@
 //! Each module rewrites the document before it is read, so the reader knows only the full format.
 
 mod base;
+pub(crate) mod corrected;
 mod fault;
+pub(crate) mod fault_model;
 mod file;
 mod moments;
 mod named;
@@ -18,6 +20,7 @@ mod who;
 use orrery_harness::Subject;
 
 use crate::error::Problems;
+use crate::scenario::Origin;
 use crate::tree::Tree;
 
 pub(crate) use base::{changed_base, has_random_three_phase, inherit_before, starts_from_base};
@@ -35,6 +38,7 @@ pub(crate) const AT_WORK_KEY: &str = "at_work";
 pub(crate) fn complete(
     document: &mut Tree,
     subject: Option<&dyn Subject>,
+    origin: Origin,
     problems: &mut Problems,
 ) {
     short::copy_misnamed(document);
@@ -44,5 +48,8 @@ pub(crate) fn complete(
     if starts_from_base(document) {
         short::restart_crashed_roles(document);
     }
-    plan::add(document, &faults, subject, problems);
+    plan::add(document, &faults, subject, origin, problems);
+    if origin == Origin::Typed {
+        problems.refuse_tolerated_arguments();
+    }
 }

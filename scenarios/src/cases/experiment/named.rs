@@ -24,8 +24,6 @@ pub(super) struct Named {
     other_names: &'static str,
     /// The built-in scenario with its random faults.
     pub chaos: Option<&'static str>,
-    /// The faults outside its fault model.
-    outside: &'static str,
     text: &'static str,
 }
 
@@ -36,9 +34,8 @@ impl Named {
             let name = columns.next()?;
             let other_names = columns.next()?;
             let chaos = columns.next().filter(|chaos| *chaos != "-");
-            let outside = columns.next()?;
             let (_, text) = FILES.iter().find(|(file, _)| *file == name)?;
-            Some(Self { name, other_names, chaos, outside, text })
+            Some(Self { name, other_names, chaos, text })
         })
     }
 
@@ -65,23 +62,6 @@ impl Scenario {
     #[doc(hidden)]
     pub fn is_whole_base(&self) -> bool {
         FILES.contains(&(self.name(), self.text()))
-    }
-
-    /// The options among `overrides` under which even the correct protocol of this base can fail.
-    #[doc(hidden)]
-    pub fn outside_fault_model<'o>(&self, overrides: &'o [Override]) -> Vec<&'o Override> {
-        let Some(named) = Named::find(self.name()) else { return vec![] };
-        let is_listed = |word: &str| named.outside.split(',').any(|it| it.trim() == word);
-        let is_outside = |change: &&Override| match change.option() {
-            Some("wipe") => true,
-            Some("cut") => is_listed("partition"),
-            // A crash with an end is also a restart.
-            Some("crash") => {
-                is_listed("crash") || (is_listed("restart") && change.value.contains(".."))
-            }
-            option => option.is_some_and(is_listed),
-        };
-        if self.is_whole_base() { overrides.iter().filter(is_outside).collect() } else { vec![] }
     }
 
     /// Refuses `--clients` for a base whose clients would make no requests.

@@ -2,6 +2,7 @@
 
 use std::sync::LazyLock;
 
+use orrery_harness::Registry;
 use orrery_sim::base::Base;
 
 use super::base::base_of;
@@ -32,12 +33,17 @@ const THREE_PHASE: &str = "3pc";
 
 /// The built-in protocols whose base has a setting.
 static BUILTIN: LazyLock<Vec<(&str, &Base)>> = LazyLock::new(|| {
+    builtin_registry().all().filter_map(|it| Some((it.name(), base_of(Some(&**it))?))).collect()
+});
+
+/// The protocols that come with Orrery, if this build has them.
+pub(super) fn builtin_registry() -> Registry {
     #[cfg(feature = "builtin")]
     let registry = crate::registry();
     #[cfg(not(feature = "builtin"))]
-    let registry = orrery_harness::Registry::default();
-    registry.all().filter_map(|it| Some((it.name(), base_of(Some(&**it))?))).collect()
-});
+    let registry = Registry::default();
+    registry
+}
 
 /// The titled bases, and every other one under the name of its protocol.
 static BASES: LazyLock<Vec<BaseName>> = LazyLock::new(|| {

@@ -14,6 +14,7 @@ use super::who::{Planned, Who};
 use super::{AT_WORK_KEY, VICTIM, moments};
 use crate::error::Problems;
 use crate::read::{NODES_MAX, scaled};
+use crate::scenario::Origin;
 use crate::tree::{Tree, Value};
 
 /// When a fault without a time hits a protocol that is always at work. In a short run, it is a fifth of the run.
@@ -43,6 +44,7 @@ pub(super) fn add(
     document: &mut Tree,
     faults: &[Fault],
     subject: Option<&dyn Subject>,
+    origin: Origin,
     problems: &mut Problems,
 ) {
     let victim = text_at(document, VICTIM, problems);
@@ -62,6 +64,7 @@ pub(super) fn add(
         groups: crate::groups::of(document, subject),
         victim: victim.unwrap_or_else(|| base.map_or("n1", |base| base.target).into()),
         aliases: base.map_or(&[], |base| base.aliases),
+        problems,
     };
     let mut planner = Planner {
         who,
@@ -74,10 +77,13 @@ pub(super) fn add(
     faults.sort_by_key(|fault| (fault.kind as u8, order_of_restart(fault)));
     for fault in faults {
         if let Err(problem) = planner.plan(fault) {
-            problems.push(*problem);
+            planner.who.problems.push(*problem);
         }
     }
-    let items = planner.spans.without_early_ends(planner.items, planner.who.nodes);
+    let mut items = planner.items;
+    if origin != Origin::RecordingOf016 {
+        items = planner.spans.without_early_ends(items, planner.who.nodes);
+    }
     document.set("plan", Tree::new(document.place.clone(), Value::List(items)));
 }
 
@@ -90,7 +96,7 @@ fn text_at(document: &Tree, key: &str, problems: &mut Problems) -> Option<String
 }
 
 /// Restarts take their crashes in the order of time. One that names its nodes goes before one that takes all the rest.
-fn order_of_restart(fault: &Fault) -> Option<(u64, bool)> {
+pub(super) fn order_of_restart(fault: &Fault) -> Option<(u64, bool)> {
     if fault.kind != Kind::Restart || fault.when.until.is_some() {
         return None;
     }
@@ -142,7 +148,10 @@ fn at_work(document: &Tree, subject: Option<&dyn Subject>, end: Duration) -> Tri
 impl Planner<'_> {
     fn plan(&mut self, fault: &Fault) -> Planned<()> {
         match fault.kind {
-            Kind::Partition => self.heals(fault, "cut", self.who.partition(fault)?),
+            Kind::Partition => {
+                let cut = self.who.partition(fault)?;
+                self.heals(fault, "cut", cut)
+            }
             Kind::Cut => {
                 self.who.links(fault)?.into_iter().try_for_each(|cut| self.heals(fault, "cut", cut))
             }
@@ -268,7 +277,7 @@ impl Planner<'_> {
         let time = fault.when.from();
         let mut targets = self.who.list(fault, &fault.who)?;
         let is_named = |span: &Span| is_of_all(fault) || targets.contains(&span.target);
-        let ended = self.spans.crashes_to_restart(fault, &is_named)?;
+        let ended = self.spans.crashes_to_restart(fault, &is_named, self.who.problems)?;
         for index in ended {
             let span = &self.spans.all[index];
             targets.retain(|target| !is_of_all(fault) && *target != span.target);
@@ -283,20 +292,12 @@ impl Planner<'_> {
     }
 
     fn clock(&mut self, fault: &Fault) -> Planned<()> {
-        let text = fault.who.as_str();
-        let (who, change) = match (text.split_once([':', '=', ' ']), text.rfind(['+', '-'])) {
-            (Some(parts), _) => parts,
-            (None, Some(sign)) if clock_change(&text[sign..]).is_some() => text.split_at(sign),
-            _ if clock_change(text).is_some() => ("", text),
-            _ => (text, "fast"),
-        };
+        let (who, change) = nodes_and_change(&fault.who);
         let Some(effect) = clock_change(change) else {
             let help = "write a jump (`+500ms`), a rate (`-10%`, `2x`) or `stop`";
             let problem = fault.tree.problem(format!("`{change}` is no change of a clock"));
             return Err(problem.help(help).into());
         };
-        // As in `skew=200ms`, which names no node.
-        let who = if ["skew", "drift", "offset", "jump"].contains(&who) { "" } else { who };
         for target in self.who.list(fault, who)? {
             let value = effect.on_clock(&target);
             self.span(fault, target, ("clock", value), effect.clone(), None)?;
@@ -331,8 +332,20 @@ impl Trigger {
     }
 }
 
+/// Splits the fault of a clock, such as `n2:+500ms`, into its nodes and its change.
+pub(super) fn nodes_and_change(text: &str) -> (&str, &str) {
+    let (who, change) = match (text.split_once([':', '=', ' ']), text.rfind(['+', '-'])) {
+        (Some(parts), _) => parts,
+        (None, Some(sign)) if clock_change(&text[sign..]).is_some() => text.split_at(sign),
+        _ if clock_change(text).is_some() => ("", text),
+        _ => (text, "fast"),
+    };
+    // As in `skew=200ms`, which names no node.
+    if ["skew", "drift", "offset", "jump"].contains(&who) { ("", change) } else { (who, change) }
+}
+
 /// The effect of a change such as `+500ms`.
-fn clock_change(text: &str) -> Option<Effect> {
+pub(super) fn clock_change(text: &str) -> Option<Effect> {
     let text = text.trim().trim_start_matches('+');
     if text.trim_start_matches('-').parse::<Duration>().is_ok() {
         return Some(Effect::Jump(text.into()));

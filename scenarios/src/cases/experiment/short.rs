@@ -19,7 +19,7 @@ pub(crate) fn expand(document: &mut Tree, problems: &mut Problems) {
         if key == "clients" && document.at(key).is_some_and(is_full) {
             continue;
         }
-        let Some(value) = take_setting(document, key, problems) else { continue };
+        let Some(value) = take_setting(document, key) else { continue };
         if document.at(path).is_some() {
             let message = format!("`{key}` and `{path}` set the same value");
             problems.push(value.problem(message).help("leave one of them out"));
@@ -28,21 +28,17 @@ pub(crate) fn expand(document: &mut Tree, problems: &mut Problems) {
     }
 }
 
-/// Removes the value of a short key. The faults in a list such as `loss = ["30%", "90%@6s..7s"]` stay.
-fn take_setting(document: &mut Tree, key: &str, problems: &mut Problems) -> Option<Tree> {
+/// Removes the value of a short key. Of a list such as `loss = ["30%", "90%@6s..7s"]`, it takes the first value without a
+/// time, and the others stay as faults.
+fn take_setting(document: &mut Tree, key: &str) -> Option<Tree> {
     let is_fault =
         |tree: &Tree| tree.as_text().is_some_and(|text| FaultKind::of_links(key, text).is_some());
-    let (faults, settings): (Vec<Tree>, Vec<Tree>) =
-        document.items(key).iter().cloned().partition(is_fault);
-    if faults.is_empty() {
+    let mut values = document.items(key).to_vec();
+    if !values.iter().any(is_fault) {
         return document.remove(key);
     }
-    if let Some(second) = settings.get(1) {
-        let problem = second.problem(format!("`{key}` has two values for the whole run"));
-        problems.push(problem.help("give one of them a time, or leave it out"));
-    }
-    let setting = settings.into_iter().next()?;
-    document.set(key, Tree::new(setting.place.clone(), Value::List(faults)));
+    let setting = values.remove(values.iter().position(|value| !is_fault(value))?);
+    document.set(key, Tree::new(setting.place.clone(), Value::List(values)));
     Some(setting)
 }
 

@@ -12,6 +12,7 @@ use serde_json::{Value as Json, json};
 
 use super::fault::{Begin, Fault, sum};
 use super::who::Planned;
+use crate::error::Problems;
 use crate::tree::Tree;
 
 /// What a fault does to its node.
@@ -131,6 +132,7 @@ impl Spans {
         &self,
         restart: &Fault,
         is_named: &dyn Fn(&Span) -> bool,
+        problems: &mut Problems,
     ) -> Planned<Vec<usize>> {
         let time = restart.when.from();
         let is_bare = restart.who.is_empty();
@@ -146,34 +148,42 @@ impl Spans {
         };
         let ended: Vec<usize> =
             crashes().filter(|(_, span)| is_ended(span)).map(|(index, _)| index).collect();
-        let refuse = |message: String, help: &str| restart.tree.problem(message).help(help).into();
+        let problem = |message: String, help: &str| restart.tree.problem(message).help(help);
         if matches!(restart.when.begin, Begin::Event(_)) && crashes().next().is_some() {
             let help = "write a time, or `+1s` for that long after each crash";
-            return Err(refuse("the end of a crash cannot wait for an event".into(), help));
+            return Err(problem("the end of a crash cannot wait for an event".into(), help).into());
         }
         if !ended.is_empty() || crashes().next().is_none() {
             return Ok(ended);
         }
-        if let Some(time) = time
-            && let Some((_, span)) = crashes().find(|(_, span)| span.covers(time))
-            && let Some(until) = span.until
-        {
-            let message =
-                format!("{} is down until {until}, so it cannot restart at {time}", span.target);
-            return Err(refuse(message, "give its crash only one end"));
-        }
-        match time {
-            _ if !is_bare => Ok(ended),
+        let mistake = match time {
+            Some(time)
+                if let Some((_, span)) = crashes().find(|(_, span)| span.covers(time))
+                    && let Some(until) = span.until =>
+            {
+                let node = &span.target;
+                let message =
+                    format!("{node} is down until {until}, and this restart is at {time}");
+                problem(message, "give its crash only one end")
+            }
+            _ if !is_bare => return Ok(ended),
             Some(time) if crashes().all(|(_, span)| span.from > Some(time)) => {
                 let help =
                     format!("write a later time, or `+{time}` for that long after each crash");
-                Err(refuse(format!("no node has crashed yet at {time}"), &help))
+                problem(format!("no node has crashed yet at {time}"), &help)
             }
-            _ => Err(refuse(
+            _ => problem(
                 "this restart finds no node that is down".into(),
                 "to reboot a running node, name it, as in `n1@4s`",
-            )),
+            ),
+        };
+        // No release has run a restart that comes before a crash without an end.
+        let is_open = |(_, span): (usize, &Span)| span.end_item.is_none() && !span.is_of_plan;
+        if is_bare && crashes().any(is_open) {
+            return Err(mistake.into());
         }
+        problems.tolerate(mistake, "it counts as a reboot");
+        Ok(ended)
     }
 
     /// The items without the ends that lie within another fault of the same node. A clock goes back to the rate of that fault.

@@ -12,10 +12,12 @@ use serde_json::{Value as Json, json};
 
 use super::fault::Fault;
 use super::moments::role_at;
-use crate::error::Problem;
+use crate::error::{Problem, Problems};
 use crate::read::NODES_MAX;
 
 pub(super) type Planned<T> = Result<T, Box<Problem>>;
+
+const NO_EFFECT: &str = "it has no effect";
 
 /// What the words for nodes mean in a scenario.
 pub(super) struct Who<'a> {
@@ -25,11 +27,12 @@ pub(super) struct Who<'a> {
     /// The node or role that an empty list means.
     pub victim: String,
     pub aliases: &'static [(&'static str, &'static str)],
+    pub problems: &'a mut Problems,
 }
 
 impl Who<'_> {
     /// The nodes and roles in a list such as `leader,n2..n4`. The reader of the plan checks that they exist.
-    pub(super) fn list(&self, fault: &Fault, list: &str) -> Planned<Vec<String>> {
+    pub(super) fn list(&mut self, fault: &Fault, list: &str) -> Planned<Vec<String>> {
         if list.trim().is_empty() {
             return Ok(vec![self.victim.clone()]);
         }
@@ -43,7 +46,8 @@ impl Who<'_> {
         let mut seen = BTreeSet::new();
         if let Some(twice) = single.find(|target| !seen.insert(*target)) {
             let problem = fault.tree.problem(format!("`{list}` names {twice} twice"));
-            return Err(problem.help("a list names different nodes").into());
+            let problem = problem.help("a list names different nodes");
+            self.problems.tolerate(problem, "the repetition has no effect");
         }
         Ok(targets)
     }
@@ -96,7 +100,7 @@ impl Who<'_> {
     }
 
     /// The value of `cut` for a partition.
-    pub(super) fn partition(&self, fault: &Fault) -> Planned<Json> {
+    pub(super) fn partition(&mut self, fault: &Fault) -> Planned<Json> {
         let word = fault.who.to_lowercase();
         let is_group = self.groups.named(&fault.who).is_ok();
         let (cut, fewest_nodes) = match word.as_str() {
@@ -112,13 +116,13 @@ impl Who<'_> {
         if let Some(nodes) = self.nodes.filter(|nodes| *nodes < fewest_nodes) {
             let message = format!("this partition cuts nothing with {}", plural(nodes, "node"));
             let help = format!("it needs at least {fewest_nodes} nodes");
-            return Err(fault.tree.problem(message).help(help).into());
+            self.problems.tolerate(fault.tree.problem(message).help(help), NO_EFFECT);
         }
         Ok(cut)
     }
 
     /// The values of `cut` for the links in `n1-n2,n3>n4`.
-    pub(super) fn links(&self, fault: &Fault) -> Planned<Vec<Json>> {
+    pub(super) fn links(&mut self, fault: &Fault) -> Planned<Vec<Json>> {
         let mut cuts = vec![];
         for link in fault.who.split(',').map(str::trim) {
             let ends = link.split_once("<->").or(link.split_once("<>")).or(link.split_once('-'));
@@ -136,7 +140,7 @@ impl Who<'_> {
         Ok(cuts)
     }
 
-    fn one_way(&self, fault: &Fault, text: &str) -> Planned<Json> {
+    fn one_way(&mut self, fault: &Fault, text: &str) -> Planned<Json> {
         let (from, to) = text.split_once('>').unwrap_or((text, ""));
         if to.contains('>') {
             let help = format!("`--cut '{text}'` cuts several links");
@@ -146,13 +150,13 @@ impl Who<'_> {
         let to = self.list(fault, to)?;
         if from.len() == 1 && from == to {
             let problem = fault.tree.problem(format!("`{text}` cuts nothing"));
-            return Err(problem.help("a link joins two different nodes").into());
+            self.problems.tolerate(problem.help("a link joins two different nodes"), NO_EFFECT);
         }
         Ok(json!({ "from": from, "to": to }))
     }
 
     /// The cut between the sides in `n1,n2/n3`.
-    fn sides(&self, fault: &Fault) -> Planned<Json> {
+    fn sides(&mut self, fault: &Fault) -> Planned<Json> {
         let sides: Vec<&str> = fault.who.split(['/', '|', ':']).collect();
         // Numbers that add up to all nodes are the sizes of the sides, as in `3/2`.
         let sizes: Option<Vec<u16>> = sides.iter().map(|side| side.trim().parse().ok()).collect();
@@ -177,7 +181,7 @@ impl Who<'_> {
             let message = format!("this partition cuts nothing: one side has all {nodes} nodes");
             let help =
                 "name only the nodes that are cut off; `all` cuts each node off from all others";
-            return Err(fault.tree.problem(message).help(help).into());
+            self.problems.tolerate(fault.tree.problem(message).help(help), NO_EFFECT);
         }
         Ok(json!({ "groups": groups }))
     }

@@ -13,11 +13,11 @@ use orrery_sim::random::RNG_VERSION;
 
 use crate::catalogue::Catalogue;
 use crate::error::ScenarioErrors;
-use crate::experiment::changed_base;
+use crate::experiment::{changed_base, has_random_three_phase};
 use crate::overrides::Override;
 use crate::plan_file::PlanFile;
 use crate::read::ONE_SEED;
-use crate::scenario::Scenario;
+use crate::scenario::{Origin, Scenario};
 use crate::text::saved;
 
 use revisions::Scope;
@@ -136,13 +136,17 @@ impl Token {
     /// # Errors
     /// Returns an error if the scenario cannot be loaded, or if it or the engine has changed.
     pub fn resolve(&self, catalogue: &Catalogue) -> Result<Resolved, TokenError> {
-        let mut scenario = catalogue.load(&self.scenario)?;
+        let mut scenario = catalogue.load(&self.scenario)?.with_origin(Origin::Stored);
         if let Some(path) = &self.plan {
             scenario = scenario.with_plan(PlanFile::load(path)?);
         }
         let document = scenario.document_with(&self.overrides);
         let text = released_text(&scenario) + &changed_base(&document).unwrap_or_default();
-        let versions = [(text.clone(), vec![]), defaults::released(scenario.name(), text)];
+        let mut versions = vec![(text.clone(), vec![]), defaults::released(scenario.name(), text)];
+        if has_random_three_phase(&document) {
+            // In release 0.1.6 it had the random faults of two-phase commit, which the digits did not cover.
+            versions.push((released_text(&scenario), vec![]));
+        }
         let version =
             versions.into_iter().find(|(text, _)| is_text_of(self.text_digits(), text, &scenario));
         let latest = revisions::counted(&document).len();

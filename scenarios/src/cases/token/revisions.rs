@@ -3,7 +3,7 @@
 //! The table is in this crate, because a token is made and resolved without a registry.
 
 use crate::compare;
-use crate::experiment::{has_random_three_phase, protocol_named, starts_from_base};
+use crate::experiment::{corrected, has_random_three_phase, protocol_named, starts_from_base};
 use crate::tree::{Tree, Value};
 
 /// A change after which a seed can give another run.
@@ -96,6 +96,43 @@ const REVISIONS: &[Change] = &[
         scope: Scope::Scenarios(has_random_three_phase),
         what: "three-phase commit takes its random faults from `commit/three-phase-chaos`, which keeps to its assumptions",
     },
+    // Release 0.1.7 made these six corrections without a revision. So its tokens get the note too, although they keep their runs.
+    Change {
+        scope: Scope::Scenarios(corrected::has_overlapping_faults),
+        what: "a fault of a node no longer ends another one that it overlaps (since 0.1.7)",
+    },
+    Change {
+        scope: Scope::Scenarios(corrected::has_restarts_out_of_order),
+        what: "restarts take their crashes in the order of time, also those of the scenario's plan (since 0.1.7)",
+    },
+    Change {
+        scope: Scope::Scenarios(corrected::has_repeated_role),
+        what: "each role in a list selects a further node (since 0.1.7)",
+    },
+    Change {
+        scope: Scope::Scenarios(corrected::has_setting_among_faults),
+        what: "a loss or a latency without a time holds for the whole run, also in a list (since 0.1.7)",
+    },
+    Change {
+        scope: Scope::Scenarios(corrected::sets_value_within_base),
+        what: "`--set` of one value within a table of the base keeps the other values (since 0.1.7)",
+    },
+    Change {
+        scope: Scope::Scenarios(corrected::has_group_named_like_shape),
+        what: "a partition named `ring` or `bridge` cuts off the group of that name (since 0.1.7)",
+    },
+    Change {
+        scope: Scope::Scenarios(has_limit_under_adaptive_swarm),
+        what: "the time limit of a goal holds as stated, also after long outages; only a run that exceeds it changes",
+    },
+    Change {
+        scope: Scope::Scenarios(has_goal_and_drawn_mix),
+        what: "a run that misses a goal is repeated with the stated mix, if its drawn mix lacks an operation; other runs stay",
+    },
+    Change {
+        scope: Scope::Scenarios(has_random_faults_of_durability),
+        what: "`durability` gets no random faults, because it tolerates none",
+    },
 ];
 
 /// Changes that were made before tokens had revisions. A token of revision 0 may be older or younger than they are.
@@ -142,6 +179,30 @@ fn has_swarm_and_other_outages(document: &Tree) -> bool {
         .into_iter()
         .any(|key| get(&swarm.value, key))
         || items.iter().any(|item| ["crash", "wipe", "disk"].into_iter().any(|key| get(item, key)))
+}
+
+fn has_limit_under_adaptive_swarm(document: &Tree) -> bool {
+    let has_format_2 =
+        document.at("format").is_some_and(|it| matches!(it.value, Value::Integer(2)));
+    let is_adaptive = has_format_2 || compare::protocol_of(document).0 == Some("linux");
+    let has_limit = document.items("check.goals").iter().any(|goal| goal.at("within").is_some());
+    is_adaptive && has_limit && document.at("swarm").is_some()
+}
+
+fn has_goal_and_drawn_mix(document: &Tree) -> bool {
+    let is_true = |key| document.at(key).is_some_and(|it| matches!(it.value, Value::Boolean(true)));
+    let has_goal = document.at("check.goals").or(document.at("check.converge")).is_some();
+    // With random faults, these protocols take such a swarm and its goals from their base.
+    let protocol = compare::protocol_of(document).0.and_then(protocol_named).unwrap_or_default();
+    let inherits_both = starts_from_base(document)
+        && is_true("random_faults")
+        && ["raft", "multi-paxos", "commit"].contains(&protocol);
+    inherits_both || (is_true("swarm.workload") && has_goal)
+}
+
+fn has_random_faults_of_durability(document: &Tree) -> bool {
+    compare::protocol_of(document).0 == Some("durability")
+        && document.at("swarm").or(document.at("random_faults")).is_some()
 }
 
 fn has_workload_of_maelstrom(document: &Tree) -> bool {

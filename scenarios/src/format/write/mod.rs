@@ -12,6 +12,7 @@ use orrery_sim::plan::Trigger;
 use orrery_sim::{Burst, Duration, DurationRange, Law, Millionths, Probability, SimTime};
 
 use crate::keys::{self, LAW, declare::Keys};
+use crate::tree::{Tree, Value};
 
 pub(crate) use actions::{action, target};
 
@@ -175,6 +176,26 @@ pub(crate) fn json(tree: &Json) -> String {
             let fields: Vec<(&str, String)> =
                 fields.map(|(name, value)| (name.as_str(), json(value))).collect();
             table(&fields)
+        }
+    }
+}
+
+/// A whole document, with a line for each of its keys. Decimal numbers keep their digits, which JSON would not.
+pub(crate) fn document(tree: &Tree) -> String {
+    let entries = tree.as_table().iter().flat_map(|table| &table.0).collect::<Vec<_>>();
+    entries.iter().map(|entry| key(&entry.key) + " = " + &value(&entry.value) + "\n").collect()
+}
+
+fn value(tree: &Tree) -> String {
+    match &tree.value {
+        Value::Text(text) => quoted(&text.text),
+        Value::Integer(number) => number.to_string(),
+        Value::Decimal(digits) => digits.clone(),
+        Value::Boolean(flag) => flag.to_string(),
+        Value::List(items) => list(items.iter().map(value)),
+        Value::Table(entries) => {
+            let entries = entries.0.iter().map(|entry| (entry.key.as_str(), value(&entry.value)));
+            table(&entries.collect::<Vec<_>>())
         }
     }
 }

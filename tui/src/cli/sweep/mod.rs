@@ -11,6 +11,7 @@ use indicatif::ProgressBar;
 use orrery_harness::counterexample::Counterexample;
 use orrery_harness::sweep::{self as engine, ProgressError, Shard, SweepOptions, SweepResults};
 use orrery_harness::{Case, RunOptions, Verdict};
+use orrery_scenarios::internal::random_faults_of_sweep;
 use orrery_scenarios::{Override, Scenario, Token};
 
 use super::args::{ShardChoice, Sweep, Which};
@@ -121,15 +122,17 @@ fn with_faults(cli: &Cli, mut which: Which) -> Which {
             Output::aside(&format!("note: `{}` has its random faults in {chaos}", which.what));
             which.what = chaos.into();
         }
-        // Faults of any kind could lie outside of what the protocol promises.
-        None if base.is_some()
-            && !has_own_swarm
+        None if let Some(base) = base.filter(Scenario::is_whole_base)
             && !which.set.iter().any(Override::changes_swarm) =>
         {
-            Output::aside(&format!(
-                "note: `{}` has no usual random faults, so this sweep adds none",
-                which.what
-            ));
+            let faults = random_faults_of_sweep(&base, &cli.registry);
+            if faults.is_empty() {
+                Output::aside(&format!(
+                    "note: the fault model of `{}` allows no crash, pause, partition, loss or delay, so this sweep adds no faults",
+                    which.what
+                ));
+            }
+            which.set.extend(faults);
         }
         _ => which.shorthands.conditions.random_faults = true,
     }

@@ -4,6 +4,7 @@ use std::io;
 
 use orrery_harness::Verdict;
 use orrery_harness::counterexample::Counterexample;
+use orrery_harness::internal::slowest_recovery;
 use orrery_harness::progress::Answer;
 use orrery_harness::properties::{PropertyKind, PropertyStatus};
 use orrery_harness::sweep::{
@@ -317,6 +318,9 @@ fn properties(results: &SweepResults, output: &mut Output) -> Result<(), CliErro
             .map(|reason| format!("; not checked in {}: {reason}", grouped(*not_checked)));
         let (name, count, rest) = (&result.name, grouped(*count), rest.unwrap_or_default());
         output.line(format!("  {label:9} {name}: in {count} of {runs} runs{rest}"))?;
+    }
+    if let Some(recovery) = slowest_recovery(results).filter(|_| results.report.as_expected) {
+        output.line(format!("  goals     {recovery}"))?;
     }
     for sum in results.properties.iter().filter(|sum| !sum.result.counts.is_empty()) {
         let counts = counts(&sum.result);
