@@ -317,3 +317,27 @@ fn a_late_commander_is_not_called_a_traitor() {
         assert!(has(&run, &format!("not checked: IC2: {reason}")), "{run}");
     }
 }
+
+#[test]
+fn the_report_says_when_an_option_has_no_effect_or_another_one() {
+    let folder = scratch("other-meanings");
+    let unread_clock =
+        "a jump of a clock had no effect, because its node never read the wall clock";
+    for (options, remark, is_made) in [
+        ("cristian --clock n2:+500ms@5s", unread_clock, true),
+        ("berkeley --clock n1:-1s@1s", unread_clock, true),
+        ("raft --clock leader:+1h@2s", unread_clock, true),
+        ("lww-register --clock n2:+500ms@1s", unread_clock, false),
+        ("gossip --nodes 20 --topology ring", "`--set space=ring`", true),
+        ("gossip --nodes 20 --set space=ring", "`--set space=ring`", false),
+        ("raft --topology ring", "The topology has no link for", true),
+        ("rumor --topology star", "[no link: Push to", true),
+        ("raft --loss 10%", "no link", false),
+        ("dynamo --partition 2s..5s", "`--set sloppy=true`", true),
+        ("dynamo --partition 2s..5s --set sloppy=false", "`--set sloppy=true`", false),
+        ("dynamo --nodes 6", "`--set sloppy=true`", false),
+    ] {
+        let text = out(&folder.typed(&format!("run {options}")));
+        assert_eq!(has(&text, remark), is_made, "{options}: {text}");
+    }
+}

@@ -8,6 +8,7 @@ mod evidence;
 mod explore;
 mod explored_cases;
 mod fault_models;
+mod goals;
 mod groups;
 mod handle;
 mod hunt;

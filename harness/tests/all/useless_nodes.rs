@@ -1,8 +1,11 @@
 //! No useless node passes a property that should notice it, however the library makes the verdict. A correct node passes all.
 //! `tui/tests/processes/useless_nodes.rs` does the same with the commands.
 
+use std::ops::ControlFlow;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
+use orrery_harness::explore::{ExploreOptions, explore};
+use orrery_harness::hunt::Search;
 use orrery_harness::prelude::*;
 use orrery_harness::recording::{Part, Source};
 use orrery_harness::sim::plan::{Action, Item, Target, Trigger};
@@ -11,7 +14,7 @@ use orrery_harness::sim::{
     WorldRef,
 };
 use orrery_harness::sweep::{Shard, Sweep, SweepOptions, SweepResults};
-use orrery_harness::{RunOptions, Verdict};
+use orrery_harness::{Case, RunOptions, Subject, Verdict};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -26,11 +29,13 @@ enum Behaviour {
     AnsweringOnce,
     NeverStarting,
     DeadAfterRestart,
+    /// Serves again only 1.8 s after a restart, which is beyond the limits of the goals.
+    LateAfterRestart,
 }
 
 use Behaviour::{
-    AnsweringOnce, Busy, Correct, DeadAfterRestart, NeverStarting, Refusing, RefusingReads,
-    RefusingWrites, Silent,
+    AnsweringOnce, Busy, Correct, DeadAfterRestart, LateAfterRestart, NeverStarting, Refusing,
+    RefusingReads, RefusingWrites, Silent,
 };
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -65,8 +70,11 @@ impl Protocol for Register {
 impl Node for Register {
     type Protocol = Self;
 
-    fn on_start(start: Start<'_, Self>, _: &mut Context<'_, Self>) -> Self {
+    fn on_start(start: Start<'_, Self>, ctx: &mut Context<'_, Self>) -> Self {
         assert_ne!(*start.config, NeverStarting);
+        if *start.config == LateAfterRestart && start.incarnation > 0 {
+            ctx.set_timer((), ms(1_800));
+        }
         let last = start.journal.records().next_back();
         let committed = usize::from(matches!(last, Some(Some(_))));
         Self {
@@ -88,7 +96,7 @@ impl Node for Register {
             RefusingReads => operation == Operation::Read,
             RefusingWrites => operation != Operation::Read,
             AnsweringOnce => self.has_answered,
-            DeadAfterRestart => self.has_restarted,
+            DeadAfterRestart | LateAfterRestart => self.has_restarted,
         };
         if refuses {
             return ctx.fail(id);
@@ -106,7 +114,9 @@ impl Node for Register {
 
     fn on_message(&mut self, _: NodeId, (): (), _: &mut Context<'_, Self>) {}
 
-    fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {}
+    fn on_timer(&mut self, (): (), _: &mut Context<'_, Self>) {
+        self.behaviour = Correct;
+    }
 
     fn role(&self) -> &'static str {
         if self.has_answered { "leader" } else { "" }
@@ -166,7 +176,7 @@ fn served(w: &Seen<'_, Register>) -> bool {
 type Property = (&'static str, fn(Behaviour) -> Test, &'static [Behaviour]);
 
 const NEVER_SERVING: [Behaviour; 3] = [Silent, Refusing, NeverStarting];
-const DYING: &[Behaviour] = &[AnsweringOnce, DeadAfterRestart];
+const DYING: &[Behaviour] = &[AnsweringOnce, DeadAfterRestart, LateAfterRestart];
 
 const PROPERTIES: [Property; 14] = [
     (
@@ -244,9 +254,13 @@ fn returns<T>(call: impl FnOnce() -> T) -> bool {
 
 fn sweep(test: Test, seeds: u64) -> SweepResults {
     let (subject, case) = test.built();
+    sweep_of(&*subject, &case, seeds)
+}
+
+fn sweep_of(subject: &dyn Subject, case: &Case, seeds: u64) -> SweepResults {
     let options =
         SweepOptions { jobs: 1, stops_at_failure: false, failures_shown: 1, progress: &|_, _| {} };
-    let sweep = Sweep::new(&*subject, &case, 0..seeds, Shard::WHOLE, &options);
+    let sweep = Sweep::new(subject, case, 0..seeds, Shard::WHOLE, &options);
     sweep.results(&|seed| seed.to_string(), None).unwrap()
 }
 
@@ -286,6 +300,33 @@ fn an_exploration_passes_only_the_correct_node() {
             let passes = returns(|| test(*node).explore(Bounds::new()));
             assert_eq!(passes, *node == Correct, "{node:?}, {property}");
         }
+    }
+}
+
+#[test]
+fn no_way_passes_a_violated_rule_that_is_ignored() {
+    for passes in [true, false] {
+        let keeps_rule = move |register: &Register| passes || !register.has_answered;
+        let (subject, mut case) =
+            test(Correct).always("the rule", move |w| w.up().all(keeps_rule)).built();
+        case.checks.set_ignored(vec!["the rule".into()]);
+        let definition = subject.definition().unwrap();
+        let expected = if passes { Verdict::Pass } else { Verdict::Unknown };
+
+        assert_eq!(subject.run(&case, &RunOptions::default()).unwrap().verdict, expected);
+        assert_eq!(subject.open(&case).unwrap().report().verdict, expected);
+        assert_eq!(sweep_of(&*subject, &case, 3).verdict, expected);
+
+        let options = ExploreOptions { operations: 1, ..ExploreOptions::default() };
+        let exploration = explore(&*definition, &case, &options).unwrap();
+        assert_eq!(exploration.verdict, expected, "{exploration:?}");
+        assert_eq!(exploration.doubt.is_some_and(|it| it.contains("the rule")), !passes);
+
+        let worlds = |_| Ok(case.clone());
+        let search = Search::new(&*definition, &worlds).events(500).jobs(1);
+        let (coverage, found) = search.run(&mut |_| ControlFlow::Continue(())).unwrap();
+        let is_named = coverage.left_out(&[case.clone()]).iter().any(|it| it.name == "the rule");
+        assert_eq!((found.is_none(), is_named), (true, !passes));
     }
 }
 

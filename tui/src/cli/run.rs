@@ -169,6 +169,7 @@ fn check_faults(resolved: &Resolved, verdict: Verdict) -> Result<(), CliError> {
         scenario.check_moments(case, overrides, &**subject)?;
     }
     if verdict == Verdict::Fail
+        && case.bugs.is_empty()
         && let Some(option) =
             scenario.outside_fault_model(overrides).iter().find_map(|it| it.option())
     {

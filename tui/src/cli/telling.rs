@@ -76,24 +76,32 @@ pub(super) fn unchecked(resolved: &Resolved, report: &Report) -> Vec<String> {
         return remarks;
     }
     let is_typed = scenario.starts_from_base() || overrides.iter().any(Override::gives_faults);
-    for (family, why_idle) in [
-        ("crash", Some("its node was down already")),
-        ("partition", Some("it stopped no message")),
-        ("pause", Some("it held up no event")),
-        ("clock", None),
-        ("clock-jump", None),
+    for (family, noun, why_idle) in [
+        ("crash", "crash", "its node was down already"),
+        ("partition", "partition", "it stopped no message"),
+        ("pause", "pause", "it held up no event"),
+        (
+            "clock",
+            "change of a clock's rate",
+            "its node set no timer afterwards, and never read its wall clock",
+        ),
+        (
+            "clock-jump",
+            "jump of a clock",
+            "its node never read the wall clock afterwards. Timers follow another clock, whose rate `--clock n2:+10%` changes",
+        ),
     ] {
         let Some(tally) = report.ledger.get(family) else { continue };
         if tally.applied < tally.planned {
             remarks.push(format!(
-                "a {family} never happened, because its role or its moment never came"
+                "a {noun} never happened, because its role or its moment never came"
             ));
         }
-        if let Some(why) = why_idle
-            && is_typed
-            && tally.effective < tally.applied
-        {
-            remarks.push(format!("a {family} had no effect, because {why}"));
+        // One reading of a clock shows all earlier changes, and counts as one effect.
+        let expected =
+            if family.starts_with("clock") { tally.applied.min(1) } else { tally.applied };
+        if is_typed && tally.effective < expected {
+            remarks.push(format!("a {noun} had no effect, because {why_idle}"));
         }
     }
     remarks

@@ -16,6 +16,12 @@ class Store(Node):
         self.has_answered = self.has_restarted = bool(journal)
         self.log = list(journal)
         self.applied = len(self.log)
+        self.is_late = self.has_restarted and behaviour == "late after a restart"
+        if self.is_late:
+            self.set_timer("recover", 0.3)
+
+    def on_timer(self, name: str) -> None:
+        self.is_late = False
 
     def on_request(self, request: Message) -> None:
         if behaviour == "silent":
@@ -25,6 +31,7 @@ class Store(Node):
             "refusing reads": request.type == "get",
             "answering once": self.has_answered,
             "dead after a restart": self.has_restarted,
+            "late after a restart": self.is_late,
         }
         if refuses.get(behaviour):
             return self.reply_error(request, 10, "not supported")
@@ -82,7 +89,7 @@ struct Property {
 const NEVER_SERVING: [&str; 3] = ["refusing", "silent", "never starting"];
 const DYING: &[&str] = &["answering once", "dead after a restart"];
 
-const PROPERTIES: [Property; 11] = [
+const PROPERTIES: [Property; 12] = [
     Property {
         name: "Election Safety",
         lines: [RESTART, r#"check.always = ["Election Safety"]"#],
@@ -102,6 +109,15 @@ const PROPERTIES: [Property; 11] = [
             r#"check.goals = [{ name = "serves again", when = "note served", after = "restart" }]"#,
         ],
         notices: DYING,
+        ways: &[HUNT],
+    },
+    Property {
+        name: "serves in time",
+        lines: [
+            RESTART,
+            r#"check.goals = [{ name = "serves in time", when = "note served", after = "restart", within = "200ms" }]"#,
+        ],
+        notices: &["dead after a restart", "late after a restart"],
         ways: &[HUNT],
     },
     Property {
@@ -266,6 +282,39 @@ fn no_way_passes_a_forbidden_state_or_a_missing_field() {
         for way in WAYS.iter().chain(&["orrery explore s.toml --operations 2"]) {
             let text = folder.run(&format!("({way}) 2>&1; echo exit $?"), 0, &[]);
             assert_eq!(text.ends_with("exit 0\n"), *passes, "{rule}: {way}\n{text}");
+        }
+    }
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn no_way_passes_a_violated_rule_that_is_ignored() {
+    for (most, passes) in [(1, false), (999, true)] {
+        let rule = format!("check.never = 'len(n1.log) > {most}'").leak();
+        let name = format!("never len(n1.log) > {most}").leak();
+        let ignore = format!("check.ignore = ['{name}']").leak();
+        let property = Property { name, lines: [ignore, rule], notices: &[], ways: &[] };
+        let folder = prepare(&property, "ignored-in-programs");
+        for way in WAYS.iter().chain(&[HUNT, "orrery explore s.toml --operations 2"]) {
+            let text = folder.run(&format!("NAME='{name}'; ({way}) 2>&1; echo exit $?"), 0, &[]);
+            assert_eq!(text.ends_with("exit 0\n"), passes, "{name}: {way}\n{text}");
+        }
+    }
+}
+
+/// The nodes do not replicate. So their logs are equal at the start, and differ once only one of them has served.
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn no_way_passes_nodes_that_were_equal_only_at_the_start() {
+    for (field, passes) in [("log", false), ("is_late", true)] {
+        let goal = format!("check.goals = [{{ name = 'equal', converge = ['{field}'] }}]").leak();
+        let property = Property { name: "equal", lines: [RESTART, goal], notices: &[], ways: &[] };
+        let folder = prepare(&property, "convergence-in-programs");
+        folder.run("sed -i.old 's/^nodes = 1/nodes = 2/' s.toml store/tests/s.toml", 0, &[]);
+        folder.run("rm -r work && orrery assignment start ./store --in python --out work", 0, &[]);
+        for way in WAYS.iter().map(|way| way.replace("nodes=1", "nodes=2")) {
+            let text = folder.run(&format!("({way}) 2>&1; echo exit $?"), 0, &[]);
+            assert_eq!(text.ends_with("exit 0\n"), passes, "{field}: {way}\n{text}");
         }
     }
 }

@@ -71,6 +71,8 @@ pub(in crate::find) struct Arena {
     pub oracle: Option<Oracle>,
     /// The kind of suspect at which an episode ends, because an example of it is sought.
     pub suspect: Option<String>,
+    /// Whether the goals keep the limits that their user has stated.
+    pub has_stated_limits: bool,
     /// Whether a wrong history gets an explanation. It gets none while a failure is shrunk.
     pub explains: bool,
 }
@@ -82,6 +84,7 @@ impl Arena {
         spec: &RunSpec,
         dice: &mut Dice,
     ) -> Result<Option<Self>, CaseError> {
+        let stated_goals = has_stated_limits(definition, spec).then_some(&spec.checks.goals[..]);
         let Some((definition, spec)) = &prepared(definition, spec)? else { return Ok(None) };
         let nodes = spec.nodes;
         let kind = definition.node_kind();
@@ -115,7 +118,10 @@ impl Arena {
         let keeps_clients = kind.is_external() && operations.is_scripted();
         let known = if kind.is_external() { &[] } else { &entries[..] };
         let has_one_entry = !keeps_clients && draw_clients(&**definition, &mut base, known, dice);
-        let goal_time = relax_goals(&mut base, spec.stop_at, horizon);
+        let mut goal_time = relax_goals(&mut base, spec.stop_at, horizon);
+        if let Some(stated) = stated_goals {
+            goal_time = restore_limits(&mut base, stated).unwrap_or(goal_time);
+        }
         let has_lasting_goal =
             base.checks.goals.iter().any(|goal| spec.checks.lasting(&goal.name).is_some());
         // The claims of a property test find the core in the plan of a swarm.
@@ -126,6 +132,7 @@ impl Arena {
         Ok(Some(Self {
             operations,
             has_general_goals: has_general_goals(&base),
+            has_stated_limits: stated_goals.is_some(),
             entries,
             majorities: Majorities::draw(nodes, kind.groups(), dice),
             end_share,
@@ -316,6 +323,35 @@ fn relax_goals(base: &mut RunSpec, end: SimTime, quiet: SimTime) -> Duration {
     time
 }
 
+/// Whether the user has stated the limits of the goals for any faults. Those of a built-in scenario or an assignment fit only its own.
+fn has_stated_limits(definition: &dyn Definition, spec: &RunSpec) -> bool {
+    spec.adaptation.map_or(definition.is_property_test(), |stated| !stated.leaves_limits)
+}
+
+/// Gives the goals of `base` the limits that they have in `stated`, plus the time of an [open operation](open_time). Returns
+/// the longest limit.
+fn restore_limits(base: &mut RunSpec, stated: &[Goal]) -> Option<Duration> {
+    let open = open_time(base);
+    let goals = base.checks.goals.iter_mut().filter(|goal| goal.after.is_some() && !is_final(goal));
+    let mut longest = None;
+    for goal in goals {
+        let own = stated.iter().find(|own| own.name == goal.name);
+        if let Some(limit) = own.and_then(|own| own.within) {
+            goal.within = Some(limit.saturating_add(open));
+        }
+        longest = longest.max(goal.within);
+    }
+    // A goal without `after` and without a limit has the whole time.
+    let has_open_end = base.checks.goals.iter().any(|goal| goal.within.is_none());
+    longest.filter(|_| !has_open_end)
+}
+
+/// How long an operation that the adversary has interrupted may keep its client. It may have to try every node first.
+fn open_time(base: &RunSpec) -> Duration {
+    let nodes = if base.clients.count == 0 { 0 } else { base.nodes };
+    Duration::from_nanos(base.clients.timeout.as_nanos().saturating_mul(nodes.into()))
+}
+
 fn has_general_goals(spec: &RunSpec) -> bool {
     let converges = |goal: &Goal| spec.checks.converging(&goal.name).is_some();
     // Links between single nodes can make some of them too slow for a core.
@@ -469,8 +505,5 @@ fn goal_time(base: &RunSpec, end: SimTime, quiet: SimTime) -> Duration {
     };
     let goals = base.checks.goals.iter().filter(|goal| !is_final(goal));
     let longest = goals.map(of_goal).max().unwrap_or(end.since(quiet));
-    // An open operation may have to try every node first.
-    let round = base.clients.timeout.as_nanos().saturating_mul(base.nodes.into());
-    let open = if base.clients.count == 0 { 0 } else { round };
-    Duration::from_nanos(longest.as_nanos().saturating_add(open).saturating_mul(SLACK))
+    Duration::from_nanos(longest.saturating_add(open_time(base)).as_nanos().saturating_mul(SLACK))
 }

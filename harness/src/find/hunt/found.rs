@@ -134,9 +134,14 @@ impl Found {
         is_due: &dyn Fn() -> bool,
     ) -> Result<Finding, CaseError> {
         let substitute = self.shrunk_substitute(subject, is_due);
+        let mut has_stated_limits = false;
         let (mut case, report) = match (substitute, self.find) {
-            (Some((spec, report)), _) => (spec.to_case(), report),
+            (Some((spec, report, is_stated)), _) => {
+                has_stated_limits = is_stated;
+                (spec.to_case(), report)
+            }
             (None, Find::Script(script)) => {
+                has_stated_limits = script.arena.has_stated_limits;
                 let (spec, report) = script.shrunk(is_due)?;
                 (spec.to_case(), report)
             }
@@ -161,6 +166,7 @@ impl Found {
         // The case has only the goal that was missed.
         if let Some(goal) = case.checks.goals.first()
             && case.is_episode()
+            && !has_stated_limits
             && goal.after.is_some()
             && case.checks.lasting(&goal.name).is_none()
         {
@@ -171,18 +177,22 @@ impl Found {
         Ok(Finding::new(found, report))
     }
 
-    /// The smallest form of an episode that fails like the whole run. After any error, the whole run is still there.
+    /// The smallest form of an episode that fails like the whole run, and whether its goals have their stated limits. After
+    /// any error, the whole run is still there.
     fn shrunk_substitute(
         &self,
         subject: &dyn Subject,
         is_due: &dyn Fn() -> bool,
-    ) -> Option<(RunSpec, Report)> {
+    ) -> Option<(RunSpec, Report, bool)> {
         let world = self.world.as_ref()?;
         let Find::Run(run) = &self.find else { return None };
         if run.1.events <= SHORT_RUN {
             return None;
         }
         let script = substitute::episode(&*subject.definition()?, world, &run.1.finding()?, is_due);
-        script.ok()??.shrunk(is_due).ok()
+        let script = script.ok()??;
+        let has_stated_limits = script.arena.has_stated_limits;
+        let (spec, report) = script.shrunk(is_due).ok()?;
+        Some((spec, report, has_stated_limits))
     }
 }

@@ -40,6 +40,8 @@ pub(super) struct Sent {
     pub payload: <AnyProtocol as Protocol>::Message,
     /// Whether the network lost it or a copy.
     pub is_lost: bool,
+    /// Whether the topology has no link to its receiver.
+    pub has_no_link: bool,
     /// The events in which it was handled.
     pub arrivals: Vec<u64>,
 }

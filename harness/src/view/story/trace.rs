@@ -8,7 +8,7 @@ use orrery_sim::context::{Effect, Ending};
 use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::journal::Change as Write;
 use orrery_sim::plan::{ActionKind, MessageAddress};
-use orrery_sim::step::{self, Arrival, Outcome};
+use orrery_sim::step::{self, Arrival, Outcome, Passage};
 use orrery_sim::{Digest, Node, NodeId, OperationId, Protocol, Value, World, WorldRef};
 
 use super::changes::{self, ChangeKind, add_scalars};
@@ -190,6 +190,7 @@ impl Trace {
                         kind: kind.name,
                         payload: payload.clone(),
                         is_lost: passage.is_lost(),
+                        has_no_link: *passage == Passage::NoLink,
                         arrivals: vec![],
                     });
                 }

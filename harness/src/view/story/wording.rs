@@ -512,14 +512,16 @@ impl Writer<'_> {
         } else if let Some(sender) = self.late_since(event) {
             add(format!("sent in #{}", row_of(sender)));
         }
-        let lost = self.sent(event).filter(|sent| self.is_lost(sent));
         let name = |sent: &Sent| match sent.kind {
             traced::DATAGRAM => self.label(Labelled::Message(&sent.payload), WIDTH),
             kind => name_of_message(kind).into(),
         };
-        let lost = by_text(lost.map(|sent| (name(sent), sent.to)));
-        if !lost.is_empty() {
-            add(format!("lost: {}", listed(&lost, ", ", WIDTH / 2)));
+        for (why, has_no_link) in [("lost", false), ("no link", true)] {
+            let is_meant = |sent: &&Sent| self.is_lost(sent) && sent.has_no_link == has_no_link;
+            let lost = by_text(self.sent(event).filter(is_meant).map(|sent| (name(sent), sent.to)));
+            if !lost.is_empty() {
+                add(format!("{why}: {}", listed(&lost, ", ", WIDTH / 2)));
+            }
         }
         let repetitions = self.selection.repetitions(event);
         if repetitions > 1 && !self.kind.is_traced {

@@ -411,13 +411,12 @@ impl Run<'_> {
     }
 
     pub(super) fn cost(&self, report: &Report) -> String {
-        match self.log.traffic.lost() {
-            Some(lost @ 1..) => format!(
-                "{}, of which {} did not arrive.",
-                counted(report.messages, "message"),
-                grouped(lost)
-            ),
-            _ => format!("{}.", counted(report.messages, "message")),
+        let sent = counted(report.messages, "message");
+        let Some(lost @ 1..) = self.log.traffic.lost() else { return format!("{sent}.") };
+        let cost = format!("{sent}, of which {} did not arrive.", grouped(lost));
+        match self.log.traffic.unlinked() {
+            0 => cost,
+            unlinked => format!("{cost} The topology has no link for {}.", grouped(unlinked)),
         }
     }
 }

@@ -396,6 +396,7 @@ fn clause(unit: &Unit<'_>, fate: Fate, blames: &[&Blame]) -> String {
     };
     match fate {
         Fate::Lost => of_messages("[was|were] lost"),
+        Fate::NoLink => of_messages("had no link"),
         Fate::Cut => of_messages("[was|were] lost in the partition"),
         Fate::Held => of_messages("[was|were] held back"),
         Fate::Down => of_peers("[was|were] down"),

@@ -30,6 +30,7 @@ pub(super) enum Fate {
     Held,
     Cut,
     Lost,
+    NoLink,
     /// The peer handled it, and sent nothing back.
     Silent,
     /// The peer whose word was awaited sent nothing.
@@ -42,7 +43,10 @@ pub(super) enum Fate {
 
 impl Fate {
     pub(super) const fn is_fault(self) -> bool {
-        matches!(self, Self::Down | Self::Paused | Self::Held | Self::Cut | Self::Lost)
+        matches!(
+            self,
+            Self::Down | Self::Paused | Self::Held | Self::Cut | Self::Lost | Self::NoLink
+        )
     }
 
     /// Whether a longer wait would not have helped, because a fault or a refusal was in the way.
@@ -113,6 +117,7 @@ impl Run<'_> {
             match message.delivery {
                 Delivery::Handled => return None,
                 Delivery::Lost => return Some(in_network(Fate::Lost)),
+                Delivery::NoLink => return Some(in_network(Fate::NoLink)),
                 Delivery::CutOff => return Some(in_network(Fate::Cut)),
                 Delivery::ReceiverDown => return Some(Reply::new(Fate::Down, receiver)),
                 Delivery::InFlight | Delivery::Held | Delivery::InInbox => {}

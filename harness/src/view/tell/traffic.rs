@@ -63,6 +63,8 @@ pub(super) enum Delivery {
     InInbox,
     Handled,
     Lost,
+    /// The topology has no link from its sender to its receiver.
+    NoLink,
     CutOff,
     ReceiverDown,
 }
@@ -207,6 +209,7 @@ impl Traffic {
         let index = self.messages.len() as u32;
         let delivery = match passage {
             Passage::Held => Delivery::Held,
+            Passage::NoLink => Delivery::NoLink,
             _ if passage.is_lost() => Delivery::Lost,
             _ => Delivery::InFlight,
         };
@@ -305,9 +308,13 @@ impl Traffic {
 
     /// The number of messages that are lost for good, if all are known.
     pub(super) fn lost(&self) -> Option<u64> {
-        use Delivery::{CutOff, Lost, ReceiverDown};
-        let lost =
-            self.messages.iter().filter(|it| matches!(it.delivery, Lost | CutOff | ReceiverDown));
-        self.is_complete.then(|| lost.count() as u64)
+        use Delivery::{CutOff, Lost, NoLink, ReceiverDown};
+        let is_lost = |it: &&Message| matches!(it.delivery, Lost | NoLink | CutOff | ReceiverDown);
+        self.is_complete.then(|| self.messages.iter().filter(is_lost).count() as u64)
+    }
+
+    /// The number of known messages that were sent to a node without a link to their sender.
+    pub(super) fn unlinked(&self) -> u64 {
+        self.messages.iter().filter(|it| it.delivery == Delivery::NoLink).count() as u64
     }
 }

@@ -13,6 +13,7 @@ use super::fault::{self, Fault, Kind};
 use super::names::builtin_registry;
 use super::plan::{clock_change, nodes_and_change};
 use super::spans::Effect;
+use crate::catalogue::Catalogue;
 use crate::error::Problems;
 use crate::overrides::Override;
 use crate::scenario::Scenario;
@@ -71,7 +72,7 @@ impl Scenario {
 
     /// The families that the fault model of this base lacks, and those whose limits the run exceeds. `None` for another scenario.
     fn exceeded_families(&self, overrides: &[Override]) -> Option<Vec<Family>> {
-        if !self.is_whole_base() {
+        if Catalogue::builtin().base(self.name())?.text() != self.text() {
             return None;
         }
         let registry = builtin_registry();

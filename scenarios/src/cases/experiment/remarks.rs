@@ -1,9 +1,9 @@
 //! What a pass must not hide: the checks that a scenario lacks, each with the line that adds it.
 
 use orrery_harness::{Case, Subject};
-use orrery_sim::SimTime;
 use orrery_sim::plan::Action;
-use serde_json::json;
+use orrery_sim::{SimTime, Topology};
+use serde_json::{Value as Json, json};
 
 use super::base::{base_of, chaos, leaves_out_goals, usual};
 use crate::catalogue::is_builtin;
@@ -35,6 +35,9 @@ impl Scenario {
         if overrides.iter().any(|change| ["duration", "stop_at"].contains(&&*change.key)) {
             remarks.extend(quiet_end(case));
         }
+        if self.starts_from_base() || self.is_whole_base() {
+            remarks.extend(other_meaning(case, overrides, subject));
+        }
         let is_builtin = is_builtin(self.name(), self.text()) || self.is_whole_base();
         if self.saved_failure().is_some() || (is_builtin && !self.is_off_script(overrides)) {
             return remarks;
@@ -63,6 +66,30 @@ impl Scenario {
         }
         remarks
     }
+}
+
+/// Names the setting that gives an option its expected meaning, if the base lacks that setting.
+///
+/// The bases cannot take these settings over, because tokens hash them.
+fn other_meaning(case: &Case, overrides: &[Override], subject: &dyn Subject) -> Option<String> {
+    let parameters = subject.complete_parameters(&case.parameters, case.nodes).ok()?;
+    let is_default = |key: &str, value: Json| {
+        parameters[key] == value && !overrides.iter().any(|change| change.key.ends_with(key))
+    };
+    if case.links.topology != Topology::Clique && is_default("space", json!("uniform")) {
+        let space =
+            if matches!(case.links.topology, Topology::Grid { .. }) { "grid" } else { "ring" };
+        return Some(format!(
+            "gossip between neighbours, because a node picks any partner, with or without a link. With `--set space={space}` in place of the topology, it prefers near partners"
+        ));
+    }
+    let has_faults = case.swarm.is_some() || !case.plan.items.is_empty();
+    if subject.name() == "dynamo" && has_faults && is_default("sloppy", json!(false)) {
+        return Some(String::from(
+            "sloppy quorums, because only the owners of a key count here. With `--set sloppy=true`, a node that keeps a hint stands in for an owner, as in Dynamo",
+        ));
+    }
+    None
 }
 
 /// Says so if the random faults or the requests end before the middle of the run.

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use orrery_harness::{Case, RunOptions, Runner, Verdict};
+use orrery_scenarios::internal::random_faults_of_sweep;
 use orrery_scenarios::{Catalogue, Override, Token, registry};
 use orrery_sim::step::Event;
 use proptest::prelude::*;
@@ -93,17 +94,6 @@ fn faults(kinds: Vec<&'static str>, nodes: u32, end: u64) -> impl Strategy<Value
     })
 }
 
-/// The faults under which the correct protocol of a base can fail.
-fn outside_of_model(name: &str) -> Vec<&'static str> {
-    if name == "3pc" {
-        return vec!["partition", "pause", "loss", "latency"];
-    }
-    let mut lines = include_str!("../../../bases/names.txt").lines();
-    let line = lines.find(|line| line.split(" | ").next() == Some(name));
-    let words = line.and_then(|line| line.split(" | ").nth(3)).unwrap_or_default();
-    words.split([' ', ',']).map(|word| if word == "restart" { "crash" } else { word }).collect()
-}
-
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn the_faults_of_a_run_are_those_that_were_typed() {
@@ -131,8 +121,7 @@ fn the_faults_of_a_run_are_those_that_were_typed() {
             let case = load(name).case(&registry(), Some(seed), &set, &[]);
             let (happened, verdict) = deeds(&case.map_err(|it| TestCaseError::fail(it.plain()))?);
             let typed: BTreeSet<Deed> = faults.iter().flat_map(Typed::deeds).collect();
-            let outside = outside_of_model(name);
-            if verdict == Verdict::Fail && faults.iter().any(|it| outside.contains(&it.kind)) {
+            if verdict == Verdict::Fail && !load(name).outside_fault_model(&set).is_empty() {
                 prop_assert!(happened.is_subset(&typed), "{happened:?}");
             } else {
                 prop_assert!(matches!(verdict, Verdict::Pass | Verdict::Unknown), "{verdict}");
@@ -289,9 +278,8 @@ fn the_sweep_of_every_name_passes() {
     let catalogue = Catalogue::builtin();
     for name in catalogue.base_names() {
         let (scenario, set) = match catalogue.chaos(name) {
-            _ if load(name).starts_from_base() => (load(name), overrides(&["random_faults=true"])),
-            Some(chaos) => (load(chaos), vec![]),
-            None => (load(name), vec![]),
+            Some(chaos) if !load(name).starts_from_base() => (load(chaos), vec![]),
+            _ => (load(name), random_faults_of_sweep(&load(name), &registry())),
         };
         // Three-phase commit once failed with these.
         for seed in [53, 72] {
