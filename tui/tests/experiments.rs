@@ -341,3 +341,53 @@ fn the_report_says_when_an_option_has_no_effect_or_another_one() {
         assert_eq!(has(&text, remark), is_made, "{options}: {text}");
     }
 }
+
+#[test]
+fn a_fault_without_effect_is_refused_only_when_it_is_typed() {
+    let folder = scratch("idle-faults");
+    let why = "this partition cuts nothing";
+    assert_refused(&folder.typed("run raft --partition n1..n5@500ms --duration 1s"), why);
+
+    folder.write("f.toml", "protocol = 'raft'\nduration = '1s'\npartition = 'n1..n5@500ms'\n");
+    let token_of_016 = "raft@1+duration=1s+faults.partition=n1..n5%40500ms~68fee2e7";
+    for (stored, place) in [("f.toml", "f.toml:3:13: "), (token_of_016, "n1..n5@500ms: ")] {
+        let output = folder.typed(&format!("run {stored} --record r.orrery"));
+        assert!(output.status.success() && has(&err(&output), &format!("{place}{why}")));
+        assert!(out(&folder.typed("replay r.orrery")).starts_with("the same"), "{stored}");
+    }
+}
+
+#[test]
+fn only_the_token_of_a_corrected_form_gets_a_note() {
+    let folder = scratch("corrected-forms");
+    let token = |second_pause: &str| {
+        format!("raft@1+duration=1s+faults.pause=n2%40100ms..800ms+faults.pause={second_pause}~68fee2e7")
+    };
+    let overlapping = folder.typed(&format!("run {} --json", token("n2%40200ms..300ms")));
+    assert!(has(&err(&overlapping), "no longer ends another one that it overlaps"));
+    // This is the digest that release 0.1.7 gave.
+    assert!(out(&overlapping).contains("a9e5499510d63463278294020fa451dd"));
+
+    let apart = folder.typed(&format!("run {}", token("n3%40200ms..300ms")));
+    assert!(apart.status.success() && err(&apart).is_empty(), "{}", err(&apart));
+}
+
+#[test]
+fn a_note_names_both_algorithms_of_a_name() {
+    let folder = scratch("two-algorithms");
+    let note = err(&folder.typed("run mutex --nodes 4"));
+    assert!(has(&note, "runs maekawa") && has(&note, "mutex/central"), "{note}");
+    assert_eq!(err(&folder.typed("run vr --nodes 5")), "");
+}
+
+#[test]
+fn an_option_without_a_correction_does_not_hide_the_others() {
+    let folder = scratch("half-corrections");
+    assert!(err(&folder.typed("raft")).trim_end().ends_with("run raft"));
+
+    let message = err(&folder.typed("simulate raft --kill master --colour blue"));
+    for part in ["is `run`", "Write `--crash leader` for `--kill master`", "With `--colour blue`"] {
+        assert!(has(&message, part), "{message}");
+    }
+    assert!(!message.contains("try:") && !message.contains("--set colour"), "{message}");
+}

@@ -16,6 +16,7 @@ mod processes;
 mod python;
 mod questions;
 mod released;
+mod released_commands;
 mod support;
 mod sweeps;
 mod ui;

@@ -1,6 +1,7 @@
 //! A protocol's name or a short file, with the options of the command line.
 
 mod drawn;
+mod expanded;
 mod fault_models;
 mod moments;
 mod other_units;
