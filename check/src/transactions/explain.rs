@@ -3,7 +3,7 @@
 use crate::finding::{Edge, Explanation};
 
 use super::cycles::{Cycle, Step};
-use super::facts::Facts;
+use super::facts::{Direct, Facts};
 use super::graph::Kind;
 use super::history::{Action, Atom, Key, Micro, Transactions, Txn};
 use super::judge::{self, Anomaly};
@@ -29,12 +29,18 @@ pub(crate) fn explain(
     let mut parts = Parts { history, level, left: AGAIN + 4 * history.txns.len() };
     let shrunk = parts.shrink(&core, anomaly.name());
     let ((kept, anomaly), is_minimal) = shrunk.unwrap_or(((core, anomaly.clone()), false));
-    let part = history.restrict(&kept);
+    let part = history.restrict_for_sentences(&kept);
     let part_facts = judge::facts(&part);
     let reasons =
         Reasons { whole: words, part: Words { history: &part, facts: &part_facts }, kept: &kept };
     let (sentence, edges) = match &anomaly {
         Anomaly::Direct(direct) => {
+            // The sentence from shrinking quotes lists without the elements of the removed transactions.
+            let is_same = |other: &&Direct| {
+                let txns = other.txns.iter().map(|&txn| &kept[txn as usize]);
+                (other.name, other.level) == (direct.name, direct.level) && txns.eq(&direct.txns)
+            };
+            let direct = part_facts.direct.iter().find(is_same).unwrap_or(direct);
             (format!("{}: {} ({}).", level.sentence(), direct.sentence, direct.name), Vec::new())
         }
         Anomaly::Cycle(cycle) => (cycle_sentence(&reasons, level, cycle), edges(&reasons, cycle)),

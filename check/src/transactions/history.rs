@@ -1,6 +1,8 @@
 //! A history of transactions in flat arrays. Keys and values are numbered. A list that was read
 //! is stored as a length, since most lists are prefixes of a longer one.
 
+use std::collections::BTreeMap;
+
 use crate::history::{Clock, Moment, OperationId, Outcome, ProcessId};
 use crate::record::{Place, Value};
 use crate::table::States;
@@ -125,6 +127,8 @@ pub(crate) struct Transactions {
     /// Lists that contradict the longest one, with their keys. Lists that continue each other are
     /// stored once, as the longest of them.
     odd: Vec<(Key, Vec<Atom>)>,
+    /// In a part of a history, by transaction and step: the lists that were read, with the elements of all transactions.
+    complete_lists: BTreeMap<(Txn, u32), Vec<Atom>>,
     /// All writes, numbered.
     elements: States<(Key, Atom)>,
     writers: Vec<Writer>,
@@ -167,6 +171,7 @@ impl Transactions {
             names,
             longest,
             odd: Vec::new(),
+            complete_lists: BTreeMap::new(),
             elements: States::new(),
             writers: Vec::new(),
         }
@@ -322,6 +327,27 @@ impl Transactions {
         }
         part.index_writes().expect("a part of a history writes nothing twice");
         part
+    }
+
+    /// Like [`restrict`](Self::restrict), but the part keeps the complete lists for its sentences.
+    pub(crate) fn restrict_for_sentences(&self, kept: &[Txn]) -> Self {
+        let mut part = self.restrict(kept);
+        for (place, &txn) in (0..).zip(kept) {
+            // A part of a history of lists has all steps of its transactions.
+            for (step, micro) in (0..).zip(self.steps(txn)) {
+                if let Action::ReadList(list, _) = micro.action {
+                    part.complete_lists.insert((place, step), self.list(micro.key, list).to_vec());
+                }
+            }
+        }
+        part
+    }
+
+    /// Returns the list that a step has read, as the user's history has it. Sentences quote this one.
+    pub(crate) fn quoted_list(&self, txn: Txn, step: u32) -> &[Atom] {
+        let Micro { key, action } = self.steps(txn)[step as usize];
+        let Action::ReadList(list, _) = action else { unreachable!("only reads are quoted") };
+        self.complete_lists.get(&(txn, step)).map_or_else(|| self.list(key, list), Vec::as_slice)
     }
 
     pub(crate) fn key_name(&self, key: Key) -> String {

@@ -62,6 +62,10 @@ pub(crate) fn analyse(history: &Transactions) -> Facts {
     analysis.facts
 }
 
+fn is_read_of(key: Key, micro: &Micro) -> bool {
+    micro.key == key && matches!(micro.action, Action::ReadList(..))
+}
+
 impl Analysis<'_> {
     /// Finds the position of each element of the longest list. A transaction whose append was read has committed.
     fn observe(&mut self, key: Key) {
@@ -216,30 +220,42 @@ impl Analysis<'_> {
         if has_own && read.is_none_or(|read| read == now) {
             return;
         }
-        let (id, name, now) = (history.id(txn), history.key_name(key), history.list_name(now));
-        if let (true, Some(read)) = (has_own, read) {
-            let read = history.list_name(read);
-            let sentence = format!("{id} read {name} from others as {read} and then as {now}");
+        let (id, name, now) = (history.id(txn), history.key_name(key), self.quote(txn, step));
+        let earlier = &history.steps(txn)[..step as usize];
+        let appended: Vec<Atom> =
+            earlier.iter().filter(|micro| micro.key == key).filter_map(Micro::written).collect();
+        if has_own && let Some(previous) = earlier.iter().rposition(|micro| is_read_of(key, micro))
+        {
+            let read = self.quote(txn, previous as u32);
+            let sentence = if appended.is_empty() {
+                format!("{id} read {name} from others as {read} and then as {now}")
+            } else {
+                format!(
+                    "{id} read {name} as {read} and then as {now}, which differ in more than its own appends"
+                )
+            };
             return self.direct("internal", Rule::ReadAtomic, sentence, &[txn]);
         }
-        let earlier = history.steps(txn)[..step as usize].iter();
-        let appended: Vec<Atom> =
-            earlier.filter(|micro| micro.key == key).filter_map(Micro::written).collect();
         let list = history.list_name(&appended);
         let sentence = format!("{id} appended {list} to {name} and then read {now}");
         self.direct("internal", Rule::Pl2, sentence, &[txn]);
+    }
+
+    /// Formats the list that a step has read.
+    fn quote(&self, txn: Txn, step: u32) -> String {
+        self.history.list_name(self.history.quoted_list(txn, step))
     }
 
     /// Records which version a list shows, and reports what is wrong with the list.
     fn read(&mut self, txn: Txn, step: u32, key: Key, list: List, is_first: bool) {
         let history = self.history;
         let elements = history.list(key, list);
-        self.judge(txn, key, list);
+        self.judge(txn, step, key, list);
         // The transaction's own appends say nothing about other transactions.
         let is_own = |atom: &&Atom| history.writer_of(key, **atom).is_some_and(|w| w.txn == txn);
         let foreign = elements.len() - elements.iter().rev().take_while(is_own).count();
         if let Some(&last) = elements[..foreign].last() {
-            self.intermediate(txn, key, last);
+            self.intermediate(txn, step, key, last);
         }
         let committed = |atom: &Atom| {
             let writer = history.writer_of(key, *atom)?.txn;
@@ -268,7 +284,7 @@ impl Analysis<'_> {
             let appends =
                 |micro: &Micro| micro.key == key && matches!(micro.action, Action::Write(_));
             if history.steps(txn)[step as usize..].iter().any(appends) {
-                self.update(txn, key, seen);
+                self.update(txn, step, key, seen);
             }
         }
     }
@@ -281,7 +297,7 @@ impl Analysis<'_> {
 
     /// Reports a lost update: two transactions read the same version and both append to it, so
     /// one did not see the other.
-    fn update(&mut self, txn: Txn, key: Key, seen: u32) {
+    fn update(&mut self, txn: Txn, step: u32, key: Key, seen: u32) {
         let updater = &mut self.updaters[key as usize][seen as usize];
         let first = *updater;
         if first == INITIAL {
@@ -289,17 +305,24 @@ impl Analysis<'_> {
             return;
         }
         let history = self.history;
-        let sentence = format!(
-            "{} and {} both read the same {} and then appended to it, so one update is lost",
-            history.id(first),
-            history.id(txn),
-            history.key_name(key),
-        );
+        let (one, other, name) = (history.id(first), history.id(txn), history.key_name(key));
+        let first_step = history.steps(first).iter().position(|micro| is_read_of(key, micro));
+        let first_step = first_step.expect("an updater has read the key") as u32;
+        // The lists can differ in the elements of transactions that have aborted, or that the explanation leaves out.
+        let deeds = if history.quoted_list(first, first_step) == history.quoted_list(txn, step) {
+            format!("{one} and {other} both read the same {name} and then appended to it")
+        } else {
+            let (its, others) = (self.quote(first, first_step), self.quote(txn, step));
+            format!(
+                "{one} read {name} as {its} and {other} as {others}, and then both appended to it"
+            )
+        };
+        let sentence = format!("{deeds}, so one update is lost");
         self.direct("lost-update", Rule::ParallelSnapshot, sentence, &[first, txn]);
     }
 
     /// Reports elements of a list that no committed transaction appended, and duplicated elements.
-    fn judge(&mut self, txn: Txn, key: Key, list: List) {
+    fn judge(&mut self, txn: Txn, step: u32, key: Key, list: List) {
         match list {
             List::Prefix(length) => {
                 let line = &self.lines[key as usize];
@@ -315,11 +338,11 @@ impl Analysis<'_> {
                     self.duplicate(txn, key, longest[duplicate as usize]);
                 }
             }
-            List::Odd(..) => self.judge_odd(txn, key, list),
+            List::Odd(..) => self.judge_odd(txn, step, key, list),
         }
     }
 
-    fn judge_odd(&mut self, txn: Txn, key: Key, list: List) {
+    fn judge_odd(&mut self, txn: Txn, step: u32, key: Key, list: List) {
         let history = self.history;
         let elements = history.list(key, list);
         let mut sorted = elements.to_vec();
@@ -340,25 +363,26 @@ impl Analysis<'_> {
             return;
         }
         let longest = history.longest(key);
-        let shows_longest = |other: &Txn| {
-            history.steps(*other).iter().any(|micro| {
+        let contradicting_read = |other: Txn| {
+            let step = history.steps(other).iter().position(|micro| {
                 matches!(micro.action, Action::ReadList(List::Prefix(length), _)
                     if micro.key == key
                         && longest[..length as usize] != elements[..elements.len().min(length as usize)])
-            })
+            })?;
+            Some((other, step as u32))
         };
         let other = history
             .all()
             .filter(|&other| history.txn(other).status == Status::Ok)
-            .find(shows_longest);
-        let Some(other) = other else { return };
+            .find_map(contradicting_read);
+        let Some((other, other_step)) = other else { return };
         let sentence = format!(
             "{} read {} as {} and {} as {}: neither is a prefix of the other",
             history.id(txn),
             history.key_name(key),
-            history.list_name(elements),
+            self.quote(txn, step),
             history.id(other),
-            history.list_name(longest),
+            self.quote(other, other_step),
         );
         self.direct("incompatible-order", Rule::Pl2, sentence, &[txn, other]);
     }
@@ -401,7 +425,7 @@ impl Analysis<'_> {
     }
 
     /// Reports an intermediate read: its last element is not the last one that the writer appended to the key.
-    fn intermediate(&mut self, txn: Txn, key: Key, atom: Atom) {
+    fn intermediate(&mut self, txn: Txn, step: u32, key: Key, atom: Atom) {
         let history = self.history;
         let Some(writer) = history.writer_of(key, atom) else { return };
         let later = history.steps(writer.txn)[writer.step as usize + 1..].iter();
@@ -413,14 +437,18 @@ impl Analysis<'_> {
         if writer.txn == txn {
             return;
         }
-        let sentence = format!(
-            "{} read {} up to {}, before {} had appended {} too",
-            history.id(txn),
-            history.key_name(key),
-            history.atom_name(atom),
-            history.id(writer.txn),
-            history.atom_name(last),
-        );
+        let (id, name, appender) = (history.id(txn), history.key_name(key), history.id(writer.txn));
+        let (seen, missed) = (history.atom_name(atom), history.atom_name(last));
+        // The list can go on with the elements of transactions that the explanation leaves out.
+        let is_own = |atom: Atom| history.writer_of(key, atom).is_some_and(|it| it.txn == txn);
+        let end = history.quoted_list(txn, step).iter().rfind(|&&atom| !is_own(atom));
+        let sentence = if end == Some(&atom) {
+            format!("{id} read {name} up to {seen}, before {appender} had appended {missed} too")
+        } else {
+            format!(
+                "{id} read {seen} in {name} without {missed} after it, which {appender} had appended too"
+            )
+        };
         self.direct("G1b", Rule::Pl2, sentence, &[txn, writer.txn]);
     }
 

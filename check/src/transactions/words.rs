@@ -168,14 +168,14 @@ impl Words<'_> {
     fn misses(&self, from: Txn, to: Txn) -> Option<String> {
         let history = self.history;
         let (verb, preposition) = self.verb();
-        for &Micro { key, action } in history.steps(from) {
+        for (step, &Micro { key, action }) in (0..).zip(history.steps(from)) {
             let Some((_, atom)) = self.writes(to).filter(|(other, _)| *other == key).last() else {
                 continue;
             };
             let (name, written) = (history.key_name(key), history.atom_name(atom));
             let shown = match action {
                 Action::ReadList(list, _) if !history.list(key, list).contains(&atom) => {
-                    history.list_name(history.list(key, list))
+                    history.list_name(history.quoted_list(from, step))
                 }
                 Action::Read(read) if read != atom && self.is_older(from, key, to) => {
                     history.atom_name(read)

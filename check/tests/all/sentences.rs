@@ -354,3 +354,38 @@ fn an_expected_result_names_the_writes_that_lead_to_it() {
     let (_, facts) = examine("counter", &[&["add 1"; 20][..], &["read null 19"]].concat());
     assert!(facts.last().unwrap().to_string().ends_with("That follows from 20 writes."));
 }
+
+#[test]
+fn lists_are_quoted_with_the_elements_of_transactions_that_are_not_shown() {
+    // All transactions are concurrent. A further one appends 7, and is not needed to show the anomaly.
+    for (transactions, part) in [
+        (&["[:append :x 8] [:r :x [7]]"][..], "appended [8] to x and then read [7]"),
+        (&["[:append :x 8]", "[:r :x [7]] [:r :x [7 8]]"], "from others as [7] and then as [7 8]"),
+        (
+            &["[:append :x 8]", "[:r :x [7]] [:append :x 9] [:r :x [7 8 9]]"],
+            "read x as [7] and then as [7 8 9], which differ in more than its own appends",
+        ),
+        (
+            &["[:append :x 8]", "[:append :x 9]", "[:r :x [7 8]]", "[:r :x [7 9]]"],
+            "read x as [7 9] and o3 as [7 8]",
+        ),
+        (&["[:append :x 8] [:append :x 9]", "[:r :x [8 7]]"], "read 8 in x without 9 after it"),
+        (
+            &["[:r :x []] [:append :x 8]", "[:r :x [7]] [:append :x 9]"],
+            "read x as [] and o2 as [7], and then both appended to it",
+        ),
+    ] {
+        let mut text = String::new();
+        for kind in ["invoke", "ok"] {
+            for (process, steps) in ["[:append :x 7]"].iter().chain(transactions).enumerate() {
+                writeln!(text, "{{:type :{kind} :f :txn :process {process} :value [{steps}]}}")
+                    .unwrap();
+            }
+        }
+        let (judged, _) = file::examine(text.as_bytes(), &Asked::about("list-append")).unwrap();
+        let orrery_check::Finding::Violated(explanation) = judged.report.finding else {
+            panic!("{}", judged.report)
+        };
+        assert!(explanation.sentence.contains(part), "{}", explanation.sentence);
+    }
+}
