@@ -163,9 +163,14 @@ pub(crate) fn operations<P: OfBodies>(history: HistoryRef<'_, P>) -> Vec<Operati
 }
 
 /// Checks the history by the rules of the workload.
-pub(crate) fn judge(test: &Test, operations: &[Operation], extent: Extent) -> Judgement {
+pub(crate) fn judge(
+    test: &Test,
+    operations: &[Operation],
+    extent: Extent,
+    entries: Option<&[u32]>,
+) -> Judgement {
     let source = || format!("workload {}", test.workload.name());
-    match test.judge(operations, extent) {
+    match test.judge_with_entries(operations, extent, entries) {
         Finding::Holds => Judgement::Holds,
         Finding::Unknown(reason) => Judgement::Unknown(reason),
         Finding::Violated(violation) => Judgement::Violated(Box::new(Failure {

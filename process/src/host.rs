@@ -70,6 +70,7 @@ impl Shared {
         let requests = listed.iter().flat_map(|request| crate::clients::request(None, request));
         Ok(Judges {
             test: parameters.test(case.nodes, case.clients.count)?,
+            entries: phases::entries_of(case),
             checker,
             groups_with_own_leader: crate::monitors::groups_with_own_leader(case),
             replies: parameters.replies.clone().unwrap_or_default(),
@@ -219,7 +220,7 @@ impl Host for Processes {
 
     fn prepare(&self, case: &mut Case) -> Result<Arc<dyn Definition>, String> {
         let (run, mut parameters) = (self.run_of(case)?, self.parameters.clone());
-        phases::write_into(case, &mut parameters, run.judges.test.as_ref())?;
+        phases::write_into(case, &mut parameters, &run.judges)?;
         require(case, NODE_PROTOCOL);
         parameters.real_time = run.is_real_time().then_some(true);
         let prepared =

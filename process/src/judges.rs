@@ -25,6 +25,8 @@ pub(crate) trait ProgramNode: Node<Protocol: OfBodies> {
 pub(crate) struct Judges {
     /// The workload, if there is one.
     pub test: Option<Test>,
+    /// The numbers of the nodes that get the workload's final reads, in order. `None` stands for all nodes.
+    pub entries: Option<Vec<u32>>,
     pub checker: Option<Checker>,
     /// Election Safety does not apply to them.
     pub groups_with_own_leader: Vec<String>,
@@ -120,7 +122,7 @@ impl Judges {
         let Some(test) = &self.test else { return Judgement::Holds };
         let mut operations = clients::operations(history);
         operations.retain(|operation| !self.is_administrative(&operation.request));
-        clients::judge(test, &operations, extent)
+        clients::judge(test, &operations, extent, self.entries.as_deref())
     }
 
     /// Judges a run that has ended.

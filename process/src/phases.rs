@@ -1,6 +1,6 @@
 //! The phases of a Maelstrom test as an ordinary plan: faults while clients work, then final reads.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::str::FromStr;
 
 use orrery_harness::Case;
@@ -12,6 +12,7 @@ use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
 use orrery_sim::{ClientId, Duration, DurationRange, Law, NodeId, SimTime};
 use serde_json::Value as Json;
 
+use crate::judges::Judges;
 use crate::parameters::Parameters;
 
 /// The address of a nemesis's draws among those of generated plans. Swarms use the numbers from 1.
@@ -23,7 +24,7 @@ const FAULTS: u32 = 10_000;
 pub(crate) fn write_into(
     case: &mut Case,
     parameters: &mut Parameters,
-    test: Option<&Test>,
+    judges: &Judges,
 ) -> Result<(), String> {
     for nemesis in parameters.nemeses()? {
         let victims = nemesis.victims(case.nodes, &parameters.node_groups())?;
@@ -32,8 +33,8 @@ pub(crate) fn write_into(
     if let Some(distribution) = parameters.distribution()? {
         distribution.apply(&mut case.links.default.latency);
     }
-    if let Some(test) = test {
-        plan_final_reads(case, test);
+    if let Some(test) = &judges.test {
+        plan_final_reads(case, test, judges.entries.as_deref());
     }
     if let Some((event, node)) = parameters.crash_event.take().zip(parameters.crash_node.take()) {
         plan_crash(case, event, node);
@@ -176,9 +177,37 @@ impl Distribution {
     }
 }
 
-/// Requests the final reads of every node, once the nodes have had time to converge. A scenario whose clients generate
-/// nothing, or whose plan has requests after they stop, has its own.
-pub(crate) fn plan_final_reads(case: &mut Case, test: &Test) {
+/// The numbers of the nodes that clients ask, in order and once each. `None` stands for all nodes.
+pub(crate) fn entries_of(case: &Case) -> Option<Vec<u32>> {
+    let numbers: BTreeSet<u32> = case.clients.entries.as_ref()?.iter().map(|node| node.0).collect();
+    if numbers.is_empty() { None } else { Some(numbers.into_iter().collect()) }
+}
+
+/// Gives clients without an `until` one that leaves time for the final reads. A read is final only `settle` after the last update,
+/// so clients that never stop would allow none.
+///
+/// In a run of 32 s with a `settle` of 10 s, they stop at 18 s. If faults occur after that, the run is too short and they go on.
+#[cfg(all(feature = "linux", not(target_family = "wasm")))]
+pub(crate) fn stop_clients_for_final_reads(case: &mut Case, test: &Test) {
+    /// All rounds of [`repeat_final_reads`] fit into this time. The default length of a scenario includes it.
+    const READING_TIME: Duration = Duration::from_secs(4);
+
+    if case.clients.until < SimTime::MAX
+        || case.clients.workload.is_none()
+        || test.final_requests().is_empty()
+    {
+        return;
+    }
+    let ending = READING_TIME.saturating_add(Duration::from_nanos(test.settle));
+    let until = SimTime::from_nanos(case.stop_at.as_nanos().saturating_sub(ending.as_nanos()));
+    if SimTime::ZERO < until && last_time(&case.plan.items) <= until {
+        case.clients.until = until;
+    }
+}
+
+/// Requests the final reads of every node that clients ask, once the nodes have had time to converge. A scenario whose clients
+/// generate nothing, or whose plan has requests after they stop, has its own.
+fn plan_final_reads(case: &mut Case, test: &Test, entries: Option<&[u32]>) {
     let (count, until) = (case.clients.count, case.clients.until);
     let is_final = |item: &Item<Json>| matches!((&item.trigger, &item.action), (Trigger::At(time), Action::Request { .. }) if until < *time);
     if case.clients.workload.is_none() || count == 0 || case.plan.items.iter().any(is_final) {
@@ -189,9 +218,11 @@ pub(crate) fn plan_final_reads(case: &mut Case, test: &Test) {
     if case.stop_at < at {
         return;
     }
+    let nodes = entries.map_or_else(|| (1..=case.nodes).collect(), <[u32]>::to_vec);
     // In Maelstrom, each client reads its own node.
-    for place in 0..if test.as_maelstrom { count } else { case.nodes } {
-        let (client, node) = (ClientId(place % count + 1), NodeId(place % case.nodes + 1));
+    let reads = if test.as_maelstrom { count as usize } else { nodes.len() };
+    for (client, &node) in (1..=count).cycle().zip(nodes.iter().cycle()).take(reads) {
+        let (client, node) = (ClientId(client), NodeId(node));
         for operation in test.final_requests() {
             let request = Action::Request { client, operation, to: Some(Target::Node(node)) };
             case.plan.items.push(item(None, at, request));

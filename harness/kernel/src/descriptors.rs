@@ -98,6 +98,7 @@ impl Kernel {
         if let Some(file) = self.files.remove(fd) {
             self.release_range_locks(file.entry, Owner::File(file.id));
             wakeups::signal(Cause::FileLock);
+            self.write_back_if_rewritten(&file);
             self.report_if_gone(file.entry);
         }
         self.pollables.remove(fd);

@@ -149,6 +149,7 @@ impl Kernel {
             Some(Entry::Link(_)) => return Errno::Loop.fail(),
             Some(entry @ Entry::File(_)) if flags.truncate => {
                 self.change(Record::Resize { file: self.inode(entry, path.clone())?, length: 0 });
+                self.note_emptied(entry);
                 entry
             }
             Some(entry) => entry,
@@ -242,6 +243,9 @@ impl Kernel {
         let entry = self.files.get(fd)?.entry;
         self.check_size(entry, length, 0)?;
         self.change(Record::Resize { file, length });
+        if length == 0 {
+            self.note_emptied(entry);
+        }
         Ok(())
     }
 

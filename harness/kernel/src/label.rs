@@ -61,6 +61,7 @@ pub fn record(record: &Record) -> String {
         }
         Record::Resize { file, length } => format!("resize {} to {length}", file.path),
         Record::Flush { file } => format!("fsync {}", file.path),
+        Record::Close { file } => format!("close {}", file.path),
         Record::WriteBack { .. } => String::from("(the kernel writes back old changes)"),
         Record::FlushRange { file, offset, length } => {
             format!("sync {} from {offset} to {}", file.path, offset + length)

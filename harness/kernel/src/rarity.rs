@@ -44,6 +44,7 @@ fn kind(record: &Record, tree: &Tree) -> Kind {
         Record::Create { .. }
         | Record::CreateDir { .. }
         | Record::Entry(_)
+        | Record::Close { .. }
         | Record::WriteBack { .. } => ("other", ""),
     };
     // Numbered files, such as the segments of a log, are of one sort.

@@ -16,6 +16,8 @@ impl Revision {
     pub const SERVERS: Self = Self(3);
     /// Adds retransmission, writeback, `inotify` and asynchronous I/O, and random faults that follow the programs' timeouts.
     pub const FAULTS: Self = Self(4);
+    /// Adds the write of a rewritten file at `close`, Linux's end of a keepalive, shells that run a script, and time for final reads.
+    pub const REWRITES: Self = Self(5);
     /// The default of `linux`.
-    pub const LATEST: Self = Self::FAULTS;
+    pub const LATEST: Self = Self::REWRITES;
 }

@@ -285,6 +285,7 @@ impl Tree {
             Record::Flush { .. }
             | Record::FlushRange { .. }
             | Record::WriteBack { .. }
+            | Record::Close { .. }
             | Record::Entry(_)
             | Record::Create { file: Item::FailedSync { .. } } => return None,
         };

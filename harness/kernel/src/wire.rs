@@ -193,12 +193,22 @@ pub enum Record {
         #[serde(skip)]
         time: Duration,
     },
+    /// The program has closed a file that it had truncated to nothing and written again.
+    Close {
+        file: Inode,
+    },
 }
 
 impl Record {
     /// Whether it changes nothing, and only makes changes durable.
     pub const fn is_sync(&self) -> bool {
-        matches!(self, Self::Flush { .. } | Self::FlushRange { .. } | Self::WriteBack { .. })
+        matches!(
+            self,
+            Self::Flush { .. }
+                | Self::FlushRange { .. }
+                | Self::WriteBack { .. }
+                | Self::Close { .. }
+        )
     }
 
     /// A path of the file or folder that it concerns.
@@ -210,6 +220,7 @@ impl Record {
             }
             Self::Write { file, .. }
             | Self::Resize { file, .. }
+            | Self::Close { file }
             | Self::Flush { file }
             | Self::FlushRange { file, .. } => Some(&file.path),
             Self::Create { file } => match file {

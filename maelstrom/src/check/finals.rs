@@ -25,14 +25,19 @@ pub(super) enum Finals {
     NotDue,
     /// A fault is still active, so no read is final.
     Unhealed,
-    /// Reads that are invoked from this time on are final.
-    From(u64),
+    /// Reads that are invoked from this time on are final. The nodes that must answer one follow, unless all must.
+    From(u64, Option<Vec<u32>>),
     /// The same for a history that names no nodes. Its reader requires the final reads.
     Recorded(u64),
 }
 
 impl Finals {
-    pub(super) fn new(test: &Test, history: &[Operation], extent: Extent) -> Self {
+    pub(super) fn new(
+        test: &Test,
+        history: &[Operation],
+        extent: Extent,
+        entries: Option<&[u32]>,
+    ) -> Self {
         match extent {
             Extent::Prefix => Self::NotDue,
             Extent::Whole { healed_at: None } => Self::Unhealed,
@@ -41,7 +46,7 @@ impl Finals {
                 let updated_at = last.map_or(0, |update| update.invoked.time);
                 let from = healed_at.max(updated_at).saturating_add(test.settle);
                 if history.iter().all(Operation::has_known_node) {
-                    Self::From(from)
+                    Self::From(from, entries.map(<[u32]>::to_vec))
                 } else {
                     Self::Recorded(from)
                 }
@@ -50,7 +55,7 @@ impl Finals {
     }
 
     pub(super) fn includes(&self, read: &Operation) -> bool {
-        matches!(*self, Self::From(time) | Self::Recorded(time) if read.invoked.time >= time)
+        matches!(*self, Self::From(time, _) | Self::Recorded(time) if read.invoked.time >= time)
     }
 
     /// Whether Maelstrom's rules apply, and a final read has ended. They give a verdict even if none was answered.
@@ -58,12 +63,12 @@ impl Finals {
         test.as_maelstrom && history.iter().any(|read| self.includes(read) && read.ended.is_some())
     }
 
-    /// Requires a final read of every node among these answered reads. Maelstrom's rules require
+    /// Requires a final read of every node that clients ask, among these answered reads. Maelstrom's rules require
     /// only one, from any node. `what` names the read.
     pub(super) fn require(&self, test: &Test, what: &str, reads: &[&Operation]) -> Checked {
-        let from = match *self {
+        let (from, entries) = match self {
             Self::NotDue | Self::Recorded(_) => return Ok(()),
-            Self::From(time) => time,
+            Self::From(time, entries) => (*time, entries),
             Self::Unhealed => {
                 return Err(Finding::Unknown(format!(
                     "a fault lasts to the end, so no read is final: end all faults more than {} before the run ends",
@@ -73,7 +78,8 @@ impl Finals {
         };
         let nodes: BTreeSet<_> =
             reads.iter().filter(|read| self.includes(read)).map(|read| read.node).collect();
-        match (1..=test.nodes).find(|node| !nodes.contains(node)) {
+        let is_asked = |node: &u32| entries.as_ref().is_none_or(|entries| entries.contains(node));
+        match (1..=test.nodes).filter(is_asked).find(|node| !nodes.contains(node)) {
             Some(node) if !test.as_maelstrom || nodes.is_empty() => Err(Finding::Unknown(format!(
                 "n{node} answered no final {what}: it must answer one that is sent at {} or later, {} after the last fault and update",
                 seconds(from),

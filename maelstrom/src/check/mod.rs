@@ -34,7 +34,18 @@ type Checked<T = ()> = Result<T, Finding>;
 impl Test {
     /// Judges a history whose operations are in the order of their invocations.
     pub fn judge(&self, history: &[Operation], extent: Extent) -> Finding {
-        self.check(history, extent).err().unwrap_or(Finding::Holds)
+        self.judge_with_entries(history, extent, None)
+    }
+
+    /// The same, if clients ask only the nodes in `entries`. The other nodes need not answer a final read.
+    #[doc(hidden)]
+    pub fn judge_with_entries(
+        &self,
+        history: &[Operation],
+        extent: Extent,
+        entries: Option<&[u32]>,
+    ) -> Finding {
+        self.check(history, extent, entries).err().unwrap_or(Finding::Holds)
     }
 
     /// Returns how long each element of `broadcast` or `g-set` took to become stable, sorted.
@@ -50,11 +61,11 @@ impl Test {
         }
     }
 
-    fn check(&self, history: &[Operation], extent: Extent) -> Checked {
+    fn check(&self, history: &[Operation], extent: Extent, entries: Option<&[u32]>) -> Checked {
         self.validate().map_err(Finding::Unknown)?;
         let (original, history) = (history, &*jepsen::recorded(self, history));
         history.iter().try_for_each(|operation| self.check_form(operation))?;
-        let finals = Finals::new(self, history, extent);
+        let finals = Finals::new(self, history, extent, entries);
         let rules = match self.workload {
             _ if history.is_empty() => Ok(()),
             Workload::Echo => echo(history),

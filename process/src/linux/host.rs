@@ -82,6 +82,11 @@ impl Machines {
             ));
         }
         let transcripts = shared.linux.transcripts.of_seed(case.seed);
+        let mut judges = shared.judges(&parameters.common, case)?;
+        if parameters.revision() < Revision::REWRITES {
+            // These revisions make their final reads at all nodes.
+            judges.entries = None;
+        }
         Ok(Run {
             specs,
             supervisors: NodeId::all(case.nodes).map(|id| parameters.supervisor_of(id)).collect(),
@@ -94,7 +99,7 @@ impl Machines {
             revision: parameters.revision(),
             roles: parameters.role_patterns()?,
             fields: super::fields::patterns(&parameters.fields)?,
-            judges: shared.judges(&parameters.common, case)?,
+            judges,
             is_grading: shared.is_grading(),
             event_budget: case.event_budget,
             message_budget: parameters.message_budget,
@@ -155,8 +160,13 @@ impl Host for Machines {
         if run.crash_kind == Some(CrashKind::Term) {
             supervisor::terminate_in_place_of_crashes(case);
         }
+        if run.revision >= Revision::REWRITES
+            && let Some(test) = &run.judges.test
+        {
+            phases::stop_clients_for_final_reads(case, test);
+        }
         let planned = case.plan.items.len();
-        phases::write_into(case, &mut parameters.common, run.judges.test.as_ref())?;
+        phases::write_into(case, &mut parameters.common, &run.judges)?;
         if run.revision >= Revision::SERVERS {
             phases::repeat_final_reads(case, planned);
         }

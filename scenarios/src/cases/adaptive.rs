@@ -68,7 +68,8 @@ pub(crate) fn complete(document: &mut Tree, subject: Option<&dyn Subject>) {
         ]);
     }
     if !has_length {
-        let (until, stop_at) = usual_length(document, is_machine);
+        let (until, end_of_goals) = usual_length(document, is_machine);
+        let stop_at = end_of_goals.saturating_add(super::kernel::time_for_final_reads(document));
         let text = |time: SimTime| json!(time.since(SimTime::ZERO).to_string());
         defaults.extend([("swarm.until", text(until)), ("stop_at", text(stop_at))]);
     }

@@ -291,7 +291,9 @@ impl Scenario {
         let ready = if let Some(expanded) = &self.expanded {
             // What today's code thinks of the overrides does not matter.
             problems = Problems::default();
-            Some(parse_other_file("the recording", expanded, &mut problems))
+            let mut ready = parse_other_file("the recording", expanded, &mut problems);
+            super::kernel::copy_revision(&document, &mut ready);
+            Some(ready)
         } else {
             self.completed(&document, subject, &mut problems)
         };

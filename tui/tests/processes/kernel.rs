@@ -14,6 +14,8 @@ fn files_of_an_earlier_release_keep_their_rules() {
     folder.run(r#"cp "$ROOT"/tui/tests/released/linux-* ."#, 0, &[]);
     folder.run("orrery replay linux-roles.orrery", 0, &["the same"]);
     folder.run("orrery replay linux-power.orrery", 0, &["the same"]);
+    // It rewrites a file under revision 4, which its scenario does not name.
+    folder.run("orrery replay revision-4.orrery", 0, &["the same"]);
     folder.run("orrery run linux-devices.toml --record r.orrery", 1, &["Programs Do Not Fail"]);
     folder.run("orrery replay r.orrery", 0, &["the same", "verdict fail"]);
     folder.run("orrery run linux-devices.toml --set kernel_revision=3 --set stop_at=1s", 0, &[]);
@@ -101,4 +103,100 @@ fn a_sync_takes_time_unless_the_scenario_says_otherwise() {
     folder.run("orrery run s.toml --set kernel_revision=3", 1, &[]);
     folder.run("orrery shrink s.toml --set disk.sync=0s --max-runs 3 --out fast.toml", 0, &[]);
     folder.run("orrery run fast.toml", 1, &[]);
+}
+
+#[test]
+#[ignore = "needs tracing"]
+fn ext4_writes_a_rewritten_file_when_it_is_closed() {
+    let folder = folder("rewrites");
+    let python = |code: &str| format!("python3 -S -c \"import os; {code}\"");
+    let by_descriptor =
+        python("f = os.open('file', os.O_WRONLY); os.ftruncate(f, 0); os.write(f, b'two')");
+    let by_path = python("os.truncate('file', 0); open('file', 'a').write('two')");
+    // The rewrite is at 1 s, and the next commit at 5 s.
+    for (rewrite, crash, option, is_safe) in [
+        ("echo two >file", 7, "", true),
+        (&by_descriptor, 7, "", true),
+        (&by_path, 7, "", true),
+        ("echo two >file", 3, "", false),
+        ("exec 3>file; echo two >&3", 7, "", false),
+        ("echo two >>file", 7, "", false),
+        (": >file; echo two >>file", 7, "", false),
+        ("rm file; echo two >file", 7, "", false),
+        ("echo two >file", 7, "--set file_system=posix", false),
+        ("echo two >file", 7, "--set kernel_revision=4", false),
+    ] {
+        let command = format!(
+            "[ -e ran ] && exec grep -q two file; echo one >file; : >ran; sync; sleep 1; {rewrite}; sleep 99"
+        );
+        let rest = format!(
+            "plan = [{{ at = '{crash}s', crash = 'n1' }}, {{ at = '8s', restart = 'n1' }}]
+            check.always = ['Programs Do Not Fail']"
+        );
+        write_scenario(&folder, &command, &rest);
+        let options = "--set crash_kind=power --set nodes=1 --set stop_at=9s --set verify=false";
+        let sweep =
+            format!("orrery sweep s.toml {options} {option} --seeds 0..10 --stop-at-failure");
+        folder.run(&sweep, i32::from(!is_safe), &[]);
+    }
+}
+
+/// Writes a scenario whose client keeps its numbers in a file. The client of n2 never answers.
+fn write_store(folder: &Folder, workload: &str, clients: &str, rest: &str) {
+    let scenario = format!(
+        "format = 2
+        title = 'A store'
+        protocol = 'linux'
+        command = 'sleep 99999'
+        client = 'python3 -S store.py {workload}'
+        clients = {{ count = 1, mix = {{ add = 1 }}, think = '2s', {clients} }}
+        parameters.workload = '{workload}'
+        parameters.verify = false
+        {rest}"
+    );
+    folder.write("s.toml", &scenario);
+}
+
+#[test]
+#[ignore = "needs tracing"]
+fn a_workload_without_stated_times_has_final_reads() {
+    let folder = folder("default-times");
+    let sweep = "orrery sweep s.toml --seeds 0..2";
+    for (workload, rest) in [
+        ("g-counter", ""),
+        ("g-set", "parameters.settle = 30.5"),
+        ("g-set", "stop_at = '45s'"),
+        ("g-set", ""),
+    ] {
+        write_store(
+            &folder,
+            workload,
+            "patience = '1s'",
+            &format!("nodes = 1\nswarm = {{}}\n{rest}"),
+        );
+        folder.run(sweep, 0, &[]);
+    }
+    folder.run(&format!("{sweep} --set kernel_revision=4"), 3, &["answered no final read"]);
+
+    folder.write("store.py", &folder.read("store.py").replace("os.fsync(file.fileno())", ""));
+    let sweep = "orrery sweep s.toml --seeds 0..10 --set crash_kind=power --stop-at-failure";
+    folder.run(sweep, 1, &["the final read of n1 lacks"]);
+}
+
+#[test]
+#[ignore = "needs tracing"]
+fn final_reads_go_to_the_nodes_that_clients_ask() {
+    let folder = folder("entries");
+    let rest = "nodes = 3\nstop_at = '10s'\nparameters.settle = 1";
+    for workload in ["g-counter", "g-set"] {
+        write_store(&folder, workload, "until = '5s', entries = ['n3']", rest);
+        folder.run("orrery run s.toml", 0, &[]);
+    }
+    folder.run("orrery run s.toml --set kernel_revision=4", 1, &["the final read of n1 lacks"]);
+
+    // Each of the entries must still have all numbers, and must answer.
+    write_store(&folder, "g-set", "until = '5s', entries = ['n3', 'n1']", rest);
+    folder.run("orrery run s.toml", 1, &["lacks"]);
+    write_store(&folder, "g-set", "until = '5s', entries = ['n2']", rest);
+    folder.run("orrery run s.toml", 3, &[]);
 }

@@ -101,3 +101,39 @@ fn a_swarm_can_draw_terminations_in_place_of_crashes() {
     folder.run(&shrink, 0, &[]);
     folder.run("orrery run lost.toml", 1, &["terminate n", "still run 500ms after SIGTERM"]);
 }
+
+#[test]
+#[ignore = "needs tracing"]
+fn a_termination_knows_a_shell_by_its_executable() {
+    let folder = folder("start-scripts");
+    folder.write("drain.py", DRAINING);
+    let run = "orrery run s.toml --set stop_at=6s --set nodes=1 --set verify=false";
+    let rest = format!("plan = [{{ at = '1s', terminate = 'n1' }}]\n{}", goal("again"));
+    let write_script = |interpreter: &str, first_line: &str| {
+        folder.write("start", &format!("#!{interpreter}\n{first_line}\npython3 -S drain.py\ntrue"));
+        folder.run("chmod +x start", 0, &[]);
+    };
+    // `runner` is a link to a shell, and `sh` a link to an executable with another name.
+    folder.run("ln -s /bin/sh runner; cp /bin/sh busybox; ln -s busybox sh", 0, &[]);
+    write_scenario(&folder, "./start", &rest);
+    for interpreter in ["/bin/sh", "/bin/bash -e", "/usr/bin/env sh", "/app/runner", "/app/sh"] {
+        write_script(interpreter, "");
+        folder.run(run, 0, &["n1 gets SIGTERM"]);
+    }
+    write_script("/bin/sh", "");
+    folder.run(&format!("{run} --set kernel_revision=4"), 1, &["work was lost"]);
+
+    // A shell that traps the signal must pass it on by itself.
+    write_script("/bin/sh", "trap : TERM");
+    folder.run(&format!("{run} --set grace=2s"), 1, &["work was lost"]);
+
+    // So must another program, whatever the name of its script. The command names Python, so that the node sees it.
+    folder.write("launch.py", "import os\nos.system('python3 -S drain.py')");
+    folder.run(
+        r##"echo "#!$(command -v python3)" | cat - launch.py >dash; chmod +x dash"##,
+        0,
+        &[],
+    );
+    write_scenario(&folder, "python3 -V; ./dash", &rest);
+    folder.run(run, 1, &["work was lost"]);
+}

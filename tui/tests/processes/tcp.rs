@@ -11,13 +11,13 @@ fn folder(name: &str) -> Folder {
 #[test]
 #[ignore = "needs tracing"]
 fn machines_print_what_linux_prints() {
-    folder("simulated").run("python3 compare.py simulated", 0, &["32 of 32 cases agree"]);
+    folder("simulated").run("python3 compare.py simulated", 0, &["34 of 34 cases agree"]);
 }
 
 #[test]
 #[ignore = "needs network namespaces"]
 fn the_host_prints_the_stored_outcomes() {
-    folder("real").run("unshare -Urn python3 compare.py real", 0, &["32 of 32 cases agree"]);
+    folder("real").run("unshare -Urn python3 compare.py real", 0, &["34 of 34 cases agree"]);
 }
 
 /// These take too long for a real test. The times are those of `tcp_retries2` and `tcp_syn_retries` in `ip-sysctl.rst` of Linux.
@@ -43,6 +43,42 @@ fn only_a_stream_with_something_to_send_times_out_in_a_long_cut() {
                 plan = [{{ at = "1s", cut = {{ isolate = "n1" }} }}{heal}]
                 check.goals = [{{ name = "the outcome", when = '{when}' }}]"#,
                 heal = if until > 2000 { r#", { at = "2000s", heal = "all" }"# } else { "" }
+            ),
+        );
+        folder.run("orrery run s.toml", 0, &["reached"]);
+    }
+}
+
+/// The options are the idle time, the interval and the user's timeout, in seconds. The silences of revision 5 are those of Linux.
+#[test]
+#[ignore = "needs tracing"]
+fn keepalive_ends_at_the_first_probe_after_the_timeout_of_the_user() {
+    let folder = folder("keepalive");
+    for (revision, options, silence) in [
+        (5, "5/1/8", 8),
+        (5, "10/2/10", 12),
+        (5, "2/10/3", 12),
+        (5, "3/2/6", 7),
+        // Without a timeout, nine probes are sent.
+        (5, "2/1/0", 11),
+        (4, "5/1/8", 13),
+        (4, "2/10/3", 5),
+    ] {
+        let when =
+            format!(r#"note print on n2 where text = "read ETIMEDOUT" and time >= {silence}s"#);
+        folder.write(
+            "s.toml",
+            &format!(
+                r#"format = 1
+                title = "A silent peer"
+                protocol = "linux"
+                nodes = 2
+                commands = ["./peer - listen accept", "./peer 240.0.0.1 @0.5 connect keepalive={options} read"]
+                parameters.kernel_revision = {revision}
+                stop_at = "{}s"
+                plan = [{{ at = "1s", cut = {{ isolate = "n1" }} }}]
+                check.goals = [{{ name = "the outcome", when = '{when}' }}]"#,
+                silence + 1
             ),
         );
         folder.run("orrery run s.toml", 0, &["reached"]);

@@ -51,6 +51,8 @@ pub(super) struct Contents<'a> {
     /// The pages that the last such sync has left unwritten, and the number of steps at that time.
     dirty_pages: BTreeSet<u64>,
     examined: usize,
+    /// The places at which it was closed after a rewrite.
+    closes: Vec<usize>,
 }
 
 /// The numbers of the pages with these bytes.
@@ -72,6 +74,17 @@ impl<'a> Contents<'a> {
     pub(super) fn sync_before(&mut self, place: usize) {
         self.synced = self.synced.max(self.steps.partition_point(|step| step.change.place < place));
         self.committed = self.committed.max(self.synced);
+    }
+
+    pub(super) fn close(&mut self, place: usize) {
+        self.closes.push(place);
+    }
+
+    /// Covers the rewrites that were closed before this place.
+    pub(super) fn sync_rewrites_before(&mut self, place: usize) {
+        if let Some(&close) = self.closes.iter().rfind(|close| **close < place) {
+            self.sync_before(close);
+        }
     }
 
     /// Covers the changes up to this time of the wall clock.

@@ -237,6 +237,7 @@ fn follow<'a>(
                 contents.sync_range(*offset..offset + length);
                 names.sync(file, contents.last_new_length(), tree);
             }
+            Record::Close { file } => files.entry(file.number).or_default().close(change.place),
             Record::WriteBack { time } => {
                 writebacks.push(change.place);
                 // The wall clock may have jumped back, so the number of periods counts too.

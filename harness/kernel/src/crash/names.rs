@@ -99,6 +99,8 @@ impl<'a> Names<'a> {
             if let Some(committed) = self.committed.max(self.all.last().map(|it| it.change.place)) {
                 for contents in files.values_mut() {
                     contents.keep_resizes_before(committed);
+                    // A file that was truncated, rewritten and closed is written before the next commit (ext4.rst, `auto_da_alloc`).
+                    contents.sync_rewrites_before(committed);
                 }
             }
         }

@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use super::{CONNECT_TIMEOUT, Key, Phase, Stream, Streams, receipts};
-use crate::{Effect, Errno, Fd, Kernel, Setting, State, earlier};
+use crate::{Effect, Errno, Fd, Kernel, Revision, Setting, State, earlier};
 
 /// Linux gives up after retransmitting for so long (`tcp_retries2` in `Documentation/networking/ip-sysctl.rst`).
 const RETRANSMISSIONS: Duration = Duration::from_millis(924_600);
@@ -58,7 +58,7 @@ impl Watch {
             return Some((written + timeout / 4, timeout * 3 / 4));
         }
         let [idle, probing] = self.keepalive?;
-        Some((stream.heard + idle, self.user_timeout.unwrap_or(probing)))
+        Some((stream.heard + idle, probing))
     }
 
     /// When the stream probes or fails.
@@ -140,9 +140,30 @@ impl Kernel {
             && peer != self.hosts.own
         {
             let millis = socket.get(Setting::UserTimeout);
+            let interval = Duration::from_secs(socket.get(Setting::KeepaliveInterval).into());
             let watch = self.streams.watched.entry(key).or_default();
             watch.keepalive = socket.keepalive();
             watch.user_timeout = (millis > 0).then(|| Duration::from_millis(millis.into()));
+            // The user's timeout replaces the number of probes.
+            if let (Some([idle, probing]), Some(timeout)) =
+                (&mut watch.keepalive, watch.user_timeout)
+            {
+                *probing = if self.revision >= Revision::REWRITES {
+                    probing_time(*idle, interval, timeout)
+                } else {
+                    timeout
+                };
+            }
         }
     }
+}
+
+/// How long keepalive goes on after its first probe, if the socket has a user timeout.
+///
+/// Linux compares the silence with that timeout only when a further probe is due (`tcp_keepalive_timer` in `net/ipv4/tcp_timer.c`).
+/// With an idle time of 2 s and an interval of 10 s, a timeout of 3 s ends the stream after 12 s of silence.
+fn probing_time(idle: Duration, interval: Duration, timeout: Duration) -> Duration {
+    let rest = timeout.saturating_sub(idle);
+    let probes = rest.as_millis().div_ceil(interval.as_millis().max(1)).max(1);
+    interval * probes as u32
 }

@@ -45,7 +45,7 @@ pub(super) fn shape_of_line(line: &str) -> String {
 
 /// Whether the kernel has made this record by itself.
 pub(super) fn is_writeback(record: &Value) -> bool {
-    matches!(record, Value::Variant("WriteBack", _))
+    matches!(record, Value::Variant("WriteBack" | "Close", _))
 }
 
 /// The path and the bytes, if the record is a write.

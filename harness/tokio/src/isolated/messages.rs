@@ -206,6 +206,7 @@ for_enum!(Record {
     7 => Flush { file },
     8 => FlushRange { file, offset, length },
     9 => WriteBack { time },
+    10 => Close { file },
 });
 for_enum!(Reply {
     0 => Turn(turn),

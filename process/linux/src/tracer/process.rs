@@ -48,6 +48,8 @@ pub(super) struct Process {
     /// The name by which its program was started, and the path of that.
     pub name: String,
     pub program: String,
+    /// Whether that program is a shell. For a script, the program is its interpreter.
+    pub is_shell: bool,
     /// By the numbers that the program uses.
     pub descriptors: BTreeMap<i32, Descriptor>,
     /// The working directory.
@@ -121,6 +123,7 @@ impl Tracer {
                 .collect(),
             folder: self.open_located(&home, libc::O_DIRECTORY, 0)?,
             umask: 0o022,
+            is_shell: true,
             ..Process::default()
         };
         self.add_process(id, process);

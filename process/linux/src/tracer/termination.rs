@@ -1,9 +1,29 @@
 //! Asks the programs of a machine to end, as a deployment does.
 
+use orrery_kernel::Revision;
+
 use super::Tracer;
 use super::call::Result;
 use super::calls::Signal;
 use super::process::{INIT, Id};
+
+const SHELLS: [&str; 7] = ["sh", "ash", "bash", "dash", "ksh", "mksh", "zsh"];
+
+/// Whether the executable at `path` runs as a shell. `started_as` is the path that named it, which may be a link.
+///
+/// The name of the process does not tell: for `./start` with `#!/bin/sh`, it is `start`. One executable can also hold many programs.
+/// `busybox` is a shell if it is started by a link `sh`, or as `busybox sh`.
+pub(super) fn is_shell(path: &str, started_as: &str, first_argument: Option<&str>) -> bool {
+    let program = match file_name(started_as) {
+        "busybox" => first_argument.unwrap_or_default(),
+        name => name,
+    };
+    SHELLS.contains(&file_name(path)) || SHELLS.contains(&program)
+}
+
+fn file_name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
+}
 
 impl Tracer {
     /// Sends `SIGTERM` to the command. A shell that does not trap it stands for the programs that it has started.
@@ -14,7 +34,11 @@ impl Tracer {
         let mut receivers = vec![];
         while let Some(id) = unseen.pop() {
             let process = &self.processes[&id];
-            let is_shell = matches!(process.name.as_str(), "sh" | "bash" | "dash");
+            let is_shell = if self.kernel.revision >= Revision::REWRITES {
+                process.is_shell
+            } else {
+                matches!(process.name.as_str(), "sh" | "bash" | "dash")
+            };
             if is_shell && !process.actions.get(&libc::SIGTERM).is_some_and(|it| it.is_caught()) {
                 unseen.extend(self.children_of(id));
             }

@@ -44,6 +44,7 @@ int main(int count, char **words) {
     struct timespec start;
     clock_gettime(CLOCK_MONOTONIC, &start);
     struct sockaddr_in address = {AF_INET, htons(7000)};
+    int idle, interval, timeout;
     for (char **word = words + 2; *word; word++) {
 #define IS(name) (strcmp(*word, name) == 0)
         if (**word == '@') {
@@ -78,6 +79,11 @@ int main(int count, char **words) {
             set(IPPROTO_TCP, TCP_KEEPIDLE, 2);
             set(IPPROTO_TCP, TCP_KEEPINTVL, 1);
             set(IPPROTO_TCP, TCP_KEEPCNT, 3);
+        } else if (sscanf(*word, "keepalive=%d/%d/%d", &idle, &interval, &timeout) == 3) {
+            set(SOL_SOCKET, SO_KEEPALIVE, 1);
+            set(IPPROTO_TCP, TCP_KEEPIDLE, idle);
+            set(IPPROTO_TCP, TCP_KEEPINTVL, interval);
+            set(IPPROTO_TCP, TCP_USER_TIMEOUT, timeout * 1000);
         } else if (IS("timeout")) {
             set(IPPROTO_TCP, TCP_USER_TIMEOUT, 1500);
         } else {

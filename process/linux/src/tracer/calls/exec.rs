@@ -13,6 +13,7 @@ use crate::tracer::Tracer;
 use crate::tracer::call::{Answer, Halt, Result, fail};
 use crate::tracer::image::ARGUMENT_PAGES;
 use crate::tracer::process::Thread;
+use crate::tracer::termination::is_shell;
 
 /// How much of a script's first line counts, and how many scripts may name each other (execve(2)).
 const FIRST_LINE: usize = 256;
@@ -40,6 +41,8 @@ impl Tracer {
                 continue;
             }
             self.check_program(&file, &program.path)?;
+            let first_argument = words.get(1).cloned().or_else(|| self.first_argument(arguments));
+            let is_shell = is_shell(&program.path, &words[0], first_argument.as_deref());
             let arguments = if words.len() > 1 {
                 self.replace_first_argument(arguments, &words)?
             } else {
@@ -48,9 +51,16 @@ impl Tracer {
             self.replace_image(&file, arguments, variables)?;
             // The old program is gone, so nobody could handle an error.
             self.prepare_image(&path, program.path).map_err(Halt::into_end)?;
+            self.process().is_shell = is_shell;
             return Err(Halt::NoReturn);
         }
         fail(libc::ELOOP)
+    }
+
+    /// The argument that follows the program's name in this list.
+    fn first_argument(&self, arguments: u64) -> Option<String> {
+        let [_, address] = self.tracee.words(arguments).ok()?;
+        String::from_utf8(self.tracee.text(address).ok()?).ok()
     }
 
     fn executable(&mut self, path: &str) -> Result<Located> {

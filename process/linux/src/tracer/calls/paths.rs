@@ -298,7 +298,12 @@ impl Tracer {
         let fd = self.open_located(&located, libc::O_WRONLY, 0)?;
         self.retain(fd);
         let result = self.resize(fd, length);
+        let entry = self.kernel.files.get(fd).map(|file| file.entry);
         self.release(fd);
+        // That close was not the program's, so the file still waits for one.
+        if let (Ok(()), Ok(entry), 0) = (&result, entry, length) {
+            self.kernel.note_emptied(entry);
+        }
         result
     }
 }
