@@ -62,7 +62,7 @@ pub(crate) fn analyse(history: &Transactions) -> Facts {
     analysis.facts
 }
 
-fn is_read_of(key: Key, micro: &Micro) -> bool {
+const fn is_read_of(key: Key, micro: &Micro) -> bool {
     micro.key == key && matches!(micro.action, Action::ReadList(..))
 }
 

@@ -34,6 +34,7 @@ pub(super) struct Descriptor {
 }
 
 #[derive(Clone, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Process {
     pub parent: Id,
     /// The thread that has started it, and the signal that it gets when that ends, or 0.
