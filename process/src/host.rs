@@ -70,7 +70,7 @@ impl Shared {
         let requests = listed.iter().flat_map(|request| crate::clients::request(None, request));
         Ok(Judges {
             test: parameters.test(case.nodes, case.clients.count)?,
-            entries: phases::entries_of(case),
+            entries: None,
             checker,
             groups_with_own_leader: crate::monitors::groups_with_own_leader(case),
             replies: parameters.replies.clone().unwrap_or_default(),

@@ -1,6 +1,6 @@
 //! The phases of a Maelstrom test as an ordinary plan: faults while clients work, then final reads.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::str::FromStr;
 
 use orrery_harness::Case;
@@ -178,27 +178,24 @@ impl Distribution {
 }
 
 /// The numbers of the nodes that clients ask, in order and once each. `None` stands for all nodes.
+#[cfg(all(feature = "linux", not(target_family = "wasm")))]
 pub(crate) fn entries_of(case: &Case) -> Option<Vec<u32>> {
-    let numbers: BTreeSet<u32> = case.clients.entries.as_ref()?.iter().map(|node| node.0).collect();
-    if numbers.is_empty() { None } else { Some(numbers.into_iter().collect()) }
+    let mut numbers: Vec<u32> = case.clients.entries.as_ref()?.iter().map(|node| node.0).collect();
+    numbers.sort_unstable();
+    numbers.dedup();
+    if numbers.is_empty() { None } else { Some(numbers) }
 }
 
-/// Gives clients without an `until` one that leaves time for the final reads. A read is final only `settle` after the last update,
+/// Gives clients without an `until` one that leaves the time `ending` for the final reads. A read is final only `settle` after the last update,
 /// so clients that never stop would allow none.
 ///
 /// In a run of 32 s with a `settle` of 10 s, they stop at 18 s. If faults occur after that, the run is too short and they go on.
 #[cfg(all(feature = "linux", not(target_family = "wasm")))]
-pub(crate) fn stop_clients_for_final_reads(case: &mut Case, test: &Test) {
-    /// All rounds of [`repeat_final_reads`] fit into this time. The default length of a scenario includes it.
-    const READING_TIME: Duration = Duration::from_secs(4);
-
-    if case.clients.until < SimTime::MAX
-        || case.clients.workload.is_none()
-        || test.final_requests().is_empty()
-    {
+pub(crate) fn stop_clients_before_end(case: &mut Case, ending: Duration) {
+    let has_endless_clients = case.clients.workload.is_some() && case.clients.until == SimTime::MAX;
+    if !has_endless_clients || ending == Duration::ZERO {
         return;
     }
-    let ending = READING_TIME.saturating_add(Duration::from_nanos(test.settle));
     let until = SimTime::from_nanos(case.stop_at.as_nanos().saturating_sub(ending.as_nanos()));
     if SimTime::ZERO < until && last_time(&case.plan.items) <= until {
         case.clients.until = until;

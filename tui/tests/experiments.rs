@@ -361,7 +361,9 @@ fn a_fault_without_effect_is_refused_only_when_it_is_typed() {
 fn only_the_token_of_a_corrected_form_gets_a_note() {
     let folder = scratch("corrected-forms");
     let token = |second_pause: &str| {
-        format!("raft@1+duration=1s+faults.pause=n2%40100ms..800ms+faults.pause={second_pause}~68fee2e7")
+        format!(
+            "raft@1+duration=1s+faults.pause=n2%40100ms..800ms+faults.pause={second_pause}~68fee2e7"
+        )
     };
     let overlapping = folder.typed(&format!("run {} --json", token("n2%40200ms..300ms")));
     assert!(has(&err(&overlapping), "no longer ends another one that it overlaps"));

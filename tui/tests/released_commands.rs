@@ -211,6 +211,7 @@ fn listed(key: &str, differences: &[Difference]) -> String {
 
 #[test]
 #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
+#[expect(clippy::print_stdout, reason = "a person reads the differences of another seed")]
 fn the_commands_of_earlier_releases_keep_their_meaning() {
     let other_seed = std::env::var_os("ORRERY_COMMANDS").map(PathBuf::from);
     let own = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released/commands");

@@ -100,8 +100,7 @@ impl<'a> Search<'a> {
         let explorer = explorer.threads(memory.threads(self.resources.jobs));
         let make = self.nodes_for_threads(&memory);
         // The turns of programs take nearly all the time, and each thread would repeat them.
-        let make: Option<MakeNodes<'_>> =
-            if definition.node_kind().is_cloned() { Some(&make) } else { None };
+        let make = definition.node_kind().is_cloned().then_some::<MakeNodes<'_>>(&make);
         let mut cost = 0;
         let ignored_by_scenario = OnceCell::new();
         loop {

@@ -39,6 +39,8 @@ use crate::{AT_LIMIT, fingerprint, lock, phases};
 const CONNECTION_TIMEOUT: Duration = Duration::from_secs(365 * 24 * 3600);
 /// Before revision 4, all streams between two machines end together.
 const EARLIER_TIMEOUT: Duration = Duration::from_secs(15 * 60);
+/// All rounds of a workload's final reads fit into this time.
+const READING_TIME: Duration = Duration::from_secs(4);
 /// A verdict has at most so many denials, and as many hints of each other sort.
 const HINTS: usize = 3;
 
@@ -72,6 +74,11 @@ pub(super) fn connect(links: &mut Links, revision: Revision) {
 }
 
 impl Machines {
+    /// The numbers of the nodes that get a workload's final reads. `None` stands for all nodes.
+    fn entries_for_final_reads(&self, case: &Case) -> Option<Vec<u32>> {
+        phases::entries_of(case).filter(|_| self.parameters.revision() >= Revision::REWRITES)
+    }
+
     fn run_of(&self, case: &Case) -> Result<Run, String> {
         let Self { shared, parameters, .. } = self;
         orrery_linux::check_system()?;
@@ -83,10 +90,7 @@ impl Machines {
         }
         let transcripts = shared.linux.transcripts.of_seed(case.seed);
         let mut judges = shared.judges(&parameters.common, case)?;
-        if parameters.revision() < Revision::REWRITES {
-            // These revisions make their final reads at all nodes.
-            judges.entries = None;
-        }
+        judges.entries = self.entries_for_final_reads(case);
         Ok(Run {
             specs,
             supervisors: NodeId::all(case.nodes).map(|id| parameters.supervisor_of(id)).collect(),
@@ -160,11 +164,7 @@ impl Host for Machines {
         if run.crash_kind == Some(CrashKind::Term) {
             supervisor::terminate_in_place_of_crashes(case);
         }
-        if run.revision >= Revision::REWRITES
-            && let Some(test) = &run.judges.test
-        {
-            phases::stop_clients_for_final_reads(case, test);
-        }
+        phases::stop_clients_before_end(case, self.time_for_final_reads());
         let planned = case.plan.items.len();
         phases::write_into(case, &mut parameters.common, &run.judges)?;
         if run.revision >= Revision::SERVERS {
@@ -295,6 +295,25 @@ impl Host for Machines {
     fn final_requests(&self, case: &Case) -> Vec<Json> {
         let test = self.parameters.common.test(case.nodes, case.clients.count);
         test.ok().flatten().map(|test| test.final_requests()).unwrap_or_default()
+    }
+
+    fn final_readers(&self, case: &Case) -> Vec<NodeId> {
+        match self.entries_for_final_reads(case) {
+            Some(numbers) => numbers.into_iter().map(NodeId).collect(),
+            None => NodeId::all(case.nodes).collect(),
+        }
+    }
+
+    fn time_for_final_reads(&self) -> Duration {
+        match self.parameters.common.test(1, 1) {
+            Ok(Some(test))
+                if self.parameters.revision() >= Revision::REWRITES
+                    && !test.final_requests().is_empty() =>
+            {
+                Duration::from_nanos(test.settle).saturating_add(READING_TIME)
+            }
+            _ => Duration::ZERO,
+        }
     }
 
     fn observe(&self, world: &World<AnyNode>, observed: &mut Observed) {

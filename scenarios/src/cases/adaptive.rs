@@ -69,7 +69,8 @@ pub(crate) fn complete(document: &mut Tree, subject: Option<&dyn Subject>) {
     }
     if !has_length {
         let (until, end_of_goals) = usual_length(document, is_machine);
-        let stop_at = end_of_goals.saturating_add(super::kernel::time_for_final_reads(document));
+        let reading = subject.and_then(|subject| time_for_final_reads(document, subject));
+        let stop_at = end_of_goals.saturating_add(reading.unwrap_or_default());
         let text = |time: SimTime| json!(time.since(SimTime::ZERO).to_string());
         defaults.extend([("swarm.until", text(until)), ("stop_at", text(stop_at))]);
     }
@@ -80,6 +81,12 @@ pub(crate) fn complete(document: &mut Tree, subject: Option<&dyn Subject>) {
             document.set(key, document.made(&value));
         }
     }
+}
+
+/// The time that the protocol needs after its clients stop. `None` if it runs no programs, or if its parameters are wrong.
+fn time_for_final_reads(document: &Tree, subject: &dyn Subject) -> Option<Duration> {
+    let definition = subject.definition()?.with(&document.at("parameters")?.to_json()).ok()?;
+    Some(definition.host()?.time_for_final_reads())
 }
 
 /// The end of the faults, and of the run. Five outages fit, and then each goal has its time.

@@ -1,14 +1,13 @@
 //! Recordings and saved failures of `linux` keep the revision of the simulated kernel that made them.
 
 use orrery_harness::{Case, Subject};
-use orrery_sim::Duration;
 use serde_json::Value as Json;
 
 use crate::error::Problems;
 use crate::overrides::Override;
-use crate::read::{EVENT_BUDGET, has_slow_syncs, scaled};
+use crate::read::{EVENT_BUDGET, has_slow_syncs};
 use crate::scenario::{Scenario, plain};
-use crate::tree::{Tree, Value};
+use crate::tree::Tree;
 
 const KEY: &str = "kernel_revision";
 /// The revision of release 0.1.5, whose files name none.
@@ -39,38 +38,6 @@ pub(crate) fn copy_revision(document: &Tree, expanded: &mut Tree) {
     if let Some(revision) = document.at(PATH).filter(|_| expanded.at(PATH).is_none()) {
         expanded.set(PATH, revision.clone());
     }
-}
-
-/// What a run of machines without a stated length needs after its clients stop: the workload's `settle`, and then its final reads.
-/// Zero if it has no such reads, and before revision 5.
-pub(crate) fn time_for_final_reads(document: &Tree) -> Duration {
-    const WITHOUT_FINAL_READS: [&str; 3] = ["echo", "unique-ids", "lin-kv"];
-    const USUAL_SETTLE: Duration = Duration::from_secs(10);
-    /// The protocol stops its clients so long, and `settle`, before the end.
-    const READING_TIME: Duration = Duration::from_secs(4);
-
-    let text = |path| document.at(path).and_then(Tree::as_text);
-    let revision = document.at("parameters.kernel_revision").and_then(Tree::as_count);
-    let has_final_reads =
-        |name: &str| !WITHOUT_FINAL_READS.iter().any(|other| other.eq_ignore_ascii_case(name));
-    if text("protocol") != Some("linux")
-        || revision.is_some_and(|it| it < 5)
-        || !text("parameters.workload").is_some_and(has_final_reads)
-    {
-        return Duration::ZERO;
-    }
-    let settle = document.at("parameters.settle").and_then(seconds);
-    settle.unwrap_or(USUAL_SETTLE).saturating_add(READING_TIME)
-}
-
-/// A number of seconds. The protocol reports any other value.
-fn seconds(tree: &Tree) -> Option<Duration> {
-    let written = match &tree.value {
-        Value::Integer(number) => number.to_string(),
-        Value::Decimal(number) => number.clone(),
-        _ => tree.as_text()?.to_owned(),
-    };
-    scaled(&written, 1_000_000_000)?.try_into().ok().map(Duration::from_nanos)
 }
 
 impl Scenario {

@@ -32,29 +32,6 @@ fn every_workload_passes_a_correct_node_and_fails_a_wrong_one() {
 
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
-fn a_node_that_clients_do_not_ask_gets_no_final_read() {
-    let folder = Folder::python("entries");
-    folder.write(
-        "alone.py",
-        r#"import json, sys
-elements = []
-for message in map(json.loads, sys.stdin):
-    body = message["body"]
-    reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
-    if body["type"] == "add":
-        elements.append(body["element"])
-    elif body["type"] == "read":
-        reply["value"] = elements
-    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
-"#,
-    );
-    let run = "orrery run maelstrom/g-set --turns --node-count 3 --time-limit 2 --command 'python3 alone.py'";
-    folder.run(&format!(r#"{run} --set 'clients.entries=["n2"]'"#), 0, &[]);
-    folder.run(&format!(r#"{run} --set 'clients.entries=["n2", "n3"]'"#), 1, &["no lost elements"]);
-}
-
-#[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn lines_have_ids_and_numbers_keep_their_value() {
     let folder = Folder::python("numbers");
     folder.write(

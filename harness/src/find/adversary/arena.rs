@@ -118,10 +118,9 @@ impl Arena {
         let keeps_clients = kind.is_external() && operations.is_scripted();
         let known = if kind.is_external() { &[] } else { &entries[..] };
         let has_one_entry = !keeps_clients && draw_clients(&**definition, &mut base, known, dice);
-        let mut goal_time = relax_goals(&mut base, spec.stop_at, horizon);
-        if let Some(stated) = stated_goals {
-            goal_time = restore_limits(&mut base, stated).unwrap_or(goal_time);
-        }
+        let relaxed = relax_goals(&mut base, spec.stop_at, horizon);
+        let goal_time =
+            stated_goals.and_then(|it| restore_limits(&mut base, it)).unwrap_or(relaxed);
         let has_lasting_goal =
             base.checks.goals.iter().any(|goal| spec.checks.lasting(&goal.name).is_some());
         // The claims of a property test find the core in the plan of a swarm.

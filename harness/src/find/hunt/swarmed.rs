@@ -73,8 +73,6 @@ pub(super) fn run(
     let initial = definition.with(&spec.parameters).map_err(CaseError)?;
     let model = crate::run::upgrade::fault_model(&*initial, spec);
     let options = RunOptions::default();
-    let finished =
-        |spec: &RunSpec| Runner::at_end(definition, spec, options).map(|mut it| it.conclude());
     let kind = initial.node_kind();
     // The arena has this time scale too.
     let (scaled, _) = adaptive::adapted(&*initial, spec, adaptive::Limits::Grown);
@@ -106,16 +104,10 @@ pub(super) fn run(
                 campaign.evidence.add_unfinished(&mut runner);
                 continue;
             }
-            let Some(early) = runner.finding().filter(|it| !it.is_goal()) else { continue };
-            seeded = with_clients_of(&runner, seeded, true);
-            let report = finished(&seeded)?;
-            if report
-                .finding()
-                .is_some_and(|it| it.rule == early.rule || !(is_unfair || it.is_goal()))
-            {
-                return Ok(Some(Find::Run(Box::new((seeded, report)))));
+            match confirm_early_failure(definition, &runner, seeded, is_unfair)? {
+                Some(find) => return Ok(Some(find)),
+                None => continue,
             }
-            continue;
         }
         if seeded.interventions.is_empty() && runner.second_attempt().is_some() {
             runner = runner.into_counted(definition, &seeded, options)?;
@@ -146,12 +138,32 @@ pub(super) fn run(
             return Ok(Some(Find::Run(Box::new((found, report)))));
         }
         let patient = if is_as_stated { found } else { with_slack(found) };
-        let report = finished(&patient)?;
+        let report = finished(definition, &patient)?;
         if is_finding(&report, spec, is_fair) {
             return Ok(Some(Find::Run(Box::new((patient, report)))));
         }
     }
     Ok(None)
+}
+
+fn finished(definition: &dyn Definition, spec: &RunSpec) -> Result<Report, CaseError> {
+    Ok(Runner::at_end(definition, spec, RunOptions::default())?.conclude())
+}
+
+/// The whole run of `spec`, if it confirms the violation that its unfinished `runner` has found. After faults that are
+/// unfair to goals, only a violation of the same rule does so.
+fn confirm_early_failure(
+    definition: &dyn Definition,
+    runner: &Runner,
+    spec: RunSpec,
+    is_unfair: bool,
+) -> Result<Option<Find>, CaseError> {
+    let Some(early) = runner.finding().filter(|it| !it.is_goal()) else { return Ok(None) };
+    let spec = with_clients_of(runner, spec, true);
+    let report = finished(definition, &spec)?;
+    let is_confirmed =
+        report.finding().is_some_and(|it| it.rule == early.rule || !(is_unfair || it.is_goal()));
+    Ok(is_confirmed.then(|| Find::Run(Box::new((spec, report)))))
 }
 
 /// `spec` with the clients that its first attempt `runner` has drawn, if their mix lacks an operation and the hunt has added faults.

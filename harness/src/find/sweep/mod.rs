@@ -235,13 +235,8 @@ impl<'a> Sweep<'a> {
                     let recovery = checklist.slowest_recovery.clone();
                     let mut results = checklist.into_results();
                     results.extend(of_faults);
-                    Run {
-                        progress: status,
-                        answers,
-                        messages,
-                        recovery,
-                        ..Run::new(outcome, results)
-                    }
+                    let plain = Run::new(outcome, results);
+                    Run { progress: status, answers, messages, recovery, ..plain }
                 });
                 // A thread panics while it holds the lock only because of a bug, and then the panic reports it.
                 let mut order = order.lock().unwrap_or_else(PoisonError::into_inner);

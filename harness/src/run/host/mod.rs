@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::erased::{AnyNode, AnyProtocol};
-use orrery_sim::{NodeId, OperationId, Sequence, SimTime, World};
+use orrery_sim::{Duration, NodeId, OperationId, Sequence, SimTime, World};
 
 use crate::run::case::Case;
 use crate::run::definition::Definition;
@@ -96,9 +96,21 @@ pub trait Host {
         false
     }
 
-    /// The operations that each node of `case` must answer at the end of a run, before its history can be judged.
+    /// The operations that each [final reader](Self::final_readers) of `case` must answer at the end of a run, before its history can be judged.
     fn final_requests(&self, _case: &Case) -> Vec<serde_json::Value> {
         vec![]
+    }
+
+    /// The nodes that get the final requests.
+    #[doc(hidden)]
+    fn final_readers(&self, case: &Case) -> Vec<NodeId> {
+        NodeId::all(case.nodes).collect()
+    }
+
+    /// The time that a run without a stated length gets for these requests, after its clients have stopped.
+    #[doc(hidden)]
+    fn time_for_final_reads(&self) -> Duration {
+        Duration::ZERO
     }
 
     /// Adds what [`judge`](Self::judge) must know about the last event.

@@ -133,10 +133,6 @@ const REVISIONS: &[Change] = &[
         scope: Scope::Scenarios(has_random_faults_of_durability),
         what: "`durability` gets no random faults, because it tolerates none",
     },
-    Change {
-        scope: Scope::Scenarios(has_workload_and_entries),
-        what: "the final reads of a workload go only to `clients.entries`",
-    },
     of(
         &["linux"],
         "a rewritten file is written at `close`, and keepalive, `terminate` and final reads are corrected; `--set kernel_revision=4` gives the earlier run",
@@ -217,10 +213,6 @@ fn has_workload_of_maelstrom(document: &Tree) -> bool {
     let parameters = document.as_table().and_then(|top| top.get("parameters")?.value.as_table());
     compare::protocol_of(document).0 == Some("process")
         && parameters.is_some_and(|parameters| parameters.get("workload").is_some())
-}
-
-fn has_workload_and_entries(document: &Tree) -> bool {
-    has_workload_of_maelstrom(document) && document.at("clients.entries").is_some()
 }
 
 fn can_wait_without_end(document: &Tree) -> bool {

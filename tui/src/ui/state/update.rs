@@ -174,10 +174,7 @@ pub(in crate::ui) fn in_run(model: &mut Model, action: Action) -> Option<Command
         Action::Theme => next_theme(model),
         Action::Mouse => return Some(hand_mouse_over(model)),
         Action::Back => return back(model),
-        Action::Quit if model.opened_from == Some(OpenedFrom::Shell) => {
-            return Some(Command::Leave);
-        }
-        Action::Quit => return Some(Command::Close),
+        Action::Quit => return Some(quit(model)),
         Action::PageDown | Action::PageUp if model.focus != Pane::SpaceTime => {
             let page = view::page(model, model.focus).saturating_sub(1).max(1);
             scroll(model, model.focus, action == Action::PageDown, page);
@@ -185,6 +182,11 @@ pub(in crate::ui) fn in_run(model: &mut Model, action: Action) -> Option<Command
         _ => travel(model, &action),
     }
     None
+}
+
+/// Ends the program, or goes back to the list from which the run was opened.
+fn quit(model: &Model) -> Command {
+    if model.opened_from == Some(OpenedFrom::Shell) { Command::Leave } else { Command::Close }
 }
 
 fn next_theme(model: &mut Model) {

@@ -80,6 +80,7 @@ fn a_short_sweep_finds_the_mistakes_of_linux_programs() {
 }
 
 /// Prints how many runs show a mistake. `docs/test/linux.md` states these counts.
+#[expect(clippy::print_stdout, reason = "the nightly job reports these counts")]
 fn print_rate(folder: &Folder, name: &str, runs: u64) {
     let sweep = format!("orrery sweep {name}.toml --set verify=false --set wrong=true --json");
     let printed = folder.run(&format!("{sweep} --seeds 0..{runs} 2>/dev/null"), 1, &[]);

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, Target, Trigger};
-use orrery_sim::{ClientId, Duration, Node, NodeId, SimTime};
+use orrery_sim::{ClientId, Duration, Node, SimTime};
 
 use super::{Exposure, Follower, sequel};
 use crate::find::adversary::RESTED;
@@ -55,7 +55,7 @@ pub(in crate::find::saved) struct Attempt {
     pub exposures: Vec<Exposure>,
 }
 
-/// Adds the reads with which a workload ends. Its check needs them from every node, and shrinking has left only one.
+/// Adds the reads with which a workload ends. Its check needs them from several nodes, and shrinking has left only one.
 pub(super) fn plan_final_reads(
     definition: &dyn Definition,
     spec: &mut RunSpec,
@@ -66,10 +66,10 @@ pub(super) fn plan_final_reads(
     }
     let definition = definition.with(&spec.parameters).map_err(CaseError)?;
     let at = spec.stop_at.saturating_add(ending.saturating_sub(FINAL_READS));
-    for operation in
-        definition.host().map(|host| host.final_requests(&spec.to_case())).unwrap_or_default()
-    {
-        for node in NodeId::all(spec.nodes) {
+    let Some(host) = definition.host() else { return Ok(()) };
+    let case = spec.to_case();
+    for operation in host.final_requests(&case) {
+        for node in host.final_readers(&case) {
             let action = Action::Request {
                 client: ClientId((node.0 - 1) % spec.clients.count + 1),
                 operation: operation.clone(),
