@@ -21,14 +21,14 @@ fn every_built_in_scenario_survives_its_expansion() {
     let catalogue = Catalogue::builtin();
     for scenario in catalogue.list() {
         let [recorded, replayed] = recorded_and_replayed(scenario, &[], &[]).unwrap();
-        assert_eq!(recorded, replayed);
+        assert_eq!(format!("{recorded:?}"), format!("{replayed:?}"));
     }
     let faults = ["faults.crash=n1@100ms..+200ms", "loss=10%@50ms..1s", "faults.clock=n1:+10%"];
     for name in catalogue.base_names() {
         for settings in [&faults[..], &["random_faults=true"]] {
             let [recorded, replayed] =
                 recorded_and_replayed(load(name), settings, settings).expect(name);
-            assert_eq!(recorded, replayed);
+            assert_eq!(format!("{recorded:?}"), format!("{replayed:?}"));
         }
     }
 }
