@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::sync::Arc;
 
 use crate::faults::plan::{CrashLimit, EngineAction, EngineItem, Part, Target, Trigger};
@@ -17,6 +18,7 @@ use super::actions::upgrades::Upgrading;
 #[derive(Clone, Debug)]
 pub(super) struct PlanState<O> {
     items: Arc<Vec<EngineItem<O>>>,
+    index: Arc<ItemIndex>,
     pub crash_limit: Option<CrashLimit>,
     /// Whether the crash limit also holds for pauses and stalled disks.
     pub limits_pauses: bool,
@@ -36,6 +38,48 @@ pub(super) struct PlanState<O> {
     after_event: BTreeSet<(u64, usize)>,
     /// Items that have triggered but find no node to act on, and until when they wait.
     pub waiting: Vec<(usize, SimTime)>,
+}
+
+/// Finds items by a name or a time. A scan of the plan for each of its items would take quadratic time.
+#[derive(Clone, Debug, Default)]
+struct ItemIndex {
+    /// The indices of the items that have a name, in the order of that name and then of the plan.
+    named: Vec<usize>,
+    /// The indices of the items that follow another one, in the order of its name and then of the plan.
+    followers: Vec<usize>,
+    /// The time and the index of each item that happens at a fixed time, in order.
+    timed: Vec<(SimTime, usize)>,
+}
+
+/// The name by which a list of indices is sorted.
+type NameOf<O> = fn(&EngineItem<O>) -> Option<&str>;
+
+fn own_name<O>(item: &EngineItem<O>) -> Option<&str> {
+    item.name.as_deref()
+}
+
+fn followed_name<O>(item: &EngineItem<O>) -> Option<&str> {
+    if let Trigger::After { item, .. } = &item.trigger { Some(item) } else { None }
+}
+
+const fn fixed_time<O>(item: &EngineItem<O>) -> Option<SimTime> {
+    if let Trigger::At(time) = item.trigger { Some(time) } else { None }
+}
+
+impl ItemIndex {
+    fn of<O>(items: &[EngineItem<O>]) -> Self {
+        let sorted_by = |name_of: NameOf<O>| {
+            let mut indices: Vec<usize> =
+                (0..items.len()).filter(|index| name_of(&items[*index]).is_some()).collect();
+            indices.sort_by_key(|index| name_of(&items[*index]));
+            indices
+        };
+        let times = items.iter().enumerate();
+        let mut timed: Vec<_> =
+            times.filter_map(|(index, item)| Some((fixed_time(item)?, index))).collect();
+        timed.sort_unstable();
+        Self { named: sorted_by(own_name), followers: sorted_by(followed_name), timed }
+    }
 }
 
 /// A trigger that has not fired.
@@ -102,6 +146,7 @@ impl<O> PlanState<O> {
             matched: vec![],
             after_event: after_event.collect(),
             done: vec![None; items.len()],
+            index: Arc::new(ItemIndex::of(&items)),
             items,
             crash_limit,
             limits_pauses: false,
@@ -117,6 +162,18 @@ impl<O> PlanState<O> {
     {
         let index = self.items.len();
         self.after_event.extend(item.behind().map(|event| (event, index)));
+        if let Some(name) = own_name(&item) {
+            let place = self.places(&self.index.named, own_name, name).end;
+            Arc::make_mut(&mut self.index).named.insert(place, index);
+        }
+        if let Some(name) = followed_name(&item) {
+            let place = self.places(&self.index.followers, followed_name, name).end;
+            Arc::make_mut(&mut self.index).followers.insert(place, index);
+        }
+        if let Some(time) = fixed_time(&item) {
+            let place = self.index.timed.partition_point(|(other, _)| *other <= time);
+            Arc::make_mut(&mut self.index).timed.insert(place, (time, index));
+        }
         Arc::make_mut(&mut self.items).push(item);
         self.done.push(None);
     }
@@ -201,8 +258,36 @@ impl<O> PlanState<O> {
         })
     }
 
+    /// The first item with this name.
     pub(super) fn index_of(&self, name: &str) -> Option<usize> {
-        self.items.iter().position(|item| item.name.as_deref() == Some(name))
+        let named = &self.index.named;
+        named[self.places(named, own_name, name)].first().copied()
+    }
+
+    /// The items that follow the one with this name, in the order of the plan.
+    pub(super) fn followers_of(&self, name: &str) -> Vec<usize> {
+        let followers = &self.index.followers;
+        followers[self.places(followers, followed_name, name)].to_vec()
+    }
+
+    /// The items before the one at `index` that have the same trigger, in the order of the plan.
+    pub(super) fn earlier_with_same_trigger(&self, index: usize) -> Vec<&EngineItem<O>> {
+        let item = &self.items[index];
+        let Some(time) = fixed_time(item) else {
+            let earlier = self.items[..index].iter();
+            return earlier.filter(|other| other.trigger == item.trigger).collect();
+        };
+        let timed = &self.index.timed;
+        let place_of = |index| timed.partition_point(|other| *other < (time, index));
+        timed[place_of(0)..place_of(index)].iter().map(|(_, other)| &self.items[*other]).collect()
+    }
+
+    /// Where the items with `name` are in a list of [`ItemIndex`].
+    fn places(&self, sorted: &[usize], name_of: NameOf<O>, name: &str) -> Range<usize> {
+        let name_at = |index: &usize| name_of(&self.items[*index]);
+        let start = sorted.partition_point(|index| name_at(index) < Some(name));
+        let equal = sorted[start..].iter().take_while(|index| name_at(index) == Some(name));
+        start..start + equal.count()
     }
 
     /// Records that the item at `index` was carried out, on `node`.

@@ -357,12 +357,10 @@ impl<N: Node> World<N> {
         self.record_action(outcome);
         let items = self.plan.items();
         let Some(name) = &items[index].name else { return Ok(()) };
-        for (index, item) in items.iter().enumerate() {
-            if let Trigger::After { item, delay } = &item.trigger
-                && item == name
-            {
+        for follower in self.plan.followers_of(name) {
+            if let Trigger::After { delay, .. } = &items[follower].trigger {
                 let at = self.after(*delay);
-                self.schedule(at, QueuedEvent::Item(index))?;
+                self.schedule(at, QueuedEvent::Item(follower))?;
             }
         }
         Ok(())

@@ -1,8 +1,8 @@
 //! Finds the nodes on which an action acts, at the moment of the action.
 
-use crate::faults::plan::{Action, Cut, EngineAction, EngineItem, Target};
+use crate::faults::plan::{Action, Cut, EngineAction, Target};
 use crate::faults::predicate::LEADER;
-use crate::nodes::node::{Node, Protocol};
+use crate::nodes::node::Node;
 use crate::randomness::random::Draw;
 use crate::support::id::NodeId;
 
@@ -75,11 +75,9 @@ impl<N: Node> World<N> {
         target: &Target,
     ) -> Option<NodeId> {
         let (Some(index), Target::Role(_)) = (item, target) else { return self.resolve(target) };
-        let items = self.plan.borrowed_items();
-        let is_equal = |other: &&EngineItem<<N::Protocol as Protocol>::Operation>| {
-            other.trigger == items[index].trigger && other.action == items[index].action
-        };
-        let equal = items[..index].iter().filter(is_equal);
+        let action = &self.plan.borrowed_items()[index].action;
+        let earlier = self.plan.earlier_with_same_trigger(index);
+        let equal = earlier.into_iter().filter(|other| other.action == *action);
         let taken: Vec<NodeId> =
             equal.filter_map(|other| self.plan.node_of(other.name.as_deref()?)).collect();
         self.resolve_other(target, &taken)
