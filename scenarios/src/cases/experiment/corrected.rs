@@ -3,7 +3,7 @@
 //! A token is made without a registry, so these functions see only what is written, and not the protocol's base or roles.
 //! In doubt they say yes, which costs a note. Tokens count their answers: never change one.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::predicate::LEADER;
 use orrery_sim::{Duration, NodeId};
@@ -21,10 +21,38 @@ fn faults_of(document: &Tree) -> Vec<Fault> {
 /// Whether a fault may end during another one of the same node, as in `--pause n2@1s..5s --pause n2@2s..3s`.
 pub(crate) fn has_overlapping_faults(document: &Tree) -> bool {
     let faults = faults_of(document);
-    let periods: Vec<Period> = faults.iter().filter_map(|it| Period::of(it, &faults)).collect();
-    periods.iter().enumerate().any(|(index, inner)| {
-        let mut others = periods.iter().enumerate().filter(|(other, _)| *other != index);
-        others.any(|(_, outer)| inner.may_end_within(outer))
+    let restarts = Restarts::of(&faults);
+    let periods: Vec<Period> = faults.iter().filter_map(|it| Period::of(it, &restarts)).collect();
+    [Effect::Down, Effect::Paused, Effect::Clock].into_iter().any(|effect| {
+        let all: Vec<&Period> = periods.iter().filter(|period| period.effect == effect).collect();
+        let of_roles: Vec<&Period> = all.iter().copied().filter(|it| it.nodes.is_none()).collect();
+        let mut by_node: BTreeMap<NodeId, Vec<&Period>> = BTreeMap::new();
+        for period in &all {
+            for node in period.nodes.iter().flatten() {
+                by_node.entry(*node).or_default().push(period);
+            }
+        }
+        may_end_within(&of_roles, &all)
+            || may_end_within(&all, &of_roles)
+            || by_node.values().any(|of_node| may_end_within(of_node, of_node))
+    })
+}
+
+/// Whether one of `inner` may end during another period, which is one of `outer`.
+fn may_end_within(inner: &[&Period], outer: &[&Period]) -> bool {
+    // Each beginning in order, with the latest end of all periods that have begun by then.
+    let mut reach: Vec<_> = outer.iter().map(|period| (period.from, period.end)).collect();
+    reach.sort_unstable();
+    for index in 1..reach.len() {
+        reach[index].1 = reach[index].1.max(reach[index - 1].1);
+    }
+    inner.iter().any(|period| match period.end {
+        End::Never => false,
+        End::Unknown => outer.iter().any(|other| !std::ptr::eq(*other, *period)),
+        End::At(end) => {
+            let begun = reach.partition_point(|(from, _)| *from < Some(end));
+            reach[..begun].last().is_some_and(|(_, latest)| period.end < *latest)
+        }
     })
 }
 
@@ -36,7 +64,8 @@ enum Effect {
     Clock,
 }
 
-/// When a fault ends.
+/// When a fault ends. An end that is unknown counts as later than any time.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum End {
     At(Duration),
     /// At a time that depends on the protocol's base.
@@ -54,8 +83,8 @@ struct Period {
 }
 
 impl Period {
-    /// `None` for a fault of links, and for a restart that ends a crash among `all` faults.
-    fn of(fault: &Fault, all: &[Fault]) -> Option<Self> {
+    /// `None` for a fault of links, and for a restart that ends a crash.
+    fn of(fault: &Fault, restarts: &Restarts<'_>) -> Option<Self> {
         let from = fault.when.from();
         let at_once = from.map_or(End::Unknown, End::At);
         let (effect, who, usual_end) = match fault.kind {
@@ -63,8 +92,8 @@ impl Period {
             Kind::Clock => (Effect::Clock, nodes_and_change(&fault.who).0, End::Never),
             Kind::Pause if from.is_some() => (Effect::Paused, &*fault.who, End::Never),
             Kind::Pause => (Effect::Paused, &*fault.who, End::Unknown),
-            Kind::Crash => (Effect::Down, &*fault.who, end_by_restart(fault, all)),
-            Kind::Restart if all.iter().any(|crash| is_restart_of(fault, crash)) => return None,
+            Kind::Crash => (Effect::Down, &*fault.who, restarts.end_of(fault)),
+            Kind::Restart if restarts.ends_a_crash(fault) => return None,
             Kind::Restart | Kind::Wipe => (Effect::Down, &*fault.who, at_once),
         };
         let end = match (fault.when.until, fault.when.delay) {
@@ -74,45 +103,60 @@ impl Period {
         };
         Some(Self { effect, nodes: ids_in(who), from, end })
     }
-
-    fn may_end_within(&self, outer: &Self) -> bool {
-        if self.effect != outer.effect || !may_share(self.nodes.as_ref(), outer.nodes.as_ref()) {
-            return false;
-        }
-        match (&self.end, &outer.end) {
-            (End::Never, _) => false,
-            (End::Unknown, _) => true,
-            (End::At(end), End::At(outer_end)) => outer.from < Some(*end) && end < outer_end,
-            (End::At(end), End::Unknown | End::Never) => outer.from < Some(*end),
-        }
-    }
 }
 
 fn ids_in(list: &str) -> Option<BTreeSet<NodeId>> {
     list.split(',').map(|word| word.trim().parse().ok()).collect()
 }
 
-fn may_share(one: Option<&BTreeSet<NodeId>>, other: Option<&BTreeSet<NodeId>>) -> bool {
-    one.zip(other).is_none_or(|(one, other)| !one.is_disjoint(other))
+/// The crashes and the restarts that state no end, by the nodes as they are written.
+///
+/// A restart surely ends such a crash, unless an earlier restart does, if it names all nodes or the same as the crash, and
+/// if it has no time or is not earlier.
+#[derive(Default)]
+struct Restarts<'a> {
+    /// The beginning of the first crash.
+    first_crash: BTreeMap<&'a str, Option<Duration>>,
+    times: BTreeMap<&'a str, BTreeSet<Option<Duration>>>,
 }
 
-/// Whether `restart` surely ends `crash`, unless an earlier restart does. It names all nodes, or the same as the crash.
-fn is_restart_of(restart: &Fault, crash: &Fault) -> bool {
-    let is_later = restart.when.from().is_none() || crash.when.from() <= restart.when.from();
-    let names_it = ["", "all", &crash.who].contains(&&*restart.who);
-    (restart.kind, crash.kind) == (Kind::Restart, Kind::Crash)
-        && restart.when.until.is_none()
-        && !crash.when.has_end()
-        && is_later
-        && names_it
-}
+impl<'a> Restarts<'a> {
+    /// The words with which a restart names all nodes.
+    const ALL: [&'static str; 2] = ["", "all"];
 
-fn end_by_restart(crash: &Fault, all: &[Fault]) -> End {
-    let restarts = all.iter().filter(|restart| is_restart_of(restart, crash));
-    match restarts.map(|restart| restart.when.from()).min() {
-        Some(Some(time)) => End::At(time),
-        Some(None) => End::Unknown,
-        None => End::Never,
+    fn of(faults: &'a [Fault]) -> Self {
+        let mut restarts = Self::default();
+        for fault in faults {
+            let from = fault.when.from();
+            if fault.kind == Kind::Restart && fault.when.until.is_none() {
+                restarts.times.entry(&fault.who).or_default().insert(from);
+            } else if fault.kind == Kind::Crash && !fault.when.has_end() {
+                for who in Self::ALL.into_iter().chain([&*fault.who]) {
+                    let first = restarts.first_crash.entry(who).or_insert(from);
+                    *first = from.min(*first);
+                }
+            }
+        }
+        restarts
+    }
+
+    fn ends_a_crash(&self, restart: &Fault) -> bool {
+        let time = restart.when.from();
+        let first = self.first_crash.get(&*restart.who);
+        restart.when.until.is_none() && first.is_some_and(|first| time.is_none() || *first <= time)
+    }
+
+    /// When a crash ends that states no end.
+    fn end_of(&self, crash: &Fault) -> End {
+        let first_of = |who| {
+            let times = self.times.get(who)?;
+            times.get(&None).or_else(|| times.range(crash.when.from()..).next())
+        };
+        match Self::ALL.into_iter().chain([&*crash.who]).filter_map(first_of).min() {
+            Some(Some(time)) => End::At(*time),
+            Some(None) => End::Unknown,
+            None => End::Never,
+        }
     }
 }
 

@@ -213,9 +213,8 @@ impl Planner<'_> {
 
     /// Adds the item that ends the span at `index`.
     fn end(&mut self, fault: &Fault, index: usize, trigger: &Trigger) {
-        let span = &mut self.spans.all[index];
-        span.until = trigger.time(span.from);
-        span.end_item = Some(self.items.len());
+        self.spans.end(index, self.items.len(), trigger.time(self.spans[index].from));
+        let span = &self.spans[index];
         let (action, value) = span.effect.undone(&span.item);
         self.items.push(fault.tree.made(&trigger.item(action, value)));
     }
@@ -251,9 +250,9 @@ impl Planner<'_> {
         let ending = Self::ending(fault, &item, usual_length);
         let mut span = Span::new(effect, target, item, from);
         span.is_reboot = fault.kind == Kind::Restart && fault.when.until.is_none();
-        self.spans.all.push(span);
+        let index = self.spans.push(span);
         if let Some(trigger) = ending {
-            self.end(fault, self.spans.all.len() - 1, &trigger);
+            self.end(fault, index, &trigger);
         }
         Ok(())
     }
@@ -279,7 +278,7 @@ impl Planner<'_> {
         let is_named = |span: &Span| is_of_all(fault) || targets.contains(&span.target);
         let ended = self.spans.crashes_to_restart(fault, &is_named, self.who.problems)?;
         for index in ended {
-            let span = &self.spans.all[index];
+            let span = &self.spans[index];
             targets.retain(|target| !is_of_all(fault) && *target != span.target);
             let after = Trigger::After(span.item.clone(), fault.when.delay.unwrap_or(self.outage));
             self.end(fault, index, &time.map_or(after, Trigger::At));

@@ -5,7 +5,8 @@
 //! --pause n2@2s..3s        |---|            its own end is left out
 //! ```
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Index;
 
 use orrery_sim::{Duration, NodeId};
 use serde_json::{Value as Json, json};
@@ -27,6 +28,16 @@ pub(super) enum Effect {
 }
 
 impl Effect {
+    /// A word that is equal for two effects if they can end each other.
+    const fn kind(&self) -> &'static str {
+        match self {
+            Self::Down => "down",
+            Self::Paused => "paused",
+            Self::Drift(_) => "drift",
+            Self::Jump(_) => "jump",
+        }
+    }
+
     /// The value of the action `clock` that causes it.
     pub(super) fn on_clock(&self, node: &str) -> Json {
         match self {
@@ -93,12 +104,64 @@ impl Span {
     }
 }
 
+/// The faults of one kind at one node. It is asked in the order of time, so it passes each fault only once.
+#[derive(Default)]
+struct Timeline<'a> {
+    /// Those that have not begun, the latest first.
+    ahead: Vec<&'a Span>,
+    /// Those that have begun, the latest last. Some may have ended.
+    begun: Vec<&'a Span>,
+}
+
+impl<'a> Timeline<'a> {
+    /// The latest fault that begins before `time` and goes on after it.
+    fn around(&mut self, time: Duration) -> Option<&'a Span> {
+        while let Some(span) = self.ahead.pop_if(|span| span.from < Some(time)) {
+            self.begun.push(span);
+        }
+        while self.begun.pop_if(|span| !span.covers(time)).is_some() {}
+        self.begun.last().copied()
+    }
+}
+
 #[derive(Default)]
 pub(super) struct Spans {
-    pub all: Vec<Span>,
+    /// Those of the plan come first.
+    all: Vec<Span>,
+    /// The places of the crashes in `all`, without reboots.
+    crashes: Vec<usize>,
+    /// The beginning and the place of each of them that has no end yet, and is not of the plan.
+    open_crashes: BTreeSet<(Option<Duration>, usize)>,
+}
+
+impl Index<usize> for Spans {
+    type Output = Span;
+
+    fn index(&self, place: usize) -> &Span {
+        &self.all[place]
+    }
 }
 
 impl Spans {
+    /// Adds a span without an end. Returns its place.
+    pub(super) fn push(&mut self, span: Span) -> usize {
+        let place = self.all.len();
+        if span.effect == Effect::Down && !span.is_reboot {
+            self.crashes.push(place);
+            self.open_crashes.insert((span.from, place));
+        }
+        self.all.push(span);
+        place
+    }
+
+    /// Records that the item at `end_item` ends the span at `place`.
+    pub(super) fn end(&mut self, place: usize, end_item: usize, until: Option<Duration>) {
+        let span = &mut self.all[place];
+        span.until = until;
+        span.end_item = Some(end_item);
+        self.open_crashes.remove(&(span.from, place));
+    }
+
     /// The crashes among the items of a plan. Those without a name get one.
     pub(super) fn of_plan(items: &mut [Tree]) -> Self {
         let mut all: Vec<Span> = vec![];
@@ -124,7 +187,16 @@ impl Spans {
                 span.until = at.or_else(|| Some(sum(span.from?, delay_after(item, &span.item)?)));
             }
         }
-        Self { all }
+        Self { crashes: (0..all.len()).collect(), all, open_crashes: BTreeSet::new() }
+    }
+
+    /// The places of the crashes that a restart at `time` can end, in order. Only a bare restart ends those of the plan.
+    fn crashes_before(&self, time: Option<Duration>, is_bare: bool) -> Vec<usize> {
+        let of_plan = if is_bare { self.all.partition_point(|span| span.is_of_plan) } else { 0 };
+        let open = self.open_crashes.iter().take_while(|(from, _)| time.is_none() || *from <= time);
+        let mut places: Vec<usize> = (0..of_plan).chain(open.map(|(_, place)| *place)).collect();
+        places.sort_unstable();
+        places
     }
 
     /// The places of the crashes that `restart` ends, among those that it names.
@@ -136,18 +208,18 @@ impl Spans {
     ) -> Planned<Vec<usize>> {
         let time = restart.when.from();
         let is_bare = restart.who.is_empty();
-        let is_crash = |span: &Span| {
-            span.effect == Effect::Down && !span.is_reboot && (is_bare || !span.is_of_plan)
+        let crashes = || {
+            let all = self.crashes.iter().map(|place| &self.all[*place]);
+            all.filter(|span| (is_bare || !span.is_of_plan) && is_named(span))
         };
-        let crashes = || self.all.iter().enumerate().filter(|(_, it)| is_crash(it) && is_named(it));
         let is_ended = |span: &Span| match (span.end_item, time) {
             (None, _) => time.is_none() || span.from <= time,
             // An option may bring forward the restart of a scenario.
             (Some(_), Some(time)) => span.is_of_plan && span.covers(time),
             (Some(_), None) => false,
         };
-        let ended: Vec<usize> =
-            crashes().filter(|(_, span)| is_ended(span)).map(|(index, _)| index).collect();
+        let mut ended = self.crashes_before(time, is_bare);
+        ended.retain(|place| is_named(&self.all[*place]) && is_ended(&self.all[*place]));
         let problem = |message: String, help: &str| restart.tree.problem(message).help(help);
         if matches!(restart.when.begin, Begin::Event(_)) && crashes().next().is_some() {
             let help = "write a time, or `+1s` for that long after each crash";
@@ -158,7 +230,7 @@ impl Spans {
         }
         let mistake = match time {
             Some(time)
-                if let Some((_, span)) = crashes().find(|(_, span)| span.covers(time))
+                if let Some(span) = crashes().find(|span| span.covers(time))
                     && let Some(until) = span.until =>
             {
                 let node = &span.target;
@@ -167,7 +239,7 @@ impl Spans {
                 problem(message, "give its crash only one end")
             }
             _ if !is_bare => return Ok(ended),
-            Some(time) if crashes().all(|(_, span)| span.from > Some(time)) => {
+            Some(time) if crashes().all(|span| span.from > Some(time)) => {
                 let help =
                     format!("write a later time, or `+{time}` for that long after each crash");
                 problem(format!("no node has crashed yet at {time}"), &help)
@@ -178,7 +250,7 @@ impl Spans {
             ),
         };
         // No release has run a restart that comes before a crash without an end.
-        let is_open = |(_, span): (usize, &Span)| span.end_item.is_none() && !span.is_of_plan;
+        let is_open = |span: &Span| span.end_item.is_none() && !span.is_of_plan;
         if is_bare && crashes().any(is_open) {
             return Err(mistake.into());
         }
@@ -188,27 +260,27 @@ impl Spans {
 
     /// The items without the ends that lie within another fault of the same node. A clock goes back to the rate of that fault.
     pub(super) fn without_early_ends(&self, mut items: Vec<Tree>, nodes: Option<u32>) -> Vec<Tree> {
-        let mut by_node: BTreeMap<NodeId, Vec<&Span>> = BTreeMap::new();
-        for span in self.all.iter().filter(|span| !span.is_of_plan) {
+        let mut spans: Vec<&Span> = self.all.iter().filter(|span| !span.is_of_plan).collect();
+        let mut timelines: BTreeMap<(NodeId, &str), Timeline<'_>> = BTreeMap::new();
+        spans.sort_by_key(|span| span.from);
+        for span in spans.iter().rev() {
             if let Ok(node) = span.target.parse() {
-                by_node.entry(node).or_default().push(span);
+                timelines.entry((node, span.effect.kind())).or_default().ahead.push(span);
             }
         }
         let mut is_kept = vec![true; items.len()];
-        for span in self.all.iter().filter(|span| !span.is_of_plan) {
+        spans.sort_by_key(|span| span.until);
+        for span in spans {
             let Some((place, until)) = span.end_item.zip(span.until) else { continue };
-            let outer_at = |node: NodeId| {
-                let same_kind = by_node.get(&node)?.iter().filter(|other| {
-                    std::mem::discriminant(&other.effect) == std::mem::discriminant(&span.effect)
-                });
-                let outer = same_kind.filter(|it| it.covers(until) && it.from < Some(until));
-                outer.max_by_key(|other| other.from)
-            };
+            let mut outer_at =
+                |node: NodeId| timelines.get_mut(&(node, span.effect.kind()))?.around(until);
             // The node of a role is unknown, so the other fault must hit all nodes.
-            let outer = span.target.parse().map_or_else(
-                |_| NodeId::all(nodes?).map(outer_at).collect::<Option<Vec<_>>>()?.pop(),
-                outer_at,
-            );
+            let outer = match span.target.parse() {
+                Ok(node) => outer_at(node),
+                Err(_) => nodes
+                    .and_then(|nodes| NodeId::all(nodes).map(outer_at).collect::<Option<Vec<_>>>())
+                    .and_then(|mut outers| outers.pop()),
+            };
             match outer.map(|outer| &outer.effect) {
                 Some(Effect::Down | Effect::Paused) => is_kept[place] = false,
                 Some(Effect::Drift(rate)) => {
