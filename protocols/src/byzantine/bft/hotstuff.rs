@@ -9,6 +9,7 @@ use serde::Serialize;
 
 use orrery_sim::NodeId;
 
+use super::log::Log;
 use super::messages::{Command, HotStuffMessage, Message, Note, Phase, Qc};
 use super::service::{Turn, Wishes};
 use crate::byzantine::bugs::{VOTES_AGAINST_LOCK, VOTES_TWICE_IN_PHASE};
@@ -22,7 +23,7 @@ struct View {
     new_views: BTreeMap<NodeId, Qc>,
     proposals: Vec<(Command, Qc)>,
     voted: BTreeSet<Phase>,
-    votes: BTreeMap<(Phase, Vec<Command>), BTreeSet<NodeId>>,
+    votes: BTreeMap<(Phase, Log), BTreeSet<NodeId>>,
 }
 
 #[derive(Clone, Debug, Default, Serialize)]
@@ -112,12 +113,12 @@ impl HotStuff {
     }
 
     /// A proposal must extend the locked branch (the safety rule), or have a later certificate (the liveness rule).
-    fn safe_node(&self, branch: &[Command], justified_in: u64) -> bool {
-        branch.starts_with(&self.locked_qc.branch) || self.locked_qc.view < justified_in
+    fn safe_node(&self, branch: &Log, justified_in: u64) -> bool {
+        branch.extends(&self.locked_qc.branch) || self.locked_qc.view < justified_in
     }
 
     /// A loyal replica votes once in each phase of a view.
-    fn vote(&mut self, phase: Phase, branch: Vec<Command>, turn: &mut Turn<'_, '_>) {
+    fn vote(&mut self, phase: Phase, branch: Log, turn: &mut Turn<'_, '_>) {
         let view = self.view;
         let mut is_first = self.views.entry(view).or_default().voted.insert(phase);
         bug!(turn.ctx, VOTES_TWICE_IN_PHASE, is_first = true);
@@ -128,13 +129,7 @@ impl HotStuff {
     }
 
     /// The leader combines n − f votes into the certificate that opens the next phase.
-    fn count_vote(
-        &mut self,
-        from: NodeId,
-        phase: Phase,
-        branch: Vec<Command>,
-        turn: &mut Turn<'_, '_>,
-    ) {
+    fn count_vote(&mut self, from: NodeId, phase: Phase, branch: Log, turn: &mut Turn<'_, '_>) {
         let votes = &mut self.views.entry(self.view).or_default().votes;
         let voters = votes.entry((phase, branch.clone())).or_default();
         if voters.insert(from) && voters.len() == turn.config.quorum() {

@@ -8,6 +8,8 @@ use strum::VariantNames;
 
 use orrery_sim::{NodeId, OperationId};
 
+use super::log::Log;
+
 /// An entry of the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Command {
@@ -68,7 +70,7 @@ pub enum ClientMessage {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Proof {
     /// The state at its last stable checkpoint.
-    pub stable: Vec<Command>,
+    pub stable: Log,
     /// The set P: for each later sequence number, the last view in which it prepared a command, and that command.
     pub prepared: BTreeMap<usize, (u64, Command)>,
 }
@@ -79,7 +81,7 @@ pub enum PbftMessage {
     PrePrepare { view: u64, sequence: usize, command: Command },
     Prepare { view: u64, sequence: usize, command: Command },
     Commit { view: u64, sequence: usize, command: Command },
-    Checkpoint { state: Vec<Command> },
+    Checkpoint { state: Log },
     ViewChange { view: u64, proof: Proof },
     NewView { view: u64, proofs: BTreeMap<NodeId, Proof>, orders: Vec<(usize, Command)> },
 }
@@ -88,7 +90,7 @@ pub enum PbftMessage {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Qc {
     pub view: u64,
-    pub branch: Vec<Command>,
+    pub branch: Log,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -104,7 +106,7 @@ pub enum Phase {
 pub enum HotStuffMessage {
     NewView { view: u64, justify: Qc },
     Prepare { view: u64, command: Command, justify: Qc },
-    Vote { view: u64, phase: Phase, branch: Vec<Command> },
+    Vote { view: u64, phase: Phase, branch: Log },
     PreCommit { justify: Qc },
     Commit { justify: Qc },
     Decide { justify: Qc },

@@ -8,6 +8,7 @@
 
 mod hotstuff;
 mod invariants;
+mod log;
 mod messages;
 mod pbft;
 mod replica;

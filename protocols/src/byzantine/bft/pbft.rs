@@ -7,6 +7,7 @@ use serde::Serialize;
 
 use orrery_sim::NodeId;
 
+use super::log::Log;
 use super::messages::{Command, Message, Note, PbftMessage, Proof};
 use super::service::{Turn, Wishes};
 use crate::byzantine::bugs::{CHECKPOINT_WITHOUT_QUORUM, IGNORES_DIGEST, ONE_COMMIT_SHORT};
@@ -41,7 +42,7 @@ pub(super) struct Pbft {
     pub instances: BTreeMap<(u64, usize), Instance>,
     pub committed: BTreeMap<usize, Command>,
     pub proof: Proof,
-    checkpoints: BTreeMap<Vec<Command>, BTreeSet<NodeId>>,
+    checkpoints: BTreeMap<Log, BTreeSet<NodeId>>,
     pub wishes: Wishes,
     pub view_changes: BTreeMap<u64, BTreeMap<NodeId, Proof>>,
 }
@@ -157,8 +158,8 @@ impl Pbft {
     }
 
     /// A checkpoint is stable once a quorum reports the same state.
-    fn count_checkpoint(&mut self, from: NodeId, state: &[Command], turn: &mut Turn<'_, '_>) {
-        let senders = self.checkpoints.entry(state.to_vec()).or_default();
+    fn count_checkpoint(&mut self, from: NodeId, state: &Log, turn: &mut Turn<'_, '_>) {
+        let senders = self.checkpoints.entry(state.clone()).or_default();
         senders.insert(from);
         let mut is_stable = senders.len() >= turn.config.quorum();
         bug!(turn.ctx, CHECKPOINT_WITHOUT_QUORUM, is_stable = true);
@@ -168,7 +169,7 @@ impl Pbft {
     }
 
     /// Discards the messages up to a stable checkpoint. A replica that is behind adopts its state.
-    pub(super) fn stabilise(&mut self, state: &[Command], turn: &mut Turn<'_, '_>) {
+    pub(super) fn stabilise(&mut self, state: &Log, turn: &mut Turn<'_, '_>) {
         let low = state.len();
         if low <= self.proof.stable.len() {
             return;
@@ -178,7 +179,7 @@ impl Pbft {
             turn.catch_up(state);
             checkpoint(turn);
         }
-        self.proof.stable = state.to_vec();
+        self.proof.stable = state.clone();
         self.proof.prepared.retain(|sequence, _| low < *sequence);
         self.committed.retain(|sequence, _| low < *sequence);
         self.instances.retain(|(_, sequence), _| low < *sequence);

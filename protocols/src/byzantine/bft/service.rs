@@ -6,6 +6,7 @@ use serde::Serialize;
 
 use orrery_sim::{Context, NodeId};
 
+use super::log::Log;
 use super::messages::{ClientMessage, Command, Message, Note, Timeout};
 use super::{Bft, Config};
 use crate::byzantine::bugs::BELIEVES_FIRST_REPLY;
@@ -17,7 +18,7 @@ const MOST_DOUBLINGS: u32 = 10;
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Service {
     /// The executed commands. Only the first occurrence of a request takes effect.
-    pub log: Vec<Command>,
+    pub log: Log,
     /// The requests that wait for execution, oldest first, each with its client's node.
     pub pending: Vec<(Command, NodeId)>,
     /// The client's side: the replies to each open request.
@@ -105,12 +106,16 @@ impl Turn<'_, '_> {
     }
 
     /// Executes what the log lacks of a certified one. The two conflict only if agreement is violated.
-    pub(super) fn catch_up(&mut self, certified: &[Command]) {
-        let common = self.service.log.iter().zip(certified).take_while(|(a, b)| a == b).count();
-        if common < certified.len() {
-            self.service.log.truncate(common);
+    pub(super) fn catch_up(&mut self, certified: &Log) {
+        let log = &mut self.service.log;
+        if log.extends(certified) {
+            return;
         }
-        for command in &certified[common..] {
+        if !certified.extends(log) {
+            let common = log.iter().zip(certified.iter()).take_while(|(a, b)| a == b);
+            *log = common.map(|(command, _)| *command).collect();
+        }
+        for command in &certified[log.len()..] {
             self.execute(*command);
         }
     }

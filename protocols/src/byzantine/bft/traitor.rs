@@ -62,7 +62,9 @@ fn falsify(message: &mut Message) {
             | PbftMessage::Prepare { sequence, command, .. }
             | PbftMessage::Commit { sequence, command, .. },
         ) => *command = Command::Decoy(*sequence),
-        Message::Pbft(PbftMessage::Checkpoint { state }) => state.fill(Command::Null),
+        Message::Pbft(PbftMessage::Checkpoint { state }) => {
+            *state = state.iter().map(|_| Command::Null).collect();
+        }
         _ => {}
     }
 }
