@@ -6,11 +6,12 @@ use serde::Serialize;
 
 use orrery_sim::borrowed::Records;
 use orrery_sim::step::Event;
-use orrery_sim::{Monitor, Step, Violation, WorldRef};
+use orrery_sim::{Monitor, NodeId, Step, Violation, WorldRef};
 
 use crate::assertion::differs;
 use crate::bank::{Posting, TxId};
 
+use super::bank::Bank;
 use super::component::Way;
 use super::{Note, Progress, Record, Saga, Settings, Site, StepId};
 
@@ -28,14 +29,74 @@ pub struct BalancesAreSteps {
     balance: i64,
     /// The changes of each step, for all sagas that were seen to begin.
     postings: BTreeMap<TxId, Vec<Posting>>,
+    /// The last sum of each bank that has many steps. It only saves time, so it is no part of the state.
+    #[serde(skip)]
+    sums: BTreeMap<NodeId, Sum>,
+}
+
+/// What the steps of a bank come to.
+#[derive(Clone, Debug, Default)]
+struct Sum {
+    total: i64,
+    /// The amount of each step, which is 0 unless the step stands.
+    amounts: BTreeMap<StepId, i64>,
+}
+
+impl Sum {
+    fn set(&mut self, step: StepId, amount: i64) {
+        self.total += amount - self.amounts.insert(step, amount).unwrap_or(0);
+    }
+
+    fn has_step_of(&self, saga: TxId) -> bool {
+        let next = self.amounts.range(StepId { saga, number: 0 }..).next();
+        next.is_some_and(|(step, _)| step.saga == saga)
+    }
 }
 
 impl BalancesAreSteps {
     const NAME: &'static str = "Balances Are Steps";
+    /// Up to this many steps are added up after each event. Searches copy the monitor often, and their runs are this short.
+    const FEW_STEPS: usize = 64;
 
     /// The monitor.
     pub const fn new(settings: &Settings) -> Self {
-        Self { balance: settings.balance, postings: BTreeMap::new() }
+        Self { balance: settings.balance, postings: BTreeMap::new(), sums: BTreeMap::new() }
+    }
+
+    /// What a step adds to the balances of its bank.
+    fn amount(&self, step: StepId, state: Option<&(Progress, Posting)>) -> i64 {
+        let stands = matches!(state, Some((Progress::Executed, _)));
+        let postings = self.postings.get(&step.saga).filter(|_| stands);
+        postings.map_or(0, |steps| steps[step.number as usize].amount)
+    }
+
+    /// What the steps that stand at a bank come to. `gain` is what its balances say.
+    ///
+    /// Adding up all steps after each event would take quadratic time. So only the steps in the event's notes update the last
+    /// sum. If that sum then misses a step or differs from `gain`, all steps are added up again, and decide.
+    fn due(&mut self, id: NodeId, bank: &Bank, notes: &[Note], gain: i64) -> i64 {
+        if let Some(mut sum) = self.sums.remove(&id) {
+            for note in notes {
+                if let Note::Executed { step } | Note::Refused { step } | Note::MadeUp { step } =
+                    note
+                {
+                    sum.set(*step, self.amount(*step, bank.steps.get(step)));
+                }
+            }
+            if sum.total == gain && sum.amounts.len() == bank.steps.len() {
+                self.sums.insert(id, sum);
+                return gain;
+            }
+        }
+        let amounts =
+            bank.steps.iter().map(|(step, state)| (*step, self.amount(*step, Some(state))));
+        if bank.steps.len() <= Self::FEW_STEPS {
+            return amounts.map(|(_, amount)| amount).sum();
+        }
+        let amounts: BTreeMap<StepId, i64> = amounts.collect();
+        let total = amounts.values().sum();
+        self.sums.insert(id, Sum { total, amounts });
+        total
     }
 }
 
@@ -49,20 +110,21 @@ impl Monitor<Site> for BalancesAreSteps {
         for note in &step.notes {
             if let Note::Began { saga, steps } = note {
                 self.postings.insert(*saga, steps.clone());
+                self.sums.retain(|_, sum| !sum.has_step_of(*saga));
             }
         }
-        if let Some(Site::Component(component)) = restarted(step, world) {
+        let restarted = restarted(step, world);
+        if restarted.is_some() {
+            self.sums.clear();
+        }
+        if let Some(Site::Component(component)) = restarted {
             let sagas = component.open.iter();
             self.postings.extend(sagas.map(|(saga, open)| (*saga, open.steps.clone())));
         }
         let Some(bank) = world.node(id).and_then(Site::bank) else { return Ok(()) };
-        let executed = bank.steps.iter().filter(|(_, (how, _))| *how == Progress::Executed);
-        let amount = |step: &StepId| {
-            self.postings.get(&step.saga).map_or(0, |steps| steps[step.number as usize].amount)
-        };
-        let due: i64 = executed.map(|(step, _)| amount(step)).sum();
         let began = bank.balances.values().map(|_| self.balance).sum::<i64>();
         let has: i64 = bank.balances.values().sum();
+        let due = self.due(id, bank, &step.notes, has - began);
         if began + due == has {
             return Ok(());
         }
