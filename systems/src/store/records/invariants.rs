@@ -1,5 +1,7 @@
 //! The invariants of the record store.
 
+use std::collections::BTreeMap;
+
 use orrery_protocols::assertion::assertion;
 use orrery_protocols::kit::{Facts, Invariant};
 use orrery_sim::plan::ActionKind;
@@ -7,7 +9,7 @@ use orrery_sim::step::Event;
 use orrery_sim::{Monitor, NodeId, Step, WorldRef};
 
 use super::assertions::Copies;
-use super::wire::{Note, Record};
+use super::wire::{Entries, Note, Record};
 use super::{Parameters, Records, Server};
 
 type World<'a> = WorldRef<'a, Server>;
@@ -107,24 +109,27 @@ fn none_is_lost(
 }
 
 /// A read returns only entries that a client has put into that record.
-fn read_as_written(written: &mut Written, step: &Step<Records>, _: World<'_>) -> Facts {
+fn read_as_written(
+    written: &mut BTreeMap<String, Entries>,
+    step: &Step<Records>,
+    _: World<'_>,
+) -> Facts {
     let Some(id) = step.handled_by else { return vec![] };
-    let mut read = vec![];
     for note in &step.notes {
-        match note {
-            Note::Accepted { key, value } => written.push((key.clone(), value.clone())),
-            Note::Read { key, entries } => {
-                read.extend(entries.iter().map(|it| (key.clone(), it.clone())));
-            }
-            _ => {}
+        if let Note::Accepted { key, value } = note {
+            written.entry(key.clone()).or_default().insert(value.clone());
         }
     }
-    read.retain(|entry| !written.contains(entry));
-    read.iter()
-        .map(|(key, it)| {
-            (id, format!("reads `{it}`, which nobody put in {key}, at {}", step.when()))
-        })
-        .collect()
+    let nothing = Entries::new();
+    let mut facts = vec![];
+    for note in &step.notes {
+        let Note::Read { key, entries } = note else { continue };
+        for entry in entries.difference(written.get(key).unwrap_or(&nothing)) {
+            let when = step.when();
+            facts.push((id, format!("reads `{entry}`, which nobody put in {key}, at {when}")));
+        }
+    }
+    facts
 }
 
 pub(super) fn is_wipe(step: &Step<Records>) -> bool {

@@ -60,6 +60,9 @@ pub struct Server {
     /// Each record, with the heartbeat at which its last entry came.
     pub(super) records: BTreeMap<String, u64>,
     pub(super) data: BTreeMap<String, Entries>,
+    /// The checksums of `data`. Each heartbeat needs all of them.
+    #[serde(skip)]
+    inventory: Inventory,
     /// The copies of its records that live owners or archives lacked at the last heartbeat.
     pub(super) lacking: usize,
     /// The number of its records that it does not own.
@@ -80,6 +83,7 @@ impl Node for Server {
             beats: 0,
             records: BTreeMap::new(),
             data: BTreeMap::new(),
+            inventory: Inventory::new(),
             lacking: 0,
             spare: 0,
             pending: vec![],
@@ -226,10 +230,7 @@ impl Server {
 
     /// Whether an inventory has all entries of one of this node's records.
     pub(super) fn is_listed(&self, key: &str, inventory: &Inventory) -> bool {
-        let mut entries = self.data[key].iter();
-        inventory
-            .get(key)
-            .is_some_and(|theirs| entries.all(|entry| theirs.contains(&checksum(entry))))
+        inventory.get(key).is_some_and(|theirs| self.inventory[key].is_subset(theirs))
     }
 
     pub(super) fn is_up(&self, node: NodeId) -> bool {
@@ -259,17 +260,21 @@ impl Server {
     fn apply(&mut self, record: Record) {
         match record {
             Record::Keep(key, entries) => {
+                self.inventory.entry(key.clone()).or_default().extend(checksums(&entries));
                 self.data.entry(key.clone()).or_default().extend(entries);
                 self.records.insert(key, self.beats)
             }
-            Record::Drop(key) => self.data.remove(&key).and(self.records.remove(&key)),
+            Record::Drop(key) => {
+                self.inventory.remove(&key);
+                self.data.remove(&key).and(self.records.remove(&key))
+            }
         };
     }
 
     fn send_heartbeats(&self, ctx: &mut Ctx<'_>) {
         let for_region = |node| {
-            let keys = self.data.iter().filter(|(key, _)| self.parameters.permits(node, key));
-            Arc::new(keys.map(|(key, entries)| (key.clone(), checksums(entries))).collect())
+            let keys = self.inventory.iter().filter(|(key, _)| self.parameters.permits(node, key));
+            Arc::new(keys.map(|(key, sums)| (key.clone(), sums.clone())).collect())
         };
         let lists: Vec<_> = NodeId::all(self.parameters.regions).map(for_region).collect();
         for peer in ctx.others() {
