@@ -33,6 +33,11 @@ impl Configuration {
         Self { voters: voters.into_iter().collect(), ..Self::default() }
     }
 
+    /// The first `count` servers as voters.
+    pub(super) fn of_first(count: u32) -> Self {
+        Self { voters: Servers::up_to(count), ..Self::default() }
+    }
+
     /// Whether both have the same voters and learners, whichever changes led to them.
     pub fn has_same_servers(&self, other: &Self) -> bool {
         (&self.voters, &self.old_voters, &self.learners)

@@ -184,8 +184,11 @@ impl Parameters {
 
     /// The configuration that `id` begins with: one that waits to be added knows of none.
     fn first_configuration(&self, id: NodeId, nodes: u32) -> Configuration {
-        let voters = self.first_voters(nodes);
-        if voters.contains(&id) { Configuration::of(voters) } else { Configuration::default() }
+        match &self.voters {
+            None if id.index() < nodes as usize => Configuration::of_first(nodes),
+            Some(voters) if voters.contains(&id) => Configuration::of(voters.iter().copied()),
+            _ => Configuration::default(),
+        }
     }
 
     fn first_voters(&self, nodes: u32) -> Vec<NodeId> {

@@ -1,7 +1,9 @@
 //! A set of servers.
 
+use std::borrow::Cow;
 use std::fmt;
 use std::ops::Deref;
+use std::sync::LazyLock;
 
 use serde::{Deserialize, Serialize};
 
@@ -11,19 +13,28 @@ use orrery_sim::NodeId;
 /// leaders do it at every response.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct Servers(Vec<NodeId>);
+pub struct Servers(Cow<'static, [NodeId]>);
+
+/// The first ids, as many as a scenario can have.
+static IDS: LazyLock<Vec<NodeId>> = LazyLock::new(|| NodeId::all(30_000).collect());
 
 impl Servers {
+    /// The first `count` servers. All servers share this list: for 20,000 of them, a list each would take 1.6 GB.
+    pub(super) fn up_to(count: u32) -> Self {
+        let shared = IDS.get(..count as usize);
+        shared.map_or_else(|| NodeId::all(count).collect(), |ids| Self(Cow::Borrowed(ids)))
+    }
+
     /// With one more, unless it is there.
     pub(super) fn insert(&mut self, server: NodeId) {
         if let Err(place) = self.0.binary_search(&server) {
-            self.0.insert(place, server);
+            self.0.to_mut().insert(place, server);
         }
     }
 
     /// Without that one.
     pub(super) fn remove(&mut self, server: NodeId) {
-        self.0.retain(|known| *known != server);
+        self.0.to_mut().retain(|known| *known != server);
     }
 
     /// Those that are not in `others`.
@@ -45,7 +56,7 @@ impl FromIterator<NodeId> for Servers {
         let mut servers: Vec<NodeId> = all.into_iter().collect();
         servers.sort_unstable();
         servers.dedup();
-        Self(servers)
+        Self(Cow::Owned(servers))
     }
 }
 
@@ -60,7 +71,7 @@ impl<'a> IntoIterator for &'a Servers {
 
 impl fmt::Debug for Servers {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_set().entries(&self.0).finish()
+        f.debug_set().entries(self).finish()
     }
 }
 
