@@ -18,6 +18,7 @@ mod isis;
 mod lamport;
 mod messages;
 mod process;
+mod queue;
 mod sequencer;
 
 use std::collections::{BTreeMap, BTreeSet};

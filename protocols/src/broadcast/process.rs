@@ -1,6 +1,7 @@
 //! A process passes each message through its two layers.
 
 use std::collections::{BTreeSet, VecDeque};
+use std::ops::Range;
 
 use serde::Serialize;
 
@@ -13,6 +14,7 @@ use super::fifo::Fifo;
 use super::isis::Isis;
 use super::lamport::Lamport;
 use super::messages::{Id, Message, Note, Operation, Stamp, Transmit};
+use super::queue::SendQueue;
 use super::sequencer::{SEQUENCER, Sequencer};
 use super::{Algorithm, Broadcast, Ctx};
 
@@ -24,7 +26,7 @@ pub(super) struct Outbox {
     /// Messages to the process itself, which it handles within the same event.
     #[serde(skip)]
     own: VecDeque<Message>,
-    pub queue: VecDeque<(NodeId, Message)>,
+    pub queue: SendQueue,
 }
 
 impl Outbox {
@@ -34,17 +36,31 @@ impl Outbox {
         } else if self.send_time == Duration::ZERO {
             ctx.send(to, message);
         } else {
-            if self.queue.is_empty() {
-                ctx.set_timer(Transmit, self.send_time);
-            }
-            self.queue.push_back((to, message));
+            self.enqueue(to.0..to.0 + 1, message, ctx);
         }
+    }
+
+    fn enqueue(&mut self, receivers: Range<u32>, message: Message, ctx: &mut Ctx<'_>) {
+        if receivers.is_empty() {
+            return;
+        }
+        if self.queue.is_empty() {
+            ctx.set_timer(Transmit, self.send_time);
+        }
+        self.queue.push(receivers, message);
     }
 
     /// Best-effort broadcast: one message to each process, including this one.
     pub(super) fn broadcast(&mut self, message: &Message, ctx: &mut Ctx<'_>) {
-        for to in NodeId::all(ctx.node_count()) {
-            self.send(to, message.clone(), ctx);
+        if self.send_time == Duration::ZERO {
+            for to in NodeId::all(ctx.node_count()) {
+                self.send(to, message.clone(), ctx);
+            }
+        } else {
+            let NodeId(own) = ctx.id();
+            self.enqueue(1..own, message.clone(), ctx);
+            self.own.push_back(message.clone());
+            self.enqueue(own + 1..ctx.node_count() + 1, message.clone(), ctx);
         }
     }
 }
