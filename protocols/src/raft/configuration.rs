@@ -66,7 +66,7 @@ impl Configuration {
 
     /// Whether `id` has a say.
     pub fn is_voter(&self, id: NodeId) -> bool {
-        self.majorities().any(|voters| voters.contains(&id))
+        self.majorities().any(|voters| voters.has(id))
     }
 
     /// Everybody who gets the log.

@@ -26,6 +26,14 @@ impl Servers {
     }
 
     /// With one more, unless it is there.
+    /// Like `contains`, but it need not search the shared list.
+    pub(super) fn has(&self, server: NodeId) -> bool {
+        match &self.0 {
+            Cow::Borrowed(first) => server.index() < first.len(),
+            Cow::Owned(servers) => servers.contains(&server),
+        }
+    }
+
     pub(super) fn insert(&mut self, server: NodeId) {
         if let Err(place) = self.0.binary_search(&server) {
             self.0.to_mut().insert(place, server);
@@ -86,6 +94,10 @@ mod tests {
         servers.insert(NodeId(5));
         servers.remove(NodeId(3));
         assert_eq!(format!("{servers:?}"), "{n1, n2, n5}");
+        let mut first = Servers::up_to(3);
+        assert_eq!([0, 1, 3, 4].map(|id| first.has(NodeId(id))), [false, true, true, false]);
+        first.remove(NodeId(1));
+        assert_eq!([1, 3].map(|id| first.has(NodeId(id))), [false, true]);
         let others = [NodeId(2), NodeId(4)].into_iter().collect();
         assert_eq!(servers.without(&others).collect::<Vec<_>>(), [NodeId(1), NodeId(5)]);
     }
