@@ -5,6 +5,7 @@
 //! property (`results.rs`) into the [`Checklist`], which makes the verdict.
 
 mod assertions;
+mod backlog;
 mod conclude;
 #[doc(hidden)]
 pub mod gauge;
@@ -44,6 +45,7 @@ use crate::run::spec::{PlanItem, RunSpec};
 use crate::run::state_checks::Cluster;
 use crate::run::{adaptive, history, never, panics, state_checks, statistics, swarm, upgrade};
 
+use backlog::Backlog;
 use gauge::Position;
 use goals::GoalState;
 pub(crate) use ignored::Ignored;
@@ -118,6 +120,8 @@ pub struct Runner {
     last_fault: Option<LastFault>,
     transitions: Sequence<Transition>,
     outages: Outages,
+    /// Present if the run has so many nodes that their messages can fill the memory.
+    backlog: Option<Box<Backlog>>,
 
     // What the checks have found.
     /// Only [`set_finding`](Self::set_finding) changes it.
@@ -140,7 +144,7 @@ pub struct Runner {
 orrery_sim::clone_by_fields! {
     Runner: definition new_version spec released administrative world hosted is_driven monitors stretch membership conformance oracles
     goals time_after_goals allowances sometimes upgrades online check_linearizable notes last_note last_fault
-    transitions outages finding violated ignored disabled_assertions incomplete has_ended has_panicked
+    transitions outages backlog finding violated ignored disabled_assertions incomplete has_ended has_panicked
     properties checklist
 }
 
@@ -193,6 +197,7 @@ impl Runner {
             hosted: definition.host().map(|host| {
                 Hosted::new(host.begin(released.case(&spec), &mut world), options.check_purity)
             }),
+            backlog: Backlog::of(spec.nodes).map(Box::new),
             definition,
             spec: Arc::new(spec),
             released,
@@ -234,6 +239,12 @@ impl Runner {
         // Simulated time alone does not bound a run: nodes can exchange ever more messages in ever less time.
         if self.world.budgeted_events() >= self.spec.event_budget {
             self.cut_short(self.spent_budget());
+            return false;
+        }
+        if let Some(backlog) = &mut self.backlog
+            && let Some(reason) = backlog.after_event(&self.world, self.spec.event_budget)
+        {
+            self.cut_short(reason);
             return false;
         }
         let events = self.world.events();
