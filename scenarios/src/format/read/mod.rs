@@ -276,7 +276,7 @@ pub(crate) fn case(
     if count.is_none() {
         problems.push(missing("nodes", "say how many there are: `nodes = 3`"));
     }
-    let most = most_nodes(&header.protocol);
+    let most = most_nodes(&header.protocol, fields.get("parameters"), fields.get("topology"));
     let nodes = count.and_then(|tree| fields::limited(tree, "nodes", 1..=most, problems));
     let stop_at = fields.get("stop_at");
     if stop_at.is_none() {
@@ -453,11 +453,22 @@ fn tie(tree: &Tree, problems: &mut Problems) -> Option<TiePolicy> {
     }
 }
 
-/// Each node of some protocols keeps lists of all others. Together they take up to 18 bytes for each pair of nodes.
-fn most_nodes(protocol: &str) -> u32 {
-    const WITH_LISTS: [&str; 8] =
-        ["raft", "paxos", "multi-paxos", "commit", "saga", "chain", "craq", "primary-backup"];
-    if WITH_LISTS.contains(&protocol) { 30_000 } else { NODES_MAX }
+/// Each node of some protocols keeps lists of all others. With more nodes than this, these lists alone take over 16 GB.
+///
+/// Messages are not counted here, because only the run shows how many there are.
+fn most_nodes(protocol: &str, parameters: Option<&Tree>, topology: Option<&Tree>) -> u32 {
+    let algorithm = parameters.and_then(|tree| tree.at("algorithm")).and_then(Tree::as_text);
+    let is_clique = topology.is_none_or(|tree| tree.as_text() == Some("clique"));
+    match (protocol, algorithm) {
+        // About 54 bytes for each pair of nodes. A snapshot has a channel only for each link.
+        ("snapshot", _) if is_clique => 20_000,
+        ("chain" | "craq", _) => 20_000,
+        // Up to 18 bytes.
+        ("raft" | "paxos" | "multi-paxos" | "commit" | "saga" | "primary-backup", _) => 30_000,
+        // 8 bytes.
+        ("mutex", Some("suzuki-kasami")) => 50_000,
+        _ => NODES_MAX,
+    }
 }
 
 pub(crate) fn node_count(tree: &Tree, problems: &mut Problems) -> Option<u32> {

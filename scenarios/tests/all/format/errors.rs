@@ -246,6 +246,20 @@ x.toml:3:9: `0` is out of range
 }
 
 #[test]
+fn protocols_with_larger_lists_of_all_nodes_have_lower_limits() {
+    for (keys, limit) in [
+        ("protocol = 'chain'", 20_000),
+        ("protocol = 'snapshot'", 20_000),
+        ("protocol = 'snapshot'\ntopology = 'ring'", 100_000),
+        ("protocol = 'mutex'\nparameters = { algorithm = 'suzuki-kasami' }", 50_000),
+    ] {
+        let text = format!("format = 1\n{keys}\nnodes = {}\nstop_at = '1s'", limit + 1);
+        let errors = case_of(&text, &[]).unwrap_err().plain();
+        assert!(errors.contains(&format!("can hold\n  help: write at most {limit}\n")), "{errors}");
+    }
+}
+
+#[test]
 fn sizes_that_no_machine_can_hold_are_refused_with_their_limit() {
     let text = scenario("geography = { racks = 2, within = '1ms', between = '2ms' }");
     for (set, limit) in [
