@@ -3,8 +3,8 @@
 //! The budget of events counts a message when it arrives, which is too late. Among 100,000 replicas of PBFT, each event sends 99,999
 //! messages, so a thousand events would take 40 GB. Only counts decide here, so a run ends at the same event on every machine.
 
-use orrery_sim::World;
 use orrery_sim::erased::AnyNode;
+use orrery_sim::{NodeId, PerNode, World};
 
 /// So many messages may always be under way. With their links they take about 1 GB.
 const ALWAYS_ALLOWED: u64 = 2_000_000;
@@ -17,13 +17,22 @@ pub(super) struct Backlog {
     sent: u64,
     /// At least so many messages are under way, since an event delivers at most one.
     under_way: u64,
+    /// The effects of each node that wait for its disk. A candidate of Raft keeps all its requests there, until its vote is durable.
+    waiting_at: PerNode<u64>,
+    /// Their sum.
+    waiting: u64,
 }
 
 impl Backlog {
     /// `None` if a message between each two nodes is always allowed, as it is for 1,414 nodes.
     pub(super) fn of(nodes: u32) -> Option<Self> {
-        let nodes = u64::from(nodes);
-        (pairs(nodes) > ALWAYS_ALLOWED).then_some(Self { nodes, sent: 0, under_way: 0 })
+        (pairs(nodes.into()) > ALWAYS_ALLOWED).then(|| Self {
+            nodes: nodes.into(),
+            sent: 0,
+            under_way: 0,
+            waiting_at: PerNode::new(nodes, 0),
+            waiting: 0,
+        })
     }
 
     /// Counts the messages of the last event. Returns why the run cannot go on, if it cannot.
@@ -31,7 +40,11 @@ impl Backlog {
     pub(super) fn after_event(&mut self, world: &World<AnyNode>, budget: u64) -> Option<String> {
         let counters = world.counters();
         let sent = counters.total().sent.saturating_sub(counters.lost + counters.unlinked);
-        self.overflows_with(sent, budget).then(|| {
+        let node = world.last().event.node().filter(|id| id.index() < world.node_count() as usize);
+        let held =
+            node.map_or(0, |id| self.count_waiting(id, world.waiting_for_disk(id).size_hint().0));
+        let new = self.count_sent(sent) + held;
+        self.overflows_with(new, budget).then(|| {
             format!(
                 "more than {} messages are under way at {}, and one between each two of the {} nodes would take {} events: \
                  use fewer nodes, or raise `event_budget` if there is memory for it",
@@ -43,17 +56,30 @@ impl Backlog {
         })
     }
 
-    /// Whether the event that has raised the count of messages to `sent` was a broadcast beyond the limit.
-    ///
-    /// Other events never end a run, because their cost grows only with the nodes: 100,000 nodes may gossip to 30 peers each.
-    fn overflows_with(&mut self, sent: u64, budget: u64) -> bool {
+    /// Takes the count of all messages after an event. Returns how many the event has sent.
+    const fn count_sent(&mut self, sent: u64) -> u64 {
         let new = sent.saturating_sub(self.sent);
         self.sent = sent;
         self.under_way = self.under_way.saturating_sub(1) + new;
+        new
+    }
+
+    /// Takes the count of the effects that wait at a node. Returns by how many it has grown.
+    fn count_waiting(&mut self, node: NodeId, count: usize) -> u64 {
+        let count = count as u64;
+        let before = std::mem::replace(&mut self.waiting_at[node], count);
+        self.waiting = self.waiting - before + count;
+        count.saturating_sub(before)
+    }
+
+    /// Whether an event with so many `new` messages was a broadcast beyond the limit.
+    ///
+    /// Other events never end a run, because their cost grows only with the nodes: 100,000 nodes may gossip to 30 peers each.
+    fn overflows_with(&self, new: u64, budget: u64) -> bool {
         // Losses can take a part of a broadcast.
         let is_broadcast = new > self.nodes / 4;
         // If the budget has room for a message between each two nodes, the run may still reach its end.
-        is_broadcast && self.under_way > limit(budget) && pairs(self.nodes) > budget
+        is_broadcast && self.under_way + self.waiting > limit(budget) && pairs(self.nodes) > budget
     }
 }
 
@@ -77,7 +103,10 @@ mod tests {
     /// The event that ends a run in which each node sends so many messages at its start.
     fn last_event(nodes: u32, budget: u64, messages: u64) -> Option<u64> {
         let mut backlog = Backlog::of(nodes)?;
-        (1..=u64::from(nodes)).find(|event| backlog.overflows_with(event * messages, budget))
+        (1..=u64::from(nodes)).find(|event| {
+            let new = backlog.count_sent(event * messages);
+            backlog.overflows_with(new, budget)
+        })
     }
 
     #[test]
@@ -97,7 +126,22 @@ mod tests {
     fn messages_that_have_arrived_do_not_count() {
         let mut backlog = Backlog::of(100_000).unwrap();
         for broadcasts in 1..=30 {
-            assert!((0..100_000).all(|_| !backlog.overflows_with(broadcasts * 99_999, BUDGET)));
+            for _ in 0..100_000 {
+                let new = backlog.count_sent(broadcasts * 99_999);
+                assert!(!backlog.overflows_with(new, BUDGET));
+            }
         }
+    }
+
+    #[test]
+    fn messages_count_while_they_wait_for_a_disk() {
+        let mut backlog = Backlog::of(100_000).unwrap();
+        let last = NodeId::all(100).find(|node| {
+            let new = backlog.count_waiting(*node, 99_999);
+            backlog.overflows_with(new, BUDGET)
+        });
+        assert_eq!(last, Some(NodeId(21)));
+        backlog.count_waiting(NodeId(1), 0);
+        assert!(!backlog.overflows_with(99_999, BUDGET));
     }
 }
