@@ -25,7 +25,6 @@ impl Servers {
         shared.map_or_else(|| NodeId::all(count).collect(), |ids| Self(Cow::Borrowed(ids)))
     }
 
-    /// With one more, unless it is there.
     /// Like `contains`, but it need not search the shared list.
     pub(super) fn has(&self, server: NodeId) -> bool {
         match &self.0 {
@@ -34,6 +33,7 @@ impl Servers {
         }
     }
 
+    /// With one more, unless it is there.
     pub(super) fn insert(&mut self, server: NodeId) {
         if let Err(place) = self.0.binary_search(&server) {
             self.0.to_mut().insert(place, server);
