@@ -2,8 +2,9 @@
 
 use orrery_harness::Registry;
 
-use crate::scenario::Origin;
-use crate::{Override, Scenario, ScenarioErrors};
+use crate::error::ScenarioErrors;
+use crate::overrides::Override;
+use crate::scenario::{Origin, Scenario};
 
 pub use crate::experiment::fault_model::random_faults_of_sweep;
 pub use crate::scenario::Expansion;

@@ -50,7 +50,7 @@ fn no_command_with_another_meaning_is_proposed() {
     let folder = scratch("no-guesses");
     for (guess, reason) in [
         ("run gossip --colour red", "the variables and parameters are"),
-        ("run raft --heartbeat 50", "With `--set heartbeat=50`"),
+        ("run raft --heartbeat 50", "With `--heartbeat 50`"),
         ("run raft --reorder", "write a duration"),
         ("run raft --jitter 5ms", "a range"),
         ("run raft --crash random", "`--random-faults`"),

@@ -212,7 +212,7 @@ fn a_hunt_says_why_its_goal_has_more_time() {
         search.seed(seed).events(3_000).run(&mut |_| ControlFlow::Continue(())).unwrap().1
     });
     let text = found.unwrap().shrink(&*subject).unwrap().to_string();
-    assert!(text.contains("3 times its limit"), "{text}");
+    assert!(text.contains("within 2.6s of") && text.contains("adds 600ms to the stated"), "{text}");
 }
 
 #[test]

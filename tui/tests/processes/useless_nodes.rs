@@ -311,6 +311,7 @@ fn no_way_passes_nodes_that_were_equal_only_at_the_start() {
         let property = Property { name: "equal", lines: [RESTART, goal], notices: &[], ways: &[] };
         let folder = prepare(&property, "convergence-in-programs");
         folder.run("sed -i.old 's/^nodes = 1/nodes = 2/' s.toml store/tests/s.toml", 0, &[]);
+        folder.write("node.py", &NODE.replace(r#""leader""#, r#""server""#));
         folder.run("rm -r work && orrery assignment start ./store --in python --out work", 0, &[]);
         for way in WAYS.iter().map(|way| way.replace("nodes=1", "nodes=2")) {
             let text = folder.run(&format!("({way}) 2>&1; echo exit $?"), 0, &[]);

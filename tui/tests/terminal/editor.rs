@@ -30,6 +30,7 @@ fn the_start_screen_leads_to_an_experiment_whose_flags_are_edited() {
     wait_for_first_line(&mut terminal, &["leader@2s..4s  "]);
     terminal.press("u");
     wait_for_first_line(&mut terminal, &[seven]);
+    terminal.press("\r");
     terminal.wait_for("q back to list");
     terminal.press("q");
     terminal.wait_for("Blockchains");

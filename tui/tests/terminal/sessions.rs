@@ -65,6 +65,8 @@ fn q_quits_an_experiment_that_was_opened_from_the_shell() {
     // Tab leads from the story view to the debugger.
     for keys in ["q", "\tq"] {
         let mut terminal = Terminal::open(&["tui", "2pc", "--crash", "coordinator@voted"]);
+        terminal.wait_for("Enter goes on");
+        terminal.press("\r");
         terminal.wait_for("q quit");
         terminal.press(keys);
         assert_eq!(terminal.closed(), 0);

@@ -71,8 +71,8 @@ pub(in crate::find) struct Arena {
     pub oracle: Option<Oracle>,
     /// The kind of suspect at which an episode ends, because an example of it is sought.
     pub suspect: Option<String>,
-    /// Whether the goals keep the limits that their user has stated.
-    pub has_stated_limits: bool,
+    /// What is added to the limits of the goals, if their user has stated them. Other limits are multiplied by [`SLACK`].
+    pub added_to_limits: Option<Duration>,
     /// Whether a wrong history gets an explanation. It gets none while a failure is shrunk.
     pub explains: bool,
 }
@@ -131,7 +131,7 @@ impl Arena {
         Ok(Some(Self {
             operations,
             has_general_goals: has_general_goals(&base),
-            has_stated_limits: stated_goals.is_some(),
+            added_to_limits: stated_goals.map(|_| open_time(&base)),
             entries,
             majorities: Majorities::draw(nodes, kind.groups(), dice),
             end_share,

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use orrery_sim::Duration;
+
 use super::{Method, substitute, violated};
 use crate::find::adversary::{SLACK, Script};
 use crate::find::counterexample::Counterexample;
@@ -134,14 +136,14 @@ impl Found {
         is_due: &dyn Fn() -> bool,
     ) -> Result<Finding, CaseError> {
         let substitute = self.shrunk_substitute(subject, is_due);
-        let mut has_stated_limits = false;
+        let mut added_to_limits = None;
         let (mut case, report) = match (substitute, self.find) {
-            (Some((spec, report, is_stated)), _) => {
-                has_stated_limits = is_stated;
+            (Some((spec, report, added)), _) => {
+                added_to_limits = added;
                 (spec.to_case(), report)
             }
             (None, Find::Script(script)) => {
-                has_stated_limits = script.arena.has_stated_limits;
+                added_to_limits = script.arena.added_to_limits;
                 let (spec, report) = script.shrunk(is_due)?;
                 (spec.to_case(), report)
             }
@@ -166,24 +168,28 @@ impl Found {
         // The case has only the goal that was missed.
         if let Some(goal) = case.checks.goals.first()
             && case.is_episode()
-            && !has_stated_limits
             && goal.after.is_some()
-            && case.checks.lasting(&goal.name).is_none()
         {
-            found.add_fact(&format!(
-                "a hunt gives a goal at least {SLACK} times its limit, because it leaves more to repair than a run does"
-            ));
+            match added_to_limits {
+                None if case.checks.lasting(&goal.name).is_none() => found.add_fact(&format!(
+                    "a hunt gives a goal at least {SLACK} times its limit, because it leaves more to repair than a run does"
+                )),
+                Some(added) if added > Duration::ZERO => found.add_fact(&format!(
+                    "a hunt adds {added} to the stated limit, in which an interrupted operation times out at every node"
+                )),
+                _ => {}
+            }
         }
         Ok(Finding::new(found, report))
     }
 
-    /// The smallest form of an episode that fails like the whole run, and whether its goals have their stated limits. After
+    /// The smallest form of an episode that fails like the whole run, and what was added to its stated limits. After
     /// any error, the whole run is still there.
     fn shrunk_substitute(
         &self,
         subject: &dyn Subject,
         is_due: &dyn Fn() -> bool,
-    ) -> Option<(RunSpec, Report, bool)> {
+    ) -> Option<(RunSpec, Report, Option<Duration>)> {
         let world = self.world.as_ref()?;
         let Find::Run(run) = &self.find else { return None };
         if run.1.events <= SHORT_RUN {
@@ -191,8 +197,8 @@ impl Found {
         }
         let script = substitute::episode(&*subject.definition()?, world, &run.1.finding()?, is_due);
         let script = script.ok()??;
-        let has_stated_limits = script.arena.has_stated_limits;
+        let added_to_limits = script.arena.added_to_limits;
         let (spec, report) = script.shrunk(is_due).ok()?;
-        Some((spec, report, has_stated_limits))
+        Some((spec, report, added_to_limits))
     }
 }

@@ -22,17 +22,19 @@ struct Pending {
     node: NodeId,
     /// Such as "its timer `report`".
     name: String,
+    /// The number of the event that has set it.
+    set_by: u64,
     due: SimTime,
 }
 
 impl Pending {
-    fn new(node: NodeId, timer: &AnyTimer, due: SimTime) -> Self {
+    fn new(node: NodeId, timer: &AnyTimer, set_by: u64, due: SimTime) -> Self {
         let name = match readable(Value::of(timer)) {
             // A node whose only timer is `()` has no name for it.
             Value::Null => String::from("its timer"),
             value => format!("its timer `{}`", value.to_string().trim_matches('"')),
         };
-        Self { node, name, due }
+        Self { node, name, set_by, due }
     }
 }
 
@@ -59,9 +61,9 @@ impl Lateness {
     pub(super) fn observe(&mut self, world: &World<AnyNode>, is_true: bool) {
         let step = world.last();
         if let Event::Timer { node, timer, .. } = &step.event
-            && step.cause.is_some_and(|set_by| set_by <= self.last_event_in_time)
+            && let Some(set_by) = step.cause.filter(|set_by| *set_by <= self.last_event_in_time)
         {
-            self.last_timer = Some(Pending::new(*node, timer, step.time));
+            self.last_timer = Some(Pending::new(*node, timer, set_by, step.time));
         }
         if is_true {
             self.came_true = Some(step.time);
@@ -82,6 +84,17 @@ impl Lateness {
             let millis = time.since(start.1).as_nanos().div_ceil(1_000_000);
             format!("{} after {}", Duration::from_millis(millis), start.1)
         };
+        let waited = |Pending { node, name, due, .. }: &Pending| {
+            format!("{node} waited for {name} until {}", when(*due))
+        };
+        // Such a timer has outlasted the whole limit, or is due long after it.
+        let long_after = start.1.saturating_add(limit.checked_mul_ratio(5, 4).unwrap_or(limit));
+        let is_long = |timer: &Pending| {
+            let is_of_culprit = culprits.is_empty() || culprits.contains(&timer.node);
+            let was_pending = timer.set_by <= self.last_event_in_time;
+            is_of_culprit && (timer.set_by <= start.0 || (was_pending && timer.due > long_after))
+        };
+
         let mut facts = vec![];
         if let Some(time) = self.came_true {
             facts.push(format!("it came true only {}", when(time)));
@@ -90,15 +103,14 @@ impl Lateness {
                 let late = time.since(start.1).saturating_sub(limit);
                 time.since(timer.due).as_nanos() <= late.as_nanos() / 2
             };
-            if let Some(Pending { node, name, due }) =
-                self.last_timer.as_ref().filter(has_taken_long)
-            {
-                facts.push(format!("{node} waited for {name} until {}", when(*due)));
-            }
-        } else if let Some(Pending { node, name, due }) =
-            self.long_timer(start, limit, culprits, world)
+            facts.extend(self.last_timer.as_ref().filter(has_taken_long).map(waited));
+        } else if let Some(Pending { node, name, due, .. }) =
+            pending_timers(world).filter(is_long).min_by_key(|timer| timer.due)
         {
             facts.push(format!("{node} still waits for {name}, which is due only {}", when(due)));
+        } else if let Some(timer) = self.last_timer.as_ref().filter(|timer| is_long(timer)) {
+            // The run has ended before that timer could have an effect.
+            facts.push(waited(timer));
         } else {
             return facts;
         }
@@ -106,30 +118,13 @@ impl Lateness {
         facts.push(format!("if the nodes may take so long, give the goal a longer limit{shorter}"));
         facts
     }
+}
 
-    /// The next of the pending timers that have outlasted the whole limit, or that are due long after it.
-    fn long_timer(
-        &self,
-        (first_event, since): (u64, SimTime),
-        limit: Duration,
-        culprits: &[NodeId],
-        world: &World<AnyNode>,
-    ) -> Option<Pending> {
-        let long_after = since.saturating_add(limit.checked_mul_ratio(5, 4)?);
-        let mut next: Option<Pending> = None;
-        for node in NodeId::all(world.node_count()) {
-            if !culprits.is_empty() && !culprits.contains(&node) {
-                continue;
-            }
-            for ((timer, due), set_by) in world.timers(node).zip(world.timer_causes(node)) {
-                let Some(due) = due else { continue };
-                let is_long = set_by <= first_event
-                    || (set_by <= self.last_event_in_time && due > long_after);
-                if is_long && next.as_ref().is_none_or(|earlier| due < earlier.due) {
-                    next = Some(Pending::new(node, &timer, due));
-                }
-            }
-        }
-        next
-    }
+fn pending_timers(world: &World<AnyNode>) -> impl Iterator<Item = Pending> {
+    NodeId::all(world.node_count()).flat_map(move |node| {
+        let timers = world.timers(node).zip(world.timer_causes(node));
+        timers.filter_map(move |((timer, due), set_by)| {
+            Some(Pending::new(node, &timer, set_by, due?))
+        })
+    })
 }

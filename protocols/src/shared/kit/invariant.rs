@@ -201,12 +201,15 @@ impl<N: Node + Clone> Monitor<N> for Eventually<N> {
     }
 }
 
-/// Requires that no event is pending.
+/// Requires that no event is pending, also at a paused node.
 ///
 /// # Errors
 /// A sentence that says that the run has ended too early.
 pub fn require_idle<N: Node>(world: WorldRef<'_, N>) -> Result<(), String> {
-    require(world.next_time().is_none(), "the run ends while events are still pending")
+    require(world.next_time().is_none(), "the run ends while events are still pending")?;
+    // Its messages and timers wait in its inbox, and not in the queue of events.
+    let is_one_paused = NodeId::all(world.node_count()).any(|id| world.is_paused(id));
+    require(!is_one_paused, "a node is paused at the end")
 }
 
 fn judge(rule: &'static str, source: &'static str, facts: Facts) -> Result<(), Violation> {
