@@ -358,6 +358,17 @@ fn a_fault_without_effect_is_refused_only_when_it_is_typed() {
 }
 
 #[test]
+fn an_empty_fault_in_a_file_is_no_fault() {
+    let folder = scratch("empty-faults");
+    for key in ["wipe", "crash", "partition"] {
+        folder.write("f.toml", &format!("protocol = 'raft'\nduration = '2s'\n{key} = ''\n"));
+        let output = folder.typed("run f.toml --json");
+        assert!(has(&err(&output), &format!("this {key} is empty, so it has no effect")));
+        assert!(output.status.success() && out(&output).contains(r#""ledger":{}"#), "{key}");
+    }
+}
+
+#[test]
 fn only_the_token_of_a_corrected_form_gets_a_note() {
     let folder = scratch("corrected-forms");
     let token = |second_pause: &str| {

@@ -45,7 +45,7 @@ pub(crate) enum Origin {
     Typed,
     /// A token, a link or a file holds them. A fault without effect gets a note.
     Stored,
-    /// A recording of release 0.1.6 holds them. Two later steps of the expansion are left out, so that it keeps its run.
+    /// A recording of release 0.1.6 holds them. The later steps of the expansion are left out, so that it keeps its run.
     RecordingOf016,
     /// A recording of release 0.1.7 holds them. The limits of its goals grow with the outages, so that it keeps its run.
     RecordingOf017,

@@ -18,6 +18,11 @@ fn faults_of(document: &Tree) -> Vec<Fault> {
     fault::read_all(document, &mut Problems::default())
 }
 
+/// Whether a fault is empty, as in `--wipe=`.
+pub(crate) fn has_empty_fault(document: &Tree) -> bool {
+    faults_of(document).iter().any(Fault::is_empty)
+}
+
 /// Whether a fault may end during another one of the same node, as in `--pause n2@1s..5s --pause n2@2s..3s`.
 pub(crate) fn has_overlapping_faults(document: &Tree) -> bool {
     let faults = faults_of(document);

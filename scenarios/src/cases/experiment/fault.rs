@@ -77,6 +77,11 @@ pub(super) struct Fault {
 }
 
 impl Fault {
+    /// Whether it is written as an empty text, as in `wipe = ""`.
+    pub(super) fn is_empty(&self) -> bool {
+        self.tree.as_text().is_some_and(|text| text.trim().is_empty())
+    }
+
     /// Whether it hits a node, and names none.
     pub(super) fn needs_victim(&self) -> bool {
         self.who.is_empty() && self.kind != Kind::Partition
@@ -93,7 +98,7 @@ pub(super) fn read_all(document: &Tree, problems: &mut Problems) -> Vec<Fault> {
                 (_, Some(text)) if text.trim().is_empty() => {
                     let help = format!("write one such as `{}`, or leave it out", kind.example());
                     let problem = tree.problem(format!("this {} is empty", kind.word())).help(help);
-                    problems.tolerate(problem, "it means the same as `true`");
+                    problems.tolerate(problem, "it has no effect");
                     String::new()
                 }
                 (_, Some(text)) => text,

@@ -42,7 +42,9 @@ pub(crate) fn complete(
     problems: &mut Problems,
 ) {
     short::copy_misnamed(document);
-    let faults = fault::read_all(document, problems);
+    let mut faults = fault::read_all(document, problems);
+    // Release 0.1.6 read an empty fault as the option alone.
+    faults.retain(|fault| !fault.is_empty() || origin == Origin::RecordingOf016);
     base::inherit(document, subject, fault::last_time(&faults), problems);
     crate::adaptive::complete(document, subject);
     if starts_from_base(document) {

@@ -137,6 +137,10 @@ const REVISIONS: &[Change] = &[
         &["linux"],
         "a rewritten file is written at `close`, and keepalive, `terminate` and final reads are corrected; `--set kernel_revision=4` gives the earlier run",
     ),
+    Change {
+        scope: Scope::Scenarios(corrected::has_empty_fault),
+        what: "an empty fault has no effect, and no longer hits the usual victim",
+    },
 ];
 
 /// Changes that were made before tokens had revisions. A token of revision 0 may be older or younger than they are.
