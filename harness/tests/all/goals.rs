@@ -86,7 +86,8 @@ fn swept<N: Testable>(test: PropertyTest<N>) -> Option<String> {
 
 #[test]
 fn a_node_that_backs_off_beyond_the_stated_limit_fails() {
-    for (cap, limit) in [(300, 60), (120, 60), (90, 60), (45, 30)] {
+    let cases = [(300, 60), (120, 60), (90, 60), (45, 30)];
+    for (cap, limit) in cases.into_iter().take(crate::size(1, 4)) {
         let failure = checked(agents(secs(cap), secs(limit))).expect("a late agent");
         assert!(failure.contains("its timer `Report`"), "{failure}");
         assert!(failure.contains("a longer limit, or make the outages shorter"), "{failure}");

@@ -4,6 +4,7 @@ use std::sync::{Arc, LazyLock};
 
 use orrery::harness::standing::Standing;
 use orrery::harness::{Case, Registry, Session, Subject};
+use orrery::scenarios::internal::{Expansion, expand, for_stored_overrides};
 use orrery::scenarios::lesson::Lesson;
 use orrery::scenarios::{Catalogue, Override, PlanFile, Resolved, Scenario, Token, TokenError};
 use orrery::ui::Place;

@@ -1,5 +1,7 @@
 """A client for `g-set` or `g-counter` that keeps its numbers in a file of its node. On n2, it never answers."""
 
+from __future__ import annotations
+
 import json
 import os
 import sys
@@ -12,7 +14,7 @@ for line in sys.stdin:
         if request["type"] == "add":
             print(request.get("element", request.get("delta")), file=file, flush=True)
             os.fsync(file.fileno())
-            reply = {"type": "add_ok"}
+            reply: dict[str, object] = {"type": "add_ok"}
         else:
             file.seek(0)
             numbers = [int(word) for word in file.read().split()]
