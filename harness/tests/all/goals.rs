@@ -85,14 +85,18 @@ fn swept<N: Testable>(test: PropertyTest<N>) -> Option<String> {
 }
 
 #[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_node_that_backs_off_beyond_the_stated_limit_fails() {
-    let cases = [(300, 60), (120, 60), (90, 60), (45, 30)];
-    for (cap, limit) in cases.into_iter().take(crate::size(1, 4)) {
+    for (cap, limit) in [(300, 60), (120, 60), (90, 60), (45, 30)] {
         let failure = checked(agents(secs(cap), secs(limit))).expect("a late agent");
         assert!(failure.contains("its timer `Report`"), "{failure}");
         assert!(failure.contains("a longer limit, or make the outages shorter"), "{failure}");
         assert!(!failure.contains("times its limit"), "{failure}");
     }
+}
+
+#[test]
+fn a_run_with_long_outages_finds_a_node_that_backs_off_too_far() {
     assert!(swept(agents(secs(300), secs(60)).outages(secs(0)..secs(600))).is_some());
 }
 
