@@ -40,3 +40,9 @@ pub type Json = serde_json::Value;
 
 /// The rule that an echo which is refused or not answered violates.
 pub const EVERY_ECHO: &str = "every echo returns";
+
+/// What only Orrery's other crates need. Nothing here is promised: it can change or go in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::check::judge_with_entries;
+}

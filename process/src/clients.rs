@@ -170,7 +170,7 @@ pub(crate) fn judge(
     entries: Option<&[u32]>,
 ) -> Judgement {
     let source = || format!("workload {}", test.workload.name());
-    match test.judge_with_entries(operations, extent, entries) {
+    match orrery_maelstrom::internal::judge_with_entries(test, operations, extent, entries) {
         Finding::Holds => Judgement::Holds,
         Finding::Unknown(reason) => Judgement::Unknown(reason),
         Finding::Violated(violation) => Judgement::Violated(Box::new(Failure {

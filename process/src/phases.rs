@@ -219,7 +219,8 @@ fn plan_final_reads(case: &mut Case, test: &Test, entries: Option<&[u32]>) {
     // In Maelstrom, each client reads its own node.
     let reads = if test.as_maelstrom { count as usize } else { nodes.len() };
     for (client, &node) in (1..=count).cycle().zip(nodes.iter().cycle()).take(reads) {
-        let (client, node) = (ClientId(client), NodeId(node));
+        let client = ClientId(client);
+        let node = NodeId(node);
         for operation in test.final_requests() {
             let request = Action::Request { client, operation, to: Some(Target::Node(node)) };
             case.plan.items.push(item(None, at, request));

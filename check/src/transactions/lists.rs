@@ -220,7 +220,9 @@ impl Analysis<'_> {
         if has_own && read.is_none_or(|read| read == now) {
             return;
         }
-        let (id, name, now) = (history.id(txn), history.key_name(key), self.quote(txn, step));
+        let id = history.id(txn);
+        let name = history.key_name(key);
+        let now = self.quote(txn, step);
         let earlier = &history.steps(txn)[..step as usize];
         let appended: Vec<Atom> =
             earlier.iter().filter(|micro| micro.key == key).filter_map(Micro::written).collect();
@@ -305,14 +307,17 @@ impl Analysis<'_> {
             return;
         }
         let history = self.history;
-        let (one, other, name) = (history.id(first), history.id(txn), history.key_name(key));
+        let one = history.id(first);
+        let other = history.id(txn);
+        let name = history.key_name(key);
         let first_step = history.steps(first).iter().position(|micro| is_read_of(key, micro));
         let first_step = first_step.expect("an updater has read the key") as u32;
         // The lists can differ in the elements of transactions that have aborted, or that the explanation leaves out.
         let deeds = if history.quoted_list(first, first_step) == history.quoted_list(txn, step) {
             format!("{one} and {other} both read the same {name} and then appended to it")
         } else {
-            let (its, others) = (self.quote(first, first_step), self.quote(txn, step));
+            let its = self.quote(first, first_step);
+            let others = self.quote(txn, step);
             format!(
                 "{one} read {name} as {its} and {other} as {others}, and then both appended to it"
             )
@@ -437,8 +442,11 @@ impl Analysis<'_> {
         if writer.txn == txn {
             return;
         }
-        let (id, name, appender) = (history.id(txn), history.key_name(key), history.id(writer.txn));
-        let (seen, missed) = (history.atom_name(atom), history.atom_name(last));
+        let id = history.id(txn);
+        let name = history.key_name(key);
+        let appender = history.id(writer.txn);
+        let seen = history.atom_name(atom);
+        let missed = history.atom_name(last);
         // The list can go on with the elements of transactions that the explanation leaves out.
         let is_own = |atom: Atom| history.writer_of(key, atom).is_some_and(|it| it.txn == txn);
         let end = history.quoted_list(txn, step).iter().rfind(|&&atom| !is_own(atom));

@@ -31,21 +31,20 @@ pub(crate) use report::{call, describe};
 /// The result of a check. The error is a finding other than [`Finding::Holds`].
 type Checked<T = ()> = Result<T, Finding>;
 
+/// Like [`Test::judge`], if clients ask only the nodes in `entries`. The other nodes need not answer a final read.
+pub fn judge_with_entries(
+    test: &Test,
+    history: &[Operation],
+    extent: Extent,
+    entries: Option<&[u32]>,
+) -> Finding {
+    test.check(history, extent, entries).err().unwrap_or(Finding::Holds)
+}
+
 impl Test {
     /// Judges a history whose operations are in the order of their invocations.
     pub fn judge(&self, history: &[Operation], extent: Extent) -> Finding {
-        self.judge_with_entries(history, extent, None)
-    }
-
-    /// The same, if clients ask only the nodes in `entries`. The other nodes need not answer a final read.
-    #[doc(hidden)]
-    pub fn judge_with_entries(
-        &self,
-        history: &[Operation],
-        extent: Extent,
-        entries: Option<&[u32]>,
-    ) -> Finding {
-        self.check(history, extent, entries).err().unwrap_or(Finding::Holds)
+        judge_with_entries(self, history, extent, None)
     }
 
     /// Returns how long each element of `broadcast` or `g-set` took to become stable, sorted.

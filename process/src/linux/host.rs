@@ -76,7 +76,11 @@ pub(super) fn connect(links: &mut Links, revision: Revision) {
 impl Machines {
     /// The numbers of the nodes that get a workload's final reads. `None` stands for all nodes.
     fn entries_for_final_reads(&self, case: &Case) -> Option<Vec<u32>> {
-        phases::entries_of(case).filter(|_| self.parameters.revision() >= Revision::REWRITES)
+        if self.parameters.revision() >= Revision::REWRITES {
+            phases::entries_of(case)
+        } else {
+            None
+        }
     }
 
     fn run_of(&self, case: &Case) -> Result<Run, String> {

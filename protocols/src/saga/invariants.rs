@@ -66,7 +66,10 @@ impl BalancesAreSteps {
     /// What a step adds to the balances of its bank.
     fn amount(&self, step: StepId, state: Option<&(Progress, Posting)>) -> i64 {
         let stands = matches!(state, Some((Progress::Executed, _)));
-        let postings = self.postings.get(&step.saga).filter(|_| stands);
+        if !stands {
+            return 0;
+        }
+        let postings = self.postings.get(&step.saga);
         postings.map_or(0, |steps| steps[step.number as usize].amount)
     }
 

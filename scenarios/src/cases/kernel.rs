@@ -35,7 +35,9 @@ pub(crate) fn add_usual_sync(
 /// none if the run had the latest revision of its day.
 pub(crate) fn copy_revision(document: &Tree, expanded: &mut Tree) {
     const PATH: &str = "parameters.kernel_revision";
-    if let Some(revision) = document.at(PATH).filter(|_| expanded.at(PATH).is_none()) {
+    if expanded.at(PATH).is_none()
+        && let Some(revision) = document.at(PATH)
+    {
         expanded.set(PATH, revision.clone());
     }
 }

@@ -310,7 +310,10 @@ impl Scenario {
         if let Some(subject) = subject {
             check_bugs(bugs, subject, &mut problems);
         }
-        let (Some(mut case), Some(ready), true) = (case, ready, problems.is_empty()) else {
+        if !problems.is_empty() {
+            return Err(problems.into_errors(&self.name, &self.text));
+        }
+        let Some((mut case, ready)) = case.zip(ready) else {
             return Err(problems.into_errors(&self.name, &self.text));
         };
         crate::adaptive::apply(&mut case, &document, subject, self.origin);

@@ -212,7 +212,8 @@ pub(super) fn load(
 /// The parameter by which `other` chooses another algorithm than `scenario`, such as `algorithm = "central"`.
 fn other_algorithm(cli: &Cli, scenario: &Scenario, other: &Scenario) -> Option<String> {
     let parameters = |it: &Scenario| Some(it.case(&cli.registry, None, &[], &[]).ok()?.parameters);
-    let (own, others) = (parameters(scenario)?, parameters(other)?);
+    let own = parameters(scenario)?;
+    let others = parameters(other)?;
     // A word chooses among variants. A number or a time, such as "50ms", only tunes one.
     let is_word =
         |value: &Json| value.as_str().is_some_and(|it| it.starts_with(char::is_alphabetic));

@@ -342,7 +342,7 @@ fn restore_limits(base: &mut RunSpec, stated: &[Goal]) -> Option<Duration> {
     }
     // A goal without `after` and without a limit has the whole time.
     let has_open_end = base.checks.goals.iter().any(|goal| goal.within.is_none());
-    longest.filter(|_| !has_open_end)
+    if has_open_end { None } else { longest }
 }
 
 /// How long an operation that the adversary has interrupted may keep its client. It may have to try every node first.

@@ -309,7 +309,9 @@ impl<'a> Scales<'a> {
     pub(super) fn keep_stated_limits(&self, scaled: &mut RunSpec) -> Option<Duration> {
         let mut shortest: Option<Duration> = None;
         for (goal, stated) in scaled.checks.goals.iter_mut().zip(&self.spec.checks.goals) {
-            if let Some(limit) = stated.within.filter(|_| follows_faults(goal)) {
+            if follows_faults(goal)
+                && let Some(limit) = stated.within
+            {
                 goal.within = Some(limit);
                 shortest = Some(shortest.map_or(limit, |other| other.min(limit)));
             }

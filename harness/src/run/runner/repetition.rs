@@ -47,11 +47,12 @@ impl Allowances {
     pub(super) fn of(stated: &RunSpec, drawn: &RunSpec) -> Option<Self> {
         let has_stated_limits = stated.adaptation.is_some_and(|it| !it.leaves_limits);
         let goals = stated.checks.goals.iter().zip(&drawn.checks.goals);
-        let stated_limits: Vec<_> = goals
-            .map(|(own, grown)| {
-                own.within.filter(|_| has_stated_limits && own.within != grown.within)
-            })
-            .collect();
+        let stated_limits: Vec<_> =
+            goals
+                .map(|(own, grown)| {
+                    if has_stated_limits && own.within != grown.within { own.within } else { None }
+                })
+                .collect();
         let lacks_operation = !drawn.checks.goals.is_empty() && lacks_operation(stated, drawn);
         let differs = lacks_operation || stated_limits.iter().any(Option::is_some);
         differs.then_some(Self { lacks_operation, stated_limits })

@@ -319,7 +319,9 @@ fn properties(results: &SweepResults, output: &mut Output) -> Result<(), CliErro
         let (name, count, rest) = (&result.name, grouped(*count), rest.unwrap_or_default());
         output.line(format!("  {label:9} {name}: in {count} of {runs} runs{rest}"))?;
     }
-    if let Some(recovery) = slowest_recovery(results).filter(|_| results.report.as_expected) {
+    if results.report.as_expected
+        && let Some(recovery) = slowest_recovery(results)
+    {
         output.line(format!("  goals     {recovery}"))?;
     }
     for sum in results.properties.iter().filter(|sum| !sum.result.counts.is_empty()) {

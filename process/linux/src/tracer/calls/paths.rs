@@ -301,7 +301,10 @@ impl Tracer {
         let entry = self.kernel.files.get(fd).map(|file| file.entry);
         self.release(fd);
         // That close was not the program's, so the file still waits for one.
-        if let (Ok(()), Ok(entry), 0) = (&result, entry, length) {
+        if result.is_ok()
+            && length == 0
+            && let Ok(entry) = entry
+        {
             self.kernel.note_emptied(entry);
         }
         result
