@@ -83,7 +83,7 @@
 //! [`Node`](orrery_sim::Node).
 
 #![forbid(unsafe_code)]
-// The lint does not accept an `expect` at a narrower place. `run/panics.rs`, `run/runner/gauge.rs` and
+// The lint does not accept an `expect` at a narrower place. `support/panics.rs`, `run/runner/gauge.rs` and
 // `property/watchdog.rs` say why they need thread-local state.
 #![expect(
     clippy::disallowed_macros,
@@ -94,6 +94,7 @@
 mod compat;
 pub mod explore;
 mod find;
+mod paths;
 pub mod property;
 mod registered;
 mod run;
@@ -120,34 +121,7 @@ pub mod node {
     pub use serde::{Deserialize, Serialize};
 }
 
-/// A registered protocol without its types, for scenario files, the command line and the debugger.
-pub mod subject {
-    pub use crate::find::subject::{Registry, Subject, Summarised};
-    pub use crate::registered::registered;
-    pub use crate::run::case::{CaseError, RunOptions};
-    pub use crate::view::session::Illustration;
-}
-
-pub use find::{counterexample, determinism, hunt, inevitable, saved, search, shrink, sweep};
-#[doc(hidden)]
-pub use run::adaptive;
-pub use run::{
-    case, definition, history, host, motif, never, properties, report, runner, service, statistics,
-    swarm, upgrade,
-};
-#[doc(hidden)]
-pub use support::content::digest_of_bytes;
-#[doc(hidden)]
-pub use support::names::constant as intern;
-pub use support::text;
-#[doc(hidden)]
-pub use support::traceback;
-pub use view::{
-    describe, figure, live, marks, play, recording, scan, scan as lookout, session, standing,
-    story, why,
-};
-#[doc(hidden)]
-pub use view::{fault, progress, tell, timeline, words};
+pub use paths::*;
 
 pub use case::Case;
 pub use definition::{Definition, Testable};
@@ -159,6 +133,10 @@ pub use runner::Runner;
 pub use session::{Session, WorldView};
 pub use subject::{CaseError, Registry, RunOptions, Subject};
 pub use support::atomic_file::{write_atomically, write_atomically as write_whole};
+#[doc(hidden)]
+pub use support::content::digest_of_bytes;
+#[doc(hidden)]
+pub use support::names::constant as intern;
 
 pub use orrery_check as check;
 pub use orrery_sim as sim;

@@ -11,29 +11,29 @@ use orrery_sim::buggify::Site;
 use orrery_sim::registration::{Registration, Statistic, Workload};
 use orrery_sim::{Bug, Node, NodeId, Protocol, Vocabulary};
 
+use crate::compat::history::history_of;
+use crate::compat::subject::Subject;
 use crate::explore::{self, Exploration, ExploreOptions};
+use crate::find::digests::{Trace, trace};
 use crate::find::hunt::{self, Hunt, HuntOptions};
 use crate::find::saved::Replay;
 use crate::find::shrink::Witness;
-use crate::find::subject::Subject;
-use crate::find::trace::{Trace, trace};
-use crate::run::case::{Case, CaseError, RunOptions};
-use crate::run::codec::{Codec, Transferable};
-use crate::run::definition::{Definition, Testable, definition, definition_with, erased};
-use crate::run::history;
-use crate::run::host::Hosting;
-use crate::run::model::Judge;
-use crate::run::properties::{Checklist, PropertyResult};
-use crate::run::replay_verdict::ReplayVerdict;
-use crate::run::report::Report;
+use crate::run::checks::replay_verdict::ReplayVerdict;
+use crate::run::checks::statistics;
+use crate::run::histories::model::Judge;
+use crate::run::protocol::codec::{Codec, Transferable};
+use crate::run::protocol::definition::{Definition, Testable, definition, definition_with, erased};
+use crate::run::protocol::host::Hosting;
 use crate::run::runner::Runner;
-use crate::run::statistics;
+use crate::run::spec::case::{Case, CaseError, RunOptions};
+use crate::run::verdict::properties::{Checklist, PropertyResult};
+use crate::run::verdict::report::Report;
+use crate::view::events::marks::Mark;
 use crate::view::live::{self, LiveSession};
-use crate::view::marks::Mark;
-use crate::view::progress::Progress;
 use crate::view::recording::{Line, Recorder, Source};
+use crate::view::report::Narrative;
+use crate::view::report::progress::Progress;
 use crate::view::session::{Header, Illustration, Row, Session};
-use crate::view::tell::Narrative;
 
 /// The subject of a protocol, with its default parameters, and the verdict of the saved failure that it shows.
 struct SubjectOf(Arc<dyn Definition>, Option<ReplayVerdict>);
@@ -282,6 +282,6 @@ impl Subject for SubjectOf {
         Ok(Box::new(recorder))
     }
     fn history(&self, case: &Case) -> Result<Vec<Record>, CaseError> {
-        history::of_case(&*self.0, case)
+        history_of(&*self.0, case)
     }
 }

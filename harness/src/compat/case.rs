@@ -9,13 +9,13 @@ use orrery_sim::{Predicate, SimTime};
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
-use crate::run::adaptive::Stated;
-use crate::run::case::{Case, Swarm};
-use crate::run::definition::Definition;
-use crate::run::kernel::POWER_FAILURE;
-use crate::run::properties::PropertyResult;
+use crate::run::faults::adaptive::Stated;
+use crate::run::protocol::definition::Definition;
+use crate::run::protocol::kernel::POWER_FAILURE;
+use crate::run::protocol::upgrade::NewVersion;
+use crate::run::spec::case::{Case, Swarm};
 use crate::run::spec::{PlanSpec, RunSpec, start_of_episode};
-use crate::run::upgrade::NewVersion;
+use crate::run::verdict::properties::PropertyResult;
 
 /// The key of [`Swarm::counts`] that holds the number of aimed faults.
 const AIMED: Family = Family::Moment;
@@ -201,7 +201,8 @@ impl Case {
     #[doc(hidden)]
     pub fn requests_left_out(&self, definition: &dyn Definition) -> Vec<PropertyResult> {
         let definition = definition.with(&self.parameters);
-        definition.map_or(vec![], |it| crate::run::administration::left_out(&*it, &self.into()))
+        definition
+            .map_or(vec![], |it| crate::run::checks::administration::left_out(&*it, &self.into()))
     }
 
     /// Whether its swarm has drawn a power failure of all machines.

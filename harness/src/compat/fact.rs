@@ -10,7 +10,7 @@
 use std::borrow::Cow;
 use std::ops::Range;
 
-use crate::run::finding::Fact;
+use crate::run::verdict::finding::Fact;
 
 const OUTPUT: &str = "output: ";
 

@@ -2,8 +2,8 @@
 
 use orrery_sim::world::Impurity;
 
-use crate::run::finding::{Fact, Finding};
-use crate::run::report::{Failure, FailureKind, Report, Verdict};
+use crate::run::verdict::finding::{Fact, Finding};
+use crate::run::verdict::report::{Failure, FailureKind, Report, Verdict};
 
 impl FailureKind {
     /// The kind of a failure of `rule` that is [found by](Failure::found_by) this check.

@@ -4,8 +4,8 @@ use orrery_sim::plan::ActionKind;
 
 use super::effect::EffectKind;
 use super::failure::without_source;
-use crate::view::fault::{Fault, FaultKind, Lasting, Links};
-use crate::view::recording::text::{UNCHANGED, sides};
+use crate::view::events::fault::{Fault, FaultKind, Lasting, Links};
+use crate::view::events::recorded_text::{UNCHANGED, sides};
 use crate::view::session::{Row, RowKind};
 
 const TIMER: &str = "timer ";

@@ -8,11 +8,11 @@ use orrery_explore::{Order, Progress};
 
 use super::search::Search;
 use super::{Exclusion, Explored, Faults, Resources, excluded, rising};
-use crate::run::case::{Case, CaseError};
-use crate::run::definition::Definition;
-use crate::run::never::Never;
-use crate::run::report::{Failure, Report, Verdict};
-use crate::run::sample;
+use crate::run::checks::never::Never;
+use crate::run::protocol::definition::Definition;
+use crate::run::runner::sample;
+use crate::run::spec::case::{Case, CaseError};
+use crate::run::verdict::report::{Failure, Report, Verdict};
 
 /// What to explore, and how.
 #[derive(Clone, Copy)]

@@ -16,12 +16,12 @@ use orrery_sim::plan::{Action as Intervention, MessageFilter};
 use super::ends::{End, Ends};
 use super::retrace::{Pace, PathOf, Retraced, act, retrace, wait_for};
 use super::{Broken, Counterexample, Event, Nodes};
-use crate::run::case::{CaseError, Goal};
-use crate::run::finding::Finding;
-use crate::run::properties::{PropertyKind, PropertyStatus};
-use crate::run::report::{Report, Verdict};
 use crate::run::runner::Runner;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::{CaseError, Goal};
+use crate::run::verdict::finding::Finding;
+use crate::run::verdict::properties::{PropertyKind, PropertyStatus};
+use crate::run::verdict::report::{Report, Verdict};
 
 /// How often a path to a violation is repeated if no seed gives its draws.
 const ATTEMPTS: u64 = 8;

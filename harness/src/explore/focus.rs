@@ -10,8 +10,8 @@ use orrery_sim::{ClientId, NodeId};
 use super::draws::Draws;
 use super::start::check_histories;
 use super::{Action, Event, Faults, Nodes, NodesState};
-use crate::run::panics;
 use crate::run::runner::Runner;
+use crate::support::panics;
 
 /// A call of a handler costs about as much as so many events of a run, because its node is copied and hashed.
 const EVENTS_PER_CALL: u64 = 4;

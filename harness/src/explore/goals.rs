@@ -5,8 +5,8 @@ use orrery_sim::predicate::EventKind;
 use orrery_sim::{Node, Predicate};
 
 use super::{Nodes, NodesState};
-use crate::run::case::{Goal, Lasting};
 use crate::run::spec::CheckSpec;
+use crate::run::spec::case::{Goal, Lasting};
 
 /// The most goals that are followed. A state has one bit for each.
 pub(super) const MOST: usize = u64::BITS as usize;

@@ -25,8 +25,8 @@ use super::memory::{History, Judged, Memory};
 use super::operations::Dependency;
 use super::state::{Letter, Placed};
 use super::told::Told;
-use crate::run::history::Judgement;
-use crate::run::reads::Reads;
+use crate::run::histories::history::Judgement;
+use crate::run::histories::reads::Reads;
 
 /// The name of the rule that nodes must not panic.
 pub(super) const PANIC: &str = "panic";

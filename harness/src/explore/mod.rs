@@ -91,7 +91,7 @@ pub use state::NodesState;
 pub use symmetry::NotAlike;
 pub use view::View;
 
-use crate::run::test_settings::WatchCall;
+use crate::run::protocol::test_settings::WatchCall;
 use cache::Cache;
 use draws::Draws;
 use judge::Judge;

@@ -14,9 +14,9 @@ use orrery_sim::plan::Action;
 use orrery_sim::random::{Domain, Randomness, StreamId};
 use orrery_sim::{ClientId, Protocol, Sequence, Value};
 
-use crate::run::case::CaseError;
-use crate::run::reads::Reads;
+use crate::run::histories::reads::Reads;
 use crate::run::runner::Runner;
+use crate::run::spec::case::CaseError;
 use crate::run::spec::{PlanItem, RunSpec};
 
 /// A client chooses among so many of the operations that it would draw.

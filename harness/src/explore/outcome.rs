@@ -13,7 +13,7 @@ use orrery_sim::{Node, NodeId, OperationId, Protocol};
 use super::action::{Action, Event};
 use super::state::{Answer, Letter, NodesState, Placed, digest_of_data};
 use super::{ExploreError, Nodes};
-use crate::run::panics;
+use crate::support::panics;
 
 /// How many messages are kept, and the outcomes of how many inputs. Each outcome holds a node.
 pub(super) const KEPT: usize = 1 << 17;

@@ -14,11 +14,11 @@ use super::{
     Attempt, Counterexample, Exploration, ExploreOptions, Finding, Found, Model, Nodes,
     SearchBounds, goals,
 };
-use crate::run::case::Goal;
-use crate::run::host::Host;
-use crate::run::host::WITHIN_LIMITS;
-use crate::run::properties::{Checklist, PropertyKind, PropertyResult, PropertyStatus};
-use crate::run::report::{HISTORY, LINEARIZABILITY, Verdict};
+use crate::run::protocol::host::Host;
+use crate::run::protocol::host::WITHIN_LIMITS;
+use crate::run::spec::case::Goal;
+use crate::run::verdict::properties::{Checklist, PropertyKind, PropertyResult, PropertyStatus};
+use crate::run::verdict::report::{HISTORY, LINEARIZABILITY, Verdict};
 
 /// The name of a checker program among the properties.
 const CHECKER: &str = "checker";

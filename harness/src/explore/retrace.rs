@@ -12,9 +12,9 @@ use orrery_sim::{Kind, NodeId};
 use super::action::{Action, Event};
 use super::judge::PANIC;
 use super::{Nodes, NodesState};
-use crate::run::case::CaseError;
 use crate::run::runner::Runner;
 use crate::run::spec::PlanItem;
+use crate::run::spec::case::CaseError;
 
 /// The number of seeds to try if a step of the path depends on a random draw.
 const SEEDS: u64 = 1_000;

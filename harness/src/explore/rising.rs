@@ -15,11 +15,11 @@ use orrery_sim::plan::Action;
 
 use super::search::Search;
 use super::{ExploreOptions, Explored, Faults, Resources, SearchBounds};
-use crate::run::case::CaseError;
-use crate::run::definition::Definition;
-use crate::run::properties::PropertyKind;
-use crate::run::report::Verdict;
+use crate::run::protocol::definition::Definition;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::CaseError;
+use crate::run::verdict::properties::PropertyKind;
+use crate::run::verdict::report::Verdict;
 
 /// The default budget for up to [`FEW_NODES`] nodes. Larger states cost more, and get fewer steps.
 const BUDGET: u64 = 8_000_000;

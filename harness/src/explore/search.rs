@@ -15,10 +15,10 @@ use super::retrace::PathOf;
 use super::start::{Start, Variation};
 use super::threads::{self, MakeNodes};
 use super::{Counterexample, ExploreError, ExploreOptions, Nodes, Resources, start};
-use crate::run::case::CaseError;
-use crate::run::definition::Definition;
-use crate::run::report::Verdict;
+use crate::run::protocol::definition::Definition;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::CaseError;
+use crate::run::verdict::report::Verdict;
 
 /// The steps that a search may take for each state that it may find. Many random values can lead to one state, so the limit on
 /// states alone would not end it.

@@ -11,14 +11,14 @@ use super::judge::Judge;
 use super::operations::{self, Operations};
 use super::retrace::act;
 use super::{ExploreOptions, Faults, Nodes, Possible, election, goals};
-use crate::run::case::{CaseError, RunOptions};
-use crate::run::definition::Definition;
-use crate::run::history::{self, Judgement};
-use crate::run::host::Host;
-use crate::run::report::LINEARIZABILITY;
+use crate::run::histories::history::{self, Judgement};
+use crate::run::protocol::definition::Definition;
+use crate::run::protocol::host::Host;
 use crate::run::runner::Runner;
 use crate::run::spec::PlanItem;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::{CaseError, RunOptions};
+use crate::run::verdict::report::LINEARIZABILITY;
 
 /// What a search varies beside its options.
 #[derive(Clone, Copy, Default)]
@@ -76,7 +76,7 @@ fn begin(
     spec: &RunSpec,
     from: Option<u64>,
 ) -> Result<(Runner, Runner), CaseError> {
-    crate::run::kernel::refuse_traced(definition, "an exploration")?;
+    crate::run::protocol::kernel::refuse_traced(definition, "an exploration")?;
     let Some(event) = from else {
         let mut planned = Runner::of(definition, spec, RunOptions::default())?;
         let calm = PlanItem::new(Trigger::Behind(0), Intervention::Calm.into());

@@ -3,11 +3,11 @@
 
 use std::ops::Range;
 
-use crate::find::subject::Subject;
-use crate::run::case::{Case, CaseError, RunOptions};
-use crate::run::report::{FailureKind, Report};
+use crate::compat::subject::Subject;
+use crate::run::spec::case::{Case, CaseError, RunOptions};
+use crate::run::verdict::report::{FailureKind, Report};
 
-pub use crate::find::trace::{Shown, Trace};
+pub use crate::find::digests::{Shown, Trace};
 
 /// The options of a run that copies a node before each call of a handler.
 const WITH_COPIES: RunOptions = RunOptions { check_purity: true };

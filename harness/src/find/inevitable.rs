@@ -10,7 +10,7 @@ use serde::Serialize;
 use orrery_sim::SimTime;
 use orrery_sim::plan::Action;
 
-use crate::run::report::Verdict;
+use crate::run::verdict::report::Verdict;
 use crate::view::session::{Session, SessionError};
 
 /// The outcomes of other endings from one moment.

@@ -3,12 +3,11 @@
 mod adversary;
 pub mod counterexample;
 pub mod determinism;
+pub(crate) mod digests;
 pub mod hunt;
 pub mod inevitable;
 pub mod saved;
 pub mod search;
-pub mod shrink;
-pub(crate) mod subject;
+pub(crate) mod shrink;
 pub mod sweep;
-pub(crate) mod trace;
-mod witness;
+pub(crate) mod witness;

@@ -3,9 +3,9 @@
 use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use crate::find::subject::Subject;
-use crate::run::case::{Case, CaseError, RunOptions};
-use crate::run::report::Report;
+use crate::compat::subject::Subject;
+use crate::run::spec::case::{Case, CaseError, RunOptions};
+use crate::run::verdict::report::Report;
 
 /// The result of a search. It depends only on the seeds, not on the threads.
 #[derive(Clone, Debug, PartialEq, Eq)]

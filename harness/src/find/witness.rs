@@ -8,11 +8,11 @@ use orrery_sim::client::HistoryKind;
 use orrery_sim::step::Event;
 use orrery_sim::{ClientId, NodeId, SimTime};
 
-use crate::run::case::{Case, CaseError, RunOptions};
-use crate::run::definition::Definition;
-use crate::run::report::Report;
+use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::{Case, CaseError, RunOptions};
+use crate::run::verdict::report::Report;
 
 /// The times and targets of a run's plan, and the operations that its clients invoked.
 #[derive(Clone, Debug)]
@@ -65,7 +65,7 @@ impl Witness {
 
 /// A [`Witness`], as the shrinker works with it.
 #[derive(Clone)]
-pub(super) struct Witnessed {
+pub(crate) struct Witnessed {
     pub spec: RunSpec,
     pub happened: BTreeMap<usize, Happened>,
     pub asked: Vec<Asked>,
@@ -80,7 +80,7 @@ impl From<Witness> for Witnessed {
 
 impl Witnessed {
     /// Records a run that has not begun.
-    pub(super) fn of_runner(mut runner: Runner) -> Result<Self, CaseError> {
+    pub(crate) fn of_runner(mut runner: Runner) -> Result<Self, CaseError> {
         let mut happened: BTreeMap<usize, Happened> = BTreeMap::new();
         let mut requests: BTreeMap<ClientId, VecDeque<u64>> = BTreeMap::new();
         while runner.step() {

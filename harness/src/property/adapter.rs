@@ -7,13 +7,14 @@ use orrery_sim::client::HistoryKind;
 use orrery_sim::erased::AnyNode;
 use orrery_sim::{Node, NodeId};
 
+use crate::compat::subject::Subject;
 use crate::find::counterexample::Style;
-use crate::find::subject::Subject;
 use crate::find::sweep::SweepReport;
-use crate::run::case::{Case, CaseError, RunOptions};
-use crate::run::definition::Definition;
+use crate::run::checks::stuck;
+use crate::run::protocol::definition::Definition;
+use crate::run::protocol::kernel;
 use crate::run::runner::Runner;
-use crate::run::{kernel, stuck};
+use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::support::text::one_line;
 use crate::support::wrap::hanging;
 

@@ -7,7 +7,7 @@ use serde_json::Value as Json;
 use orrery_sim::Duration;
 
 use super::PropertyTest;
-use crate::run::definition::{OperationOf, Testable};
+use crate::run::protocol::definition::{OperationOf, Testable};
 
 impl<N: Testable> PropertyTest<N> {
     /// Lists administrative requests, such as a change of members, a transfer or a snapshot. Runs and hunts draw them like faults,

@@ -8,10 +8,10 @@ use orrery_sim::{Duration, Links, Order, SimTime};
 
 use super::PropertyTest;
 use super::claims::Claims;
-use crate::find::subject::Subject;
+use crate::compat::subject::Subject;
 use crate::registered::defined;
-use crate::run::case::{Case, Goal};
-use crate::run::definition::{NodeKind, Testable};
+use crate::run::protocol::definition::{NodeKind, Testable};
+use crate::run::spec::case::{Case, Goal};
 
 /// The largest number of events in a run, for each [`STORM`] that its faults last. A run with more is assumed to be endless.
 pub(super) const EVENTS: u64 = 1_000_000;

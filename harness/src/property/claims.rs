@@ -20,15 +20,17 @@ use super::faults::{self, Faults};
 use super::groups::Design;
 use super::monitors::{ClaimWatch, Holds, Watched};
 use super::watchdog::Watchdog;
-use crate::run::adaptive::Stated;
-use crate::run::case::Case;
-use crate::run::definition::{self, ConfigOf, Definition, NodeKind, OperationOf, Testable, Watch};
-use crate::run::history::{Judgement, MODELS};
-use crate::run::kernel;
-use crate::run::model::Judge;
-use crate::run::reads::Reads;
-use crate::run::scoped::Scoped;
-use crate::run::test_settings::TestSettings;
+use crate::run::checks::state_checks::scoped::Scoped;
+use crate::run::faults::adaptive::Stated;
+use crate::run::histories::history::{Judgement, MODELS};
+use crate::run::histories::model::Judge;
+use crate::run::histories::reads::Reads;
+use crate::run::protocol::definition::{
+    self, ConfigOf, Definition, NodeKind, OperationOf, Testable, Watch,
+};
+use crate::run::protocol::kernel;
+use crate::run::protocol::test_settings::TestSettings;
+use crate::run::spec::case::Case;
 
 /// Draws a part of a case.
 pub(super) type Drawn = Arc<dyn Fn(&mut Case, &mut Draw<'_>) + Send + Sync>;
@@ -273,7 +275,7 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
 
     fn prepare(&self, case: &Case, world: &mut World<AnyNode>) {
         world.limit_pauses();
-        if let Some(revision) = crate::run::released::revision_of(case) {
+        if let Some(revision) = crate::compat::run::revision_of(case) {
             world.limit_kernels(revision);
         }
         if let Some(watchdog) = &self.watchdog {

@@ -4,13 +4,13 @@ use super::PropertyTest;
 use super::progress::{Progress, tell, tell_once};
 use super::run::{Test, cargo_command, name_of};
 use super::settings::Settings;
+use crate::compat::subject::Subject;
 use crate::explore::{self, Counterexample, Exploration, ExploreOptions, Explored, Faults};
 use crate::find::shrink::Deadline;
-use crate::find::subject::Subject;
-use crate::run::case::{Case, CaseError};
-use crate::run::definition::Testable;
-use crate::run::report::Verdict;
-use crate::view::words::{counted, joined};
+use crate::run::protocol::definition::Testable;
+use crate::run::spec::case::{Case, CaseError};
+use crate::run::verdict::report::Verdict;
+use crate::view::events::words::{counted, joined};
 
 /// The default number of operations: a write, and a read that can miss it.
 const OPERATIONS: usize = 2;

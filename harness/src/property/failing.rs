@@ -6,12 +6,13 @@ use orrery_sim::groups::Groups;
 
 use super::settings::variable;
 use super::watchdog;
+use crate::compat::shrink::shrink_until;
+use crate::compat::subject::Subject;
 use crate::find::counterexample::{Counterexample, Style, unmarked_verdict};
 use crate::find::hunt::Finding;
-use crate::find::shrink::{self, ShrinkOptions, Size};
-use crate::find::subject::Subject;
-use crate::run::case::{Case, CaseError};
-use crate::run::report::{Failure, Report, Verdict};
+use crate::find::shrink::{ShrinkOptions, Size};
+use crate::run::spec::case::{Case, CaseError};
+use crate::run::verdict::report::{Failure, Report, Verdict};
 use crate::support::wrap::hanging;
 
 /// The number of hexadecimal digits of a run's digest in a token.
@@ -61,9 +62,8 @@ impl Failing {
         let (small, came_to, size, runs, is_spent) = if report.verdict == Verdict::Fail {
             let runs = runs.max(FEWEST_RUNS);
             let options = ShrinkOptions { runs, progress: &|made, _| progress(made) };
-            let shrunk = watchdog::shrinking(case.seed, || {
-                shrink::shrink_until(subject, case, &options, is_due)
-            })?;
+            let shrunk =
+                watchdog::shrinking(case.seed, || shrink_until(subject, case, &options, is_due))?;
             let size = [shrunk.before, shrunk.after];
             (shrunk.case, shrunk.report, size, shrunk.runs, shrunk.is_spent)
         } else {
@@ -144,7 +144,7 @@ fn framed(
     body: &dyn fmt::Display,
 ) -> String {
     let mut text = format!("{}\n\n{}\n\n{body}", summary(report), wrapped(origin));
-    let outside = crate::run::swarm::outside(&case.into());
+    let outside = crate::run::faults::swarm::outside(&case.into());
     if report.violation.as_ref().is_some_and(Failure::is_goal) && !outside.is_empty() {
         let names: Vec<String> = outside.iter().map(|id| groups.name_of(*id)).collect();
         text.push_str("\n  - outside of the healed core, and hidden from the property: ");

@@ -4,7 +4,7 @@ use orrery_sim::ledger::{Drawn, Family};
 use orrery_sim::registration::FaultModel;
 use orrery_sim::{Duration, Probability, SimTime};
 
-use crate::run::case::Swarm;
+use crate::run::spec::case::Swarm;
 
 pub use orrery_sim::ledger::Group;
 

@@ -14,7 +14,7 @@ use orrery_sim::{Member, NodeId, Protocol};
 
 use super::faults::Faults;
 use super::{PropertyTest, sweep};
-use crate::run::definition::Testable;
+use crate::run::protocol::definition::Testable;
 
 /// The most nodes that `parameters` may give to a group.
 const MAX_COUNT: u64 = 10_000;

@@ -6,14 +6,14 @@ use super::progress::{Progress, tell, tell_once};
 use super::run::{Test, cargo_command, name_of};
 use super::settings::{Settings, hunt_events, variable};
 use super::{Adapter, adapter};
+use crate::compat::subject::Subject;
 use crate::find::hunt::{Coverage, Found, Search, Survey, Violated};
 use crate::find::shrink::{Deadline, Stop};
-use crate::find::subject::Subject;
-use crate::run::adaptive::Stated;
-use crate::run::case::{Case, CaseError};
-use crate::run::definition::Definition;
-use crate::run::properties::PropertyKind;
-use crate::view::words::counted;
+use crate::run::faults::adaptive::Stated;
+use crate::run::protocol::definition::Definition;
+use crate::run::spec::case::{Case, CaseError};
+use crate::run::verdict::properties::PropertyKind;
+use crate::view::events::words::counted;
 
 /// The most ordinary runs that follow a hunt which has not checked every property.
 const FURTHER_RUNS: u64 = 100;
@@ -107,7 +107,8 @@ fn shrink_and_save(
     events: u64,
     again: &str,
 ) -> Result<(String, Option<Stop>), CaseError> {
-    let broken = found.failure().map(crate::run::report::Failure::headline).unwrap_or_default();
+    let broken =
+        found.failure().map(crate::run::verdict::report::Failure::headline).unwrap_or_default();
     tell(&format!(
         "{}: the hunt fails: {broken}\n  looking for the smallest run that fails this way",
         name_of(test.case)

@@ -53,17 +53,17 @@ use std::sync::Arc;
 
 use orrery_sim::{Duration, SimTime};
 
+use crate::compat::subject::Subject;
 use crate::find::hunt::{Coverage, Finding};
-use crate::find::subject::Subject;
 use crate::find::sweep::SweepReport;
-use crate::run::case::{Case, CaseError, Checks, Clients};
-use crate::run::definition::{ConfigOf, Testable};
-use crate::run::report::Verdict;
+use crate::run::protocol::definition::{ConfigOf, Testable};
+use crate::run::spec::case::{Case, CaseError, Checks, Clients};
+use crate::run::verdict::report::Verdict;
 use crate::view::session::Session;
 
+pub use crate::run::histories::model;
 #[doc(hidden)]
-pub use crate::run::kernel;
-pub use crate::run::model;
+pub use crate::run::protocol::kernel;
 use claims::Claims;
 use hunt::Sometimes;
 use watchdog::Watchdog;
@@ -81,8 +81,8 @@ pub mod prelude {
     pub use super::faults::{self, Group::*};
     pub use super::{Bounds, PropertyTest, Seen, model, ms, ppm, secs, strategies};
     pub use super::{NoOutput, NodeSelector, TestRun};
-    pub use crate::run::case::LogFields;
-    pub use crate::run::upgrade::Versioned;
+    pub use crate::run::protocol::upgrade::Versioned;
+    pub use crate::run::spec::case::LogFields;
     pub use orrery_sim::Member;
     pub use proptest::prelude::{Just, Strategy, any, prop_oneof};
 

@@ -10,9 +10,9 @@ use orrery_sim::{Changes, Digest, Monitor, NodeId, SimTime, Value, Violation, Wo
 
 use super::seen::Seen;
 use super::watchdog;
-use crate::run::case::{Case, Lasting};
-use crate::run::definition::{Testable, Watch};
-use crate::run::report::verbatim;
+use crate::run::protocol::definition::{Testable, Watch};
+use crate::run::spec::case::{Case, Lasting};
+use crate::run::verdict::report::verbatim;
 
 /// A property of a run.
 pub(super) type Holds<N> = Arc<dyn Fn(&Seen<'_, N>) -> Result<(), String> + Send + Sync>;
@@ -38,7 +38,7 @@ impl<N: Testable> ClaimWatch<N> {
 
 impl<N: Testable> Watch<N> for ClaimWatch<N> {
     fn begin(&mut self, case: &Case) {
-        self.outside = crate::run::swarm::outside(&case.into());
+        self.outside = crate::run::faults::swarm::outside(&case.into());
         self.members = case.checks.administration().members;
         self.recurs = case.checks.lasting(self.name) == Some(Lasting::Recurs);
     }

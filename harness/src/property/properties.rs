@@ -7,9 +7,9 @@ use orrery_sim::{Duration, Monitor};
 use super::monitors::Always;
 use super::{Held, PropertyTest, Seen};
 use crate::find::hunt::Oracle;
-use crate::run::case::{Goal, Lasting, Swarm};
-use crate::run::definition::Testable;
-use crate::run::model::Judge;
+use crate::run::histories::model::Judge;
+use crate::run::protocol::definition::Testable;
+use crate::run::spec::case::{Goal, Lasting, Swarm};
 
 impl<N: Testable> PropertyTest<N> {
     /// Asserts that this holds after every event. The closure returns a `bool`, or an `Err` that says what is wrong. It

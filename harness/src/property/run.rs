@@ -7,21 +7,21 @@ use std::path::{Path, PathBuf};
 use orrery_sim::groups::Groups;
 use orrery_sim::{Digest, Duration};
 
+use crate::compat::run::long_timeout;
+use crate::compat::subject::Subject;
 use crate::find::counterexample::Counterexample;
 use crate::find::determinism::{self, Finding};
 use crate::find::shrink::{self, Deadline, Stop};
-use crate::find::subject::Subject;
 use crate::find::sweep::{FailedSeed, Shard, Sweep, SweepOptions, SweepReport, SweepResults};
-use crate::run::adaptive;
-use crate::run::case::{Case, CaseError, RunOptions};
-use crate::run::history::{MODELS, check_linearizable};
-use crate::run::properties::{Checklist, PropertyKind};
-use crate::run::report::{Report, Verdict};
+use crate::run::histories::history::{MODELS, check_linearizable};
 use crate::run::runner::Runner;
+use crate::run::spec::case::{Case, CaseError, RunOptions};
+use crate::run::verdict::properties::{Checklist, PropertyKind};
+use crate::run::verdict::report::{Report, Verdict};
 use crate::support::text::shell_path;
+use crate::view::events::words;
+use crate::view::events::words::counted;
 use crate::view::recording::{self, Source};
-use crate::view::words;
-use crate::view::words::counted;
 
 use super::failing::{Smallest, message, summary, token};
 use super::progress::{Progress, name_slow_claim, tell, tell_once};
@@ -164,7 +164,7 @@ impl Test<'_> {
         if definition.test_settings().stated().is_none_or(|stated| stated.outage) {
             return;
         }
-        let Some(long) = adaptive::long_timeout(&*definition, self.case) else { return };
+        let Some(long) = long_timeout(&*definition, self.case) else { return };
         let millis = long.suitable.as_nanos().div_ceil(1_000_000);
         let end = match millis % 1_000 {
             0 => format!("secs({})", millis / 1_000),
@@ -304,7 +304,7 @@ impl Test<'_> {
             if !MODELS.contains(&model.as_str()) {
                 return message;
             }
-            let advice = crate::run::administration::advice(runner.definition());
+            let advice = crate::run::checks::administration::advice(runner.definition());
             format!("{message}\nRename it for the model `{model}`, or write a model with `model::deterministic`.\n{advice}.")
         })
     }

@@ -12,14 +12,14 @@ use serde_json::Value as Json;
 use super::failing::message;
 use super::progress::tell;
 use super::run::{Test, cargo_command, name_of};
+use crate::compat::subject::Subject;
 use crate::find::counterexample::Counterexample;
 use crate::find::saved::{Fit, Replay, SavedFailure, TestSettings};
 use crate::find::shrink::Deadline;
-use crate::find::subject::Subject;
-use crate::run::case::{Case, CaseError, Checks, RunOptions};
-use crate::run::kernel;
-use crate::run::report::Report;
+use crate::run::protocol::kernel;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::{Case, CaseError, Checks, RunOptions};
+use crate::run::verdict::report::Report;
 use crate::support::atomic_file::write_atomically;
 
 /// Writes a saved failure as a scenario. That format belongs to a crate that depends on this one.

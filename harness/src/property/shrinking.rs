@@ -19,8 +19,8 @@ use super::settings::variable;
 use crate::find::counterexample::Counterexample;
 use crate::find::hunt::{Finding, Found};
 use crate::find::shrink::Deadline;
-use crate::run::case::{Case, CaseError};
-use crate::run::report::Report;
+use crate::run::spec::case::{Case, CaseError};
+use crate::run::verdict::report::Report;
 
 /// When the first attempt is stopped. Its last run and its story take some more time.
 const FIRST_ATTEMPT: Duration = Duration::from_secs(4);

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use orrery_sim::{Data, Value, Violation};
 
 use super::PropertyTest;
-use crate::run::case::StateCheck;
-use crate::run::definition::Testable;
-use crate::run::state_checks::agreement::{Agreement, Decisions};
+use crate::run::checks::state_checks::agreement::{Agreement, Decisions};
+use crate::run::protocol::definition::Testable;
+use crate::run::spec::case::StateCheck;
 
 impl<N: Testable> PropertyTest<N> {
     /// Asserts that nodes never commit different entries at one position, even at different times or across restarts. `committed`

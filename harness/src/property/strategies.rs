@@ -16,7 +16,7 @@ use orrery_sim::{
     SimTime, Topology,
 };
 
-use crate::run::case::Swarm;
+use crate::run::spec::case::Swarm;
 
 pub use super::steps::{Step, Steps, steps};
 

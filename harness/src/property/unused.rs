@@ -4,8 +4,8 @@ use orrery_sim::ledger::Group;
 
 use super::PropertyTest;
 use crate::explore::Faults;
-use crate::run::case::{Goal, Lasting};
-use crate::run::definition::Testable;
+use crate::run::protocol::definition::Testable;
+use crate::run::spec::case::{Goal, Lasting};
 
 impl<N: Testable> PropertyTest<N> {
     /// Returns an error if an exploration with these faults would test something else than the test describes.

@@ -14,7 +14,7 @@ use orrery_sim::world::{CallWatcher, Handling};
 use orrery_sim::{Duration, NodeId, SimTime};
 
 use super::progress::tell;
-use crate::run::test_settings::WatchCall;
+use crate::run::protocol::test_settings::WatchCall;
 
 /// How long a call may take by default. A usual one takes microseconds.
 pub(super) const LIMIT: Duration = Duration::from_secs(10);

@@ -15,10 +15,10 @@ use orrery_sim::{Bug, Clock, Disk, Duration, Links, NodeId, SimTime};
 use super::claims::{self, Drawn, drawn};
 use super::faults::Faults;
 use super::{Answers, PropertyTest, strategies};
-use crate::run::case::{Case, Liveness, Swarm};
-use crate::run::definition::{ConfigOf, OperationOf, Testable};
-use crate::run::reads::Reads;
-use crate::run::upgrade::NewVersion;
+use crate::run::histories::reads::Reads;
+use crate::run::protocol::definition::{ConfigOf, OperationOf, Testable};
+use crate::run::protocol::upgrade::NewVersion;
+use crate::run::spec::case::{Case, Liveness, Swarm};
 
 /// The number of keys of a [workload](PropertyTest::workload). Few keys make operations conflict.
 const KEYS: u32 = 2;
@@ -229,7 +229,7 @@ impl<N: Testable> PropertyTest<N> {
     #[track_caller]
     pub fn aim_at(mut self, moment: &str) -> Self {
         let groups = self.claims.design.groups(&self.claims.faults);
-        match crate::run::swarm::moment(&groups.with_ids(moment)) {
+        match crate::run::faults::swarm::moment(&groups.with_ids(moment)) {
             Ok(moment) => self.case.plan.items.push(Swarm::aim_at(moment)),
             Err(error) => panic!("{error}"),
         }

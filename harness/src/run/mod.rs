@@ -1,44 +1,21 @@
-//! Running: makes one run of a case, and judges it.
+//! Running: makes one run of a case, and judges it. A folder imports only those above it in this table.
+//!
+//! | folder | job |
+//! |---|---|
+//! | `notation` | writes a protocol's values for people |
+//! | `verdict` | holds the result of a run |
+//! | `histories` | checks the clients' operations against a model |
+//! | `spec` | describes a run as data |
+//! | `protocol` | says what the harness knows about a protocol |
+//! | `faults` | draws the random faults |
+//! | `checks` | watches a run, judges it and measures it |
+//! | `runner` | makes the run |
 
-pub mod adaptive;
-mod added;
-pub(crate) mod administration;
-mod at_once;
-pub mod case;
-mod checklist;
-pub(crate) mod codec;
-pub mod definition;
-pub(crate) mod finding;
-mod given;
-pub mod history;
-pub mod host;
-mod info;
-pub mod kernel;
-pub mod model;
-pub mod motif;
-pub mod never;
-mod node_kind;
+pub(crate) mod checks;
+pub(crate) mod faults;
+pub(crate) mod histories;
 pub(crate) mod notation;
-pub(crate) mod oracles;
-pub(crate) mod panics;
-pub mod properties;
-pub(crate) mod readable;
-pub(crate) mod reads;
-pub(crate) mod released;
-pub(crate) mod replay_verdict;
-mod replies;
-pub mod report;
+pub(crate) mod protocol;
 pub mod runner;
-pub(crate) mod sample;
-pub(crate) mod scoped;
-pub mod service;
 pub(crate) mod spec;
-pub(crate) mod state_checks;
-pub mod statistics;
-pub(crate) mod stuck;
-pub mod swarm;
-pub(crate) mod test_settings;
-pub mod upgrade;
-pub(crate) mod vacuity;
-mod versioned;
-pub(crate) mod words;
+pub(crate) mod verdict;

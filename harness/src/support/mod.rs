@@ -4,6 +4,7 @@ pub(crate) mod atomic_file;
 pub(crate) mod content;
 pub(crate) mod log;
 pub(crate) mod names;
+pub(crate) mod panics;
 pub mod text;
 pub mod traceback;
 pub(crate) mod wrap;

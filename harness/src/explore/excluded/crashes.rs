@@ -9,7 +9,7 @@ use orrery_sim::predicate::{Comparison, EventKind, Expr, Fold, Literal, Root, St
 use orrery_sim::{NodeId, Predicate};
 
 use super::{Exclusion, Need, alternatives, count};
-use crate::run::never::{expressions, paths};
+use crate::run::checks::never::{expressions, paths};
 use crate::run::runner::Runner;
 
 /// The most nodes that are followed. The others stay as they are.

@@ -9,8 +9,8 @@ use orrery_sim::{Predicate, SimTime};
 
 use super::start::{Start, Variation};
 use super::{ExploreOptions, SearchBounds};
-use crate::run::definition::Definition;
-use crate::run::never::{Never, expressions, why_unexplorable};
+use crate::run::checks::never::{Never, expressions, why_unexplorable};
+use crate::run::protocol::definition::Definition;
 use crate::run::spec::RunSpec;
 
 const HUNT: &str = "Try `hunt --find`.";

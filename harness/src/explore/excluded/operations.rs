@@ -9,7 +9,7 @@ use orrery_sim::{ClientId, Predicate, Protocol, Value};
 
 use super::{Exclusion, HUNT, Need};
 use crate::explore::start::Start;
-use crate::run::never::{expressions, paths, words_in};
+use crate::run::checks::never::{expressions, paths, words_in};
 
 /// So many more operations are tried.
 const MORE: usize = 16;

@@ -1,9 +1,9 @@
 //! Seeks a value of a question that no ordinary run has shown.
 
 use crate::explore::{ExploreOptions, Resources, explore_steps_with};
-use crate::run::case::Case;
-use crate::run::definition::Definition;
-use crate::run::never::Mistake;
+use crate::run::checks::never::Mistake;
+use crate::run::protocol::definition::Definition;
+use crate::run::spec::case::Case;
 
 impl Mistake {
     /// Whether a search with these options does not show the name or value either.

@@ -13,11 +13,12 @@ use super::final_state::{self, is_final};
 use super::majorities::Majorities;
 use super::odds;
 use super::operations::Operations;
-use crate::run::case::{CaseError, Goal, Swarm};
-use crate::run::definition::{Definition, NodeKind};
-use crate::run::oracles::Oracle;
+use crate::run::checks::oracles::Oracle;
+use crate::run::faults::adaptive;
+use crate::run::protocol::definition::{Definition, NodeKind};
+use crate::run::protocol::upgrade;
+use crate::run::spec::case::{CaseError, Goal, Swarm};
 use crate::run::spec::{PlanSpec, RunSpec};
-use crate::run::{adaptive, upgrade};
 
 /// With more nodes, a few moves change too little.
 const MAX_NODES: u32 = 16;

@@ -16,7 +16,7 @@ use super::episode::Game;
 use super::faults::Fault;
 use super::final_state::{RESTED, is_final};
 use super::odds;
-use crate::run::case::Swarm;
+use crate::run::spec::case::Swarm;
 
 /// One client invokes the operations, so that none conflicts with another. They come in batches, which are spread over the
 /// time of the goals, because goals on the state of nodes may need the pauses.

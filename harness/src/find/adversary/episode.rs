@@ -14,9 +14,9 @@ use super::knowledge::Knowledge;
 use super::messages::{MessageKind, SentMessage};
 use super::novelty::{Feature, NodeSummaries};
 use super::suspicion::SuspectState;
-use crate::run::case::{CaseError, RunOptions};
-use crate::run::oracles::Oracles;
+use crate::run::checks::oracles::Oracles;
 use crate::run::runner::Runner;
+use crate::run::spec::case::{CaseError, RunOptions};
 use crate::run::spec::{PlanItem, RunSpec, start_of_episode};
 use crate::support::log::Log;
 

@@ -32,7 +32,7 @@ use super::odds;
 use super::script::Script;
 use crate::explore::focus::{Bounds, search};
 use crate::explore::{Event, Faults};
-use crate::run::case::CaseError;
+use crate::run::spec::case::CaseError;
 
 /// A search may cost one of these numbers of events. This bounds its memory too.
 const EVENTS: [u64; 4] = [2_000, 4_000, 4_000, 16_000];

@@ -6,8 +6,8 @@
 use orrery_sim::predicate::{Comparison, EventKind, Expr, Literal, Path, Root};
 use orrery_sim::{Predicate, SimTime};
 
-use crate::run::case::{Goal, Swarm};
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::{Goal, Swarm};
 
 /// The item of an episode's plan from which these goals count.
 pub(in crate::find) const RESTED: &str = "rested";

@@ -83,10 +83,10 @@ mod transcript;
 mod upgrades;
 mod work;
 
-use crate::run::case::CaseError;
-use crate::run::finding::Finding;
-use crate::run::report::Report;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::CaseError;
+use crate::run::verdict::finding::Finding;
+use crate::run::verdict::report::Report;
 
 use archive::Archive;
 pub(super) use arena::{Arena, why_goal_is_unfair};

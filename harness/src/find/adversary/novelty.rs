@@ -8,7 +8,7 @@ use orrery_sim::predicate::EventKind;
 use orrery_sim::world::facts;
 use orrery_sim::{Node, NodeId, World};
 
-use crate::run::report::Report;
+use crate::run::verdict::report::Report;
 
 /// The number of counters. Features that share one look more common than they are.
 const COUNTERS: usize = 1 << 16;

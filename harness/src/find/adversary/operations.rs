@@ -9,10 +9,10 @@ use orrery_sim::{ClientId, NodeId};
 use super::dice::Dice;
 use super::episode::Game;
 use super::odds;
-use crate::run::administration::{Kinds, with_other_nodes};
-use crate::run::case::CaseError;
-use crate::run::definition::Definition;
+use crate::run::checks::administration::{Kinds, with_other_nodes};
+use crate::run::protocol::definition::Definition;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::CaseError;
 
 /// How many variants of the administrative requests a campaign has.
 const VARIANTS: usize = 24;

@@ -33,7 +33,7 @@ use super::old_messages::old_responses;
 use super::script::Script;
 use super::spares::Spares;
 use super::strategy::Strategy;
-use crate::run::case::CaseError;
+use crate::run::spec::case::CaseError;
 
 /// The most rounds of one node in a row.
 const ROUNDS: usize = 4;

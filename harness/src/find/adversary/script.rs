@@ -9,13 +9,13 @@ use super::episode::Game;
 use super::failing_episode;
 use super::shrinker::{EXAMPLE_EVENTS, SHRINK_EVENTS, reduce};
 use super::transcript::shrunk_in;
-use crate::run::case::{CaseError, RunOptions};
-use crate::run::finding::Finding;
-use crate::run::oracles::Oracle;
-use crate::run::panics;
-use crate::run::report::{Report, Verdict};
+use crate::run::checks::oracles::Oracle;
 use crate::run::runner::Runner;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::{CaseError, RunOptions};
+use crate::run::verdict::finding::Finding;
+use crate::run::verdict::report::{Report, Verdict};
+use crate::support::panics;
 
 /// A script with at most so many decisions is short enough.
 const SHORT: usize = 24;

@@ -7,8 +7,8 @@ use orrery_sim::NodeId;
 use super::decision::{Decision, Due};
 use super::episode::{Episode, Game};
 use super::script::{Script, play};
-use crate::run::case::CaseError;
-use crate::run::panics;
+use crate::run::spec::case::CaseError;
+use crate::support::panics;
 
 /// Shrinking stops after this many events.
 pub(super) const SHRINK_EVENTS: u64 = 6_000_000;

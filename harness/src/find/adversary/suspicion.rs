@@ -12,7 +12,7 @@ use orrery_sim::{Node, NodeId};
 use super::campaign::Observer;
 use super::episode::{Episode, Game};
 use super::novelty::{hash, mix};
-use crate::run::oracles::{Alarm, Oracle, Weight};
+use crate::run::checks::oracles::{Alarm, Oracle, Weight};
 
 /// The oracles compare states at most once in so many events.
 const COMPARED_EVERY: u64 = 40;

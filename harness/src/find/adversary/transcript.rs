@@ -16,12 +16,12 @@ use super::decision::{Decision, Due};
 use super::episode::Game;
 use super::faults::Fault;
 use super::script::Script;
-use crate::run::case::{CaseError, RunOptions};
-use crate::run::definition::Definition;
-use crate::run::finding::Finding;
-use crate::run::report::Report;
+use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::{CaseError, RunOptions};
+use crate::run::verdict::finding::Finding;
+use crate::run::verdict::report::Report;
 
 /// Something that the adversary must decide to repeat an event.
 enum Input {

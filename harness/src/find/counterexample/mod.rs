@@ -13,15 +13,15 @@ use std::cell::RefCell;
 use orrery_sim::EventTime;
 use orrery_sim::groups::Groups;
 
-use crate::find::subject::Subject;
-use crate::run::case::{Case, CaseError};
-use crate::run::definition::Definition;
-use crate::run::report::{Failure, FailureKind, Report};
+use crate::compat::subject::Subject;
+use crate::run::protocol::definition::Definition;
+use crate::run::spec::case::{Case, CaseError};
+use crate::run::verdict::report::{Failure, FailureKind, Report};
 use crate::support::text::one_line;
 use crate::view::figure::Figure;
-use crate::view::story::{self, Entry, Extras, LONGEST_TRACE, Notation, Outline, Story};
+use crate::view::trace::{self, Entry, Extras, LONGEST_TRACE, Notation, Outline, Story};
 
-pub use crate::view::story::table::Ink;
+pub use crate::view::trace::table::Ink;
 pub use print::{Page, Style};
 use times::Times;
 pub(crate) use verdict::unmarked_verdict;
@@ -125,9 +125,9 @@ impl Counterexample {
     ) -> Result<Self, CaseError> {
         let definition = subject.definition();
         let groups = subject.groups(case);
-        let parameters = story::changed_parameters(definition.as_deref(), case);
+        let parameters = trace::changed_parameters(definition.as_deref(), case);
         let mut story = match &definition {
-            Some(definition) if story::last_event(report) <= LONGEST_TRACE => {
+            Some(definition) if trace::last_event(report) <= LONGEST_TRACE => {
                 Story::of(&**definition, case, report, extras, notation)?
             }
             _ => outline(subject, case, report)?,
@@ -249,6 +249,6 @@ fn outline(subject: &dyn Subject, case: &Case, report: &Report) -> Result<Story,
     let wants = |event, mark: &_| outline.borrow().wants(event, mark);
     let told = subject.illustrate(case, &wants, &mut |row| outline.borrow_mut().add(&row))?;
     // A wrong response can be much older than the last figure.
-    let is_at_end = story::last_event(report) == report.events;
+    let is_at_end = trace::last_event(report) == report.events;
     Ok(outline.into_inner().finish(if is_at_end { told.figure } else { Figure::default() }))
 }

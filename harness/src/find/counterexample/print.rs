@@ -8,12 +8,12 @@ use unicode_width::UnicodeWidthStr;
 use super::verdict::{self, Marks, unmarked_verdict};
 use super::{Counterexample, bands};
 use crate::explore;
-use crate::run::finding::Fact;
-use crate::run::report::Failure;
+use crate::run::verdict::finding::Fact;
+use crate::run::verdict::report::Failure;
 use crate::support::text::shown;
 use crate::support::wrap::hanging;
-use crate::view::story::table::{self, Format, Ink};
-use crate::view::story::{Entry, mentions_time};
+use crate::view::trace::table::{self, Format, Ink};
+use crate::view::trace::{Entry, mentions_time};
 
 /// A narrower screen has to wrap the rows itself.
 const NARROWEST: usize = 48;

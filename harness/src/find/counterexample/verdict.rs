@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use super::print::Style;
-use crate::run::finding::Fact;
-use crate::run::report::{Failure, Report};
+use crate::run::verdict::finding::Fact;
+use crate::run::verdict::report::{Failure, Report};
 use crate::support::text::shown;
 use crate::support::wrap::hanging;
-use crate::view::story::Story;
+use crate::view::trace::Story;
 
 /// The letters of the cited events.
 pub(super) type Marks = BTreeMap<u64, char>;

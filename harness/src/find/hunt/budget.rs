@@ -14,7 +14,7 @@ use super::coverage::Coverage;
 use super::survey::SurveyProgress;
 use crate::find::adversary::dice::Dice;
 use crate::find::sweep::Shard;
-use crate::run::definition::NodeKind;
+use crate::run::protocol::definition::NodeKind;
 
 /// The events of the shortest campaign in a random world.
 const SHORTEST: u64 = 50_000;

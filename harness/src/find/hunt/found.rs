@@ -5,14 +5,15 @@ use std::fmt;
 use orrery_sim::Duration;
 
 use super::{Method, substitute, violated};
+use crate::compat::shrink::shrink_with;
+use crate::compat::subject::Subject;
 use crate::find::adversary::{SLACK, Script};
 use crate::find::counterexample::Counterexample;
-use crate::find::shrink::{self, Knowledge, ShrinkOptions};
-use crate::find::subject::Subject;
-use crate::run::case::{Case, CaseError};
-use crate::run::report::{Failure, Report};
+use crate::find::shrink::{Knowledge, ShrinkOptions};
 use crate::run::spec::RunSpec;
-use crate::view::story::setting;
+use crate::run::spec::case::{Case, CaseError};
+use crate::run::verdict::report::{Failure, Report};
+use crate::view::trace::setting;
 
 /// A whole run with at most so many events is shrunk quickly.
 const SHORT_RUN: u64 = 50;
@@ -148,7 +149,7 @@ impl Found {
                 (spec.to_case(), report)
             }
             (None, Find::Run(run)) => {
-                let shrunk = shrink::shrink_with(
+                let shrunk = shrink_with(
                     subject,
                     &run.0.to_case(),
                     &ShrinkOptions::default(),

@@ -21,11 +21,11 @@ mod violated;
 
 use std::ops::ControlFlow;
 
-use crate::run::case::{Case, CaseError};
-use crate::run::definition::Definition;
+use crate::run::protocol::definition::Definition;
+use crate::run::spec::case::{Case, CaseError};
 
-pub use crate::find::subject::{Hunt, HuntOptions, Strategy};
-pub use crate::run::oracles::Oracle;
+pub use crate::compat::subject::{Hunt, HuntOptions, Strategy};
+pub use crate::run::checks::oracles::Oracle;
 pub use coverage::{Coverage, Unreached};
 pub use found::{Finding, Found};
 pub use portfolio::Method;

@@ -7,10 +7,10 @@ use super::swarmed;
 use crate::find::adversary::campaign::Campaign;
 use crate::find::adversary::dice::Dice;
 use crate::find::adversary::{self, Arena};
-use crate::run::adaptive;
-use crate::run::case::CaseError;
-use crate::run::definition::Definition;
+use crate::run::faults::adaptive;
+use crate::run::protocol::definition::Definition;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::CaseError;
 
 /// A way of searching for a failing run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -4,10 +4,10 @@ use orrery_sim::Duration;
 use orrery_sim::ledger::{Family, Group};
 
 use super::Coverage;
-use crate::run::case::Case;
-use crate::run::properties::{Checklist, PropertyKind, PropertyResult, PropertyStatus};
 use crate::run::runner::Outage;
-use crate::view::words::{joined, recovery, rough};
+use crate::run::spec::case::Case;
+use crate::run::verdict::properties::{Checklist, PropertyKind, PropertyResult, PropertyStatus};
+use crate::view::events::words::{joined, recovery, rough};
 
 impl Coverage {
     /// The longest crash, pause and partition, as far as there was one.

@@ -16,12 +16,12 @@ use super::survey::{SEEDS, Survey};
 use super::violated::Violated;
 use crate::find::adversary::campaign::Campaign;
 use crate::find::sweep::Shard;
-use crate::run::case::{Case, CaseError, RunOptions};
-use crate::run::definition::Definition;
-use crate::run::report::{Report, Verdict};
+use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
-use crate::run::sample::failing_run;
+use crate::run::runner::sample::failing_run;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::{Case, CaseError, RunOptions};
+use crate::run::verdict::report::{Report, Verdict};
 
 /// How often the watcher is called while no campaign ends.
 const TICK: Duration = Duration::from_millis(100);

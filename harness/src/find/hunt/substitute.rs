@@ -7,10 +7,10 @@ use crate::find::adversary::campaign::Campaign;
 use crate::find::adversary::dice::Dice;
 use crate::find::adversary::{Arena, Script};
 use crate::find::shrink::are_same;
-use crate::run::case::CaseError;
-use crate::run::definition::Definition;
-use crate::run::finding::Finding;
+use crate::run::protocol::definition::Definition;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::CaseError;
+use crate::run::verdict::finding::Finding;
 
 const EVENTS: u64 = 6_000;
 /// A campaign ends at any failure, so the search has up to so many.

@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
+use crate::compat::run::node_count;
 use crate::find::adversary::dice::Dice;
 use crate::find::sweep::Shard;
-use crate::run::case::Case;
-use crate::run::swarm::node_count;
+use crate::run::spec::case::Case;
 
 /// The sweep of a scenario has at most the seeds below this.
 pub(super) const SEEDS: u64 = 100;

@@ -5,16 +5,16 @@
 
 use super::found::Finding;
 use super::search::Worlds;
+use crate::compat::subject::Subject;
 use crate::find::adversary::dice::Dice;
 use crate::find::adversary::{self, Arena, Sighting};
 use crate::find::counterexample::Counterexample;
-use crate::find::subject::Subject;
-use crate::run::case::CaseError;
-use crate::run::oracles::Oracle;
-use crate::run::report::Report;
+use crate::run::checks::oracles::Oracle;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::CaseError;
+use crate::run::verdict::report::Report;
 use crate::support::text::one_line;
-use crate::view::story::Extras;
+use crate::view::trace::Extras;
 
 /// The most lines that are printed of an example.
 const LINES: usize = 12;

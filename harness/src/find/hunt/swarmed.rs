@@ -31,13 +31,13 @@ use crate::find::adversary::campaign::Campaign;
 use crate::find::adversary::dice::Dice;
 use crate::find::adversary::novelty::NodeSummaries;
 use crate::find::adversary::{Arena, SLACK};
-use crate::run::adaptive;
-use crate::run::case::{CaseError, Goal, RunOptions, Swarm};
-use crate::run::definition::Definition;
-use crate::run::finding::Finding;
-use crate::run::report::Report;
+use crate::run::faults::adaptive;
+use crate::run::protocol::definition::Definition;
 use crate::run::runner::{Attempt, Runner};
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::{CaseError, Goal, RunOptions, Swarm};
+use crate::run::verdict::finding::Finding;
+use crate::run::verdict::report::Report;
 
 /// How many faults are aimed during the time that the longest outage of a swarm lasts.
 const AIMED_PER_OUTAGE: u64 = 12;
@@ -71,7 +71,7 @@ pub(super) fn run(
     campaign: &mut Campaign<'_>,
 ) -> Result<Option<Find>, CaseError> {
     let initial = definition.with(&spec.parameters).map_err(CaseError)?;
-    let model = crate::run::upgrade::fault_model(&*initial, spec);
+    let model = crate::run::protocol::upgrade::fault_model(&*initial, spec);
     let options = RunOptions::default();
     let kind = initial.node_kind();
     // The arena has this time scale too.

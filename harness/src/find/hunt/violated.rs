@@ -1,12 +1,12 @@
 //! The rules that a hunt has seen violated, and what it has checked since.
 
 use super::Coverage;
-use crate::run::case::{Case, CaseError, RunOptions};
-use crate::run::definition::Definition;
-use crate::run::properties::PropertyResult;
-use crate::run::report::{Failure, FailureKind};
+use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::{Case, CaseError, RunOptions};
+use crate::run::verdict::properties::PropertyResult;
+use crate::run::verdict::report::{Failure, FailureKind};
 
 /// The rules that are known to be violated. A search can go on [past](super::Search::past) them.
 #[derive(Clone, Debug, Default)]

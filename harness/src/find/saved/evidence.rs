@@ -6,13 +6,13 @@ use super::follow::Attempt;
 use super::record::SavedFailure;
 use super::{Fit, service};
 use crate::compat::rules::is_same_rule;
-use crate::run::case::{CaseError, RunOptions};
-use crate::run::definition::Definition;
-use crate::run::finding::Finding;
-use crate::run::properties::{PropertyKind, PropertyResult, PropertyStatus};
-use crate::run::report::{FailureKind, Report, Verdict};
+use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
+use crate::run::spec::case::{CaseError, RunOptions};
 use crate::run::spec::{CheckSpec, RunSpec};
+use crate::run::verdict::finding::Finding;
+use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
+use crate::run::verdict::report::{FailureKind, Report, Verdict};
 
 /// The parameters of programs that name a checker program, and the rules that it applies.
 const CHECKER: &str = "checker";

@@ -19,15 +19,15 @@ mod way;
 
 use std::sync::Arc;
 
-use crate::find::subject::Subject;
-use crate::run::case::{Case, CaseError, RunOptions};
-use crate::run::definition::Definition;
-use crate::run::history::Judgement;
-use crate::run::properties::{Checklist, PropertyKind};
-use crate::run::replay_verdict::ReplayVerdict;
-use crate::run::report::{Failure, FailureKind, Report, Verdict};
+use crate::compat::subject::Subject;
+use crate::run::checks::replay_verdict::ReplayVerdict;
+use crate::run::histories::history::Judgement;
+use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
+use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::run::spec::start_of_episode;
+use crate::run::verdict::properties::{Checklist, PropertyKind};
+use crate::run::verdict::report::{Failure, FailureKind, Report, Verdict};
 
 pub use record::SavedFailure;
 pub(crate) use record::TestSettings;

@@ -10,13 +10,13 @@ use serde::{Deserialize, Serialize};
 
 use super::service::{self, Request};
 use crate::compat::rules::is_same_rule;
-use crate::run::case::{CaseError, Goal, RunOptions};
-use crate::run::definition::Definition;
-use crate::run::finding::Finding;
-use crate::run::properties::PropertyStatus;
-use crate::run::report::FailureKind;
+use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
+use crate::run::spec::case::{CaseError, Goal, RunOptions};
 use crate::run::spec::{PlanItem, RunSpec};
+use crate::run::verdict::finding::Finding;
+use crate::run::verdict::properties::PropertyStatus;
+use crate::run::verdict::report::FailureKind;
 
 /// Later events are saved only if the plan names them.
 const EVENTS: usize = 2_000;

@@ -30,10 +30,10 @@ use super::record::SavedFailure;
 use super::service;
 use super::way::{EarlyCrash, Way};
 use crate::find::adversary::dice::Dice;
-use crate::run::case::CaseError;
-use crate::run::definition::Definition;
-use crate::run::report::FailureKind;
+use crate::run::protocol::definition::Definition;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::CaseError;
+use crate::run::verdict::report::FailureKind;
 
 /// The search near a saved run ends after so many runs, or so many events. Programs are slower.
 const NEAR_RUNS: u64 = 400;

@@ -11,12 +11,12 @@ use orrery_sim::plan::{Action, Target, Trigger};
 use orrery_sim::{ClientId, Duration, NodeId, Protocol, SimTime, World};
 
 use super::record::SavedFailure;
-use crate::run::case::{CaseError, RunOptions};
-use crate::run::definition::Definition;
-use crate::run::report::FailureKind;
+use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
 use crate::run::spec::PlanItem;
+use crate::run::spec::case::{CaseError, RunOptions};
 use crate::run::spec::{CheckSpec, RunSpec};
+use crate::run::verdict::report::FailureKind;
 
 /// So many requests are repeated for each node, within so many events in all.
 const REQUESTS: usize = 12;

@@ -1,9 +1,9 @@
 //! A failure that was saved without its events. The story in its file still shows whether the run has changed.
 
-use crate::find::subject::Subject;
-use crate::run::case::{Case, CaseError};
-use crate::run::report::Verdict;
-use crate::view::story::event_line;
+use crate::compat::subject::Subject;
+use crate::run::spec::case::{Case, CaseError};
+use crate::run::verdict::report::Verdict;
+use crate::view::trace::event_line;
 
 use super::Fit;
 

@@ -25,9 +25,9 @@ use super::search::Search;
 use crate::find::adversary::campaign::Campaign;
 use crate::find::adversary::dice::Dice;
 use crate::find::adversary::{self, Arena, Script};
-use crate::run::panics;
-use crate::run::report::Report;
 use crate::run::spec::RunSpec;
+use crate::run::verdict::report::Report;
+use crate::support::panics;
 
 /// A run with more events is long.
 pub(super) const LONG_RUN: u64 = 150;

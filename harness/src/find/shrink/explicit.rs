@@ -12,7 +12,7 @@ use serde_json::Value as Json;
 use super::Witnessed;
 use super::edit::{is_empty, takes_node_away, without};
 use super::heal::Heal;
-use crate::run::case::Clients;
+use crate::run::spec::case::Clients;
 use crate::run::spec::{PlanItem, PlanSpec, RunSpec, starts_workload};
 
 /// Which parts of a run are made explicit.
@@ -235,7 +235,7 @@ fn named_outright<'a>(targets: impl IntoIterator<Item = &'a Target>) -> bool {
 
 /// Whether an action makes random draws when it happens or while it lasts. Its place then matters, because it is the
 /// address of the draws.
-pub(super) fn draws(action: &EngineAction<Json>) -> bool {
+pub(crate) fn draws(action: &EngineAction<Json>) -> bool {
     let is_drawn = |cut: &Cut| match cut {
         Cut::Halves | Cut::Minority | Cut::Bridge(_) | Cut::Ring => true,
         Cut::Groups(_) | Cut::OneWay(..) | Cut::Isolate(_) | Cut::Between(..) => false,

@@ -23,9 +23,10 @@ use orrery_sim::{Duration, SimTime};
 use super::Knowledge;
 use super::edit::{self, down_at_once, lasting, lengths};
 use super::search::Search;
-use crate::run::report::FailureKind;
+use crate::run::protocol::kernel;
 use crate::run::spec::{PlanItem, PlanSpec, RunSpec, start_of_episode};
-use crate::run::{kernel, panics};
+use crate::run::verdict::report::FailureKind;
+use crate::support::panics;
 
 /// The run with a silent network has at most so many events more than twice those of the first run.
 const SILENT_EVENTS: u64 = 5_000;

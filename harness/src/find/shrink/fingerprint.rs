@@ -3,7 +3,7 @@
 //! They must agree in who found them (an invariant, a checker, a goal or a panic), in the rule, and in the words of the
 //! first fact. Numbers, ids, times, and text in brackets, quotes and backticks do not count.
 
-use crate::run::finding::Finding;
+use crate::run::verdict::finding::Finding;
 
 /// What two failures must have in common to be the same: the checker that found them, the violated rule, and the class
 /// of their first fact.
@@ -23,7 +23,7 @@ pub struct Fingerprint {
 }
 
 impl Fingerprint {
-    pub(super) fn of_finding(failure: &Finding) -> Self {
+    pub(crate) fn of_finding(failure: &Finding) -> Self {
         let is_goal = failure.is_goal();
         let fact = failure.facts.first().filter(|_| !is_goal);
         Self {

@@ -5,8 +5,8 @@ use orrery_sim::groups::NodeGroup;
 use orrery_sim::plan::{Cut, MessageFilter, PartMut, Target};
 
 use super::edit::with_nodes;
-use crate::run::definition::Definition;
-use crate::run::never::Never;
+use crate::run::checks::never::Never;
+use crate::run::protocol::definition::Definition;
 use crate::run::spec::RunSpec;
 
 /// Whether a check names this node or a later one. Without the node, it would be about another.

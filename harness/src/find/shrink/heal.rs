@@ -12,8 +12,8 @@ use orrery_sim::plan::{Action, Target, Trigger};
 use super::Witnessed;
 use super::edit::{is_fault, is_operation, lasting, without};
 use super::explicit::{nodes_of, time_of};
+use crate::run::faults::swarm::shut_out_by;
 use crate::run::spec::{PlanItem, PlanSpec, RunSpec, starts_workload};
-use crate::run::swarm::shut_out_by;
 
 /// The items that end the faults. They stay as they are while a run shrinks, even those that change nothing: without
 /// some other item, they may have to.

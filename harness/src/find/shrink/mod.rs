@@ -10,13 +10,12 @@
 mod deadline;
 mod edit;
 mod episodes;
-mod explicit;
+pub(crate) mod explicit;
 mod fairness;
 mod fingerprint;
 mod groups;
 mod heal;
 mod passes;
-mod released;
 mod search;
 mod stall;
 mod steps;
@@ -26,24 +25,20 @@ use orrery_sim::SimTime;
 use serde::Serialize;
 
 use crate::find::witness::Witnessed;
-use crate::run::case::{CaseError, Swarm};
-use crate::run::report::{FailureKind, Report, Verdict};
+use crate::run::spec::case::{CaseError, Swarm};
 use crate::run::spec::{PlanItem, RunSpec, starts_workload};
+use crate::run::verdict::report::{FailureKind, Report, Verdict};
 
+pub use crate::compat::shrink::Shrunk;
+use crate::compat::shrink::Tested;
 use explicit::Extent;
-use released::Tested;
 use search::{Control, Search};
 
 pub use crate::find::witness::{Asked, Happened, Witness};
-pub use crate::view::story::event_line;
+pub use crate::view::trace::event_line;
 pub use deadline::{Deadline, Stop, TIME_LIMIT};
 pub use fingerprint::Fingerprint;
 pub(super) use fingerprint::are_same;
-#[expect(deprecated, reason = "programs written for release 0.1.0 call it")]
-pub use released::last_events;
-#[doc(hidden)]
-pub use released::shrink_with;
-pub use released::{Shrunk, draws, last_figure, shrink, shrink_until, story};
 
 /// The default limit on the number of runs.
 pub const RUNS: u64 = 2_000;
@@ -169,7 +164,7 @@ fn ends_of_faults(spec: &RunSpec) -> usize {
 }
 
 /// Shrinks the failing run of `spec`, until `is_due` returns true.
-fn run(
+pub(crate) fn run(
     subject: Tested<'_>,
     spec: &RunSpec,
     options: &ShrinkOptions<'_>,

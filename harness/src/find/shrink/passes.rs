@@ -33,8 +33,8 @@ use super::explicit::time_of;
 use super::groups::{is_needed_by_check, without_node};
 use super::search::Search;
 use super::values::raise_loss;
-use crate::run::panics;
 use crate::run::spec::{PlanItem, RunSpec};
+use crate::support::panics;
 
 impl Search<'_> {
     /// Repeats all passes until none of them finds a smaller run.

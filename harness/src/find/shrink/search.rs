@@ -12,21 +12,21 @@ use std::collections::BTreeSet;
 
 use orrery_sim::{Digest, SimTime};
 
-use crate::run::case::{Lasting, RunOptions};
-use crate::run::panics;
-use crate::run::report::{FailureKind, Report, Verdict};
 use crate::run::runner::Runner;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::{Lasting, RunOptions};
+use crate::run::verdict::report::{FailureKind, Report, Verdict};
+use crate::support::panics;
 
 use super::edit::is_in_order;
 use super::explicit::time_of;
 use super::fairness::Limits;
 use super::fingerprint::are_same;
 use super::heal::Heal;
-use super::released::Tested;
 use super::stall::Stall;
 use super::steps::overtakes;
 use super::{Fingerprint, ShrinkOptions, Witnessed};
+use crate::compat::shrink::Tested;
 
 /// How the first run ends without its planted bugs. A candidate must end no worse without them.
 #[derive(Clone, Copy)]

@@ -30,10 +30,10 @@ use orrery_sim::{Duration, SimTime};
 use super::edit::{groups, is_fault, is_operation, until, without, without_time};
 use super::explicit::{requests, time_of};
 use super::search::Search;
-use crate::run::case::{RunOptions, Swarm};
-use crate::run::panics;
 use crate::run::runner::Runner;
+use crate::run::spec::case::{RunOptions, Swarm};
 use crate::run::spec::{PlanItem, RunSpec, start_of_workload, starts_workload};
+use crate::support::panics;
 
 /// A pause is worth shortening if it takes more than one in so many parts of the time before the heal.
 const PARTS: u64 = 20;

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use orrery_sim::ledger::{Family, Group};
 use orrery_sim::{Duration, Probability};
 
-use crate::run::case::{Case, Swarm};
-use crate::run::properties::{PropertyKind, PropertyResult};
-use crate::run::report::Report;
+use crate::run::spec::case::{Case, Swarm};
+use crate::run::verdict::properties::{PropertyKind, PropertyResult};
+use crate::run::verdict::report::Report;
 
 const ANY_FAULT: &str = "a fault has an effect";
 const NETWORK_FAULT: &str = "a fault of the network meets a message";

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::FailedSeed;
-use crate::run::report::{HISTORY, Verdict};
+use crate::run::verdict::report::{HISTORY, Verdict};
 
 /// A group lists so many of its first seeds.
 const SEEDS: usize = 4;

@@ -20,11 +20,11 @@ use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 
-use crate::find::subject::Subject;
-use crate::run::case::{Case, CaseError, RunOptions};
-use crate::run::properties::PropertyKind;
+use crate::compat::subject::Subject;
+use crate::run::spec::case::{Case, CaseError, RunOptions};
+use crate::run::verdict::properties::PropertyKind;
 
-use crate::view::progress::Answer;
+use crate::view::report::progress::Answer;
 use progress::Writer;
 use properties::Run;
 use report::Totals;

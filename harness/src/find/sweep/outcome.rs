@@ -5,10 +5,10 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
-use crate::find::subject::Subject;
-use crate::run::case::Case;
-use crate::run::properties::Checklist;
-use crate::run::report::{Failure, FailureKind, Report, Verdict};
+use crate::compat::subject::Subject;
+use crate::run::spec::case::Case;
+use crate::run::verdict::properties::Checklist;
+use crate::run::verdict::report::{Failure, FailureKind, Report, Verdict};
 use crate::view::recording::RUNS_VERSION;
 
 use super::Shard;

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use super::SweepHeader;
 use super::outcome::FORMAT;
 use super::properties::Run;
-use crate::run::properties::PropertyResult;
+use crate::run::verdict::properties::PropertyResult;
 use crate::support::text::shell_path;
 
 /// The first bytes of a progress file.

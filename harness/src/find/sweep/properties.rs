@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use super::Outcome;
 use crate::compat::rules::is_same_rule;
-use crate::run::properties::{PropertyResult, PropertyStatus, Recovery};
-use crate::view::progress::{Answers, Status};
+use crate::run::verdict::properties::{PropertyResult, PropertyStatus, Recovery};
+use crate::view::report::progress::{Answers, Status};
 
 /// A run with the results of its properties. It is a line of a progress file.
 #[derive(Serialize, Deserialize)]

@@ -6,10 +6,10 @@ use serde::Serialize;
 
 use orrery_sim::ledger::Family;
 
-use crate::run::properties::Checklist;
-use crate::run::properties::Recovery;
-use crate::run::report::Verdict;
-use crate::view::progress::{Answer, Question, Status};
+use crate::run::verdict::properties::Checklist;
+use crate::run::verdict::properties::Recovery;
+use crate::run::verdict::report::Verdict;
+use crate::view::report::progress::{Answer, Question, Status};
 
 use super::groups::{self, FailureGroup};
 use super::properties::{PropertyOfRuns, PropertyTotals, Run};
@@ -126,7 +126,7 @@ pub struct SweepResults {
 
 /// How long the slowest goal of a sweep has taken after the faults, in words. `None` without such a goal.
 pub fn slowest_recovery(results: &SweepResults) -> Option<String> {
-    results.slowest_recovery.as_ref().map(crate::view::words::recovery)
+    results.slowest_recovery.as_ref().map(crate::view::events::words::recovery)
 }
 
 /// The runs that gave one answer.

@@ -5,10 +5,10 @@ use orrery_sim::plan::{Action, EngineAction, EngineItem, Trigger};
 use orrery_sim::{Duration, SimTime, World};
 
 use crate::property::build::event_budget;
-use crate::run::case::{CaseError, RunOptions};
-use crate::run::definition::Definition;
+use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::{CaseError, RunOptions};
 
 pub(super) struct Driver {
     pub runner: Runner,

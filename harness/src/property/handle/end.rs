@@ -7,18 +7,18 @@ use proptest::test_runner::TestCaseError;
 
 use super::search::INSTANT;
 use super::{TestRun, or_panic};
+use crate::compat::subject::Subject;
 use crate::find::counterexample::Counterexample;
 use crate::find::shrink::Deadline;
-use crate::find::subject::Subject;
 use crate::property::Viewer;
 use crate::property::failing::{message, summary};
 use crate::property::run::{Test, cargo_command};
 use crate::property::settings::Settings;
-use crate::run::case::{Case, CaseError, Swarm};
-use crate::run::definition::Testable;
-use crate::run::finding::Finding;
-use crate::run::report::{FailureKind, Report, Verdict};
+use crate::run::protocol::definition::Testable;
+use crate::run::spec::case::{Case, CaseError, Swarm};
 use crate::run::spec::{PlanItem, RunSpec};
+use crate::run::verdict::finding::Finding;
+use crate::run::verdict::report::{FailureKind, Report, Verdict};
 use crate::support::text::shell_path;
 
 impl<N: Testable> TestRun<N> {

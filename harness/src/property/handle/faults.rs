@@ -6,7 +6,7 @@ use orrery_sim::plan::{Action, Cut, EngineAction, MessageFilter, Target};
 
 use super::{NodeSelector, TestRun, or_panic};
 use crate::property::strategies::Step;
-use crate::run::definition::{OperationOf, Testable};
+use crate::run::protocol::definition::{OperationOf, Testable};
 
 impl<N: Testable> TestRun<N> {
     /// Cuts the links between two sets of nodes, in both directions: `run.partition(1, [2, 3])`. Other nodes reach both sides.

@@ -16,10 +16,10 @@ use orrery_sim::{Duration, Member, Node, NodeId, Protocol, SimTime, World, World
 use serde::de::DeserializeOwned;
 
 use super::{PropertyTest, Seen};
-use crate::find::subject::Subject;
-use crate::run::case::{Case, CaseError, Clients};
-use crate::run::definition::Testable;
+use crate::compat::subject::Subject;
+use crate::run::protocol::definition::Testable;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::{Case, CaseError, Clients};
 use driver::Driver;
 use requests::Invocations;
 

@@ -8,7 +8,7 @@ use orrery_sim::plan::{Action, Target};
 use orrery_sim::{ClientId, Duration, Node, NodeId, OperationId, Protocol, World};
 
 use super::{NodeSelector, TestRun};
-use crate::run::definition::{OperationOf, Testable};
+use crate::run::protocol::definition::{OperationOf, Testable};
 
 /// The most operations that a test has open at once.
 const CLIENTS: u32 = 32;

@@ -4,21 +4,21 @@ use orrery_sim::plan::{Action, CrashLimit, Trigger};
 use orrery_sim::{Digest, Duration, SimTime};
 
 use super::{TestRun, or_panic};
+use crate::compat::subject::Subject;
 use crate::explore::Exploration;
-use crate::find::subject::Subject;
 use crate::property::Bounds;
 use crate::property::hunt::adaptive_case;
 use crate::property::progress::{Progress, tell};
 use crate::property::run::{Test, name_of};
 use crate::property::settings::{Settings, hunt_events};
-use crate::run::adaptive::Limits;
-use crate::run::case::{Case, CaseError, RunOptions};
-use crate::run::definition::Testable;
-use crate::run::properties::Checklist;
-use crate::run::report::Verdict;
+use crate::run::faults::adaptive::Limits;
+use crate::run::protocol::definition::Testable;
 use crate::run::runner::{Attempt, Runner};
+use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::run::spec::{PlanItem, RunSpec, start_of_workload, starts_workload};
-use crate::view::words::counted;
+use crate::run::verdict::properties::Checklist;
+use crate::run::verdict::report::Verdict;
+use crate::view::events::words::counted;
 
 /// What follows a script begins so much later, so that it changes no event of the script.
 pub(super) const INSTANT: Duration = Duration::from_nanos(1);

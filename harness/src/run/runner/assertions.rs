@@ -5,7 +5,7 @@
 
 use orrery_sim::ledger::{Family, Group};
 
-use crate::run::properties::PropertyKind;
+use crate::run::verdict::properties::PropertyKind;
 
 use super::Runner;
 

@@ -7,11 +7,12 @@ use orrery_sim::suggest::closest;
 
 use super::Runner;
 use super::results::{CUT_SHORT, STOPPED};
-use crate::run::finding::Finding;
-use crate::run::history::{self, Judgement};
-use crate::run::properties::{Checklist, PropertyKind, PropertyResult, PropertyStatus};
-use crate::run::report::{self, FailureKind, Report, Verdict};
-use crate::run::{administration, upgrade};
+use crate::run::checks::administration;
+use crate::run::histories::history::{self, Judgement};
+use crate::run::protocol::upgrade;
+use crate::run::verdict::finding::Finding;
+use crate::run::verdict::properties::{Checklist, PropertyKind, PropertyResult, PropertyStatus};
+use crate::run::verdict::report::{self, FailureKind, Report, Verdict};
 
 impl Runner {
     /// The report of a run that has ended.

@@ -14,15 +14,15 @@ use orrery_sim::{Duration, EventTime, Labelled, Predicate, SimTime, World};
 
 use super::Runner;
 use super::lateness::Lateness;
-use crate::run::case::{CaseError, Goal, Lasting};
-use crate::run::definition::{Definition, Watch};
-use crate::run::finding::Finding;
-use crate::run::properties::Recovery;
-use crate::run::report::{FailureKind, GoalReport};
+use crate::run::checks::state_checks::Convergence;
+use crate::run::checks::{statistics, stuck};
+use crate::run::notation::words::Words;
+use crate::run::protocol::definition::{Definition, Watch};
+use crate::run::spec::case::{CaseError, Goal, Lasting};
 use crate::run::spec::{RunSpec, follows_faults};
-use crate::run::state_checks::Convergence;
-use crate::run::words::Words;
-use crate::run::{statistics, stuck};
+use crate::run::verdict::finding::Finding;
+use crate::run::verdict::properties::Recovery;
+use crate::run::verdict::report::{FailureKind, GoalReport};
 
 /// The number and the time of an event.
 type Moment = (u64, SimTime);

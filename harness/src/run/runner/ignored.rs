@@ -4,7 +4,7 @@ use orrery_sim::Violation;
 
 use super::Runner;
 use crate::compat::rules::{NODE_PROTOCOL, is_same_rule};
-use crate::run::history::Judgement;
+use crate::run::histories::history::Judgement;
 
 /// An ignored rule that a run has violated.
 #[derive(Clone, PartialEq, Eq)]

@@ -12,8 +12,8 @@ use orrery_sim::erased::{AnyNode, AnyTimer};
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, NodeId, SimTime, Value, World};
 
-use crate::run::case::Goal;
-use crate::run::readable::readable;
+use crate::run::notation::readable::readable;
+use crate::run::spec::case::Goal;
 use crate::run::spec::follows_faults;
 
 /// A timer that was pending when the limit of a goal ended.

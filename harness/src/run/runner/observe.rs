@@ -11,10 +11,10 @@ use super::Runner;
 use super::lives::Transition;
 use super::results::{CONFORMANCE, ORACLES};
 use super::served::LastFault;
-use crate::run::finding::Finding;
-use crate::run::panics;
-use crate::run::report::{FailureKind, LINEARIZABILITY, verbatim};
-use crate::run::versioned::Unreadable;
+use crate::run::protocol::versioned::Unreadable;
+use crate::run::verdict::finding::Finding;
+use crate::run::verdict::report::{FailureKind, LINEARIZABILITY, verbatim};
+use crate::support::panics;
 
 impl Runner {
     /// Shows the last event to all checks. Most runs have only monitors and goals, and pay one branch for each other check.

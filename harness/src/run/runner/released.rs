@@ -6,11 +6,11 @@ use orrery_sim::plan::Item;
 use serde_json::Value as Json;
 
 use super::Runner;
-use crate::run::case::{Case, CaseError, RunOptions};
-use crate::run::definition::Definition;
-use crate::run::finding::Finding;
-use crate::run::report::Failure;
+use crate::run::protocol::definition::Definition;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::{Case, CaseError, RunOptions};
+use crate::run::verdict::finding::Finding;
+use crate::run::verdict::report::Failure;
 
 /// The released forms of a runner's specification and of its finding.
 #[derive(Clone, Default)]

@@ -5,18 +5,18 @@
 //! | misses "a write completes", with a drawn mix of only reads | a request that could reach the goal | has the stated mix |
 //! | reaches a goal after 90 s, with a stated limit of 60 s | clients that are quick enough: they pause for 70 s, because the outages last minutes | has the stated limit, and quicker clients |
 //!
-//! The first attempt allows for slow clients by limits that [grow with the outages](crate::run::adaptive). It counts if it
+//! The first attempt allows for slow clients by limits that [grow with the outages](crate::run::faults::adaptive). It counts if it
 //! reaches its goals within the stated limits, so most runs need no second one. Which attempt counts depends only on
 //! the case, so all tools show the same run.
 
 use orrery_sim::{Duration, SimTime};
 
 use super::{Runner, gauge};
-use crate::run::adaptive::Limits;
-use crate::run::case::{CaseError, RunOptions};
-use crate::run::definition::Definition;
-use crate::run::finding::Finding;
+use crate::run::faults::adaptive::Limits;
+use crate::run::protocol::definition::Definition;
+use crate::run::spec::case::{CaseError, RunOptions};
 use crate::run::spec::{CheckSpec, RunSpec, follows_faults};
+use crate::run::verdict::finding::Finding;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Attempt {

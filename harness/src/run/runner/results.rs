@@ -7,13 +7,13 @@ use orrery_sim::monitor::Caveat;
 
 use super::Runner;
 use super::goals::GoalState;
-use crate::run::case::Goal;
-use crate::run::finding::Finding;
-use crate::run::history::Judgement;
-use crate::run::host::Host;
-use crate::run::panics;
-use crate::run::properties::{PropertyKind, PropertyResult, history_name};
-use crate::run::vacuity::Operations;
+use crate::run::histories::history::Judgement;
+use crate::run::histories::vacuity::Operations;
+use crate::run::protocol::host::Host;
+use crate::run::spec::case::Goal;
+use crate::run::verdict::finding::Finding;
+use crate::run::verdict::properties::{PropertyKind, PropertyResult, history_name};
+use crate::support::panics;
 
 pub(super) const STOPPED: &str = "the run stopped at a failure";
 pub(super) const CUT_SHORT: &str = "the run was cut short";

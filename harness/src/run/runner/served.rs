@@ -9,7 +9,7 @@ use orrery_sim::ledger::Family;
 use orrery_sim::{Duration, EventTime, NodeId, Protocol, SimTime};
 
 use super::Runner;
-use crate::run::properties::{PropertyKind, PropertyResult};
+use crate::run::verdict::properties::{PropertyKind, PropertyResult};
 
 /// The writes that no state of a store forbids.
 const UNCONDITIONAL_WRITES: [&str; 2] = ["put", "write"];

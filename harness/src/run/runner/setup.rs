@@ -11,12 +11,12 @@ use orrery_sim::{Bugs, Conformance, Duration, NodeId, Panel, Setup, World};
 use super::released::Released;
 use super::repetition::{Attempt, lacks_operation};
 use crate::compat::rules::is_same_rule;
-use crate::run::adaptive::pilot::Pilot;
-use crate::run::case::{CaseError, RunOptions};
-use crate::run::definition::Definition;
-use crate::run::never::Never;
+use crate::run::checks::never::Never;
+use crate::run::faults::adaptive::pilot::Pilot;
+use crate::run::faults::swarm::{self, Limits, Names, Traffic};
+use crate::run::protocol::definition::Definition;
+use crate::run::spec::case::{CaseError, RunOptions};
 use crate::run::spec::{PlanItem, RunSpec};
-use crate::run::swarm::{self, Limits, Names, Traffic};
 
 /// The world of a case whose swarm is drawn, before its first event.
 pub(super) fn world(
@@ -103,9 +103,9 @@ pub(super) fn draw_spec(
             definition = definition.with(&spec.parameters).map_err(CaseError)?;
         }
     }
-    let model = crate::run::upgrade::fault_model(&*definition, &spec);
-    crate::run::upgrade::check_restarts(&*definition, &spec, &model)?;
-    let upgrades = crate::run::upgrade::may_draw(&*definition, &model);
+    let model = crate::run::protocol::upgrade::fault_model(&*definition, &spec);
+    crate::run::protocol::upgrade::check_restarts(&*definition, &spec, &model)?;
+    let upgrades = crate::run::protocol::upgrade::may_draw(&*definition, &model);
     let administration = &spec.checks.administration;
     // Without the members, it is unknown which nodes suffice after a change.
     let needs_all = !administration.requests.is_empty() && administration.members.is_empty();

@@ -6,8 +6,8 @@ use orrery_sim::erased::AnyData;
 use orrery_sim::plan::EngineAction;
 
 use super::Runner;
-use crate::run::history::Judgement;
-use crate::run::panics;
+use crate::run::histories::history::Judgement;
+use crate::support::panics;
 
 impl Runner {
     /// Carries out an action as the next event, and checks that event.

@@ -19,7 +19,7 @@ use orrery_sim::World;
 use orrery_sim::erased::AnyNode;
 
 use super::{Runner, gauge};
-use crate::run::panics;
+use crate::support::panics;
 
 /// While no monitor has long data, they are asked again after so many events.
 const PAUSE: u64 = 256;

@@ -9,10 +9,10 @@ use orrery_sim::plan::Version;
 use orrery_sim::step::Event;
 use orrery_sim::{NodeId, OperationId, Protocol, World};
 
-use crate::run::properties::{NEW_VERSION_RUNS, PropertyKind, PropertyResult};
-use crate::run::reads::has_usual_name;
+use crate::run::histories::reads::has_usual_name;
+use crate::run::histories::vacuity::Classes;
 use crate::run::spec::RunSpec;
-use crate::run::vacuity::Classes;
+use crate::run::verdict::properties::{NEW_VERSION_RUNS, PropertyKind, PropertyResult};
 
 /// What the nodes have done while they ran one version.
 #[derive(Clone, Default)]

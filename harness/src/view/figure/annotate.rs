@@ -6,7 +6,7 @@ use std::rc::Rc;
 use orrery_sim::figure::Tone;
 
 use super::Figure;
-use crate::view::network::Cuts;
+use crate::view::events::network::Cuts;
 use crate::view::session::WorldView;
 
 /// The number of colours that all outputs have for a series.

@@ -21,7 +21,7 @@ use orrery_sim::groups::Groups;
 use orrery_sim::{Node, NodeId, Value, World};
 
 use crate::run::notation::Notation;
-use crate::run::panics;
+use crate::support::panics;
 use crate::view::session::{NodeView, SHOWN, WorldView};
 
 pub use chart::Chart;
@@ -161,7 +161,7 @@ fn status(role: &str, is_down: bool, is_paused: bool) -> Cell {
         Tone::Bad.on("down")
     } else if is_paused {
         Tone::Warning.on(format!("paused {role}").trim_end())
-    } else if crate::view::marks::leads(role) {
+    } else if crate::view::events::marks::leads(role) {
         Tone::Good.on(role)
     } else {
         role.into()

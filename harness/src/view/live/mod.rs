@@ -13,7 +13,6 @@ mod scene;
 mod trail;
 mod traveller;
 mod verdict;
-mod view;
 
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
@@ -25,24 +24,25 @@ use orrery_sim::groups::Groups;
 use orrery_sim::plan::{Action, Item, Trigger};
 use orrery_sim::{Node, NodeId, Sequence, Vocabulary};
 
+use crate::compat::history::history_of;
 use crate::explore::{self, Exploration, ExploreOptions};
-use crate::run::case::{Case, CaseError, RunOptions};
-use crate::run::definition::Definition;
-use crate::run::history::{self, Record};
-use crate::run::motif::Motif;
+use crate::run::checks::replay_verdict::ReplayVerdict;
+use crate::run::histories::history::Record;
 use crate::run::notation::Notation;
-use crate::run::properties::PropertyResult;
-use crate::run::replay_verdict::ReplayVerdict;
-use crate::run::report::Report;
+use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
-use crate::view::fault::Fault;
+use crate::run::spec::case::{Case, CaseError, RunOptions};
+use crate::run::spec::motif::Motif;
+use crate::run::verdict::properties::PropertyResult;
+use crate::run::verdict::report::Report;
+use crate::view::events::fault::Fault;
+use crate::view::events::marks::{Mark, News};
 use crate::view::figure::{Curve, Figure, Sampler};
-use crate::view::marks::{Mark, News};
-use crate::view::play::FreePlay;
-use crate::view::safety::Interim;
-use crate::view::scan::{Scanner, Walker};
+use crate::view::report::standing::Stall;
+use crate::view::session::play::FreePlay;
+use crate::view::session::safety::Interim;
+use crate::view::session::scan::{Scanner, Walker};
 use crate::view::session::{Header, Row, Session, SessionError, WorldView};
-use crate::view::standing::Stall;
 
 use checkpoints::{Checkpoints, Moment};
 use memory::{Description, Memory};
@@ -52,10 +52,9 @@ use scene::Scene;
 use trail::Trail;
 use traveller::Traveller;
 
+pub use crate::view::events::snapshot::view;
 pub(crate) use trail::mark_violation;
 pub(crate) use traveller::tell;
-pub use view::view;
-pub(crate) use view::{node_view, operations};
 
 /// A run of a registered protocol that can be walked through.
 pub struct LiveSession {
@@ -473,7 +472,7 @@ impl Session for LiveSession {
     }
 
     fn history(&self) -> Result<Vec<Record>, SessionError> {
-        let records = history::of_case(&*self.definition, &self.case);
+        let records = history_of(&*self.definition, &self.case);
         records.map_err(|error| SessionError(error.to_string()))
     }
 

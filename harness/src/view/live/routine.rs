@@ -9,7 +9,7 @@ use orrery_sim::erased::AnyProtocol;
 use orrery_sim::step::{Event, Outcome, Step};
 use orrery_sim::{Digest, Kind, NodeId};
 
-use crate::view::marks::News;
+use crate::view::events::marks::News;
 
 /// The most links and timers to remember.
 const REMEMBERED: usize = 16_384;

@@ -8,15 +8,15 @@ use orrery_sim::erased::AnyProtocol;
 use orrery_sim::step::Event;
 use orrery_sim::{NodeId, Protocol};
 
-use crate::run::panics;
+use crate::support::panics;
+use crate::view::events::marks::MarkKind;
 use crate::view::figure::{Figure, NodeFigure};
-use crate::view::marks::MarkKind;
 use crate::view::session::WorldView;
 
 use super::checkpoints::Moment;
 use super::trail::Trail;
 use super::traveller::Traveller;
-use super::view;
+use crate::view::events::snapshot;
 
 /// If a scene moves by at most this many events, its unchanged parts are reused.
 const FEW: u64 = 16;
@@ -63,7 +63,7 @@ impl Scene {
     pub(super) fn of(run: &Traveller, has_labels: bool) -> Self {
         let world = run.runner.world();
         Self {
-            view: view::view_in(world, &run.words(has_labels)),
+            view: snapshot::view_in(world, &run.words(has_labels)),
             extras: Extras::of(run),
             figure: OnceCell::new(),
         }
@@ -77,7 +77,7 @@ impl Scene {
         };
         let world = run.runner.world();
         let words = run.words(has_labels);
-        self.view = view::view_again(world, std::mem::take(&mut self.view), &touched, &words);
+        self.view = snapshot::view_again(world, std::mem::take(&mut self.view), &touched, &words);
         self.extras = Extras::of(run);
         if let Some(figure) = self.figure.get_mut() {
             for id in touched {

@@ -2,9 +2,9 @@
 
 use orrery_sim::Sequence;
 
-use crate::run::report::Report;
-use crate::view::fault::Fault;
-use crate::view::marks::{Mark, News};
+use crate::run::verdict::report::Report;
+use crate::view::events::fault::Fault;
+use crate::view::events::marks::{Mark, News};
 
 /// The number of events that free play keeps at least.
 const KEPT: usize = 50_000;

@@ -9,15 +9,16 @@ use orrery_sim::erased::AnyProtocol;
 use orrery_sim::plan::Item;
 use orrery_sim::step::Event;
 
-use crate::run::case::{Case, CaseError, RunOptions};
-use crate::run::definition::Definition;
+use crate::run::checks::statistics;
 use crate::run::notation::Notation;
+use crate::run::notation::words::Words;
+use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
-use crate::run::words::Words;
-use crate::run::{panics, statistics};
-use crate::view::describe::{self, Describer, Pace, Told};
+use crate::run::spec::case::{Case, CaseError, RunOptions};
+use crate::support::panics;
+use crate::view::events::describe::{self, Describer, Pace, Told};
+use crate::view::events::marks::{Mark, MarkKind};
 use crate::view::figure::{Curve, Figure, Point, Sampler};
-use crate::view::marks::{Mark, MarkKind};
 use crate::view::session::{Header, Illustration, Row, RowKind};
 
 use super::checkpoints::Moment;
@@ -51,7 +52,7 @@ impl Traveller {
 
     /// The same in free play.
     pub(super) fn endless(definition: &dyn Definition, case: &Case) -> Result<Self, CaseError> {
-        let mut first = Self::first(definition, &crate::view::play::endless(case))?;
+        let mut first = Self::first(definition, &crate::view::session::play::endless(case))?;
         first.describer.pace = Pace::FreePlay;
         Ok(first)
     }

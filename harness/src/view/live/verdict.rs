@@ -1,10 +1,10 @@
 //! What has held in a live run, and which events explain its failure.
 
 use super::LiveSession;
-use crate::run::properties::{PropertyResult, PropertyStatus};
-use crate::run::report::Verdict;
-use crate::view::safety::{self, Interim};
-use crate::view::story::{Extras, Story, last_event};
+use crate::run::verdict::properties::{PropertyResult, PropertyStatus};
+use crate::run::verdict::report::Verdict;
+use crate::view::session::safety::{self, Interim};
+use crate::view::trace::{Extras, Story, last_event};
 
 /// A person waits while a failure is traced, so later failures are not.
 const LONGEST_TRACE: u64 = 3_000;

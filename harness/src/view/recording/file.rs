@@ -6,7 +6,7 @@ use std::path::Path;
 
 use zstd::stream::write::Encoder;
 
-use crate::run::report::Report;
+use crate::run::verdict::report::Report;
 use crate::support::atomic_file::write_atomically;
 
 use super::recorder::{Line, Part};

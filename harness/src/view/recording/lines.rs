@@ -12,8 +12,8 @@ use orrery_sim::groups::Groups;
 use orrery_sim::plan::MessageAddress;
 use orrery_sim::{ClientId, NodeId, SimTime};
 
-use crate::run::report::{Measured, Report, Verdict};
-use crate::view::marks::{FaultWord, Mark, MarkKind};
+use crate::run::verdict::report::{Measured, Report, Verdict};
+use crate::view::events::marks::{FaultWord, Mark, MarkKind};
 use crate::view::session::{Header, Row, RowKind, SentRow};
 use orrery_sim::step::Arrival;
 

@@ -15,7 +15,6 @@ mod patch;
 mod read;
 mod recorder;
 mod session;
-pub(crate) mod text;
 mod track;
 mod tree;
 

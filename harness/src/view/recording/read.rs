@@ -11,8 +11,8 @@ use zstd::stream::read::Decoder;
 use orrery_sim::Digest;
 use orrery_sim::groups::Groups;
 
-use crate::run::report::Report;
-use crate::view::marks::Mark;
+use crate::run::verdict::report::Report;
+use crate::view::events::marks::Mark;
 use crate::view::session::Row;
 
 use super::RecordingError;

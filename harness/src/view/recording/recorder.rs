@@ -7,13 +7,13 @@ use orrery_sim::erased::AnyNode;
 use orrery_sim::ledger::Ledger;
 use orrery_sim::plan::{Item, Trigger};
 
-use crate::run::case::{Case, CaseError, RunOptions};
-use crate::run::definition::Definition;
-use crate::run::properties::PropertyResult;
-use crate::run::replay_verdict::ReplayVerdict;
-use crate::run::report::Report;
+use crate::run::checks::replay_verdict::ReplayVerdict;
+use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
-use crate::view::describe::{Describer, intervention};
+use crate::run::spec::case::{Case, CaseError, RunOptions};
+use crate::run::verdict::properties::PropertyResult;
+use crate::run::verdict::report::Report;
+use crate::view::events::describe::{Describer, intervention};
 use crate::view::session::RowKind;
 
 use super::lines::{Drawn, EventLine, FirstLine, RecordingEnd, RecordingHeader, ViewLine, json};
@@ -179,7 +179,7 @@ impl Recorder {
         }
         let number = row.number;
         let failure = self.runner.failure().filter(|failure| failure.event == number);
-        row.violation = failure.map(crate::run::report::Failure::title);
+        row.violation = failure.map(crate::run::verdict::report::Failure::title);
         let change = self.tracker.event(world, has_panicked);
         let line = self.line(Part::Event(number), json(&EventLine::new(row, change)));
         if VIEW_SPACING.max(VIEW_SHARE * self.view_size) <= self.since_view {

@@ -10,10 +10,10 @@ use serde::de::IgnoredAny;
 use orrery_sim::groups::Groups;
 use orrery_sim::{Sequence, SimTime};
 
-use crate::run::report::{Failure, Report, Verdict};
+use crate::run::verdict::report::{Failure, Report, Verdict};
+use crate::view::events::marks::Mark;
 use crate::view::figure::{Curve, Figure};
 use crate::view::live::mark_violation;
-use crate::view::marks::Mark;
 use crate::view::session::{Header, Row, Session, SessionError, WorldView};
 
 use super::change::{Change, Rebuilt};
@@ -74,7 +74,7 @@ impl RecordedSession {
     pub fn begin(path: &Path) -> Result<Self, RecordingError> {
         let reader = Reader::open(path)?;
         let recorded = reader.header().clone();
-        let note = if recorded.parameters[crate::run::host::REAL_TIME] == true {
+        let note = if recorded.parameters[crate::run::protocol::host::REAL_TIME] == true {
             String::from("a recording of a run in real time: it cannot be reproduced from its seed")
         } else {
             format!("a recording, made by orrery {}: read-only", recorded.engine)

@@ -10,8 +10,8 @@ use orrery_sim::{
     Clock, Node, NodeId, Position, Protocol, SimTime, TiePolicy, Value, WallRun, World,
 };
 
-use crate::view::describe;
-use crate::view::live;
+use crate::view::events::describe;
+use crate::view::events::snapshot;
 use crate::view::session::{NodeView, SHOWN};
 
 use super::change::{
@@ -80,7 +80,7 @@ impl<N: Node> Tracker<N> {
     pub(super) fn whole(world: &World<N>) -> Change {
         let history = world.history();
         let mut tracker = Self { told: history.len(), ..Self::new(world.node_count()) };
-        let shown = live::operations(history, &crate::run::words::Words::VALUES);
+        let shown = snapshot::operations(history, &crate::run::notation::words::Words::VALUES);
         let older = world.counters().invoked.saturating_sub(shown.len() as u64);
         let shown = shown.into_iter().map(OperationLine::from).collect();
         Change { all_operations: Some((older, shown)), ..tracker.everything(world) }
@@ -192,7 +192,7 @@ impl<N: Node> Tracker<N> {
         let state = known.state(world.node(id));
         // The other parts are compared above, so the view keeps only the state.
         let tree = std::mem::replace(&mut known.view.state, Value::Null);
-        let now = live::node_view(world, id, tree, (0, vec![]));
+        let now = snapshot::node_view(world, id, tree, (0, vec![]));
         let old = std::mem::replace(&mut known.view, now);
         let now = &known.view;
         let due =

@@ -11,7 +11,7 @@ use orrery_sim::{Node, NodeId, Protocol, Value};
 
 use crate::find::adversary::episode::Game;
 use crate::find::adversary::novelty::{hash, mix};
-use crate::run::panics;
+use crate::support::panics;
 
 /// The most fields of a node that are compared.
 const MAX_FIELDS: usize = 48;

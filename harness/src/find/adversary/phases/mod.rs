@@ -49,7 +49,7 @@ use super::judge;
 use super::odds;
 use super::script::Script;
 use super::spares::{Spares, are_copies_dear};
-use crate::run::case::CaseError;
+use crate::run::spec::case::CaseError;
 
 use holds::HeldKinds;
 pub(in crate::find) use races::play_races;

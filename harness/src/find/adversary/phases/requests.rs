@@ -16,7 +16,7 @@ use crate::find::adversary::decision::{Decision, Due};
 use crate::find::adversary::dice::Dice;
 use crate::find::adversary::episode::Game;
 use crate::find::adversary::odds;
-use crate::run::reads::Reads;
+use crate::run::histories::reads::Reads;
 
 /// Reads and writes are chosen among so many drawn operations.
 const CANDIDATES: usize = 32;

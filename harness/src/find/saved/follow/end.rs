@@ -11,12 +11,12 @@ use crate::find::adversary::RESTED;
 use crate::find::saved::guide::LEADER;
 use crate::find::saved::record::Name;
 use crate::find::saved::service;
-use crate::run::case::{CaseError, Swarm};
-use crate::run::definition::Definition;
-use crate::run::finding::Finding;
-use crate::run::report::FailureKind;
+use crate::run::protocol::definition::Definition;
 use crate::run::spec::PlanItem;
 use crate::run::spec::RunSpec;
+use crate::run::spec::case::{CaseError, Swarm};
+use crate::run::verdict::finding::Finding;
+use crate::run::verdict::report::FailureKind;
 
 /// An end without faults has at most so many events for each of its seconds.
 const EVENTS_PER_SECOND: u64 = 1_000;

@@ -30,9 +30,9 @@ use super::guide::Guide;
 use super::network::Network;
 use super::record::{Entry, Label, Name, SavedFailure, delays, is_numbered};
 use super::way::Way;
-use crate::run::case::{CaseError, RunOptions};
-use crate::run::definition::Definition;
+use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
+use crate::run::spec::case::{CaseError, RunOptions};
 use crate::run::spec::{PlanItem, RunSpec};
 
 pub(super) use end::Attempt;

@@ -44,7 +44,7 @@ use crate::find::adversary::judge;
 use crate::find::adversary::novelty::mix;
 use crate::find::adversary::odds;
 use crate::find::adversary::script::Script;
-use crate::run::case::CaseError;
+use crate::run::spec::case::CaseError;
 
 use moves::Outcome;
 use tree::{Position, State, Tree};

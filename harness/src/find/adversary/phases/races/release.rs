@@ -9,7 +9,7 @@ use crate::find::adversary::odds;
 use crate::find::adversary::phases::holds::Hold;
 use crate::find::adversary::phases::phase::{Phase, Task, Timers};
 use crate::find::adversary::phases::walk::Walk;
-use crate::run::panics;
+use crate::support::panics;
 
 /// An effect is always examined so many times, and then more and more seldom.
 const ALWAYS_EXAMINED: usize = 4;

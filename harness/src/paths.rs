@@ -1,0 +1,86 @@
+//! The public paths of the modules. They are released, so they stay when a file moves to another folder.
+//!
+//! Most are an alias of one module. The others put together what lies in several layers, such as a type and the function that
+//! converts its released form.
+
+pub use crate::find::{counterexample, determinism, hunt, inevitable, saved, search, sweep};
+pub use crate::run::checks::{never, statistics};
+pub use crate::run::histories::service;
+pub use crate::run::protocol::{definition, host, upgrade};
+pub use crate::run::runner;
+pub use crate::run::spec::{case, motif};
+pub use crate::run::verdict::{properties, report};
+pub use crate::support::text;
+#[doc(hidden)]
+pub use crate::support::traceback;
+pub use crate::view::events::{describe, marks};
+#[doc(hidden)]
+pub use crate::view::events::{fault, words};
+#[doc(hidden)]
+pub use crate::view::report::progress;
+pub use crate::view::report::standing;
+#[doc(hidden)]
+pub use crate::view::session::timeline;
+pub use crate::view::session::{play, scan, scan as lookout, why};
+pub use crate::view::{figure, live, recording, trace as story};
+
+/// Random faults that follow the nodes' timeouts.
+#[doc(hidden)]
+pub mod adaptive {
+    pub use crate::compat::run::long_timeout;
+    pub use crate::run::faults::adaptive::{LongTimeout, Stated};
+}
+
+/// Checks the clients' history.
+pub mod history {
+    pub use crate::compat::history::explanation;
+    pub use crate::run::histories::history::*;
+}
+
+/// The interface through which the debugger, exporters and the catalogue see a run of any protocol: a cursor over its
+/// events, and a view of the world at the cursor.
+pub mod session {
+    pub use crate::view::session::{
+        ArrivalFate, EffectKind, FlightView, Header, Illustration, NodeView, OperationView, Row,
+        RowKind, SHOWN, SentRow, Session, SessionError, WorldView,
+    };
+}
+
+/// Shrinks a failing run to the smallest one that still fails in the same way, by delta debugging on all its inputs.
+///
+/// First the run is made explicit ([`Witness`](shrink::Witness)), and ends where it fails. Then it loses items of its plan, operations
+/// of its clients, and nodes. Then its distributions and numbers become simpler. A smaller run is kept only if it fails with the same
+/// [`Fingerprint`](shrink::Fingerprint).
+pub mod shrink {
+    #[expect(deprecated, reason = "programs written for release 0.1.0 call it")]
+    pub use crate::compat::shrink::last_events;
+    #[doc(hidden)]
+    pub use crate::compat::shrink::shrink_with;
+    pub use crate::compat::shrink::{draws, last_figure, shrink, shrink_until, story};
+    pub use crate::find::shrink::*;
+}
+
+/// A registered protocol without its types, for scenario files, the command line and the debugger.
+pub mod subject {
+    pub use crate::compat::subject::{Registry, Subject, Summarised};
+    pub use crate::registered::registered;
+    pub use crate::run::spec::case::{CaseError, RunOptions};
+    pub use crate::view::session::Illustration;
+}
+
+/// Swarm configurations (Groce et al. 2012, "Swarm testing"): faults that are drawn from the seed before the run, as data.
+///
+/// Each kind of fault is off in half of the runs.
+pub mod swarm {
+    pub use crate::compat::run::{draw, node_count};
+    pub use crate::run::faults::swarm::*;
+}
+
+/// The released name of the report and the story view.
+#[doc(hidden)]
+pub mod tell {
+    pub use crate::view::report::{Explained, Narrative, Page, Tone, labelled};
+    pub use crate::view::story_view::{
+        Headline, Reception, Spread, UnitOutcome, UnitView, Walkthrough, WalkthroughBuilder,
+    };
+}

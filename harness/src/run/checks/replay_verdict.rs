@@ -1,0 +1,26 @@
+//! The verdict of a saved failure. It rests on many runs, but people see only one of them.
+
+use crate::run::verdict::properties::{Checklist, PropertyResult};
+use crate::run::verdict::report::{Failure, Report};
+
+/// The verdict of a replay, for the run that shows it.
+#[derive(Clone, Debug)]
+pub(crate) struct ReplayVerdict {
+    /// The digest of that run. Any other run, such as a branch in the debugger, keeps its own verdict.
+    pub digest: String,
+    /// It has the saved rule alone.
+    pub checklist: Checklist,
+    pub violation: Option<Failure>,
+}
+
+impl ReplayVerdict {
+    pub(crate) fn apply(&self, report: &mut Report, properties: &mut Vec<PropertyResult>) {
+        if report.digest != self.digest {
+            return;
+        }
+        report.verdict = self.checklist.verdict();
+        report.as_expected = report.verdict == report.expected;
+        report.violation.clone_from(&self.violation);
+        properties.extend(self.checklist.results().cloned());
+    }
+}

@@ -1,0 +1,170 @@
+//! Explains why a run makes no progress: what keeps a goal false, and which nodes and clients wait for what.
+
+use std::collections::BTreeSet;
+
+use orrery_sim::client::HistoryKind;
+use orrery_sim::predicate::Culprit;
+use orrery_sim::text::{and_more, beginning};
+use orrery_sim::{EventTime, Labelled, Node, NodeId, Value, World};
+
+use crate::run::notation::readable::readable;
+use crate::run::notation::words::Words;
+
+/// The largest number of nodes that are named as culprits, or in one list. The others are only counted.
+const NODES_SHOWN: usize = 3;
+/// The largest number of lines about waiting clients, and about waiting nodes.
+const WAITS_SHOWN: usize = 2;
+/// The largest number of armed timers to name per node.
+const TIMERS_SHOWN: usize = 2;
+/// The largest number of characters of a value.
+const VALUE_WIDTH: usize = 48;
+
+/// One line for each culprit of the first nodes, and one that counts the other nodes.
+pub(crate) fn culprits(culprits: &[Culprit]) -> Vec<String> {
+    let mut shown = BTreeSet::new();
+    let mut others = BTreeSet::new();
+    let mut lines = Vec::new();
+    for culprit in culprits {
+        if let Some(node) = culprit.node() {
+            if shown.len() == NODES_SHOWN && !shown.contains(&node) {
+                others.insert(node);
+                continue;
+            }
+            shown.insert(node);
+        }
+        let line = match culprit {
+            Culprit::Field(node, field, Some(value)) => {
+                format!("{node} has {field} = {}", brief(value))
+            }
+            Culprit::Field(node, field, None) => format!("{node} has no {field}"),
+            Culprit::Up(node) => format!("{node} is up"),
+            Culprit::Down(node) => format!("{node} is down"),
+            Culprit::Vacant(role) => format!("no node is {role}"),
+            _ => continue,
+        };
+        if !lines.contains(&line) {
+            lines.push(line);
+        }
+    }
+    match others.len() {
+        0 => {}
+        1 => lines.push("1 more node keeps it false".into()),
+        count => lines.push(format!("{count} more nodes keep it false")),
+    }
+    lines
+}
+
+fn brief(value: &Value) -> String {
+    let text = match value {
+        Value::Null => "null".into(),
+        Value::Text(text) => format!("{text:?}"),
+        // Conditions compare terms and indexes with plain numbers.
+        Value::Id(name, number) if !name.ends_with("Id") && !name.ends_with("Time") => {
+            number.to_string()
+        }
+        _ => readable(value.clone()).to_string(),
+    };
+    beginning(&text, VALUE_WIDTH, " ..")
+}
+
+/// A few lines about the clients and nodes that wait, and one for messages that are kept back.
+pub(crate) fn reasons<N: Node>(world: &World<N>) -> Vec<String> {
+    let mut lines = waiting_clients(world);
+    lines.extend(waiting_nodes(world));
+    match world.kept_back().count() {
+        0 => {}
+        1 => lines.push("1 message is kept back".into()),
+        count => lines.push(format!("{count} messages are kept back")),
+    }
+    lines.extend(waiting_threads(world));
+    lines
+}
+
+/// What the threads of programs wait for. Nodes with the same thread share its line.
+pub(crate) fn waiting_threads<N: Node>(world: &World<N>) -> Vec<String> {
+    let mut groups: Vec<(String, Vec<NodeId>)> = Vec::new();
+    for id in NodeId::all(world.node_count()) {
+        for wait in world.node(id).map(Node::thread_waits).unwrap_or_default() {
+            match groups.iter_mut().find(|(known, _)| *known == wait) {
+                Some((_, nodes)) => nodes.push(id),
+                None => groups.push((wait, vec![id])),
+            }
+        }
+    }
+    let names = |nodes| world.groups().with_names(&listed(nodes)).into_owned();
+    groups.iter().map(|(wait, nodes)| format!("on {}, {wait}", names(nodes))).collect()
+}
+
+/// The clients whose last operation is still open, the longest wait first.
+fn waiting_clients<N: Node>(world: &World<N>) -> Vec<String> {
+    let mut seen = BTreeSet::new();
+    let mut lines = Vec::new();
+    for entry in world.history().iter().rev() {
+        let client = entry.operation.client;
+        if seen.insert(client)
+            && let HistoryKind::Invoke(operation) = &entry.what
+        {
+            let asked = Words::new(world, true).of(Labelled::Operation(operation));
+            let when = EventTime::new(entry.event, entry.time);
+            lines.push(format!("{client} asked {asked} at {when} and still waits"));
+        }
+    }
+    lines.reverse();
+    if lines.len() > WAITS_SHOWN {
+        let others = lines.split_off(WAITS_SHOWN - 1).len();
+        lines.push(format!("{others} more clients wait"));
+    }
+    lines
+}
+
+/// Nodes that wait for the same share a line. The smallest groups are shown, because they differ from the rest.
+fn waiting_nodes<N: Node>(world: &World<N>) -> Vec<String> {
+    let closed = world.closed_pairs();
+    let mut groups: Vec<(String, Vec<NodeId>)> = Vec::new();
+    for id in NodeId::all(world.node_count()) {
+        let Some(wait) = wait_of(world, id, &closed) else { continue };
+        match groups.iter_mut().find(|(known, _)| *known == wait) {
+            Some((_, nodes)) => nodes.push(id),
+            None => groups.push((wait, vec![id])),
+        }
+    }
+    groups.sort_by_key(|(_, nodes)| nodes.len());
+    let line = |(wait, nodes): &(String, Vec<NodeId>)| {
+        let verb = if nodes.len() == 1 { "waits" } else { "wait" };
+        format!("{} {verb} {wait}", listed(nodes))
+    };
+    groups.iter().take(WAITS_SHOWN).map(line).collect()
+}
+
+/// What a node waits for, if it is up. `closed` are the directed links that are cut.
+fn wait_of<N: Node>(world: &World<N>, id: NodeId, closed: &[(NodeId, NodeId)]) -> Option<String> {
+    world.node(id)?;
+    let mut waits = Vec::new();
+    if let Some(first) = world.waiting_for_disk(id).next() {
+        waits.push(format!("for a sync ({})", Words::new(world, true).effect(first)));
+    }
+    let timers: Vec<String> = world
+        .timers(id)
+        .take(TIMERS_SHOWN)
+        .map(|(timer, due)| {
+            let remark = if due.is_some() { "" } else { " (never due)" };
+            format!("{}{remark}", readable(Value::of(&timer)))
+        })
+        .collect();
+    // A node whose only timer is `()` has no name for it.
+    if timers == [Value::Null.to_string()] {
+        waits.push("for a timer".into());
+    } else if !timers.is_empty() {
+        waits.push(format!("for timer {}", timers.join(", ")));
+    }
+    let unreached: Vec<NodeId> =
+        closed.iter().filter(|(from, _)| *from == id).map(|(_, to)| *to).collect();
+    if !unreached.is_empty() {
+        waits.push(format!("with no link to {}", listed(&unreached)));
+    }
+    (!waits.is_empty()).then(|| waits.join(", "))
+}
+
+fn listed(nodes: &[NodeId]) -> String {
+    and_more(nodes.iter(), NODES_SHOWN)
+}

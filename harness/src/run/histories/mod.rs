@@ -1,0 +1,8 @@
+//! The history of the clients' operations, and the models against which it is checked.
+
+pub(crate) mod history;
+pub mod model;
+pub(crate) mod reads;
+pub(crate) mod replies;
+pub mod service;
+pub(crate) mod vacuity;

@@ -1,0 +1,153 @@
+//! The words for a protocol's data and effects: its labels, or the whole values.
+//!
+//! Labels are a mode of a session. Recordings, data exports and comparisons of runs use whole values, so the wording of
+//! a label can change without changing a file.
+
+use orrery_sim::context::{Effect, Ending};
+use orrery_sim::journal::Change;
+use orrery_sim::step::{Outcome, Passage};
+use orrery_sim::{Labelled, Node, NodeId, Protocol, SimTime, World};
+
+use crate::compat::effect::{EffectKind, FAILED};
+use crate::run::notation::default_label;
+use crate::run::notation::readable::with_quoted_values;
+use crate::support::panics;
+
+type Label<P> = fn(&<P as Protocol>::Config, Labelled<'_, P>) -> Option<String>;
+
+/// Turns the data of a protocol into text.
+pub(crate) struct Words<'a, P: Protocol>(Option<(&'a P::Config, Label<P>)>);
+
+impl<'a, P: Protocol> Words<'a, P> {
+    /// Whole values.
+    pub(crate) const VALUES: Self = Self(None);
+
+    /// The labels of the protocol of `world` if `has_labels`, and whole values otherwise.
+    pub(crate) fn new<N: Node<Protocol = P>>(world: &'a World<N>, has_labels: bool) -> Self {
+        let label: Label<P> = N::label_with;
+        Self(has_labels.then(|| (world.config(NodeId(1)), label)))
+    }
+
+    /// The labels that `label` gives.
+    pub(crate) const fn with(config: &'a P::Config, label: Label<P>) -> Self {
+        Self(Some((config, label)))
+    }
+
+    pub(crate) const fn has_labels(&self) -> bool {
+        self.0.is_some()
+    }
+
+    /// Data that has no label, or whose label panics, is shown whole.
+    pub(crate) fn of(&self, data: Labelled<'_, P>) -> String {
+        let label =
+            self.0.and_then(|(config, label)| panics::catch(|| label(config, data)).ok()?);
+        match label {
+            Some(label) => with_quoted_values(label, data),
+            None if self.0.is_some() => default_label(data.value()),
+            None => data.value().to_string(),
+        }
+    }
+
+    /// The tree of `Value(None)` is that of a variant without content, which would hide that a read found nothing.
+    pub(crate) fn output(&self, output: &P::Output) -> String {
+        let text = self.of(Labelled::Output(output));
+        let empty = format!("{text}(None)");
+        if !self.has_labels() {
+            return text;
+        }
+        let debug = format!("{output:?}");
+        if debug == empty || text == "-" && debug == "None" { debug } else { text }
+    }
+
+    pub(crate) fn outcome(&self, outcome: &Outcome<P>) -> String {
+        match outcome {
+            Outcome::Sent { message, payload, passage, .. } => {
+                let (label, passage) =
+                    (self.of(Labelled::Message(payload)), passage_words(passage));
+                EffectKind::Send.line(&format!("{} {label} ({passage})", message.to))
+            }
+            Outcome::Forged { message, truth } => {
+                format!("lie to {}: the truth is {}", message.to, self.of(Labelled::Message(truth)))
+            }
+            Outcome::Withheld { message, payload, .. } => {
+                format!("withhold from {} {}", message.to, self.of(Labelled::Message(payload)))
+            }
+            Outcome::Replayed { first, .. } => EffectKind::Send.line(&format!("{first} once more")),
+            Outcome::TimerSet { timer, due: Some(due) } => {
+                format!("timer {} due {due}", self.of(Labelled::Timer(timer)))
+            }
+            Outcome::TimerSet { timer, due: None } => {
+                format!(
+                    "timer {} never due: the clock stands still",
+                    self.of(Labelled::Timer(timer))
+                )
+            }
+            Outcome::Done(done) => self.effect(done),
+            Outcome::Completed { operation, ending, was_awaited } => {
+                let late = if *was_awaited { "" } else { " (nobody waits for it)" };
+                EffectKind::Answer.line(&format!("{operation} {}{late}", self.ending(ending)))
+            }
+            Outcome::Waits(waiting) => format!("wait for the disk: {}", self.effect(waiting)),
+            Outcome::LostInCrash(lost) => format!("lost in the crash: {}", self.effect(lost)),
+        }
+    }
+
+    pub(crate) fn effect(&self, effect: &Effect<P>) -> String {
+        match effect {
+            Effect::Send { to, message } => {
+                EffectKind::Send.line(&format!("{to} {}", self.of(Labelled::Message(message))))
+            }
+            Effect::SetTimer { timer, deadline } => {
+                format!("timer {} at local {deadline:?}", self.of(Labelled::Timer(timer)))
+            }
+            Effect::CancelTimer { timer } => {
+                format!("cancel timer {}", self.of(Labelled::Timer(timer)))
+            }
+            Effect::Write(change) => {
+                self::change(change, |record| self.of(Labelled::Record(record)))
+            }
+            Effect::Sync { in_background: false } => String::from("sync, and wait for the disk"),
+            Effect::Sync { in_background: true } => String::from("sync in the background"),
+            Effect::Note(note) => format!("note {}", self.of(Labelled::Note(note))),
+            Effect::Stop => String::from("stop"),
+            Effect::Complete { operation, ending } => {
+                EffectKind::Answer.line(&format!("{operation} {}", self.ending(ending)))
+            }
+        }
+    }
+
+    fn ending(&self, ending: &Ending<P::Output>) -> String {
+        match ending {
+            Ending::Ok(output) => self.output(output),
+            Ending::Fail => String::from(FAILED),
+            Ending::Unknown => String::from("unknown"),
+            Ending::Elsewhere(Some(node)) => format!("ask {node} instead"),
+            Ending::Elsewhere(None) => String::from("ask another node"),
+            Ending::HandedOver(Some(node)) => format!("no longer here, ask {node} instead"),
+            Ending::HandedOver(None) => String::from("no longer here, ask another node"),
+        }
+    }
+}
+
+fn passage_words(passage: &Passage) -> String {
+    let again = |copy: &Option<SimTime>| {
+        copy.map_or(String::new(), |copy| format!(", doubled, again {copy}"))
+    };
+    match passage {
+        Passage::Arrives { at, copy } => format!("arrives {at}{}", again(copy)),
+        Passage::Damaged { at, copy } => format!("arrives damaged {at}{}", again(copy)),
+        Passage::Lost => String::from("lost"),
+        Passage::QueueFull => String::from("lost: no room on the link"),
+        Passage::NoLink => String::from("lost: there is no such link"),
+        Passage::Held => String::from("held back"),
+    }
+}
+
+/// A change to a journal in one line.
+pub(crate) fn change<R>(change: &Change<R>, words: impl Fn(&R) -> String) -> String {
+    match change {
+        Change::Append(record) => format!("write {}", words(record)),
+        Change::Truncate(keep) => format!("truncate the journal to {keep} records"),
+        Change::Checkpoint(records) => format!("replace the journal by {} records", records.len()),
+    }
+}

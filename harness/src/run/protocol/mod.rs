@@ -1,0 +1,13 @@
+//! What the harness knows about a protocol and its nodes.
+
+pub(crate) mod added;
+pub(crate) mod codec;
+pub mod definition;
+pub(crate) mod given;
+pub mod host;
+pub(crate) mod info;
+pub mod kernel;
+pub(crate) mod node_kind;
+pub(crate) mod test_settings;
+pub mod upgrade;
+pub(crate) mod versioned;

@@ -1,0 +1,40 @@
+//! A few ordinary runs of a case. A search makes them, so that it does not miss what `run` or a short sweep shows.
+
+use super::Runner;
+use crate::run::protocol::definition::Definition;
+use crate::run::spec::RunSpec;
+use crate::run::spec::case::{CaseError, RunOptions};
+use crate::run::verdict::report::{Report, Verdict};
+
+/// No further run begins after so many events.
+const EVENTS: u64 = 20_000;
+/// The same for programs, which are slower.
+const EVENTS_OF_PROGRAMS: u64 = 2_000;
+
+/// The first run that fails among those with the first few `seeds`. `record` gets each other run.
+pub(crate) fn failing_run(
+    definition: &dyn Definition,
+    spec: &RunSpec,
+    seeds: impl IntoIterator<Item = u64>,
+    record: &mut dyn FnMut(&Runner),
+) -> Result<Option<(RunSpec, Report)>, CaseError> {
+    let kind = definition.node_kind();
+    let start = if kind.has_slow_starts() { kind.start_cost() } else { 0 };
+    let mut left = if kind.has_slow_events() { EVENTS_OF_PROGRAMS } else { EVENTS };
+    for seed in seeds {
+        let spec = RunSpec { seed, ..spec.clone() };
+        let mut runner = Runner::of(definition, &spec, RunOptions::default())?;
+        runner.run_to_end();
+        let report = runner.conclude();
+        if report.verdict == Verdict::Fail {
+            return Ok(Some((spec, report)));
+        }
+        record(&runner);
+        if report.reached_limit().is_some() {
+            break;
+        }
+        let Some(rest) = left.checked_sub(start + report.events.max(1)) else { break };
+        left = rest;
+    }
+    Ok(None)
+}

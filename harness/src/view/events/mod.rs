@@ -1,0 +1,9 @@
+//! Single events and states as values and as text. All views take their words from here.
+
+pub mod describe;
+pub mod fault;
+pub mod marks;
+pub(super) mod network;
+pub(crate) mod recorded_text;
+pub(super) mod snapshot;
+pub mod words;

@@ -1,0 +1,135 @@
+//! The text by which a recording describes an event.
+//!
+//! `orrery replay` compares it with what earlier releases wrote, so **it must never change**, not even to correct a slip. That also holds
+//! for what it quotes: the `detail` of an action, and the effects as `Words::VALUES` writes them. A stored recording has each kind of action.
+//! What people read is in `view::words`.
+
+use orrery_sim::plan::ActionKind;
+use orrery_sim::step::{ActionOutcome, Arrival, Event};
+use orrery_sim::{Labelled, NodeId, Protocol, Value};
+
+use crate::run::notation::words::Words;
+use crate::run::protocol::host::OUTPUT;
+use crate::view::session::{Row, RowKind};
+
+/// The detail of an action that had nothing to act on.
+pub(crate) const UNCHANGED: &str = "changed nothing";
+
+/// Sets the row's kind, title and payload.
+pub(crate) fn event<P: Protocol>(
+    event: &Event<P>,
+    cause: Option<u64>,
+    words: &Words<'_, P>,
+    row: &mut Row,
+) {
+    match event {
+        Event::Start { .. } => {
+            row.kind = RowKind::Start;
+            row.title = String::from("start");
+        }
+        Event::Arrive { message, kind, is_copy, arrival, payload } => {
+            let (sent_at, fate) = (cause.unwrap_or(0), *arrival);
+            row.kind = RowKind::Arrive { message: *message, sent_at, fate, is_copy: *is_copy };
+            row.title = kind.name.to_string();
+            row.payload = payload.as_ref().map(|payload| words.of(Labelled::Message(payload)));
+        }
+        Event::Timer { timer, is_waiting, .. } => {
+            row.kind = RowKind::Timer;
+            let waits = if *is_waiting { " (waits)" } else { "" };
+            let named = || Row::timer_title(&words.of(Labelled::Timer(timer)));
+            row.title = output::<P>(timer).unwrap_or_else(named) + waits;
+        }
+        Event::Synced { is_waiting, .. } => {
+            row.kind = RowKind::Synced;
+            row.title = String::from(if *is_waiting { "synced (waits)" } else { "synced" });
+        }
+        Event::SyncFailed { error, is_waiting, .. } => {
+            row.kind = RowKind::Fault { word: "sync", pairs: vec![] };
+            let waits = if *is_waiting { ", waits" } else { "" };
+            row.title = format!("sync failed ({error}{waits})");
+        }
+        Event::Ask { operation, attempt, arrival, payload, .. } => {
+            row.kind = RowKind::Ask { client: operation.client, attempt: *attempt };
+            let asked = payload.as_ref().map(|payload| words.of(Labelled::Operation(payload)));
+            let asked = asked.unwrap_or_default();
+            let lost = match arrival {
+                Arrival::Handled => "",
+                Arrival::Waits => " (waits)",
+                Arrival::Clogged => " (kept back)",
+                Arrival::Down | Arrival::CutOff | Arrival::Damaged => " (nobody there)",
+            };
+            let again = if 1 < *attempt { " again" } else { "" };
+            row.title = format!("{operation}{again} {asked}{lost}");
+            row.payload = Some(asked);
+        }
+        Event::GiveUp { operation } => {
+            row.kind = RowKind::GiveUp { client: operation.client };
+            row.title = format!("{operation} given up");
+        }
+        Event::Deed(performed) => {
+            row.kind = RowKind::Fault { word: word(performed), pairs: performed.pairs.clone() };
+            row.title = action_title(performed);
+        }
+    }
+}
+
+/// What a program in real time has written, if the timer stands for that.
+fn output<P: Protocol>(timer: &P::Timer) -> Option<String> {
+    if P::kind(timer).name == OUTPUT
+        && let Value::Variant(_, content) = Value::of(timer)
+        && let Value::Text(text) = *content
+    {
+        return Some(text);
+    }
+    None
+}
+
+/// The word of an action. A restart or an upgrade that fails gets a word of its own, because the node stays as it is.
+pub(crate) fn word(performed: &ActionOutcome) -> &'static str {
+    let installs = orrery_sim::plan::Version::of_action(performed.word).is_some();
+    if (installs || performed.kind() == Some(ActionKind::Restart)) && !performed.changed {
+        "refused"
+    } else {
+        performed.word
+    }
+}
+
+fn action_title(performed: &ActionOutcome) -> String {
+    let mut parts = vec![String::from(performed.word)];
+    match (performed.message, performed.node) {
+        (Some(message), _) => parts.push(message.to_string()),
+        (None, Some(node)) => parts.push(node.to_string()),
+        (None, None) => {}
+    }
+    parts.extend(performed.client.map(|client| client.to_string()));
+    if performed.node.is_none() && !performed.pairs.is_empty() {
+        parts.push(sides(&performed.pairs));
+    }
+    if !performed.detail.is_empty() {
+        parts.push(format!("({})", performed.detail));
+    } else if !performed.changed {
+        parts.push(format!("({UNCHANGED})"));
+    }
+    parts.join(" ")
+}
+
+/// Directed links in a few words. `n1 n2 | n3 n4` means both ways between two groups.
+pub(crate) fn sides(pairs: &[(NodeId, NodeId)]) -> String {
+    let mut left: Vec<NodeId> = pairs.iter().map(|(from, _)| *from).collect();
+    left.dedup();
+    let of = |from: NodeId| -> Vec<NodeId> {
+        pairs.iter().filter(|(sender, _)| *sender == from).map(|(_, to)| *to).collect()
+    };
+    let is_both_ways = pairs.iter().all(|(from, to)| pairs.contains(&(*to, *from)));
+    let names =
+        |nodes: &[NodeId]| nodes.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ");
+    if let (true, Some(first)) = (is_both_ways, left.first()) {
+        let other = of(*first);
+        let side: Vec<NodeId> = left.iter().copied().filter(|id| !other.contains(id)).collect();
+        if side.iter().all(|id| of(*id) == other) {
+            return format!("{} | {}", names(&side), names(&other));
+        }
+    }
+    let one = |from: &NodeId| format!("{from}>{}", names(&of(*from)).replace(' ', ","));
+    left.iter().map(one).collect::<Vec<_>>().join(" ")
+}

@@ -1,0 +1,321 @@
+//! Tells a run in its protocol's own units: what happened, why, and how often.
+//!
+//! 1. `log` watches the run. It keeps the [steps](orrery_sim::units) that the protocol reads from each event, and `traffic` keeps the
+//!    fate of each message.
+//! 2. `units` groups the steps by their keys, and finds the outcome of each unit. `waits` finds who waited for what, and how long.
+//! 3. `replies` follows the messages of a wait, and `causes` words those fates that explain it.
+//! 4. `lines` words one unit step by step, or many in a fold. `select` folds until the story fits, and spends spare rows on steps.
+//!    `background` and `recovery` add the lines that are about no single unit.
+//! 5. `decision` and `service` answer whether the protocol decided and the clients were served. They need no log, so a sweep gets the
+//!    same answers. `answers` words them.
+//! 6. `walkthrough` gives each line an event, for the story view.
+//!
+//! For example, a Raft leader that is cut off appends entry 18. That opens a unit, and the leader waits for a majority. Its four
+//! `AppendEntries` are lost, which leaves it no quorum, so nothing else is blamed. A truncation ends the unit: "n5's entry 18 is never
+//! committed, and later deleted: `AppendEntries` to n1..n4 was lost in the partition".
+
+mod answers;
+mod background;
+mod causes;
+pub(super) mod decision;
+pub(crate) mod lines;
+mod log;
+pub mod progress;
+mod recovery;
+mod replies;
+mod requests;
+pub(crate) mod select;
+pub(super) mod service;
+pub mod standing;
+mod traffic;
+pub(crate) mod units;
+mod waits;
+
+use std::cell::OnceCell;
+
+use serde::Serialize;
+
+use orrery_sim::predicate::LEADER;
+use orrery_sim::units::Purpose;
+use orrery_sim::{Duration, SimTime};
+
+use crate::run::runner::Runner;
+use crate::run::runner::lives::Lives;
+use crate::run::verdict::properties::PropertyResult;
+use crate::run::verdict::report::{Failure, Report};
+use crate::support::text::one_line;
+use crate::support::wrap::hanging;
+use crate::view::events::describe::Describer;
+use crate::view::figure::{Figure, Sampler};
+use crate::view::report::progress::{Answer, Progress, Question};
+
+use decision::{Decision, Finished};
+use log::Log;
+use service::Availability;
+use units::Unit;
+
+/// The column at which the texts of a report begin.
+const INDENT: usize = 12;
+
+/// A finished run, ready to be told.
+pub struct Narrative {
+    pub(crate) runner: Runner,
+    pub(crate) log: Log,
+    /// It finds the scenario's own sentences, if they are told.
+    describer: Option<Describer>,
+    sampler: Option<Sampler>,
+}
+
+/// The story of a run, and the answers below it.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Page {
+    /// The lines of the story, wrapped.
+    pub story: Vec<(Tone, String)>,
+    /// Safety comes first. After a violation, it is the only one.
+    pub answers: Vec<Explained>,
+    /// The sentence about messages.
+    pub cost: String,
+}
+
+/// What a line of a story is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Tone {
+    /// The protocol.
+    Plain,
+    /// A fault.
+    Fault,
+}
+
+/// The answer to one question, with its reasons.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Explained {
+    /// The question.
+    pub question: Question,
+    /// The answer in one word.
+    pub answer: Answer,
+    /// That word as a report has it: `Yes`, `Until 2.35s`.
+    #[serde(skip)]
+    pub headline: String,
+    /// The sentences that follow it.
+    pub text: String,
+}
+
+impl Explained {
+    /// Its rows in a report of this width.
+    pub fn rows(&self, width: usize) -> Vec<String> {
+        labelled(self.question.label(), &format!("{}. {}", self.headline, self.text), width)
+    }
+}
+
+impl Page {
+    /// The rows about the cost in a report of this width.
+    pub fn cost_rows(&self, width: usize) -> Vec<String> {
+        labelled("Cost", &self.cost, width)
+    }
+}
+
+/// `text` after its label, in rows of at most `width` columns. A number keeps its unit.
+pub fn labelled(label: &str, text: &str, width: usize) -> Vec<String> {
+    const GLUE: &str = "\u{fdd1}";
+    let glued = text.replace(" ms", &format!("{GLUE}ms"));
+    let lead = format!("{label:0$} ", INDENT - 1);
+    hanging(&lead, &glued, width).iter().map(|row| row.replace(GLUE, " ")).collect()
+}
+
+/// Whether a node with this role leads, by the word of Raft or that of Viewstamped Replication.
+fn is_leading(role: &str) -> bool {
+    role == LEADER || role == "primary"
+}
+
+/// All that is known about a run that has ended.
+pub(crate) struct Run<'a> {
+    pub(crate) runner: &'a Runner,
+    pub(crate) log: &'a Log,
+    pub(crate) lives: Lives,
+    pub(crate) ending: Ending,
+    /// The violation of safety, if there is one.
+    violation: Option<&'a Failure>,
+    /// For each kind of unit, once a cause has needed it.
+    shortest_timeouts: Vec<OnceCell<Option<Duration>>>,
+}
+
+/// When a run has ended, and what counts as a long wait in it.
+#[derive(Clone, Copy)]
+pub(crate) struct Ending {
+    pub time: SimTime,
+    pub long: Duration,
+}
+
+impl Ending {
+    pub(super) fn of(runner: &Runner, is_early: bool) -> Self {
+        let planned = runner.case().stop_at;
+        // A second, but between a twentieth and a half of the run.
+        let run = planned.as_nanos();
+        let long = Duration::from_secs(1).as_nanos().clamp(run / 20, run / 2).max(1);
+        let time = if is_early { runner.world().now() } else { planned };
+        Self { time, long: Duration::from_nanos(long) }
+    }
+
+    /// Whether it is long from `since` to the end.
+    pub(super) fn is_long_after(self, since: SimTime) -> bool {
+        self.time.since(since.min(self.time)) >= self.long
+    }
+}
+
+impl Narrative {
+    /// Makes all events of a run that has not begun. With `has_curves`, it also counts for the curves of its figure.
+    pub(crate) fn of(runner: Runner, has_curves: bool) -> Self {
+        let mut narrative = Self::begin(runner, has_curves);
+        while narrative.step() {}
+        narrative
+    }
+
+    pub(crate) fn begin(mut runner: Runner, has_curves: bool) -> Self {
+        let log = Log::new(&runner);
+        let case = runner.case();
+        // The units tell a run that leaves its script better than the few notes that stay true.
+        let leaves_script = case.only_interventions || !case.interventions.is_empty();
+        let has_notes = !(case.narration.is_empty() || (leaves_script && log.has_own_units()));
+        let describer = has_notes.then(|| Describer::of_notes(&runner));
+        let sampler = has_curves.then(|| Sampler::new(case.nodes));
+        if has_notes {
+            runner.trace();
+        } else {
+            runner.trace_effects();
+        }
+        Self { runner, log, describer, sampler }
+    }
+
+    /// Makes the next event. Returns whether there was one.
+    pub(crate) fn step(&mut self) -> bool {
+        if !self.runner.step() {
+            self.log.has_ended_early = self.runner.has_ended_early();
+            return false;
+        }
+        let world = self.runner.world();
+        self.log.add(world);
+        if let Some(describer) = &mut self.describer {
+            for sentence in describer.look(world).narration {
+                self.log.add_note(world, one_line(&sentence));
+            }
+        }
+        if let Some(sampler) = &mut self.sampler {
+            sampler.pass(world);
+        }
+        true
+    }
+
+    /// The run, to be concluded.
+    pub(crate) const fn runner(&mut self) -> &mut Runner {
+        &mut self.runner
+    }
+
+    /// The nodes after the last event, in rows of at most `width` columns.
+    pub fn figure(&self, width: usize) -> Vec<String> {
+        let world = self.runner.world();
+        let mut sampler = self.sampler.clone();
+        if let Some(sampler) = &mut sampler {
+            sampler.sample(world);
+        }
+        let curves = sampler.map(|sampler| sampler.curves).unwrap_or_default();
+        Figure::of(world, self.runner.definition().notation()).text_within(&curves, width)
+    }
+
+    /// The number of nodes, which a swarm may have drawn.
+    pub fn nodes(&self) -> u32 {
+        self.runner.world().node_count()
+    }
+
+    /// The answers alone.
+    pub fn answers(&self, report: &Report, properties: &[PropertyResult]) -> Vec<Explained> {
+        let run = self.run(report);
+        run.answers(&run.units(), report, properties).0
+    }
+
+    /// The story and the answers. The story is folded until both fit `rows`, as far as folding helps.
+    pub fn page(
+        &self,
+        report: &Report,
+        properties: &[PropertyResult],
+        (width, rows): (usize, usize),
+    ) -> Page {
+        let run = self.run(report);
+        let units = run.units();
+        let (answers, decisions) = run.answers(&units, report, properties);
+        let mut page = Page { story: vec![], answers, cost: run.cost(report) };
+        let below: usize = page.answers.iter().map(|it| it.rows(width).len()).sum();
+        let room = rows.saturating_sub(below + page.cost_rows(width).len());
+        page.story = run.rows(&select::lines(&run, &units, &decisions, (width, room)), width);
+        page
+    }
+
+    /// The released form of the answers on progress.
+    pub fn progress(&self) -> Option<Progress> {
+        if self.log.has_ended_early { None } else { Progress::of_whole(&self.runner) }
+    }
+
+    /// Whether the protocol declares its units. Otherwise they are the clients' requests.
+    pub fn has_own_units(&self) -> bool {
+        self.log.has_own_units()
+    }
+
+    pub(crate) fn run<'a>(&'a self, report: &'a Report) -> Run<'a> {
+        Run {
+            runner: &self.runner,
+            log: &self.log,
+            lives: self.runner.lives(),
+            ending: Ending::of(&self.runner, self.log.has_ended_early),
+            violation: Answer::violation(report),
+            shortest_timeouts: vec![OnceCell::new(); self.log.kinds.len()],
+        }
+    }
+}
+
+impl<'a> Run<'a> {
+    /// The units of all kinds, in the order in which they were opened.
+    pub(crate) fn units(&self) -> Vec<Unit<'a>> {
+        let kinds = self.log.kinds.iter().zip(&self.log.marks);
+        let mut units: Vec<Unit<'a>> =
+            kinds.flat_map(|(kind, marks)| units::group(kind, marks, &self.lives)).collect();
+        units.sort_by_key(|unit| unit.first().event);
+        units
+    }
+
+    /// The answers, and the decisions behind them. A run that is unsafe or has ended early shows no progress.
+    pub(crate) fn answers(
+        &self,
+        units: &[Unit<'_>],
+        report: &Report,
+        properties: &[PropertyResult],
+    ) -> (Vec<Explained>, Vec<Decision>) {
+        let mut answers = vec![self.safety(report, properties)];
+        let mut decisions = vec![];
+        if self.violation.is_none() && !self.log.has_ended_early {
+            let Self { runner, ending, .. } = *self;
+            let service = Availability::of(runner, ending);
+            decisions =
+                Finished { runner, lives: &self.lives, service: &service, ending }.decisions();
+            answers.extend(decisions.iter().map(|decision| self.decision(decision, units)));
+            let is_explained = self.log.kinds.iter().any(|kind| kind.purpose == Purpose::Request)
+                || decisions.iter().any(|it| it.answer != Answer::Yes);
+            answers.extend(self.service(&service, is_explained));
+        }
+        for answer in &mut answers {
+            answer.text = self.with_names(&answer.text);
+        }
+        (answers, decisions)
+    }
+
+    /// The events that show the violation.
+    pub(crate) fn cited_events(&self) -> Vec<u64> {
+        self.violation.iter().flat_map(|it| it.cited_events().chain([it.event])).collect()
+    }
+
+    /// `text` with the names of the nodes, if they have groups.
+    pub(crate) fn with_names(&self, text: &str) -> String {
+        self.runner.world().groups().with_names(text).into_owned()
+    }
+}

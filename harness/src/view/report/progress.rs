@@ -1,0 +1,337 @@
+//! Whether a run has made progress, and if not, who waits for what. This is no part of the verdict: a correct protocol blocks too.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use orrery_sim::text::plural;
+use orrery_sim::{ClientId, NodeId, SimTime};
+
+use crate::run::runner::Runner;
+use crate::run::runner::lives::{Condition, Lives};
+use crate::run::verdict::properties::{Checklist, PropertyKind, PropertyResult, PropertyStatus};
+use crate::run::verdict::report::{Failure, FailureKind, Report, Verdict};
+use crate::view::events::snapshot;
+use crate::view::events::words::{listed, listed_clients};
+use crate::view::report::Ending;
+use crate::view::report::decision::{Decision, Finished};
+use crate::view::report::service::Availability;
+use crate::view::report::standing::{Obstacle, has_core, lasting_faults};
+
+pub use crate::view::events::words::seconds;
+
+/// A question about a whole run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Question {
+    /// Did all invariants and checks of the history hold?
+    Safe,
+    /// Did the protocol choose its value, fill its log, or end its transactions?
+    Decided,
+    /// Do all running nodes have the latest updates?
+    Converged,
+    /// Did all running nodes notice each crash?
+    Detected,
+    /// Was no running node declared failed?
+    Accurate,
+    /// Did the clients' requests succeed?
+    Served,
+}
+
+impl Question {
+    /// How a report asks it.
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Safe => "Safe?",
+            Self::Decided => "Decided?",
+            Self::Converged => "Converged?",
+            Self::Detected => "Detected?",
+            Self::Accurate => "Accurate?",
+            Self::Served => "Served?",
+        }
+    }
+}
+
+/// The answer to a [`Question`], from the best to the worst.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Answer {
+    /// Without exception.
+    Yes,
+    /// Yes, but with long pauses.
+    WithGaps,
+    /// The run has ended too soon to say.
+    NotYet,
+    /// Something was not checked.
+    Unknown,
+    /// For some requests, transactions, updates or crashes, but not for others.
+    NotAll,
+    /// For a while, and then no more.
+    NotToTheEnd,
+    /// Never; or for safety and accuracy, not always.
+    No,
+}
+
+/// The answers of one run.
+pub type Answers = BTreeMap<Question, Answer>;
+
+impl Answer {
+    /// The answer as it stands in a sentence.
+    pub const fn words(self) -> &'static str {
+        match self {
+            Self::Yes => "yes",
+            Self::WithGaps => "with gaps",
+            Self::NotYet => "not yet",
+            Self::Unknown => "unknown",
+            Self::NotAll => "not all",
+            Self::NotToTheEnd => "not to the end",
+            Self::No => "no",
+        }
+    }
+
+    /// All answers of a run. After a violation, only that on safety counts.
+    pub(crate) fn of_run(
+        report: &Report,
+        checklist: &Checklist,
+        progress: Option<Progress>,
+    ) -> Answers {
+        let mut answers = match progress {
+            Some(progress) if Self::violation(report).is_none() => progress.answers,
+            _ => Answers::new(),
+        };
+        let safety = Self::of_safety(report, checklist.results(), checklist.is_complete());
+        answers.insert(Question::Safe, safety);
+        answers
+    }
+
+    /// The failure of a run, unless it is only a missed goal or a doubt.
+    pub(crate) fn violation(report: &Report) -> Option<&Failure> {
+        let is_unsafe =
+            |it: &&Failure| !matches!(it.kind(), FailureKind::Goal | FailureKind::Undecided);
+        report.violation.as_ref().filter(is_unsafe)
+    }
+
+    /// Whether a run was safe. That needs complete evidence, a check that has held, and none that was left undecided.
+    pub(crate) fn of_safety<'p>(
+        report: &Report,
+        properties: impl Iterator<Item = &'p PropertyResult>,
+        is_complete: bool,
+    ) -> Self {
+        if Self::violation(report).is_some() {
+            return if report.verdict == Verdict::Fail { Self::No } else { Self::Unknown };
+        }
+        if !is_complete {
+            return Self::Unknown;
+        }
+        // A history without a completed operation has nothing to decide.
+        let has_operations = report.stats.get("operations").is_some_and(|it| it.value > 0);
+        let mut has_held = false;
+        for result in properties {
+            let is_needed = match result.kind {
+                PropertyKind::Invariant => result.is_required,
+                PropertyKind::History => has_operations,
+                _ => continue,
+            };
+            if result.status == PropertyStatus::Held {
+                has_held = true;
+            } else if is_needed {
+                return Self::Unknown;
+            }
+        }
+        if has_held { Self::Yes } else { Self::Unknown }
+    }
+}
+
+/// The progress of a run in one word.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum Status {
+    /// Nobody has waited long.
+    Steady,
+    /// No client had a response for a long time, and then the service resumed.
+    Resumed,
+    /// Somebody has waited long when the run ends.
+    Blocked,
+}
+
+/// The progress of a whole run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Progress {
+    /// The answer in one word.
+    pub status: Status,
+    /// The number of operations that have taken effect.
+    pub completed: u64,
+    /// The number of those that were refused or aborted.
+    pub refused: u64,
+    /// What the nodes have achieved, in the words of the protocol's base.
+    pub achieved: Option<&'static str>,
+    /// The longest time without a response that has ended, if it was long.
+    pub longest_gap: Option<[SimTime; 2]>,
+    /// Who has waited long at the end.
+    pub waiting: Vec<Waiting>,
+    /// Sentences on what is in their way.
+    pub obstacles: Vec<String>,
+    /// The answers to the questions on progress.
+    #[serde(skip)]
+    pub answers: Answers,
+}
+
+/// The nodes or the clients that wait for the same thing.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Waiting {
+    /// The nodes.
+    pub nodes: Vec<NodeId>,
+    /// The clients.
+    pub clients: Vec<ClientId>,
+    /// What they wait for.
+    pub what: String,
+    /// Since when all of them wait.
+    pub since: SimTime,
+}
+
+impl Progress {
+    /// The progress of a run that is not concluded yet. `None` if it has ended early, or if nothing shows its progress.
+    pub(crate) fn of(runner: &Runner) -> Option<Self> {
+        if runner.has_ended_early() { None } else { Self::of_whole(runner) }
+    }
+
+    /// The progress of a run that has reached its end.
+    pub(crate) fn of_whole(runner: &Runner) -> Option<Self> {
+        let ending = Ending::of(runner, false);
+        let service = Availability::of(runner, ending);
+        let lives = runner.lives();
+        let decisions = Finished { runner, lives: &lives, service: &service, ending }.decisions();
+        let mut answers: Answers = decisions.iter().map(|it| (it.question, it.answer)).collect();
+        answers.extend(service.answer().map(|answer| (Question::Served, answer)));
+        if answers.is_empty() {
+            return None;
+        }
+
+        let mut waiting = Waiting::of_nodes(&decisions);
+        // The work of a failure detector never ends, and no client waits for it.
+        if waiting.is_empty() && answers.contains_key(&Question::Accurate) {
+            waiting.extend(Waiting::of_stopped(&lives, ending));
+        }
+        let is_done = waiting.is_empty() && runner.world().up().next().is_some();
+        let base = runner.definition().base();
+        let achieved = if is_done { base.and_then(|base| base.achieves) } else { None };
+        if service.silence.since.is_some_and(|since| ending.is_long_after(since)) {
+            waiting.extend(Waiting::of_clients(&service.unanswered(), "a response"));
+        } else if service.last_success.is_none_or(|last| ending.is_long_after(last)) {
+            let clients = service.unsuccessful();
+            let has_waited_long = clients.iter().any(|(_, since)| ending.is_long_after(*since));
+            if has_waited_long && (service.is_always_refused || lacks_quorum(runner)) {
+                waiting.extend(Waiting::of_clients(&clients, "a request to succeed"));
+            }
+        }
+        let longest_gap =
+            Some(service.silence.longest).filter(|[from, to]| to.since(*from) >= ending.long);
+        let status = match longest_gap {
+            _ if !waiting.is_empty() => Status::Blocked,
+            Some(_) => Status::Resumed,
+            None => Status::Steady,
+        };
+        let obstacles = if status == Status::Blocked { obstacles(runner) } else { vec![] };
+        let obstacles = obstacles.iter().map(Obstacle::to_string).collect();
+        let Availability { served: completed, refused, .. } = service;
+        Some(Self {
+            status,
+            completed,
+            refused,
+            achieved,
+            longest_gap,
+            waiting,
+            obstacles,
+            answers,
+        })
+    }
+
+    /// The same in words.
+    pub fn sentences(&self) -> Vec<String> {
+        if self.status == Status::Blocked {
+            let waiting = self.waiting.iter().map(Waiting::sentence);
+            return waiting.chain(self.obstacles.iter().cloned()).collect();
+        }
+        let mut parts = vec![];
+        if self.completed + self.refused > 0 {
+            parts.push(plural(self.completed, "operation") + " completed");
+        }
+        if self.refused > 0 {
+            parts.push(format!("{} refused", self.refused));
+        }
+        if let Some([from, to]) = self.longest_gap {
+            parts.push(format!("none from {} to {}", seconds(from), seconds(to)));
+        }
+        parts.extend(self.achieved.map(String::from));
+        vec![parts.join(", ")]
+    }
+}
+
+impl Waiting {
+    fn of_nodes(decisions: &[Decision]) -> Vec<Self> {
+        let mut all: Vec<Self> = vec![];
+        let mut stuck: Vec<_> = decisions.iter().flat_map(|decision| &decision.stuck).collect();
+        stuck.sort_by_key(|it| (it.node, it.since));
+        for it in stuck {
+            match all.iter_mut().find(|waiting| waiting.what == it.awaited) {
+                Some(same) if same.nodes.last() == Some(&it.node) => {}
+                Some(same) => {
+                    same.nodes.push(it.node);
+                    same.since = same.since.max(it.since);
+                }
+                None => all.push(Self {
+                    nodes: vec![it.node],
+                    clients: vec![],
+                    what: it.awaited.into(),
+                    since: it.since,
+                }),
+            }
+        }
+        all
+    }
+
+    /// All nodes, if they have long been paused or down.
+    fn of_stopped(lives: &Lives, ending: Ending) -> Option<Self> {
+        let since = lives.all().last()?.time;
+        let nodes: Vec<NodeId> = NodeId::all(lives.nodes()).collect();
+        let is_up = |node: &NodeId| lives.condition(*node, u64::MAX) == Condition::Up;
+        if nodes.iter().any(is_up) || !ending.is_long_after(since) {
+            return None;
+        }
+        Some(Self { nodes, clients: vec![], what: "the end of a fault".into(), since })
+    }
+
+    fn of_clients(waiting: &[(ClientId, SimTime)], what: &str) -> Option<Self> {
+        let clients = waiting.iter().map(|(client, _)| *client).collect();
+        let since = waiting.iter().map(|(_, since)| *since).max()?;
+        Some(Self { nodes: vec![], clients, what: what.into(), since })
+    }
+
+    pub(super) fn sentence(&self) -> String {
+        let who =
+            if self.nodes.is_empty() { listed_clients(&self.clients) } else { listed(&self.nodes) };
+        let have = if self.nodes.len() + self.clients.len() == 1 { "has" } else { "have" };
+        format!("{who} {have} waited for {} since {}", self.what, seconds(self.since))
+    }
+}
+
+/// Whether the protocol says which nodes it needs, and these cannot work together.
+fn lacks_quorum(runner: &Runner) -> bool {
+    runner.definition().base().is_some_and(|base| base.needs.is_some())
+        && !has_core(runner, &snapshot::view(runner.world()))
+}
+
+/// The faults that last, and the nodes that the protocol lacks.
+pub(super) fn obstacles(runner: &Runner) -> Vec<Obstacle> {
+    let mut obstacles = lasting_faults(&snapshot::view(runner.world()));
+    if lacks_quorum(runner) {
+        let needs = runner.definition().base().and_then(|base| base.needs);
+        obstacles.push(Obstacle::TooFew(needs.map(String::from)));
+    }
+    obstacles
+}

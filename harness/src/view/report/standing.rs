@@ -1,0 +1,322 @@
+//! Tells a violated property from a lack of progress, and finds what is in the way.
+
+use std::fmt;
+
+use orrery_sim::client::HistoryKind;
+use orrery_sim::{ClientId, Duration, NodeId};
+
+use crate::run::runner::Runner;
+use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
+use crate::run::verdict::report::{Failure, FailureKind, Report, Verdict};
+use crate::view::events::network::Cuts;
+use crate::view::events::snapshot;
+use crate::view::report::progress::{self, Progress, Waiting};
+use crate::view::session::play::FreePlay;
+use crate::view::session::{NodeView, Session, WorldView};
+
+#[doc(hidden)]
+pub use crate::view::events::words::listed;
+
+/// Whether a run is safe, and whether it makes progress.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Standing {
+    /// No property is violated, and nothing is known to prevent progress.
+    Safe,
+    /// No safety property is violated, but the system makes no progress.
+    Stalled(Stall),
+    /// A safety property is violated, or a node has panicked.
+    Violated(Failure),
+    /// The run has no verdict.
+    Unknown,
+    /// No safety property is violated, no quorum is missing and no client waits, but the run has missed a goal.
+    GoalMissed(Stall),
+}
+
+impl Standing {
+    /// The standing at the cursor in free play, and otherwise at the end of the run.
+    pub fn of(session: &dyn Session) -> Self {
+        let (report, is_free) = (session.report(), session.free_play().is_some());
+        let is_reached = |failure: &&Failure| !is_free || failure.event <= session.cursor();
+        match (report.violation.as_ref().filter(is_reached), session.stall()) {
+            _ if !is_free && !session.is_complete() => Self::Unknown,
+            (Some(failure), _) if failure.kind() == FailureKind::Undecided => Self::Unknown,
+            (Some(failure), _) if !failure.is_goal() => Self::Violated(failure.clone()),
+            (_, Some(stall)) if stall.lacks_progress() => Self::Stalled(stall),
+            (_, Some(stall)) => Self::GoalMissed(stall),
+            (Some(failure), None) => Self::Violated(failure.clone()),
+            (None, None) if is_free || report.verdict == Verdict::Pass => Self::Safe,
+            (None, None) => Self::Unknown,
+        }
+    }
+
+    /// Its name for programs.
+    pub const fn word(&self) -> &'static str {
+        match self {
+            Self::Safe => "safe",
+            Self::Stalled(_) => "stalled",
+            Self::GoalMissed(_) => "missed",
+            Self::Violated(_) => "violated",
+            Self::Unknown => "unknown",
+        }
+    }
+
+    /// The standing in a few words.
+    pub fn headline(&self) -> String {
+        match self {
+            Self::Safe => "Safe".into(),
+            Self::Stalled(stall) | Self::GoalMissed(stall) => stall.headline().into(),
+            Self::Violated(failure) => format!("Violated: {}", failure.rule),
+            Self::Unknown => "No verdict".into(),
+        }
+    }
+
+    /// Why the run is stalled, the goal that it has missed, or the facts of the violation; otherwise empty.
+    pub fn reason(&self) -> String {
+        match self {
+            Self::Stalled(stall) | Self::GoalMissed(stall) => stall.reason(),
+            Self::Violated(failure) => failure.facts.join("; "),
+            Self::Safe | Self::Unknown => String::new(),
+        }
+    }
+}
+
+/// A lack of progress or a missed goal, without a violation of safety.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Stall {
+    /// What is in the way. A missing quorum or a waiting client comes last.
+    pub obstacles: Vec<Obstacle>,
+    /// Whether the run has safety properties, and all of them were checked.
+    pub is_checked: bool,
+}
+
+/// A fact that explains a lack of progress. It prints as a sentence without its full stop.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Obstacle {
+    /// The goal with this name was missed.
+    MissedGoal(String),
+    /// These nodes are down.
+    Down(Vec<NodeId>),
+    /// These nodes are paused.
+    Paused(Vec<NodeId>),
+    /// These nodes have a fault of their disks.
+    FaultyDisk(Vec<NodeId>),
+    /// The running nodes form these groups, between which messages pass in one direction at most.
+    Partition(Vec<Vec<NodeId>>),
+    /// A hold delays this many messages.
+    Held(usize),
+    /// No group has the nodes that the protocol needs. The scenario may have a sentence that says which.
+    TooFew(Option<String>),
+    /// A client has waited this long for a response.
+    Waiting(ClientId, Duration),
+    /// A client has given up, and no request has been answered since it asked.
+    GaveUp(ClientId),
+    /// These directed links are cut, and all nodes can still reach each other over others.
+    CutLinks(Vec<(NodeId, NodeId)>),
+    /// Nodes or clients have waited long when the run ends.
+    Blocked(Waiting),
+}
+
+impl Stall {
+    /// Repeats the run of `session`. `None` unless it fails only by a missed goal, and can be repeated.
+    pub fn of_run(session: &dyn Session) -> Option<Self> {
+        let mut runner = session.rerun().filter(|_| session.free_play().is_none())?;
+        while runner.step() {}
+        Self::at_end(&runner.conclude(), &runner)
+    }
+
+    /// The stall that the results alone show.
+    pub(crate) fn of_report(report: &Report, properties: &[PropertyResult]) -> Option<Self> {
+        let missed = report.violation.as_ref().filter(|failure| failure.is_goal())?;
+        let safety = || {
+            properties.iter().filter(|result| {
+                matches!(result.kind, PropertyKind::Invariant | PropertyKind::History)
+            })
+        };
+        let has = |status| safety().any(|result| result.status == status);
+        (!has(PropertyStatus::Violated)).then(|| Self {
+            obstacles: vec![Obstacle::MissedGoal(missed.rule.clone())],
+            is_checked: has(PropertyStatus::Held) && !has(PropertyStatus::NotChecked),
+        })
+    }
+
+    /// The stall of a concluded run. The faults that remain at its end are named only if it makes no progress.
+    pub(crate) fn at_end(report: &Report, runner: &Runner) -> Option<Self> {
+        let mut stall = Self::of_report(report, runner.properties())?;
+        let view = snapshot::view(runner.world());
+        let faults = lasting_faults(&view);
+        // Nothing says which groups a goal needs.
+        let has_quorums = runner.world().groups().is_empty();
+        let cause = if has_quorums && !faults.is_empty() && !has_core(runner, &view) {
+            Some(Obstacle::TooFew(None))
+        } else {
+            unserved_client(&view, runner)
+        };
+        if let Some(cause) = cause {
+            stall.obstacles.extend(faults);
+            stall.obstacles.push(cause);
+        }
+        Some(stall)
+    }
+
+    /// The stall of a run that has passed without any goal, and ends blocked.
+    pub(crate) fn without_goals(report: &Report, runner: &Runner) -> Option<Self> {
+        if report.verdict != Verdict::Pass || !report.goals.is_empty() {
+            return None;
+        }
+        let first = Progress::of(runner)?.waiting.into_iter().next()?;
+        let mut obstacles = progress::obstacles(runner);
+        obstacles.push(Obstacle::Blocked(first));
+        Some(Self { obstacles, is_checked: !report.invariants.is_empty() })
+    }
+
+    /// The stall at one moment of free play: too few nodes can work together, or a client has used half of its patience.
+    pub(crate) fn in_play(play: &FreePlay, view: &WorldView, runner: &Runner) -> Option<Self> {
+        let cause = if play.needs.is_some() && !has_core(runner, view) {
+            Obstacle::TooFew(play.needs.clone())
+        } else {
+            waiting_client(view, runner.case().clients.patience)?
+        };
+        let mut obstacles = lasting_faults(view);
+        obstacles.push(cause);
+        Some(Self { obstacles, is_checked: !runner.monitors().names().is_empty() })
+    }
+
+    /// Many goals only pin the story of a scenario, so a missed one does not show a lack of progress.
+    const fn lacks_progress(&self) -> bool {
+        matches!(
+            self.obstacles.as_slice().last(),
+            Some(
+                Obstacle::TooFew(_)
+                    | Obstacle::Waiting(..)
+                    | Obstacle::GaveUp(_)
+                    | Obstacle::Blocked(_)
+            )
+        )
+    }
+
+    /// The stall in a few words. It claims safety only if that was checked.
+    pub const fn headline(&self) -> &'static str {
+        match (self.is_checked, self.lacks_progress()) {
+            (true, true) => "Safe, but no progress",
+            (true, false) => "Safe, but goal missed",
+            (false, true) => "No violation, but no progress",
+            (false, false) => "No violation, but goal missed",
+        }
+    }
+
+    /// The obstacles, as sentences.
+    pub fn reason(&self) -> String {
+        let sentences: Vec<_> =
+            self.obstacles.iter().map(|obstacle| format!("{obstacle}.")).collect();
+        let end = if self.lacks_progress() { "" } else { " The scenario expects another outcome." };
+        sentences.join(" ") + end
+    }
+}
+
+impl fmt::Display for Obstacle {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let are = |nodes: &[NodeId]| if nodes.len() == 1 { "is" } else { "are" };
+        match self {
+            Self::MissedGoal(name) => write!(f, "Goal not reached: {name}"),
+            Self::Down(nodes) => write!(f, "{} {} down", listed(nodes), are(nodes)),
+            Self::Paused(nodes) => write!(f, "{} {} paused", listed(nodes), are(nodes)),
+            Self::FaultyDisk(nodes) => write!(f, "The disk is faulty on {}", listed(nodes)),
+            Self::Partition(groups) => match &groups[..] {
+                [one, other] => {
+                    write!(f, "A partition separates {} from {}", listed(one), listed(other))
+                }
+                _ => write!(f, "A partition splits the nodes into {} groups", groups.len()),
+            },
+            Self::CutLinks(links) => match links[..] {
+                [(from, to)] => write!(f, "The link from {from} to {to} is cut"),
+                [(one, other), back] if back == (other, one) => {
+                    write!(f, "The link between {one} and {other} is cut")
+                }
+                _ => f.write_str("Several links are cut"),
+            },
+            Self::GaveUp(client) => write!(f, "{client} has given up without a response"),
+            Self::Blocked(waiting) => f.write_str(&waiting.sentence()),
+            Self::Held(1) => f.write_str("1 message is held"),
+            Self::Held(count) => write!(f, "{count} messages are held"),
+            Self::TooFew(Some(needs)) => f.write_str(needs.trim_end_matches('.')),
+            Self::TooFew(None) => f.write_str("Too few nodes can work together"),
+            Self::Waiting(client, time) => {
+                let time = Duration::from_millis(time.as_nanos() / 1_000_000);
+                write!(f, "{client} has waited {time} for a response")
+            }
+        }
+    }
+}
+
+/// A node that has yet to start is not down.
+const fn is_down(node: &NodeView) -> bool {
+    !node.is_up && 0 < node.incarnation
+}
+
+/// The cuts, crashes, pauses, faults of disks and holds that last at this moment.
+pub fn lasting_faults(view: &WorldView) -> Vec<Obstacle> {
+    let those = |is_so: fn(&NodeView) -> bool| {
+        let nodes = view.nodes.iter().filter(|node| is_so(node)).map(|node| node.id);
+        Some(nodes.collect::<Vec<_>>()).filter(|nodes| !nodes.is_empty())
+    };
+    let all = [
+        network_fault(view),
+        those(is_down).map(Obstacle::Down),
+        those(|node| node.is_paused).map(Obstacle::Paused),
+        those(|node| !node.disk.is_empty()).map(Obstacle::FaultyDisk),
+        (!view.kept_back.is_empty()).then_some(Obstacle::Held(view.kept_back.len())),
+    ];
+    all.into_iter().flatten().collect()
+}
+
+fn network_fault(view: &WorldView) -> Option<Obstacle> {
+    if view.closed.is_empty() && view.clogged.is_empty() {
+        return None;
+    }
+    let cuts = Cuts::of_view(view);
+    let sides = cuts.groups(view.nodes.iter().map(|node| node.id));
+    Some(if sides.len() > 1 {
+        Obstacle::Partition(sides)
+    } else {
+        Obstacle::CutLinks(cuts.links())
+    })
+}
+
+/// The client that has waited longest, if that is at least half of `patience`.
+fn waiting_client(view: &WorldView, patience: Duration) -> Option<Obstacle> {
+    let oldest = view.operations.iter().find(|operation| operation.ended.is_none())?;
+    let waited = view.time.since(oldest.invoked);
+    let is_long = waited.as_nanos() >= patience.as_nanos() / 2;
+    is_long.then_some(Obstacle::Waiting(oldest.client, waited))
+}
+
+/// A client that has asked and given up since the last response of a run, or that has waited long at its end.
+fn unserved_client(view: &WorldView, runner: &Runner) -> Option<Obstacle> {
+    let mut given_up = vec![];
+    for entry in runner.world().history().iter().rev() {
+        match entry.what {
+            HistoryKind::Ok(_) | HistoryKind::Fail => break,
+            HistoryKind::Info => given_up.push(entry.operation),
+            HistoryKind::Invoke(_) if given_up.contains(&entry.operation) => {
+                return Some(Obstacle::GaveUp(entry.operation.client));
+            }
+            HistoryKind::Invoke(_) => {}
+        }
+    }
+    // A client may have more patience than the run has time.
+    let length = Duration::from_nanos(view.time.as_nanos());
+    waiting_client(view, runner.case().clients.patience.min(length))
+}
+
+pub(super) fn has_core(runner: &Runner, view: &WorldView) -> bool {
+    let running = view.nodes.iter().filter(|node| !is_down(node) && !node.is_paused);
+    let groups = Cuts::of_view(view).groups(running.map(|node| node.id));
+    let (definition, world) = (runner.definition(), runner.world());
+    // The protocol knows its current members, but assumes that all nodes which are up can work together.
+    let is_connected = matches!(&groups[..], [all] if all.len() == world.up().count());
+    let known = is_connected.then(|| runner.has_core()).flatten();
+    known.unwrap_or_else(|| groups.iter().any(|set| definition.is_core(world.node_count(), set)))
+}

@@ -1,0 +1,562 @@
+//! The interface through which the debugger, exporters and the catalogue see a run of any protocol: a cursor over its
+//! events, and a view of the world at the cursor.
+
+pub mod play;
+pub(super) mod safety;
+pub mod scan;
+pub mod timeline;
+pub mod why;
+
+use std::rc::Rc;
+
+use serde_json::Value as Json;
+
+use orrery_sim::groups::Groups;
+use orrery_sim::plan::{Action, Behaviour, MessageAddress};
+use orrery_sim::step::Arrival;
+use orrery_sim::{ClientId, LocalTime, NodeId, Sequence, SimTime, Value, Vocabulary, WallTime};
+
+use crate::explore::{Exploration, ExploreOptions};
+use crate::run::histories::history::Record;
+use crate::run::notation::Notation;
+use crate::run::runner::Runner;
+use crate::run::spec::case::Case;
+use crate::run::spec::motif::Motif;
+use crate::run::verdict::properties::PropertyResult;
+use crate::run::verdict::report::Report;
+use crate::view::events::fault::Fault;
+use crate::view::events::marks::{Mark, News};
+use crate::view::figure::{Curve, Figure};
+use crate::view::report::standing::Stall;
+use crate::view::session::play::FreePlay;
+use crate::view::session::scan::Scanner;
+use crate::view::story_view::WalkthroughBuilder;
+
+pub use crate::compat::effect::EffectKind;
+
+/// A run that can be walked through forwards and backwards.
+pub trait Session {
+    /// What the session shows.
+    fn header(&self) -> &Header;
+
+    /// The marks of all events made so far, in order. That of event `n` is at index `n - 1`, less the number of
+    /// [forgotten](Self::oldest) events.
+    fn marks(&self) -> &Sequence<Mark>;
+
+    /// The event with this number, described; `None` if there is none. Hundreds of neighbouring events are described
+    /// together and cached for a while, so reading them is cheap.
+    fn row(&self, event: u64) -> Option<Rc<Row>>;
+
+    /// The number of the last event.
+    fn events(&self) -> u64 {
+        self.oldest() + self.marks().len() as u64
+    }
+
+    /// The number of events whose marks are forgotten. Only free play forgets any.
+    fn oldest(&self) -> u64 {
+        0
+    }
+
+    /// Whether an event brings no news: a sync, a retry, or a heartbeat that repeats the one before.
+    fn is_routine(&self, _event: u64) -> bool {
+        false
+    }
+
+    /// Says that the goals only pin the story of a script. A [fork](Self::fork) then has none.
+    #[doc(hidden)]
+    fn mark_as_script(&mut self) {}
+
+    /// Whether the scenario or the protocol has sentences for the run.
+    #[doc(hidden)]
+    fn has_sentences(&self) -> bool {
+        self.case().is_some_and(|case| !case.narration.is_empty())
+    }
+
+    /// How much news an event brings.
+    #[doc(hidden)]
+    fn news(&self, _event: u64) -> News {
+        News::Ordinary
+    }
+
+    /// The same case in free play, before its first event; `None` if it cannot be repeated. Its notes are told at every
+    /// match. It is complete only if no event is pending or a property is violated, so never wait for that.
+    fn begin_free_play(&self, _play: FreePlay) -> Option<Box<dyn Session>> {
+        None
+    }
+
+    /// What the scenario offers, if this is free play.
+    fn free_play(&self) -> Option<&FreePlay> {
+        None
+    }
+
+    /// The lack of progress: at the cursor in free play, and otherwise at the end of a run that only missed a goal.
+    fn stall(&self) -> Option<Stall> {
+        Stall::of_report(self.report(), &self.properties())
+    }
+
+    /// The number of the event after which the world is shown; 0 before the first event.
+    fn cursor(&self) -> u64;
+
+    /// Moves the cursor to `event`, or to the last event if there are fewer.
+    ///
+    /// # Errors
+    /// If the run cannot be reproduced up to there.
+    fn seek(&mut self, event: u64) -> Result<(), SessionError>;
+
+    /// The world at the cursor.
+    fn view(&self) -> &WorldView;
+
+    /// The figure of the world at the cursor.
+    fn figure(&self) -> Figure {
+        Figure::of_view(self.view())
+    }
+
+    /// The groups of the nodes. Rows and views have ids, and whoever shows them puts in the names.
+    #[doc(hidden)]
+    fn groups(&self) -> Groups {
+        Groups::NONE
+    }
+
+    /// How the language of its nodes writes values.
+    #[doc(hidden)]
+    fn notation(&self) -> Notation {
+        Notation::RUST
+    }
+
+    /// The [remarks](orrery_sim::Monitor::remark) of the monitors at the cursor.
+    fn remarks(&self) -> &[String] {
+        &[]
+    }
+
+    /// The kind of each of a node's [timers](NodeView::timers), by which an intervention fires it. Empty if they are unknown.
+    fn timer_kinds(&self, _node: NodeId) -> &[&'static str] {
+        &[]
+    }
+
+    /// The event that has set each of a node's [timers](NodeView::timers). Empty if they are unknown.
+    #[doc(hidden)]
+    fn timer_causes(&self, _node: NodeId) -> &[u64] {
+        &[]
+    }
+
+    /// The fault that an event is, if it has had an effect. By default, it is what a recording says about it.
+    #[doc(hidden)]
+    fn fault(&self, event: u64) -> Option<Fault> {
+        self.row(event)?.recorded_fault(self.header().nodes)
+    }
+
+    /// How much too fast a node's clock runs at the cursor, in parts per billion.
+    #[doc(hidden)]
+    fn clock_rate(&self, _node: NodeId) -> i64 {
+        0
+    }
+
+    /// The results of the invariants and of the checks of the history, up to the cursor. An incomplete run is checked for this.
+    #[doc(hidden)]
+    fn safety(&self) -> Vec<PropertyResult> {
+        safety::at(self.cursor(), self.properties(), self.report().violation.as_ref())
+    }
+
+    /// The events of the printed counterexample, in order. Empty if there is no violation, or if the run is too long to trace at once.
+    #[doc(hidden)]
+    fn counterexample(&self) -> &[u64] {
+        &[]
+    }
+
+    /// Whether the event at the cursor is a fault or an intervention that had nothing to act on.
+    fn had_no_effect(&self) -> bool {
+        false
+    }
+
+    /// Makes rows, messages in flight and operations show the protocol's labels, or whole values as they do at first.
+    fn use_labels(&mut self, _has_labels: bool) {}
+
+    /// The counts over time of the events made so far. The protocol's own come first.
+    fn curves(&self) -> &[Curve] {
+        &[]
+    }
+
+    /// Each statistic over time: its value if the run had ended at that moment. This repeats the run.
+    fn statistic_curves(&self) -> Vec<Curve> {
+        vec![]
+    }
+
+    /// The report of the whole run.
+    fn report(&self) -> &Report;
+
+    /// The result of each property, once the run [is complete](Self::is_complete).
+    fn properties(&self) -> Vec<PropertyResult> {
+        self.report().properties()
+    }
+
+    /// Whether the run has been made to its end. Until then, only the events made so far are there, and the report has
+    /// no verdict.
+    fn is_complete(&self) -> bool {
+        true
+    }
+
+    /// Makes up to `events` more events, if the run is not complete. Returns whether there are more to make.
+    fn advance(&mut self, _events: u64) -> bool {
+        false
+    }
+
+    /// The case that repeats the run, interventions included; `None` if it is unknown.
+    fn case(&self) -> Option<&Case> {
+        None
+    }
+
+    /// How much of the run has been made, in percent; `None` if the [case](Session::case) determines it.
+    fn percent_made(&self) -> Option<u64> {
+        None
+    }
+
+    /// A sentence about the origin of a recorded run, which can only be viewed; `None` for other runs.
+    fn recorded(&self) -> Option<&str> {
+        None
+    }
+
+    /// Explores everything that could follow the event at the cursor: every order of events, and the faults that
+    /// `options` allow. Interventions after the cursor are ignored. `options.from` is ignored too, because the cursor
+    /// takes its place.
+    ///
+    /// # Errors
+    /// If such a run cannot be reproduced, or if its nodes cannot be explored.
+    fn explore(&self, _options: &ExploreOptions<'_>) -> Result<Exploration, SessionError> {
+        Err(SessionError(String::from(
+            "this run is read-only: rerun its scenario to explore what else could happen",
+        )))
+    }
+
+    /// Another run of the same protocol, with no events made yet. The cursor is before its first event.
+    ///
+    /// # Errors
+    /// If such a run cannot be reproduced, or if the case cannot be run.
+    fn reopen(&self, _case: &Case) -> Result<Box<dyn Session>, SessionError> {
+        Err(SessionError(String::from("this run is read-only, so no other run can branch from it")))
+    }
+
+    /// The same run before its first event, tracing; `None` if it cannot be repeated.
+    #[doc(hidden)]
+    fn rerun(&self) -> Option<Runner> {
+        None
+    }
+
+    /// Begins the walkthrough of the whole run, also of the events that are not made yet; `None` if the run cannot be repeated.
+    #[doc(hidden)]
+    fn begin_walkthrough(&self) -> Option<WalkthroughBuilder> {
+        self.rerun().map(WalkthroughBuilder::new)
+    }
+
+    /// The history of the clients in the whole run, as files have it.
+    ///
+    /// # Errors
+    /// If the session only has the text of operations.
+    fn history(&self) -> Result<Vec<Record>, SessionError> {
+        Err(SessionError(String::from(
+            "a recording stores operations as text: rerun its scenario to write its history",
+        )))
+    }
+
+    /// The names of the protocol that a predicate may use, if they are known.
+    fn vocabulary(&self) -> Option<Vocabulary> {
+        None
+    }
+
+    /// Starts a second pass through the run from its first event, independent of the cursor. It finds where `motif` is
+    /// complete. Without a motif, it collects the names that occur in the run.
+    ///
+    /// # Errors
+    /// If the session only has the text of events, which predicates cannot read.
+    fn lookout(&self, _motif: Option<Motif>) -> Result<Box<dyn Scanner>, SessionError> {
+        Err(SessionError(String::from(
+            "this run is only text, which `/` searches: rerun its scenario to search by predicate",
+        )))
+    }
+
+    /// A new run that differs from this one from the cursor on, because `action` is applied there. The earlier events
+    /// are shared, and the new cursor is directly after the intervention. The new run is not complete, and its viewer
+    /// [makes](Session::advance) its events. It does not contain the interventions that this run has after the cursor.
+    /// This run does not change.
+    ///
+    /// # Errors
+    /// If such a run cannot be changed, if the action refers to something that does not exist, or if the run had
+    /// already ended.
+    fn fork(&self, _action: &Action<Json>) -> Result<Box<dyn Session>, SessionError> {
+        Err(SessionError(String::from("this run is read-only: rerun its scenario to change it")))
+    }
+}
+
+impl dyn Session + '_ {
+    /// The mark of an event, unless it is forgotten.
+    pub fn mark_of(&self, event: u64) -> Option<&Mark> {
+        self.marks().get(event.checked_sub(self.oldest() + 1)? as usize)
+    }
+
+    /// The number of the last event that is not later than `time`.
+    pub fn last_by(&self, time: SimTime) -> u64 {
+        self.oldest() + self.marks().partition_point(|mark| mark.time <= time) as u64
+    }
+
+    /// Makes the rest of the run.
+    pub fn complete(&mut self) {
+        while self.advance(u64::MAX) {}
+    }
+
+    /// All events of the run, described, in order. This repeats the run.
+    pub fn rows(&self) -> impl DoubleEndedIterator<Item = Rc<Row>> + '_ {
+        (self.oldest() + 1..=self.events()).filter_map(|event| self.row(event))
+    }
+}
+
+/// Why a session cannot do what was asked.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0}")]
+pub struct SessionError(pub String);
+
+/// General facts about a session.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Header {
+    /// The scenario's name.
+    pub scenario: String,
+    /// Its title.
+    pub title: String,
+    /// The protocol's name.
+    pub protocol: String,
+    /// The seed.
+    pub seed: u64,
+    /// The number of nodes.
+    pub nodes: u32,
+    /// The number of clients.
+    pub clients: u32,
+    /// The planted bugs, by id.
+    pub bugs: Vec<String>,
+    /// The token that reproduces the run. If there are interventions, it repeats the run in which they were made.
+    pub token: String,
+    /// The interventions of people, each in a few words.
+    pub interventions: Vec<String>,
+}
+
+impl Header {
+    /// The header for a run of `case` with `nodes` nodes.
+    pub fn of(case: &Case, nodes: u32) -> Self {
+        Self {
+            scenario: case.scenario.clone(),
+            title: case.title.clone(),
+            protocol: case.protocol.clone(),
+            seed: case.seed,
+            nodes,
+            clients: case.clients.count,
+            bugs: case.bugs.clone(),
+            token: case.token.clone(),
+            interventions: case
+                .interventions
+                .iter()
+                .map(crate::view::events::describe::intervention)
+                .collect(),
+        }
+    }
+}
+
+/// A description of one event.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Row {
+    /// Its number, from 1.
+    pub number: u64,
+    /// The time.
+    pub time: SimTime,
+    /// The number of the event that caused it.
+    pub cause: Option<u64>,
+    /// The node where it happened.
+    pub node: Option<NodeId>,
+    /// What happened.
+    pub kind: RowKind,
+    /// The event in a few words: `AppendEntries`, `timer Election`, `crash`.
+    pub title: String,
+    /// The payload in one line, if there is one.
+    pub payload: Option<String>,
+    /// The effects of the node's handler, each in one line, in order. Programs use [`effects_of`](Self::effects_of).
+    pub effects: Vec<String>,
+    /// The messages sent.
+    pub sent: Vec<SentRow>,
+    /// The notes reported, each in one line.
+    pub notes: Vec<String>,
+    /// The node's role after the event, if it changed.
+    pub new_role: Option<String>,
+    /// The scenario's narration of it.
+    pub narration: Vec<String>,
+    /// The rule whose violation was found at this event.
+    pub violation: Option<String>,
+}
+
+/// The kind of an event, for drawing.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum RowKind {
+    /// A node started for the first time.
+    Start,
+    /// A message arrived.
+    Arrive {
+        /// Its address. The sender is `message.from`.
+        message: MessageAddress,
+        /// The number of the event that sent it.
+        sent_at: u64,
+        /// What happened to it.
+        fate: Arrival,
+        /// Whether it is a duplicate.
+        is_copy: bool,
+    },
+    /// A timer fired.
+    Timer,
+    /// The disk answered a sync.
+    Synced,
+    /// A client invoked an operation at a node.
+    Ask {
+        /// The client.
+        client: ClientId,
+        /// 1 for the first attempt, more for retries.
+        attempt: u32,
+    },
+    /// A client gave up an operation.
+    GiveUp {
+        /// The client.
+        client: ClientId,
+    },
+    /// The plan or an intervention did something.
+    Fault {
+        /// The name of the action, such as `crash`.
+        word: &'static str,
+        /// The directed links that were closed or opened.
+        pairs: Vec<(NodeId, NodeId)>,
+    },
+    /// A node's code panicked, which ends the run.
+    Panic,
+}
+
+/// The name of [`Arrival`] in release 0.1.0. A type alias would not let programs import the variants.
+pub use orrery_sim::step::Arrival as ArrivalFate;
+
+/// A sent message.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SentRow {
+    /// Its address.
+    pub message: MessageAddress,
+    /// Its kind.
+    pub kind: String,
+    /// When it arrives; `None` if it is lost or held.
+    pub arrives: Option<SimTime>,
+    /// Whether the link lost it immediately.
+    pub is_lost: bool,
+}
+
+/// What a story shows beside its events.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Illustration {
+    /// General facts about the run.
+    pub header: Header,
+    /// The figure after the last event.
+    pub figure: Figure,
+    /// The counts over time.
+    pub curves: Vec<Curve>,
+}
+
+/// The smallest number of elements that a view shows of things that grow with the run. It limits the cost of a view, so
+/// that it does not depend on the length of the run.
+pub const SHOWN: usize = 64;
+
+/// The world at one moment.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct WorldView {
+    /// The time of the last event.
+    pub time: SimTime,
+    /// The number of the last event.
+    pub event: u64,
+    /// The nodes, `n1` first.
+    pub nodes: Vec<NodeView>,
+    /// The messages in flight, in the order of arrival.
+    pub in_flight: Vec<FlightView>,
+    /// The messages that a hold keeps back.
+    pub kept_back: Vec<FlightView>,
+    /// Directed links that are cut, in order.
+    pub closed: Vec<(NodeId, NodeId)>,
+    /// Directed links that are clogged, in order. Messages that reach their end wait. A recording does not contain
+    /// them.
+    pub clogged: Vec<(NodeId, NodeId)>,
+    /// The operations of clients so far, in the order of invocation. At least the last [`SHOWN`].
+    pub operations: Vec<OperationView>,
+    /// The number of older operations that are left out.
+    pub older_operations: u64,
+}
+
+/// One node at one moment.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NodeView {
+    /// The node's id.
+    pub id: NodeId,
+    /// Whether it is up.
+    pub is_up: bool,
+    /// Whether it is paused.
+    pub is_paused: bool,
+    /// Whether it is slow, so that it needs time for each event.
+    pub is_slow: bool,
+    /// The number of events that wait for it, including the one that it is handling.
+    pub inbox: usize,
+    /// How it deviates from its protocol.
+    pub behaviour: Behaviour,
+    /// Its role; empty while it is down.
+    pub role: String,
+    /// The term, ballot or epoch in which it has the role.
+    pub epoch: u64,
+    /// The restart count.
+    pub incarnation: u32,
+    /// The reading of its clock.
+    pub clock: LocalTime,
+    /// The reading of its wall clock.
+    pub wall_clock: WallTime,
+    /// Its state; `Null` while it is down. Long lists and maps show at least their last [`SHOWN`] elements.
+    pub state: Value,
+    /// Its armed timers and when they fire.
+    pub timers: Vec<(String, Option<SimTime>)>,
+    /// The faults of its disk, each in a few words.
+    pub disk: Vec<String>,
+    /// The durable records of its journal, oldest first, each in one line with any damage. At least the last [`SHOWN`].
+    pub journal: Vec<String>,
+    /// The number of older records that are left out.
+    pub older_records: u64,
+    /// The changes that are not durable yet, each in one line.
+    pub unsynced: Vec<String>,
+    /// The effects that wait for its disk, each in one line.
+    pub waiting: Vec<String>,
+}
+
+/// One message in flight at one moment.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FlightView {
+    /// Its address.
+    pub message: MessageAddress,
+    /// Its kind.
+    pub kind: String,
+    /// Its content in one line.
+    pub payload: String,
+    /// When it arrives; `None` while it is held.
+    pub arrives: Option<SimTime>,
+}
+
+/// One operation of a client.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OperationView {
+    /// Its id, such as `c1.3`.
+    pub id: String,
+    /// The client.
+    pub client: ClientId,
+    /// The operation in one line.
+    pub asked: String,
+    /// The time of its invocation.
+    pub invoked: SimTime,
+    /// The event of its invocation.
+    pub invoked_at: u64,
+    /// The time at which it ended.
+    pub ended: Option<SimTime>,
+    /// The event at which it ended.
+    pub ended_at: Option<u64>,
+    /// How it ended, in one line: the output, `fail` or `unknown`; `None` while it is open.
+    pub ending: Option<String>,
+}

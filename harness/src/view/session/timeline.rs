@@ -1,0 +1,246 @@
+//! A whole run on one time axis: its faults, who leads or what is decided, and its service.
+
+use std::collections::BTreeMap;
+
+use orrery_sim::figure::Tone;
+use orrery_sim::plan::{Behaviour, DiskFault, NodeChange};
+use orrery_sim::{Law, NodeId, SimTime};
+
+use crate::view::events::fault::{Fault, FaultKind, Lasting};
+use crate::view::events::marks::MarkKind;
+use crate::view::session::Session;
+use crate::view::story_view::Walkthrough;
+
+/// The tracks of a run.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Timeline {
+    /// The end of its axis.
+    pub end: SimTime,
+    /// The time after which it shows nothing, if a part is hidden or not made yet.
+    pub horizon: Option<SimTime>,
+    /// The tracks, from the top.
+    pub tracks: Vec<Track>,
+}
+
+/// One thing over time.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Track {
+    /// What it shows.
+    pub kind: TrackKind,
+    /// Its name, in one word.
+    pub label: &'static str,
+    /// Its bars. They can overlap.
+    pub bars: Vec<Bar>,
+}
+
+/// What a track shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum TrackKind {
+    /// Each fault, for as long as it lasts.
+    Faults,
+    /// Each node, for as long as it has a leading role.
+    Leaders,
+    /// Each ballot, transaction, update or suspicion, from its first step to its outcome.
+    Decisions,
+    /// The times in which requests are served, and those in which clients wait in vain.
+    Service,
+}
+
+/// Something that lasts for a while, or happens at one moment.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Bar {
+    /// Its beginning.
+    pub from: SimTime,
+    /// Its end.
+    pub until: SimTime,
+    /// What it is.
+    pub label: String,
+    /// Its tone while it lasts.
+    pub tone: Tone,
+    /// How it ends, and its tone then.
+    pub outcome: Option<(String, Tone)>,
+    /// The events after which a fault is in effect.
+    pub events: std::ops::Range<u64>,
+}
+
+impl Bar {
+    pub(crate) const fn new([from, until]: [SimTime; 2], label: String, tone: Tone) -> Self {
+        Self { from, until, label, tone, outcome: None, events: 0..0 }
+    }
+
+    /// Its label with its outcome, and the tone of both.
+    pub fn words(&self) -> (String, Tone) {
+        match &self.outcome {
+            Some((outcome, tone)) => (format!("{}: {outcome}", self.label), *tone),
+            None => (self.label.clone(), self.tone),
+        }
+    }
+}
+
+impl Timeline {
+    /// The timeline of the events made so far. Only a `walkthrough` knows decisions, epochs and service.
+    pub fn of(session: &dyn Session, walkthrough: Option<&Walkthrough>) -> Self {
+        let made = session.marks().last().map_or(SimTime::ZERO, |mark| mark.time);
+        let decisions = walkthrough.and_then(|it| it.decisions.clone());
+        let mut tracks = vec![faults(session, made)];
+        tracks.push(decisions.unwrap_or_else(|| leaders(session, walkthrough, made)));
+        tracks.extend(walkthrough.and_then(|it| it.service.clone()));
+        let timeline = Self { end: made, horizon: None, tracks };
+        if session.is_complete() { timeline } else { timeline.up_to(made, made) }
+    }
+
+    /// The same without all that follows the `horizon`, on an axis that reaches at least to `end`.
+    #[must_use]
+    pub fn up_to(mut self, horizon: SimTime, end: SimTime) -> Self {
+        for track in &mut self.tracks {
+            track.bars.retain(|bar| bar.from <= horizon);
+            for bar in track.bars.iter_mut().filter(|bar| bar.until > horizon) {
+                bar.until = horizon;
+                bar.outcome = None;
+            }
+        }
+        Self { end: end.max(horizon), horizon: Some(horizon), ..self }
+    }
+
+    /// The labels of the faults that are in effect after `event`.
+    pub fn faults_at(&self, event: u64) -> impl Iterator<Item = &str> {
+        let bars = self.tracks.iter().flat_map(|track| &track.bars);
+        bars.filter(move |bar| bar.events.contains(&event)).map(|bar| bar.label.as_str())
+    }
+}
+
+/// The state that a fault changes. The next fault that changes it ends the bar of this one.
+#[derive(Clone, PartialEq)]
+enum Affected {
+    Running(NodeId),
+    Speed(NodeId),
+    Honesty(NodeId),
+    Clock(NodeId),
+    Disk(NodeId, DiskFault),
+    Network(Lasting),
+    Held,
+}
+
+impl Affected {
+    /// What `fault` leaves changed. `None` if it is over at once, or only ends others.
+    fn by(fault: &Fault) -> Option<Self> {
+        use DiskFault::{Error, Full, Lie, Stall};
+        use FaultKind::{Crash, Pause, Stop, Wipe};
+        let node = fault.nodes.first().copied();
+        match &fault.kind {
+            Crash | Stop | Wipe | Pause => node.map(Self::Running),
+            FaultKind::Slow(_) => node.map(Self::Speed),
+            FaultKind::Byzantine(_) => node.map(Self::Honesty),
+            FaultKind::ClockRate(_) => node.map(Self::Clock),
+            FaultKind::Disk(kind @ (Stall | Full | Error | Lie)) => Some(Self::Disk(node?, *kind)),
+            FaultKind::Cut(_) | FaultKind::Heal { rest: Some(_), .. } => {
+                Some(Self::Network(Lasting::Partition))
+            }
+            FaultKind::Clog(_) => Some(Self::Network(Lasting::Clog)),
+            FaultKind::Disturb(_, kind) => Some(Self::Network(Lasting::Disturbance(kind.clone()))),
+            FaultKind::Buggify(..) => Some(Self::Network(Lasting::RarePath)),
+            FaultKind::Hold(_) => Some(Self::Held),
+            _ => None,
+        }
+    }
+
+    fn is_ended_by(&self, fault: &Fault) -> bool {
+        let is_at = |node: &NodeId| fault.nodes.contains(node);
+        match (self, &fault.kind) {
+            (Self::Running(node), FaultKind::Restart | FaultKind::Resume)
+            | (Self::Disk(node, _), FaultKind::Disk(DiskFault::Mend)) => is_at(node),
+            (Self::Network(kind), FaultKind::Heal { ended, .. }) => ended.contains(kind),
+            (Self::Network(_) | Self::Disk(..) | Self::Held, FaultKind::Calm)
+            | (Self::Held, FaultKind::Release) => true,
+            // These add up.
+            (Self::Network(Lasting::Clog | Lasting::Disturbance(_)) | Self::Held, _) => false,
+            _ => Self::by(fault).as_ref() == Some(self),
+        }
+    }
+}
+
+/// Whether a fault only ends others, or steers the run.
+fn is_repair(kind: &FaultKind) -> bool {
+    match kind {
+        FaultKind::Slow(time) => *time == Law::default(),
+        FaultKind::Restart
+        | FaultKind::Resume
+        | FaultKind::Release
+        | FaultKind::Calm
+        | FaultKind::Deliver(_)
+        | FaultKind::ClockRate(0)
+        | FaultKind::Byzantine(Behaviour::Honest)
+        | FaultKind::Disk(DiskFault::Mend | DiskFault::Answer)
+        | FaultKind::Heal { rest: None, .. } => true,
+        _ => false,
+    }
+}
+
+fn faults(session: &dyn Session, end: SimTime) -> Track {
+    // Each bar has the fault that has begun it, with all nodes that it has hit at that moment.
+    let mut bars: Vec<(Bar, Fault)> = vec![];
+    let mut open: Vec<(Affected, usize)> = vec![];
+    for (event, mark) in (session.oldest() + 1..).zip(session.marks()) {
+        let MarkKind::Fault(_) = mark.kind else { continue };
+        let Some(fault) = session.fault(event) else { continue };
+        for (_, place) in open.extract_if(.., |(affected, _)| affected.is_ended_by(&fault)) {
+            bars[place].0.until = mark.time;
+            bars[place].0.events.end = event;
+        }
+        if is_repair(&fault.kind) {
+            continue;
+        }
+        let mut bar = Bar::new([mark.time; 2], String::new(), Tone::Plain);
+        if let Some(affected) = Affected::by(&fault) {
+            bar.until = end;
+            bar.events = event..u64::MAX;
+            open.push((affected, bars.len()));
+        }
+        bars.push((bar, fault));
+    }
+    bars.dedup_by(|(bar, fault), (earlier, merged)| {
+        (bar.from, bar.until) == (earlier.from, earlier.until) && merged.absorb(fault)
+    });
+    let groups = session.groups();
+    let labelled = |(bar, fault): (Bar, Fault)| Bar {
+        label: groups.with_names(&fault.condition()).into_owned(),
+        ..bar
+    };
+    Track {
+        kind: TrackKind::Faults,
+        label: "faults",
+        bars: bars.into_iter().map(labelled).collect(),
+    }
+}
+
+fn leaders(session: &dyn Session, walkthrough: Option<&Walkthrough>, end: SimTime) -> Track {
+    let groups = session.groups();
+    let mut bars: Vec<Bar> = vec![];
+    let mut open: BTreeMap<NodeId, usize> = BTreeMap::new();
+    for (event, mark) in (session.oldest() + 1..).zip(session.marks()) {
+        let Some(node) = mark.node else { continue };
+        let has_stopped = match mark.kind {
+            MarkKind::Fault(word) => word.change() == NodeChange::Down,
+            kind => kind == MarkKind::Panic,
+        };
+        if (has_stopped || mark.has_new_role())
+            && let Some(place) = open.remove(&node)
+        {
+            bars[place].until = mark.time;
+        }
+        if mark.has_begun_to_lead() && !has_stopped {
+            let name = groups.name_of(node);
+            let (label, number) = match walkthrough.and_then(|it| it.epochs.get(&event)) {
+                Some((word, number)) => (format!("{name}, {word} {number}"), *number),
+                None => (name, node.0.into()),
+            };
+            open.insert(node, bars.len());
+            bars.push(Bar::new([mark.time, end], label, Tone::Series(number)));
+        }
+    }
+    Track { kind: TrackKind::Leaders, label: "leader", bars }
+}

@@ -1,0 +1,111 @@
+//! Finds the causes of an event: the earlier events that can have led to it (Lamport 1978, *happened before*).
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use orrery_sim::plan::ActionKind;
+
+use crate::run::verdict::finding::{Fact, Finding};
+use crate::view::events::marks::{Mark, MarkKind};
+use crate::view::session::Session;
+
+/// The causes of an event.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Cone {
+    /// The chain of direct causes: each event was sent, armed or requested at the one before it. The event itself is
+    /// last.
+    pub chain: Vec<u64>,
+    /// Every event that can have influenced it: all earlier events on its node, everything that happened before the
+    /// sending of a message that its node had handled by then, and so on. In order, including the event itself.
+    pub events: BTreeSet<u64>,
+    /// Those of these events that are faults.
+    pub faults: Vec<u64>,
+}
+
+/// The causes of `event`; empty if the run has no such event.
+///
+/// A message that was not delivered did not influence its receiver. What a node knew before a crash counts, because its
+/// disk may have kept it.
+pub fn cone(session: &dyn Session, event: u64) -> Cone {
+    let mark = |number: u64| session.mark_of(number);
+    let mut chain = vec![];
+    let mut next = mark(event).map(|_| event);
+    while let Some(number) = next {
+        chain.push(number);
+        next = mark(number).and_then(Mark::cause).filter(|cause| *cause < number);
+    }
+    chain.reverse();
+
+    // Going backwards: an event is a cause if it caused one of those found so far, or happened earlier on the same
+    // node.
+    let mut causes: BTreeSet<u64> = BTreeSet::from([event]);
+    let mut nodes = BTreeSet::new();
+    let mut events = BTreeSet::new();
+    let mut faults = vec![];
+    for number in (session.oldest() + 1..=event).rev() {
+        let Some(mark) = mark(number) else { continue };
+        let is_cause = causes.remove(&number);
+        let was_known =
+            mark.node.is_some_and(|node| nodes.contains(&node)) && takes_part(mark.kind);
+        if !is_cause && !was_known {
+            continue;
+        }
+        events.insert(number);
+        if is_fault(mark) && !is_steering(mark) {
+            faults.push(number);
+        }
+        nodes.extend(mark.node.filter(|_| takes_part(mark.kind)));
+        causes.extend(mark.cause().filter(|cause| *cause < number));
+    }
+    faults.reverse();
+    Cone { chain, events, faults }
+}
+
+/// Whether an event is a fault or its repair. A client's request in the plan is neither.
+pub fn is_fault(mark: &Mark) -> bool {
+    matches!(mark.kind, MarkKind::Fault(word) if word.kind() != Some(ActionKind::Request))
+}
+
+/// The earlier events that the violation at `event` rests on, in order, each with the fact that names it. Empty if
+/// there is no violation at `event`.
+///
+/// They need not be in the [`cone`]: a leader that lacks a committed entry has never heard of the commit. A fact cites
+/// an event as [`EventTime`](orrery_sim::EventTime) prints it: `n1 committed i2 at 0.456000s (#87)`.
+pub fn grounds(session: &dyn Session, event: u64) -> BTreeMap<u64, &str> {
+    let failure = session.report().violation.as_ref();
+    let failure = failure.filter(|failure| failure.event == event && !failure.is_goal());
+    let mut grounds = BTreeMap::new();
+    for fact in failure.iter().flat_map(|failure| failure.plain_facts()) {
+        let named = Fact::decode(fact).events;
+        let earlier = named.into_iter().filter(|number| (1..event).contains(number));
+        grounds.extend(earlier.map(|number| (number, fact.as_str())));
+    }
+    grounds
+}
+
+/// The facts of the run's failure without their citations, each with the last event that it cites.
+#[doc(hidden)]
+pub fn facts(session: &dyn Session) -> Vec<(String, Option<u64>)> {
+    let finding = session.report().finding();
+    let facts = finding.iter().flat_map(Finding::plain_facts);
+    facts.map(|fact| (fact.text.clone(), fact.events.iter().max().copied())).collect()
+}
+
+/// Whether an action of the plan only brings about the next event.
+fn is_steering(mark: &Mark) -> bool {
+    use ActionKind::{Deliver, Fire, Request};
+    matches!(mark.kind, MarkKind::Fault(word) if matches!(word.kind(), Some(Deliver | Fire | Request)))
+}
+
+/// Whether the node itself takes part in an event of this kind.
+const fn takes_part(kind: MarkKind) -> bool {
+    match kind {
+        MarkKind::Arrive(fate) => matches!(fate, orrery_sim::step::Arrival::Handled),
+        MarkKind::Start
+        | MarkKind::Timer
+        | MarkKind::Synced
+        | MarkKind::Ask
+        | MarkKind::GiveUp
+        | MarkKind::Fault(_)
+        | MarkKind::Panic => true,
+    }
+}

@@ -1,0 +1,249 @@
+//! Tells the events that led to a failure.
+//!
+//! 1. `trace` records what each event changed.
+//! 2. `select` takes all events of a shrunk run. Of a long run, it takes those that `slice` finds by following the data back from the
+//!    failure. Of a missed goal, it takes the way into the stuck state and one round of what repeats (`stall`).
+//! 3. `scenes` describes these events, and `rounds` and `timers` decide which of them share a row.
+//! 4. `wording` makes an entry of each row, and `table` lays them out.
+
+mod cells;
+mod changes;
+mod contents;
+mod entry;
+mod event;
+mod heartbeats;
+mod highlights;
+mod outline;
+mod relevance;
+mod replay;
+mod rounds;
+mod scenes;
+mod select;
+mod setting;
+mod slice;
+mod stall;
+mod suspect;
+pub(crate) mod table;
+mod timers;
+mod traced;
+mod value;
+mod wording;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+use orrery_sim::groups::Groups;
+
+use crate::run::protocol::definition::Definition;
+use crate::run::runner::Runner;
+use crate::run::spec::case::{Case, CaseError, RunOptions};
+use crate::run::verdict::finding::Fact;
+use crate::run::verdict::report::{Failure, Report};
+use crate::view::figure::{Figure, NodeFigure};
+use crate::view::session::{EffectKind::Answer, Row};
+
+#[doc(hidden)]
+pub use crate::run::notation::{Notation, key_text};
+#[doc(hidden)]
+pub use entry::Entry;
+use event::Input;
+pub use highlights::Highlights;
+pub(crate) use outline::Outline;
+use relevance::Relevance;
+use replay::Trace;
+use select::Selection;
+pub(crate) use setting::{changed_parameters, setting};
+use slice::Slice;
+use wording::Writer;
+
+/// A trace keeps all events in memory. A longer run gets an [`Outline`].
+pub(crate) const LONGEST_TRACE: u64 = 100_000;
+
+/// States are compared in so many events at each end of a run, and of a shrunk one.
+const COMPARED: u64 = 2_000;
+const COMPARED_IF_SHRUNK: u64 = 10_000;
+
+/// What decides how a run is told.
+#[derive(Clone, Copy)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
+struct Kind {
+    /// Its plan lists its faults and requests, so each of them is there for a reason.
+    is_shrunk: bool,
+    is_episode: bool,
+    is_stall: bool,
+    has_workload: bool,
+    is_narrated: bool,
+    /// A program on a simulated kernel also fails by an error, an exit or a refused call.
+    has_kernel: bool,
+    /// The notes and the state of a traced program are only its output.
+    is_traced: bool,
+}
+
+/// What a story has besides the causes of its failure.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Extras {
+    None,
+    /// The events that the scenario narrates, with their sentences.
+    Narration,
+    /// The "failure" is only a suspect step, and its fact stands below its event.
+    Doubt,
+}
+
+/// The events that led to a failure.
+#[derive(Clone, Debug)]
+pub(crate) struct Story {
+    pub entries: Vec<Entry>,
+    /// The number of all events up to the failure.
+    pub events: u64,
+    /// A sentence about the faults and changes that have no row.
+    pub left_out: Option<String>,
+    /// The nodes at the failure. A [`Figure`] could not leave its thread.
+    nodes: Vec<NodeFigure>,
+    /// For a cited sync that only releases what an earlier event has done: that event.
+    origins: BTreeMap<u64, u64>,
+}
+
+impl Story {
+    pub(crate) fn new(entries: Vec<Entry>, events: u64, figure: Figure) -> Self {
+        Self {
+            entries,
+            events,
+            left_out: None,
+            nodes: figure.nodes.into_iter().map(Rc::unwrap_or_clone).collect(),
+            origins: BTreeMap::new(),
+        }
+    }
+
+    pub(crate) fn figure(&self) -> Figure {
+        Figure { nodes: self.nodes.iter().cloned().map(Rc::new).collect() }
+    }
+
+    /// The texts of its rows and of its table of nodes, without what nodes have printed.
+    pub(crate) fn own_texts_mut(&mut self) -> impl Iterator<Item = &mut String> {
+        let cells = self.nodes.iter_mut().flat_map(|NodeFigure { sketch, .. }| {
+            let slots = sketch.strips.iter_mut().flat_map(|it| it.slots.iter_mut().flatten());
+            sketch.columns.iter_mut().map(|(_, cell)| cell).chain(slots.map(|it| &mut it.cell))
+        });
+        let of_rows = self.entries.iter_mut().flat_map(Entry::own_texts_mut);
+        of_rows.chain(cells.map(|cell| &mut cell.text))
+    }
+
+    /// Repeats the run of `case`, whose report is `report`.
+    pub(crate) fn of(
+        definition: &dyn Definition,
+        case: &Case,
+        report: &Report,
+        extras: Extras,
+        notation: Option<Notation>,
+    ) -> Result<Self, CaseError> {
+        let start = || {
+            let mut runner = Runner::new(definition, case, &RunOptions::default())?;
+            runner.trace();
+            Ok::<_, CaseError>(runner)
+        };
+        let failure = report.violation.as_ref();
+        let last = last_event(report);
+        let suspect = match failure.and_then(|failure| failure.facts.first()) {
+            Some(fact) if extras == Extras::Doubt => Some((last, fact.clone())),
+            _ => suspect::first(start()?, last),
+        };
+        let suspected = suspect.as_ref().map(|(event, _)| *event);
+        let lists_requests = case.clients.workload.is_none() || !case.plan.places.is_empty();
+        let kind = Kind {
+            is_shrunk: case.is_episode() || case.swarm.is_none() && lists_requests,
+            is_episode: case.is_episode(),
+            is_stall: failure.is_some_and(Failure::is_goal),
+            has_workload: case.clients.workload.is_some(),
+            is_narrated: extras == Extras::Narration,
+            has_kernel: definition.node_kind().has_kernel(),
+            is_traced: definition.node_kind().has_printed_state(),
+        };
+        let compared = if kind.is_shrunk { COMPARED_IF_SHRUNK } else { COMPARED };
+        let trace = Trace::of(&mut start()?, last, compared, kind.is_traced);
+        let slice = Slice::of(&trace, failure, evidence(&trace, failure, suspected));
+        let selection = Selection::new(&trace, &slice, kind);
+        let relevance = Relevance::new(&trace, &slice);
+
+        let mut runner = start()?;
+        let notation = notation.unwrap_or_else(|| runner.definition().notation());
+        let scenes = scenes::of(&mut runner, &trace, &selection.shown, notation);
+        let writer = Writer {
+            trace: &trace,
+            selection: &selection,
+            relevance: &relevance,
+            words: notation.words(runner.world()),
+            notation,
+            kind,
+            cited: &slice.evidence,
+            suspect: suspect.as_ref(),
+        };
+        let figure = scenes::figure(runner.world(), &relevance, notation, kind);
+        let story = Self::new(writer.entries(&scenes), trace.last(), figure);
+        let origins =
+            slice.evidence.iter().filter_map(|it| Some((*it, trace.event(*it).origin()?)));
+        Ok(Self { left_out: selection.left_out(kind), origins: origins.collect(), ..story })
+    }
+
+    /// The event in whose row a fact about `event` can be seen.
+    pub(crate) fn row_of(&self, event: u64) -> Option<u64> {
+        let event = self.origins.get(&event).copied().unwrap_or(event);
+        self.entries.iter().find(|it| it.events.contains(&event)).map(|entry| entry.events[0])
+    }
+
+    /// The number of events in its rows.
+    pub(crate) fn shown(&self) -> usize {
+        self.entries.iter().map(|entry| entry.events.len()).sum()
+    }
+}
+
+/// The event at which the story of a run ends.
+pub(crate) fn last_event(report: &Report) -> u64 {
+    match report.finding() {
+        Some(failure) if failure.event > 0 => {
+            // A read can show a write that begins or fails later.
+            let cited = failure.plain_facts().iter().filter_map(Fact::event);
+            cited.filter(|event| *event <= report.events).fold(failure.event, u64::max)
+        }
+        _ => report.events,
+    }
+}
+
+/// The events that show the failure: the last one, the suspect one, and those that its facts cite. A missed goal has no last one.
+fn evidence(trace: &Trace, failure: Option<&Failure>, suspected: Option<u64>) -> BTreeSet<u64> {
+    let mut events = BTreeSet::from_iter(suspected);
+    if !failure.is_some_and(Failure::is_goal) {
+        events.insert(trace.last());
+        events.extend(failure.into_iter().flat_map(Failure::cited_events));
+    }
+    events.retain(|event| (1..=trace.last()).contains(event));
+    events.retain(|event| *event == trace.last() || trace.event(*event).input != Input::Implied);
+    events
+}
+
+/// An event in one line: who told whom what, and the notes, roles and answers that followed.
+pub fn event_line(row: &Row) -> String {
+    let input = Entry::of(row).addressed_input(&Groups::NONE);
+    let more = consequences(row);
+    if more.is_empty() { input } else { format!("{input}: {}", more.join("; ")) }
+}
+
+fn consequences(row: &Row) -> Vec<String> {
+    let all = row.notes.iter().cloned().chain(new_role(row)).chain(answers(row));
+    all.filter(|text| !text.is_empty()).collect()
+}
+
+fn new_role(row: &Row) -> Option<String> {
+    row.new_role.as_ref().map(|role| format!("is now {role}"))
+}
+
+fn answers(row: &Row) -> Vec<String> {
+    // An output of `()` says nothing.
+    let brief = |detail: &str| Answer.line(detail.strip_suffix(" -").unwrap_or(detail));
+    row.effects_of(Answer).map(brief).collect()
+}
+
+/// Whether a text has a time or a duration, such as `0.150000s` or `30ms`.
+pub(crate) fn mentions_time(text: &str) -> bool {
+    changes::words(text)
+        .any(|word| word.ends_with('s') && word.parse::<orrery_sim::Duration>().is_ok())
+}

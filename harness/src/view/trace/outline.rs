@@ -1,0 +1,55 @@
+//! The story of a run that is too long to trace, or whose states are unknown: its cited events and its last main moments.
+
+use std::collections::{BTreeSet, VecDeque};
+
+use super::highlights::is_told;
+use super::select::NEAREST;
+use super::{Entry, Story, consequences, last_event};
+use crate::run::verdict::report::{Failure, Report};
+use crate::view::events::marks::Mark;
+use crate::view::figure::Figure;
+use crate::view::session::Row;
+
+/// Selects events while the rows of a run pass by.
+pub(crate) struct Outline {
+    last: u64,
+    cited: BTreeSet<u64>,
+    of_cited: Vec<Entry>,
+    recent: VecDeque<Entry>,
+}
+
+impl Outline {
+    pub(crate) fn new(report: &Report) -> Self {
+        let last = last_event(report);
+        let cited = report.violation.iter().flat_map(Failure::cited_events).chain([last]).collect();
+        Self { last, cited, of_cited: vec![], recent: VecDeque::new() }
+    }
+
+    pub(crate) fn wants(&self, event: u64, mark: &Mark) -> bool {
+        event <= self.last && (is_told(mark) || self.cited.contains(&event))
+    }
+
+    /// Adds the next row that it wants.
+    pub(crate) fn add(&mut self, row: &Row) {
+        let mut entry = Entry::of(row);
+        for text in consequences(row) {
+            entry.add_change(&text);
+        }
+        if self.cited.contains(&row.number) {
+            self.of_cited.push(entry);
+        } else {
+            self.recent.push_back(entry);
+        }
+        if self.of_cited.len() + self.recent.len() > NEAREST {
+            self.recent.pop_front();
+        }
+    }
+
+    pub(crate) fn finish(self, figure: Figure) -> Story {
+        let mut entries = self.of_cited;
+        entries.extend(self.recent);
+        entries.sort_by_key(|entry| entry.events[0]);
+        let left_out = "Left out: all but the cited events, and the last faults and elections.";
+        Story { left_out: Some(left_out.into()), ..Story::new(entries, self.last, figure) }
+    }
+}

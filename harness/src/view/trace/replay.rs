@@ -1,0 +1,310 @@
+//! Repeats a run, and records what each event received, changed and sent.
+//!
+//! An effect that waits for a sync belongs to the event that made it. So a bare sync has done nothing, and needs no line.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use orrery_sim::context::{Effect, Ending};
+use orrery_sim::erased::{AnyNode, AnyProtocol};
+use orrery_sim::journal::Change as Write;
+use orrery_sim::plan::{ActionKind, MessageAddress};
+use orrery_sim::step::{self, Arrival, Outcome, Passage};
+use orrery_sim::{Digest, Node, NodeId, OperationId, Protocol, Value, World, WorldRef};
+
+use super::changes::{self, ChangeKind, add_scalars};
+use super::event::{Event, Input, Sent};
+use crate::run::runner::Runner;
+use crate::support::panics;
+use crate::view::events::describe::Describer;
+
+/// Of a longer list or map, only the last elements are compared.
+const COMPARED_ELEMENTS: usize = 200;
+
+/// The events of a run up to its failure.
+#[derive(Default)]
+pub(super) struct Trace {
+    pub events: Vec<Event>,
+    /// The first and the last event whose changes are unknown.
+    pub uncompared: Option<(u64, u64)>,
+    nodes: BTreeMap<NodeId, NodeTrace>,
+    /// The event that sent each message, and its place among that event's messages.
+    senders: BTreeMap<MessageAddress, (u64, usize)>,
+    /// The highest number of a message that was handled on each link.
+    newest: BTreeMap<(NodeId, NodeId), u64>,
+    held_requests: BTreeMap<(OperationId, u32), u64>,
+}
+
+#[derive(Default)]
+struct NodeTrace {
+    /// The events in which its handlers ran.
+    handled: Vec<u64>,
+    state: Option<Value>,
+    role: &'static str,
+    epoch: u64,
+    /// The effects that wait for a sync, each with its event.
+    outbox: VecDeque<(u64, Effect<AnyProtocol>)>,
+    /// The writes that are not durable, each with its event.
+    unsynced: VecDeque<(u64, Effect<AnyProtocol>)>,
+    /// The position of the journal's last write.
+    written: u64,
+    durable_checkpoint: Option<u64>,
+}
+
+impl Trace {
+    /// The events up to `last`. `runner` is tracing, and has not begun.
+    /// A comparison costs as much as a state is large, so only `compared` events at each end of the run have one.
+    pub(super) fn of(runner: &mut Runner, last: u64, compared: u64, is_traced: bool) -> Self {
+        let mut trace = Self::default();
+        if last > 2 * compared + 1 {
+            trace.uncompared = Some((compared + 1, last - compared - 1));
+        }
+        let mut describer = Describer::of_notes(runner);
+        while runner.world().events() < last && runner.step() {
+            let world = runner.world();
+            let number = world.events();
+            // A panic between two events adds none.
+            if number != trace.last() + 1 {
+                break;
+            }
+            let is_narrated = !describer.look(world).narration.is_empty();
+            trace.events.push(Event { is_narrated, ..Event::of(world.last()) });
+            trace.link_input(world.last());
+            let Some(id) = world.last().event.node() else { continue };
+            trace.add_effects(world, id);
+            trace.add_losses(world, id);
+            if is_traced {
+                trace.event_mut(number).add_contents(world.last());
+            }
+            if world.last().handled_by.is_some() {
+                let is_compared = number.min(last - number) <= compared;
+                trace.add_state(world, id, is_compared);
+            }
+        }
+        let mut numbers = BTreeMap::new();
+        let mut shapes = vec![];
+        for event in &trace.events {
+            let next = numbers.len();
+            shapes.push(*numbers.entry(event.shape()).or_insert(next));
+        }
+        for (event, shape) in trace.events.iter_mut().zip(shapes) {
+            event.shape = shape;
+        }
+        trace
+    }
+
+    pub(super) fn after(&self, number: u64) -> &[Event] {
+        &self.events[number as usize..]
+    }
+
+    pub(super) const fn last(&self) -> u64 {
+        self.events.len() as u64
+    }
+
+    pub(super) fn event(&self, number: u64) -> &Event {
+        &self.events[number as usize - 1]
+    }
+
+    fn event_mut(&mut self, number: u64) -> &mut Event {
+        &mut self.events[number as usize - 1]
+    }
+
+    pub(super) fn nodes(&self) -> impl Iterator<Item = NodeId> {
+        self.nodes.keys().copied()
+    }
+
+    /// The events that a node has handled before the event `end`, the latest first.
+    pub(super) fn handled_before(&self, id: NodeId, end: u64) -> impl Iterator<Item = &Event> {
+        let all = self.nodes.get(&id).map_or(&[][..], |node| &node.handled);
+        let earlier = &all[..all.partition_point(|number| *number < end)];
+        earlier.iter().rev().map(|number| self.event(*number))
+    }
+
+    /// The event that has asked for this sync, if its node has handled nothing since. `None` if the sync needs its own row.
+    pub(super) fn request_of_sync(&self, sync: &Event) -> Option<u64> {
+        let previous = self.handled_before(sync.node?, sync.number).next()?.number;
+        let is_notable = sync.has_new_role || sync.has_checkpoint();
+        (sync.input == Input::Sync && sync.cause == Some(previous) && !is_notable)
+            .then_some(previous)
+    }
+
+    pub(super) fn message(&self, address: MessageAddress) -> Option<&Sent> {
+        let (sender, place) = self.senders.get(&address)?;
+        self.event(*sender).sent.get(*place)
+    }
+
+    /// Links the last event to the one that sent its message or request.
+    fn link_input(&mut self, step: &step::Step<AnyProtocol>) {
+        let number = step.number;
+        match step.event {
+            step::Event::Arrive { message, arrival, .. } => {
+                self.link_message(number, message, arrival);
+            }
+            step::Event::Ask { operation, attempt, arrival: Arrival::Clogged, .. } => {
+                self.held_requests.insert((operation, attempt), number);
+            }
+            step::Event::Ask { operation, attempt, .. } => {
+                let held = self.held_requests.remove(&(operation, attempt));
+                self.event_mut(number).sender = held;
+                self.event_mut(number).is_overtaken = held.is_some();
+            }
+            _ => {}
+        }
+    }
+
+    fn link_message(&mut self, number: u64, address: MessageAddress, arrival: Arrival) {
+        let Some((sender, place)) = self.senders.get(&address).copied() else { return };
+        self.event_mut(number).sender = Some(sender);
+        let origin = self.event(self.request_of_sync(self.event(sender)).unwrap_or(sender));
+        self.event_mut(number).is_reply = origin.peer() == Some(address.to) && !origin.is_reply;
+        let sent = &mut self.event_mut(sender).sent[place];
+        sent.is_lost |= matches!(arrival, Arrival::Down | Arrival::CutOff | Arrival::Damaged);
+        if arrival != Arrival::Handled {
+            return;
+        }
+        let first = sent.arrivals.first().copied();
+        sent.arrivals.push(number);
+        let newest = self.newest.entry((address.from, address.to)).or_default();
+        *newest = address.number.max(*newest);
+        self.event_mut(number).is_overtaken = address.number < *newest;
+        self.event_mut(number).duplicate_of = first;
+    }
+
+    fn add_effects(&mut self, world: &World<AnyNode>, id: NodeId) {
+        let number = world.events();
+        for outcome in &world.last().outcomes {
+            let node = self.nodes.entry(id).or_default();
+            // Effects leave the outbox in their order, and no new one passes them.
+            let mut take_origin = || node.outbox.pop_front().map_or(number, |(event, _)| event);
+            match outcome {
+                Outcome::Sent { message, kind, payload, passage } => {
+                    let origin = take_origin();
+                    self.senders.insert(*message, (origin, self.event(origin).sent.len()));
+                    let event = self.event_mut(origin);
+                    add_scalars(&Value::of(payload), &mut event.scalars);
+                    event.exchange.extend(Digest::of(payload).map(|it| it.bits()));
+                    if passage.is_lost() && kind.name == super::traced::DATAGRAM {
+                        event.lost_datagrams += 1;
+                    }
+                    event.sent.push(Sent {
+                        to: message.to,
+                        kind: kind.name,
+                        payload: payload.clone(),
+                        is_lost: passage.is_lost(),
+                        has_no_link: *passage == Passage::NoLink,
+                        arrivals: vec![],
+                    });
+                }
+                Outcome::Done(effect @ Effect::Write(write)) => {
+                    let origin = take_origin();
+                    node.written += 1;
+                    node.unsynced.push_back((origin, effect.clone()));
+                    self.event_mut(origin).writes.push(write.clone());
+                }
+                Outcome::Done(Effect::Sync { in_background }) => {
+                    let origin = take_origin();
+                    self.event_mut(origin).add_sync(*in_background);
+                }
+                Outcome::TimerSet { timer, .. } => {
+                    self.event_mut(number).timers.push(AnyProtocol::kind(timer).name);
+                }
+                Outcome::Withheld { .. } => _ = take_origin(),
+                Outcome::Completed { operation, ending, .. } => {
+                    let origin = take_origin();
+                    if origin != number {
+                        self.event_mut(number).sender = Some(origin);
+                    }
+                    if let Ending::Ok(output) = ending {
+                        add_scalars(&Value::of(output), &mut self.event_mut(origin).scalars);
+                    }
+                    self.event_mut(number).add_answer(*operation, ending);
+                }
+                Outcome::Waits(effect) | Outcome::LostInCrash(effect) => {
+                    node.outbox.push_back((number, effect.clone()));
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Records what a crash has destroyed, and the checkpoint from which a restart begins.
+    fn add_losses(&mut self, world: &World<AnyNode>, id: NodeId) {
+        let Some(event) = self.events.last_mut() else { return };
+        let node = self.nodes.entry(id).or_default();
+        let journal = world.journal(id);
+
+        // A crash takes the journal back to its last surviving write.
+        let gone = node.written.saturating_sub(journal.written().0) as usize;
+        node.written = journal.written().0;
+        event.losses.extend(node.unsynced.drain(node.unsynced.len().saturating_sub(gone)..));
+        if world.node(id).is_none() {
+            event.losses.extend(node.outbox.drain(..));
+            event.has_crash_inside = event.is_handled;
+            event.is_announced =
+                WorldRef::from(world).last_state(id).and_then(Node::crash_message).is_some();
+            node.role = "";
+        }
+        let durable = node.unsynced.len().saturating_sub(journal.unsynced().len());
+        for (writer, write) in node.unsynced.drain(..durable) {
+            if matches!(write, Effect::Write(Write::Checkpoint(_))) {
+                node.durable_checkpoint = Some(writer);
+            }
+        }
+        match event.input {
+            Input::Fault(Some(ActionKind::Wipe)) => node.durable_checkpoint = None,
+            Input::Fault(Some(ActionKind::Restart)) => event.checkpoint = node.durable_checkpoint,
+            _ => {}
+        }
+    }
+
+    /// Records the changes of state. Those of a restart are the differences from the state before the crash.
+    fn add_state(&mut self, world: &World<AnyNode>, id: NodeId, is_compared: bool) {
+        let Some(event) = self.events.last_mut() else { return };
+        let node = self.nodes.entry(id).or_default();
+        node.handled.push(event.number);
+        let Some(now) = world.last_state(id) else { return };
+        if node.epoch != now.epoch() {
+            event.epochs = Some((node.epoch, now.epoch()));
+        }
+        event.has_printed = !now.printed().is_empty();
+        event.has_new_role = node.role != now.role();
+        event.is_of_leader = crate::view::events::marks::leads(now.role());
+        node.epoch = now.epoch();
+        node.role = now.role();
+
+        let before = node.state.take();
+        if is_compared {
+            node.state = fields_of(now);
+        }
+        if let (Some(before), Some(after)) = (before, &node.state) {
+            event.changes = changes::between(&before, after);
+        }
+        // A node that counts its writes and syncs says nothing new by that.
+        if event.input == Input::Sync || event.is_fault() || !event.writes.is_empty() {
+            event.changes.retain(|change| change.kind != ChangeKind::Position);
+        }
+        for change in &event.changes {
+            event.scalars.extend(change.scalars.iter().cloned());
+        }
+    }
+}
+
+/// The state of a node. `None` if its `Serialize` panics.
+pub(super) fn fields_of(node: &AnyNode) -> Option<Value> {
+    let mut state = panics::catch(|| Value::brief(node, COMPARED_ELEMENTS)).ok()?;
+    // The variables of a script for Maelstrom include those of its main loop, which only repeat the input.
+    if let Value::Struct(_, variables) = &mut state {
+        let messages = variables.iter().map(|(_, value)| value).filter(|it| is_message(it));
+        let bodies: Vec<_> = messages.filter_map(|it| it.field("body")).cloned().collect();
+        variables.retain(|(_, value)| !is_message(value) && !bodies.contains(value));
+    }
+    Some(state)
+}
+
+/// Whether a value is a whole message of Maelstrom, as an object or as its line.
+fn is_message(value: &Value) -> bool {
+    let has = |key: &str| match value {
+        Value::Text(line) => line.starts_with('{') && line.contains(&format!("\"{key}\":")),
+        _ => matches!(value.field("src"), Some(Value::Text(_))) && value.field(key).is_some(),
+    };
+    ["src", "dest", "body"].into_iter().all(has) && value.field("type").is_none()
+}

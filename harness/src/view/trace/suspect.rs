@@ -1,0 +1,33 @@
+//! Finds the step at which a failing run may have gone wrong.
+
+use crate::run::checks::oracles::{Oracles, Weight};
+use crate::run::runner::Runner;
+
+/// A longer run has suspects that have nothing to do with its failure.
+const EVENTS_AT_MOST: u64 = 3_000;
+
+/// The first suspect event up to `last`, and what is suspect about it. `runner` is tracing, and has not begun.
+pub(super) fn first(mut runner: Runner, last: u64) -> Option<(u64, String)> {
+    let (is_episode, harmless) =
+        (runner.case().is_episode(), runner.case().checks.harmless_suspects());
+    // The fair end of an episode can be long, but its moves come first.
+    if EVENTS_AT_MOST < last && !is_episode {
+        return None;
+    }
+    let mut oracles = Oracles::new(runner.world().node_count(), harmless);
+    while runner.world().events() < last.min(EVENTS_AT_MOST)
+        && runner.step()
+        && !runner.has_panicked()
+    {
+        let alarm = oracles.observe(runner.world(), &mut |_, _, _| true);
+        // A verdict that ends the run is its failure already.
+        let is_told = |weight| weight == Weight::Verdict && runner.has_ended();
+        if let Some(alarm) = alarm.filter(|it| Weight::Hint < it.weight && !is_told(it.weight)) {
+            return Some((runner.world().events(), alarm.fact));
+        }
+        if !is_episode {
+            oracles.remember_state(runner.world());
+        }
+    }
+    None
+}
