@@ -4,12 +4,12 @@
 //! converts its released form.
 
 pub use crate::find::{counterexample, determinism, hunt, inevitable, saved, search, sweep};
-pub use crate::run::checks::{never, statistics};
+pub use crate::run::checks::statistics;
 pub use crate::run::histories::service;
 pub use crate::run::protocol::{definition, host, upgrade};
 pub use crate::run::runner;
 pub use crate::run::spec::{case, motif};
-pub use crate::run::verdict::{properties, report};
+pub use crate::run::verdict::report;
 pub use crate::support::text;
 #[doc(hidden)]
 pub use crate::support::traceback;
@@ -19,16 +19,17 @@ pub use crate::view::events::{fault, words};
 #[doc(hidden)]
 pub use crate::view::report::progress;
 pub use crate::view::report::standing;
-#[doc(hidden)]
-pub use crate::view::session::timeline;
 pub use crate::view::session::{play, scan, scan as lookout, why};
+#[doc(hidden)]
+pub use crate::view::story_view::timeline;
 pub use crate::view::{figure, live, recording, trace as story};
 
 /// Random faults that follow the nodes' timeouts.
 #[doc(hidden)]
 pub mod adaptive {
     pub use crate::compat::run::long_timeout;
-    pub use crate::run::faults::adaptive::{LongTimeout, Stated};
+    pub use crate::run::faults::adaptive::LongTimeout;
+    pub use crate::run::spec::settings::Stated;
 }
 
 /// Checks the clients' history.
@@ -37,13 +38,27 @@ pub mod history {
     pub use crate::run::histories::history::*;
 }
 
+/// Rules that say what must never happen, in the language of breakpoints.
+pub mod never {
+    #[doc(hidden)]
+    pub use crate::run::runner::never_mistakes::{Mistake, operation_answered};
+    pub use crate::run::spec::never::Never;
+}
+
+/// The result of each property: held, violated or not checked.
+pub mod properties {
+    pub use crate::run::checks::checklist::Checklist;
+    pub use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
+}
+
 /// The interface through which the debugger, exporters and the catalogue see a run of any protocol: a cursor over its
 /// events, and a view of the world at the cursor.
 pub mod session {
-    pub use crate::view::session::{
-        ArrivalFate, EffectKind, FlightView, Header, Illustration, NodeView, OperationView, Row,
-        RowKind, SHOWN, SentRow, Session, SessionError, WorldView,
+    pub use crate::view::events::row::{ArrivalFate, EffectKind, Row, RowKind, SentRow};
+    pub use crate::view::events::snapshot::{
+        FlightView, NodeView, OperationView, SHOWN, WorldView,
     };
+    pub use crate::view::session::{Header, Illustration, Session, SessionError};
 }
 
 /// Shrinks a failing run to the smallest one that still fails in the same way, by delta debugging on all its inputs.

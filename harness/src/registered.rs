@@ -18,6 +18,7 @@ use crate::find::digests::{Trace, trace};
 use crate::find::hunt::{self, Hunt, HuntOptions};
 use crate::find::saved::Replay;
 use crate::find::shrink::Witness;
+use crate::run::checks::checklist::Checklist;
 use crate::run::checks::replay_verdict::ReplayVerdict;
 use crate::run::checks::statistics;
 use crate::run::histories::model::Judge;
@@ -26,14 +27,15 @@ use crate::run::protocol::definition::{Definition, Testable, definition, definit
 use crate::run::protocol::host::Hosting;
 use crate::run::runner::Runner;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
-use crate::run::verdict::properties::{Checklist, PropertyResult};
+use crate::run::verdict::properties::PropertyResult;
 use crate::run::verdict::report::Report;
 use crate::view::events::marks::Mark;
+use crate::view::events::row::Row;
 use crate::view::live::{self, LiveSession};
 use crate::view::recording::{Line, Recorder, Source};
 use crate::view::report::Narrative;
 use crate::view::report::progress::Progress;
-use crate::view::session::{Header, Illustration, Row, Session};
+use crate::view::session::{Header, Illustration, Session};
 
 /// The subject of a protocol, with its default parameters, and the verdict of the saved failure that it shows.
 struct SubjectOf(Arc<dyn Definition>, Option<ReplayVerdict>);

@@ -9,13 +9,10 @@ use orrery_sim::{Predicate, SimTime};
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
-use crate::run::faults::adaptive::Stated;
-use crate::run::protocol::definition::Definition;
-use crate::run::protocol::kernel::POWER_FAILURE;
-use crate::run::protocol::upgrade::NewVersion;
 use crate::run::spec::case::{Case, Swarm};
+use crate::run::spec::settings::NewVersion;
+use crate::run::spec::settings::Stated;
 use crate::run::spec::{PlanSpec, RunSpec, start_of_episode};
-use crate::run::verdict::properties::PropertyResult;
 
 /// The key of [`Swarm::counts`] that holds the number of aimed faults.
 const AIMED: Family = Family::Moment;
@@ -195,21 +192,6 @@ impl Case {
     pub fn is_episode(&self) -> bool {
         let start = start_of_episode();
         self.plan.items.iter().any(|item| item.behind() == Some(0) && item.action == start)
-    }
-
-    /// The kinds of the plan's requests that the episodes of a hunt never issue, each with the reason.
-    #[doc(hidden)]
-    pub fn requests_left_out(&self, definition: &dyn Definition) -> Vec<PropertyResult> {
-        let definition = definition.with(&self.parameters);
-        definition
-            .map_or(vec![], |it| crate::run::checks::administration::left_out(&*it, &self.into()))
-    }
-
-    /// Whether its swarm has drawn a power failure of all machines.
-    #[doc(hidden)]
-    pub fn has_power_failure(&self) -> bool {
-        let mut names = self.plan.items.iter().filter_map(|item| item.name.as_ref());
-        self.swarm.is_some() && names.any(|name| name.starts_with(POWER_FAILURE))
     }
 
     /// The case in which all nodes start with the parameters of the new version, if there is one.

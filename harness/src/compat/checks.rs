@@ -3,9 +3,9 @@
 use orrery_sim::Duration;
 use serde_json::json;
 
-use crate::run::checks::never::Never;
 use crate::run::spec::CheckSpec;
 use crate::run::spec::case::{Administration, Checks, Goal, Lasting, StateCheck, Swarm};
+use crate::run::spec::never::Never;
 
 const ALL_INVARIANTS: &str = "(all invariants)";
 const CONFORMANCE: &str = "(conformance rules)";

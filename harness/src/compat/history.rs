@@ -3,9 +3,8 @@
 use orrery_check::linearizability::Detail;
 use orrery_check::{ClientNames, Explanation, Finding};
 
-use crate::run::histories::history::{
-    Record, client_names, examine_consistency, examine_run, records,
-};
+use crate::run::checks::linearizability::examine_run;
+use crate::run::histories::history::{Record, client_names, examine_consistency, records};
 use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
 use crate::run::spec::case::{Case, CaseError, RunOptions};

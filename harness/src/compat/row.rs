@@ -6,7 +6,7 @@ use super::effect::EffectKind;
 use super::failure::without_source;
 use crate::view::events::fault::{Fault, FaultKind, Lasting, Links};
 use crate::view::events::recorded_text::{UNCHANGED, sides};
-use crate::view::session::{Row, RowKind};
+use crate::view::events::row::{Row, RowKind};
 
 const TIMER: &str = "timer ";
 

@@ -1,15 +1,18 @@
-//! The public functions of this folder that take a released [`Case`]. Each converts it, and calls the core.
+//! The public functions of `run` that take a released [`Case`]. Each converts it, and calls the core.
 
 use orrery_sim::groups::Groups;
 use serde_json::Value as Json;
 
-use crate::run::faults::adaptive::{self, LongTimeout};
+use crate::run::checks::administration::left_out;
+use crate::run::checks::checklist::Checklist;
+use crate::run::faults::adaptive::LongTimeout;
 use crate::run::faults::swarm::{self, Limits, Names};
 use crate::run::protocol::definition::Definition;
-use crate::run::protocol::kernel::REVISION_PARAMETER;
+use crate::run::protocol::kernel::{POWER_FAILURE, REVISION_PARAMETER};
+use crate::run::runner::adaptation;
 use crate::run::spec::RunSpec;
 use crate::run::spec::case::{Case, CaseError};
-use crate::run::verdict::properties::Checklist;
+use crate::run::verdict::properties::PropertyResult;
 
 /// The number of nodes in a case under its seed.
 pub fn node_count(case: &Case) -> u32 {
@@ -29,7 +32,23 @@ pub fn draw(case: &Case, limits: &Limits<'_>) -> Result<Case, CaseError> {
 
 /// The longest timeout of the nodes, if the swarm of `case` cannot outlast it.
 pub fn long_timeout(definition: &dyn Definition, case: &Case) -> Option<LongTimeout> {
-    adaptive::timeout_beyond_swarm(definition, &case.into())
+    adaptation::timeout_beyond_swarm(definition, &case.into())
+}
+
+impl Case {
+    /// The kinds of the plan's requests that the episodes of a hunt never issue, each with the reason.
+    #[doc(hidden)]
+    pub fn requests_left_out(&self, definition: &dyn Definition) -> Vec<PropertyResult> {
+        let definition = definition.with(&self.parameters);
+        definition.map_or(vec![], |definition| left_out(&*definition, &self.into()))
+    }
+
+    /// Whether its swarm has drawn a power failure of all machines.
+    #[doc(hidden)]
+    pub fn has_power_failure(&self) -> bool {
+        let mut names = self.plan.items.iter().filter_map(|item| item.name.as_ref());
+        self.swarm.is_some() && names.any(|name| name.starts_with(POWER_FAILURE))
+    }
 }
 
 impl Checklist {

@@ -15,17 +15,19 @@ use orrery_sim::{Bug, NodeId, Vocabulary};
 use crate::explore::{Exploration, ExploreOptions};
 use crate::find::digests::Trace;
 use crate::find::witness::Witness;
+use crate::run::checks::checklist::Checklist;
 use crate::run::protocol::definition::{Definition, NodeKind};
 use crate::run::protocol::host::Hosting;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
-use crate::run::verdict::properties::{Checklist, PropertyResult};
+use crate::run::verdict::properties::PropertyResult;
 use crate::run::verdict::report::{Report, Verdict};
 use crate::view::events::marks::Mark;
+use crate::view::events::row::Row;
 use crate::view::figure::Figure;
 use crate::view::recording::{Line, Source};
 use crate::view::report::Narrative;
 use crate::view::report::progress::Progress;
-use crate::view::session::{Header, Illustration, Row, Session};
+use crate::view::session::{Header, Illustration, Session};
 
 /// A protocol of any type.
 pub trait Subject: Send + Sync {

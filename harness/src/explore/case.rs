@@ -8,10 +8,10 @@ use orrery_explore::{Order, Progress};
 
 use super::search::Search;
 use super::{Exclusion, Explored, Faults, Resources, excluded, rising};
-use crate::run::checks::never::Never;
 use crate::run::protocol::definition::Definition;
 use crate::run::runner::sample;
 use crate::run::spec::case::{Case, CaseError};
+use crate::run::spec::never::Never;
 use crate::run::verdict::report::{Failure, Report, Verdict};
 
 /// What to explore, and how.

@@ -14,10 +14,11 @@ use super::{
     Attempt, Counterexample, Exploration, ExploreOptions, Finding, Found, Model, Nodes,
     SearchBounds, goals,
 };
+use crate::run::checks::checklist::Checklist;
 use crate::run::protocol::host::Host;
 use crate::run::protocol::host::WITHIN_LIMITS;
 use crate::run::spec::case::Goal;
-use crate::run::verdict::properties::{Checklist, PropertyKind, PropertyResult, PropertyStatus};
+use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
 use crate::run::verdict::report::{HISTORY, LINEARIZABILITY, Verdict};
 
 /// The name of a checker program among the properties.

@@ -11,6 +11,7 @@ use super::judge::Judge;
 use super::operations::{self, Operations};
 use super::retrace::act;
 use super::{ExploreOptions, Faults, Nodes, Possible, election, goals};
+use crate::run::checks::linearizability;
 use crate::run::histories::history::{self, Judgement};
 use crate::run::protocol::definition::Definition;
 use crate::run::protocol::host::Host;
@@ -170,7 +171,7 @@ pub(super) fn check_histories(judge: &mut Judge<AnyNode>, spec: &RunSpec, runner
         let definition = runner.shared_definition();
         let kinds = runner.administrative().clone();
         let check = move |history: &_| {
-            history::check_linearizable(&*definition, &model, &kinds.for_checkers(history))
+            linearizability::check_linearizable(&*definition, &model, &kinds.for_checkers(history))
         };
         judge.models.push((LINEARIZABILITY.into(), Box::new(check)));
     }

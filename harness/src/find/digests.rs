@@ -12,7 +12,7 @@ use crate::run::runner::Runner;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::view::events::describe::Describer;
 use crate::view::events::marks::FaultWord;
-use crate::view::session::{Row, RowKind};
+use crate::view::events::row::{Row, RowKind};
 
 /// The data about a run that is needed to compare it with another, in this process or elsewhere.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

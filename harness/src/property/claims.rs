@@ -21,7 +21,6 @@ use super::groups::Design;
 use super::monitors::{ClaimWatch, Holds, Watched};
 use super::watchdog::Watchdog;
 use crate::run::checks::state_checks::scoped::Scoped;
-use crate::run::faults::adaptive::Stated;
 use crate::run::histories::history::{Judgement, MODELS};
 use crate::run::histories::model::Judge;
 use crate::run::histories::reads::Reads;
@@ -31,6 +30,7 @@ use crate::run::protocol::definition::{
 use crate::run::protocol::kernel;
 use crate::run::protocol::test_settings::TestSettings;
 use crate::run::spec::case::Case;
+use crate::run::spec::settings::Stated;
 
 /// Draws a part of a case.
 pub(super) type Drawn = Arc<dyn Fn(&mut Case, &mut Draw<'_>) + Send + Sync>;

@@ -9,9 +9,9 @@ use super::{Adapter, adapter};
 use crate::compat::subject::Subject;
 use crate::find::hunt::{Coverage, Found, Search, Survey, Violated};
 use crate::find::shrink::{Deadline, Stop};
-use crate::run::faults::adaptive::Stated;
 use crate::run::protocol::definition::Definition;
 use crate::run::spec::case::{Case, CaseError};
+use crate::run::spec::settings::Stated;
 use crate::run::verdict::properties::PropertyKind;
 use crate::view::events::words::counted;
 

@@ -17,8 +17,8 @@ use super::faults::Faults;
 use super::{Answers, PropertyTest, strategies};
 use crate::run::histories::reads::Reads;
 use crate::run::protocol::definition::{ConfigOf, OperationOf, Testable};
-use crate::run::protocol::upgrade::NewVersion;
 use crate::run::spec::case::{Case, Liveness, Swarm};
+use crate::run::spec::settings::NewVersion;
 
 /// The number of keys of a [workload](PropertyTest::workload). Few keys make operations conflict.
 const KEYS: u32 = 2;

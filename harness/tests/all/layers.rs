@@ -22,12 +22,27 @@ const SIM: Layers = &[
 
 const HARNESS: Layers = &[
     "support workloads",
-    "run compat::case compat::checks compat::effect compat::fact compat::failure compat::rules",
+    "run::notation compat::effect",
+    "run::verdict compat::fact compat::failure compat::rules",
+    "run::histories",
+    "run::spec compat::case compat::checks",
+    "run::protocol",
+    "run::faults",
+    "run::checks",
+    "run::runner",
+    "compat::history compat::run",
     "explore",
-    "view compat::row compat::recordings",
-    "find::trace",
+    "view::events compat::row",
+    "view::figure",
+    "view::trace",
+    "view::report",
+    "view::story_view",
+    "view::session",
+    "view::live",
+    "view::recording compat::recordings",
+    "find::digests",
     "find::witness",
-    "find::subject",
+    "compat::subject",
     "find::determinism",
     "find::inevitable",
     "find::search",
@@ -35,10 +50,11 @@ const HARNESS: Layers = &[
     "find::sweep",
     "find::adversary",
     "find::saved",
-    "find::shrink",
+    "find::shrink compat::shrink",
     "find::hunt",
     "registered",
     "property",
+    "paths",
 ];
 
 /// The first two are items of other crates.
@@ -167,9 +183,13 @@ fn forbidden(layers: Layers, module: &str, code: &str) -> Vec<String> {
 #[test]
 fn no_layer_imports_a_higher_one() {
     for (folder, layers) in [("sim", SIM), ("harness", HARNESS), ("check", CHECK)] {
+        let mut wrong = vec![];
         for (module, code) in modules(folder) {
-            assert_eq!(forbidden(layers, &module, &code), [""; 0], "in {folder}::{module}");
+            for import in forbidden(layers, &module, &code) {
+                wrong.push(format!("{folder}::{module} imports {import}"));
+            }
         }
+        assert!(wrong.is_empty(), "{wrong:#?}");
     }
 }
 
@@ -209,7 +229,7 @@ fn a_circle_is_noticed_however_it_is_written() {
     assert_eq!(forbidden(HARNESS, "find::hunt", "use crate::find::shrink::Size;"), [""; 0]);
     for (way_back, path) in [
         ("let found: crate::find::hunt::Found;", "find::hunt::Found"),
-        ("use crate::{\n    run::{self as r, case},\n    find::hunt,\n};", "find::hunt"),
+        ("use crate::{\n    run::spec::{self as s, case},\n    find::hunt,\n};", "find::hunt"),
         ("use super::super::hunt::*;", "find::hunt::*"),
         ("mod tests {\n    use super::super::super::hunt;\n}", "find::hunt"),
         ("use crate::hunt::Found;", "hunt::Found"),
@@ -236,15 +256,15 @@ const CORE: [&str; 6] =
 
 /// Their modules that declare the released types, or are the public interface to a folder. So is each module `released`.
 const EDGE: [&str; 21] = [
-    "run::case",
-    "run::report",
-    "run::definition",
-    "run::history",
-    "run::host",
-    "run::host::real_time",
-    "run::never::given",
-    "run::never::mistakes",
-    "run::replay_verdict",
+    "run::spec::case",
+    "run::verdict::report",
+    "run::protocol::definition",
+    "run::histories::history",
+    "run::protocol::host",
+    "run::protocol::host::real_time",
+    "run::checks::never::given",
+    "run::runner::never_mistakes",
+    "run::checks::replay_verdict",
     "explore::case",
     "explore::excluded::values",
     "find::hunt",
@@ -277,8 +297,8 @@ fn the_core_imports_no_released_form() {
             assert_eq!(forms, [""; 0], "in {module}");
         }
     }
-    let import = "use crate::run::case::{Case, CaseError};";
-    assert_eq!(released_forms("find::shrink::edit", import), ["run::case::Case"]);
+    let import = "use crate::run::spec::case::{Case, CaseError};";
+    assert_eq!(released_forms("find::shrink::edit", import), ["run::spec::case::Case"]);
 }
 
 /// `EngineAction` can grow, so other crates need a wildcard arm. With this lint, that arm covers no kind that exists.

@@ -9,9 +9,10 @@ use orrery_sim::{Predicate, SimTime};
 
 use super::start::{Start, Variation};
 use super::{ExploreOptions, SearchBounds};
-use crate::run::checks::never::{Never, expressions, why_unexplorable};
+use crate::run::checks::never::{expressions, why_unexplorable};
 use crate::run::protocol::definition::Definition;
 use crate::run::spec::RunSpec;
+use crate::run::spec::never::Never;
 
 const HUNT: &str = "Try `hunt --find`.";
 

@@ -1,8 +1,8 @@
 //! Seeks a value of a question that no ordinary run has shown.
 
 use crate::explore::{ExploreOptions, Resources, explore_steps_with};
-use crate::run::checks::never::Mistake;
 use crate::run::protocol::definition::Definition;
+use crate::run::runner::never_mistakes::Mistake;
 use crate::run::spec::case::Case;
 
 impl Mistake {

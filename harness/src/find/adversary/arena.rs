@@ -17,6 +17,7 @@ use crate::run::checks::oracles::Oracle;
 use crate::run::faults::adaptive;
 use crate::run::protocol::definition::{Definition, NodeKind};
 use crate::run::protocol::upgrade;
+use crate::run::runner::adaptation;
 use crate::run::spec::case::{CaseError, Goal, Swarm};
 use crate::run::spec::{PlanSpec, RunSpec};
 
@@ -262,7 +263,7 @@ fn prepared(definition: &dyn Definition, spec: &RunSpec) -> Result<Option<Prepar
     if !definition.node_kind().can_be_copied() {
         return Ok(None);
     }
-    let (mut spec, _) = adaptive::adapted(&*definition, spec, adaptive::Limits::Grown);
+    let (mut spec, _) = adaptation::adapted(&*definition, spec, adaptive::Limits::Grown);
     spec.nodes = spec.drawn_nodes();
     if spec.swarm.is_some() {
         spec.edit_as_case(|case| definition.draw(case));

@@ -6,10 +6,11 @@ use orrery_sim::Duration;
 use orrery_sim::ledger::Family;
 use serde::{Deserialize, Serialize};
 
+use crate::run::checks::checklist::Checklist;
 use crate::run::protocol::host::WITHIN_LIMITS;
 use crate::run::runner::{Outage, Runner};
 use crate::run::verdict::properties::Recovery;
-use crate::run::verdict::properties::{Checklist, PropertyKind, PropertyResult, PropertyStatus};
+use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
 
 /// The results of an episode cost a second check of its history. So they are taken of the first episodes, and then of one in
 /// so many while a property lacks evidence.

@@ -15,9 +15,9 @@ use crate::find::adversary::Sighting;
 use crate::find::adversary::campaign::Campaign;
 use crate::find::adversary::evidence::Evidence;
 use crate::find::adversary::novelty::named;
+use crate::run::checks::checklist::Checklist;
 use crate::run::checks::oracles::Oracle;
 use crate::run::spec::RunSpec;
-use crate::run::verdict::properties::Checklist;
 
 /// What a search has covered. A later search can [continue](super::Search::after) from it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

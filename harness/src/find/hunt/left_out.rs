@@ -2,9 +2,10 @@
 
 use super::Coverage;
 use crate::find::adversary::why_goal_is_unfair;
+use crate::run::checks::checklist::Checklist;
 use crate::run::spec::RunSpec;
 use crate::run::spec::case::Case;
-use crate::run::verdict::properties::{Checklist, PropertyKind, PropertyResult};
+use crate::run::verdict::properties::{PropertyKind, PropertyResult};
 
 impl Coverage {
     /// The properties of `cases` that the search has not checked, and the goals that only its whole runs have checked, each

@@ -9,6 +9,7 @@ use crate::find::adversary::dice::Dice;
 use crate::find::adversary::{self, Arena};
 use crate::run::faults::adaptive;
 use crate::run::protocol::definition::Definition;
+use crate::run::runner::adaptation;
 use crate::run::spec::RunSpec;
 use crate::run::spec::case::CaseError;
 
@@ -123,7 +124,7 @@ pub(super) fn search(
 /// The weight of whole runs. In an adaptive world they try all time scales, and only they can wait for hundreds of ticks.
 fn share_of_runs(definition: &dyn Definition, spec: &RunSpec) -> Result<u64, CaseError> {
     let definition = definition.with(&spec.parameters).map_err(CaseError)?;
-    Ok(match adaptive::adapted(&*definition, spec, adaptive::Limits::Grown).1 {
+    Ok(match adaptation::adapted(&*definition, spec, adaptive::Limits::Grown).1 {
         None => 5,
         Some(adaptation) if adaptation.counts_ticks() => 80,
         Some(_) => 20,

@@ -4,9 +4,10 @@ use orrery_sim::Duration;
 use orrery_sim::ledger::{Family, Group};
 
 use super::Coverage;
+use crate::run::checks::checklist::Checklist;
 use crate::run::runner::Outage;
 use crate::run::spec::case::Case;
-use crate::run::verdict::properties::{Checklist, PropertyKind, PropertyResult, PropertyStatus};
+use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
 use crate::view::events::words::{joined, recovery, rough};
 
 impl Coverage {

@@ -33,6 +33,7 @@ use crate::find::adversary::novelty::NodeSummaries;
 use crate::find::adversary::{Arena, SLACK};
 use crate::run::faults::adaptive;
 use crate::run::protocol::definition::Definition;
+use crate::run::runner::adaptation;
 use crate::run::runner::{Attempt, Runner};
 use crate::run::spec::RunSpec;
 use crate::run::spec::case::{CaseError, Goal, RunOptions, Swarm};
@@ -75,7 +76,7 @@ pub(super) fn run(
     let options = RunOptions::default();
     let kind = initial.node_kind();
     // The arena has this time scale too.
-    let (scaled, _) = adaptive::adapted(&*initial, spec, adaptive::Limits::Grown);
+    let (scaled, _) = adaptation::adapted(&*initial, spec, adaptive::Limits::Grown);
     for style in styles(&*initial, spec).iter().copied().cycle() {
         if !campaign.goes_on() {
             break;

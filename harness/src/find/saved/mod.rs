@@ -20,13 +20,14 @@ mod way;
 use std::sync::Arc;
 
 use crate::compat::subject::Subject;
+use crate::run::checks::checklist::Checklist;
 use crate::run::checks::replay_verdict::ReplayVerdict;
 use crate::run::histories::history::Judgement;
 use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::run::spec::start_of_episode;
-use crate::run::verdict::properties::{Checklist, PropertyKind};
+use crate::run::verdict::properties::PropertyKind;
 use crate::run::verdict::report::{Failure, FailureKind, Report, Verdict};
 
 pub use record::SavedFailure;

@@ -5,9 +5,9 @@ use orrery_sim::groups::NodeGroup;
 use orrery_sim::plan::{Cut, MessageFilter, PartMut, Target};
 
 use super::edit::with_nodes;
-use crate::run::checks::never::Never;
 use crate::run::protocol::definition::Definition;
 use crate::run::spec::RunSpec;
+use crate::run::spec::never::Never;
 
 /// Whether a check names this node or a later one. Without the node, it would be about another.
 pub(super) fn is_needed_by_check(spec: &RunSpec, id: NodeId) -> bool {

@@ -6,8 +6,8 @@ use std::ops::Range;
 use serde::{Deserialize, Serialize};
 
 use crate::compat::subject::Subject;
+use crate::run::checks::checklist::Checklist;
 use crate::run::spec::case::Case;
-use crate::run::verdict::properties::Checklist;
 use crate::run::verdict::report::{Failure, FailureKind, Report, Verdict};
 use crate::view::recording::RUNS_VERSION;
 

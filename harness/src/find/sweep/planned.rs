@@ -9,9 +9,9 @@ use orrery_sim::step::Event;
 use serde_json::Value as Json;
 
 use super::faults::names;
+use crate::run::checks::checklist::Checklist;
 use crate::run::runner::Runner;
 use crate::run::spec::case::Case;
-use crate::run::verdict::properties::Checklist;
 use crate::run::verdict::report::Report;
 
 /// An item of a scenario's plan, or a type of fault that its swarm names.

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use orrery_sim::ledger::Family;
 
-use crate::run::verdict::properties::Checklist;
+use crate::run::checks::checklist::Checklist;
 use crate::run::verdict::properties::Recovery;
 use crate::run::verdict::report::Verdict;
 use crate::view::report::progress::{Answer, Question, Status};

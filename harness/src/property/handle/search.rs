@@ -11,12 +11,12 @@ use crate::property::hunt::adaptive_case;
 use crate::property::progress::{Progress, tell};
 use crate::property::run::{Test, name_of};
 use crate::property::settings::{Settings, hunt_events};
+use crate::run::checks::checklist::Checklist;
 use crate::run::faults::adaptive::Limits;
 use crate::run::protocol::definition::Testable;
 use crate::run::runner::{Attempt, Runner};
 use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::run::spec::{PlanItem, RunSpec, start_of_workload, starts_workload};
-use crate::run::verdict::properties::Checklist;
 use crate::run::verdict::report::Verdict;
 use crate::view::events::words::counted;
 

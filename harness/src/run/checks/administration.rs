@@ -6,14 +6,12 @@
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
 
 use orrery_sim::client::{HistoryEntry, HistoryKind};
 use orrery_sim::erased::AnyProtocol;
-use orrery_sim::groups::Groups;
 use orrery_sim::plan::Action;
-use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
+use orrery_sim::random::{Domain, Randomness, StreamId};
 use orrery_sim::{ClientId, NodeId, Protocol, Sequence, Value};
 
 use crate::run::protocol::definition::Definition;
@@ -25,16 +23,6 @@ use crate::run::verdict::properties::{PropertyKind, PropertyResult};
 const SAMPLES: u64 = 200;
 
 type History = Sequence<HistoryEntry<AnyProtocol>>;
-
-/// What a test or scenario says about administrative requests and members.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub struct Administration {
-    /// The requests that swarms and hunts draw, as a plan has them. Each node that they name is replaced by a random one.
-    pub requests: Vec<Json>,
-    /// The fields in which a node lists the members. Progress needs a majority of each list.
-    pub members: Vec<String>,
-}
 
 /// The kinds of operation that are administrative in one case.
 #[derive(Clone)]
@@ -194,36 +182,4 @@ pub(crate) fn left_out(definition: &dyn Definition, spec: &RunSpec) -> Vec<Prope
         }
     }
     results
-}
-
-/// The request with drawn nodes in place of each node and each list of nodes. They are of the same group.
-pub(crate) fn with_other_nodes(
-    request: &Json,
-    nodes: u32,
-    groups: &Groups,
-    draw: &mut Draw<'_>,
-) -> Json {
-    let node_of = |json: &Json| json.as_str()?.parse::<NodeId>().ok();
-    let name = |id: NodeId| Json::String(id.to_string());
-    let like = |id: NodeId| -> Vec<NodeId> {
-        groups.of(id).map_or_else(|| NodeId::all(nodes).collect(), |group| group.nodes().collect())
-    };
-    let mut below = |bound: usize| draw.below(bound as u64) as usize;
-    if let Some(node) = node_of(request) {
-        let all = like(node);
-        return name(all[below(all.len())]);
-    }
-    if let Some(node) = request.as_array().and_then(|list| list.iter().find_map(node_of)) {
-        let mut some = like(node);
-        for index in (1..some.len()).rev() {
-            some.swap(index, below(index + 1));
-        }
-        some.truncate(1 + below(some.len()));
-        some.sort_unstable();
-        return some.into_iter().map(name).collect();
-    }
-    let Json::Object(table) = request else { return request.clone() };
-    let field =
-        |(key, value): (&String, _)| (key.clone(), with_other_nodes(value, nodes, groups, draw));
-    Json::Object(table.iter().map(field).collect())
 }

@@ -3,7 +3,8 @@
 pub(crate) mod administration;
 pub(crate) mod at_once;
 pub(crate) mod checklist;
-pub mod never;
+pub(crate) mod linearizability;
+pub(crate) mod never;
 pub(crate) mod oracles;
 pub(crate) mod replay_verdict;
 pub(crate) mod state_checks;

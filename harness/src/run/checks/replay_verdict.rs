@@ -1,6 +1,7 @@
 //! The verdict of a saved failure. It rests on many runs, but people see only one of them.
 
-use crate::run::verdict::properties::{Checklist, PropertyResult};
+use crate::run::checks::checklist::Checklist;
+use crate::run::verdict::properties::PropertyResult;
 use crate::run::verdict::report::{Failure, Report};
 
 /// The verdict of a replay, for the run that shows it.

@@ -11,12 +11,10 @@ use orrery_check::{
     linearizability,
 };
 use orrery_sim::client::{HistoryEntry, HistoryKind};
-use orrery_sim::erased::AnyProtocol;
 use orrery_sim::{OperationId, Protocol, Sequence, Value};
 
+use super::consistency::HistoryCheck;
 use crate::run::histories::replies::{answer, asked, lacks_value};
-use crate::run::protocol::definition::Definition;
-use crate::run::spec::case::HistoryCheck;
 use crate::run::verdict::report::{Failure, FailureKind, LINEARIZABILITY};
 
 #[doc(hidden)]
@@ -59,7 +57,7 @@ pub fn linearizable<P: Protocol>(
     Ok(judgement_of(examined, history))
 }
 
-fn examine<P: Protocol>(
+pub(crate) fn examine<P: Protocol>(
     model: &str,
     history: &Sequence<HistoryEntry<P>>,
     administrative: &[&str],
@@ -73,20 +71,6 @@ fn examine<P: Protocol>(
         return Ok(linearizability::examine(&converted, &kv::Model, Budget::default(), detail));
     }
     examine_records(model, None, records(history, administrative), detail)
-}
-
-/// Like [`examine`]. The replies of programs have no types, so they are checked as the records of their exported history.
-pub(crate) fn examine_run(
-    definition: &dyn Definition,
-    model: &str,
-    history: &Sequence<HistoryEntry<AnyProtocol>>,
-    detail: Detail,
-) -> Result<Examined, String> {
-    let administrative = definition.administrative();
-    if model == "kv" && !definition.node_kind().has_typed_state() {
-        return examine_records(model, None, records(history, administrative), detail);
-    }
-    examine(model, history, administrative, detail)
 }
 
 /// Checks whether `history` has the consistency that `check` requires. Operations whose kinds are in `administrative`
@@ -119,7 +103,7 @@ pub fn all_models() -> impl Iterator<Item = &'static str> {
     subjects().map(|subject| subject.name)
 }
 
-fn examine_records(
+pub(crate) fn examine_records(
     model: &str,
     consistency: Option<String>,
     records: Vec<Record>,
@@ -133,32 +117,6 @@ fn examine_records(
     let options = Options { consistency, ..Options::default() };
     linearizability::examine_records(subject, &mut records.into_iter().map(Ok), &options, detail)
         .map_err(|error| error.message)
-}
-
-/// Checks whether the history of a run is linearizable for `model`, which is either the protocol's own or one of
-/// [`MODELS`].
-pub(crate) fn check_linearizable(
-    definition: &dyn Definition,
-    model: &str,
-    history: &Sequence<HistoryEntry<AnyProtocol>>,
-) -> Result<Judgement, String> {
-    let by_protocol = definition.linearizable(model, history.into());
-    by_protocol.unwrap_or_else(|| {
-        Ok(judgement_of(examine_run(definition, model, history, Detail::Explanation)?, history))
-    })
-}
-
-/// Like [`check_linearizable`], but computes no explanation. The failure has the same kind, rule, event and time. Its
-/// facts differ, so the class of its first fact must not be compared with that of an explained failure.
-pub(crate) fn find_nonlinearizable(
-    definition: &dyn Definition,
-    model: &str,
-    history: &Sequence<HistoryEntry<AnyProtocol>>,
-) -> Result<Judgement, String> {
-    let by_protocol = definition.find_nonlinearizable(model, history.into());
-    by_protocol.unwrap_or_else(|| {
-        Ok(judgement_of(examine_run(definition, model, history, Detail::Blame)?, history))
-    })
 }
 
 /// Whether a history is linearizable for `model`.
@@ -189,7 +147,10 @@ pub(crate) const fn number(operation: OperationId) -> u64 {
 }
 
 /// Converts the report of a checker about `history`. It says if the wrong reply lacks the field that the model reads.
-fn judgement_of<P: Protocol>(examined: Examined, history: &Sequence<HistoryEntry<P>>) -> Judgement {
+pub(crate) fn judgement_of<P: Protocol>(
+    examined: Examined,
+    history: &Sequence<HistoryEntry<P>>,
+) -> Judgement {
     let mut judgement = judgement(examined, &|| client_names(history));
     let Judgement::Violated(failure) = &mut judgement else { return judgement };
     for entry in history.iter().filter(|entry| entry.event == failure.event) {

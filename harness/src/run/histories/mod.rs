@@ -1,5 +1,6 @@
 //! The history of the clients' operations, and the models against which it is checked.
 
+pub(crate) mod consistency;
 pub(crate) mod history;
 pub mod model;
 pub(crate) mod reads;

@@ -4,7 +4,7 @@ use orrery_check::record;
 use orrery_sim::Value;
 
 /// The function, key and argument of an operation.
-pub(super) fn asked(operation: &Value) -> (String, Option<record::Value>, record::Value) {
+pub(crate) fn asked(operation: &Value) -> (String, Option<record::Value>, record::Value) {
     let function = lower(operation.kind().unwrap_or("operation"));
     let inner = if let Value::Variant(_, inner) = operation { inner } else { operation };
     let Value::Struct(_, fields) = inner else { return (function, None, plain(inner)) };
@@ -39,7 +39,7 @@ fn argument_of_store(function: &str, request: &Value) -> Option<record::Value> {
 }
 
 /// The value that an output contains. A reply such as `get_ok` may have further fields, which no model reads.
-pub(super) fn answer(output: &Value) -> record::Value {
+pub(crate) fn answer(output: &Value) -> record::Value {
     let Value::Variant(kind, content) = output else { return plain(output) };
     if lacks_value(output) {
         return record::Value::Nil;
@@ -56,7 +56,7 @@ pub(super) fn answer(output: &Value) -> record::Value {
 }
 
 /// Whether a reply to `get` has fields, but no `value`. That counts as null, because many encoders leave out such a field.
-pub(super) fn lacks_value(output: &Value) -> bool {
+pub(crate) fn lacks_value(output: &Value) -> bool {
     let Value::Variant("get_ok", content) = output else { return false };
     field_count(content) > 0 && field(content, "value").is_none()
 }

@@ -22,7 +22,6 @@ use orrery_sim::{
     Vocabulary, World, WorldRef,
 };
 
-use crate::run::faults::adaptive::pilot::Pilots;
 use crate::run::histories::history::Judgement;
 use crate::run::histories::model::Judge;
 use crate::run::notation::Notation;
@@ -33,6 +32,7 @@ use crate::run::protocol::host::Host;
 #[doc(hidden)]
 pub use crate::run::protocol::info::ProtocolInfo;
 pub use crate::run::protocol::node_kind::NodeKind;
+use crate::run::protocol::pilot::Pilots;
 pub use crate::run::protocol::test_settings::TestSettings;
 use crate::run::spec::case::Case;
 

@@ -8,6 +8,8 @@ pub mod host;
 pub(crate) mod info;
 pub mod kernel;
 pub(crate) mod node_kind;
+pub(crate) mod pilot;
+pub(crate) mod roles;
 pub(crate) mod test_settings;
 pub mod upgrade;
 pub(crate) mod versioned;

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use orrery_sim::{Duration, NodeId};
 
-use crate::run::faults::adaptive::Stated;
-use crate::run::faults::adaptive::pilot::Pilots;
 use crate::run::histories::reads::Reads;
+use crate::run::protocol::pilot::Pilots;
+use crate::run::spec::settings::Stated;
 
 /// Makes the call of a node's handler with this name, so that one which does not return is reported.
 pub(crate) type WatchCall = Arc<dyn Fn(NodeId, &'static str, &mut dyn FnMut()) + Send + Sync>;

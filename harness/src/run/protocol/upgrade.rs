@@ -2,9 +2,6 @@
 
 use std::sync::Arc;
 
-use serde::{Deserialize, Serialize};
-use serde_json::{Map, Value as Json};
-
 use orrery_sim::erased::AnyNode;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::FaultModel;
@@ -16,18 +13,8 @@ use crate::run::protocol::definition::Definition;
 use crate::run::protocol::host::{Host, REAL_TIME};
 pub use crate::run::protocol::versioned::Versioned;
 use crate::run::spec::case::CaseError;
+pub use crate::run::spec::settings::NewVersion;
 use crate::run::spec::{PlanItem, RunSpec};
-
-/// The version that upgrades install. Swarms and hunts upgrade the nodes of a case that [has one](crate::Case::set_new_version).
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-#[non_exhaustive]
-pub struct NewVersion {
-    /// The parameters that it replaces.
-    pub parameters: Map<String, Json>,
-    /// Whether swarms and hunts never roll a node back.
-    pub is_one_way: bool,
-}
 
 impl RunSpec {
     /// The run in which all nodes start with the parameters of the new version, if there is one.

@@ -8,10 +8,11 @@ use orrery_sim::suggest::closest;
 use super::Runner;
 use super::results::{CUT_SHORT, STOPPED};
 use crate::run::checks::administration;
+use crate::run::checks::checklist::Checklist;
 use crate::run::histories::history::{self, Judgement};
 use crate::run::protocol::upgrade;
 use crate::run::verdict::finding::Finding;
-use crate::run::verdict::properties::{Checklist, PropertyKind, PropertyResult, PropertyStatus};
+use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
 use crate::run::verdict::report::{self, FailureKind, Report, Verdict};
 
 impl Runner {

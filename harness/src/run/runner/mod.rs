@@ -4,6 +4,7 @@
 //! (`observe.rs`, `goals.rs`). [`Runner::conclude`] makes the checks of the end (`conclude.rs`), and enters the result of each
 //! property (`results.rs`) into the [`Checklist`], which makes the verdict.
 
+pub(crate) mod adaptation;
 mod assertions;
 mod backlog;
 mod conclude;
@@ -13,8 +14,10 @@ mod goals;
 mod ignored;
 mod lateness;
 pub(crate) mod lives;
+pub(crate) mod never_mistakes;
 mod observe;
 mod outages;
+mod pilot;
 mod released;
 mod repetition;
 mod results;
@@ -35,18 +38,19 @@ use orrery_sim::{Conformance, Duration, Panel, Sequence, World};
 
 use crate::run::checks::administration::Kinds;
 use crate::run::checks::at_once::{CheckLinearizable, OnlineLinearizability};
+use crate::run::checks::checklist::Checklist;
+use crate::run::checks::linearizability;
 use crate::run::checks::oracles::Oracles;
 use crate::run::checks::state_checks::Cluster;
 use crate::run::checks::{never, state_checks, statistics};
-use crate::run::faults::{adaptive, swarm};
-use crate::run::histories::history;
+use crate::run::faults::swarm;
 use crate::run::protocol::definition::{Definition, Watch};
 use crate::run::protocol::host::Hosted;
 use crate::run::protocol::upgrade;
 use crate::run::spec::case::{CaseError, RunOptions};
 use crate::run::spec::{PlanItem, RunSpec};
 use crate::run::verdict::finding::Finding;
-use crate::run::verdict::properties::{Checklist, PropertyResult};
+use crate::run::verdict::properties::PropertyResult;
 use crate::run::verdict::report::{self, Report, Verdict};
 use crate::support::panics;
 
@@ -164,7 +168,7 @@ impl Runner {
         let definition = definition.with(&stated.parameters).map_err(|error| {
             CaseError(format!("the parameters of `{}`: {error}", definition.name()))
         })?;
-        let (spec, adaptation) = adaptive::adapted(&*definition, stated, attempt.limits());
+        let (spec, adaptation) = adaptation::adapted(&*definition, stated, attempt.limits());
         let pilot = adaptation.as_ref().map(|adaptation| &*adaptation.pilot);
         // The engine draws no faults. They become items of the plan here, so that they can be shown, saved and shrunk.
         let (definition, spec) = setup::draw_spec(definition, spec, pilot, attempt)?;
@@ -209,7 +213,7 @@ impl Runner {
             world,
             is_driven: false,
             online: OnlineLinearizability::default(),
-            check_linearizable: history::check_linearizable,
+            check_linearizable: linearizability::check_linearizable,
             notes: Sequence::new(),
             last_note: None,
             last_fault: None,
@@ -458,7 +462,7 @@ impl Runner {
 
     /// Leaves a history that is not linearizable unexplained. The explanation can take longer than the run.
     pub(crate) fn skip_explanation(&mut self) {
-        self.check_linearizable = history::find_nonlinearizable;
+        self.check_linearizable = linearizability::find_nonlinearizable;
     }
 
     /// Makes the turns of a real run the only events.

@@ -11,11 +11,11 @@ use orrery_sim::{Bugs, Conformance, Duration, NodeId, Panel, Setup, World};
 use super::released::Released;
 use super::repetition::{Attempt, lacks_operation};
 use crate::compat::rules::is_same_rule;
-use crate::run::checks::never::Never;
-use crate::run::faults::adaptive::pilot::Pilot;
 use crate::run::faults::swarm::{self, Limits, Names, Traffic};
 use crate::run::protocol::definition::Definition;
+use crate::run::protocol::pilot::Pilot;
 use crate::run::spec::case::{CaseError, RunOptions};
+use crate::run::spec::never::Never;
 use crate::run::spec::{PlanItem, RunSpec};
 
 /// The world of a case whose swarm is drawn, before its first event.

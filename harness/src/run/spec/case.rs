@@ -13,9 +13,9 @@ use orrery_sim::{
     TiePolicy, WallClock,
 };
 
-pub use crate::run::checks::administration::Administration;
-pub use crate::run::checks::state_checks::{LogFields, StateCheck};
-use crate::run::histories::history;
+pub use crate::run::histories::consistency::HistoryCheck;
+pub use crate::run::spec::settings::Administration;
+pub use crate::run::spec::state_check::{LogFields, StateCheck};
 use crate::run::verdict::report::Verdict;
 
 /// The complete description of one run.
@@ -160,23 +160,6 @@ impl Checks {
     pub fn judged(&self) -> impl Iterator<Item = (&str, &str)> {
         let linearizable = self.linearizable.iter().map(|model| (&**model, "linearizable"));
         linearizable.chain(self.history.iter().map(|check| (&*check.model, check.asked())))
-    }
-}
-
-/// A consistency that a clients' history must have, with the names that `orrery check` uses.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct HistoryCheck {
-    /// The model, such as `rw-register`.
-    pub model: String,
-    /// The required consistency, such as `serializable`; the model's default if absent.
-    pub consistency: Option<String>,
-}
-
-impl HistoryCheck {
-    /// The required consistency.
-    pub fn asked(&self) -> &str {
-        let first = || history::consistencies(&self.model)?.first().copied();
-        self.consistency.as_deref().or_else(first).unwrap_or("consistent")
     }
 }
 

@@ -4,6 +4,9 @@
 
 pub mod case;
 pub mod motif;
+pub(crate) mod never;
+pub(crate) mod settings;
+pub(crate) mod state_check;
 
 use serde_json::Value as Json;
 
@@ -11,13 +14,13 @@ use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, CrashLimit, EngineItem, Item, MessageFilter, Trigger};
 use orrery_sim::{Clock, Disk, Links, Predicate, SimTime, TiePolicy, WallClock};
 
-use crate::run::checks::administration::Administration;
-use crate::run::checks::never::Never;
-use crate::run::faults::adaptive::Stated;
-use crate::run::protocol::upgrade::NewVersion;
 use crate::run::spec::case::{
     Clients, Goal, HistoryCheck, Lasting, Liveness, Narration, StateCheck, Swarm,
 };
+use crate::run::spec::never::Never;
+use crate::run::spec::settings::Administration;
+use crate::run::spec::settings::NewVersion;
+use crate::run::spec::settings::Stated;
 use crate::run::verdict::report::Verdict;
 
 /// The name of the moment before which clients generate no operations.

@@ -1,5 +1,5 @@
 //! The result of a run: its report, its finding, and what became of each property.
 
 pub(crate) mod finding;
-pub mod properties;
+pub(crate) mod properties;
 pub mod report;

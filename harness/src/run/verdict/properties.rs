@@ -6,8 +6,6 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-pub use crate::run::checks::checklist::Checklist;
-
 /// The name of the property that a case with a new version has.
 pub(crate) const NEW_VERSION_RUNS: &str = "the new version runs";
 

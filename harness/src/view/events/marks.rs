@@ -5,7 +5,7 @@ use std::num::NonZeroU64;
 use orrery_sim::plan::{ActionKind, Traits};
 use orrery_sim::{NodeId, SimTime};
 
-use crate::view::session::{Row, RowKind};
+use crate::view::events::row::{Row, RowKind};
 use orrery_sim::step::Arrival;
 
 pub use orrery_sim::plan::NodeChange;

@@ -5,5 +5,6 @@ pub mod fault;
 pub mod marks;
 pub(super) mod network;
 pub(crate) mod recorded_text;
-pub(super) mod snapshot;
+pub(crate) mod row;
+pub(crate) mod snapshot;
 pub mod words;

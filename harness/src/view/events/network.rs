@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use orrery_sim::{Node, NodeId, World};
 
-use crate::view::session::WorldView;
+use crate::view::events::snapshot::WorldView;
 
 /// The directed links that carry no messages.
 pub(crate) struct Cuts(BTreeSet<(NodeId, NodeId)>);

@@ -2,7 +2,7 @@
 //!
 //! `orrery replay` compares it with what earlier releases wrote, so **it must never change**, not even to correct a slip. That also holds
 //! for what it quotes: the `detail` of an action, and the effects as `Words::VALUES` writes them. A stored recording has each kind of action.
-//! What people read is in `view::words`.
+//! What people read is in `words`.
 
 use orrery_sim::plan::ActionKind;
 use orrery_sim::step::{ActionOutcome, Arrival, Event};
@@ -10,7 +10,7 @@ use orrery_sim::{Labelled, NodeId, Protocol, Value};
 
 use crate::run::notation::words::Words;
 use crate::run::protocol::host::OUTPUT;
-use crate::view::session::{Row, RowKind};
+use crate::view::events::row::{Row, RowKind};
 
 /// The detail of an action that had nothing to act on.
 pub(crate) const UNCHANGED: &str = "changed nothing";

@@ -3,11 +3,115 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::client::{HistoryEntry, HistoryKind};
+use orrery_sim::plan::{Behaviour, MessageAddress};
 use orrery_sim::{ClientId, Labelled, Node, NodeId, Protocol, Sequence, Value, World};
+use orrery_sim::{LocalTime, SimTime, WallTime};
 
 use crate::run::notation::words::Words;
 use crate::view::events::describe;
-use crate::view::session::{FlightView, NodeView, OperationView, SHOWN, WorldView};
+
+/// The smallest number of elements that a view shows of things that grow with the run. It limits the cost of a view, so
+/// that it does not depend on the length of the run.
+pub const SHOWN: usize = 64;
+
+/// The world at one moment.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct WorldView {
+    /// The time of the last event.
+    pub time: SimTime,
+    /// The number of the last event.
+    pub event: u64,
+    /// The nodes, `n1` first.
+    pub nodes: Vec<NodeView>,
+    /// The messages in flight, in the order of arrival.
+    pub in_flight: Vec<FlightView>,
+    /// The messages that a hold keeps back.
+    pub kept_back: Vec<FlightView>,
+    /// Directed links that are cut, in order.
+    pub closed: Vec<(NodeId, NodeId)>,
+    /// Directed links that are clogged, in order. Messages that reach their end wait. A recording does not contain
+    /// them.
+    pub clogged: Vec<(NodeId, NodeId)>,
+    /// The operations of clients so far, in the order of invocation. At least the last [`SHOWN`].
+    pub operations: Vec<OperationView>,
+    /// The number of older operations that are left out.
+    pub older_operations: u64,
+}
+
+/// One node at one moment.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NodeView {
+    /// The node's id.
+    pub id: NodeId,
+    /// Whether it is up.
+    pub is_up: bool,
+    /// Whether it is paused.
+    pub is_paused: bool,
+    /// Whether it is slow, so that it needs time for each event.
+    pub is_slow: bool,
+    /// The number of events that wait for it, including the one that it is handling.
+    pub inbox: usize,
+    /// How it deviates from its protocol.
+    pub behaviour: Behaviour,
+    /// Its role; empty while it is down.
+    pub role: String,
+    /// The term, ballot or epoch in which it has the role.
+    pub epoch: u64,
+    /// The restart count.
+    pub incarnation: u32,
+    /// The reading of its clock.
+    pub clock: LocalTime,
+    /// The reading of its wall clock.
+    pub wall_clock: WallTime,
+    /// Its state; `Null` while it is down. Long lists and maps show at least their last [`SHOWN`] elements.
+    pub state: Value,
+    /// Its armed timers and when they fire.
+    pub timers: Vec<(String, Option<SimTime>)>,
+    /// The faults of its disk, each in a few words.
+    pub disk: Vec<String>,
+    /// The durable records of its journal, oldest first, each in one line with any damage. At least the last [`SHOWN`].
+    pub journal: Vec<String>,
+    /// The number of older records that are left out.
+    pub older_records: u64,
+    /// The changes that are not durable yet, each in one line.
+    pub unsynced: Vec<String>,
+    /// The effects that wait for its disk, each in one line.
+    pub waiting: Vec<String>,
+}
+
+/// One message in flight at one moment.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FlightView {
+    /// Its address.
+    pub message: MessageAddress,
+    /// Its kind.
+    pub kind: String,
+    /// Its content in one line.
+    pub payload: String,
+    /// When it arrives; `None` while it is held.
+    pub arrives: Option<SimTime>,
+}
+
+/// One operation of a client.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OperationView {
+    /// Its id, such as `c1.3`.
+    pub id: String,
+    /// The client.
+    pub client: ClientId,
+    /// The operation in one line.
+    pub asked: String,
+    /// The time of its invocation.
+    pub invoked: SimTime,
+    /// The event of its invocation.
+    pub invoked_at: u64,
+    /// The time at which it ended.
+    pub ended: Option<SimTime>,
+    /// The event at which it ended.
+    pub ended_at: Option<u64>,
+    /// How it ended, in one line: the output, `fail` or `unknown`; `None` while it is open.
+    pub ending: Option<String>,
+}
 
 /// The view of a world.
 pub fn view<N: Node>(world: &World<N>) -> WorldView {

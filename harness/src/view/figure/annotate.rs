@@ -7,7 +7,7 @@ use orrery_sim::figure::Tone;
 
 use super::Figure;
 use crate::view::events::network::Cuts;
-use crate::view::session::WorldView;
+use crate::view::events::snapshot::WorldView;
 
 /// The number of colours that all outputs have for a series.
 const COLOURS: u64 = 6;

@@ -22,7 +22,7 @@ use orrery_sim::{Node, NodeId, Value, World};
 
 use crate::run::notation::Notation;
 use crate::support::panics;
-use crate::view::session::{NodeView, SHOWN, WorldView};
+use crate::view::events::snapshot::{NodeView, SHOWN, WorldView};
 
 pub use chart::Chart;
 pub(crate) use curves::Sampler;

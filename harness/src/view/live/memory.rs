@@ -19,7 +19,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use crate::view::session::Row;
+use crate::view::events::row::Row;
 
 use super::checkpoints::Moment;
 use super::scene::Scene;

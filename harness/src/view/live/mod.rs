@@ -37,12 +37,14 @@ use crate::run::verdict::properties::PropertyResult;
 use crate::run::verdict::report::Report;
 use crate::view::events::fault::Fault;
 use crate::view::events::marks::{Mark, News};
+use crate::view::events::row::Row;
+use crate::view::events::snapshot::WorldView;
 use crate::view::figure::{Curve, Figure, Sampler};
 use crate::view::report::standing::Stall;
 use crate::view::session::play::FreePlay;
 use crate::view::session::safety::Interim;
 use crate::view::session::scan::{Scanner, Walker};
-use crate::view::session::{Header, Row, Session, SessionError, WorldView};
+use crate::view::session::{Header, Session, SessionError};
 
 use checkpoints::{Checkpoints, Moment};
 use memory::{Description, Memory};

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use crate::view::session::Row;
+use crate::view::events::row::Row;
 
 /// The number of events that are described together.
 const WINDOW: u64 = 256;

@@ -10,8 +10,8 @@ use orrery_sim::{NodeId, Protocol};
 
 use crate::support::panics;
 use crate::view::events::marks::MarkKind;
+use crate::view::events::snapshot::WorldView;
 use crate::view::figure::{Figure, NodeFigure};
-use crate::view::session::WorldView;
 
 use super::checkpoints::Moment;
 use super::trail::Trail;

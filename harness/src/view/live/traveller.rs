@@ -18,8 +18,9 @@ use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::support::panics;
 use crate::view::events::describe::{self, Describer, Pace, Told};
 use crate::view::events::marks::{Mark, MarkKind};
+use crate::view::events::row::{Row, RowKind};
 use crate::view::figure::{Curve, Figure, Point, Sampler};
-use crate::view::session::{Header, Illustration, Row, RowKind};
+use crate::view::session::{Header, Illustration};
 
 use super::checkpoints::Moment;
 

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use orrery_sim::plan::{Behaviour, MessageAddress};
 use orrery_sim::{ClientId, Clock, NodeId, SimTime, Value, WallRun};
 
-use crate::view::session::{FlightView, NodeView, OperationView, SHOWN, WorldView};
+use crate::view::events::snapshot::{FlightView, NodeView, OperationView, SHOWN, WorldView};
 
 use super::lines::Text;
 use super::patch::{Patch, apply_splice};

@@ -14,7 +14,8 @@ use orrery_sim::{ClientId, NodeId, SimTime};
 
 use crate::run::verdict::report::{Measured, Report, Verdict};
 use crate::view::events::marks::{FaultWord, Mark, MarkKind};
-use crate::view::session::{Header, Row, RowKind, SentRow};
+use crate::view::events::row::{Row, RowKind, SentRow};
+use crate::view::session::Header;
 use orrery_sim::step::Arrival;
 
 use crate::support::names::constant;

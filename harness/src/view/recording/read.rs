@@ -13,7 +13,7 @@ use orrery_sim::groups::Groups;
 
 use crate::run::verdict::report::Report;
 use crate::view::events::marks::Mark;
-use crate::view::session::Row;
+use crate::view::events::row::Row;
 
 use super::RecordingError;
 use super::file::{check_start, mark, mark_says, other_format};

@@ -14,7 +14,7 @@ use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::run::verdict::properties::PropertyResult;
 use crate::run::verdict::report::Report;
 use crate::view::events::describe::{Describer, intervention};
-use crate::view::session::RowKind;
+use crate::view::events::row::RowKind;
 
 use super::lines::{Drawn, EventLine, FirstLine, RecordingEnd, RecordingHeader, ViewLine, json};
 use super::track::Tracker;

@@ -12,9 +12,11 @@ use orrery_sim::{Sequence, SimTime};
 
 use crate::run::verdict::report::{Failure, Report, Verdict};
 use crate::view::events::marks::Mark;
+use crate::view::events::row::Row;
+use crate::view::events::snapshot::WorldView;
 use crate::view::figure::{Curve, Figure};
 use crate::view::live::mark_violation;
-use crate::view::session::{Header, Row, Session, SessionError, WorldView};
+use crate::view::session::{Header, Session, SessionError};
 
 use super::change::{Change, Rebuilt};
 use super::lines::EventLine;

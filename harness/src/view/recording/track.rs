@@ -12,7 +12,7 @@ use orrery_sim::{
 
 use crate::view::events::describe;
 use crate::view::events::snapshot;
-use crate::view::session::{NodeView, SHOWN};
+use crate::view::events::snapshot::{NodeView, SHOWN};
 
 use super::change::{
     Change, FlightLine, FlightsChange, NodeChange, OperationChange, OperationLine, Rebuilt,

@@ -5,10 +5,11 @@ use std::collections::BTreeMap;
 use orrery_sim::predicate::LEADER;
 use orrery_sim::{Duration, NodeId, SimTime};
 
+use super::Run;
 use super::lines::{Line, Rank};
 use super::log::{NewRole, Timed};
 use super::units::distinct;
-use super::{Run, is_leading};
+use crate::run::protocol::roles::is_leading;
 use crate::view::events::fault::{Fault, FaultKind, Lasting};
 use crate::view::events::marks::leads;
 use crate::view::events::words::{counted, grouped, inflected, listed, seconds};

@@ -5,10 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use orrery_sim::units::{Fact, FactKind, Key, Purpose, Taken, UnitKind, UnitStep};
 use orrery_sim::{Node, NodeId, SimTime};
 
+use super::Ending;
 use super::log::Mark;
 use super::service::Availability;
 use super::units::{self, Outcome};
-use super::{Ending, is_leading};
+use crate::run::protocol::roles::is_leading;
 use crate::run::runner::Runner;
 use crate::run::runner::lives::{Condition, Lives};
 use crate::view::report::progress::{Answer, Question};

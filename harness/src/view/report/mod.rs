@@ -35,7 +35,6 @@ use std::cell::OnceCell;
 
 use serde::Serialize;
 
-use orrery_sim::predicate::LEADER;
 use orrery_sim::units::Purpose;
 use orrery_sim::{Duration, SimTime};
 
@@ -123,11 +122,6 @@ pub fn labelled(label: &str, text: &str, width: usize) -> Vec<String> {
     let glued = text.replace(" ms", &format!("{GLUE}ms"));
     let lead = format!("{label:0$} ", INDENT - 1);
     hanging(&lead, &glued, width).iter().map(|row| row.replace(GLUE, " ")).collect()
-}
-
-/// Whether a node with this role leads, by the word of Raft or that of Viewstamped Replication.
-fn is_leading(role: &str) -> bool {
-    role == LEADER || role == "primary"
 }
 
 /// All that is known about a run that has ended.

@@ -7,9 +7,10 @@ use serde::{Deserialize, Serialize};
 use orrery_sim::text::plural;
 use orrery_sim::{ClientId, NodeId, SimTime};
 
+use crate::run::checks::checklist::Checklist;
 use crate::run::runner::Runner;
 use crate::run::runner::lives::{Condition, Lives};
-use crate::run::verdict::properties::{Checklist, PropertyKind, PropertyResult, PropertyStatus};
+use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
 use crate::run::verdict::report::{Failure, FailureKind, Report, Verdict};
 use crate::view::events::snapshot;
 use crate::view::events::words::{listed, listed_clients};

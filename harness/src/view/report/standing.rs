@@ -7,12 +7,11 @@ use orrery_sim::{ClientId, Duration, NodeId};
 
 use crate::run::runner::Runner;
 use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
-use crate::run::verdict::report::{Failure, FailureKind, Report, Verdict};
+use crate::run::verdict::report::{Failure, Report, Verdict};
 use crate::view::events::network::Cuts;
 use crate::view::events::snapshot;
+use crate::view::events::snapshot::{NodeView, WorldView};
 use crate::view::report::progress::{self, Progress, Waiting};
-use crate::view::session::play::FreePlay;
-use crate::view::session::{NodeView, Session, WorldView};
 
 #[doc(hidden)]
 pub use crate::view::events::words::listed;
@@ -34,22 +33,6 @@ pub enum Standing {
 }
 
 impl Standing {
-    /// The standing at the cursor in free play, and otherwise at the end of the run.
-    pub fn of(session: &dyn Session) -> Self {
-        let (report, is_free) = (session.report(), session.free_play().is_some());
-        let is_reached = |failure: &&Failure| !is_free || failure.event <= session.cursor();
-        match (report.violation.as_ref().filter(is_reached), session.stall()) {
-            _ if !is_free && !session.is_complete() => Self::Unknown,
-            (Some(failure), _) if failure.kind() == FailureKind::Undecided => Self::Unknown,
-            (Some(failure), _) if !failure.is_goal() => Self::Violated(failure.clone()),
-            (_, Some(stall)) if stall.lacks_progress() => Self::Stalled(stall),
-            (_, Some(stall)) => Self::GoalMissed(stall),
-            (Some(failure), None) => Self::Violated(failure.clone()),
-            (None, None) if is_free || report.verdict == Verdict::Pass => Self::Safe,
-            (None, None) => Self::Unknown,
-        }
-    }
-
     /// Its name for programs.
     pub const fn word(&self) -> &'static str {
         match self {
@@ -120,13 +103,6 @@ pub enum Obstacle {
 }
 
 impl Stall {
-    /// Repeats the run of `session`. `None` unless it fails only by a missed goal, and can be repeated.
-    pub fn of_run(session: &dyn Session) -> Option<Self> {
-        let mut runner = session.rerun().filter(|_| session.free_play().is_none())?;
-        while runner.step() {}
-        Self::at_end(&runner.conclude(), &runner)
-    }
-
     /// The stall that the results alone show.
     pub(crate) fn of_report(report: &Report, properties: &[PropertyResult]) -> Option<Self> {
         let missed = report.violation.as_ref().filter(|failure| failure.is_goal())?;
@@ -172,20 +148,8 @@ impl Stall {
         Some(Self { obstacles, is_checked: !report.invariants.is_empty() })
     }
 
-    /// The stall at one moment of free play: too few nodes can work together, or a client has used half of its patience.
-    pub(crate) fn in_play(play: &FreePlay, view: &WorldView, runner: &Runner) -> Option<Self> {
-        let cause = if play.needs.is_some() && !has_core(runner, view) {
-            Obstacle::TooFew(play.needs.clone())
-        } else {
-            waiting_client(view, runner.case().clients.patience)?
-        };
-        let mut obstacles = lasting_faults(view);
-        obstacles.push(cause);
-        Some(Self { obstacles, is_checked: !runner.monitors().names().is_empty() })
-    }
-
     /// Many goals only pin the story of a scenario, so a missed one does not show a lack of progress.
-    const fn lacks_progress(&self) -> bool {
+    pub(crate) const fn lacks_progress(&self) -> bool {
         matches!(
             self.obstacles.as_slice().last(),
             Some(
@@ -286,7 +250,7 @@ fn network_fault(view: &WorldView) -> Option<Obstacle> {
 }
 
 /// The client that has waited longest, if that is at least half of `patience`.
-fn waiting_client(view: &WorldView, patience: Duration) -> Option<Obstacle> {
+pub(crate) fn waiting_client(view: &WorldView, patience: Duration) -> Option<Obstacle> {
     let oldest = view.operations.iter().find(|operation| operation.ended.is_none())?;
     let waited = view.time.since(oldest.invoked);
     let is_long = waited.as_nanos() >= patience.as_nanos() / 2;
@@ -311,7 +275,7 @@ fn unserved_client(view: &WorldView, runner: &Runner) -> Option<Obstacle> {
     waiting_client(view, runner.case().clients.patience.min(length))
 }
 
-pub(super) fn has_core(runner: &Runner, view: &WorldView) -> bool {
+pub(crate) fn has_core(runner: &Runner, view: &WorldView) -> bool {
     let running = view.nodes.iter().filter(|node| !is_down(node) && !node.is_paused);
     let groups = Cuts::of_view(view).groups(running.map(|node| node.id));
     let (definition, world) = (runner.definition(), runner.world());

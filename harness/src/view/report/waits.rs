@@ -3,10 +3,11 @@
 use orrery_sim::units::{Need, Purpose};
 use orrery_sim::{Duration, NodeId, SimTime};
 
+use super::Run;
 use super::log::Mark;
 use super::traffic::Trigger;
 use super::units::{Outcome, Unit};
-use super::{Run, is_leading};
+use crate::run::protocol::roles::is_leading;
 use crate::run::runner::lives::Condition;
 
 #[derive(Clone, Copy, Debug)]

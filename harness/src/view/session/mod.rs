@@ -4,7 +4,8 @@
 pub mod play;
 pub(super) mod safety;
 pub mod scan;
-pub mod timeline;
+mod standing;
+mod timeline;
 pub mod why;
 
 use std::rc::Rc;
@@ -12,9 +13,8 @@ use std::rc::Rc;
 use serde_json::Value as Json;
 
 use orrery_sim::groups::Groups;
-use orrery_sim::plan::{Action, Behaviour, MessageAddress};
-use orrery_sim::step::Arrival;
-use orrery_sim::{ClientId, LocalTime, NodeId, Sequence, SimTime, Value, Vocabulary, WallTime};
+use orrery_sim::plan::Action;
+use orrery_sim::{NodeId, Sequence, SimTime, Vocabulary};
 
 use crate::explore::{Exploration, ExploreOptions};
 use crate::run::histories::history::Record;
@@ -26,13 +26,13 @@ use crate::run::verdict::properties::PropertyResult;
 use crate::run::verdict::report::Report;
 use crate::view::events::fault::Fault;
 use crate::view::events::marks::{Mark, News};
+use crate::view::events::row::Row;
+use crate::view::events::snapshot::WorldView;
 use crate::view::figure::{Curve, Figure};
 use crate::view::report::standing::Stall;
 use crate::view::session::play::FreePlay;
 use crate::view::session::scan::Scanner;
 use crate::view::story_view::WalkthroughBuilder;
-
-pub use crate::compat::effect::EffectKind;
 
 /// A run that can be walked through forwards and backwards.
 pub trait Session {
@@ -357,96 +357,6 @@ impl Header {
     }
 }
 
-/// A description of one event.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Row {
-    /// Its number, from 1.
-    pub number: u64,
-    /// The time.
-    pub time: SimTime,
-    /// The number of the event that caused it.
-    pub cause: Option<u64>,
-    /// The node where it happened.
-    pub node: Option<NodeId>,
-    /// What happened.
-    pub kind: RowKind,
-    /// The event in a few words: `AppendEntries`, `timer Election`, `crash`.
-    pub title: String,
-    /// The payload in one line, if there is one.
-    pub payload: Option<String>,
-    /// The effects of the node's handler, each in one line, in order. Programs use [`effects_of`](Self::effects_of).
-    pub effects: Vec<String>,
-    /// The messages sent.
-    pub sent: Vec<SentRow>,
-    /// The notes reported, each in one line.
-    pub notes: Vec<String>,
-    /// The node's role after the event, if it changed.
-    pub new_role: Option<String>,
-    /// The scenario's narration of it.
-    pub narration: Vec<String>,
-    /// The rule whose violation was found at this event.
-    pub violation: Option<String>,
-}
-
-/// The kind of an event, for drawing.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum RowKind {
-    /// A node started for the first time.
-    Start,
-    /// A message arrived.
-    Arrive {
-        /// Its address. The sender is `message.from`.
-        message: MessageAddress,
-        /// The number of the event that sent it.
-        sent_at: u64,
-        /// What happened to it.
-        fate: Arrival,
-        /// Whether it is a duplicate.
-        is_copy: bool,
-    },
-    /// A timer fired.
-    Timer,
-    /// The disk answered a sync.
-    Synced,
-    /// A client invoked an operation at a node.
-    Ask {
-        /// The client.
-        client: ClientId,
-        /// 1 for the first attempt, more for retries.
-        attempt: u32,
-    },
-    /// A client gave up an operation.
-    GiveUp {
-        /// The client.
-        client: ClientId,
-    },
-    /// The plan or an intervention did something.
-    Fault {
-        /// The name of the action, such as `crash`.
-        word: &'static str,
-        /// The directed links that were closed or opened.
-        pairs: Vec<(NodeId, NodeId)>,
-    },
-    /// A node's code panicked, which ends the run.
-    Panic,
-}
-
-/// The name of [`Arrival`] in release 0.1.0. A type alias would not let programs import the variants.
-pub use orrery_sim::step::Arrival as ArrivalFate;
-
-/// A sent message.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SentRow {
-    /// Its address.
-    pub message: MessageAddress,
-    /// Its kind.
-    pub kind: String,
-    /// When it arrives; `None` if it is lost or held.
-    pub arrives: Option<SimTime>,
-    /// Whether the link lost it immediately.
-    pub is_lost: bool,
-}
-
 /// What a story shows beside its events.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Illustration {
@@ -456,107 +366,4 @@ pub struct Illustration {
     pub figure: Figure,
     /// The counts over time.
     pub curves: Vec<Curve>,
-}
-
-/// The smallest number of elements that a view shows of things that grow with the run. It limits the cost of a view, so
-/// that it does not depend on the length of the run.
-pub const SHOWN: usize = 64;
-
-/// The world at one moment.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct WorldView {
-    /// The time of the last event.
-    pub time: SimTime,
-    /// The number of the last event.
-    pub event: u64,
-    /// The nodes, `n1` first.
-    pub nodes: Vec<NodeView>,
-    /// The messages in flight, in the order of arrival.
-    pub in_flight: Vec<FlightView>,
-    /// The messages that a hold keeps back.
-    pub kept_back: Vec<FlightView>,
-    /// Directed links that are cut, in order.
-    pub closed: Vec<(NodeId, NodeId)>,
-    /// Directed links that are clogged, in order. Messages that reach their end wait. A recording does not contain
-    /// them.
-    pub clogged: Vec<(NodeId, NodeId)>,
-    /// The operations of clients so far, in the order of invocation. At least the last [`SHOWN`].
-    pub operations: Vec<OperationView>,
-    /// The number of older operations that are left out.
-    pub older_operations: u64,
-}
-
-/// One node at one moment.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct NodeView {
-    /// The node's id.
-    pub id: NodeId,
-    /// Whether it is up.
-    pub is_up: bool,
-    /// Whether it is paused.
-    pub is_paused: bool,
-    /// Whether it is slow, so that it needs time for each event.
-    pub is_slow: bool,
-    /// The number of events that wait for it, including the one that it is handling.
-    pub inbox: usize,
-    /// How it deviates from its protocol.
-    pub behaviour: Behaviour,
-    /// Its role; empty while it is down.
-    pub role: String,
-    /// The term, ballot or epoch in which it has the role.
-    pub epoch: u64,
-    /// The restart count.
-    pub incarnation: u32,
-    /// The reading of its clock.
-    pub clock: LocalTime,
-    /// The reading of its wall clock.
-    pub wall_clock: WallTime,
-    /// Its state; `Null` while it is down. Long lists and maps show at least their last [`SHOWN`] elements.
-    pub state: Value,
-    /// Its armed timers and when they fire.
-    pub timers: Vec<(String, Option<SimTime>)>,
-    /// The faults of its disk, each in a few words.
-    pub disk: Vec<String>,
-    /// The durable records of its journal, oldest first, each in one line with any damage. At least the last [`SHOWN`].
-    pub journal: Vec<String>,
-    /// The number of older records that are left out.
-    pub older_records: u64,
-    /// The changes that are not durable yet, each in one line.
-    pub unsynced: Vec<String>,
-    /// The effects that wait for its disk, each in one line.
-    pub waiting: Vec<String>,
-}
-
-/// One message in flight at one moment.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct FlightView {
-    /// Its address.
-    pub message: MessageAddress,
-    /// Its kind.
-    pub kind: String,
-    /// Its content in one line.
-    pub payload: String,
-    /// When it arrives; `None` while it is held.
-    pub arrives: Option<SimTime>,
-}
-
-/// One operation of a client.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct OperationView {
-    /// Its id, such as `c1.3`.
-    pub id: String,
-    /// The client.
-    pub client: ClientId,
-    /// The operation in one line.
-    pub asked: String,
-    /// The time of its invocation.
-    pub invoked: SimTime,
-    /// The event of its invocation.
-    pub invoked_at: u64,
-    /// The time at which it ended.
-    pub ended: Option<SimTime>,
-    /// The event at which it ended.
-    pub ended_at: Option<u64>,
-    /// How it ended, in one line: the output, `fail` or `unknown`; `None` while it is open.
-    pub ending: Option<String>,
 }

@@ -13,7 +13,7 @@ use crate::view::report::Run;
 use crate::view::report::progress::Answer;
 use crate::view::report::service::Availability;
 use crate::view::report::units::{Outcome, Unit, distinct};
-use crate::view::session::timeline::{Bar, Track, TrackKind};
+use crate::view::story_view::timeline::{Bar, Track, TrackKind};
 
 /// Two responses that are closer than this part of the run are in one bar. So are units with one outcome, unless there are few.
 const PARTS: u64 = 20;

@@ -3,6 +3,7 @@
 mod bars;
 mod headlines;
 mod spread;
+pub mod timeline;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,7 +20,7 @@ use crate::view::events::marks::leads;
 use crate::view::events::words::inflected;
 use crate::view::figure::declared;
 use crate::view::report::progress::Answer;
-use crate::view::session::timeline::Track;
+use crate::view::story_view::timeline::Track;
 
 pub use headlines::Headline;
 use spread::Rumors;

@@ -4,8 +4,8 @@ use orrery_sim::groups::Groups;
 use orrery_sim::{ClientId, NodeId, SimTime};
 
 use crate::support::text::one_line;
+use crate::view::events::row::{Row, RowKind};
 use crate::view::events::words;
-use crate::view::session::{Row, RowKind};
 
 /// Where the input of an event comes from.
 #[derive(Clone, Debug, PartialEq, Eq)]

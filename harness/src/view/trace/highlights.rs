@@ -6,7 +6,7 @@ use crate::run::spec::case::Case;
 use crate::run::verdict::report::Report;
 use crate::support::text::one_line;
 use crate::view::events::marks::{Mark, MarkKind};
-use crate::view::session::{Row, RowKind};
+use crate::view::events::row::{Row, RowKind};
 
 /// The largest number of moments to describe for a run that passed.
 const MOMENTS: usize = 22;

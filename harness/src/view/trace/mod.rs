@@ -39,8 +39,9 @@ use crate::run::runner::Runner;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::run::verdict::finding::Fact;
 use crate::run::verdict::report::{Failure, Report};
+use crate::view::events::row::EffectKind::Answer;
+use crate::view::events::row::Row;
 use crate::view::figure::{Figure, NodeFigure};
-use crate::view::session::{EffectKind::Answer, Row};
 
 #[doc(hidden)]
 pub use crate::run::notation::{Notation, key_text};

@@ -7,8 +7,8 @@ use super::select::NEAREST;
 use super::{Entry, Story, consequences, last_event};
 use crate::run::verdict::report::{Failure, Report};
 use crate::view::events::marks::Mark;
+use crate::view::events::row::Row;
 use crate::view::figure::Figure;
-use crate::view::session::Row;
 
 /// Selects events while the rows of a run pass by.
 pub(crate) struct Outline {

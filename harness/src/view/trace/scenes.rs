@@ -12,8 +12,8 @@ use super::replay::{Trace, fields_of};
 use super::{Kind, Notation};
 use crate::run::runner::Runner;
 use crate::view::events::describe::{Describer, row_in};
+use crate::view::events::row::Row;
 use crate::view::figure::{Figure, declared};
-use crate::view::session::Row;
 
 /// An event as people see it.
 pub(super) struct Scene<'a> {

@@ -28,7 +28,7 @@ use crate::run::verdict::finding::Fact;
 use crate::support::text::one_line;
 use crate::support::traceback;
 use crate::support::wrap::clipped;
-use crate::view::session::{EffectKind, Row};
+use crate::view::events::row::{EffectKind, Row};
 
 /// The most columns of a cell, a note, a record or a message.
 const WIDTH: usize = 56;

@@ -16,7 +16,7 @@ const INSERTIONS: [(&str, &str, &str); 11] = [
     // A user's bug has no control run.
     ("harness/src/find/shrink/mod.rs", "if knowledge.lacks_control", " || true"),
     (
-        "harness/src/view/story/mod.rs",
+        "harness/src/view/trace/mod.rs",
         "",
         "impl Story {
             pub(crate) fn rows(&self) -> Vec<(Vec<u64>, Option<u64>)> {

@@ -18,7 +18,7 @@ use crate::support::panics;
 const STATE: &str = "the nodes' state";
 
 /// A field that a predicate reads.
-pub(super) struct Field {
+pub(crate) struct Field {
     /// The event whose payload has it; `None` for the state of nodes.
     event: Option<EventPattern>,
     steps: Vec<Step>,
@@ -30,7 +30,7 @@ pub(super) struct Field {
 
 /// What values have shown about a field. A later variant outweighs an earlier one.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-pub(super) enum Evidence {
+pub(crate) enum Evidence {
     /// Nothing: its event has not happened, or it lies behind a null.
     Unseen,
     /// A value lacks it, but another variant of that value may have it.
@@ -43,7 +43,7 @@ pub(super) enum Evidence {
 }
 
 impl Evidence {
-    pub(super) const fn problem(&self) -> Option<&Problem> {
+    pub(crate) const fn problem(&self) -> Option<&Problem> {
         match self {
             Self::Absent(problem) | Self::Unshown(problem) | Self::Wrong(problem) => Some(problem),
             Self::Unseen | Self::Found => None,
@@ -52,7 +52,7 @@ impl Evidence {
 }
 
 impl Field {
-    pub(super) fn all(predicate: &Predicate) -> Vec<Self> {
+    pub(crate) fn all(predicate: &Predicate) -> Vec<Self> {
         let mut uses: Vec<_> = paths(predicate).map(|path| (path, None)).collect();
         for (path, comparison, text) in compared_texts(predicate) {
             if comparison != Comparison::Contains {
@@ -70,7 +70,7 @@ impl Field {
     }
 
     /// What the last event and its node show, beyond what is `known`.
-    pub(super) fn evidence(&self, world: &World<AnyNode>, known: &Evidence) -> Evidence {
+    pub(crate) fn evidence(&self, world: &World<AnyNode>, known: &Evidence) -> Evidence {
         let Some(event) = &self.event else {
             let node = world.last().handled_by.and_then(|id| world.node(id));
             return node.map_or(Evidence::Unseen, |node| self.in_state(node, known));

@@ -10,18 +10,18 @@ use orrery_sim::{Value, World};
 use crate::run::spec::case::Case;
 
 /// The words that parameters and clients give to the nodes.
-pub(super) struct Given {
+pub(crate) struct Given {
     words: BTreeSet<String>,
     nodes: u32,
 }
 
 impl Given {
-    pub(super) fn new(cases: &[Case]) -> Self {
+    pub(crate) fn new(cases: &[Case]) -> Self {
         let words = cases.iter().flat_map(|case| words_in(&Value::of(&case.parameters))).collect();
         Self { words, nodes: cases.iter().map(|case| case.nodes).max().unwrap_or(0) }
     }
 
-    pub(super) fn observe(&mut self, world: &World<AnyNode>) {
+    pub(crate) fn observe(&mut self, world: &World<AnyNode>) {
         facts(world, &mut |fact| {
             if let (EventKind::Invoke, Some(payload)) = (fact.kind, fact.payload) {
                 self.words.extend(words_in(&payload()));

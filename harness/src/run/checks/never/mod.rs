@@ -3,112 +3,29 @@
 //! A rule becomes an ordinary monitor, so every search checks it. The question whether something can happen is a search for a run
 //! that violates only such a rule.
 
-mod fields;
-mod given;
-mod mistakes;
+pub(crate) mod fields;
+pub(crate) mod given;
 mod monitor;
 mod names;
-mod problem;
+pub(crate) mod problem;
 mod symmetry;
-mod values;
-
-use serde::{Deserialize, Serialize};
+pub(crate) mod values;
 
 use orrery_sim::erased::AnyNode;
-use orrery_sim::predicate::{Comparison, Expr, Literal, Members, Path, PredicateError, Who};
-use orrery_sim::{Monitor, Panel, Predicate, Vocabulary, World};
+use orrery_sim::predicate::{Comparison, Expr, Literal, Members, Path};
+use orrery_sim::{Monitor, Panel, Predicate, World};
 
 use crate::run::checks::state_checks::Joined;
 use crate::run::protocol::definition::Definition;
 use crate::run::spec::RunSpec;
 use crate::run::spec::case::CaseError;
-use crate::run::spec::motif::{self, Motif};
-use crate::run::verdict::report::Report;
 
 pub(crate) use given::words_in;
-#[doc(hidden)]
-pub use mistakes::{Mistake, operation_answered};
 use monitor::NeverMonitor;
 pub(crate) use monitor::why_unexplorable;
 
 /// The most events of a run that looks for mistyped fields.
-const SAMPLE_EVENTS: u64 = 20_000;
-
-/// The rule that a [`Motif`] never occurs.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Never {
-    text: String,
-    /// The state after this event is the first that counts.
-    from: u64,
-}
-
-impl Never {
-    /// Parses a rule for a protocol with these names, and a run with so many nodes and clients.
-    ///
-    /// # Errors
-    /// What is wrong with the text, where, and how to correct it.
-    pub fn parse(
-        text: &str,
-        vocabulary: Option<&Vocabulary>,
-        nodes: u32,
-        clients: u32,
-    ) -> Result<Self, PredicateError> {
-        let motif = Motif::parse_in(text, vocabulary)?;
-        for (step, part) in motif.steps().iter().zip(motif::parts(text)) {
-            for name in step.names() {
-                let (message, help) = match &name.who {
-                    Who::Node(node) if !(1..=nodes).contains(&node.0) => {
-                        (format!("there is no {node}"), format!("the nodes are n1 to n{nodes}"))
-                    }
-                    Who::Client(client) if client.0 > clients => {
-                        (format!("there is no {client}"), "raise `clients.count`".into())
-                    }
-                    Who::ItemNode(item) => (
-                        format!("`{item}` belongs to a plan, which searches replace"),
-                        "name a node or a role".into(),
-                    ),
-                    _ => continue,
-                };
-                let span = part.start + name.span.start..part.start + name.span.end;
-                return Err(PredicateError { message, help: Some(help), span });
-            }
-        }
-        let steps: Vec<&str> = motif.steps().iter().map(|step| step.text().trim()).collect();
-        Ok(Self { text: steps.join(" then "), from: 0 })
-    }
-
-    /// The rule for the state after `event` and all that follows. A scenario file cannot say this.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn starting_at(self, event: u64) -> Self {
-        Self { from: event, ..self }
-    }
-
-    /// What must not happen.
-    pub fn text(&self) -> &str {
-        &self.text
-    }
-
-    /// Its name in reports, such as `never note Elected on n1`.
-    pub fn name(&self) -> String {
-        format!("never {}", self.text)
-    }
-
-    /// Whether this rule has failed the run of `report`.
-    pub fn is_violated_in(&self, report: &Report) -> bool {
-        report.finding().is_some_and(|failure| failure.rule == self.name())
-    }
-
-    /// Its predicates, in order.
-    pub(crate) fn steps(&self) -> Vec<Predicate> {
-        Motif::parse(&self.text).map(|motif| motif.steps().to_vec()).unwrap_or_default()
-    }
-
-    pub(crate) fn reads_events(&self) -> bool {
-        Motif::parse(&self.text)
-            .is_ok_and(|motif| motif.steps().iter().any(|step| step.event.is_some()))
-    }
-}
+pub(crate) const SAMPLE_EVENTS: u64 = 20_000;
 
 /// Adds the monitors for the rules of `spec` to the others. `world` has had no event.
 pub(crate) fn add(

@@ -14,8 +14,9 @@ use orrery_sim::{
 
 use super::fields::{Evidence, Field};
 use super::names::Unseen;
-use super::{Never, expressions, paths, symmetry};
+use super::{expressions, paths, symmetry};
 use crate::run::spec::motif::{Motif, Progress};
+use crate::run::spec::never::Never;
 use crate::support::names::constant;
 
 /// The most values of nodes that a violation lists.

@@ -3,23 +3,23 @@
 use orrery_sim::suggest::closest;
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Problem {
+pub(crate) struct Problem {
     pub text: String,
     /// A part of the rule as it prints, and what should stand there.
     replacement: Option<(String, String)>,
 }
 
 impl Problem {
-    pub(super) fn new(text: impl Into<String>) -> Self {
+    pub(crate) fn new(text: impl Into<String>) -> Self {
         Self { text: text.into(), replacement: None }
     }
 
-    pub(super) fn replacing(self, old: impl Into<String>, new: Option<String>) -> Self {
+    pub(crate) fn replacing(self, old: impl Into<String>, new: Option<String>) -> Self {
         Self { replacement: new.map(|new| (old.into(), new)), ..self }
     }
 
     /// Makes the replacement in `rule`, except inside longer words.
-    pub(super) fn correct(&self, rule: &str) -> String {
+    pub(crate) fn correct(&self, rule: &str) -> String {
         let Some((old, new)) = &self.replacement else { return rule.into() };
         let in_word = |letter: char| letter.is_alphanumeric() || matches!(letter, '_' | '"');
         let mut corrected = rule.to_string();

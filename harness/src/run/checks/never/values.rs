@@ -22,7 +22,7 @@ use super::problem::{Problem, near};
 const KEPT: usize = 1_000;
 
 /// A path that is compared with a text, with what runs have shown there.
-pub(super) struct Operand {
+pub(crate) struct Operand {
     /// The event that has the value; `None` for the state of nodes.
     event: Option<EventPattern>,
     path: Path,
@@ -34,7 +34,7 @@ pub(super) struct Operand {
 
 impl Operand {
     /// The parser has checked the names of events and roles, if they are declared.
-    pub(super) fn all(predicate: &Predicate, are_names_declared: bool) -> Vec<Self> {
+    pub(crate) fn all(predicate: &Predicate, are_names_declared: bool) -> Vec<Self> {
         let any_node =
             |event: &EventPattern| EventPattern { from: None, to: None, on: None, ..event.clone() };
         let event = predicate.event.as_ref().map(any_node);
@@ -82,12 +82,12 @@ impl Operand {
         }
     }
 
-    pub(super) const fn is_confirmed(&self) -> bool {
+    pub(crate) const fn is_confirmed(&self) -> bool {
         self.is_confirmed
     }
 
     /// Looks at the last event and its node.
-    pub(super) fn observe(&mut self, world: &World<AnyNode>) {
+    pub(crate) fn observe(&mut self, world: &World<AnyNode>) {
         let steps = self.path.steps.clone();
         let Some(event) = self.event.clone() else {
             if let Some(node) = world.last().handled_by.and_then(|id| world.node(id)) {
@@ -184,7 +184,7 @@ impl Operand {
     }
 
     /// Why the condition seems mistyped, if no run has confirmed it.
-    pub(super) fn problem(&self, given: &Given) -> Option<Problem> {
+    pub(crate) fn problem(&self, given: &Given) -> Option<Problem> {
         let field = self.path.steps.iter().rev().find_map(|step| match step {
             Step::Field(name) => Some(name.clone()),
             Step::Index(_) => None,
@@ -230,7 +230,7 @@ impl Operand {
     }
 
     /// A predicate that matches wherever the expected text occurs.
-    pub(super) fn witness(&self) -> Option<String> {
+    pub(crate) fn witness(&self) -> Option<String> {
         let Self { comparison, text, .. } = self;
         let condition = Expr::Compare(
             Box::new(Expr::Path(self.path.clone())),

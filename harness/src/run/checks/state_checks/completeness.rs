@@ -9,17 +9,15 @@ use orrery_sim::erased::AnyNode;
 use orrery_sim::predicate::LEADER;
 use orrery_sim::{EventTime, Node, NodeId, Value, WorldRef};
 
-use super::LogFields;
 use super::decided::{Origin, Span};
 use super::fields::{self, Shown, quoted};
 use super::invariant::{Conflict, Invariant};
+use crate::run::protocol::roles::{PRIMARY, is_leading};
+use crate::run::spec::state_check::LogFields;
 use crate::support::log::Log;
 
-/// The leader's name in Viewstamped Replication.
-const PRIMARY: &str = "primary";
-
 fn is_leader(node: &AnyNode) -> bool {
-    matches!(node.role(), LEADER | PRIMARY)
+    is_leading(node.role())
 }
 
 struct Commit {

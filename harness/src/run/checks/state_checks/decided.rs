@@ -9,7 +9,7 @@ use orrery_sim::{Value, Violation};
 use super::agreement::{Decisions, Known, Scope};
 use super::fields::{self, Shown, quoted, sorted};
 use super::hashes::Prefix;
-use super::{LogFields, StateCheck};
+use crate::run::spec::state_check::{LogFields, StateCheck};
 
 /// What a decision is about.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]

@@ -5,7 +5,7 @@ use orrery_sim::monitor::Caveat;
 use orrery_sim::{Changes, Digest, Monitor, Monitors, Panel, Step, Value, Violation, WorldRef};
 
 #[derive(Clone)]
-pub(in crate::run) struct Joined {
+pub(crate) struct Joined {
     first: Box<dyn Panel>,
     second: Box<dyn Panel>,
 }

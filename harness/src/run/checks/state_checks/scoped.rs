@@ -3,12 +3,8 @@
 use orrery_sim::monitor::{Caveat, MonitorState};
 use orrery_sim::{Changes, Digest, Monitor, Node, Step, Value, Violation, WorldRef};
 
+use crate::run::spec::state_check::name_in;
 use crate::support::names::constant;
-
-/// The name of an invariant that applies to one group.
-pub(crate) fn name_in(invariant: &str, group: &str) -> String {
-    format!("{invariant} in {group}")
-}
 
 /// A monitor that sees neither the nodes of other groups nor their events.
 pub(crate) struct Scoped<N: Node> {

@@ -17,11 +17,11 @@
 use orrery_sim::random::{Domain, Randomness, StreamId};
 use orrery_sim::{Duration, Law};
 
-use super::Stated;
-use super::pilot::Pilot;
 use crate::run::faults::swarm::purpose;
 use crate::run::protocol::definition::{Definition, NodeKind};
+use crate::run::protocol::pilot::Pilot;
 use crate::run::spec::case::Swarm;
+use crate::run::spec::settings::Stated;
 use crate::run::spec::{RunSpec, follows_faults, start_of_workload};
 
 /// The factor from one scale to the next.
@@ -43,7 +43,7 @@ const IMPATIENCE: u64 = 16;
 const BUSY_LIMITS: u64 = 3;
 
 /// The longest outage for a timeout: three times as long, rounded up to one digit. Most outages are far below the longest.
-pub(super) fn outage_for(timeout: Duration) -> Duration {
+pub(crate) fn outage_for(timeout: Duration) -> Duration {
     let nanos = timeout.as_nanos().saturating_mul(3);
     let unit = 10_u64.pow(nanos.checked_ilog10().unwrap_or(0));
     Duration::from_nanos(nanos.div_ceil(unit).saturating_mul(unit))
@@ -53,7 +53,7 @@ fn times(duration: Duration, numerator: u64, denominator: u64) -> Duration {
     duration.checked_mul_ratio(numerator, denominator.max(1)).unwrap_or(LONGEST_OUTAGE)
 }
 
-pub(super) struct Scales<'a> {
+pub(crate) struct Scales<'a> {
     spec: &'a RunSpec,
     swarm: &'a Swarm,
     stated: Stated,
@@ -65,7 +65,7 @@ pub(super) struct Scales<'a> {
 
 impl<'a> Scales<'a> {
     /// Panics if `spec` has no swarm.
-    pub(super) fn new(
+    pub(crate) fn new(
         definition: &dyn Definition,
         spec: &'a RunSpec,
         stated: Stated,
@@ -85,7 +85,7 @@ impl<'a> Scales<'a> {
     }
 
     /// The scale for the longest timeout that a run can outlast.
-    pub(super) fn main(&self) -> Duration {
+    pub(crate) fn main(&self) -> Duration {
         let choices = self.pilot.timeouts().flat_map(|timeout| {
             [outage_for(timeout.length), times(timeout.length, 2, 1), times(timeout.length, 5, 4)]
         });
@@ -93,16 +93,16 @@ impl<'a> Scales<'a> {
         possible.fold(self.swarm.outage, Duration::max)
     }
 
-    pub(super) const fn shortest(&self) -> Duration {
+    pub(crate) const fn shortest(&self) -> Duration {
         self.swarm.outage
     }
 
-    pub(super) fn longest(&self) -> Duration {
+    pub(crate) fn longest(&self) -> Duration {
         self.longer().last().copied().unwrap_or_else(|| self.main())
     }
 
     /// The scale of the case's seed.
-    pub(super) fn draw(&self) -> Duration {
+    pub(crate) fn draw(&self) -> Duration {
         let weighted = self.weighted();
         let stream = StreamId::new(Domain::Config, purpose::SCALE, 0);
         let total = weighted.iter().map(|(_, weight)| weight).sum();
@@ -194,7 +194,7 @@ impl<'a> Scales<'a> {
     }
 
     /// How long a run goes on after its goals are reached. `None` if it needs all its time.
-    pub(super) fn time_after_goals(&self, outage: Duration) -> Option<Duration> {
+    pub(crate) fn time_after_goals(&self, outage: Duration) -> Option<Duration> {
         let checks = &self.spec.checks;
         let must_last = checks.goals.iter().any(|goal| checks.lasting(&goal.name).is_some());
         let is_needed =
@@ -263,7 +263,7 @@ impl<'a> Scales<'a> {
     }
 
     /// The case at a scale.
-    pub(super) fn spec_with(&self, outage: Duration) -> RunSpec {
+    pub(crate) fn spec_with(&self, outage: Duration) -> RunSpec {
         assert!(outage >= self.swarm.outage, "no scale is shorter than the swarm's own");
         let longer = |time: Duration| times(time, outage.as_nanos(), self.swarm.outage.as_nanos());
         let (fault_time, recovery) = self.lengths(outage);
@@ -306,7 +306,7 @@ impl<'a> Scales<'a> {
     /// What has grown with the scale must then not make the nodes late. With a limit of 60 s, a client pauses for about
     /// 600 ms, and repeats a request after at most 6 s. Such clients make many requests, so they begin only 180 s before the
     /// faults end.
-    pub(super) fn keep_stated_limits(&self, scaled: &mut RunSpec) -> Option<Duration> {
+    pub(crate) fn keep_stated_limits(&self, scaled: &mut RunSpec) -> Option<Duration> {
         let mut shortest: Option<Duration> = None;
         for (goal, stated) in scaled.checks.goals.iter_mut().zip(&self.spec.checks.goals) {
             if follows_faults(goal)

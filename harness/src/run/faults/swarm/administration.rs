@@ -3,10 +3,12 @@
 use orrery_sim::plan::{Action, Target, Trigger};
 use orrery_sim::predicate::LEADER;
 use orrery_sim::{ClientId, Duration, DurationRange, NodeId};
+use serde_json::Value as Json;
 
 use super::{Faults, purpose, stream};
-use crate::run::checks::administration::with_other_nodes;
 use crate::run::spec::case::CaseError;
+use orrery_sim::groups::Groups;
+use orrery_sim::random::Draw;
 
 /// The largest number of requests in a run.
 const MOST: u64 = 12;
@@ -49,4 +51,36 @@ impl Faults<'_> {
         }
         Ok(())
     }
+}
+
+/// The request with drawn nodes in place of each node and each list of nodes. They are of the same group.
+pub(crate) fn with_other_nodes(
+    request: &Json,
+    nodes: u32,
+    groups: &Groups,
+    draw: &mut Draw<'_>,
+) -> Json {
+    let node_of = |json: &Json| json.as_str()?.parse::<NodeId>().ok();
+    let name = |id: NodeId| Json::String(id.to_string());
+    let like = |id: NodeId| -> Vec<NodeId> {
+        groups.of(id).map_or_else(|| NodeId::all(nodes).collect(), |group| group.nodes().collect())
+    };
+    let mut below = |bound: usize| draw.below(bound as u64) as usize;
+    if let Some(node) = node_of(request) {
+        let all = like(node);
+        return name(all[below(all.len())]);
+    }
+    if let Some(node) = request.as_array().and_then(|list| list.iter().find_map(node_of)) {
+        let mut some = like(node);
+        for index in (1..some.len()).rev() {
+            some.swap(index, below(index + 1));
+        }
+        some.truncate(1 + below(some.len()));
+        some.sort_unstable();
+        return some.into_iter().map(name).collect();
+    }
+    let Json::Object(table) = request else { return request.clone() };
+    let field =
+        |(key, value): (&String, _)| (key.clone(), with_other_nodes(value, nodes, groups, draw));
+    Json::Object(table.iter().map(field).collect())
 }

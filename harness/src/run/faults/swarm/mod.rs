@@ -3,7 +3,7 @@
 //! Each fault type is off in half of the runs. By leaving out features in this way, that paper found 42 % more distinct
 //! compiler crashes.
 
-mod administration;
+pub(crate) mod administration;
 mod aims;
 mod core;
 mod few_runs;

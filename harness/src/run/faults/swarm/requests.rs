@@ -6,7 +6,7 @@
 //! | pause | a node is paused for long, just before or just after it handles a reply | a lease that counts from its grant's arrival |
 //! | held link | one direction of a link keeps its messages for long, often with the other links of one end | a write without a fencing token |
 //!
-//! The [pilot run](crate::run::faults::adaptive::pilot) says which messages there are, and which of them are replies. Each kind is equally
+//! The [pilot run](crate::run::runner::pilot) says which messages there are, and which of them are replies. Each kind is equally
 //! likely, so heartbeats do not crowd out the others. Half of the runs of an adaptive swarm have these faults, or three quarters if a
 //! sweep has few runs. A quarter has no others. After a pause or a held link, clients ask the receiver at once.
 
@@ -25,7 +25,7 @@ use orrery_sim::{
 use super::aims::{INSTANT, Window, follows, parts};
 use super::moments::any_of;
 use super::{Faults, purpose, stream};
-use crate::run::faults::adaptive::pilot::{Exchange, Flow, OPERATIONS, Pilot};
+use crate::run::protocol::pilot::{Exchange, Flow, OPERATIONS, Pilot};
 
 /// The most clients that ask after a pause or the release of a link.
 const ASKING: usize = 2;

@@ -20,7 +20,7 @@ use crate::run::spec::case::Narration;
 use crate::view::events::fault::Fault;
 use crate::view::events::marks::{FaultWord, Mark, MarkKind};
 use crate::view::events::recorded_text;
-use crate::view::session::{EffectKind, Row, RowKind, SentRow};
+use crate::view::events::row::{EffectKind, Row, RowKind, SentRow};
 
 use narrator::Narrator;
 use sentence::{fill, in_context, plain};

@@ -5,16 +5,17 @@ use orrery_sim::predicate::EventKind;
 use orrery_sim::world::facts;
 use orrery_sim::{Predicate, Value, World};
 
-use super::fields::{Evidence, Field};
-use super::given::Given;
-use super::problem::Problem;
-use super::values::Operand;
-use super::{Never, SAMPLE_EVENTS};
+use crate::run::checks::never::SAMPLE_EVENTS;
+use crate::run::checks::never::fields::{Evidence, Field};
+use crate::run::checks::never::given::Given;
+use crate::run::checks::never::problem::Problem;
+use crate::run::checks::never::values::Operand;
 use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
 use crate::run::spec::CheckSpec;
 use crate::run::spec::case::{Case, RunOptions};
 use crate::run::spec::motif::are_unordered;
+use crate::run::spec::never::Never;
 use crate::run::verdict::report::Verdict;
 
 /// So many events after the start, a field that a type lacks is no longer sought.

@@ -5,7 +5,7 @@
 //! candidate or forgetting the holder of a lock, and that while is a timeout too.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::Arc;
 
 use serde_json::Value as Json;
 
@@ -16,6 +16,7 @@ use orrery_sim::{ClientId, Duration, Node, NodeId, Protocol, SimTime, Value, Wor
 
 use crate::run::protocol::definition::Definition;
 use crate::run::protocol::kernel;
+use crate::run::protocol::pilot::{Exchange, Flow, OPERATIONS, Pilot, Timeout};
 use crate::run::runner::{Runner, gauge};
 use crate::run::spec::case::{RunOptions, Swarm};
 use crate::run::spec::{CheckSpec, RunSpec, start_of_episode};
@@ -28,73 +29,12 @@ const EVENTS_OF_PROGRAMS: u64 = 1_500;
 const SILENCE: u64 = 256;
 /// A longer timer stands for "never".
 const LONGEST_TIMEOUT: Duration = Duration::from_secs(10 * 24 * 3_600);
-/// The most clients that get further operations, and the number of these for each.
+/// The most clients that get further operations.
 const CLIENTS: u32 = 8;
-pub(crate) const OPERATIONS: u64 = 8;
 /// The number of the first further operation. Clients do not count so far, so unique values stay unique.
 const FIRST_OPERATION: u64 = 900_000;
 /// So many entries of each list in a node's state are compared.
 const ENTRIES: usize = 8;
-/// The most pilots that a definition remembers.
-const REMEMBERED: usize = 256;
-
-/// A time after which a node acts on its own.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Timeout {
-    pub length: Duration,
-    pub is_timer: bool,
-}
-
-/// The messages of one kind on one link.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Flow {
-    pub kind: &'static str,
-    pub from: NodeId,
-    pub to: NodeId,
-}
-
-/// Replies, with the kind of the requests that they answer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Exchange {
-    pub reply: Flow,
-    pub request: &'static str,
-}
-
-/// What a pilot run has shown.
-#[derive(Debug, Default)]
-pub(crate) struct Pilot {
-    /// The longest timeout of each power of two.
-    timeouts: BTreeMap<u32, Timeout>,
-    pub flows: BTreeSet<Flow>,
-    pub exchanges: BTreeSet<Exchange>,
-    /// For the first clients, operations that their workload could have generated.
-    pub operations: Vec<Vec<Json>>,
-    /// How long the calm has lasted.
-    pub calm: Duration,
-    /// The events of the calm that follow from the clients' operations, and the others.
-    pub events_of_clients: u64,
-    pub events_of_nodes: u64,
-    /// The number of operations in the calm.
-    pub invoked: u64,
-    /// Whether a workload or a checker program judges the end of a run.
-    pub judges_end: bool,
-}
-
-type Slot = Arc<OnceLock<Option<Arc<Pilot>>>>;
-
-/// The pilots of one definition, by the text of their cases. All runs of a sweep share them.
-#[derive(Clone, Default)]
-pub(crate) struct Pilots(Arc<Mutex<BTreeMap<String, Slot>>>);
-
-impl Pilots {
-    fn slot(&self, spec: &RunSpec) -> Slot {
-        let mut slots = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if slots.len() == REMEMBERED {
-            slots.clear();
-        }
-        Arc::clone(slots.entry(format!("{spec:?}")).or_default())
-    }
-}
 
 impl Pilot {
     /// The pilot of a case with a swarm. `None` if the case cannot be run, or if its nodes bring their own clock or faults.
@@ -104,11 +44,6 @@ impl Pilot {
         let slot = definition.test_settings().pilots.slot(&spec);
         let run = || Self::run(definition, &spec, calm_until).map(Arc::new);
         slot.get_or_init(|| gauge::hidden(run)).clone()
-    }
-
-    /// The timeouts, from the shortest to the longest.
-    pub(super) fn timeouts(&self) -> impl Iterator<Item = Timeout> {
-        self.timeouts.values().copied()
     }
 
     fn run(definition: &dyn Definition, spec: &RunSpec, calm_until: SimTime) -> Option<Self> {

@@ -1,0 +1,81 @@
+//! What a run without faults has shown about a protocol's timeouts and messages. `runner/pilot.rs` makes that run.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+
+use serde_json::Value as Json;
+
+use orrery_sim::{Duration, NodeId};
+
+use crate::run::spec::RunSpec;
+
+/// The number of operations that a pilot generates for each of the first clients.
+pub(crate) const OPERATIONS: u64 = 8;
+
+/// The most pilots that a definition remembers.
+const REMEMBERED: usize = 256;
+
+/// A time after which a node acts on its own.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Timeout {
+    pub length: Duration,
+    pub is_timer: bool,
+}
+
+/// The messages of one kind on one link.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Flow {
+    pub kind: &'static str,
+    pub from: NodeId,
+    pub to: NodeId,
+}
+
+/// Replies, with the kind of the requests that they answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Exchange {
+    pub reply: Flow,
+    pub request: &'static str,
+}
+
+/// What a pilot run has shown.
+#[derive(Debug, Default)]
+pub(crate) struct Pilot {
+    /// The longest timeout of each power of two.
+    pub(crate) timeouts: BTreeMap<u32, Timeout>,
+    pub flows: BTreeSet<Flow>,
+    pub exchanges: BTreeSet<Exchange>,
+    /// For the first clients, operations that their workload could have generated.
+    pub operations: Vec<Vec<Json>>,
+    /// How long the calm has lasted.
+    pub calm: Duration,
+    /// The events of the calm that follow from the clients' operations, and the others.
+    pub events_of_clients: u64,
+    pub events_of_nodes: u64,
+    /// The number of operations in the calm.
+    pub invoked: u64,
+    /// Whether a workload or a checker program judges the end of a run.
+    pub judges_end: bool,
+}
+
+type Slot = Arc<OnceLock<Option<Arc<Pilot>>>>;
+
+/// The pilots of one definition, by the text of their cases. All runs of a sweep share them.
+#[derive(Clone, Default)]
+pub(crate) struct Pilots(Arc<Mutex<BTreeMap<String, Slot>>>);
+
+impl Pilots {
+    pub(crate) fn slot(&self, spec: &RunSpec) -> Slot {
+        let mut slots = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if slots.len() == REMEMBERED {
+            slots.clear();
+        }
+        Arc::clone(slots.entry(format!("{spec:?}")).or_default())
+    }
+}
+
+impl Pilot {
+    /// The timeouts, from the shortest to the longest.
+    pub(crate) fn timeouts(&self) -> impl Iterator<Item = Timeout> {
+        self.timeouts.values().copied()
+    }
+}

@@ -1,0 +1,81 @@
+//! Makes the pilot runs of an [adaptive swarm](crate::run::faults::adaptive), and scales a run's times to what they show.
+
+use std::sync::Arc;
+
+use orrery_sim::ledger::Family;
+
+use crate::run::faults::adaptive::scales::{self, Scales};
+use crate::run::faults::adaptive::{Adaptation, Limits, LongTimeout};
+use crate::run::protocol::definition::Definition;
+use crate::run::protocol::pilot::Pilot;
+use crate::run::spec::RunSpec;
+use crate::run::spec::settings::Stated;
+
+/// A pilot is repeated so often at a longer scale, in which the nodes may get further and set longer timers.
+const FURTHER_PILOTS: usize = 2;
+
+/// The case at the time scale that its seed draws. A case that is not adaptive stays as it is.
+pub(crate) fn adapted(
+    definition: &dyn Definition,
+    spec: &RunSpec,
+    limits: Limits,
+) -> (RunSpec, Option<Adaptation>) {
+    let mut fixed = spec.clone();
+    let Some(stated) = fixed.adaptation.take() else { return (fixed, None) };
+    let Some(pilot) = pilot_at_own_scale(definition, &fixed, stated) else { return (fixed, None) };
+    let scales = Scales::new(definition, &fixed, stated, &pilot);
+    let outage = if limits == Limits::OfOwnScale { scales.shortest() } else { scales.draw() };
+    let mut scaled = scales.spec_with(outage);
+    let mut time_after_goals = scales.time_after_goals(outage);
+    if limits == Limits::Stated
+        && let Some(limit) = scales.keep_stated_limits(&mut scaled)
+    {
+        time_after_goals = time_after_goals.map(|time| time.min(limit));
+    }
+    (scaled, Some(Adaptation { pilot, time_after_goals }))
+}
+
+/// The longest timeout of the nodes, if the swarm of `spec` cannot outlast it.
+pub(crate) fn timeout_beyond_swarm(
+    definition: &dyn Definition,
+    spec: &RunSpec,
+) -> Option<LongTimeout> {
+    let definition = &*definition.with(&spec.parameters).ok()?;
+    let mut fixed = spec.clone();
+    let stated = fixed.adaptation.take();
+    let swarm = fixed.swarm.as_ref()?;
+    let families = definition.fault_model(spec.nodes).families;
+    let occurs = |family| swarm.count(family) > 0 && families.contains(&family);
+    if ![Family::Pause, Family::Partition, Family::Clog].into_iter().any(occurs) {
+        return None;
+    }
+    let stated = stated.unwrap_or(Stated { outage: true, length: true, ..Stated::default() });
+    let pilot = pilot_at_own_scale(definition, &fixed, stated)?;
+    let outage = Scales::new(definition, &fixed, stated, &pilot).longest();
+    let timeout = pilot.timeouts().last().filter(|timeout| timeout.length > outage)?;
+    Some(LongTimeout {
+        timeout: timeout.length,
+        is_timer: timeout.is_timer,
+        outage,
+        suitable: scales::outage_for(timeout.length),
+    })
+}
+
+/// A pilot run that is long enough for the timeouts that it sees.
+fn pilot_at_own_scale(
+    definition: &dyn Definition,
+    spec: &RunSpec,
+    stated: Stated,
+) -> Option<Arc<Pilot>> {
+    let mut pilot = Pilot::of(definition, spec)?;
+    let mut outage = spec.swarm.as_ref()?.outage;
+    for _ in 0..FURTHER_PILOTS {
+        let scales = Scales::new(definition, spec, stated, &pilot);
+        if stated.length || scales.main().as_nanos() / 2 <= outage.as_nanos() {
+            break;
+        }
+        outage = scales.main();
+        pilot = Pilot::of(definition, &scales.spec_with(outage))?;
+    }
+    Some(pilot)
+}
