@@ -34,6 +34,7 @@ pub mod adaptive {
 
 /// Checks the clients' history.
 pub mod history {
+    #[doc(hidden)]
     pub use crate::compat::history::explanation;
     pub use crate::run::histories::history::*;
 }
@@ -95,6 +96,7 @@ pub mod swarm {
 #[doc(hidden)]
 pub mod tell {
     pub use crate::view::report::{Explained, Narrative, Page, Tone, labelled};
+    #[doc(hidden)]
     pub use crate::view::story_view::{
         Headline, Reception, Spread, UnitOutcome, UnitView, Walkthrough, WalkthroughBuilder,
     };

@@ -17,8 +17,6 @@ use super::consistency::HistoryCheck;
 use crate::run::histories::replies::{answer, asked, lacks_value};
 use crate::run::verdict::report::{Failure, FailureKind, LINEARIZABILITY};
 
-#[doc(hidden)]
-
 /// The models for which the linearizability of a history can be checked.
 pub const MODELS: [&str; 10] = [
     "kv",

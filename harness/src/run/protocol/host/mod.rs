@@ -102,13 +102,11 @@ pub trait Host {
     }
 
     /// The nodes that get the final requests.
-    #[doc(hidden)]
     fn final_readers(&self, case: &Case) -> Vec<NodeId> {
         NodeId::all(case.nodes).collect()
     }
 
     /// The time that a run without a stated length gets for these requests, after its clients have stopped.
-    #[doc(hidden)]
     fn time_for_final_reads(&self) -> Duration {
         Duration::ZERO
     }
