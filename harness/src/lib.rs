@@ -94,6 +94,8 @@
 mod compat;
 pub mod explore;
 mod find;
+#[doc(hidden)]
+pub mod internal;
 mod paths;
 pub mod property;
 mod registered;
@@ -102,13 +104,6 @@ mod support;
 mod view;
 #[doc(hidden)]
 pub mod workloads;
-
-/// What only Orrery's other crates need. Nothing here is promised: it can change or go in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::find::sweep::report::slowest_recovery;
-    pub use crate::view::recording::expanded::{expanded_scenario, with_expanded_scenario};
-}
 
 /// Everything that a node needs: `use orrery::node::*`. The derives need `serde` among the crate's dependencies.
 pub mod node {

@@ -54,7 +54,7 @@ const HARNESS: Layers = &[
     "find::hunt",
     "registered",
     "property",
-    "paths",
+    "paths internal",
 ];
 
 /// The first two are items of other crates.

@@ -6,9 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use orrery::harness::MarkKind;
+use orrery::harness::fault::FaultKind;
+use orrery::harness::internal::{Fate, MessageLog};
 use orrery::harness::session::{FlightView, Row, RowKind};
 use orrery::sim::plan::MessageAddress;
-use orrery::sim::step::Arrival;
 use orrery::sim::{ClientId, NodeId, SimTime};
 use orrery::ui::index::Lane;
 use orrery::ui::model::Model;
@@ -30,11 +31,7 @@ const ANSWER: usize = 4;
 pub(crate) struct Traffic {
     /// The run and the event up to which it has been read.
     read: (u32, u64),
-    sent: BTreeMap<MessageAddress, SimTime>,
-    /// The messages in flight that only repeat earlier ones, such as heartbeats.
-    routine: BTreeSet<MessageAddress>,
-    /// The last event that used each link.
-    links: BTreeMap<(u32, u32), u64>,
+    log: MessageLog,
     asked: BTreeMap<ClientId, Option<NodeId>>,
     /// For each kind of message, whether its first one answered a request.
     responses: BTreeMap<String, bool>,
@@ -48,31 +45,27 @@ impl Traffic {
         if self.responses.is_empty() {
             rows(model, 0, first.min(LOOK_BACK)).for_each(|row| self.classify(model, &row));
         }
+        // After a long jump, the log would miss the arrivals of the messages that it has.
+        if self.read.0 != branch || !(first..=here).contains(&self.read.1) {
+            self.log = MessageLog::default();
+        }
         if self.read.0 != branch || here < self.read.1 {
             *self = Self { responses: std::mem::take(&mut self.responses), ..Self::default() };
         }
         for row in rows(model, first.max(self.read.1), here) {
             self.classify(model, &row);
-            // A sync or a retry is routine, but what it sends is not.
-            let is_routine = matches!(row.kind, RowKind::Timer | RowKind::Arrive { .. })
-                && model.is_routine(row.number);
-            for message in row.sent.iter().map(|sent| sent.message) {
-                let (from, to) = (message.from.0, message.to.0);
-                self.sent.insert(message, row.time);
-                if is_routine {
-                    self.routine.insert(message);
-                }
-                self.links.insert((from.min(to), from.max(to)), row.number);
+            self.log.add_row(&row);
+            if let RowKind::Fault { .. } = row.kind
+                && let Some(fault) = model.session().fault(row.number)
+                && let FaultKind::Drop(address) = fault.kind
+            {
+                self.log.add_drop(address, row.number);
             }
             if let RowKind::Ask { client, .. } = row.kind {
                 self.asked.insert(client, row.node);
             }
         }
-        let view = model.session().view();
-        let flying: BTreeSet<_> = view.in_flight.iter().map(|flight| flight.message).collect();
-        self.sent.retain(|message, _| flying.contains(message));
-        self.routine.retain(|message| flying.contains(message));
-        self.links.retain(|(one, other), used| first < *used && one != other);
+        self.log.forget_ended_by(first);
         self.read = (branch, here);
     }
 
@@ -97,8 +90,17 @@ impl Traffic {
         self.responses.get(kind) == Some(&true)
     }
 
-    pub(crate) fn links(&self) -> Vec<&(u32, u32)> {
-        self.links.keys().take(MESSAGES).collect()
+    /// The links that have carried a message lately, each with its lower node first.
+    pub(crate) fn links(&self) -> Vec<(u32, u32)> {
+        let first = self.read.1.saturating_sub(LOOK_BACK);
+        let mut links = BTreeSet::new();
+        for message in self.log.all() {
+            let MessageAddress { from, to, .. } = message.address;
+            if message.sent > first && from != to {
+                links.insert((from.min(to).0, from.max(to).0));
+            }
+        }
+        links.into_iter().take(MESSAGES).collect()
     }
 
     pub(crate) fn messages(&self, model: &Model) -> Vec<Json> {
@@ -112,7 +114,8 @@ impl Traffic {
             let answer = fact.filter(|fact| {
                 (2..=ANSWER).contains(&fact.len()) && fact.chars().all(char::is_alphabetic)
             });
-            let sent = self.sent.get(message).copied().or(oldest).unwrap_or_default();
+            let logged = self.log.get(*message);
+            let sent = logged.map(|logged| logged.sent_at).or(oldest).unwrap_or_default();
             json!({
                 "address": message.to_string(),
                 "from": message.from.0,
@@ -121,7 +124,7 @@ impl Traffic {
                 "payload": payload,
                 "tone": tones::of_message(kind, words.as_ref()),
                 "isResponse": self.is_response(kind),
-                "isRoutine": self.routine.contains(message),
+                "isRoutine": logged.is_some_and(|logged| sends_routine(model, logged.sent)),
                 "sent": sent.as_nanos(),
                 "arrives": arrives.map(SimTime::as_nanos),
             })
@@ -165,7 +168,7 @@ impl Traffic {
                     "kind": row.title,
                     "tone": tones::of_message(&row.title, words.as_ref()),
                     "isResponse": self.is_response(&row.title),
-                    "isLost": matches!(fate, Arrival::Down | Arrival::CutOff | Arrival::Damaged),
+                    "isLost": Fate::of_arrival(fate).is_loss(),
                 }),
                 _ => Json::Null,
             };
@@ -185,6 +188,12 @@ impl Traffic {
             .filter_map(event)
             .collect()
     }
+}
+
+/// Whether the messages of `event` only repeat earlier ones, as heartbeats do. A sync or a retry is routine, but what it sends is not.
+fn sends_routine(model: &Model, event: u64) -> bool {
+    let kind = model.mark(event).map(|mark| mark.kind);
+    matches!(kind, Some(MarkKind::Timer | MarkKind::Arrive(_))) && model.is_routine(event)
 }
 
 pub(crate) fn rows(model: &Model, after: u64, last: u64) -> impl Iterator<Item = Rc<Row>> {

@@ -3,6 +3,7 @@
 pub mod describe;
 pub mod fault;
 pub mod marks;
+pub(crate) mod messages;
 pub(super) mod network;
 pub(crate) mod recorded_text;
 pub(crate) mod row;

@@ -14,6 +14,7 @@ use crate::run::runner::Ignored;
 use crate::run::verdict::finding::{Fact, Finding};
 use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
 use crate::run::verdict::report::{Failure, Report};
+use crate::view::events::messages::Fate;
 use crate::view::events::words::{
     capitalised, counted, grouped, inflected, joined, listed, listed_clients, seconds, span,
 };
@@ -75,7 +76,7 @@ impl Run<'_> {
         let finding = Finding::from(failure);
         let facts = finding.plain_facts();
         let with_time =
-            |fact: &Fact| match fact.event().and_then(|event| self.log.traffic.time(event)) {
+            |fact: &Fact| match fact.event().and_then(|event| self.log.causality.time(event)) {
                 Some(time) => fact.text_at(&seconds(time)),
                 None => fact.text.clone(),
             };
@@ -412,9 +413,14 @@ impl Run<'_> {
 
     pub(super) fn cost(&self, report: &Report) -> String {
         let sent = counted(report.messages, "message");
-        let Some(lost @ 1..) = self.log.traffic.lost() else { return format!("{sent}.") };
+        let messages = self.log.causality.messages().all();
+        let lost = messages.iter().filter(|message| message.fate.is_loss()).count() as u64;
+        let are_all_known = self.log.causality.limit().is_none();
+        if lost == 0 || !are_all_known {
+            return format!("{sent}.");
+        }
         let cost = format!("{sent}, of which {} did not arrive.", grouped(lost));
-        match self.log.traffic.unlinked() {
+        match messages.iter().filter(|message| message.fate == Fate::NoLink).count() as u64 {
             0 => cost,
             unlinked => format!("{cost} The topology has no link for {}.", grouped(unlinked)),
         }

@@ -222,7 +222,7 @@ impl Run<'_> {
 
     /// Says from when on the story has no causes.
     pub(super) fn limit_line(&self) -> Option<Line> {
-        let (event, time) = self.log.traffic.limit()?;
+        let (event, time) = self.log.causality.limit()?;
         let text = format!("The run is too long to follow its messages after {}", seconds(time));
         Some(Line::new((event, Rank::Remark), [time; 2], &text))
     }

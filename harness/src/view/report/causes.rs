@@ -222,12 +222,13 @@ impl Run<'_> {
     fn shortest_timeout(&self, unit: &Unit<'_>) -> Option<Duration> {
         let place = self.log.kinds.iter().position(|kind| std::ptr::eq(kind, unit.kind))?;
         *self.shortest_timeouts[place].get_or_init(|| {
-            let traffic = &self.log.traffic;
+            let causality = &self.log.causality;
             let mut last_waits: BTreeMap<NodeId, u64> = BTreeMap::new();
             let mut shortest = None;
             for mark in self.log.marks[place].iter().filter(|it| it.taken.step.awaited.is_some()) {
-                let last = last_waits.insert(mark.node, traffic.origin(mark.event));
-                let set = traffic.cause(traffic.origin(mark.event)).map(|set| traffic.origin(set));
+                let last = last_waits.insert(mark.node, causality.origin(mark.event));
+                let set =
+                    causality.cause(causality.origin(mark.event)).map(|set| causality.origin(set));
                 if last == set
                     && let Some(start) = last
                 {
@@ -252,7 +253,7 @@ impl Run<'_> {
             self.log.faults.iter().filter(|fault| (opened..end).contains(&fault.event));
         let deadline =
             if unit.is_success() { during.next_back().map(|it| it.event - 1) } else { Some(end) };
-        let Some(deadline) = deadline.filter(|it| self.log.traffic.covers(*it)) else {
+        let Some(deadline) = deadline.filter(|it| self.log.causality.covers(*it)) else {
             return Blame::default();
         };
         let holders = unit.holders(deadline, &self.lives);
@@ -273,7 +274,7 @@ impl Run<'_> {
         let mut stopped = vec![];
         let mut tries = 0;
         for mark in unit.marks.iter().filter(|mark| mark.event <= deadline && unit.spreads(mark)) {
-            let sent = self.log.traffic.sent_between(mark.node, mark.event, deadline);
+            let sent = self.log.causality.messages().sent_between(mark.node, mark.event, deadline);
             for message in sent.filter(|it| lacking.contains(&it.address.to)) {
                 tries += 1;
                 let reply = self.stopped(message, Direction::To, deadline);

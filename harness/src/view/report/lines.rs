@@ -104,7 +104,7 @@ impl Run<'_> {
             "who" => listed(&nodes_of(marks.iter().copied())),
             "text" => mark.taken.text.to_string(),
             "nodes" => listed(&mark.taken.nodes),
-            "message" => match self.log.traffic.received(mark.event) {
+            "message" => match self.log.causality.received(mark.event) {
                 Some(message) => format!("{} from {}", message.kind, message.address.from),
                 None => String::from("a message"),
             },
@@ -314,7 +314,7 @@ impl Run<'_> {
         {
             return None;
         }
-        let message = self.log.traffic.received(mark.event)?;
+        let message = self.log.causality.received(mark.event)?;
         let sender = message.address.from;
         (!unit.has_taken(sender, step)).then_some((message.kind, sender))
     }

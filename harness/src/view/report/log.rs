@@ -1,5 +1,7 @@
 //! Watches a run, and keeps what its story needs.
 
+use std::collections::BTreeMap;
+
 use orrery_sim::base::Base;
 use orrery_sim::client::HistoryKind;
 use orrery_sim::erased::{AnyNode, AnyProtocol};
@@ -9,10 +11,11 @@ use orrery_sim::step::{Arrival, Event, Outcome};
 use orrery_sim::units::{Fact, FactKind, Taken, UnitKind};
 use orrery_sim::{Effect, Ending, Node, NodeId, OperationId, SimTime, World};
 
+use super::causality::Causality;
 use super::requests;
-use super::traffic::Traffic;
 use crate::run::runner::Runner;
 use crate::view::events::fault::{Fault, FaultKind};
+use crate::view::events::messages::Payload;
 
 /// Something with its event.
 #[derive(Clone, Debug)]
@@ -56,7 +59,9 @@ pub(crate) struct Log {
     has_requests: bool,
     /// The marks of each kind, in order.
     pub(super) marks: Vec<Vec<Mark>>,
-    pub(crate) traffic: Traffic,
+    pub(crate) causality: Causality,
+    /// The step that the receiver of a message takes when it handles the message, by the message's index.
+    carried: BTreeMap<usize, Taken>,
     pub(crate) faults: Vec<Timed<Fault>>,
     roles: Vec<&'static str>,
     /// The changes of each node's role.
@@ -84,7 +89,8 @@ impl Log {
             marks: vec![vec![]; kinds.len()],
             kinds,
             has_requests,
-            traffic: Traffic::new(nodes),
+            causality: Causality::default(),
+            carried: BTreeMap::new(),
             faults: vec![],
             roles: vec![""; nodes as usize],
             new_roles: vec![vec![]; nodes as usize],
@@ -106,7 +112,8 @@ impl Log {
     /// Adds the last event of `world`, which must trace its effects.
     pub(super) fn add(&mut self, world: &World<AnyNode>) {
         let step = world.last();
-        let carried = self.traffic.begin(step);
+        let mut next_message = self.causality.messages().all().len();
+        let arrived = self.add_messages(world);
         match &step.event {
             Event::Deed(_) => self.add_fault(world),
             Event::Ask { operation, node, arrival, .. } => {
@@ -115,11 +122,16 @@ impl Log {
             _ => {}
         }
         if let Some(node) = step.handled_by {
-            if let Some(taken) = carried {
+            if let Some(taken) = arrived.and_then(|index| self.carried.remove(&index)) {
                 self.add_carried(world, node, taken);
             }
             for outcome in &step.outcomes {
-                self.add_outcome(world, node, outcome);
+                if let Outcome::Sent { payload, .. } = outcome {
+                    self.read_sent(world, node, payload, next_message);
+                    next_message += 1;
+                } else {
+                    self.add_outcome(world, node, outcome);
+                }
             }
             for note in &step.notes {
                 self.read(world, node, FactKind::Noted(note));
@@ -134,14 +146,21 @@ impl Log {
         }
     }
 
+    /// Adds the event to the causality. Returns the index of the message that has arrived in it, if one has.
+    fn add_messages(&mut self, world: &World<AnyNode>) -> Option<usize> {
+        let Self { base, roles, causality, .. } = self;
+        causality.add(world, &|message| {
+            let node = world.last().handled_by?;
+            let sent = fact(world, node, FactKind::Sent(message), roles[node.index()]);
+            (base.as_ref()?.topic)(&sent)
+        })
+    }
+
     fn add_fault(&mut self, world: &World<AnyNode>) {
         let leader = self.base.map_or(LEADER, |base| base.leader);
         let Some(fault) = Fault::of_last(world, leader) else { return };
-        self.traffic.cut = world.closed_pairs();
-        self.traffic.cut.sort_unstable();
         match (&fault.kind, fault.nodes.first()) {
             (FaultKind::Crash | FaultKind::Stop | FaultKind::Wipe, Some(&node)) => {
-                self.traffic.crash(node);
                 self.set_role(world, node, "");
                 self.read(world, node, FactKind::Crashed);
             }
@@ -169,20 +188,7 @@ impl Log {
         node: NodeId,
         outcome: &Outcome<AnyProtocol>,
     ) {
-        let base = self.base;
-        let role = self.roles[node.index()];
-        let topic = |message| (base?.topic)(&fact(world, node, FactKind::Sent(message), role));
         match outcome {
-            Outcome::Sent { message, kind, payload, passage } => {
-                if self.traffic.is_complete() {
-                    self.traffic.send((*message, kind.name, *passage), || topic(payload));
-                }
-                self.read(world, node, FactKind::Sent(payload));
-            }
-            Outcome::Waits(Effect::Send { message, .. }) if self.traffic.is_complete() => {
-                self.traffic.defer(node, topic(message));
-            }
-            Outcome::Withheld { .. } => drop(self.traffic.undefer(node)),
             Outcome::Done(Effect::Write(Change::Append(record))) => {
                 self.read(world, node, FactKind::Appended(record));
             }
@@ -191,9 +197,7 @@ impl Log {
                 ending: Ending::Elsewhere(_) | Ending::HandedOver(_),
                 ..
             } => {
-                if self.traffic.is_complete() {
-                    self.traffic.redirect();
-                }
+                self.causality.add_redirection();
                 let attempts =
                     self.attempts.get_mut(operation.client.index()).into_iter().flatten();
                 if let Some(last) =
@@ -213,14 +217,24 @@ impl Log {
         }
         let fact = fact(world, node, kind, self.roles[node.index()]);
         for (kind, marks) in self.kinds.iter().zip(&mut self.marks) {
-            match (kind.read)(&fact) {
-                Some(taken)
-                    if taken.step.is_on_delivery && matches!(fact.kind, FactKind::Sent(_)) =>
-                {
-                    self.traffic.attach(taken);
-                }
-                Some(taken) => push(marks, world, node, taken),
-                None => {}
+            if let Some(taken) = (kind.read)(&fact) {
+                push(marks, world, node, taken);
+            }
+        }
+    }
+
+    /// The same for the message with this index. Some steps count only on delivery: a vote counts when the candidate receives it.
+    fn read_sent(&mut self, world: &World<AnyNode>, node: NodeId, payload: &Payload, index: usize) {
+        if self.base.is_none() {
+            return;
+        }
+        let fact = fact(world, node, FactKind::Sent(payload), self.roles[node.index()]);
+        for (kind, marks) in self.kinds.iter().zip(&mut self.marks) {
+            let Some(taken) = (kind.read)(&fact) else { continue };
+            if !taken.step.is_on_delivery {
+                push(marks, world, node, taken);
+            } else if self.causality.covers(world.events()) {
+                self.carried.insert(index, taken);
             }
         }
     }

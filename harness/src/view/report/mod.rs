@@ -1,7 +1,7 @@
 //! Tells a run in its protocol's own units: what happened, why, and how often.
 //!
-//! 1. `log` watches the run. It keeps the [steps](orrery_sim::units) that the protocol reads from each event, and `traffic` keeps the
-//!    fate of each message.
+//! 1. `log` watches the run. It keeps the [steps](orrery_sim::units) that the protocol reads from each event, and `causality` keeps the
+//!    cause of each event.
 //! 2. `units` groups the steps by their keys, and finds the outcome of each unit. `waits` finds who waited for what, and how long.
 //! 3. `replies` follows the messages of a wait, and `causes` words those fates that explain it.
 //! 4. `lines` words one unit step by step, or many in a fold. `select` folds until the story fits, and spends spare rows on steps.
@@ -16,6 +16,7 @@
 
 mod answers;
 mod background;
+mod causality;
 mod causes;
 pub(super) mod decision;
 pub(crate) mod lines;
@@ -27,7 +28,6 @@ mod requests;
 pub(crate) mod select;
 pub(super) mod service;
 pub mod standing;
-mod traffic;
 pub(crate) mod units;
 mod waits;
 

@@ -5,10 +5,11 @@ use orrery_sim::units::Purpose;
 use orrery_sim::{Duration, NodeId};
 
 use super::Run;
-use super::traffic::{Delivery, Message, Trigger};
+use super::causality::Trigger;
 use super::units::Unit;
 use super::waits::Wait;
 use crate::run::runner::lives::Condition;
+use crate::view::events::messages::{Fate as Delivery, Message};
 
 /// A request is followed through so many nodes if it spreads, and through `LONGEST_CHAIN` if each passes it to one other.
 const DEEPEST_TREE: usize = 4;
@@ -94,12 +95,12 @@ struct Inquiry<'i> {
 impl Run<'_> {
     /// What became of each request of a wait, and of the messages of the node whose word it awaited.
     pub(super) fn replies(&self, unit: &Unit<'_>, wait: &Wait) -> Vec<Reply> {
-        let traffic = &self.log.traffic;
-        let deadline = wait.end.map_or(u64::MAX, |(event, _)| traffic.origin(event));
-        if !traffic.covers(deadline) {
+        let causality = &self.log.causality;
+        let deadline = wait.end.map_or(u64::MAX, |(event, _)| causality.origin(event));
+        if !causality.covers(deadline) {
             return vec![];
         }
-        Inquiry { run: self, unit, wait, start: traffic.origin(wait.start), deadline }.replies()
+        Inquiry { run: self, unit, wait, start: causality.origin(wait.start), deadline }.replies()
     }
 
     /// Why a message has not reached its receiver before `deadline`. `None` if it has.
@@ -114,7 +115,7 @@ impl Run<'_> {
         let in_network =
             |fate| Reply { message: Some((message.kind, direction)), ..Reply::new(fate, peer) };
         if message.ended <= deadline {
-            match message.delivery {
+            match message.fate {
                 Delivery::Handled => return None,
                 Delivery::Lost => return Some(in_network(Fate::Lost)),
                 Delivery::NoLink => return Some(in_network(Fate::NoLink)),
@@ -123,9 +124,9 @@ impl Run<'_> {
                 Delivery::InFlight | Delivery::Held | Delivery::InInbox => {}
             }
         }
-        Some(match message.delayed.filter(|(_, event)| *event <= deadline) {
-            Some((Delivery::Held, _)) => in_network(Fate::Held),
-            Some((_, event)) if self.lives.condition(receiver, event) == Condition::Paused => {
+        Some(match message.delay.filter(|delay| delay.event <= deadline) {
+            Some(delay) if delay.fate == Delivery::Held => in_network(Fate::Held),
+            Some(delay) if self.lives.condition(receiver, delay.event) == Condition::Paused => {
                 Reply::new(Fate::Paused, receiver)
             }
             _ if deadline == u64::MAX => Reply::new(Fate::Unknown, peer),
@@ -136,9 +137,9 @@ impl Run<'_> {
 
 impl Inquiry<'_> {
     fn replies(&self) -> Vec<Reply> {
-        let traffic = &self.run.log.traffic;
+        let causality = &self.run.log.causality;
         let node = self.wait.node;
-        match traffic.trigger(self.start) {
+        match causality.trigger(self.start) {
             _ if !self.unit.is_for(Purpose::Request) => {}
             Trigger::Request(Arrival::Down) => return vec![Reply::new(Fate::Down, node)],
             Trigger::Request(Arrival::Waits)
@@ -151,7 +152,7 @@ impl Inquiry<'_> {
             }
             _ => {}
         }
-        let prompt = traffic.received(self.start);
+        let prompt = causality.received(self.start);
         let is_election = self.unit.needs_quorum() || (self.unit.is_joint() && prompt.is_none());
         let is_election_timeout = is_election && self.wait.awaited.is_none();
         if is_election_timeout && !prompt.is_some_and(|it| self.run.leads(it.address.from, it.sent))
@@ -187,18 +188,23 @@ impl Inquiry<'_> {
 
     /// The messages that the waiting node has sent for its unit.
     fn requests(&self) -> Vec<&Message> {
-        let traffic = &self.run.log.traffic;
+        let causality = &self.run.log.causality;
         if self.unit.is_for(Purpose::Request) {
-            return traffic.sent_by(self.start).collect();
+            return causality.sent_by(self.start).collect();
         }
         let is_request = |message: &&Message| {
             if self.wait.awaited.is_some() {
-                message.origin >= self.start && self.concerns(message)
+                causality.origin_of(message) >= self.start && self.concerns(message)
             } else {
-                message.origin == self.start || traffic.trigger(message.origin) == Trigger::Timer
+                causality.origin_of(message) == self.start
+                    || causality.trigger(causality.origin_of(message)) == Trigger::Timer
             }
         };
-        traffic.sent_between(self.wait.node, self.start, self.deadline).filter(is_request).collect()
+        causality
+            .messages()
+            .sent_between(self.wait.node, self.start, self.deadline)
+            .filter(is_request)
+            .collect()
     }
 
     fn concerns(&self, message: &Message) -> bool {
@@ -207,21 +213,21 @@ impl Inquiry<'_> {
 
     /// Follows `request` through its receivers, from `message` on, until an answer is back. `path` has the nodes so far.
     fn follow(&self, request: &Message, message: &Message, path: &mut Vec<NodeId>) -> Reply {
-        let traffic = &self.run.log.traffic;
+        let causality = &self.run.log.causality;
         let receiver = message.address.to;
         let direction = if path.contains(&receiver) { Direction::From } else { Direction::To };
         let stopped = self.run.stopped(message, direction, self.deadline);
         // A message that is only late is followed further, for the time of its round trip.
         let is_late = stopped.is_some_and(|it| it.fate == Fate::Late);
         if let Some(reply) = stopped
-            && !(is_late && message.delivery == Delivery::Handled)
+            && !(is_late && message.fate == Delivery::Handled)
         {
             return reply;
         }
         if receiver == self.wait.node {
             return self.answer(request, message, is_late);
         }
-        let mut next: Vec<&Message> = traffic.sent_by(message.ended).collect();
+        let mut next: Vec<&Message> = causality.sent_by(message.ended).collect();
         if next.iter().any(|it| it.address.to == self.wait.node) {
             next.retain(|it| it.address.to == self.wait.node);
         }
@@ -244,10 +250,10 @@ impl Inquiry<'_> {
     }
 
     fn answer(&self, request: &Message, answer: &Message, is_late: bool) -> Reply {
-        let traffic = &self.run.log.traffic;
+        let causality = &self.run.log.causality;
         let peer = answer.address.from;
         if is_late {
-            let times = traffic.time(answer.ended).zip(traffic.time(request.sent));
+            let times = causality.time(answer.ended).zip(causality.time(request.sent));
             let time = times.map(|(answered, asked)| answered.since(asked));
             return Reply { time, ..Reply::new(Fate::Late, peer) };
         }
@@ -263,7 +269,7 @@ impl Inquiry<'_> {
 
     /// The fate of a request that `peer` has handled in `event`, without sending anything.
     fn silence(&self, peer: NodeId, event: u64) -> Reply {
-        let later = self.run.log.traffic.sent_between(peer, event, self.deadline);
+        let later = self.run.log.causality.messages().sent_between(peer, event, self.deadline);
         let mut to_us = later.filter(|it| it.address.to == self.wait.node);
         let has_topics = self.wait.awaited.is_some() && !self.unit.is_for(Purpose::Request);
         if let Some(answer) = to_us.find(|it| !has_topics || self.concerns(it)) {
@@ -299,7 +305,9 @@ impl Inquiry<'_> {
         let run = self.run;
         let mut missed = vec![];
         for peer in NodeId::all(run.lives.nodes()) {
-            for message in run.log.traffic.sent_between(peer, self.start, self.deadline) {
+            for message in
+                run.log.causality.messages().sent_between(peer, self.start, self.deadline)
+            {
                 if message.address.to != self.wait.node || !run.leads(peer, message.sent) {
                     continue;
                 }
@@ -316,7 +324,7 @@ impl Inquiry<'_> {
     /// Whether `peer` has been down or paused for most of the wait.
     fn was_mostly_out(&self, peer: NodeId) -> bool {
         let last = self.run.lives.of(peer).iter().rfind(|it| it.event <= self.deadline);
-        match (last, self.run.log.traffic.time(self.start), self.wait.end) {
+        match (last, self.run.log.causality.time(self.start), self.wait.end) {
             (Some(last), Some(start), Some((_, end))) => {
                 let out = last.time.max(start);
                 last.condition() != Condition::Up && end.since(out) >= out.since(start)
@@ -330,7 +338,7 @@ impl Inquiry<'_> {
         let run = self.run;
         let peer = prompt.address.from;
         let is_declared = self.wait.awaited.is_some();
-        let later = run.log.traffic.sent_between(peer, prompt.sent + 1, self.deadline);
+        let later = run.log.causality.messages().sent_between(peer, prompt.sent + 1, self.deadline);
         let awaited: Vec<&Message> = later
             .filter(|it| it.address.to == self.wait.node && (!is_declared || self.concerns(it)))
             .collect();
@@ -354,7 +362,7 @@ impl Inquiry<'_> {
         if has_arrived || !(is_declared || run.leads(peer, self.deadline)) {
             return vec![];
         }
-        let ends = self.wait.end.zip(run.log.traffic.time(self.start));
+        let ends = self.wait.end.zip(run.log.causality.time(self.start));
         let time = ends.map(|((_, end), start)| end.since(start));
         vec![Reply { time, ..Reply::new(Fate::Quiet, peer) }]
     }

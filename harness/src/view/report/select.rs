@@ -264,7 +264,7 @@ impl<'s, 'a> Selection<'s, 'a> {
             _ => told_steps(unit) > 1,
         };
         let is_known =
-            |unit: &Unit<'_>| self.run.log.traffic.covers(unit.marks[unit.marks.len() - 1].event);
+            |unit: &Unit<'_>| self.run.log.causality.covers(unit.marks[unit.marks.len() - 1].event);
         (0..self.units.len()).filter(move |place| {
             let unit = self.units[*place];
             is_meant(unit) && has_steps(unit) && is_known(unit)

@@ -4,8 +4,8 @@ use orrery_sim::units::{Need, Purpose};
 use orrery_sim::{Duration, NodeId, SimTime};
 
 use super::Run;
+use super::causality::Trigger;
 use super::log::Mark;
-use super::traffic::Trigger;
 use super::units::{Outcome, Unit};
 use crate::run::protocol::roles::is_leading;
 use crate::run::runner::lives::Condition;
@@ -114,8 +114,8 @@ impl Run<'_> {
 
     pub(super) fn end_of(&self, wait: &Wait) -> WaitEnd {
         let Some((event, _)) = wait.end else { return WaitEnd::Open };
-        let traffic = &self.log.traffic;
-        match traffic.trigger(traffic.origin(event)) {
+        let causality = &self.log.causality;
+        match causality.trigger(causality.origin(event)) {
             Trigger::Timer | Trigger::Request(_) | Trigger::Redirected => WaitEnd::Timeout,
             Trigger::Fault if self.lives.is_down(wait.node, event) => WaitEnd::Crash,
             Trigger::Message(_) => WaitEnd::Message,
@@ -125,28 +125,28 @@ impl Run<'_> {
 
     /// How long a wait has lasted, if a timer has ended it.
     pub(super) fn timeout_of(&self, wait: &Wait) -> Option<Duration> {
-        let traffic = &self.log.traffic;
-        let fired = traffic.origin(wait.end?.0);
-        if traffic.trigger(fired) != Trigger::Timer {
+        let causality = &self.log.causality;
+        let fired = causality.origin(wait.end?.0);
+        if causality.trigger(fired) != Trigger::Timer {
             return None;
         }
-        let set = traffic.time(traffic.cause(fired)?)?;
+        let set = causality.time(causality.cause(fired)?)?;
         // A timer that was due while its node was paused has fired later.
         let was_paused =
             self.lives.of(wait.node).iter().any(|it| (wait.start..fired).contains(&it.event));
-        if was_paused { None } else { Some(traffic.time(fired)?.since(set)) }
+        if was_paused { None } else { Some(causality.time(fired)?.since(set)) }
     }
 
     /// The wait whose timeout has caused `mark`.
     pub(super) fn wait_before(&self, unit: &Unit<'_>, mark: &Mark) -> Option<Wait> {
-        let traffic = &self.log.traffic;
-        let fired = traffic.origin(mark.event);
-        if traffic.trigger(fired) != Trigger::Timer {
+        let causality = &self.log.causality;
+        let fired = causality.origin(mark.event);
+        if causality.trigger(fired) != Trigger::Timer {
             return None;
         }
         let ends_here = |wait: &&Wait| {
             wait.node == mark.node
-                && wait.end.is_some_and(|(event, _)| traffic.origin(event) == fired)
+                && wait.end.is_some_and(|(event, _)| causality.origin(event) == fired)
         };
         if let Some(own) = self.waits(unit).iter().find(ends_here) {
             return Some(*own);
@@ -156,12 +156,12 @@ impl Run<'_> {
         if !(opens || step.need == Need::First) {
             return None;
         }
-        let set = traffic.cause(fired)?;
+        let set = causality.cause(fired)?;
         if unit.is_attempt() {
             let is_election = unit.is_for(Purpose::Leader) || unit.is_for(Purpose::Preparation);
             // Without a leader to wait for, it is a retry. The unit that has failed has its own line.
             let has_leader =
-                traffic.received(set).is_some_and(|it| self.leads(it.address.from, it.sent))
+                causality.received(set).is_some_and(|it| self.leads(it.address.from, it.sent))
                     || NodeId::all(self.lives.nodes()).any(|node| self.leads(node, fired));
             if !(is_election && has_leader) {
                 return None;

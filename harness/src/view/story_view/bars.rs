@@ -31,7 +31,8 @@ impl Run<'_> {
         let mut latest: BTreeMap<String, usize> = BTreeMap::new();
         for unit in &own {
             let from = unit.first().time;
-            let ends = outcomes(unit).into_iter().filter_map(|it| self.log.traffic.time(it.event));
+            let ends =
+                outcomes(unit).into_iter().filter_map(|it| self.log.causality.time(it.event));
             let until = ends.fold(self.until(unit).max(from), SimTime::max);
             let outcome = self.outcome_of_bar(unit);
             match latest.get(&outcome.0).map(|place| &mut bars[*place]) {

@@ -128,12 +128,12 @@ impl<'a> Placer<'_, 'a> {
         let run = self.run;
         let times = line.times?;
         let (event, unit) = self.moment(line, times[0]);
-        let is_over = run.log.traffic.time(event).is_none_or(|time| times[1] <= time);
+        let is_over = run.log.causality.time(event).is_none_or(|time| times[1] <= time);
         // A remark is true from its beginning.
         let known_from = if is_over || line.order.1 == Rank::Remark {
             event
         } else {
-            run.log.traffic.last_by(times[1])
+            run.log.causality.last_by(times[1])
         };
         Some(Headline {
             event,
@@ -178,20 +178,21 @@ impl<'a> Placer<'_, 'a> {
 
     /// The event by which the messages of a unit's last wait, and the replies to them, have arrived or are lost.
     fn end_of_last_request(&self, unit: &Unit<'_>) -> u64 {
-        let traffic = &self.run.log.traffic;
+        let causality = &self.run.log.causality;
         let waiting = unit.marks.iter().rfind(|mark| mark.taken.step.awaited.is_some());
         let mark = waiting.copied().unwrap_or(unit.first());
-        let mut later = traffic.sent_between(mark.node, traffic.origin(mark.event), u64::MAX);
+        let mut later =
+            causality.messages().sent_between(mark.node, causality.origin(mark.event), u64::MAX);
         let Some(first) = later.next() else { return mark.event };
         // A request of a client may cause no message.
-        if unit.is_for(Purpose::Request) && first.origin > mark.event {
+        if unit.is_for(Purpose::Request) && causality.origin_of(first) > mark.event {
             return mark.event;
         }
         let mut last = mark.event;
-        for request in traffic.sent_by(first.origin) {
+        for request in causality.sent_by(causality.origin_of(first)) {
             last = last.max(request.ended);
             if request.ended > request.sent {
-                last = traffic.sent_by(request.ended).map(|it| it.ended).fold(last, u64::max);
+                last = causality.sent_by(request.ended).map(|it| it.ended).fold(last, u64::max);
             }
         }
         last

@@ -217,7 +217,8 @@ impl Walkthrough {
 
     /// What the message that left its sender in the event `sent` is about, if the protocol says so.
     pub fn topic(&self, address: MessageAddress, sent: u64) -> Option<&Topic> {
-        let mut messages = self.narrative.log.traffic.sent_between(address.from, sent, sent + 1);
+        let mut messages =
+            self.narrative.log.causality.messages().sent_between(address.from, sent, sent + 1);
         messages.find(|message| message.address == address)?.topic.as_ref()
     }
 

@@ -113,7 +113,7 @@ impl Run<'_> {
             let wipe = later.find(|it| it.kind == ActionKind::Wipe);
             spread.receptions.push(Reception {
                 node: mark.node,
-                from: self.log.traffic.received(mark.event).map(|it| it.address.from),
+                from: self.log.causality.received(mark.event).map(|it| it.address.from),
                 round: spread.round_at(mark.time),
                 events: mark.event..wipe.map_or(u64::MAX, |it| it.event),
             });
@@ -124,13 +124,13 @@ impl Run<'_> {
     /// A headline for each round in which an update reaches more nodes, but not the last ones.
     pub(super) fn rounds(&self, unit: &UnitView, place: usize) -> Vec<Headline> {
         let Some(spread) = &unit.spread else { return vec![] };
-        let traffic = &self.log.traffic;
+        let causality = &self.log.causality;
         let end = unit.outcomes.first().map(|it| it.event).or(spread.replaced).unwrap_or(u64::MAX);
         let mut headlines = vec![];
         for round in distinct(spread.receptions.iter().map(|it| it.round)) {
             let time = spread.end_of(round).min(self.runner.world().now());
-            let event = traffic.last_by(time);
-            if round == 0 || event >= end || !traffic.covers(event + 1) {
+            let event = causality.last_by(time);
+            if round == 0 || event >= end || !causality.covers(event + 1) {
                 continue;
             }
             let holders = spread.holders(event).len();
@@ -146,7 +146,7 @@ impl Run<'_> {
             headlines.push(Headline {
                 event,
                 known_from: event,
-                times: [traffic.time(event).unwrap_or(time); 2],
+                times: [causality.time(event).unwrap_or(time); 2],
                 text,
                 cause: String::new(),
                 tone: Tone::Plain,

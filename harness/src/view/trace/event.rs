@@ -12,6 +12,7 @@ use orrery_sim::{Digest, NodeId, OperationId, Protocol, SimTime, Value};
 
 use super::changes::{Change, Scalars, add_scalars};
 use super::contents;
+use crate::view::events::messages::Message;
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(super) enum Input {
@@ -34,16 +35,10 @@ pub(super) enum Input {
     Implied,
 }
 
+/// A message that an event has made.
 pub(super) struct Sent {
-    pub to: NodeId,
-    pub kind: &'static str,
+    pub message: Message,
     pub payload: <AnyProtocol as Protocol>::Message,
-    /// Whether the network lost it or a copy.
-    pub is_lost: bool,
-    /// Whether the topology has no link to its receiver.
-    pub has_no_link: bool,
-    /// The events in which it was handled.
-    pub arrivals: Vec<u64>,
 }
 
 /// How an event made its writes durable.
@@ -314,14 +309,14 @@ impl Event {
 
     /// The events in which its messages were handled.
     pub(super) fn arrivals(&self) -> impl Iterator<Item = u64> {
-        self.sent.iter().flat_map(|sent| sent.arrivals.iter().copied())
+        self.sent.iter().flat_map(|sent| sent.message.deliveries())
     }
 
     pub(super) fn shape(&self) -> Shape<'_> {
         Shape {
             kind: self.kind,
             fields: self.changes.iter().map(|change| change.field.as_str()).collect(),
-            sent: self.sent.iter().map(|sent| sent.kind).collect(),
+            sent: self.sent.iter().map(|sent| sent.message.kind).collect(),
             flags: [
                 self.is_handled,
                 self.has_new_role,

@@ -8,7 +8,7 @@ use orrery_sim::context::{Effect, Ending};
 use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::journal::Change as Write;
 use orrery_sim::plan::{ActionKind, MessageAddress};
-use orrery_sim::step::{self, Arrival, Outcome, Passage};
+use orrery_sim::step::{self, Arrival, Outcome};
 use orrery_sim::{Digest, Node, NodeId, OperationId, Protocol, Value, World, WorldRef};
 
 use super::changes::{self, ChangeKind, add_scalars};
@@ -16,6 +16,7 @@ use super::event::{Event, Input, Sent};
 use crate::run::runner::Runner;
 use crate::support::panics;
 use crate::view::events::describe::Describer;
+use crate::view::events::messages::{Fate, MessageLog};
 
 /// Of a longer list or map, only the last elements are compared.
 const COMPARED_ELEMENTS: usize = 200;
@@ -27,8 +28,7 @@ pub(super) struct Trace {
     /// The first and the last event whose changes are unknown.
     pub uncompared: Option<(u64, u64)>,
     nodes: BTreeMap<NodeId, NodeTrace>,
-    /// The event that sent each message, and its place among that event's messages.
-    senders: BTreeMap<MessageAddress, (u64, usize)>,
+    messages: MessageLog,
     /// The highest number of a message that was handled on each link.
     newest: BTreeMap<(NodeId, NodeId), u64>,
     held_requests: BTreeMap<(OperationId, u32), u64>,
@@ -68,9 +68,14 @@ impl Trace {
             }
             let is_narrated = !describer.look(world).narration.is_empty();
             trace.events.push(Event { is_narrated, ..Event::of(world.last()) });
-            trace.link_input(world.last());
+            let first_new_message = trace.messages.all().len();
+            let arrived = trace.messages.add_step(world, &|_| None);
+            match arrived {
+                Some(index) => trace.link_message(world.last(), index),
+                None => trace.link_request(world.last()),
+            }
             let Some(id) = world.last().event.node() else { continue };
-            trace.add_effects(world, id);
+            trace.add_effects(world, id, first_new_message);
             trace.add_losses(world, id);
             if is_traced {
                 trace.event_mut(number).add_contents(world.last());
@@ -80,6 +85,7 @@ impl Trace {
                 trace.add_state(world, id, is_compared);
             }
         }
+        trace.add_fates();
         let mut numbers = BTreeMap::new();
         let mut shapes = vec![];
         for event in &trace.events {
@@ -128,71 +134,73 @@ impl Trace {
     }
 
     pub(super) fn message(&self, address: MessageAddress) -> Option<&Sent> {
-        let (sender, place) = self.senders.get(&address)?;
-        self.event(*sender).sent.get(*place)
+        let maker = self.event(self.messages.get(address)?.made);
+        maker.sent.iter().find(|sent| sent.message.address == address)
     }
 
-    /// Links the last event to the one that sent its message or request.
-    fn link_input(&mut self, step: &step::Step<AnyProtocol>) {
-        let number = step.number;
-        match step.event {
-            step::Event::Arrive { message, arrival, .. } => {
-                self.link_message(number, message, arrival);
-            }
-            step::Event::Ask { operation, attempt, arrival: Arrival::Clogged, .. } => {
-                self.held_requests.insert((operation, attempt), number);
-            }
-            step::Event::Ask { operation, attempt, .. } => {
-                let held = self.held_requests.remove(&(operation, attempt));
-                self.event_mut(number).sender = held;
-                self.event_mut(number).is_overtaken = held.is_some();
-            }
-            _ => {}
+    /// Gives the messages of each event the fates that they have at the end of the trace.
+    fn add_fates(&mut self) {
+        // An event has its messages in the order of the log.
+        let mut counts = vec![0; self.events.len()];
+        for message in self.messages.all() {
+            let maker = message.made as usize - 1;
+            self.events[maker].sent[counts[maker]].message = message.clone();
+            counts[maker] += 1;
         }
     }
 
-    fn link_message(&mut self, number: u64, address: MessageAddress, arrival: Arrival) {
-        let Some((sender, place)) = self.senders.get(&address).copied() else { return };
-        self.event_mut(number).sender = Some(sender);
-        let origin = self.event(self.request_of_sync(self.event(sender)).unwrap_or(sender));
-        self.event_mut(number).is_reply = origin.peer() == Some(address.to) && !origin.is_reply;
-        let sent = &mut self.event_mut(sender).sent[place];
-        sent.is_lost |= matches!(arrival, Arrival::Down | Arrival::CutOff | Arrival::Damaged);
-        if arrival != Arrival::Handled {
-            return;
+    /// If `step` is a request that was held, links it to the event in which the hold began.
+    fn link_request(&mut self, step: &step::Step<AnyProtocol>) {
+        let step::Event::Ask { operation, attempt, arrival, .. } = step.event else { return };
+        if arrival == Arrival::Clogged {
+            self.held_requests.insert((operation, attempt), step.number);
+        } else {
+            let held = self.held_requests.remove(&(operation, attempt));
+            self.event_mut(step.number).sender = held;
+            self.event_mut(step.number).is_overtaken = held.is_some();
         }
-        let first = sent.arrivals.first().copied();
-        sent.arrivals.push(number);
-        let newest = self.newest.entry((address.from, address.to)).or_default();
-        *newest = address.number.max(*newest);
-        self.event_mut(number).is_overtaken = address.number < *newest;
-        self.event_mut(number).duplicate_of = first;
     }
 
-    fn add_effects(&mut self, world: &World<AnyNode>, id: NodeId) {
+    /// Links `step` to the event that has made its message, which has this index.
+    fn link_message(&mut self, step: &step::Step<AnyProtocol>, index: usize) {
+        let message = &self.messages.all()[index];
+        let address = message.address;
+        let maker = self.event(message.made);
+        let origin = self.request_of_sync(maker).map_or(maker, |request| self.event(request));
+        let is_reply = origin.peer() == Some(address.to) && !origin.is_reply;
+
+        let event = &mut self.events[step.number as usize - 1];
+        event.sender = Some(message.made);
+        event.is_reply = is_reply;
+        if matches!(step.event, step::Event::Arrive { arrival: Arrival::Handled, .. }) {
+            let newest = self.newest.entry((address.from, address.to)).or_default();
+            *newest = address.number.max(*newest);
+            event.is_overtaken = address.number < *newest;
+            event.duplicate_of = message.deliveries().next().filter(|first| *first < step.number);
+        }
+    }
+
+    /// Records the effects of the last event. The first message that it has sent has the index `next_message`.
+    fn add_effects(&mut self, world: &World<AnyNode>, id: NodeId, mut next_message: usize) {
         let number = world.events();
         for outcome in &world.last().outcomes {
             let node = self.nodes.entry(id).or_default();
             // Effects leave the outbox in their order, and no new one passes them.
             let mut take_origin = || node.outbox.pop_front().map_or(number, |(event, _)| event);
             match outcome {
-                Outcome::Sent { message, kind, payload, passage } => {
-                    let origin = take_origin();
-                    self.senders.insert(*message, (origin, self.event(origin).sent.len()));
-                    let event = self.event_mut(origin);
+                Outcome::Sent { payload, .. } => {
+                    // The log knows the origin, but the message must leave this outbox too.
+                    take_origin();
+                    let message = self.messages.all()[next_message].clone();
+                    next_message += 1;
+                    let event = self.event_mut(message.made);
                     add_scalars(&Value::of(payload), &mut event.scalars);
-                    event.exchange.extend(Digest::of(payload).map(|it| it.bits()));
-                    if passage.is_lost() && kind.name == super::traced::DATAGRAM {
+                    event.exchange.extend(Digest::of(payload).map(|digest| digest.bits()));
+                    let is_lost_by_link = matches!(message.fate, Fate::Lost | Fate::NoLink);
+                    if is_lost_by_link && message.kind == super::traced::DATAGRAM {
                         event.lost_datagrams += 1;
                     }
-                    event.sent.push(Sent {
-                        to: message.to,
-                        kind: kind.name,
-                        payload: payload.clone(),
-                        is_lost: passage.is_lost(),
-                        has_no_link: *passage == Passage::NoLink,
-                        arrivals: vec![],
-                    });
+                    event.sent.push(Sent { message, payload: payload.clone() });
                 }
                 Outcome::Done(effect @ Effect::Write(write)) => {
                     let origin = take_origin();

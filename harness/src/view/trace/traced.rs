@@ -138,7 +138,7 @@ pub(super) fn add_pauses(trace: &Trace, shown: &mut BTreeSet<u64>) {
         resumes.filter(|it| it.input == Input::Fault(Some(ActionKind::Resume))).collect();
     for resume in resumes {
         let acts = |event: &&Event| {
-            let sends = event.sent.iter().any(|sent| has_payload(sent.kind));
+            let sends = event.sent.iter().any(|sent| has_payload(sent.message.kind));
             event.node == resume.node
                 && (sends || event.has_own_writes() || !event.answers.is_empty())
         };

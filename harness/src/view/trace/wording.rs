@@ -28,6 +28,7 @@ use crate::run::verdict::finding::Fact;
 use crate::support::text::one_line;
 use crate::support::traceback;
 use crate::support::wrap::clipped;
+use crate::view::events::messages::Fate;
 use crate::view::events::row::{EffectKind, Row};
 
 /// The most columns of a cell, a note, a record or a message.
@@ -251,7 +252,7 @@ impl Writer<'_> {
             self.add_writes(&mut parts, last.event, has_figure);
         }
         let sent = turn.iter().flat_map(|scene| &scene.event.sent);
-        let kinds: BTreeSet<_> = sent.map(|sent| name_of_message(sent.kind)).collect();
+        let kinds: BTreeSet<_> = sent.map(|sent| name_of_message(sent.message.kind)).collect();
         if !kinds.is_empty() {
             parts.push(Part::new(&format!("send {}", joined(&Vec::from_iter(kinds), "and"))));
             parts.push(Part::new("[none arrives]"));
@@ -419,16 +420,21 @@ impl Writer<'_> {
 
     /// The messages that are worth telling.
     fn sent<'e>(&self, event: &'e Event) -> impl Iterator<Item = &'e Sent> {
-        event.sent.iter().filter(|sent| !self.kind.is_traced || traced::has_payload(sent.kind))
+        event
+            .sent
+            .iter()
+            .filter(|sent| !self.kind.is_traced || traced::has_payload(sent.message.kind))
     }
 
     /// Adds the messages of the kinds that arrive in no other row.
     fn add_sends(&self, parts: &mut Parts, event: &Event, has_figure: bool) {
         let arrivals = event.arrivals().filter(|arrival| self.selection.shown.contains(arrival));
         let told: BTreeSet<_> = arrivals.map(|arrival| self.trace.event(arrival).kind).collect();
-        let untold = self.sent(event).filter(|it| !told.contains(it.kind) && !self.is_lost(it));
-        let labels =
-            untold.map(|sent| (self.label(Labelled::Message(&sent.payload), WIDTH), sent.to));
+        let untold =
+            self.sent(event).filter(|it| !told.contains(it.message.kind) && !self.is_lost(it));
+        let labels = untold.map(|sent| {
+            (self.label(Labelled::Message(&sent.payload), WIDTH), sent.message.address.to)
+        });
         for text in by_text(labels).into_iter().take(PARTS) {
             let is_all = parts.list.is_empty() && told.is_empty();
             let is_optional = !is_all && (has_figure || !self.is_cited(event));
@@ -480,9 +486,10 @@ impl Writer<'_> {
         }
     }
 
+    /// Whether the row of a message's sender says that the message is lost. A message that a fault drops has the row of that fault.
     /// An episode loses most messages, and says so once.
     const fn is_lost(&self, sent: &Sent) -> bool {
-        sent.is_lost && sent.arrivals.is_empty() && !self.kind.is_episode
+        sent.message.fate.is_loss() && !sent.message.is_dropped && !self.kind.is_episode
     }
 
     fn remarks(&self, event: &Event, row_of: &dyn Fn(u64) -> u64) -> Vec<Part> {
@@ -512,13 +519,17 @@ impl Writer<'_> {
         } else if let Some(sender) = self.late_since(event) {
             add(format!("sent in #{}", row_of(sender)));
         }
-        let name = |sent: &Sent| match sent.kind {
+        let name = |sent: &Sent| match sent.message.kind {
             traced::DATAGRAM => self.label(Labelled::Message(&sent.payload), WIDTH),
             kind => name_of_message(kind).into(),
         };
         for (why, has_no_link) in [("lost", false), ("no link", true)] {
-            let is_meant = |sent: &&Sent| self.is_lost(sent) && sent.has_no_link == has_no_link;
-            let lost = by_text(self.sent(event).filter(is_meant).map(|sent| (name(sent), sent.to)));
+            let is_meant = |sent: &&Sent| {
+                self.is_lost(sent) && (sent.message.fate == Fate::NoLink) == has_no_link
+            };
+            let lost = by_text(
+                self.sent(event).filter(is_meant).map(|sent| (name(sent), sent.message.address.to)),
+            );
             if !lost.is_empty() {
                 add(format!("{why}: {}", listed(&lost, ", ", WIDTH / 2)));
             }

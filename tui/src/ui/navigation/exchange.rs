@@ -4,13 +4,12 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use orrery_harness::fault::FaultKind;
-use orrery_harness::session::{RowKind, SentRow};
+use orrery_harness::internal::{Fate, Message as LoggedMessage, MessageLog};
+use orrery_harness::session::{Row, RowKind};
 use orrery_harness::tell::UnitView;
 use orrery_harness::{Mark, MarkKind, why};
 use orrery_sim::plan::{ActionKind, MessageAddress};
-use orrery_sim::step::Arrival;
 use orrery_sim::units::Purpose;
-use orrery_sim::{NodeId, SimTime};
 
 use crate::ui::state::model::Model;
 
@@ -38,52 +37,19 @@ pub(in crate::ui) struct Exchange {
 /// One message on its way.
 #[derive(Debug)]
 pub(in crate::ui) struct Message {
-    pub from: NodeId,
-    pub to: NodeId,
-    pub kind: String,
+    /// What became of it, up to the event of the exchange.
+    pub logged: LoggedMessage,
     /// The protocol's label if it has arrived, and otherwise its kind.
     pub label: String,
-    /// The event in which it left its sender, and the time.
-    pub sent: (u64, SimTime),
-    /// When it reaches its receiver. `None` if it has stopped on the way.
-    pub arrives: Option<SimTime>,
-    /// The event that has decided its fate.
-    pub ended: u64,
-    fate: Fate,
     pub is_answer: bool,
     /// Why its sender says no, if it does.
     pub refusal: Option<&'static str>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::ui) enum Fate {
-    Arrived,
-    UnderWay,
-    /// In the network, or in the inbox of a paused or slow node.
-    Waiting,
-    Lost,
-    CutOff,
-    ReceiverDown,
-}
-
-impl Fate {
-    pub(in crate::ui) const fn is_loss(self) -> bool {
-        matches!(self, Self::Lost | Self::CutOff | Self::ReceiverDown)
-    }
-}
-
-impl Message {
-    /// Its fate after `event`. `None` if it is sent later.
-    pub(in crate::ui) fn fate_at(&self, event: u64) -> Option<Fate> {
-        let fate = if self.ended <= event { self.fate } else { Fate::UnderWay };
-        (self.sent.0 <= event).then_some(fate)
-    }
-}
-
 impl Exchange {
     /// The events at which something is drawn, in order.
     pub(in crate::ui) fn events(&self) -> BTreeSet<u64> {
-        let ends = self.messages.iter().map(|message| message.ended);
+        let ends = self.messages.iter().map(|message| message.logged.ended);
         ends.chain(self.origins.iter().copied()).collect()
     }
 }
@@ -183,10 +149,17 @@ impl Search<'_> {
             self.visit(*origin, 0);
         }
         origins.sort_unstable();
-        self.messages.sort_by_key(|message| (message.sent.0, message.to, message.ended));
+        self.messages.sort_by_key(|message| {
+            (message.logged.sent, message.logged.address.to, message.logged.ended)
+        });
         // One origin can be a cause of another.
         self.messages.dedup_by_key(|message| {
-            (message.sent.0, message.to, message.ended, message.kind.clone())
+            (
+                message.logged.sent,
+                message.logged.address.to,
+                message.logged.ended,
+                message.logged.kind,
+            )
         });
         Exchange { unit: None, messages: self.messages, origins }
     }
@@ -241,20 +214,20 @@ impl Search<'_> {
         let Some(row) = model.row(event) else { return };
         let depth = if self.causes.contains(&event) { 0 } else { depth };
         let mut handled = vec![];
-        for sent in &row.sent {
+        let log = self.log_of(&row);
+        for logged in log.all().iter().filter(|message| message.sent == event) {
             let is_cause = |cause: &u64| {
-                model
-                    .mark(*cause)
-                    .is_some_and(|it| it.cause() == Some(event) && it.node == Some(sent.message.to))
+                model.mark(*cause).is_some_and(|it| {
+                    it.cause() == Some(event) && it.node == Some(logged.address.to)
+                })
             };
-            if !self.is_wanted(sent.message, event, depth) && !self.causes.iter().any(is_cause) {
+            if !self.is_wanted(logged.address, event, depth) && !self.causes.iter().any(is_cause) {
                 continue;
             }
-            let message = self.follow(sent, (event, row.time));
-            if message.fate == Fate::Arrived {
-                handled.push(message.ended);
+            if logged.fate == Fate::Handled {
+                handled.push(logged.ended);
             }
-            self.messages.push(message);
+            self.messages.push(self.labelled(logged));
         }
         for arrival in handled {
             self.visit(arrival, depth + 1);
@@ -267,7 +240,9 @@ impl Search<'_> {
     fn is_wanted(&self, address: MessageAddress, sent: u64, depth: usize) -> bool {
         let topic = self.model.walkthrough().and_then(|it| it.topic(address, sent));
         // One sync can also release the replies to other requests.
-        let is_request = |it: &Message| (it.from, it.to) == (address.to, address.from);
+        let is_request = |it: &Message| {
+            (it.logged.address.from, it.logged.address.to) == (address.to, address.from)
+        };
         if topic.is_some_and(|it| it.is_answer)
             && depth > 0
             && !self.messages.iter().any(is_request)
@@ -289,76 +264,70 @@ impl Search<'_> {
         effects.filter(|effect| self.model.mark(*effect).is_some_and(&is_meant)).collect()
     }
 
-    /// Follows a message from the event that has `sent` it to its fate.
-    fn follow(&self, row: &SentRow, sent: (u64, SimTime)) -> Message {
-        let address = row.message;
-        let topic = self.model.walkthrough().and_then(|it| it.topic(address, sent.0));
-        let mut message = Message {
-            from: address.from,
-            to: address.to,
-            kind: row.kind.clone(),
-            label: row.kind.clone(),
-            sent,
-            arrives: row.arrives,
-            ended: sent.0,
-            fate: match row.arrives {
-                _ if row.is_lost => Fate::Lost,
-                Some(_) => Fate::UnderWay,
-                None => Fate::Waiting,
-            },
+    /// A log with the messages of `row`, and with all events that decide their fates: their arrivals, and the drops by faults.
+    fn log_of(&self, row: &Row) -> MessageLog {
+        let model = self.model;
+        let mut log = MessageLog::default();
+        log.add_row(row);
+
+        let is_arrival = |mark: &Mark| matches!(mark.kind, MarkKind::Arrive(_));
+        let mut arrivals = BTreeSet::from_iter(self.effects(row.number, is_arrival));
+        while let Some(arrival) = arrivals.pop_first() {
+            let Some(arrival_row) = model.row(arrival) else { continue };
+            log.add_row(&arrival_row);
+            // A message that has to wait arrives once more when its wait is over.
+            if matches!(arrival_row.kind, RowKind::Arrive { fate, .. } if Fate::of_arrival(fate).is_waiting())
+            {
+                arrivals.extend(self.effects(arrival, is_arrival));
+            }
+        }
+
+        let is_undecided = |message: &LoggedMessage| {
+            message.sent == row.number && message.fate != Fate::Handled && !message.fate.is_loss()
+        };
+        if log.all().iter().any(is_undecided) {
+            self.add_drops(&mut log, row.number);
+        }
+        log
+    }
+
+    /// Adds the messages that the plan or the user has dropped after the event `sent`.
+    fn add_drops(&self, log: &mut MessageLog, sent: u64) {
+        let model = self.model;
+        let is_drop = |mark: &Mark| matches!(mark.kind, MarkKind::Fault(word) if word.kind() == Some(ActionKind::Drop));
+        let landmarks = model.index().landmarks();
+        let later = &landmarks[landmarks.partition_point(|event| *event <= sent)..];
+        for event in later.iter().copied().take_while(|event| *event <= self.last) {
+            if model.mark(event).is_some_and(is_drop)
+                && let Some(fault) = model.session().fault(event)
+                && let FaultKind::Drop(address) = fault.kind
+            {
+                log.add_drop(address, event);
+            }
+        }
+    }
+
+    /// Adds what the protocol says about a message: its label, and whether it is an answer or a refusal.
+    fn labelled(&self, logged: &LoggedMessage) -> Message {
+        let model = self.model;
+        let topic = model
+            .walkthrough()
+            .and_then(|walkthrough| walkthrough.topic(logged.address, logged.sent));
+        let mut label = String::from(logged.kind);
+        if logged.ended > logged.sent
+            && let Some(arrival) = model.row(logged.ended)
+            && let Some(payload) = &arrival.payload
+            // A whole value, such as `Vote { term: 3 }`, is too long for a label.
+            && !payload.ends_with(['}', ')'])
+        {
+            label.clone_from(payload);
+        }
+        Message {
+            logged: logged.clone(),
+            label,
             is_answer: topic.is_some_and(|topic| topic.is_answer),
             refusal: topic.and_then(|topic| topic.refusal),
-        };
-        // A message that has to wait arrives once more when its wait is over.
-        while self.add_arrival(address, &mut message) && message.fate == Fate::Waiting {}
-        if matches!(message.fate, Fate::UnderWay | Fate::Waiting)
-            && let Some(event) = self.dropped(address, sent.0)
-        {
-            message.fate = Fate::Lost;
-            message.ended = event;
-            message.arrives = None;
         }
-        message
-    }
-
-    /// Returns whether the message arrives after its last event.
-    fn add_arrival(&self, address: MessageAddress, message: &mut Message) -> bool {
-        let is_at_receiver =
-            |mark: &Mark| matches!(mark.kind, MarkKind::Arrive(_)) && mark.node == Some(address.to);
-        for event in self.effects(message.ended, is_at_receiver) {
-            let Some(row) = self.model.row(event) else { continue };
-            let RowKind::Arrive { message: arrived, fate, .. } = row.kind else { continue };
-            if arrived != address {
-                continue;
-            }
-            message.fate = match fate {
-                Arrival::Handled => Fate::Arrived,
-                Arrival::Waits | Arrival::Clogged => Fate::Waiting,
-                Arrival::Down => Fate::ReceiverDown,
-                Arrival::CutOff => Fate::CutOff,
-                Arrival::Damaged => Fate::Lost,
-            };
-            message.ended = event;
-            message.arrives = Some(row.time);
-            // A whole value is too long for a label.
-            if let Some(label) = row.payload.as_ref().filter(|it| !it.ends_with(['}', ')'])) {
-                message.label.clone_from(label);
-            }
-            return true;
-        }
-        false
-    }
-
-    /// The event at which the plan or the user has dropped a message.
-    fn dropped(&self, address: MessageAddress, sent: u64) -> Option<u64> {
-        let model = self.model;
-        let landmarks = model.index().landmarks();
-        let later = landmarks[landmarks.partition_point(|event| *event <= sent)..].iter();
-        later.copied().take_while(|event| *event <= self.last).find(|event| {
-            let is_drop = |mark: &Mark| matches!(mark.kind, MarkKind::Fault(word) if word.kind() == Some(ActionKind::Drop));
-            model.mark(*event).is_some_and(is_drop)
-                && model.session().fault(*event).is_some_and(|it| it.kind == FaultKind::Drop(address))
-        })
     }
 }
 

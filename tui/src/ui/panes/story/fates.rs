@@ -7,10 +7,11 @@ use orrery_sim::NodeId;
 
 use super::labels::{self, fate_sign};
 use super::table::Rows;
-use crate::ui::navigation::exchange::{Exchange, Fate, Message};
+use crate::ui::navigation::exchange::{Exchange, Message};
 use crate::ui::render::text::{Line, Pen};
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
+use orrery_harness::internal::Fate;
 
 const INDENT: usize = 2;
 
@@ -41,8 +42,8 @@ enum Side {
 impl Side {
     const fn node(self, message: &Message) -> NodeId {
         match self {
-            Self::Sender => message.from,
-            Self::Receiver => message.to,
+            Self::Sender => message.logged.address.from,
+            Self::Receiver => message.logged.address.to,
         }
     }
 }
@@ -112,38 +113,46 @@ impl Column<'_> {
         for group in broadcasts(exchange) {
             let mut receivers = vec![];
             for message in &group {
-                let Some(fate) = message.fate_at(here) else { continue };
-                let side = if Some(message.from) == hub { Side::Receiver } else { Side::Sender };
+                let Some(fate) = message.logged.fate_at(here) else { continue };
+                let side = if Some(message.logged.address.from) == hub {
+                    Side::Receiver
+                } else {
+                    Side::Sender
+                };
                 let node = side.node(message);
                 if fate.is_loss() {
-                    losses.entry((message.from, Side::Sender)).or_default().push(message);
+                    losses
+                        .entry((message.logged.address.from, Side::Sender))
+                        .or_default()
+                        .push(message);
                     if side == Side::Receiver {
                         losses.entry((node, side)).or_default().push(message);
                     }
                     continue;
                 }
-                let is_aside = side == Side::Sender && Some(message.to) != hub;
+                let is_aside = side == Side::Sender && Some(message.logged.address.to) != hub;
                 let rank = if is_aside { Rank::Aside } else { Rank::Message };
-                add(node, message.sent.0, rank, self.words(&[message], fate, side));
-                receivers.extend((side == Side::Receiver).then_some(message.to));
+                add(node, message.logged.sent, rank, self.words(&[message], fate, side));
+                receivers.extend((side == Side::Receiver).then_some(message.logged.address.to));
             }
             // The rows of the others have its replies.
             if !receivers.is_empty() && !group[0].is_answer {
-                let Message { from, kind, sent, .. } = group[0];
+                let logged = &group[0].logged;
+                let kind = logged.kind;
                 let texts =
                     [format!("sent {kind} to {}", listed(&receivers)), format!("sent {kind}")];
                 add(
-                    *from,
-                    sent.0,
+                    logged.address.from,
+                    logged.sent,
                     Rank::Message,
                     self.fitting(Tone::Plain, self.theme.signs.to, texts),
                 );
             }
         }
         for ((node, side), lost) in losses {
-            let fates = distinct(lost.iter().filter_map(|message| message.fate_at(here)));
+            let fates = distinct(lost.iter().filter_map(|message| message.logged.fate_at(here)));
             let fate = if let [only] = fates[..] { only } else { Fate::Lost };
-            add(node, lost[lost.len() - 1].sent.0, Rank::Loss, self.words(&lost, fate, side));
+            add(node, lost[lost.len() - 1].logged.sent, Rank::Loss, self.words(&lost, fate, side));
         }
         for (event, node, line) in labels::outcomes(model, self.theme, exchange) {
             add(node, event, Rank::Outcome, line);
@@ -155,25 +164,25 @@ impl Column<'_> {
     fn words(&self, messages: &[&Message], fate: Fate, side: Side) -> Line {
         let first = messages[0];
         let kinds =
-            distinct(messages.iter().map(|it| if it.is_answer { "reply" } else { &it.kind }));
+            distinct(messages.iter().map(|it| if it.is_answer { "reply" } else { it.logged.kind }));
         let kind = kinds[0];
         let peers = |peer: fn(&&Message) -> NodeId| listed(&distinct(messages.iter().map(peer)));
         let way = match side {
-            Side::Sender => format!("to {}", peers(|it| it.to)),
-            Side::Receiver => format!("from {}", peers(|it| it.from)),
+            Side::Sender => format!("to {}", peers(|it| it.logged.address.to)),
+            Side::Receiver => format!("from {}", peers(|it| it.logged.address.from)),
         };
         let label = &first.label;
         let texts = match (fate, side) {
-            (Fate::Arrived, Side::Sender) if first.refusal.is_some() => {
+            (Fate::Handled, Side::Sender) if first.refusal.is_some() => {
                 vec![format!("said no {way}")]
             }
-            (Fate::Arrived, Side::Receiver) if first.refusal.is_some() => {
+            (Fate::Handled, Side::Receiver) if first.refusal.is_some() => {
                 vec![format!("got a no {way}")]
             }
-            (Fate::Arrived, Side::Sender) => {
+            (Fate::Handled, Side::Sender) => {
                 vec![format!("{label} {way}"), format!("{kind} {way}")]
             }
-            (Fate::Arrived, Side::Receiver) => vec![format!("got {label}"), format!("got {kind}")],
+            (Fate::Handled, Side::Receiver) => vec![format!("got {label}"), format!("got {kind}")],
             _ => {
                 let [short, long] = labels::fate(fate);
                 let all = kinds.join(", ");
@@ -216,7 +225,8 @@ fn broadcasts(exchange: &Exchange) -> Vec<Vec<&Message>> {
     let mut groups: Vec<Vec<&Message>> = vec![];
     for message in &exchange.messages {
         let is_alike = |group: &&mut Vec<&Message>| {
-            group[0].sent.0 == message.sent.0 && group[0].kind == message.kind
+            group[0].logged.sent == message.logged.sent
+                && group[0].logged.kind == message.logged.kind
         };
         match groups.iter_mut().find(is_alike) {
             Some(group) => group.push(message),
@@ -238,18 +248,22 @@ pub(super) fn list(
     for group in broadcasts(exchange) {
         let mut by_fate: BTreeMap<Fate, Vec<&Message>> = BTreeMap::new();
         for message in &group {
-            if let Some(fate) = message.fate_at(here) {
+            if let Some(fate) = message.logged.fate_at(here) {
                 by_fate.entry(fate).or_default().push(message);
             }
         }
         let Some(first) = by_fate.values().next().map(|messages| messages[0]) else { continue };
-        let label = if first.ended <= here { &first.label } else { &first.kind };
+        let label = if first.logged.ended <= here { &first.label } else { first.logged.kind };
         let line = |label: &str, has_reasons: bool| {
-            let mut line = Line::of(Tone::Faint, labels::time(first.sent.1)).pad_to(8);
-            line.add(Tone::Plain, format!("{label}: {} {} ", first.from, theme.signs.to));
+            let mut line = Line::of(Tone::Faint, labels::time(first.logged.sent_at)).pad_to(8);
+            line.add(
+                Tone::Plain,
+                format!("{label}: {} {} ", first.logged.address.from, theme.signs.to),
+            );
             for (fate, messages) in &by_fate {
                 let (sign, tone) = fate_sign(messages[0], *fate, theme);
-                let receivers = listed(&messages.iter().map(|it| it.to).collect::<Vec<_>>());
+                let receivers =
+                    listed(&messages.iter().map(|it| it.logged.address.to).collect::<Vec<_>>());
                 let words = labels::fate(*fate)[usize::from(has_reasons)];
                 let gap = if Some(fate) == by_fate.keys().next() { "" } else { "  " };
                 line.add(tone, format!("{gap}{receivers} {sign} {words}").trim_end());
@@ -259,7 +273,7 @@ pub(super) fn list(
         let mut forms = [line(label, true), line(label, false)].into_iter();
         let fitting = forms.find(|line| line.width() <= width);
         let has_loss = by_fate.keys().any(|fate| fate.is_loss());
-        lines.push((has_loss, fitting.unwrap_or_else(|| line(&first.kind, false))));
+        lines.push((has_loss, fitting.unwrap_or_else(|| line(first.logged.kind, false))));
     }
     while lines.len() > height {
         let older = &lines[..lines.len() - 1];

@@ -6,11 +6,12 @@ use orrery_harness::words::{arrival, span};
 use orrery_sim::text::in_seconds;
 use orrery_sim::{NodeId, SimTime};
 
-use crate::ui::navigation::exchange::{Exchange, Fate, Message};
+use crate::ui::navigation::exchange::{Exchange, Message};
 use crate::ui::panes::words;
 use crate::ui::render::text::{Line, clip};
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
+use orrery_harness::internal::Fate;
 
 /// The most letters of the notes in a sentence.
 const NOTES: usize = 90;
@@ -72,9 +73,12 @@ fn unit_of<'a>(model: &'a Model, exchange: &Exchange) -> Option<&'a UnitView> {
 /// The node with which most of the messages begin or end. Of several, it is the one that has acted last.
 pub(super) fn hub(model: &Model, exchange: &Exchange) -> Option<NodeId> {
     let last = model.mark(model.animation.target().unwrap_or(model.cursor()));
-    let nodes = exchange.messages.iter().map(|message| message.from);
+    let nodes = exchange.messages.iter().map(|message| message.logged.address.from);
     nodes.max_by_key(|node| {
-        let own = exchange.messages.iter().filter(|it| it.from == *node || it.to == *node);
+        let own = exchange
+            .messages
+            .iter()
+            .filter(|it| it.logged.address.from == *node || it.logged.address.to == *node);
         let has_ended_it = all_outcomes(model, exchange).any(|it| it.node == *node);
         let has_begun_it = exchange
             .origins
@@ -109,10 +113,10 @@ pub(super) fn outcomes(
 /// A fate in one or two words, and with its reason.
 pub(super) const fn fate(fate: Fate) -> [&'static str; 2] {
     match fate {
-        Fate::Arrived => ["", ""],
-        Fate::UnderWay => ["under way"; 2],
-        Fate::Waiting => ["held up"; 2],
-        Fate::Lost => ["lost"; 2],
+        Fate::Handled => ["", ""],
+        Fate::InFlight => ["under way"; 2],
+        Fate::Held | Fate::InInbox => ["held up"; 2],
+        Fate::Lost | Fate::NoLink => ["lost"; 2],
         Fate::CutOff => ["lost", "lost in the partition"],
         Fate::ReceiverDown => ["lost", "lost: receiver down"],
     }
@@ -125,21 +129,23 @@ pub(super) const fn fate_sign(
 ) -> (&'static str, Tone) {
     let signs = &theme.signs;
     match fate {
-        Fate::Arrived if message.refusal.is_some() => {
+        Fate::Handled if message.refusal.is_some() => {
             (if theme.is_ascii() { "N" } else { "○" }, Tone::Bad)
         }
-        Fate::Arrived if message.is_answer => (signs.good, Tone::Good),
-        Fate::Arrived => (signs.good, Tone::Plain),
-        Fate::UnderWay => (signs.ellipsis, Tone::Plain),
-        Fate::Waiting => (signs.paused, Tone::Fault),
-        Fate::Lost | Fate::CutOff | Fate::ReceiverDown => (signs.lost, Tone::Fault),
+        Fate::Handled if message.is_answer => (signs.good, Tone::Good),
+        Fate::Handled => (signs.good, Tone::Plain),
+        Fate::InFlight => (signs.ellipsis, Tone::Plain),
+        Fate::Held | Fate::InInbox => (signs.paused, Tone::Fault),
+        Fate::Lost | Fate::NoLink | Fate::CutOff | Fate::ReceiverDown => (signs.lost, Tone::Fault),
     }
 }
 
 /// How long the messages have taken that have arrived by `event`.
 pub(super) fn latency(exchange: &Exchange, event: u64) -> Option<String> {
-    let arrived = exchange.messages.iter().filter(|it| it.fate_at(event) == Some(Fate::Arrived));
-    let times = arrived.filter_map(|message| Some(message.arrives?.since(message.sent.1)));
+    let arrived =
+        exchange.messages.iter().filter(|it| it.logged.fate_at(event) == Some(Fate::Handled));
+    let times =
+        arrived.filter_map(|message| Some(message.logged.arrives?.since(message.logged.sent_at)));
     Some(format!("latency {}", span(times)?))
 }
 

@@ -6,11 +6,12 @@ use orrery_sim::{Duration, NodeId, SimTime};
 use super::canvas::{ACROSS, Canvas, DOWN, Point, cell};
 use super::labels::{self, fate_sign};
 use super::table::Rows;
-use crate::ui::navigation::exchange::{Exchange, Fate, Message};
+use crate::ui::navigation::exchange::{Exchange, Message};
 use crate::ui::navigation::index::Lane;
 use crate::ui::render::text::{Line, Pen};
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
+use orrery_harness::internal::Fate;
 
 /// The columns for a time in which no message is under way, however long it is.
 const PAUSE: usize = 5;
@@ -56,7 +57,8 @@ pub(super) fn draw(
     if exchange.messages.is_empty() {
         return;
     }
-    let latencies = exchange.messages.iter().filter_map(|it| Some(it.arrives?.since(it.sent.1)));
+    let latencies =
+        exchange.messages.iter().filter_map(|it| Some(it.logged.arrives?.since(it.logged.sent_at)));
     let stub = latencies.min().unwrap_or(Duration::from_millis(1));
     let columns = [left, pen.width()];
     let mut diagram =
@@ -81,10 +83,11 @@ pub(super) fn draw(
 
 fn legend(model: &Model, theme: &Theme, exchange: &Exchange) -> Line {
     let mut line = Line::of(Tone::Title, labels::unit(model, exchange));
-    let is_refusal =
-        |it: &&Message| it.refusal.is_some() && it.fate_at(model.cursor()) == Some(Fate::Arrived);
+    let is_refusal = |it: &&Message| {
+        it.refusal.is_some() && it.logged.fate_at(model.cursor()) == Some(Fate::Handled)
+    };
     if let Some(message) = exchange.messages.iter().find(is_refusal) {
-        let (sign, tone) = fate_sign(message, Fate::Arrived, theme);
+        let (sign, tone) = fate_sign(message, Fate::Handled, theme);
         line.add(tone, format!("   {sign} no"));
     }
     let latency = labels::latency(exchange, model.cursor());
@@ -93,15 +96,15 @@ fn legend(model: &Model, theme: &Theme, exchange: &Exchange) -> Line {
 
 impl Diagram<'_> {
     fn end_of(&self, message: &Message) -> SimTime {
-        let stopped = message.sent.1.as_nanos().saturating_add(self.stub.as_nanos());
-        message.arrives.unwrap_or(SimTime::from_nanos(stopped))
+        let stopped = message.logged.sent_at.as_nanos().saturating_add(self.stub.as_nanos());
+        message.logged.arrives.unwrap_or(SimTime::from_nanos(stopped))
     }
 
     fn find_bursts(&mut self, exchange: &Exchange) {
         let mut spans = vec![];
         for message in &exchange.messages {
-            let has_loss = message.fate_at(u64::MAX).is_some_and(Fate::is_loss);
-            spans.push((message.sent.1, self.end_of(message), has_loss));
+            let has_loss = message.logged.fate_at(u64::MAX).is_some_and(Fate::is_loss);
+            spans.push((message.logged.sent_at, self.end_of(message), has_loss));
         }
         let outcomes = labels::all_outcomes(self.model, exchange).map(|outcome| outcome.event);
         let last = self.model.animation.target().unwrap_or(self.model.cursor());
@@ -214,9 +217,9 @@ impl Diagram<'_> {
 
     /// Draws a message as far as it has come. Returns its fate and its end.
     fn add_line<'m>(&mut self, message: &'m Message) -> Option<(&'m Message, Fate, Point)> {
-        let fate = message.fate_at(self.model.cursor())?;
-        let from = (self.x(message.sent.1)?, self.y(message.from)?);
-        let to = (self.x(self.end_of(message))?, self.y(message.to)?);
+        let fate = message.logged.fate_at(self.model.cursor())?;
+        let from = (self.x(message.logged.sent_at)?, self.y(message.logged.address.from)?);
+        let to = (self.x(self.end_of(message))?, self.y(message.logged.address.to)?);
         let along = |done: i64, whole: i64| {
             let [x, y] = [to.0 - from.0, to.1 - from.1].map(|length| length * done / whole.max(1));
             (from.0 + x, from.1 + y)
@@ -224,16 +227,16 @@ impl Diagram<'_> {
         let walls = self.rows.walls.iter().map(|line| middle(*line));
         let between = walls.filter(|y| (from.1.min(to.1)..from.1.max(to.1)).contains(y));
         let wall = between.map(|y| (y - from.1).abs()).min();
-        let stop = match (message.fate_at(u64::MAX)?, wall) {
+        let stop = match (message.logged.fate_at(u64::MAX)?, wall) {
             (Fate::CutOff, Some(distance)) => along(distance, (to.1 - from.1).abs()),
             (Fate::Lost | Fate::CutOff, _) => along(3, 5),
-            _ if message.arrives.is_none() => along(3, 5),
+            _ if message.logged.arrives.is_none() => along(3, 5),
             _ => to,
         };
         let mut end = stop;
-        if fate == Fate::UnderWay {
-            let whole = self.end_of(message).since(message.sent.1);
-            let passed = self.model.shown_time().since(message.sent.1).min(whole);
+        if fate == Fate::InFlight {
+            let whole = self.end_of(message).since(message.logged.sent_at);
+            let passed = self.model.shown_time().since(message.logged.sent_at).min(whole);
             // A message that has just left must be visible.
             let reached = along(part(100, passed, whole).max(15), 100);
             end = if reached.0 <= stop.0 { reached } else { stop };
@@ -241,8 +244,8 @@ impl Diagram<'_> {
         let (sign, tone) = fate_sign(message, fate, self.theme);
         self.canvas.line(from, end, tone);
         let sign = match fate {
-            Fate::UnderWay => self.theme.signs.head_right,
-            Fate::Arrived if message.refusal.is_none() => self.theme.signs.local,
+            Fate::InFlight => self.theme.signs.head_right,
+            Fate::Handled if message.refusal.is_none() => self.theme.signs.local,
             _ => sign,
         };
         self.canvas.sign(cell(end), Line::of(tone, sign));
@@ -255,14 +258,17 @@ impl Diagram<'_> {
         let (_, tone) = fate_sign(message, fate, self.theme);
         let [short, _] = labels::fate(fate);
         let texts = match fate {
-            Fate::Arrived if message.refusal.is_some() => vec![String::from("no")],
-            Fate::Arrived => {
+            Fate::Handled if message.refusal.is_some() => vec![String::from("no")],
+            Fate::Handled => {
                 let reply = message.is_answer.then(|| String::from("reply"));
-                [message.label.clone(), message.kind.clone()].into_iter().chain(reply).collect()
+                [message.label.clone(), message.logged.kind.to_string()]
+                    .into_iter()
+                    .chain(reply)
+                    .collect()
             }
-            Fate::UnderWay if message.is_answer => vec![],
-            Fate::UnderWay => vec![message.kind.clone()],
-            _ => vec![format!("{} {short}", message.kind), short.into()],
+            Fate::InFlight if message.is_answer => vec![],
+            Fate::InFlight => vec![message.logged.kind.to_string()],
+            _ => vec![format!("{} {short}", message.logged.kind), short.into()],
         };
         let [left, right] = self.columns;
         for text in texts {
@@ -271,7 +277,7 @@ impl Diagram<'_> {
             let before = x.checked_sub(width).filter(|start| *start >= left);
             let after = (x + width < right).then_some(x + 1);
             // Replies leave to the right of an arrival.
-            let places = if fate == Fate::Arrived { [before, None] } else { [after, before] };
+            let places = if fate == Fate::Handled { [before, None] } else { [after, before] };
             let mut places = places.into_iter().flatten();
             if width <= LABEL + 2 && places.any(|x| self.canvas.label((x, y), line.clone())) {
                 return;

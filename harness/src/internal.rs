@@ -1,0 +1,5 @@
+//! What only Orrery's other crates need. Nothing here is promised: it can change or go in any release.
+
+pub use crate::find::sweep::report::slowest_recovery;
+pub use crate::view::events::messages::{Fate, Message, MessageLog};
+pub use crate::view::recording::expanded::{expanded_scenario, with_expanded_scenario};
