@@ -6,7 +6,7 @@ use crate::error::ScenarioErrors;
 use crate::overrides::Override;
 use crate::scenario::{Origin, Scenario};
 
-pub use crate::experiment::fault_model::{outside_fault_model, random_faults_of_sweep};
+pub use crate::experiment::fault_model::random_faults_of_sweep;
 pub use crate::scenario::Expansion;
 
 /// Like [`Scenario::case`], with the notes and the expanded document.

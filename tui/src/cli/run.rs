@@ -14,7 +14,6 @@ use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
 use orrery_harness::tell::{Explained, Narrative};
 use orrery_harness::text::shell_path;
 use orrery_harness::{Report, RunOptions, Verdict};
-use orrery_scenarios::internal::outside_fault_model;
 use serde::Serialize;
 
 use super::args::{Run, Tui};
@@ -172,7 +171,7 @@ fn check_faults(resolved: &Resolved, verdict: Verdict) -> Result<(), CliError> {
     if verdict == Verdict::Fail
         && case.bugs.is_empty()
         && let Some(option) =
-            outside_fault_model(scenario, overrides).iter().find_map(|it| it.option())
+            scenario.outside_fault_model(overrides).iter().find_map(|it| it.option())
     {
         Output::aside(&format!(
             "note: `--{option}` is outside the fault model of `{}`, so this can fail without a bug",

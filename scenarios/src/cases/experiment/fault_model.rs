@@ -59,16 +59,17 @@ pub fn random_faults_of_sweep(base: &Scenario, registry: &Registry) -> Vec<Overr
     if overrides.len() == 1 { vec![] } else { overrides }
 }
 
-/// The options among `overrides` under which even the correct protocol of a base can fail.
-pub fn outside_fault_model<'o>(base: &Scenario, overrides: &'o [Override]) -> Vec<&'o Override> {
-    let Some(exceeded) = base.exceeded_families(overrides) else { return vec![] };
-    let is_outside = |change: &&Override| {
-        base.families_of(change).iter().any(|family| exceeded.contains(family))
-    };
-    overrides.iter().filter(is_outside).collect()
-}
-
 impl Scenario {
+    /// The options among `overrides` under which even the correct protocol of this base can fail.
+    #[doc(hidden)]
+    pub fn outside_fault_model<'o>(&self, overrides: &'o [Override]) -> Vec<&'o Override> {
+        let Some(exceeded) = self.exceeded_families(overrides) else { return vec![] };
+        let is_outside = |change: &&Override| {
+            self.families_of(change).iter().any(|family| exceeded.contains(family))
+        };
+        overrides.iter().filter(is_outside).collect()
+    }
+
     /// The families that the fault model of this base lacks, and those whose limits the run exceeds. `None` for another scenario.
     fn exceeded_families(&self, overrides: &[Override]) -> Option<Vec<Family>> {
         if Catalogue::builtin().base(self.name())?.text() != self.text() {

@@ -1,7 +1,7 @@
 //! A correct protocol passes under every fault that its registered fault model allows.
 
 use orrery_harness::{Case, Verdict};
-use orrery_scenarios::internal::{outside_fault_model, random_faults_of_sweep};
+use orrery_scenarios::internal::random_faults_of_sweep;
 use orrery_scenarios::{Catalogue, registry};
 
 use super::overrides;
@@ -43,7 +43,7 @@ fn try_faults(name: &str, settings: &[&str], seed: u64) -> Option<(Verdict, bool
     let set = overrides(settings);
     let scenario = load(name);
     let case = scenario.case(&registry(), Some(seed), &set, &[]).ok()?;
-    Some((run(&case).verdict, outside_fault_model(&scenario, &set).is_empty()))
+    Some((run(&case).verdict, scenario.outside_fault_model(&set).is_empty()))
 }
 
 #[test]
@@ -86,7 +86,7 @@ fn a_failure_outside_the_model_is_blamed_on_its_option() {
     assert_eq!(fast_clock, Some((Verdict::Fail, false)));
 
     let set = overrides(&["faults.crash=n2@1s", "faults.partition=n1@2s..3s"]);
-    let outside: Vec<_> = outside_fault_model(&load("3pc"), &set);
+    let outside: Vec<_> = load("3pc").outside_fault_model(&set);
     assert_eq!(outside, [&set[1]]);
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use orrery_harness::{Case, RunOptions, Runner, Verdict};
-use orrery_scenarios::internal::{outside_fault_model, random_faults_of_sweep};
+use orrery_scenarios::internal::random_faults_of_sweep;
 use orrery_scenarios::{Catalogue, Override, Token, registry};
 use orrery_sim::step::Event;
 use proptest::prelude::*;
@@ -121,7 +121,7 @@ fn the_faults_of_a_run_are_those_that_were_typed() {
             let case = load(name).case(&registry(), Some(seed), &set, &[]);
             let (happened, verdict) = deeds(&case.map_err(|it| TestCaseError::fail(it.plain()))?);
             let typed: BTreeSet<Deed> = faults.iter().flat_map(Typed::deeds).collect();
-            if verdict == Verdict::Fail && !outside_fault_model(&load(name), &set).is_empty() {
+            if verdict == Verdict::Fail && !load(name).outside_fault_model(&set).is_empty() {
                 prop_assert!(happened.is_subset(&typed), "{happened:?}");
             } else {
                 prop_assert!(matches!(verdict, Verdict::Pass | Verdict::Unknown), "{verdict}");
