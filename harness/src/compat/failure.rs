@@ -1,5 +1,6 @@
 //! What a failure carries in its texts: its kind, and the handler and the events that its facts name.
 
+use orrery_sim::groups::Groups;
 use orrery_sim::world::Impurity;
 
 use crate::run::verdict::finding::{Fact, Finding};
@@ -163,6 +164,19 @@ impl Finding {
 }
 
 impl Report {
+    /// The report for people: the facts of its failure call the nodes of groups by their names.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_names(&self, groups: &Groups) -> Self {
+        let mut report = self.clone();
+        for fact in report.violation.iter_mut().flat_map(|failure| &mut failure.facts) {
+            if !Fact::decode(fact).is_quotation {
+                *fact = groups.with_names(fact).into();
+            }
+        }
+        report
+    }
+
     /// Why the run did not pass.
     pub(crate) fn finding(&self) -> Option<Finding> {
         self.violation.as_ref().map(Finding::from)

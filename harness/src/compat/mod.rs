@@ -5,6 +5,7 @@
 
 pub(crate) mod case;
 mod checks;
+mod counterexample;
 pub(crate) mod effect;
 pub(crate) mod fact;
 pub(crate) mod failure;

@@ -46,7 +46,7 @@ const HARNESS: Layers = &[
     "find::determinism",
     "find::inevitable",
     "find::search",
-    "find::counterexample",
+    "find::counterexample compat::counterexample",
     "find::sweep",
     "find::adversary",
     "find::saved",

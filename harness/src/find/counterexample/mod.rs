@@ -10,14 +10,13 @@ mod verdict;
 
 use std::cell::RefCell;
 
-use orrery_sim::EventTime;
 use orrery_sim::groups::Groups;
 
 use crate::compat::subject::Subject;
 use crate::run::protocol::definition::Definition;
 use crate::run::spec::case::{Case, CaseError};
-use crate::run::verdict::report::{Failure, FailureKind, Report};
-use crate::support::text::one_line;
+use crate::run::verdict::finding::Fact;
+use crate::run::verdict::report::Report;
 use crate::view::figure::Figure;
 use crate::view::trace::{self, Entry, Extras, LONGEST_TRACE, Notation, Outline, Story};
 
@@ -30,16 +29,16 @@ pub(crate) use verdict::unmarked_verdict;
 #[derive(Clone, Debug)]
 pub struct Counterexample {
     case: Case,
-    report: Report,
-    story: Story,
+    pub(crate) report: Report,
+    pub(crate) story: Story,
     groups: Groups,
     /// The parameters that differ from the defaults.
-    parameters: Vec<String>,
+    pub(crate) parameters: Vec<String>,
     /// What the reader must know to read the story.
     legend: Option<String>,
     /// Whether its heading has the numbers of nodes and events.
     pub(crate) tells_size: bool,
-    facts: Vec<String>,
+    pub(crate) facts: Vec<Fact>,
     /// `None` if all times keep their digits.
     times: Option<Times>,
     /// What somebody has asked for, if the run is an answer and no failure.
@@ -91,31 +90,6 @@ impl Counterexample {
         Self::told(subject, case, report, Extras::None, notation)
     }
 
-    /// Like [`of`](Self::of), with these `facts`. If there are `events`, the story is about them, and ends with the last one.
-    ///
-    /// # Errors
-    /// If the case cannot be run.
-    #[doc(hidden)]
-    pub fn around(
-        subject: &dyn Subject,
-        case: &Case,
-        report: &Report,
-        events: &[EventTime],
-        facts: Vec<String>,
-    ) -> Result<Self, CaseError> {
-        let mut told = report.clone();
-        if let Some(last) = events.iter().max() {
-            // A story shows the events that its failure cites.
-            told.violation = Some(Failure {
-                facts: events.iter().map(|event| format!("at {event}")).collect(),
-                event: last.number(),
-                ..Failure::new(FailureKind::Undecided, "", "")
-            });
-        }
-        let found = Self::of(subject, case, &told)?;
-        Ok(Self { report: report.with_names(&found.groups), facts, ..found })
-    }
-
     fn told(
         subject: &dyn Subject,
         case: &Case,
@@ -165,7 +139,7 @@ impl Counterexample {
             tells_size: true,
             times: None,
             sought: None,
-            facts: report.violation.iter().flat_map(Failure::plain_facts).cloned().collect(),
+            facts: plain_facts(report),
         }
     }
 
@@ -212,21 +186,11 @@ impl Counterexample {
     pub fn into_answer(self, sought: &str) -> Self {
         Self { sought: Some(self.groups.with_names(sought).into()), ..self }
     }
+}
 
-    /// Adds a fact below those of the failure.
-    #[doc(hidden)]
-    pub fn add_fact(&mut self, fact: &str) {
-        self.facts.push(one_line(&self.groups.with_names(fact)));
-    }
-
-    /// Rewrites the texts that come from programs, such as to remove temporary paths.
-    #[doc(hidden)]
-    pub fn rewrite(&mut self, rewritten: &dyn Fn(&str) -> String) {
-        let of_story = self.story.entries.iter_mut().flat_map(Entry::texts_mut);
-        for text in of_story.chain(&mut self.facts).chain(&mut self.parameters) {
-            *text = rewritten(text);
-        }
-    }
+/// The facts of the run's failure that are printed. A run that has passed has none.
+fn plain_facts(report: &Report) -> Vec<Fact> {
+    report.finding().map_or(vec![], |finding| finding.plain_facts().to_vec())
 }
 
 fn legend(definition: Option<&dyn Definition>, case: &Case, report: &Report) -> Option<String> {
@@ -235,9 +199,8 @@ fn legend(definition: Option<&dyn Definition>, case: &Case, report: &Report) -> 
         sentences.push("Other messages are lost or late.");
     }
     // The author of a scenario has written this name, but the author of a test has not.
-    let mut facts = report.violation.iter().flat_map(Failure::plain_facts);
     if definition.is_some_and(Definition::is_property_test)
-        && facts.any(|it| it.contains("`quiet`"))
+        && plain_facts(report).iter().any(|fact| fact.written.contains("`quiet`"))
     {
         sentences.push("`quiet` is the end of the faults.");
     }

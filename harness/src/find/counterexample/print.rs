@@ -94,7 +94,7 @@ impl Counterexample {
     }
 
     fn shown_facts(&self) -> Vec<Fact> {
-        let mut facts: Vec<_> = self.facts.iter().map(|fact| Fact::decode(fact)).collect();
+        let mut facts = self.facts.clone();
         if let Some(times) = &self.times {
             for fact in facts.iter_mut().filter(|fact| !fact.is_quotation) {
                 fact.text = times.shorten(&fact.text);
@@ -122,7 +122,7 @@ impl Counterexample {
     ) -> Vec<String> {
         let entries = &self.story.entries;
         let is_about_time = entries.iter().any(Entry::mentions_time)
-            || self.facts.iter().any(|fact| mentions_time(&Fact::decode(fact).text));
+            || self.facts.iter().any(|fact| mentions_time(&fact.text));
         let format = Format {
             width: style.width,
             has_lanes: style.has_lanes,

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use crate::run::verdict::finding::Fact;
+
 /// The decimals of a time as it prints itself, and those that are usually kept.
 const MICROS: usize = 6;
 const MILLIS: usize = 3;
@@ -15,8 +17,8 @@ pub(super) struct Times {
 
 impl Times {
     /// For a counterexample with these facts, and these texts in its story.
-    pub(super) fn new(facts: &[String], texts: &[&str]) -> Self {
-        let of_facts: Vec<_> = facts.iter().flat_map(|fact| numbers(fact)).collect();
+    pub(super) fn new(facts: &[Fact], texts: &[&str]) -> Self {
+        let of_facts: Vec<_> = facts.iter().flat_map(|fact| numbers(&fact.written)).collect();
         let all = texts.iter().flat_map(|text| numbers(text)).chain(of_facts.iter().copied());
         let close = all.filter(|number| of_facts.iter().any(|other| are_close(number, other)));
         Self { close_to_facts: close.map(|number| millis(number).into()).collect() }

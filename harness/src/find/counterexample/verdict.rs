@@ -52,7 +52,6 @@ pub(super) fn titled(
 
 /// The verdict for a released type that has its story only as text.
 pub(crate) fn unmarked_verdict(report: &Report) -> String {
-    let facts = report.violation.as_ref().map_or(&[][..], Failure::plain_facts);
-    let facts: Vec<_> = facts.iter().map(|fact| Fact::decode(fact)).collect();
+    let facts = super::plain_facts(report);
     rows(report, &facts, &Marks::new(), Style::PLAIN.width()).join("\n")
 }

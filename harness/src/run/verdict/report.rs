@@ -6,10 +6,8 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use orrery_sim::Violation;
-use orrery_sim::groups::Groups;
 use orrery_sim::ledger::{Counters, Ledger, MessageCount, Probes, Tally};
 
-use crate::run::verdict::finding::Fact;
 use crate::run::verdict::properties::{PropertyKind, PropertyResult};
 
 #[doc(hidden)]
@@ -178,19 +176,6 @@ pub struct Report {
 }
 
 impl Report {
-    /// The report for people: the facts of its failure call the nodes of groups by their names.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn with_names(&self, groups: &Groups) -> Self {
-        let mut report = self.clone();
-        for fact in report.violation.iter_mut().flat_map(|failure| &mut failure.facts) {
-            if !Fact::decode(fact).is_quotation {
-                *fact = groups.with_names(fact).into();
-            }
-        }
-        report
-    }
-
     /// The results that a report alone shows, for a run of which nothing else is known.
     pub(crate) fn properties(&self) -> Vec<PropertyResult> {
         let failure = self.violation.as_ref();

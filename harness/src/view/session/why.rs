@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::plan::ActionKind;
 
-use crate::run::verdict::finding::{Fact, Finding};
+use crate::run::verdict::finding::Finding;
 use crate::view::events::marks::{Mark, MarkKind};
 use crate::view::session::Session;
 
@@ -71,13 +71,15 @@ pub fn is_fault(mark: &Mark) -> bool {
 /// They need not be in the [`cone`]: a leader that lacks a committed entry has never heard of the commit. A fact cites
 /// an event as [`EventTime`](orrery_sim::EventTime) prints it: `n1 committed i2 at 0.456000s (#87)`.
 pub fn grounds(session: &dyn Session, event: u64) -> BTreeMap<u64, &str> {
-    let failure = session.report().violation.as_ref();
-    let failure = failure.filter(|failure| failure.event == event && !failure.is_goal());
     let mut grounds = BTreeMap::new();
-    for fact in failure.iter().flat_map(|failure| failure.plain_facts()) {
-        let named = Fact::decode(fact).events;
-        let earlier = named.into_iter().filter(|number| (1..event).contains(number));
-        grounds.extend(earlier.map(|number| (number, fact.as_str())));
+    let Some(failure) = &session.report().violation else { return grounds };
+    let finding = Finding::from(failure);
+    if finding.event != event || finding.is_goal() {
+        return grounds;
+    }
+    for (fact, written) in finding.plain_facts().iter().zip(failure.plain_facts()) {
+        let earlier = fact.events.iter().filter(|number| (1..event).contains(*number));
+        grounds.extend(earlier.map(|number| (*number, written.as_str())));
     }
     grounds
 }
