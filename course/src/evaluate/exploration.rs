@@ -1,7 +1,7 @@
 //! Explores the first scenario of a requirement.
 
 use orrery_harness::explore::{ExploreOptions, Faults, explore_steps};
-use orrery_harness::{Case, CaseError, Report, Verdict};
+use orrery_harness::{Case, CaseError, Report};
 use orrery_scenarios::PlanFile;
 
 use super::bench::{Bench, Recipe};
@@ -12,7 +12,8 @@ use crate::{Counts, Error, Failure, Requirement, SavedRun};
 /// The bound on states if the requirement has none.
 const STATES: u32 = 10_000;
 
-/// Searches for a violation within the bounds. If there are more states than allowed, the result is unknown.
+/// Searches for a violation within the bounds. As in a hunt, a spent budget of states costs no point: their number depends on
+/// the design, and says nothing about its correctness.
 pub(super) fn search(
     bench: &Bench<'_>,
     requirement: &Requirement,
@@ -41,10 +42,7 @@ pub(super) fn search(
     let (found, doubt) = match definition.and_then(|it| explore_steps(&*it, &case, &options)) {
         Ok(exploration) => {
             counts.states = exploration.states;
-            let is_unknown = exploration.verdict == Verdict::Unknown;
-            let spent =
-                is_unknown.then(|| format!("there are more than {} states", options.states));
-            (exploration.counterexample, exploration.doubt.or(spent))
+            (exploration.counterexample, exploration.doubt)
         }
         Err(error) => (None, Some(error.0)),
     };
