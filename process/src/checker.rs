@@ -214,7 +214,7 @@ impl Checker {
             .map_err(|error| format!("{} ({})", error.what, error.facts[0]))?;
         let limit = self.program.command.start_limit();
         process.send(question);
-        let answer = process.receive(self.program.command.deadline(limit));
+        let answer = self.program.command.allowance(limit).receive(&mut process);
         let printed = process.take_stderr();
         let line = answer.map_err(|silence| {
             let breach =

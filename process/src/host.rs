@@ -11,6 +11,7 @@ use orrery_harness::host::{Host, Hosting, Observed, Tape};
 use orrery_harness::report::{Failure, FailureKind};
 use orrery_harness::{Case, Definition, Report};
 use orrery_maelstrom::{EVERY_ECHO, Extent};
+use orrery_sandbox::internal::Stopwatch;
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::{Duration, DurationRange, Law, Node, NodeId, SimTime, World, WorldRef};
@@ -46,6 +47,9 @@ pub(crate) struct Shared {
     /// The moment after which no program is waited for.
     #[expect(clippy::disallowed_types, reason = "a submission has a limit of real time")]
     pub end: OnceLock<orrery_sandbox::Instant>,
+    /// They add up the time for which the processes of nodes and of checkers compute or sleep.
+    pub time_of_nodes: OnceLock<Stopwatch>,
+    pub time_of_checkers: OnceLock<Stopwatch>,
     /// Whether the limits are part of a task, so that a program fails at them.
     pub is_grading: AtomicBool,
 }
@@ -55,13 +59,13 @@ impl Shared {
         self.is_grading.load(Ordering::Relaxed)
     }
 
-    fn limited(&self, command: Command) -> Command {
-        Command { end: self.end.get().copied(), ..command }
+    fn limited(&self, command: Command, stopwatch: &OnceLock<Stopwatch>) -> Command {
+        Command { end: self.end.get().copied(), stopwatch: stopwatch.get().cloned(), ..command }
     }
 
     pub(crate) fn judges(&self, parameters: &Parameters, case: &Case) -> Result<Judges, String> {
         let checker = parameters.checker()?.map(|command| {
-            let command = self.limited(command);
+            let command = self.limited(command, &self.time_of_checkers);
             let mut programs = lock(&self.programs);
             let program = programs.entry((command.clone(), String::new()));
             Checker::new(program.or_insert_with(|| Checker::program(command)), parameters, case)
@@ -141,7 +145,8 @@ impl Processes {
     }
 
     fn program(&self, node: NodeId, names: &Names) -> Result<Arc<Program>, String> {
-        let command = self.shared.limited(self.parameters.command(node)?);
+        let command =
+            self.shared.limited(self.parameters.command(node)?, &self.shared.time_of_nodes);
         let config = &self.parameters.config_of_init(node, names);
         if self.parameters.real_time == Some(true) {
             #[cfg(not(target_family = "wasm"))]

@@ -86,6 +86,12 @@ pub use real_time::cancellation;
 #[doc(hidden)]
 pub use wasm::has_printed;
 
+/// What only Orrery's other crates need. Nothing here is promised: it can change or go in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::pool::{time_checkers, time_nodes};
+}
+
 /// The probe of a run in which a node or the checker used up its time or its memory.
 pub const AT_LIMIT: &str = orrery_harness::host::AT_LIMIT;
 

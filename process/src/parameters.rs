@@ -333,6 +333,7 @@ impl Parameters {
             is_lenient: self.as_maelstrom == Some(true),
             is_lab: self.lab_part().is_some(),
             end: None,
+            stopwatch: None,
         }
     }
 }

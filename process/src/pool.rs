@@ -5,6 +5,7 @@ use std::sync::atomic::Ordering;
 
 use orrery_harness::definition::erased;
 use orrery_harness::{Case, CaseError, Registry, RunOptions, Runner, Subject};
+use orrery_sandbox::internal::Stopwatch;
 use orrery_sim::context::Effect;
 use orrery_sim::ledger::Family;
 use orrery_sim::step::{Event, Outcome};
@@ -17,6 +18,16 @@ use crate::{slips, traffic};
 /// The processes of some runs. They end when the pool and its subjects are dropped.
 #[derive(Clone, Default)]
 pub struct Pool(Arc<Processes>);
+
+/// Adds to `stopwatch` the time for which the nodes of a new `pool` compute or sleep. Traced and embedded programs add none.
+pub fn time_nodes(pool: &Pool, stopwatch: &Stopwatch) {
+    pool.0.shared.time_of_nodes.get_or_init(|| stopwatch.clone());
+}
+
+/// The same for its checkers.
+pub fn time_checkers(pool: &Pool, stopwatch: &Stopwatch) {
+    pool.0.shared.time_of_checkers.get_or_init(|| stopwatch.clone());
+}
 
 impl Pool {
     /// A pool that waits for no program after `end`. A run that is not over by then reaches a limit.

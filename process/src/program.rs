@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 
+use orrery_sandbox::internal::{Allowance, Stopwatch};
 use orrery_sandbox::{Instant, Launch, Process, Silence};
 use orrery_sim::Duration;
 
@@ -19,7 +20,7 @@ const VERIFIED: usize = 10_000;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Command {
     pub launch: Launch,
-    /// The real time that a turn may take.
+    /// The real time for which a program may compute or sleep in one turn.
     pub turn_limit: Duration,
     /// Whether replies that no client waits for are ignored.
     pub is_lenient: bool,
@@ -27,6 +28,8 @@ pub(crate) struct Command {
     pub is_lab: bool,
     /// The moment after which no answer is awaited.
     pub end: Option<Instant>,
+    /// It adds up the time for which the processes compute or sleep.
+    pub stopwatch: Option<Stopwatch>,
 }
 
 impl Command {
@@ -53,10 +56,10 @@ impl Command {
         self.launch.limits.line.saturating_mul(16)
     }
 
-    /// The moment until which an answer may take `limit`.
-    pub(crate) fn deadline(&self, limit: Duration) -> Instant {
-        let due = deadline(limit);
-        self.end.map_or(due, |end| end.min(due))
+    /// The time for an answer that may take `limit`.
+    pub(crate) fn allowance(&self, limit: Duration) -> Allowance<'_> {
+        let limit = std::time::Duration::from_nanos(limit.as_nanos());
+        Allowance::new(limit, self.end, self.stopwatch.as_ref())
     }
 
     /// The breach of a program whose runs have used up their real time.
@@ -76,9 +79,11 @@ impl Command {
         limit: Duration,
         is_last: fn(&Line) -> bool,
     ) -> Output {
-        let (mut output, mut bytes, end) = (Output::default(), 0, self.deadline(limit));
+        let mut output = Output::default();
+        let mut bytes = 0;
+        let mut allowance = self.allowance(limit);
         while output.breach.is_none() && !output.lines.last().is_some_and(is_last) {
-            match process.receive(end) {
+            match allowance.receive(process) {
                 Ok(text) if bytes > self.turn_bytes() => {
                     let breach = Breach::too_much_output(self.turn_bytes(), "in one turn");
                     output = Output::of_breach(breach.quoting("it wrote", text));

@@ -22,6 +22,7 @@
 
 #[cfg(any(unix, windows))]
 mod native;
+mod own_time;
 #[cfg(target_family = "wasm")]
 pub mod page;
 #[cfg(unix)]
@@ -44,6 +45,12 @@ pub use unix::allow_tracing;
 pub use unix::{Cleanup, gaps, restricts_reads, share, software_with};
 #[cfg(windows)]
 pub use windows::{Cleanup, gaps, restricts_reads, share};
+
+/// What only Orrery's other crates need. Nothing here is promised: it can change or go in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::own_time::{Allowance, Stopwatch};
+}
 
 /// The program that the command `python3` stands for. Windows has it under other names.
 pub fn python() -> PathBuf {

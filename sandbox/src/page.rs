@@ -171,6 +171,18 @@ impl Process {
         })
     }
 
+    /// A page cannot measure a program, so a timeout uses up all of `longest`.
+    pub(crate) fn receive_measured(
+        &mut self,
+        longest: Duration,
+        end: Instant,
+    ) -> (Result<String, Silence>, Option<Duration>) {
+        let deadline = end.min(Instant::now() + longest);
+        let result = self.receive(deadline);
+        let is_timeout = matches!(result, Err(Silence::Timeout { .. }));
+        (result, if is_timeout { Some(longest) } else { None })
+    }
+
     /// Whether standard output other than white space is buffered.
     pub fn has_output(&self) -> bool {
         self.lines.iter().any(|line| !line.trim().is_empty())

@@ -4,6 +4,7 @@ pub(crate) mod environment;
 pub(crate) mod folder;
 mod lines;
 mod process;
+pub(crate) mod sampling;
 
 use std::hash::{BuildHasher, RandomState};
 

@@ -5,6 +5,7 @@ use std::process::Child;
 use std::time::{Duration, Instant};
 
 use super::lines::{Lines, Tail};
+use super::sampling::Sampling;
 use super::system::pipes::{self, Interest, Pipes};
 use super::system::{self, Enclosure};
 use super::{environment, size};
@@ -34,6 +35,7 @@ pub struct Process {
     next_exit_check: Instant,
     closed_at: Option<Instant>,
     ended: Option<String>,
+    pub(super) sampling: Sampling,
     enclosure: Enclosure,
 }
 
@@ -81,6 +83,7 @@ impl Process {
             next_exit_check: Instant::now(),
             closed_at: None,
             ended: None,
+            sampling: Sampling::default(),
             enclosure,
         })
     }
@@ -194,6 +197,10 @@ impl Process {
     /// Empties the folder and renews the CPU time, for another run. Buffered lines stay.
     pub fn reset(&mut self) {
         self.enclosure.reset();
+    }
+
+    pub(super) fn id(&self) -> u32 {
+        self.child.id()
     }
 
     fn has_news(&self) -> bool {

@@ -3,9 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::os::unix::fs::DirEntryExt;
+use std::path::Path;
+use std::time::Duration;
 
-use rustix::param::page_size;
+use rustix::param::{clock_ticks_per_second, page_size};
 use rustix::process::{RawPid, getpid};
+
+use crate::native::sampling::Activity;
 
 #[derive(Default)]
 pub(super) struct Usage {
@@ -34,7 +38,7 @@ impl Census {
                 self.unrelated.insert(identity);
                 continue;
             }
-            let Some(Status { parent, group, usage }) = Status::of(pid) else { continue };
+            let Some(Status { parent, group, usage, .. }) = Status::of(pid) else { continue };
             if pid != group && wanted(group) {
                 let total = usages.entry(group).or_default();
                 total.threads += usage.threads;
@@ -54,7 +58,29 @@ pub(super) fn is_possible() -> bool {
     Status::of(getpid().as_raw_pid()).is_some_and(|status| status.usage.memory > 0)
 }
 
+/// What a process and its descendants do, if this system reports that.
+pub(crate) fn activity(process: u32) -> Option<Activity> {
+    let root = process.try_into().ok()?;
+    let mut ticks = Status::of(root)?.usage.ticks;
+    let mut is_asleep = true;
+    let mut pending = vec![root];
+    while let Some(pid) = pending.pop() {
+        for thread in fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten() {
+            is_asleep &= Status::read(&thread.path()).is_some_and(|status| status.is_asleep);
+            let children = fs::read_to_string(thread.path().join("children")).unwrap_or_default();
+            for child in children.split_whitespace().flat_map(str::parse) {
+                ticks += Status::of(child).map_or(0, |status| status.usage.ticks);
+                pending.push(child);
+            }
+        }
+    }
+    let processor_time = Duration::from_millis(ticks * 1_000 / clock_ticks_per_second());
+    Some(Activity { processor_time, is_asleep })
+}
+
 struct Status {
+    /// Whether it neither runs, nor waits for a processor or a disk.
+    is_asleep: bool,
     parent: RawPid,
     group: RawPid,
     usage: Usage,
@@ -62,12 +88,18 @@ struct Status {
 
 impl Status {
     fn of(pid: RawPid) -> Option<Self> {
-        let bytes = fs::read(format!("/proc/{pid}/stat")).ok()?;
+        Self::read(Path::new(&format!("/proc/{pid}")))
+    }
+
+    /// `folder` is that of a process or of a thread.
+    fn read(folder: &Path) -> Option<Self> {
+        let bytes = fs::read(folder.join("stat")).ok()?;
         let text = String::from_utf8_lossy(&bytes);
         // The numbers are those of proc_pid_stat(5). Field 2 is a name, which may hold any byte.
         let fields: Vec<&str> = text.rsplit_once(')')?.1.split_whitespace().collect();
         let field = |number: usize| fields.get(number - 3)?.parse::<u64>().ok();
         Some(Self {
+            is_asleep: !["R", "D"].contains(fields.first()?),
             parent: field(4)?.try_into().ok()?,
             group: field(5)?.try_into().ok()?,
             usage: Usage {

@@ -12,6 +12,7 @@ mod program;
 mod readable;
 mod spawn;
 
+pub(crate) use census::activity;
 #[cfg(target_os = "linux")]
 pub use confine::dumpable::allow_tracing;
 pub use enclosure::Cleanup;

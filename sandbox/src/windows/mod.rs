@@ -61,3 +61,8 @@ pub fn restricts_reads() -> bool {
 
 /// Does nothing, because processes have the user of this program.
 pub fn share(_folder: &Path) {}
+
+/// Returns `None`, so the whole time of a wait counts as the own time of the process.
+pub(crate) const fn activity(_process: u32) -> Option<crate::native::sampling::Activity> {
+    None
+}

@@ -7,6 +7,7 @@ mod isolation;
 mod lifetime;
 mod limits;
 mod lines;
+mod own_time;
 mod reads;
 mod starting;
 mod support;
