@@ -137,6 +137,10 @@ fn entry(row: &Row, fault: Option<&Fault>, moment: &Moment, told: &Told) -> Entr
 
 /// The events around the failure of one server.
 fn choose(moments: &Moments, failure: &Failure) -> BTreeSet<u64> {
+    // The failure states the size, which no single event explains.
+    if failure.rule == rules::LOG_BOUNDED.name {
+        return BTreeSet::new();
+    }
     let named = failure.facts.first().and_then(|fact| fact.split(' ').next()?.parse().ok());
     let culprit = named.or_else(|| moments.get(&failure.event)?.node);
     // The story of a deadlock ends where it begins.
@@ -152,15 +156,9 @@ fn choose(moments: &Moments, failure: &Failure) -> BTreeSet<u64> {
             .take(count)
             .collect()
     };
-    let is_stuck = [
-        rules::LEADER_ELECTED,
-        rules::CATCH_UP,
-        rules::LOG_TRIMMED,
-        rules::LOG_BOUNDED,
-        rules::NO_STORM,
-    ]
-    .iter()
-    .any(|rule| rule.name == failure.rule);
+    let is_stuck = [rules::LEADER_ELECTED, rules::CATCH_UP, rules::LOG_TRIMMED, rules::NO_STORM]
+        .iter()
+        .any(|rule| rule.name == failure.rule);
     let messages = last(MESSAGES, &|it| it.from.is_some() && it.node == culprit);
     // A response is told with its request.
     let causes = messages.iter().filter_map(|event| {

@@ -130,7 +130,8 @@ fn each_rule_holds_for_the_service_and_fails_for_its_twin() {
         ["(*Server).apply at toy/server.go:", "client 1 calls", "the panic is in this call"];
     lab.fails("panics", &[&put], "No Panic", &cited);
     lab.fails("storms", &[&put], "No Storm", &["times n1 -> n3 Ping"]);
-    lab.fails("grows", &[&put], "The Log Is Bounded", &["its state has 8001 bytes"]);
+    let text = lab.fails("grows", &[&put], "The Log Is Bounded", &["its state has 8001 bytes"]);
+    assert!(!text.contains('#'), "{text}");
 }
 
 #[test]
@@ -185,6 +186,18 @@ fn a_lab_in_a_gopath_must_apply_both_of_two_equal_appends() {
     let test = "export XDG_STATE_HOME=$PWD/state; cd kvraft; orrery test service --seeds 1";
     let text = folder.run(test, 1, &["a write is missing that equals the one before it"]);
     assert!(!text.contains("a bug in Raft"), "{text}");
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn a_lab_must_apply_both_of_two_equal_puts() {
+    let folder = Folder::new("kv-puts", FIXTURE);
+    let test = "export XDG_STATE_HOME=$PWD/state; cd kvsrv; orrery test --seeds 1";
+    // This server then takes only an equal Put for a retry.
+    folder.run(r#"sed -i.old 's/isKnown &&/false \&\& isKnown \&\&/' toy/server.go"#, 0, &[]);
+    folder.run(test, 1, &["a write is missing that equals the one before it", "Put"]);
+    folder.run("sed -i.old 's/action.Text != old.Put/true/' toy/server.go", 0, &[]);
+    folder.run(test, 0, &[]);
 }
 
 #[test]

@@ -58,15 +58,28 @@ fn without_order(calls: &[&Call], last: &Call) -> Violation {
     )
 }
 
-/// Finds two equal Appends of which a read shows only one.
+/// Finds two equal writes of which a read shows only the first.
 fn missed_twin(calls: &[&Call], last: &Call) -> Option<Violation> {
-    let is_due = |call: &&&Call| call.is(Method::Append) && call.precedes(last);
-    calls.iter().filter(is_due).find_map(|first| {
-        let second = calls.iter().filter(is_due).find(|it| it.is_twin_of(first) && first.precedes(it))?;
-        let problem = "a write is missing that equals the one before it: only the number of a request shows a retry";
-        (last.occurrences_of(first) == 1)
-            .then(|| violation(rules::LINEARIZABLE, problem, &[first, second, last]))
-    })
+    let problem = "a write is missing that equals the one before it: only the number of a request shows a retry";
+    let due = || calls.iter().filter(|call| call.is_successful_write() && call.precedes(last));
+    for first in due() {
+        let Some(second) = due().find(|call| call.is_twin_of(first) && first.precedes(call)) else {
+            continue;
+        };
+        if second.is(Method::Append) {
+            if last.occurrences_of(first) == 1 {
+                return Some(violation(rules::LINEARIZABLE, problem, &[first, second, last]));
+            }
+            continue;
+        }
+        // The second Put should have replaced the write between the two.
+        let is_between = |call: &Call| first.precedes(call) && call.precedes(second);
+        if let Some(between) = due().find(|call| is_between(call) && last.occurrences_of(call) > 0)
+        {
+            return Some(violation(rules::LINEARIZABLE, problem, &[first, between, second, last]));
+        }
+    }
+    None
 }
 
 pub(super) fn violation(rule: &Rule, problem: &str, cited: &[&Call]) -> Violation {

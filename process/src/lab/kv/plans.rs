@@ -9,9 +9,13 @@ use crate::lab::{Lab, Layout, Part, storm};
 pub(super) const MAX_RAFT_STATE: u64 = 1_000;
 /// In the sharded lab, the first change moves the shards of three of these.
 const KEYS: [&str; 4] = ["a", "b", "c", "d"];
-pub(super) const KEY_OF_EQUAL_WRITES: &str = "same";
-/// The clients up to this one have clerks.
+pub(super) const KEY_OF_EQUAL_APPENDS: &str = "same";
+pub(super) const KEY_OF_EQUAL_PUTS: &str = "twice";
+/// The clients up to this one make the drawn operations.
 const CLERKS: u64 = 4;
+/// These make only the equal Puts and the write between them, so no other request separates the two.
+const REPEATER: u64 = 5;
+const OVERWRITER: u64 = 6;
 const CONTROLLERS: [u64; 2] = [8, 9];
 
 /// The families of faults that a run has.
@@ -55,7 +59,11 @@ pub(in crate::lab) fn scenario(layout: &Layout, part: Part, seed: u64) -> String
     let mut run = Run { plan, keys, clients: format!("n{}", servers + 1), values: 0 };
     run.operations();
     if seed == 0 {
-        run.equal_writes();
+        // A lock's writes are the solution's own.
+        if part != Part::Lock {
+            run.equal_appends();
+            run.equal_puts();
+        }
     } else {
         let mut families = Families::of(seed);
         // The server of 2024 must forget old requests to save memory. A replaced controller is silent until the last part.
@@ -139,16 +147,28 @@ impl Run {
     }
 
     /// A client makes the same Append twice in a row, which is no retry. It has a key of its own, so that no Put hides a loss.
-    fn equal_writes(&mut self) {
-        if self.plan.part == Part::Lock {
-            return;
-        }
+    fn equal_appends(&mut self) {
         let time = self.plan.end / 2;
-        let key = format!(r#", key = "{KEY_OF_EQUAL_WRITES}""#);
+        let key = format!(r#", key = "{KEY_OF_EQUAL_APPENDS}""#);
         for _ in 0..2 {
             self.ask(time, "append", 1, &format!(r#"{key}, value = "<0>""#));
         }
         self.ask(time, "get", 1, &key);
+    }
+
+    /// A client makes the same Put twice in a row. The second has a visible effect only because another client writes between them.
+    fn equal_puts(&mut self) {
+        let first = self.plan.end / 2;
+        let gap = self.plan.end / 6;
+        let key = format!(r#", key = "{KEY_OF_EQUAL_PUTS}""#);
+        let repeated = format!(r#"{key}, value = "<{}>""#, self.values + 1);
+        let other = format!(r#"{key}, value = "<{}>""#, self.values + 2);
+        self.values += 2;
+        self.ask(first, "put", REPEATER, &repeated);
+        // In the labs with versions, only an append reads the version that its Put needs.
+        self.ask(first + gap, "append", OVERWRITER, &other);
+        self.ask(first + 2 * gap, "put", REPEATER, &repeated);
+        self.ask(first + 2 * gap, "get", REPEATER, &key);
     }
 
     fn reconfigure(&mut self, time: u64) {

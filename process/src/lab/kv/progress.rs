@@ -9,7 +9,7 @@ use serde::Serialize;
 
 use super::CLIENTS;
 use super::calls::{Call, Calls, Method};
-use super::plans::{KEY_OF_EQUAL_WRITES, MAX_RAFT_STATE};
+use super::plans::{KEY_OF_EQUAL_APPENDS, KEY_OF_EQUAL_PUTS, MAX_RAFT_STATE};
 use crate::lab::progress::{PATIENCE, is_calm};
 use crate::lab::server::{self, Note};
 use crate::lab::{Part, rules, stacks};
@@ -86,7 +86,9 @@ impl Progress {
                 && calm.settled.is_some_and(|settled| call.invoked.time >= settled)
                 && (call.is(Method::Get) || call.is(Method::Acquire))
             {
-                calm.read_keys.extend(call.invocation.key.filter(|key| key != KEY_OF_EQUAL_WRITES));
+                let is_drawn =
+                    |key: &String| key != KEY_OF_EQUAL_APPENDS && key != KEY_OF_EQUAL_PUTS;
+                calm.read_keys.extend(call.invocation.key.filter(is_drawn));
             }
         }
         if !self.is_reached {

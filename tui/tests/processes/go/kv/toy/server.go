@@ -34,6 +34,8 @@ type Cell struct {
 	Text    string
 	Version rpc.Tversion
 	Err     rpc.Err
+	// Put is the text of the last Overwrite.
+	Put string
 }
 
 type Server struct {
@@ -115,7 +117,10 @@ func (s *Server) apply(request Request) Cell {
 			old.Err = "ErrVersion"
 		}
 	case Overwrite:
-		next.Text = action.Text
+		if action.Text != old.Put {
+			next.Text = action.Text
+			next.Put = action.Text
+		}
 	case Extend:
 		if before, _, isKnown := strings.Cut(old.Text, action.Text); isKnown && request.Key != "repeats" {
 			old.Text = before
