@@ -12,7 +12,7 @@ use toml::de::{DeTable, DeValue, Deserializer, ValueDeserializer};
 
 use crate::assignment::{Corners, Hunt, Spec};
 use crate::results::{Evaluation, Judged};
-use crate::{Assignment, DetailedResults, Failure, Results};
+use crate::{Assignment, DetailedResults, Failure, Outcome, Results};
 
 /// The keys that a `Requirement` lacks, by its name.
 #[derive(Clone, Debug, Default)]
@@ -75,15 +75,20 @@ const SLIP: &str = "a common mistake: ";
 /// The same in the saved results of earlier releases.
 const RELEASED_SLIP: &str = "a usual slip: ";
 
+impl Judged {
+    /// The outcome, with the slips among the facts of its failure.
+    pub(crate) fn released(&self) -> Outcome {
+        let mut outcome = self.outcome.clone();
+        if let Some(failure) = &mut outcome.failure {
+            failure.facts.extend(self.slips.iter().map(|slip| format!("{SLIP}{slip}")));
+        }
+        outcome
+    }
+}
+
 impl From<Evaluation> for Results {
     fn from(Evaluation { assignment, requirements, .. }: Evaluation) -> Self {
-        let released = |Judged { mut outcome, slips, .. }| {
-            if let Some(failure) = &mut outcome.failure {
-                failure.facts.extend(slips.iter().map(|slip| format!("{SLIP}{slip}")));
-            }
-            outcome
-        };
-        Self { assignment, requirements: requirements.into_iter().map(released).collect() }
+        Self { assignment, requirements: requirements.iter().map(Judged::released).collect() }
     }
 }
 

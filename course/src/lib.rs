@@ -33,6 +33,7 @@ mod skeleton;
 mod solutions;
 mod strength;
 mod submission;
+mod time_limit;
 mod working_folder;
 #[doc(hidden)]
 pub mod zip;

@@ -34,6 +34,13 @@ impl Evaluation {
     pub(crate) fn is_out_of_time(&self) -> bool {
         self.requirements.iter().any(|judged| judged.is_out_of_time)
     }
+
+    /// The results without the requirements that the time limit has cut short.
+    pub(crate) fn decided(&self) -> Results {
+        let decided = self.requirements.iter().filter(|judged| !judged.is_out_of_time);
+        let requirements = decided.map(Judged::released).collect();
+        Results { assignment: self.assignment.clone(), requirements }
+    }
 }
 
 /// All that an evaluation finds for one requirement.

@@ -12,7 +12,7 @@ use toml::de::{DeTable, DeValue};
 use super::{Assignment, HANDOUT, MANIFEST, TESTS, builtin};
 use crate::{Error, Marker, files};
 
-/// What a new edition has added to some assignments.
+/// What a new edition has changed in some assignments.
 struct Change {
     /// For each of them, the values that its requirements had before.
     earlier_values: &'static str,
@@ -20,14 +20,28 @@ struct Change {
     sections: &'static [&'static str],
     /// The new parts of manifests: how each begins, and what follows it.
     keys: &'static [(&'static str, &'static str)],
+    /// What the edition has deleted from manifests.
+    deletions: &'static [Deletion],
+    /// Whether it is the first edition with calm corners.
+    adds_calm_corners: bool,
+}
+
+/// A part of an earlier manifest.
+struct Deletion {
+    assignment: &'static str,
+    text: &'static str,
+    /// The text that followed it, and that is still there.
+    next: &'static str,
 }
 
 /// The oldest is first.
-static CHANGES: [Change; 2] = [
+static CHANGES: [Change; 3] = [
     Change {
         earlier_values: include_str!("before-long-runs.toml"),
         sections: &["Long runs"],
         keys: &[("\n[[requirements]]\nname = \"old-age\"", "\n[rules")],
+        deletions: &[],
+        adds_calm_corners: false,
     },
     Change {
         earlier_values: include_str!("before-limits.toml"),
@@ -37,6 +51,26 @@ static CHANGES: [Change; 2] = [
             ("\ncorners = ", "\n"),
             ("\n[[requirements]]\nname = \"commits\"", "\n[rules"),
         ],
+        deletions: &[],
+        adds_calm_corners: false,
+    },
+    Change {
+        earlier_values: include_str!("before-reruns.toml"),
+        sections: &["Duplicates"],
+        keys: &[("\n[reruns]", "\n[")],
+        deletions: &[
+            Deletion {
+                assignment: "raft",
+                text: include_str!("every-order.toml"),
+                next: "\n[[requirements]]\nname = \"replication\"",
+            },
+            Deletion {
+                assignment: "raft",
+                text: ", \"every-order\"",
+                next: "]\n\n[rules.Progress]",
+            },
+        ],
+        adds_calm_corners: true,
     },
 ];
 
@@ -130,6 +164,10 @@ impl Assignment {
                     remove_section(&mut manifest, start, next);
                 }
             }
+            for deletion in change.deletions.iter().filter(|deletion| deletion.assignment == name) {
+                let index = manifest.find(deletion.next).expect("both editions have it");
+                manifest.insert_str(index, deletion.text);
+            }
             for (requirement, keys) in values {
                 for (key, value) in keys.as_table().into_iter().flatten() {
                     let place =
@@ -142,6 +180,9 @@ impl Assignment {
         files.insert(MANIFEST.into(), manifest.into());
 
         let mut earlier = Self::parse(name, None, files)?;
+        if changes.iter().any(|(change, _)| change.adds_calm_corners) {
+            earlier.remove_calm_corners();
+        }
         let unused: Vec<_> = earlier.unused_scenarios().into_iter().map(String::from).collect();
         // A checker goes with the last scenario.
         let has_tests = earlier.named_scenarios().iter().any(|path| path.starts_with(TESTS));

@@ -6,6 +6,7 @@ mod edition;
 mod handed_out;
 mod hidden;
 mod requirement;
+mod reruns;
 mod rules;
 mod systems;
 mod validate;
@@ -85,11 +86,15 @@ pub struct Assignment {
     shared: BTreeMap<String, String>,
     #[serde(default)]
     limits: corners::Limits,
+    reruns: Option<reruns::Reruns>,
     #[serde(skip)]
     pub(crate) additions: Additions,
     /// The scenarios that are generated from the limits.
     #[serde(skip)]
     corner_names: BTreeSet<String>,
+    /// Those of them that no requirement has among its `scenarios`.
+    #[serde(skip)]
+    calm_corners: Vec<corners::CalmCorner>,
     /// The hidden scenarios, by requirement. They are not among its `scenarios`.
     #[serde(skip)]
     hidden: BTreeMap<String, Vec<String>>,

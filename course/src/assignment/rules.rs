@@ -17,6 +17,8 @@ pub(super) struct Rule {
     /// The requirements whose own title and hints are about this rule.
     #[serde(default)]
     pub except: Vec<String>,
+    /// `false` if no sequence of events explains a violation, as with a limit on a size.
+    trace: Option<bool>,
 }
 
 impl Assignment {
@@ -34,6 +36,12 @@ impl Assignment {
             _ if is_of_search || failure.is_cut_short() => None,
             _ => Some(&outcome.title),
         }
+    }
+
+    /// Whether the failing run is shrunk, and its events are shown.
+    pub(crate) fn shows_trace_of(&self, failure: &Failure) -> bool {
+        let rule = failure.rule.as_ref().and_then(|name| self.rules.get(name));
+        rule.and_then(|rule| rule.trace).unwrap_or(true)
     }
 
     /// The hint of the violated rule, if the requirement's own hints are about another one.

@@ -94,8 +94,26 @@ pub(super) fn assignment(assignment: &Assignment) -> Result<(), Mistake> {
             });
         }
     }
+    reruns(assignment)?;
     manual_requirements(assignment)?;
     starter_files(assignment)
+}
+
+fn reruns(assignment: &Assignment) -> Result<(), Mistake> {
+    let Some(reruns) = &assignment.reruns else { return Ok(()) };
+    ensure(reruns.seeds > 0, "reruns.seeds", "write a number from 1")?;
+    ensure(!reruns.set.is_empty(), "reruns.set", "write an override such as `link.fifo=false`")?;
+    for (index, name) in reruns.scenarios.iter().enumerate() {
+        let path = format!("reruns.scenarios.{index}");
+        let message = "students can read this list: name a scenario in tests/";
+        ensure(!name.starts_with(HIDDEN), &path, message)?;
+        let is_rerun = assignment.requirements.iter().any(|requirement| {
+            requirement.scenarios.contains(name)
+                && assignment.reruns_of(requirement, name).is_some()
+        });
+        ensure(is_rerun, &path, "name a scenario of a requirement with `kind = \"safety\"`")?;
+    }
+    Ok(())
 }
 
 fn commands(assignment: &Assignment) -> Result<(), Mistake> {

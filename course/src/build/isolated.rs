@@ -1,19 +1,20 @@
 //! Runs a build without the network, and without access to other files than its own and installed software.
-#![expect(clippy::disallowed_types, reason = "only the wall clock can tell that a compiler hangs")]
 
 use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use orrery_sandbox::{Instant, Launch, Limits, Process, Reads, Silence};
+use orrery_sandbox::internal::Allowance;
+use orrery_sandbox::{Launch, Limits, Process, Reads, Silence};
 
 use super::{ENVIRONMENT, QUOTED, relative};
 use crate::files::Files;
 use crate::project::{self, Keep, PLACEHOLDER};
 use crate::submission::BUILD;
+use crate::time_limit::TimeLimit;
 use crate::{Assignment, Built, Error, Submission};
 
-/// The wall-clock timeout of a build. A busy compiler reaches its limit of CPU time first.
+/// The time for which a build may compute or sleep. A busy compiler reaches its limit of CPU time first.
 const PATIENCE: Duration = Duration::from_mins(10);
 /// The folder of a build has the name under which a simulated machine shows it.
 const APP: &str = "app";
@@ -74,8 +75,7 @@ impl ToolFailure {
 pub(crate) struct Builder<'a> {
     /// The lecturer's files. They stay unreadable even if they are in a folder of installed software.
     pub private: &'a [PathBuf],
-    /// The end of the submission's time limit.
-    pub end: Option<Instant>,
+    pub time_limit: Option<TimeLimit<'a>>,
 }
 
 impl Builder<'_> {
@@ -153,11 +153,12 @@ impl Builder<'_> {
         project::write_for_build(&folder, files)?;
         process.send("");
 
-        let latest = Instant::now() + PATIENCE;
-        let deadline = self.end.map_or(latest, |end| end.min(latest));
+        let end = self.time_limit.map(|limit| limit.end);
+        let own_time = self.time_limit.map(|limit| limit.own_time);
+        let mut allowance = Allowance::new(PATIENCE, end, own_time);
         let mut printed = VecDeque::new();
         let ending = loop {
-            match process.receive(deadline) {
+            match allowance.receive(&mut process) {
                 Err(Silence::Ended { how, .. }) => break Some(how),
                 Err(Silence::Timeout { .. }) => break None,
                 Ok(line) if !line.starts_with("Picked up JAVA") => quote(&mut printed, line),

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use orrery_harness::{Case, Registry, Subject};
+use orrery_process::internal::{time_checkers, time_nodes};
 use orrery_process::{Pool, traces};
 use orrery_scenarios::{Override, Scenario, Token};
 
@@ -13,6 +14,7 @@ use super::source::Source;
 use super::{Observer, Options};
 use crate::assignment::Answer;
 use crate::build::relative;
+use crate::time_limit::TimeLimit;
 use crate::{Assignment, Built, Error, Failure, Language, Requirement};
 
 /// The state that the requirements of one evaluation share.
@@ -28,8 +30,7 @@ pub(super) struct Bench<'a> {
     pub tests: &'a Path,
     pub options: Options<'a>,
     pub observer: &'a dyn Observer,
-    /// The end of the time limit, if there is one.
-    pub end: Option<orrery_sandbox::Instant>,
+    pub time_limit: Option<TimeLimit<'a>>,
 }
 
 /// The description of a run, with the same information as its token.
@@ -71,19 +72,27 @@ impl<'a> Bench<'a> {
             observer: &(),
             tests,
             options: *options,
-            end: None,
+            time_limit: None,
         }
     }
 
     /// A bench that shares no process with this one. A process that is reused keeps its code and its global variables.
     pub(super) fn with_new_processes(&self) -> Self {
-        let pool = self.end.map_or_else(Pool::default, Pool::until).for_grading();
+        let pool = self.time_limit.map_or_else(Pool::default, |limit| Pool::until(limit.end));
+        let pool = pool.for_grading();
+        if let Some(limit) = self.time_limit {
+            match self.assignment.answer {
+                Answer::Node => time_nodes(&pool, limit.own_time),
+                Answer::Checker => time_checkers(&pool, limit.own_time),
+                Answer::Run => {}
+            }
+        }
         let registry = pool.add_to(self.registry.clone());
         Self { registry, pool, shared_runs: SharedRuns::default(), ..*self }
     }
 
     pub(super) fn is_in_time(&self) -> bool {
-        self.end.is_none_or(|end| orrery_sandbox::Instant::now() < end)
+        self.time_limit.is_none_or(|limit| !limit.has_ended())
     }
 
     pub(super) fn scenarios(&self, requirement: &Requirement) -> Result<Vec<Scenario>, Error> {
@@ -108,11 +117,12 @@ impl<'a> Bench<'a> {
             }
         }
         let mut recipes = Vec::new();
-        for (scenario, seed) in self.seeded(requirement, scenarios) {
+        for Recipe { scenario, seed, overrides: of_rerun } in self.seeded(requirement, scenarios) {
             // A newer kernel has faults that the author has never tried on a correct solution.
             let mut overrides = Vec::from_iter(scenario.kernel_if_unnamed());
             overrides.extend(scenario.isolation_if_unnamed());
             overrides.extend_from_slice(&requirement.set);
+            overrides.extend(of_rerun);
             let recipe = Recipe { scenario, seed, overrides };
             let mut recipe = self.with_programs(recipe, command);
             if scenario.protocol() == "linux" {
@@ -128,21 +138,30 @@ impl<'a> Bench<'a> {
         Ok(recipes)
     }
 
-    /// Each written scenario with each seed, and then the corners. A corner gets one of the requirement's number of seeds.
-    fn seeded<'s>(
-        &self,
-        requirement: &Requirement,
-        scenarios: &'s [Scenario],
-    ) -> Vec<(&'s Scenario, u64)> {
+    /// Each written scenario with each seed, then their reruns, and then the corners.
+    ///
+    /// Reruns and corners need only a few of the requirement's number of seeds. They are repeated for each further such group.
+    fn seeded<'s>(&self, requirement: &Requirement, scenarios: &'s [Scenario]) -> Vec<Recipe<'s>> {
         let seeds = (self.options.seeds)(requirement);
+        let groups = || seeds.chunks(requirement.seeds.max(1) as usize);
         let (corners, written): (Vec<_>, Vec<_>) =
             scenarios.iter().partition(|scenario| self.assignment.is_corner(scenario.name()));
+        let plain = |scenario, seed| Recipe { scenario, seed, overrides: vec![] };
         let mut all = vec![];
         for seed in &seeds {
-            all.extend(written.iter().map(|scenario| (*scenario, *seed)));
+            all.extend(written.iter().map(|scenario| plain(*scenario, *seed)));
         }
-        for group in seeds.chunks(requirement.seeds.max(1) as usize) {
-            all.extend(corners.iter().copied().zip(group.iter().copied().cycle()));
+        for scenario in written {
+            let Some(reruns) = self.assignment.reruns_of(requirement, scenario.name()) else {
+                continue;
+            };
+            for seed in groups().flat_map(|group| group.iter().take(reruns.seeds)) {
+                all.push(Recipe { scenario, seed: *seed, overrides: reruns.set.clone() });
+            }
+        }
+        for group in groups() {
+            let pairs = corners.iter().zip(group.iter().cycle());
+            all.extend(pairs.map(|(corner, seed)| plain(*corner, *seed)));
         }
         all
     }

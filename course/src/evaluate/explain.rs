@@ -105,6 +105,9 @@ pub(super) fn complete(bench: &Bench<'_>, judged: &mut Judged) -> Result<(), Err
     let (Some(run), Some(failure)) = (judged.run.take(), &mut judged.outcome.failure) else {
         return Ok(());
     };
+    if !bench.assignment.shows_trace_of(failure) {
+        return Ok(());
+    }
     if bench.has_machines(&run.case) {
         let requirement = bench.assignment.requirement(&judged.outcome.name)?;
         judged.counterexample = complete_for_machines(bench, requirement, run, failure)?;
@@ -291,7 +294,7 @@ fn smallest(
 ) -> (Case, Report, Option<SavedRun>) {
     let started = Instant::now();
     // The story and the other failures need some of the submission's time too.
-    let share = bench.end.map(|end| end.saturating_duration_since(started) / 4);
+    let share = bench.time_limit.map(|limit| limit.end.saturating_duration_since(started) / 4);
     let is_due = || started.elapsed() > share.unwrap_or(SHRINK_TIME).min(SHRINK_TIME);
     let subject = bench.subject(&case);
     let runs = bench.options.shrink.saturating_mul(USUAL_EVENTS) / report.events.max(USUAL_EVENTS);

@@ -1,5 +1,4 @@
 //! Runs the tests of an assignment on a submission, and awards the points.
-#![expect(clippy::disallowed_types, reason = "a submission has a limit of real time")]
 
 mod bench;
 mod budget;
@@ -26,12 +25,12 @@ use std::num::NonZero;
 use orrery_harness::Registry;
 use orrery_harness::sweep::PlannedFault;
 use orrery_process::Pool;
-use orrery_sandbox::Instant;
 use orrery_scenarios::Override;
 
 use crate::assignment::{Answer, Spec};
 use crate::files::Scratch;
 use crate::results::{Evaluation, Judged};
+use crate::time_limit::TimeLimit;
 use crate::{
     Assignment, Built, Counts, DetailedResults, Error, Failure, Mishap, Outcome, Remark,
     Requirement, Results, Verdict,
@@ -153,14 +152,14 @@ pub fn evaluate_in_detail(
         .map(DetailedResults::from)
 }
 
-/// Like [`evaluate()`]. The requirements that are not decided before the `end` earn nothing. Those with a `known`
-/// outcome are not tested again.
+/// Like [`evaluate()`]. The requirements that are not decided within the `time_limit` earn nothing. Those with a
+/// `known` outcome are not tested again.
 pub(crate) fn evaluate_until(
     registry: &Registry,
     assignment: &Assignment,
     built: &Built,
     options: &Options<'_>,
-    end: Option<Instant>,
+    time_limit: Option<TimeLimit<'_>>,
     known: &[Outcome],
     observer: &dyn Observer,
 ) -> Result<Evaluation, Error> {
@@ -179,7 +178,7 @@ pub(crate) fn evaluate_until(
         observer,
         tests: tests.path(),
         options: *options,
-        end,
+        time_limit,
     };
     let mut bench = bench.with_new_processes();
     let is_selected =
@@ -224,7 +223,10 @@ pub(crate) fn evaluate_until(
 fn judge(bench: &Bench<'_>, spec: &Spec, remarks: &mut Vec<Remark>) -> Result<Judged, Error> {
     let requirement = &spec.requirement;
     if !bench.is_in_time() {
-        return Ok(out_of_time(requirement));
+        let next =
+            String::from("The time limit of the whole submission ended before this test began.");
+        let outcome = Outcome::skipped(requirement, Some(next));
+        return Ok(Judged { is_out_of_time: true, ..outcome.into() });
     }
     let judged = match bench.assignment.answer {
         Answer::Node => node::judge(bench, spec, remarks),

@@ -1,6 +1,8 @@
 //! Judges a student's node.
 
-use super::bench::Bench;
+use orrery_scenarios::Scenario;
+
+use super::bench::{Bench, Recipe};
 use super::explain::Lost;
 use super::trials::{self, Trial};
 use super::{budget, exploration, hunt, replies, saved, share};
@@ -16,9 +18,10 @@ pub(super) fn judge(
     let requirement = &spec.requirement;
     let scenarios = bench.scenarios(requirement)?;
     let recipes = bench.recipes(requirement, &scenarios, &bench.built.command)?;
-    let is_liveness = requirement.kind == Kind::Liveness;
-    let is_last =
-        if is_liveness { |_: &Trial<'_>| false } else { |trial: &Trial<'_>| trial.fails() };
+    let mut calm = vec![];
+    for corner in bench.assignment.calm_corners_of(requirement) {
+        calm.push((corner.size, bench.assignment.scenario(&corner.name)?));
+    }
     let nothing = |counts, Lost { failure, run }| {
         let next = format!(
             "Every run must pass for the {} points of `{}`.",
@@ -30,13 +33,12 @@ pub(super) fn judge(
         let counts = Counts { seeds: 1, runs: 1, schedules: 1, ..Counts::default() };
         return Ok(nothing(counts, failure));
     }
-    let mut trials = match trials::run(bench, &recipes, requirement.crash_points, is_last) {
+    let Runs { trials, planned } = match run_all(bench, requirement, &recipes, &calm) {
         Err(Error::Submission(why)) => {
             return Ok(nothing(Counts::default(), Failure::saying(&why).into()));
         }
         other => other?,
     };
-    let planned = recipes.len() - trials::remove_idle_corners(bench, &mut trials);
     let mut counts = trials::count(&trials);
     if let Some(worst) = trials::worst(&trials) {
         let mut lost = Lost::of_trial(bench, worst)?;
@@ -51,7 +53,11 @@ pub(super) fn judge(
                 None => counts.unknown = 0,
             }
         }
-        if !is_liveness || worst.mishap == Some(Mishap::NotDeterministic) {
+        if worst.is_calm_corner(bench) && lost.failure.is_unknown {
+            let remark = "no corner with this number of nodes has a verdict, not even this one without faults";
+            lost = lost.with_remark(remark.into());
+        }
+        if requirement.kind != Kind::Liveness || worst.mishap == Some(Mishap::NotDeterministic) {
             return Ok(nothing(counts, lost));
         }
         let (points, next) = in_proportion(requirement, &trials, planned);
@@ -68,6 +74,30 @@ pub(super) fn judge(
         Kind::Budget => budget::judge(bench, requirement, &trials, counts)?.into(),
         _ => Outcome::passed(requirement, counts).into(),
     })
+}
+
+/// The runs that count for a requirement.
+struct Runs<'a> {
+    trials: Vec<Trial<'a>>,
+    /// Their number, with those that were not made because an earlier one has ended the test.
+    planned: usize,
+}
+
+fn run_all<'a>(
+    bench: &Bench<'_>,
+    requirement: &Requirement,
+    recipes: &[Recipe<'a>],
+    calm: &'a [(u32, Scenario)],
+) -> Result<Runs<'a>, Error> {
+    let is_last: fn(&Trial<'a>) -> bool =
+        if requirement.kind == Kind::Liveness { |_| false } else { Trial::fails };
+    let mut trials = trials::run(bench, recipes, requirement.crash_points, is_last)?;
+    let has_ended_early = trials.last().is_some_and(|last| last.ends_test() || is_last(last));
+    let mut planned = recipes.len() - trials::remove_idle_corners(bench, &mut trials);
+    if !has_ended_early {
+        planned += trials::add_calm_corners(bench, requirement, calm, &mut trials)?;
+    }
+    Ok(Runs { trials, planned })
 }
 
 /// The points for the trials that pass, of `all` that were planned, and a sentence on how to earn

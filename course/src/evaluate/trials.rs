@@ -9,11 +9,12 @@ use orrery_harness::report::FailureKind;
 use orrery_harness::sweep::{PlannedFault, run_with_faults};
 use orrery_harness::{Case, CaseError, Report, RunOptions, Runner, Verdict};
 use orrery_process::{AT_LIMIT, FLOODED, is_breach};
+use orrery_scenarios::Scenario;
 
 use super::bench::{Bench, Recipe};
 use super::shared_runs::Run;
 use crate::assignment::Answer;
-use crate::{Counts, Error, Mishap};
+use crate::{Counts, Error, Mishap, Requirement};
 
 /// The largest number of crash points in one run. If there are more, they are sampled evenly.
 const MOST_CRASH_POINTS: usize = 500;
@@ -27,6 +28,7 @@ pub(super) struct Trial<'a> {
     /// The checklist of that run. In the end, it also has what the other runs of its scenario have checked.
     checklist: Checklist,
     pub mishap: Option<Mishap>,
+    nodes: u32,
     /// The digests of all runs.
     digests: Vec<String>,
     faults: Vec<PlannedFault>,
@@ -50,6 +52,7 @@ impl<'a> Trial<'a> {
             recipe: recipe.clone(),
             digests: vec![report.digest.clone()],
             mishap: mishap(&case, &report),
+            nodes: case.nodes,
             report,
             checklist,
             faults,
@@ -68,6 +71,14 @@ impl<'a> Trial<'a> {
 
     fn is_corner(&self, bench: &Bench<'_>) -> bool {
         bench.assignment.is_corner(self.recipe.scenario.name())
+    }
+
+    pub(super) fn is_calm_corner(&self, bench: &Bench<'_>) -> bool {
+        bench.assignment.is_calm_corner(self.recipe.scenario.name())
+    }
+
+    fn has_verdict(&self) -> bool {
+        self.passes() || self.fails()
     }
 
     pub(super) fn passes(&self) -> bool {
@@ -199,13 +210,40 @@ fn share_evidence(bench: &Bench<'_>, trials: &mut [Trial<'_>]) {
 /// Removes the corners that have shown nothing, as when their faults let no request through, and returns their number.
 ///
 /// Nobody has tried a generated run before, so a correct node can leave it without a verdict. They stay if no corner has passed.
+/// A calm corner has no such faults, so it always stays.
 pub(super) fn remove_idle_corners(bench: &Bench<'_>, trials: &mut Vec<Trial<'_>>) -> usize {
     let all = trials.len();
     if trials.iter().any(|trial| trial.is_corner(bench) && trial.passes()) {
-        trials
-            .retain(|it| !it.is_corner(bench) || it.passes() || it.fails() || it.mishap.is_some());
+        trials.retain(|trial| {
+            let is_idle = !trial.has_verdict() && trial.mishap.is_none();
+            !(is_idle && trial.is_corner(bench)) || trial.is_calm_corner(bench)
+        });
     }
     all - trials.len()
+}
+
+/// Runs the `calm` corner of each size at which no corner among the `trials` has a verdict. Adds those that do not pass, and returns their number.
+///
+/// Otherwise a node that never answers at some size would lose nothing, because its corners there are left out.
+pub(super) fn add_calm_corners<'a>(
+    bench: &Bench<'_>,
+    requirement: &Requirement,
+    calm: &'a [(u32, Scenario)],
+    trials: &mut Vec<Trial<'a>>,
+) -> Result<usize, Error> {
+    let before = trials.len();
+    for (size, scenario) in calm {
+        let is_of_size = |trial: &&Trial<'_>| trial.is_corner(bench) && trial.nodes == *size;
+        if trials.iter().filter(is_of_size).any(Trial::has_verdict) {
+            continue;
+        }
+        let scenarios = std::slice::from_ref(scenario);
+        let recipes = bench.recipes(requirement, scenarios, &bench.built.command)?;
+        trials.push(Trial::make(bench, &recipes[0], false)?);
+        share_evidence(bench, trials);
+        trials.pop_if(|trial| trial.passes());
+    }
+    Ok(trials.len() - before)
 }
 
 /// The failing trial that ended the test, or else the first one that fails, or else the first one without a verdict.
@@ -223,6 +261,6 @@ pub(super) fn count(trials: &[Trial<'_>]) -> Counts {
         runs: digests().count() as u64,
         schedules: digests().collect::<BTreeSet<_>>().len() as u64,
         states: 0,
-        unknown: trials.iter().filter(|trial| !trial.passes() && !trial.fails()).count() as u64,
+        unknown: trials.iter().filter(|trial| !trial.has_verdict()).count() as u64,
     }
 }

@@ -69,8 +69,8 @@ impl Marks<'_> {
     fn alarm(&self, unit: &Unit) -> Option<String> {
         let assignment = &unit.assignment;
         let mut class: Vec<_> = self.graded.iter().collect();
-        class
-            .retain(|graded| std::ptr::eq(graded.entry.unit, unit) && graded.entry.doubt.is_none());
+        class.retain(|graded| std::ptr::eq(graded.entry.unit, unit));
+        class.retain(|graded| graded.entry.doubt.is_none() && !graded.is_unfinished);
         let records = || class.iter().flat_map(|graded| &graded.record);
         let is_server = assignment.is_for_servers();
         // One broken submission casts no doubt on the layout of a language.

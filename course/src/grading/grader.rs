@@ -1,5 +1,4 @@
-//! Tests submissions, and saves their results.
-#![expect(clippy::disallowed_types, reason = "a submission has a limit of real time")]
+//! Has the submissions of a class tested, and saves their results.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -7,35 +6,23 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use orrery_harness::Registry;
-use orrery_sandbox::Instant;
 
 use super::copies::{self, Resemblance};
 use super::isolation::Isolation;
 use super::progress::{AfterEach, Progress};
-use super::record::{self, Inputs, Known, Record};
+use super::record::{self, Inputs, Record};
+use super::testing::{OnStep, Test};
 use super::{Course, Entry};
-use crate::assignment::{Answer, Spec};
-use crate::build::Builder;
-use crate::evaluate::evaluate_until;
 use crate::files::Files;
 use crate::submission::ignored_files;
-use crate::{
-    Assignment, Counts, Error, Failure, Language, Marker, Mishap, Options, Outcome, Requirement,
-    Results, Submission,
-};
+use crate::{Assignment, Error, Language, Marker, Submission};
 
 /// The folder of saved results, inside the folder of the marks.
 pub(super) const SAVED: &str = "saved-results";
 
-/// Is called with the name of each step of a submission.
-type OnStep<'a> = &'a (dyn Fn(&str) + Sync);
-
-/// What is called during the tests of a submission.
-#[derive(Clone, Copy)]
-struct Steps<'a> {
-    begins: OnStep<'a>,
-    after_public: &'a dyn Fn(&Results) -> Result<(), Error>,
-}
+/// Why an unfinished record gives no mark.
+const TOO_SLOW: &str = "the grading machine was too busy or too slow to finish within `time_limit`, which costs no point: \
+    grade again to resume, or raise that limit";
 
 /// A submission with its results.
 #[derive(Debug)]
@@ -52,6 +39,8 @@ pub struct Graded<'c> {
     pub(super) entry: Entry<'c>,
     pub(super) marker: Option<Marker>,
     pub(super) is_skeleton: bool,
+    /// Whether the time limit ended the tests, although the submission has not used it up.
+    pub(super) is_unfinished: bool,
     /// Empty if the submission cannot be read.
     pub(super) fingerprint: String,
     /// An error gives no mark. Only [`Error::Submission`] is worded for the student.
@@ -185,6 +174,7 @@ impl<'c> Grader<'c> {
             entry: entry.clone(),
             marker: None,
             is_skeleton: false,
+            is_unfinished: false,
             fingerprint: String::new(),
             record,
             sources: Files::new(),
@@ -207,16 +197,21 @@ impl<'c> Grader<'c> {
         let tests_version = submission.tests_version();
         let submission = submission.with_given_files(assignment);
         let fingerprint = record::name(assignment, &submission);
-        let (record, tested) =
+        let (mut record, tested) =
             match self.updated_record(assignment, &submission, &fingerprint, on_step) {
                 Ok((record, tested)) => (Ok(record.with_titles(assignment)), tested),
                 Err(error) => (Err(error), Some(0)),
             };
+        let is_unfinished = record.as_ref().is_ok_and(|record| record.is_unfinished);
+        if is_unfinished {
+            record = Err(Error::Submission(TOO_SLOW.into()));
+        }
         let uploads = entry.uploads.iter().filter(|upload| !upload.path.is_symlink());
         Graded {
             is_resumed: tested.is_none(),
             tested_requirements: tested.unwrap_or(0),
             is_skeleton: is_skeleton(assignment, &submission),
+            is_unfinished,
             other_tests: tests_version.filter(|version| *version != assignment.tests_version()),
             ignored_files: uploads
                 .flat_map(|upload| ignored_files(&upload.path, assignment))
@@ -252,154 +247,35 @@ impl<'c> Grader<'c> {
             {
                 None
             }
-            Some(saved) if saved.inputs == inputs => {
+            Some(saved) if saved.inputs == inputs && !saved.is_unfinished => {
                 return Ok((record::save(saved, &path)?, None));
             }
             other => other,
         };
         let known = saved.as_ref().map(|saved| saved.known(&inputs)).unwrap_or_default();
-        // An interrupted grading goes on with the hidden test. The last record also has that, so it stays.
-        let after_public = |public: &Results| {
-            if saved.is_some() {
-                return Ok(());
+        let save = |record: Record| {
+            let mut record = Record { inputs: inputs.clone(), ..record };
+            // The known outcomes may come from a machine with less isolation.
+            if let Some(saved) = &saved
+                && !known.public.is_empty()
+            {
+                record.add_gaps_of(saved);
             }
-            let inputs = inputs.iter().map(Inputs::without_hidden_test).collect();
-            record::save(Record { inputs, ..Record::new(public.clone(), vec![]) }, &path).map(drop)
+            record::save(record, &path)
         };
-        let steps = Steps { begins: on_step, after_public: &after_public };
-        let record = self.record(assignment, submission, &known, steps)?;
-        let mut record = Record { inputs, ..record };
-        // The known outcomes may come from a machine with less isolation.
-        if let Some(mut saved) = saved
-            && !known.public.is_empty()
-        {
-            record.restricts_reads &= saved.restricts_reads;
-            saved.gaps.retain(|gap| !record.gaps.contains(gap));
-            record.gaps.extend(saved.gaps);
-        }
-        let tested = record.count_tested(&known);
-        Ok((record::save(record, &path)?, Some(tested)))
-    }
-
-    fn record(
-        &self,
-        assignment: &Assignment,
-        submission: &Submission,
-        known: &Known,
-        steps: Steps<'_>,
-    ) -> Result<Record, Error> {
-        let record = match self.test(assignment, submission, known, steps) {
-            Err(Error::Submission(why)) => Record::refused(assignment, why),
-            other => other?,
-        };
-        let language = match assignment.answer {
-            Answer::Node if assignment.build.is_some() => None,
-            Answer::Node => submission.language,
-            Answer::Checker => Some(Language::Python),
-            Answer::Run => None,
-        };
-        // A missing tool looks like a broken submission, and must not cost points.
-        if let Some(language) = language.filter(|_| record.public.points() == 0) {
-            self.isolation.check_tools(language)?;
-        }
-        Ok(record)
-    }
-
-    /// The two tests share no process, so a node cannot carry a hidden run into the public results.
-    fn test(
-        &self,
-        assignment: &Assignment,
-        submission: &Submission,
-        known: &Known,
-        Steps { begins: on_step, after_public }: Steps<'_>,
-    ) -> Result<Record, Error> {
-        let end = Instant::now() + self.course.time_limit();
-        let limit = self.course.time_limit().as_millis() as u64;
-        on_step("the build");
-        let builder = Builder { private: &self.isolation.private, end: Some(end) };
-        let built = match builder.build(submission, assignment)? {
-            Ok(built) => built,
-            Err(failure) => {
-                let why = failure.refusal();
-                let reached_limit = failure.is_timeout.then_some(limit);
-                return Ok(Record { reached_limit, ..Record::refused(assignment, why) });
-            }
-        };
-        // The public test leaves time for the hidden one. Without that, its points would not count.
-        let has_hidden_test = self.course.has_hidden_test(assignment);
-        let parts = if has_hidden_test { 1 + self.course.hidden_factor.max(1) as u32 } else { 1 };
-        let public_end = Instant::now() + end.saturating_duration_since(Instant::now()) / parts;
-        let overrides = self.isolation.overrides(assignment, &built);
-        let progress = |requirement: &Requirement| on_step(&format!("`{}`", requirement.name));
-        // With one job, even a node with global variables always sees its runs in the same order.
-        let options =
-            Options { overrides: &overrides, jobs: 1, progress: &progress, ..Options::default() };
-        let public = evaluate_until(
-            self.registry,
+        let test = Test {
+            registry: self.registry,
+            course: self.course,
+            isolation: &self.isolation,
             assignment,
-            &built,
-            &options,
-            Some(public_end),
-            &known.public,
-            &(),
-        )?;
-        let (mut is_out_of_time, mut public) = (public.is_out_of_time(), Results::from(public));
-        let earning = public.requirements.iter().filter(|outcome| 0 < outcome.points);
-        let assignment = self.hidden_test(assignment)?;
-        let mut only: Vec<_> = earning.map(|outcome| outcome.name.clone()).collect();
-        only.retain(|name| assignment.requirement(name).is_ok());
-        let mut hidden = Vec::new();
-        public.requirements.iter_mut().for_each(make_repeatable);
-        if has_hidden_test && !only.is_empty() {
-            if !is_out_of_time {
-                after_public(&public)?;
-            }
-            let seeds =
-                |requirement: &Requirement| self.course.hidden_seeds(&assignment, requirement);
-            let progress = |_: &Requirement| on_step("the hidden test");
-            let options = Options { seeds: &seeds, only: &only, progress: &progress, ..options };
-            let evaluation = evaluate_until(
-                self.registry,
-                &assignment,
-                &built,
-                &options,
-                Some(end),
-                &known.hidden,
-                &(),
-            )?;
-            is_out_of_time |= evaluation.is_out_of_time();
-            hidden = Results::from(evaluation).requirements;
-        }
-        hidden.iter_mut().for_each(make_repeatable);
-        Ok(Record { reached_limit: is_out_of_time.then_some(limit), ..Record::new(public, hidden) })
-    }
-
-    /// The assignment with its hidden scenarios, and without what would only repeat the public test.
-    fn hidden_test(&self, assignment: &Assignment) -> Result<Assignment, Error> {
-        let whole = assignment.with_hidden_scenarios()?;
-        let mut specs: Vec<Spec> = Vec::new();
-        for mut spec in whole.specs() {
-            // A hidden failure costs only its own requirement: the student could not see it.
-            spec.requirement.needs.clear();
-            spec.requirement.explore = None;
-            if self.course.hidden_factor > 0 {
-                specs.push(spec);
-            } else if !assignment.hidden_scenarios(&spec.requirement).is_empty() {
-                specs.push(Spec { hunt: None, ..spec });
-            }
-        }
-        Ok(whole.with_specs(specs.into_iter()))
-    }
-}
-
-/// Removes what differs between two tests of a node that is not deterministic: its answers, and where they differed.
-fn make_repeatable(outcome: &mut Outcome) {
-    const TEXT: &str = "the node is not deterministic: it gave two answers to the same input\n\
-        look for a global variable, a thread, the system's clock, or the order of a hash table";
-    let mishap = Some(Mishap::NotDeterministic);
-    if outcome.failure.as_ref().is_some_and(|failure| failure.mishap == mishap) {
-        outcome.failure = Some(Failure { mishap, ..Failure::saying(TEXT) });
-        outcome.counts = Counts::default();
+            submission,
+            known: &known,
+            on_step,
+            save: &save,
+        };
+        let record = test.record()?;
+        let tested = record.count_tested(&known);
+        Ok((save(record)?, Some(tested)))
     }
 }
 

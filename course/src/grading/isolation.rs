@@ -63,7 +63,7 @@ impl Isolation {
     }
 
     fn failure_of(&self, command: &str) -> Result<Option<ToolFailure>, Error> {
-        let builder = Builder { private: &self.private, end: None };
+        let builder = Builder { private: &self.private, time_limit: None };
         Ok(builder.run(command, &Files::new(), Vec::new())?.err())
     }
 }

@@ -26,6 +26,7 @@ mod senders;
 mod sheet;
 mod standings;
 mod student;
+mod testing;
 mod time;
 mod uploads;
 

@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// Results of another version are not reused. Raise the last number if a search or a checker changes between releases.
-const RESULTS_VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), "+2");
+const RESULTS_VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), "+3");
 
 /// All that decides the outcomes of a requirement, except the submission.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,11 +47,6 @@ impl Inputs {
         };
         assignment.requirements.iter().map(of_requirement).collect()
     }
-
-    /// The inputs of a record that has only the public test so far.
-    pub(super) fn without_hidden_test(&self) -> Self {
-        Self { hidden: String::new(), ..self.clone() }
-    }
 }
 
 /// The outcomes that need no new test.
@@ -73,7 +68,10 @@ pub(super) struct Record {
     pub gaps: Vec<String>,
     /// Whether that machine kept the submission from reading the secret.
     pub restricts_reads: bool,
-    /// The time limit in milliseconds, if the submission reached it.
+    /// Whether outcomes are missing, because grading was interrupted or its machine was too slow. Such a record gives no mark.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_unfinished: bool,
+    /// The time limit in milliseconds, if the submission itself has used it up.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reached_limit: Option<u64>,
     /// What the outcomes depend on. Releases up to 0.1.3 had that in the name of the file.
@@ -90,9 +88,15 @@ impl Record {
             hidden,
             gaps,
             restricts_reads,
+            is_unfinished: false,
             reached_limit: None,
             inputs: Vec::new(),
         }
+    }
+
+    /// A record from which a later grading resumes.
+    pub(super) fn unfinished(public: Results, hidden: Vec<Outcome>) -> Self {
+        Self { is_unfinished: true, ..Self::new(public, hidden) }
     }
 
     pub(super) fn refused(assignment: &Assignment, why: String) -> Self {
@@ -103,6 +107,16 @@ impl Record {
             .collect();
         let public = Results { assignment: assignment.name.clone(), requirements };
         Self { refusal: Some(why), ..Self::new(public, Vec::new()) }
+    }
+
+    /// Adds the isolation gaps of an `earlier` record, whose outcomes this one has taken over.
+    pub(super) fn add_gaps_of(&mut self, earlier: &Self) {
+        self.restricts_reads &= earlier.restricts_reads;
+        for gap in &earlier.gaps {
+            if !self.gaps.contains(gap) {
+                self.gaps.push(gap.clone());
+            }
+        }
     }
 
     /// The outcomes that hold for these `inputs` too.

@@ -126,6 +126,36 @@ fn unread_columns(sheet: &Sheet) -> Vec<String> {
     unread.map(note).collect()
 }
 
+/// A note for each student whom the `sheets` list, and who has no row because the class is whoever handed in.
+fn absent_students(
+    sheets: &[Sheet],
+    roster: &Roster,
+    owners: &BTreeMap<&str, &Entry<'_>>,
+) -> BTreeSet<String> {
+    let mut notes = BTreeSet::new();
+    if roster.sheet.is_some() {
+        return notes;
+    }
+    for sheet in sheets.iter().filter(|sheet| !sheet.is_named(TIMES)) {
+        for listed in sheet.rows.iter().filter_map(|row| Student::listed(sheet, row)) {
+            let is_same_student = |student: &&Student| {
+                let entry = owners.get(&*student.name);
+                !is_worksheet(sheet) || entry.is_none_or(|entry| entry.fits(&listed))
+            };
+            let has_row = roster.candidates(&listed).iter().any(is_same_student);
+            let is_group = owners.values().any(|entry| entry.group() == Some(&*listed.name));
+            if !has_row && !is_group {
+                notes.insert(format!(
+                    "`{}` is in {}, but has no upload, and so no mark: to give 0, name a list of the class with `--roster`",
+                    listed.name,
+                    name_of(&sheet.path)
+                ));
+            }
+        }
+    }
+    notes
+}
+
 impl Standings {
     /// Reads the facts about the assignment of these entries.
     pub(super) fn read(
@@ -142,6 +172,7 @@ impl Standings {
             standings.add_sheet(sheet, unit, roster, &owners)?;
             standings.notes.extend(unread_columns(sheet));
         }
+        standings.notes.extend(absent_students(sheets, roster, &owners));
         let exported = Exported::read(course)?;
         // Without a submission, no test gives a new mark.
         for student in roster.students.iter().filter(|student| owners.contains_key(&*student.name))

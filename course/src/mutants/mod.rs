@@ -10,11 +10,13 @@ use std::time::Duration;
 use orrery_harness::Registry;
 use orrery_harness::sim::Digest;
 use orrery_sandbox::Instant;
+use orrery_sandbox::internal::Stopwatch;
 use serde::Serialize;
 
 use crate::assignment::{Answer, Kind, Spec};
 use crate::evaluate::evaluate_until;
 use crate::reasons::{self, Reasons};
+use crate::time_limit::TimeLimit;
 use crate::{Assignment, Built, Error, Options, Results, evaluate};
 
 use changes::Change;
@@ -240,13 +242,14 @@ impl<'a> Trial<'a> {
     }
 
     fn mutant(&self, change: &Change, reason: Option<&String>) -> Result<Mutant, Error> {
-        let (built, end) =
-            (change.apply(self.reference)?, self.limit.map(|limit| Instant::now() + limit));
-        let is_brief = reason.is_some() && end.is_some();
+        let built = change.apply(self.reference)?;
+        let own_time = Stopwatch::default();
+        let time_limit = self.limit.map(|limit| TimeLimit::from_now(limit, &own_time));
+        let is_brief = reason.is_some() && time_limit.is_some();
         let mut fate = Fate::Survived;
         for stage in &self.stages[..if is_brief { 1 } else { self.stages.len() }] {
             let evaluation =
-                evaluate_until(self.registry, stage, &built, &options(), end, &[], &())?;
+                evaluate_until(self.registry, stage, &built, &options(), time_limit, &[], &())?;
             let (is_out_of_time, results) =
                 (evaluation.is_out_of_time(), Results::from(evaluation));
             let Some(outcome) = results.first_failing() else { continue };

@@ -3,6 +3,7 @@
 mod cheats;
 
 use orrery_harness::Registry;
+use orrery_scenarios::Token;
 use serde::Serialize;
 
 use crate::assignment::{Answer, Spec};
@@ -102,7 +103,7 @@ fn missing_searches(assignment: &Assignment) -> Vec<&'static str> {
 }
 
 impl Strength {
-    /// Gives the reference the corners that the secret of some course could draw.
+    /// Gives the reference the corners that the secret of some course could draw, and the calm ones that another design may get.
     fn try_other_corners(
         &mut self,
         registry: &Registry,
@@ -114,6 +115,10 @@ impl Strength {
         let specs = drawn.specs().filter(|spec| spec.corners.is_some()).map(|mut spec| {
             let hidden = drawn.hidden_scenarios(&spec.requirement).iter();
             spec.requirement.scenarios = hidden.filter(|it| drawn.is_corner(it)).cloned().collect();
+            let calm_corners = drawn.calm_corners_of(&spec.requirement);
+            spec.requirement
+                .scenarios
+                .extend(calm_corners.iter().map(|corner| corner.name.clone()));
             spec.requirement.needs.clear();
             spec.requirement.explore = None;
             Spec { hunt: None, ..spec }
@@ -122,6 +127,17 @@ impl Strength {
         for outcome in evaluate(registry, &drawn, &drawn.reference()?, options)?.requirements {
             self.other_corners += outcome.counts.runs;
             let Some(failure) = outcome.failure else { continue };
+            let token = failure.token.as_deref().and_then(|token| token.parse::<Token>().ok());
+            if let Some(Token { scenario, .. }) = token
+                && drawn.is_calm_corner(&scenario)
+            {
+                self.problems.push(format!(
+                    "the reference loses points in `{}` at {scenario}: {}. \
+                    The first base of the corners needs a verdict at each size, also without faults",
+                    outcome.name, failure.sentence
+                ));
+                continue;
+            }
             self.problems.push(format!(
                 "the reference loses points in `{}` at a corner that grading can draw: {}. \
                 To see that run, double the `count` of the corners, and multiply `short` by five",

@@ -16,7 +16,7 @@ use orrery_harness::sim::Duration;
 use orrery_harness::sim::random::{Domain, Draw, Randomness, StreamId};
 use serde::Deserialize;
 
-use super::{Assignment, HIDDEN, Spec, TESTS};
+use super::{Assignment, HIDDEN, Requirement, Spec, TESTS};
 use crate::files::{self, Files};
 use crate::grading::fingerprint;
 
@@ -44,6 +44,15 @@ pub(crate) struct Corners {
     ask: Option<toml::Table>,
     /// A request that changes the answer to `ask`.
     change: Option<toml::Table>,
+}
+
+/// A base at one size, without added faults. It runs only if no other corner of that size has a verdict.
+#[derive(Clone, Debug)]
+pub(crate) struct CalmCorner {
+    requirement: String,
+    pub size: u32,
+    /// The name of its scenario.
+    pub name: String,
 }
 
 impl Corners {
@@ -129,7 +138,38 @@ impl Assignment {
         for (place, spec) in self.specs().enumerate().collect::<Vec<_>>() {
             let names = self.add_corners(&spec, None);
             self.requirements[place].scenarios.extend(names);
+            self.add_calm_corners(&spec);
         }
+    }
+
+    fn add_calm_corners(&mut self, spec: &Spec) {
+        let Some(corners) = &spec.corners else { return };
+        let bases = corners.bases(self).expect("the corners are valid");
+        let sizes = self.declared_sizes();
+        let texts: Vec<_> = sizes.iter().map(|size| bases[0].calm(*size)).collect();
+        for (size, text) in sizes.into_iter().zip(texts) {
+            let name = format!("{TESTS}corner-{}-calm-{size}.toml", spec.requirement.name);
+            self.files.insert(name.clone(), text.into());
+            self.corner_names.insert(name.clone());
+            let requirement = spec.requirement.name.clone();
+            self.calm_corners.push(CalmCorner { requirement, size, name });
+        }
+    }
+
+    /// For an edition that is older than the calm corners.
+    pub(super) fn remove_calm_corners(&mut self) {
+        for corner in std::mem::take(&mut self.calm_corners) {
+            self.files.remove(&corner.name);
+            self.corner_names.remove(&corner.name);
+        }
+    }
+
+    pub(crate) fn calm_corners_of(&self, requirement: &Requirement) -> Vec<&CalmCorner> {
+        self.calm_corners.iter().filter(|corner| corner.requirement == requirement.name).collect()
+    }
+
+    pub(crate) fn is_calm_corner(&self, scenario: &str) -> bool {
+        self.calm_corners.iter().any(|corner| corner.name == scenario)
     }
 
     /// Adds the hidden corners, which `seed_of` the requirement's name draws.

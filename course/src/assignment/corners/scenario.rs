@@ -96,6 +96,13 @@ impl<'a> Base<'a> {
         self.file(document, &format!("At the limits: {}", words.join(", ")), plan.items)
     }
 
+    /// The text of the scenario with so many `nodes`, at no other limit.
+    pub(super) fn calm(&self, nodes: u32) -> String {
+        let mut document = self.document.clone();
+        apply(Level::Nodes(nodes), &mut document);
+        self.file(document, &format!("A cluster of {nodes}, without added faults"), vec![])
+    }
+
     /// The text of a [short](super::short) corner.
     pub(super) fn at_short_corner(&self, draw: &mut Draw<'_>) -> String {
         let mut document = self.document.clone();

@@ -22,6 +22,12 @@ pub(super) fn of_item(mark: &Mark<'_>, item: &Item<'_>, is_revealed: bool) -> St
                 item.public.points
             )
         }
+        (Some(hidden), _) if mark.record.reached_limit.is_some() && hidden.counts.runs == 0 => {
+            format!(
+                "The submission used up its time limit before the {hidden_tests} were done. With public seeds:\n{}",
+                public()
+            )
+        }
         (Some(_), _) => format!(
             "Points were lost with {hidden_tests}, which your lecturer reveals later. With public seeds:\n{}",
             public()

@@ -149,13 +149,13 @@ impl Marks<'_> {
             .filter_map(|outcome| outcome.failure.as_ref());
         if mark.record.reached_limit.is_some() {
             notes.push(String::from(
-                "it reached the time limit; if the machine was slow, raise `time_limit` and grade again",
+                "it computed or slept until the time limit; to allow more, raise `time_limit` and grade again",
             ));
         } else if failures
             .any(|failure| matches!(failure.mishap, Some(Mishap::Limit | Mishap::NotDeterministic)))
         {
             notes.push(format!(
-                "a program reached a limit or did not repeat its answers; if the machine was overloaded, remove {SAVED}/{}.json and grade again",
+                "a program reached a limit or did not repeat its answers; to test it once more, remove {SAVED}/{}.json and grade again",
                 graded.fingerprint
             ));
         }

@@ -110,18 +110,6 @@ fn grading_without_isolation_needs_consent() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
-fn a_slow_submission_ends_at_the_time_limit() {
-    let class = Class::new("hidden_factor = 0\ntime_limit = \"1s\"");
-    class.submit("ada", "import time; time.sleep(1.5)");
-    assert_has(&class.grade(), "raise `time_limit`");
-    class.assert_nothing_for("ada", "time limit of the whole submission");
-    assert_has(&class.grade(), "with saved results: 1");
-    class.shell("sed -i.old 's/\"1s\"/\"5min\"/' course.toml; orrery grade in");
-    assert_has(&class.read("marks/marks.csv"), "ada,10,100");
-}
-
-#[test]
 fn valid_archives_of_other_kinds_are_read() {
     let class = Class::new("hidden_factor = 0");
     class.write("node.py", super::class::node("pass"));

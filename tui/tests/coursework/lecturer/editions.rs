@@ -35,6 +35,20 @@ const SECOND_VERSIONS: [(&str, &str); 12] = [
     ("sharded-kv", "c5793304"),
 ];
 
+const THIRD_VERSIONS: [(&str, &str); 11] = [
+    ("broadcast", "114a9233"),
+    ("commit", "09d0f23a"),
+    ("crdt", "bc4666a8"),
+    ("echo", "f8e5442c"),
+    ("membership", "2169608e"),
+    ("paxos", "56e9ea5e"),
+    ("primary-backup", "36abda44"),
+    ("raft-kv", "bcb65c5a"),
+    ("raft", "1ab1dd5d"),
+    ("register", "3b02fad7"),
+    ("sharded-kv", "effa1b4e"),
+];
+
 const EARLIER_COURSE: &str = "format = 1\nhidden_factor = 0\n[[assignments]]\nname = \"paxos\"\n";
 
 #[test]
@@ -64,17 +78,30 @@ fn editions_before_the_limits_keep_their_tests() {
 }
 
 #[test]
+fn third_editions_keep_their_tests() {
+    for (name, version) in THIRD_VERSIONS {
+        let newest = Assignment::load(name).unwrap();
+        let third = newest.in_edition(3).unwrap();
+        assert_eq!(third.tests_version(), version, "{name}");
+        assert_ne!(newest.tests_version(), version, "{name}");
+        assert_eq!(third.points(), newest.points(), "{name}");
+        assert!(!third.handout().contains("## Duplicates"), "{name}");
+        assert!(!third.files.keys().any(|path| path.contains("-calm-")), "{name}");
+    }
+}
+
+#[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_course_keeps_its_edition_until_the_lecturer_names_another() {
     let class = Class::empty();
     class.write("course.toml", EARLIER_COURSE);
     class.shell("orrery assignment start paxos --edition 1 --out in/paxos/ann");
     let printed = class.grade();
-    assert_has(&printed, "write `edition = 3`");
+    assert_has(&printed, "write `edition = 4`");
     assert!(!printed.contains("other tests"), "{printed}");
     assert!(!class.read("marks/requirements.csv").contains("old-age"));
 
-    class.append("course.toml", "edition = 3");
+    class.append("course.toml", "edition = 4");
     let printed = class.grade();
     assert!(!printed.contains("edition"), "{printed}");
     assert_has(&printed, "the working folder had other tests");
@@ -86,7 +113,7 @@ fn a_working_folder_keeps_its_edition_until_the_student_names_another() {
     let class = Class::empty();
     class.shell("orrery assignment start paxos --edition 1");
     assert!(!class.read("paxos/submission.toml").contains("edition"));
-    assert_has(&class.shell("orrery assignment start paxos"), "`--edition 3`");
+    assert_has(&class.shell("orrery assignment start paxos"), "`--edition 4`");
     assert_has(&class.exits(2, "cd paxos; orrery test old-age"), "no requirement `old-age`");
 
     assert_has(&class.shell("orrery assignment start paxos --edition 2"), "tests/old-age.toml");
@@ -103,7 +130,7 @@ fn new_courses_and_their_kits_name_the_newest_edition() {
         "export/paxos/github/submission.toml",
         "export/paxos/classroom/.github/orrery/course.toml",
     ] {
-        assert_has(&class.read(&format!("c/{file}")), "edition = 3");
+        assert_has(&class.read(&format!("c/{file}")), "edition = 4");
     }
 }
 
@@ -112,7 +139,7 @@ fn an_edition_that_does_not_exist_is_refused() {
     let class = Class::new("hidden_factor = 0");
     class.append("course.toml", "edition = 1");
     assert_has(&class.exits(2, "orrery grade in"), "only built-in assignments have editions");
-    class.write("course.toml", format!("{EARLIER_COURSE}edition = 4"));
-    assert_has(&class.exits(2, "orrery grade in"), "no edition 4");
-    assert_has(&class.exits(2, "orrery assignment start echo --edition 0"), "take 3");
+    class.write("course.toml", format!("{EARLIER_COURSE}edition = 5"));
+    assert_has(&class.exits(2, "orrery grade in"), "no edition 5");
+    assert_has(&class.exits(2, "orrery assignment start echo --edition 0"), "take 4");
 }

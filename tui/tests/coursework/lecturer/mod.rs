@@ -10,6 +10,7 @@ mod marks;
 mod platforms;
 mod projects;
 mod services;
+mod time_limit;
 
 use class::Class;
 

@@ -87,6 +87,13 @@ fn a_download_of_moodle_has_the_times_of_its_worksheet() {
          z@example.org,,,Zoë Ash,0\r\n";
     assert_has(&class.read("marks/moodle.csv"), marks);
 
+    let absent = "`Zoë Ash` is in Grades-DS-Mini-42.csv, but has no upload";
+    assert!(!class.read("marks/notes.txt").contains(absent));
+    let printed =
+        class.shell("mv roster.csv aside; orrery grade in --out other; mv aside roster.csv");
+    assert_has(&printed, absent);
+    assert_eq!(printed.matches("has no upload").count(), 1, "{printed}");
+
     class.shell("rm in/mini/*.csv");
     assert_has(&class.exits(3, "orrery grade in"), "fits several students");
     assert_has(&class.read("marks/moodle.csv"), "(b@example.org),\r\n");

@@ -102,6 +102,12 @@ fn an_exploration_finds_what_no_run_does() {
     desk.replays(&outcome["failure"]["saved"]["token"], "AssertionError");
 }
 
+#[test]
+fn an_exploration_that_spends_its_budget_costs_no_point() {
+    let desk = tickets("kind = 'safety'\nexplore = { crashes = 1, states = 2 }", "", "");
+    desk.says("test increasing", 0, "4/4");
+}
+
 const HUNT: &str = "kind = 'safety'\nhunt = { events = 3000, scenario = 'tests/crashes.toml' }";
 
 #[test]
