@@ -3,6 +3,7 @@
 mod authoring;
 mod beginners;
 mod debugging;
+mod fairness;
 mod files;
 mod kinds;
 mod pages;
