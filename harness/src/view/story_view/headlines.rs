@@ -1,4 +1,12 @@
-//! Finds the event at which the nodes show what a line of the report says.
+//! Turns the lines of a report into headlines.
+//!
+//! A report is read from top to bottom, so its lines only need an order. The story view shows each
+//! line above the state of the nodes, so a line also needs the event at which the nodes show what
+//! the line says. A *headline* is a line with that event.
+//!
+//! A *unit* is one piece of a protocol's work, such as a transaction or an election. A *fold* is
+//! one line for several units ("8 transactions are aborted") or for several faults. The user can
+//! open a fold, which replaces it by the lines of its members.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,10 +19,12 @@ use crate::view::report::lines::{Line, Rank};
 use crate::view::report::units::{Unit, UnitId};
 use crate::view::report::{Run, Tone, select};
 
-/// The lines are those of a report with this width and these rows, and one more row for each fault.
-const PAGE: (usize, usize) = (80, 20);
-/// More faults than this are one fold.
-const MOST_FAULTS: usize = 60;
+/// The story view tells the lines that a report of this width would select.
+const PAGE_WIDTH: usize = 80;
+/// The rows of that report, without those for faults.
+const PAGE_ROWS: usize = 20;
+/// Up to this number, each fault gets a row of its own. More faults are one fold.
+const MAX_FAULTS: usize = 60;
 
 /// A line of the report.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,11 +38,11 @@ pub struct Headline {
     pub times: [SimTime; 2],
     /// What has happened.
     pub text: String,
-    /// Why. Empty if the run shows no reason.
+    /// The reason for what has happened. It is empty if the run shows no reason.
     pub cause: String,
     /// What it is about.
     pub tone: Tone,
-    /// The place of the unit that stands for it.
+    /// The index of the unit whose messages explain it.
     pub unit: Option<usize>,
     /// The number of the fold that it is, or that it has come out of.
     pub fold: Option<usize>,
@@ -40,168 +50,245 @@ pub struct Headline {
     pub is_unfolded: bool,
 }
 
-/// Turns lines into headlines.
-struct Placer<'p, 'a> {
-    run: &'p Run<'a>,
-    units: &'p [Unit<'a>],
-    views: &'p [UnitView],
-    places: BTreeMap<UnitId, usize>,
+/// Where a headline is shown.
+#[derive(Clone, Copy)]
+struct Anchor {
+    event: u64,
+    /// The index of the unit whose messages are drawn below the headline.
+    unit: Option<usize>,
 }
 
-impl<'a> Run<'a> {
-    /// The headlines with these folds `opened`. Each of the `views` belongs to the unit at its place.
+/// Finds the headlines of one run.
+pub(super) struct Headliner<'p, 'a> {
+    run: &'p Run<'a>,
+    units: &'p [Unit<'a>],
+    /// The view of each unit, at the unit's index.
+    views: &'p [UnitView],
+    indices: BTreeMap<UnitId, usize>,
+}
+
+impl<'p, 'a> Headliner<'p, 'a> {
+    pub(super) fn new(run: &'p Run<'a>, units: &'p [Unit<'a>], views: &'p [UnitView]) -> Self {
+        let indices = units.iter().map(Unit::id).zip(0..).collect();
+        Self { run, units, views, indices }
+    }
+
+    /// All headlines, in the order of their events. A fold's number is that of its line in the report.
     pub(super) fn headlines(
         &self,
-        (units, views): (&[Unit<'a>], &[UnitView]),
         decisions: &[Decision],
-        opened: &BTreeSet<usize>,
+        open_folds: &BTreeSet<usize>,
     ) -> Vec<Headline> {
-        if !self.log.notes.is_empty() {
+        let tells_own_story = !self.run.log.notes.is_empty();
+        if tells_own_story {
             return vec![];
         }
-        let faults = self.log.faults.len();
-        let rows = PAGE.1 + if faults <= MOST_FAULTS { faults } else { 0 };
-        let places = units.iter().map(Unit::id).zip(0..).collect();
-        let placer = Placer { run: self, units, views, places };
         let mut headlines = vec![];
-        for (number, line) in
-            select::lines(self, units, decisions, (PAGE.0, rows)).iter().enumerate()
-        {
-            if opened.contains(&number) {
-                let parts = placer.all(&placer.parts(line)).into_iter();
-                headlines.extend(parts.map(|it| Headline {
-                    fold: Some(number),
-                    is_unfolded: true,
-                    ..it
-                }));
-            } else if is_fold(line) {
-                headlines.extend(placer.one(line).map(|it| Headline { fold: Some(number), ..it }));
-            } else {
-                headlines.extend(placer.all(std::slice::from_ref(line)));
+        for (number, line) in self.report_lines(decisions).iter().enumerate() {
+            if open_folds.contains(&number) {
+                for member in self.members_of_fold(line) {
+                    for headline in self.headline_and_rounds(&member) {
+                        headlines.push(Headline {
+                            fold: Some(number),
+                            is_unfolded: true,
+                            ..headline
+                        });
+                    }
+                }
+            } else if !is_fold(line) {
+                headlines.extend(self.headline_and_rounds(line));
+            } else if let Some(headline) = self.headline(line) {
+                headlines.push(Headline { fold: Some(number), ..headline });
             }
         }
         headlines.sort_by_key(|headline| headline.event);
         headlines
     }
-}
 
-impl<'a> Placer<'_, 'a> {
-    fn units_of(&self, line: &Line) -> impl Iterator<Item = (usize, &Unit<'a>)> {
-        let places = line.units.iter().filter_map(|id| self.places.get(id));
-        places.map(|place| (*place, &self.units[*place]))
+    fn report_lines(&self, decisions: &[Decision]) -> Vec<Line> {
+        let faults = self.run.log.faults.len();
+        let rows_for_faults = if faults <= MAX_FAULTS { faults } else { 0 };
+        select::lines(self.run, self.units, decisions, (PAGE_WIDTH, PAGE_ROWS + rows_for_faults))
     }
 
-    /// The lines that a fold stands for.
-    fn parts(&self, fold: &Line) -> Vec<Line> {
-        if fold.order.1 == Rank::Fault {
+    /// The indices of the units that a line is about.
+    fn unit_indices(&self, line: &Line) -> impl Iterator<Item = usize> {
+        line.units.iter().filter_map(|id| self.indices.get(id).copied())
+    }
+
+    /// The lines that replace a fold when the user opens it.
+    fn members_of_fold(&self, fold: &Line) -> Vec<Line> {
+        if rank(fold) == Rank::Fault {
             return self.run.fault_lines();
         }
-        let mut lines = vec![];
-        for (_, unit) in self.units_of(fold) {
-            let steps = self.run.steps(unit);
-            let has_last_line = steps.last().is_some_and(|line| line.order.1 == Rank::Fold);
-            let needs_outcome = steps.is_empty() || !(has_last_line || unit.is_success());
-            lines.extend(steps);
-            if needs_outcome {
-                lines.push(self.run.fold(&[unit], false, false));
-            }
+        self.unit_indices(fold).flat_map(|index| self.lines_of_unit(&self.units[index])).collect()
+    }
+
+    /// The steps of a unit, and its outcome if the steps do not tell it.
+    ///
+    /// The last step of a success is its outcome ("n1 commits tx1"). A failed election just stops
+    /// after "n2 asks for votes", so it needs a closing line such as "n2 loses term 3".
+    fn lines_of_unit(&self, unit: &Unit<'a>) -> Vec<Line> {
+        let mut lines = self.run.steps(unit);
+        let tells_outcome =
+            lines.last().is_some_and(|last| unit.is_success() || rank(last) == Rank::Fold);
+        if !tells_outcome {
+            lines.push(self.run.fold(&[unit], false, false));
         }
         lines
     }
 
-    /// The headlines of these lines. The write of an update is followed by its rounds.
-    fn all(&self, lines: &[Line]) -> Vec<Headline> {
-        let mut headlines = vec![];
-        for line in lines {
-            headlines.extend(self.one(line));
-            if let Some((place, unit)) = self.units_of(line).next()
-                && line.order == (unit.first().event, Rank::Step)
-            {
-                headlines.extend(self.run.rounds(&self.views[place], place));
+    /// The headline of a line. If the line tells the write of an update, one more headline follows
+    /// for each round in which gossip spreads that update.
+    fn headline_and_rounds(&self, line: &Line) -> Vec<Headline> {
+        let mut headlines = Vec::from_iter(self.headline(line));
+        if let Some(index) = self.unit_indices(line).next() {
+            let is_first_step =
+                rank(line) == Rank::Step && report_event(line) == self.units[index].first().event;
+            if is_first_step {
+                headlines.extend(self.run.rounds(&self.views[index], index));
             }
         }
         headlines
     }
 
-    /// `None` for a heading.
-    fn one(&self, line: &Line) -> Option<Headline> {
-        let run = self.run;
+    /// The headline of a line. A heading of the report has no time, and so no headline.
+    fn headline(&self, line: &Line) -> Option<Headline> {
         let times = line.times?;
-        let (event, unit) = self.moment(line, times[0]);
-        let is_over = run.log.causality.time(event).is_none_or(|time| times[1] <= time);
-        // A remark is true from its beginning.
-        let known_from = if is_over || line.order.1 == Rank::Remark {
-            event
-        } else {
-            run.log.causality.last_by(times[1])
-        };
+        let [from, until] = times;
+        let anchor = self.anchor(line, from);
         Some(Headline {
-            event,
-            known_from,
+            event: anchor.event,
+            known_from: self.known_from(line, anchor.event, until),
             times,
-            text: run.with_names(&line.text),
-            cause: run.with_names(&line.cause),
+            text: self.run.with_names(&line.text),
+            cause: self.run.with_names(&line.cause),
             tone: line.tone,
-            unit,
+            unit: anchor.unit,
             fold: None,
             is_unfolded: false,
         })
     }
 
-    /// The event of a line that begins at `time`, and the place of its unit.
-    fn moment(&self, line: &Line, time: SimTime) -> (u64, Option<usize>) {
-        if line.order.1 == Rank::Fault {
-            // Several nodes that crash together do so in several events.
-            let last = self.run.log.faults.iter().rfind(|fault| fault.time == time);
-            return (last.map_or(line.order.0, |fault| fault.event), None);
-        }
-        let Some((place, first)) = self.units_of(line).next() else {
-            return (line.shown_at, None);
-        };
-        if line.order.1 != Rank::Fold {
-            return (line.shown_at, Some(place));
-        }
-        // What went well is shown when all of it is done, and a series of failures at its first one.
-        if first.is_success() {
-            let ends = self.units_of(line).filter_map(|(place, it)| Some((it.end?.event, place)));
-            return ends.max().map_or((line.order.0, None), |(event, place)| (event, Some(place)));
-        }
-        let event = match first.end {
-            Some(end) if !first.is_attempt() => end.event,
-            _ if first.is_for(Purpose::Update) || first.is_for(Purpose::Crash) => {
-                first.marks[first.marks.len() - 1].event
-            }
-            _ => self.end_of_last_request(first),
-        };
-        (event.max(line.order.0), Some(place))
+    /// The first event at which a line, shown at `event`, says nothing about the future.
+    ///
+    /// "1s to 4s: 8 transactions are aborted" is shown at the first abort, at 1s. A student who is
+    /// predicting the run must not read it before 4s. A remark ("n2 is blocked") is true from its
+    /// beginning, and need not wait.
+    fn known_from(&self, line: &Line, event: u64, until: SimTime) -> u64 {
+        let causality = &self.run.log.causality;
+        let is_over = causality.time(event).is_none_or(|time| until <= time);
+        if is_over || rank(line) == Rank::Remark { event } else { causality.last_by(until) }
     }
 
-    /// The event by which the messages of a unit's last wait, and the replies to them, have arrived or are lost.
-    fn end_of_last_request(&self, unit: &Unit<'_>) -> u64 {
-        let causality = &self.run.log.causality;
-        let waiting = unit.marks.iter().rfind(|mark| mark.taken.step.awaited.is_some());
-        let mark = waiting.copied().unwrap_or(unit.first());
-        let mut later =
-            causality.messages().sent_between(mark.node, causality.origin(mark.event), u64::MAX);
-        let Some(first) = later.next() else { return mark.event };
-        // A request of a client may cause no message.
-        if unit.is_for(Purpose::Request) && causality.origin_of(first) > mark.event {
-            return mark.event;
+    /// Where a line is shown whose time begins at `from`.
+    fn anchor(&self, line: &Line, from: SimTime) -> Anchor {
+        if rank(line) == Rank::Fault {
+            let event = self.last_fault_at(from).unwrap_or(report_event(line));
+            return Anchor { event, unit: None };
         }
-        let mut last = mark.event;
-        for request in causality.sent_by(causality.origin_of(first)) {
-            last = last.max(request.ended);
-            if request.ended > request.sent {
-                last = causality.sent_by(request.ended).map(|it| it.ended).fold(last, u64::max);
+        let Some(first_index) = self.unit_indices(line).next() else {
+            return Anchor { event: line.shown_at, unit: None };
+        };
+        let tells_outcome = rank(line) == Rank::Fold;
+        if !tells_outcome {
+            return Anchor { event: line.shown_at, unit: Some(first_index) };
+        }
+        let first = &self.units[first_index];
+        if first.is_success() {
+            return self.last_success(line);
+        }
+        let event = self.failure_visible_at(first).max(report_event(line));
+        Anchor { event, unit: Some(first_index) }
+    }
+
+    /// The event of the last fault at this time.
+    ///
+    /// "n1 and n2 crash" is one line but two events. Both nodes are down only after the second.
+    fn last_fault_at(&self, time: SimTime) -> Option<u64> {
+        let last = self.run.log.faults.iter().rfind(|fault| fault.time == time)?;
+        Some(last.event)
+    }
+
+    /// The end of the last unit of a line about successes.
+    ///
+    /// "5 entries are committed" is shown when the logs hold all five. A line about failures is
+    /// shown at its first failure instead, since that is where the trouble begins.
+    fn last_success(&self, line: &Line) -> Anchor {
+        let ends = self.unit_indices(line).filter_map(|index| {
+            let end = self.units[index].end?;
+            Some(Anchor { event: end.event, unit: Some(index) })
+        });
+        let last = ends.max_by_key(|anchor| (anchor.event, anchor.unit));
+        last.unwrap_or(Anchor { event: report_event(line), unit: None })
+    }
+
+    /// The event at which the picture shows why a unit has not succeeded.
+    ///
+    /// - A transaction that aborts has an end of its own.
+    /// - An update that reaches only n1 and n2, or the news of a crash, gets no further than its
+    ///   last step.
+    /// - An election that n2 begins at 1.0s only ends when n2 tries again, at 1.3s. But it is lost
+    ///   as soon as the refusals have arrived, at 1.02s.
+    fn failure_visible_at(&self, unit: &Unit<'_>) -> u64 {
+        if let Some(end) = unit.end
+            && !unit.is_attempt()
+        {
+            return end.event;
+        }
+        let is_spreading = unit.is_for(Purpose::Update) || unit.is_for(Purpose::Crash);
+        if is_spreading && let Some(last_step) = unit.marks.last() {
+            return last_step.event;
+        }
+        self.end_of_last_round_trip(unit)
+    }
+
+    /// The event by which the requests of a unit's last wait, and the replies to them, have arrived
+    /// or are lost.
+    ///
+    /// n2 asks n1 and n3 for votes. The request to n1 is lost in event 7, and the refusal of n3
+    /// arrives in event 9. The result is 9.
+    fn end_of_last_round_trip(&self, unit: &Unit<'_>) -> u64 {
+        let causality = &self.run.log.causality;
+        let last_wait = unit.marks.iter().rfind(|mark| mark.taken.step.awaited.is_some());
+        let wait = last_wait.copied().unwrap_or(unit.first());
+        let wait_began = causality.origin(wait.event);
+        let mut sent_since = causality.messages().sent_between(wait.node, wait_began, u64::MAX);
+        let Some(first_request) = sent_since.next() else { return wait.event };
+        let sending_event = causality.origin_of(first_request);
+        // A client's request may cause no message. The node's next message then belongs to other work.
+        if unit.is_for(Purpose::Request) && sending_event > wait.event {
+            return wait.event;
+        }
+        let mut last_event = wait.event;
+        for request in causality.sent_by(sending_event) {
+            last_event = last_event.max(request.ended);
+            let has_left_sender = request.ended > request.sent;
+            if has_left_sender {
+                for reply in causality.sent_by(request.ended) {
+                    last_event = last_event.max(reply.ended);
+                }
             }
         }
-        last
+        last_event
     }
 }
 
+/// Whether a line stands for several units, or for faults at several times.
 fn is_fold(line: &Line) -> bool {
-    match line.order.1 {
-        Rank::Fault => line.times.is_some_and(|[from, until]| from < until),
-        _ => line.units.len() > 1,
+    if rank(line) == Rank::Fault {
+        line.times.is_some_and(|[from, until]| from < until)
+    } else {
+        line.units.len() > 1
     }
+}
+
+/// The event by which the report sorts a line.
+const fn report_event(line: &Line) -> u64 {
+    line.order.0
+}
+
+/// Which kind of line this is: a fault, a step of a unit, the outcome of units, or a remark.
+const fn rank(line: &Line) -> Rank {
+    line.order.1
 }

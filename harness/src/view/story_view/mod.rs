@@ -1,4 +1,14 @@
-//! A report for stepping through: each line stands at an event, and names the unit whose messages explain it.
+//! The data of the story view, in which a user steps through the report of a run.
+//!
+//! A [`Walkthrough`] holds that data for a whole run. A [`WalkthroughBuilder`] makes it by
+//! repeating the run, a few events at a time, so that the terminal can answer keys meanwhile.
+//!
+//! - A *unit* is one piece of a protocol's work, such as a transaction or an election. Its *steps*
+//!   are the events in which a node advances it. Units are referred to by their index.
+//! - A *headline* is a line of the report, with the event at which it is shown and the unit whose
+//!   messages explain it.
+//! - An *epoch* is the numbered period of one leader, such as a term of Raft.
+//! - A *track* is a row of the timeline.
 
 mod bars;
 mod headlines;
@@ -23,11 +33,12 @@ use crate::view::report::progress::Answer;
 use crate::view::story_view::timeline::Track;
 
 pub use headlines::Headline;
+use headlines::Headliner;
 use spread::Rumors;
 pub use spread::{Reception, Spread};
 
-/// The usual words for an epoch.
-const EPOCHS: [&str; 3] = ["term", "view", "epoch"];
+/// A column of a node's figure with one of these headings shows its epoch.
+const EPOCH_HEADINGS: [&str; 3] = ["term", "view", "epoch"];
 
 /// Makes a run once more for its [`Walkthrough`], a few events at a time.
 pub struct WalkthroughBuilder {
@@ -45,36 +56,46 @@ pub struct Walkthrough {
     report: Report,
     /// The epoch of each new leader, by the event at which it begins to lead.
     pub(crate) epochs: BTreeMap<u64, Epoch>,
-    /// The tracks of a timeline that need units or the history.
+    /// The track that shows each value, transaction or update. A protocol with a leader has none.
     pub(crate) decisions: Option<Track>,
+    /// The track that shows when clients get answers.
     pub(crate) service: Option<Track>,
     units: Vec<UnitView>,
-    /// The event and the unit of each step, in order.
-    steps: Vec<(u64, usize)>,
+    /// The steps of all units, in the order of their events.
+    steps: Vec<StepOfUnit>,
+    /// The index of the last unit with a step that the violation cites.
     violated: Option<usize>,
     answers: Vec<Explained>,
     headlines: Vec<Headline>,
     /// The numbers of the folds that are open.
-    opened: BTreeSet<usize>,
+    open_folds: BTreeSet<usize>,
+}
+
+/// An event in which a unit takes a step.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct StepOfUnit {
+    event: u64,
+    /// The index of the unit.
+    unit: usize,
 }
 
 /// One unit of a run.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct UnitView {
-    /// Its name, such as `tx1`.
+    /// The unit's name, such as `tx1`.
     pub name: String,
-    /// What it is, such as `transaction`.
+    /// The word for such a unit, such as `transaction`.
     pub noun: String,
-    /// What it is for.
+    /// What the unit is for.
     pub purpose: Purpose,
-    /// Its key, which the topics of its messages concern.
+    /// The key by which the topic of a message refers to the unit.
     pub key: Key,
-    /// The events of its steps, in order.
+    /// The events of the unit's steps, in order.
     pub steps: Vec<u64>,
-    /// Its outcome; for a transaction, that at each node.
+    /// The unit's outcome. A transaction has one at each node.
     pub outcomes: Vec<UnitOutcome>,
-    /// How it has spread, if it is an update.
+    /// How the unit has spread, if it is an update.
     pub spread: Option<Spread>,
 }
 
@@ -82,13 +103,13 @@ pub struct UnitView {
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct UnitOutcome {
-    /// Its event.
+    /// The event of the step.
     pub event: u64,
-    /// Its node.
+    /// The node that has taken the step.
     pub node: NodeId,
-    /// Its name, such as `aborted`.
+    /// The name of the step, such as `aborted`.
     pub name: &'static str,
-    /// Whether it is a success.
+    /// Whether the unit has succeeded.
     pub is_success: bool,
 }
 
@@ -105,22 +126,24 @@ impl WalkthroughBuilder {
             if !self.narrative.step() {
                 return false;
             }
-            self.watch();
+            self.observe_last_event();
         }
         true
     }
 
-    /// Keeps what only a node's state shows after the last event.
-    fn watch(&mut self) {
+    /// Records what only the state of the last event's node shows: which updates the node knows,
+    /// and the epoch in which it has begun to lead. That state is gone at the end of the run.
+    fn observe_last_event(&mut self) {
         let Narrative { runner, log, .. } = &self.narrative;
         let world = runner.world();
         let Some(id) = world.last().handled_by else { return };
         let Some(node) = world.node(id) else { return };
         let event = world.events();
         self.rumors.watch(&log.kinds, id, node, event);
-        let has_new_role = log.new_roles[id.index()].last().is_some_and(|it| it.event == event);
-        if has_new_role && leads(node.role()) {
-            self.epochs.extend(epoch_of(node).map(|epoch| (event, epoch)));
+        let has_new_role = log.new_roles[id.index()].last().is_some_and(|role| role.event == event);
+        let begins_to_lead = has_new_role && leads(node.role());
+        if begins_to_lead && let Some(epoch) = epoch_of(node) {
+            self.epochs.insert(event, epoch);
         }
     }
 
@@ -130,33 +153,30 @@ impl WalkthroughBuilder {
         let Self { mut narrative, rumors, epochs } = self;
         let report = narrative.runner.conclude();
         let run = narrative.run(&report);
-        let all = run.units();
-        let units: Vec<UnitView> = all.iter().map(|unit| run.view_of(unit, &rumors)).collect();
-        let mut steps = vec![];
-        for (place, unit) in units.iter().enumerate() {
-            steps.extend(unit.steps.iter().map(|event| (*event, place)));
-        }
-        steps.sort_unstable();
+        let units = run.units();
+        let views: Vec<UnitView> = units.iter().map(|unit| run.view_of(unit, &rumors)).collect();
+        let steps = steps_in_order(&views);
         let cited = run.cited_events();
-        let violated = steps.iter().rfind(|(event, _)| cited.contains(event)).map(|it| it.1);
-        let (answers, decided) = run.answers(&all, &report, narrative.runner.properties());
-        let opened = BTreeSet::new();
-        let headlines = run.headlines((&all, &units), &decided, &opened);
-        let decisions = run.decision_track(&all);
+        let violated = steps.iter().rfind(|step| cited.contains(&step.event)).map(|step| step.unit);
+        let (answers, decided) = run.answers(&units, &report, narrative.runner.properties());
+        let open_folds = BTreeSet::new();
+        let headlines = Headliner::new(&run, &units, &views).headlines(&decided, &open_folds);
+        let decisions = run.decision_track(&units);
         let service = run.service_track();
-        drop(all);
+        // The units borrow the narrative, which moves into the result.
+        drop(units);
         Walkthrough {
             narrative,
             report,
             epochs,
             decisions,
             service,
-            units,
+            units: views,
             steps,
             violated,
             answers,
             headlines,
-            opened,
+            open_folds,
         }
     }
 }
@@ -169,13 +189,15 @@ impl Walkthrough {
 
     /// Replaces a [fold](Headline::fold) by the lines of its units, or these by the fold.
     pub fn toggle(&mut self, fold: usize) {
-        if !self.opened.remove(&fold) {
-            self.opened.insert(fold);
+        let was_open = self.open_folds.remove(&fold);
+        if !was_open {
+            self.open_folds.insert(fold);
         }
         let run = self.narrative.run(&self.report);
-        let all = run.units();
-        let (_, decided) = run.answers(&all, &self.report, self.narrative.runner.properties());
-        self.headlines = run.headlines((&all, &self.units), &decided, &self.opened);
+        let units = run.units();
+        let (_, decided) = run.answers(&units, &self.report, self.narrative.runner.properties());
+        self.headlines =
+            Headliner::new(&run, &units, &self.units).headlines(&decided, &self.open_folds);
     }
 
     /// The answers of the report.
@@ -198,19 +220,22 @@ impl Walkthrough {
         &self.units
     }
 
-    /// The last step up to `event`: its event, and the place of its unit.
+    /// The last step up to `event`: its event, and the index of its unit.
     pub fn last_step(&self, event: u64) -> Option<(u64, usize)> {
-        self.steps[..self.steps.partition_point(|step| step.0 <= event)].last().copied()
+        let taken = self.steps.partition_point(|step| step.event <= event);
+        let last = self.steps[..taken].last()?;
+        Some((last.event, last.unit))
     }
 
     /// The event at which a rule of safety is violated.
     pub fn violation(&self) -> Option<u64> {
-        let last = self.narrative.runner.world().events();
-        // A checker that can blame no single answer names event 0.
-        Answer::violation(&self.report).map(|it| if it.event == 0 { last } else { it.event })
+        let failure = Answer::violation(&self.report)?;
+        // A checker that can blame no single answer names event 0. The whole run is then at fault.
+        let blames_whole_run = failure.event == 0;
+        Some(if blames_whole_run { self.narrative.runner.world().events() } else { failure.event })
     }
 
-    /// The place of the last unit with a step that the violation cites.
+    /// The index of the last unit with a step that the violation cites.
     pub const fn violated(&self) -> Option<usize> {
         self.violated
     }
@@ -230,57 +255,88 @@ impl Walkthrough {
 
 impl Run<'_> {
     fn view_of(&self, unit: &Unit<'_>, rumors: &Rumors) -> UnitView {
-        // Each follower commits an entry too, but only learns that from later messages.
-        let is_over =
-            |event: u64| unit.is_for(Purpose::Log) && unit.end.is_some_and(|end| end.event < event);
-        let mut steps: Vec<u64> = unit.marks.iter().map(|mark| mark.event).collect();
-        steps.retain(|event| !is_over(*event));
-        steps.sort_unstable();
-        steps.dedup();
         UnitView {
             name: self.with_names(&self.name(unit)),
             noun: inflected(unit.kind.noun, 1),
             purpose: unit.kind.purpose,
             key: unit.key(),
-            steps,
+            steps: step_events(unit),
             outcomes: outcomes(unit),
             spread: self.spread(unit, rumors),
         }
     }
 }
 
-/// The badge of a node, or else its epoch if a column has a usual word for that.
+/// The events of a unit's steps, in order.
+///
+/// An entry of a log ends when the leader commits it. Each follower commits the entry too, but
+/// learns that from the messages of a later entry, so those steps are left out.
+fn step_events(unit: &Unit<'_>) -> Vec<u64> {
+    let mut events: Vec<u64> = unit.marks.iter().map(|mark| mark.event).collect();
+    if unit.is_for(Purpose::Log)
+        && let Some(end) = unit.end
+    {
+        events.retain(|event| *event <= end.event);
+    }
+    events.sort_unstable();
+    events.dedup();
+    events
+}
+
+fn steps_in_order(views: &[UnitView]) -> Vec<StepOfUnit> {
+    let mut steps = vec![];
+    for (unit, view) in views.iter().enumerate() {
+        steps.extend(view.steps.iter().map(|&event| StepOfUnit { event, unit }));
+    }
+    steps.sort_unstable();
+    steps
+}
+
+/// The epoch that a node's figure shows: in its badge, or else in a column such as `term`.
 fn epoch_of(node: &AnyNode) -> Option<Epoch> {
     let sketch = declared(node)?;
     if let Some((word, number)) = sketch.badge {
         return Some((word.into(), number));
     }
-    let (heading, _) = sketch.columns.into_iter().find(|(it, _)| EPOCHS.contains(&it.as_str()))?;
+    let mut headings = sketch.columns.into_iter().map(|(heading, _)| heading);
+    let heading = headings.find(|heading| EPOCH_HEADINGS.contains(&heading.as_str()))?;
     Some((heading, node.epoch()))
 }
 
+/// The step that has ended a unit. A transaction ends at each node by itself.
 fn outcomes(unit: &Unit<'_>) -> Vec<UnitOutcome> {
-    let mut outcomes: Vec<UnitOutcome> = vec![];
     if unit.is_for(Purpose::Transaction) {
-        for mark in unit.marks.iter().filter(|mark| mark.taken.step.outcome.is_some()) {
-            let step = mark.taken.step;
-            // A node that restarts takes its decision from its disk again.
-            if !outcomes.iter().any(|it| it.node == mark.node && it.name == step.name) {
-                outcomes.push(UnitOutcome {
-                    event: mark.event,
-                    node: mark.node,
-                    name: step.name,
-                    is_success: step.is_success,
-                });
-            }
+        return outcome_at_each_node(unit);
+    }
+    let Outcome::Step(step) = unit.outcome else { return vec![] };
+    let Some(end) = unit.end else { return vec![] };
+    vec![UnitOutcome {
+        event: end.event,
+        node: end.mark.node,
+        name: step.name,
+        is_success: step.is_success,
+    }]
+}
+
+/// The decision of each node about a transaction.
+///
+/// n2 commits at 1s, restarts at 3s, and reads the same decision from its disk. Only the first
+/// counts. If n2 aborted after its restart, both outcomes would be listed.
+fn outcome_at_each_node(transaction: &Unit<'_>) -> Vec<UnitOutcome> {
+    let mut outcomes: Vec<UnitOutcome> = vec![];
+    for mark in &transaction.marks {
+        let step = mark.taken.step;
+        let is_decision = step.outcome.is_some();
+        let is_repeated =
+            outcomes.iter().any(|earlier| earlier.node == mark.node && earlier.name == step.name);
+        if is_decision && !is_repeated {
+            outcomes.push(UnitOutcome {
+                event: mark.event,
+                node: mark.node,
+                name: step.name,
+                is_success: step.is_success,
+            });
         }
-    } else if let (Outcome::Step(step), Some(end)) = (unit.outcome, unit.end) {
-        outcomes.push(UnitOutcome {
-            event: end.event,
-            node: end.mark.node,
-            name: step.name,
-            is_success: step.is_success,
-        });
     }
     outcomes
 }

@@ -1,4 +1,12 @@
-//! The words at the top of the story view: what has happened and why, the faults that last, and at the end the answers.
+//! The words at the top of the story view. From top to bottom, they are:
+//!
+//! 1. The *headline*: a sentence about what has happened, with its time, and a line `why`.
+//! 2. At a violation, the rule and its facts. At the end of the run, the report's answers to
+//!    questions such as "Safe?". Elsewhere, what the monitors remark.
+//! 3. A line `now` with the faults that are in effect, and the user's note on the event.
+//!
+//! Before the first headline, the title and the description of the scenario stand here. Each line
+//! has a *label* in its first columns, as in a printed report.
 
 use orrery_harness::Verdict;
 use orrery_harness::progress::Answer;
@@ -14,95 +22,106 @@ use crate::ui::render::text::Line;
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
 
-/// The columns before the texts, as in a report.
-const LABEL: usize = 12;
-/// The longest line of a text.
-const LONGEST: usize = 120;
-/// The most lines of the description on the first screen.
-const DESCRIPTION: usize = 4;
+/// The columns that a label takes.
+const LABEL_WIDTH: usize = 12;
+/// Longer lines are hard to read, so a wider terminal leaves the rest empty.
+const MAX_WIDTH: usize = 120;
+/// The first screen cuts a longer description off, to leave room for the nodes.
+const MAX_DESCRIPTION_LINES: usize = 4;
 
-/// The lines, wrapped to `width`.
+/// All lines above the picture, wrapped to `width`.
 pub(super) fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
-    let width = width.min(LONGEST);
+    let width = width.min(MAX_WIDTH);
     if is_opening(model) {
         return opening(model, theme, width);
     }
-    let mut lines = vec![];
     let here = model.cursor();
     let is_end = model.story_end() == Some(here) && !model.is_animating();
     let violation = safety::violation(model);
-    if model.is_animating() {
-        lines.push(labelled(&seconds(model.shown_time()), Line::default()));
-    } else {
-        lines.extend(model.sentences_at(here).iter().flat_map(sentence));
-        if lines.is_empty() && !is_end && violation.is_empty() {
-            lines = between_sentences(model, theme, width);
-        }
+
+    let mut lines = headline(model);
+    let has_conclusion = is_end || !violation.is_empty();
+    if lines.is_empty() && !has_conclusion {
+        lines = between_headlines(model, theme, width);
     }
     if !violation.is_empty() {
         lines.extend(violation.into_iter().map(|(label, text)| with_label(label, text)));
     } else if is_end {
         lines.extend(answers(model, theme));
     } else {
-        let stall = if model.is_free_play() { figure::stall(model) } else { None };
-        // The report has its own line for what the monitors remark.
-        let remarks = if model.follows_report() { vec![] } else { figure::remarks(model) };
-        let facts = remarks.into_iter().chain(stall);
-        lines.extend(facts.map(|line| labelled("", line)));
+        lines.extend(remarks(model));
     }
-    lines.extend(faults(model));
-    lines.extend(model.note(here).map(|note| labelled("your note", Line::of(Tone::Key, note))));
-    lines.into_iter().flat_map(|line| line.wrap(width, LABEL)).collect()
+    lines.extend(faults_in_effect(model));
+    if let Some(note) = model.note(here) {
+        lines.push(labelled("your note", Line::of(Tone::Key, note)));
+    }
+    lines.into_iter().flat_map(|line| line.wrap(width, LABEL_WIDTH)).collect()
 }
 
-/// The headline that Enter leads to.
+/// A preview of the headline that Enter leads to.
 pub(super) fn next(model: &Model) -> Line {
     if model.is_animating() {
         return Line::default();
     }
     let Some(event) = model.landmark(true) else { return Line::default() };
-    let first = model.sentences_at(event).into_iter().next();
-    labelled(
-        "next",
-        Line::of(Tone::Plain, first.map_or_else(|| "The answers".into(), |it| it.text)),
-    )
+    // Only the end of the run is a stop without a sentence.
+    let text = match model.sentences_at(event).into_iter().next() {
+        Some(sentence) => sentence.text,
+        None => String::from("The answers"),
+    };
+    labelled("next", Line::of(Tone::Plain, text))
 }
 
-/// Whether the story has not begun.
+/// Whether the cursor is at the start of the run, before any headline.
 pub(super) fn is_opening(model: &Model) -> bool {
     model.cursor() <= model.drawing.start
         && !model.is_animating()
         && model.told_within(0..model.cursor() + 1).next().is_none()
 }
 
-/// The title and the description stand in for the first headline.
+/// The title and the description, which stand in for the first headline.
 fn opening(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
-    let title = model.source().map(|source| source.scenario.title_with(&source.overrides));
-    let title = title.unwrap_or_else(|| model.session().header().title.clone());
-    let mut lines = Line::of(Tone::Title, title).wrap(width, 0);
-    // It says what will happen with the scenario's own settings.
-    let is_true = !model.hides_future() && model.changed_settings().is_empty();
-    let source = if is_true { model.source() } else { None };
-    let about = source.and_then(|it| paragraphs(it.scenario.about()).into_iter().next());
-    let text = about.filter(|text| !text.is_empty());
-    let text = text.unwrap_or_else(|| {
-        String::from(if model.cursor() == 0 {
-            "The run begins."
-        } else {
-            "The nodes have started."
-        })
-    });
+    let title = match model.source() {
+        Some(source) => source.scenario.title_with(&source.overrides),
+        None => model.session().header().title.clone(),
+    };
+    let text = match scenario_description(model) {
+        Some(description) => description,
+        None if model.cursor() == 0 => String::from("The run begins."),
+        None => String::from("The nodes have started."),
+    };
     let mut description = Line::of(Tone::Plain, text).wrap(width, 0);
-    if description.len() > DESCRIPTION {
-        description.truncate(DESCRIPTION - 1);
+    if description.len() > MAX_DESCRIPTION_LINES {
+        description.truncate(MAX_DESCRIPTION_LINES - 1);
         description.push(Line::of(Tone::Faint, format!("{} a shows all", theme.signs.ellipsis)));
     }
+    let mut lines = Line::of(Tone::Title, title).wrap(width, 0);
     lines.extend(description);
-    lines.extend(faults(model));
+    lines.extend(faults_in_effect(model));
     lines
 }
 
-fn sentence(sentence: &Sentence) -> Vec<Line> {
+/// The first paragraph of the scenario's description, if it may be shown.
+///
+/// A description says what will happen ("the old leader answers with a stale value"). That spoils
+/// a prediction, and may be false once the user has changed a setting.
+fn scenario_description(model: &Model) -> Option<String> {
+    if model.hides_future() || !model.changed_settings().is_empty() {
+        return None;
+    }
+    let first = paragraphs(model.source()?.scenario.about()).into_iter().next();
+    first.filter(|paragraph| !paragraph.is_empty())
+}
+
+/// The sentences at the cursor with their causes. While messages fly, only the time is shown.
+fn headline(model: &Model) -> Vec<Line> {
+    if model.is_animating() {
+        return vec![labelled(&seconds(model.shown_time()), Line::default())];
+    }
+    model.sentences_at(model.cursor()).iter().flat_map(sentence_and_cause).collect()
+}
+
+fn sentence_and_cause(sentence: &Sentence) -> Vec<Line> {
     let tone = if sentence.is_fault { Tone::Fault } else { Tone::Title };
     let mut lines = vec![labelled(&sentence.when, Line::of(tone, &sentence.text))];
     if !sentence.cause.is_empty() {
@@ -111,25 +130,43 @@ fn sentence(sentence: &Sentence) -> Vec<Line> {
     lines
 }
 
-/// The event at the cursor, and the last headline before it.
-fn between_sentences(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
+/// What an event without a headline shows: the last headline, and below it the event itself.
+/// Each gets one line, so that the picture keeps still while the user steps through events.
+fn between_headlines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let mut lines = vec![];
-    if let Some(row) = model.here() {
-        lines.push(labelled(&labels::time(row.time), labels::event(model, &row, theme)));
-    }
     if let Some((_, earlier)) = model.last_sentence() {
         lines.push(labelled(&earlier.when, Line::of(Tone::Plain, earlier.text)));
-        lines.reverse();
+    }
+    if let Some(row) = model.here() {
+        lines.push(labelled(&labels::time(row.time), labels::event(model, &row, theme)));
     }
     lines.into_iter().map(|line| line.clipped(width, theme.signs.ellipsis)).collect()
 }
 
-/// The answers of the report, and the verdict if they do not show it.
+/// What the monitors remark, and in free play why nothing advances.
+fn remarks(model: &Model) -> Vec<Line> {
+    let mut remarks = vec![];
+    // A report has headlines of its own for the remarks of monitors.
+    if !model.follows_report() {
+        remarks.extend(figure::remarks(model));
+    }
+    if model.is_free_play() {
+        remarks.extend(figure::stall(model));
+    }
+    remarks.into_iter().map(|remark| labelled("", remark)).collect()
+}
+
+/// The answers of the report, and the verdict if the screen would not show it otherwise.
+///
+/// A run that misses a goal fails without a violation, although each answer may be "Yes".
 fn answers(model: &Model, theme: &Theme) -> Vec<Line> {
-    let answers = model.walkthrough().map_or(&[][..], |it| it.answers());
-    let mut lines: Vec<Line> = answers.iter().map(answer).collect();
+    let mut lines = vec![];
+    if let Some(walkthrough) = model.walkthrough() {
+        lines.extend(walkthrough.answers().iter().map(answer));
+    }
     let verdict = model.session().report().verdict;
-    if lines.is_empty() || (verdict != Verdict::Pass && model.reached_violation().is_none()) {
+    let fails_without_violation = verdict != Verdict::Pass && model.reached_violation().is_none();
+    if lines.is_empty() || fails_without_violation {
         let (sign, tone) = words::verdict_sign(verdict, theme);
         let line = Line::of(tone, format!("{sign} {}. ", verdict.word()));
         let why =
@@ -150,15 +187,18 @@ fn answer(explained: &Explained) -> Line {
     with_label(Line::of(Tone::Title, explained.question.label()), text)
 }
 
-/// The faults that are in effect.
-fn faults(model: &Model) -> Option<Line> {
-    // Free play forgets its oldest events, and with them the beginning of a fault.
+/// The line `now`, such as "n1 is down". There is none while no fault is in effect.
+fn faults_in_effect(model: &Model) -> Option<Line> {
+    // Free play forgets its oldest events, so its timeline may lack the beginning of a fault.
     let faults: Vec<String> = if model.is_free_play() {
         lasting_faults(model.session().view()).iter().map(ToString::to_string).collect()
     } else {
         model.timeline().faults_at(model.cursor()).map(String::from).collect()
     };
-    (!faults.is_empty()).then(|| labelled("now", Line::of(Tone::Fault, faults.join(". "))))
+    if faults.is_empty() {
+        return None;
+    }
+    Some(labelled("now", Line::of(Tone::Fault, faults.join(". "))))
 }
 
 fn labelled(label: &str, text: Line) -> Line {
@@ -166,5 +206,5 @@ fn labelled(label: &str, text: Line) -> Line {
 }
 
 fn with_label(label: Line, text: Line) -> Line {
-    label.then(Tone::Plain, " ").pad_to(LABEL).and(text)
+    label.then(Tone::Plain, " ").pad_to(LABEL_WIDTH).and(text)
 }
