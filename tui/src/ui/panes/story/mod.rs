@@ -1,6 +1,7 @@
 //! The story view: a headline, the nodes with the messages of the current unit, and the timeline.
 
 mod canvas;
+mod columns;
 mod curve;
 mod epidemic;
 mod fates;

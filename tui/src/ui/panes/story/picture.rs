@@ -36,7 +36,8 @@ pub(super) fn draw(model: &Model, theme: &Theme, pen: &mut Pen<'_>) {
     }
     if width >= WIDE {
         let grid = table.grid(width - WIRES, height);
-        let (lines, nodes) = table::extent(&grid);
+        let lines = table::height_of_rows(&grid);
+        let nodes = table::row_count(&grid);
         let free = height.saturating_sub(lines + wires::BELOW);
         let pitch = (1 + free / nodes.saturating_sub(1).max(1)).min(WIRE_PITCH);
         if pitch > 1 && table.has_row_for_each(&grid) {
@@ -55,7 +56,8 @@ pub(super) fn draw(model: &Model, theme: &Theme, pen: &mut Pen<'_>) {
         return draw_with_list(&table, &exchange, whole, pen);
     }
     let grid = table.grid(beside, height);
-    let (lines, nodes) = table::extent(&grid);
+    let lines = table::height_of_rows(&grid);
+    let nodes = table::row_count(&grid);
     // The room for a wall is kept free, so that a partition does not change the spacing.
     let free = height.saturating_sub(lines.max(nodes + 2) + usize::from(table.has_strips()) * 2);
     let pitch = (1 + free / nodes.max(1)).min(COLUMN_PITCH);
