@@ -48,7 +48,7 @@ impl Run<'_> {
         let line = |note: &Timed<String>| {
             let is_fault = self.log.faults.binary_search_by_key(&note.event, |it| it.event).is_ok();
             let rank = if is_fault { Rank::Fault } else { Rank::Note };
-            Line::new((note.event, rank), [note.time; 2], &note.what)
+            Line::new(note.event, rank, [note.time; 2], &note.what)
         };
         self.log.notes.iter().map(line).collect()
     }
@@ -90,9 +90,8 @@ impl Run<'_> {
                 merged.push(fault.clone());
             }
         }
-        let line = |it: &Timed<Fault>| {
-            Line::new((it.event, Rank::Fault), [it.time; 2], &it.what.sentence())
-        };
+        let line =
+            |it: &Timed<Fault>| Line::new(it.event, Rank::Fault, [it.time; 2], &it.what.sentence());
         merged.iter().map(line).collect()
     }
 
@@ -117,7 +116,7 @@ impl Run<'_> {
             _ => format!("{} ({})", counted(*count, noun), listed(nodes)),
         };
         let text = format!("Faults: {}", kinds.iter().map(part).collect::<Vec<_>>().join(", "));
-        Some(Line::new((first.event, Rank::Fault), [first.time, last.time], &text))
+        Some(Line::new(first.event, Rank::Fault, [first.time, last.time], &text))
     }
 
     /// The changes of role, for a protocol that declares no units. A scenario with sentences gets only its leaders.
@@ -175,7 +174,8 @@ impl Run<'_> {
                     format!("Both {} and {} have the role leader", old.node, new.node)
                 };
                 lines.push(Line::new(
-                    (new.event, Rank::Remark),
+                    new.event,
+                    Rank::Remark,
                     [new.from, old.until.min(new.until)],
                     &text,
                 ));
@@ -190,7 +190,7 @@ impl Run<'_> {
             "{} times, a node leads beside a newer leader for at least {NOTABLE}",
             lines.len()
         );
-        vec![Line::new(lines[0].order, times, &text)]
+        vec![Line::new(lines[0].event, Rank::Remark, times, &text)]
     }
 
     /// The long times in which too many nodes are down for a protocol that needs a majority.
@@ -213,7 +213,7 @@ impl Run<'_> {
                 let verb = inflected("[is|are]", up.len());
                 let text = format!("Only {} {verb} up: no majority of {nodes} nodes", listed(&up));
                 let times = [transition.time, until];
-                lines.push(Line::new((transition.event, Rank::Remark), times, &text));
+                lines.push(Line::new(transition.event, Rank::Remark, times, &text));
             }
         }
         // With many crashes, the causes of the units say enough.
@@ -224,7 +224,7 @@ impl Run<'_> {
     pub(super) fn limit_line(&self) -> Option<Line> {
         let (event, time) = self.log.causality.limit()?;
         let text = format!("The run is too long to follow its messages after {}", seconds(time));
-        Some(Line::new((event, Rank::Remark), [time; 2], &text))
+        Some(Line::new(event, Rank::Remark, [time; 2], &text))
     }
 }
 
@@ -237,5 +237,5 @@ fn role_line(role: &str, changes: &[&Timed<NewRole>]) -> Line {
         let in_all = if nodes.len() > 1 { " in all" } else { "" };
         text = format!("{text} ({} times{in_all})", grouped(changes.len() as u64));
     }
-    Line::new((first.event, Rank::Step), [first.time, changes[changes.len() - 1].time], &text)
+    Line::new(first.event, Rank::Step, [first.time, changes[changes.len() - 1].time], &text)
 }

@@ -1,125 +1,137 @@
-//! Decides which fates explain a unit, and words them. A clause is true of every unit that it counts.
+//! Decides which replies explain why a unit has failed, or has begun. `clauses` puts the result into words.
+//!
+//! A cause must suffice. If a candidate of five nodes gets no answer from n4, which is down, and none from n3, whose vote is lost, then
+//! both are blamed only if the other three nodes were no quorum. Where the run shows no sufficient cause, the blame is empty.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::units::Purpose;
 use orrery_sim::{Duration, NodeId};
 
-use super::Run;
-use super::replies::{Direction, Fate, Reply};
-use super::units::{Outcome, SAME_ATTEMPT, Unit, distinct, nodes_of};
+use super::replies::{Direction, Reply, ReplyStatus, StoppedMessage};
+use super::units::{Outcome, SAME_ATTEMPT, Unit, distinct};
 use super::waits::{Wait, WaitEnd};
-use crate::view::events::words::{grouped, inflected, joined, listed, span};
+use super::{END_OF_RUN, Run};
 
-/// The most fates in the cause of one unit, and the most causes of one fold.
-const FATES: usize = 2;
-const CAUSES: usize = 3;
-/// So many attempts that give way to each other, without any success, are a duel.
-const DUEL: usize = 20;
+/// The cause of one unit names at most so many statuses.
+pub(super) const MAX_STATUSES: usize = 2;
+/// Faults explain a slow update only if they have stopped this share of the messages to the nodes that lack it.
+const MIN_STOPPED_PERCENT: usize = 70;
 
 /// What has made one unit fail, or begin.
 #[derive(Clone, Default)]
 pub(crate) struct Blame {
     replies: Vec<Reply>,
-    /// The fates among them that are told, the main one first.
-    fates: Vec<Fate>,
+    /// The statuses of the replies that the report names, the main one first.
+    pub(super) statuses: Vec<ReplyStatus>,
     /// The lengths of the waits that have timed out.
-    timeouts: Vec<Duration>,
-    /// The most nodes that have answered one of its waits, with the waiting node, if these were no quorum.
-    too_few: Option<usize>,
-    /// Whether any answer has come in time.
-    was_answered: bool,
+    pub(super) timeouts: Vec<Duration>,
+    /// If no wait of an attempt got a quorum, the most nodes that supported one wait. The waiting node counts too.
+    pub(super) best_support: Option<usize>,
+    /// Whether any answer, yes or no, has come in time.
+    pub(super) was_answered: bool,
 }
 
 impl Blame {
     pub(super) fn is_empty(&self) -> bool {
-        self.fates.is_empty()
+        self.statuses.is_empty()
     }
 
+    /// Blames the most frequent statuses of these replies.
     fn of(replies: Vec<Reply>) -> Self {
-        let mut counts: BTreeMap<Fate, usize> = BTreeMap::new();
+        let mut counts: BTreeMap<ReplyStatus, usize> = BTreeMap::new();
         for reply in &replies {
-            *counts.entry(reply.fate).or_default() += 1;
+            *counts.entry(reply.status).or_default() += 1;
         }
-        let mut fates: Vec<Fate> = counts.keys().copied().collect();
-        // Giving way and crashing are what a node does after other things went wrong.
-        fates.sort_by_key(|fate| (*fate >= Fate::Crashed, std::cmp::Reverse(counts[fate])));
-        fates.truncate(FATES);
-        Self { replies, fates, ..Self::default() }
+        let mut statuses: Vec<ReplyStatus> = counts.keys().copied().collect();
+        statuses.sort_by_key(|status| {
+            // Giving way and crashing are what a node does after other things went wrong, so they come last.
+            let is_consequence = matches!(status, ReplyStatus::Crashed | ReplyStatus::Rival);
+            (is_consequence, Reverse(counts[status]))
+        });
+        statuses.truncate(MAX_STATUSES);
+        Self { replies, statuses, ..Self::default() }
     }
 
-    /// The kinds of the messages with this fate, in the order in which they were sent.
-    fn messages(&self, fate: Fate) -> Vec<(&'static str, Direction)> {
-        let mut kinds = vec![];
-        for kind in self.with(fate).filter_map(|reply| reply.message) {
-            if !kinds.contains(&kind) {
-                kinds.push(kind);
-            }
-        }
-        kinds
-    }
-
-    fn with(&self, fate: Fate) -> impl Iterator<Item = &Reply> {
-        self.replies.iter().filter(move |reply| reply.fate == fate)
+    pub(super) fn with(&self, status: ReplyStatus) -> impl Iterator<Item = &Reply> {
+        self.replies.iter().filter(move |reply| reply.status == status)
     }
 }
 
 impl Run<'_> {
-    /// Why a unit has failed. For one that went well, and for a suspicion, it is the timeout that began it.
+    /// Why a unit has failed. For a unit that went well, and for a suspicion, it is why the unit began.
     pub(super) fn blame<'u>(&self, unit: &'u Unit<'_>) -> &'u Blame {
         unit.blame.get_or_init(|| {
             if unit.is_for(Purpose::Update) {
-                return self.blame_spread(unit);
-            }
-            if self.is_blamed_for_beginning(unit) {
-                // A node that has asked for a view long before the others does not explain why they did.
-                let took = unit.end.map(|end| end.time.since(unit.first().time));
-                if unit.is_joint() && took > Some(SAME_ATTEMPT) {
-                    return Blame::default();
-                }
-                // Of several candidates, the winner counts.
-                let winner =
-                    if unit.is_attempt() { unit.end.map(|end| end.mark.node) } else { None };
-                let mut own =
-                    unit.marks.iter().filter(|it| winner.is_none_or(|node| it.node == node));
-                let wait = own.next().and_then(|mark| self.wait_before(unit, mark));
-                return self.blame_waits(unit, wait.as_slice());
-            }
-            let limit = unit.end.map_or(u64::MAX, |end| end.event);
-            let marks = unit.marks.iter().filter(|mark| mark.event <= limit);
-            // A node that says no needs no further cause.
-            let refusals: Vec<Reply> = marks
-                .filter(|mark| mark.taken.step.is_refusal)
-                .filter_map(|mark| {
-                    Some(Reply::new(Fate::Refused(mark.taken.step.reason?), mark.node))
-                })
-                .collect();
-            if refusals.is_empty() {
-                self.blame_waits(unit, &self.waits_in_vain(unit, limit))
+                self.blame_spread(unit)
+            } else if self.is_blamed_for_beginning(unit) {
+                self.blame_beginning(unit)
             } else {
-                Blame::of(refusals)
+                self.blame_failure(unit)
             }
         })
     }
 
+    /// Whether the question about a unit is why it began, because nothing in the unit itself went wrong.
     pub(super) fn is_blamed_for_beginning(&self, unit: &Unit<'_>) -> bool {
-        let has_no_waits = || unit.is_for(Purpose::Preparation) && self.waits(unit).is_empty();
-        unit.is_success() || unit.is_for(Purpose::Suspicion) || has_no_waits()
+        unit.is_success()
+            || unit.is_for(Purpose::Suspicion)
+            || (unit.is_for(Purpose::Preparation) && self.waits(unit).is_empty())
     }
 
-    /// The waits that have led to the bad outcome of a unit at the event `limit`.
-    fn waits_in_vain(&self, unit: &Unit<'_>, limit: u64) -> Vec<Wait> {
+    /// Explains the timeout that began a unit: n2 is elected "after a timeout: n5 was down".
+    fn blame_beginning(&self, unit: &Unit<'_>) -> Blame {
+        let mut first = unit.first();
+        if let Some(end) = unit.end {
+            // A node that has asked for a view long before the others does not explain why they did.
+            if unit.is_joint() && end.time.since(first.time) > SAME_ATTEMPT {
+                return Blame::default();
+            }
+            // Of several candidates, the winner counts.
+            if unit.is_attempt() {
+                let of_winner = unit.marks.iter().find(|mark| mark.node == end.mark.node);
+                first = of_winner.copied().unwrap_or(end.mark);
+            }
+        }
+        self.blame_waits(unit, self.wait_before(unit, first).as_slice())
+    }
+
+    /// Explains a failure by the nodes that said no, which need no further cause, or else by the waits that were in vain.
+    fn blame_failure(&self, unit: &Unit<'_>) -> Blame {
+        let outcome_event = unit.end.map_or(END_OF_RUN, |end| end.event);
+        let mut refusals = vec![];
+        for mark in unit.marks.iter().filter(|mark| mark.event <= outcome_event) {
+            if mark.taken.step.is_refusal
+                && let Some(reason) = mark.taken.step.reason
+            {
+                refusals.push(Reply::new(ReplyStatus::Refused(reason), mark.node));
+            }
+        }
+        if refusals.is_empty() {
+            self.blame_waits(unit, &self.waits_in_vain(unit, outcome_event))
+        } else {
+            Blame::of(refusals)
+        }
+    }
+
+    /// The waits that have led to the bad outcome of a unit.
+    ///
+    /// An attempt fails in its last phase, so the last wait of each node counts. In other units, each wait counts that no message has
+    /// ended before the outcome.
+    fn waits_in_vain(&self, unit: &Unit<'_>, outcome_event: u64) -> Vec<Wait> {
         let waits = self.waits(unit);
-        let is_last =
-            |wait: &Wait| !waits.iter().any(|it| it.node == wait.node && it.start > wait.start);
+        let is_last_of_node = |wait: &Wait| {
+            !waits.iter().any(|other| other.node == wait.node && other.start > wait.start)
+        };
         let is_in_vain = |wait: &&Wait| {
             if unit.is_attempt() {
-                return wait.start < limit && is_last(wait);
+                return wait.start < outcome_event && is_last_of_node(wait);
             }
             let has_ended_before =
-                unit.end.is_none() || wait.end.is_some_and(|(end, _)| end <= limit);
+                unit.end.is_none() || wait.end.is_some_and(|end| end.event <= outcome_event);
             // A response ends the last attempt of a request, which was not in vain.
-            let is_answered = unit.is_for(Purpose::Request) && wait.start == limit;
+            let is_answered = unit.is_for(Purpose::Request) && wait.start == outcome_event;
             has_ended_before && !is_answered && self.end_of(wait) != WaitEnd::Message
         };
         waits.iter().filter(is_in_vain).copied().collect()
@@ -128,139 +140,148 @@ impl Run<'_> {
     /// The blame for these waits together.
     pub(super) fn blame_waits(&self, unit: &Unit<'_>, waits: &[Wait]) -> Blame {
         let mut blamed = vec![];
-        let mut too_few = Some(0);
+        let mut supports = vec![];
         let mut was_answered = false;
         for wait in waits {
-            let replies = self.replies(unit, wait);
-            let answered: BTreeSet<NodeId> =
-                replies.iter().filter(|it| it.fate == Fate::Answered).map(|it| it.asked).collect();
-            was_answered |=
-                replies.iter().any(|it| matches!(it.fate, Fate::Answered | Fate::Refused(_)));
-            let asked_all = distinct(replies.iter().map(|it| it.asked)).len() + 1
-                == self.lives.nodes() as usize;
-            let is_known = asked_all
-                && wait.awaited.is_some()
-                && !replies.iter().any(|it| it.fate == Fate::Unknown && wait.end.is_some());
-            let supporters = answered.iter().copied().chain([wait.node]);
-            let lacks_quorum = is_known && !self.is_quorum(unit, supporters);
-            too_few = if lacks_quorum {
-                too_few.map(|most: usize| most.max(answered.len() + 1))
-            } else {
-                None
-            };
-            let failed = replies
-                .into_iter()
-                .filter(|it| it.fate != Fate::Unknown && !answered.contains(&it.asked));
-            blamed.extend(self.sufficient(unit, wait, failed.collect()));
+            let mut replies = self.replies(unit, wait);
+            was_answered |= replies.iter().any(|reply| {
+                matches!(reply.status, ReplyStatus::Answered | ReplyStatus::Refused(_))
+            });
+            supports.push(self.support_below_quorum(unit, wait, &replies));
+            // A peer that has answered one copy of a request is not blamed for the other copies.
+            let supporters = supporters(&replies);
+            replies.retain(|reply| {
+                reply.status != ReplyStatus::Unknown && !supporters.contains(&reply.asked)
+            });
+            blamed.extend(self.sufficient(unit, wait, replies));
         }
-        Blame {
-            timeouts: waits.iter().filter_map(|wait| self.timeout_of(wait)).collect(),
-            too_few: too_few
-                .filter(|most| *most > 0 && unit.is_attempt() && !unit.is_for(Purpose::Value)),
-            was_answered,
-            ..Blame::of(blamed)
+        let mut blame = Blame::of(blamed);
+        blame.timeouts = waits.iter().filter_map(|wait| self.timeout_of(wait)).collect();
+        blame.was_answered = was_answered;
+        // A proposer need not be an acceptor, so its own support cannot be counted.
+        if unit.is_attempt() && !unit.is_for(Purpose::Value) && !supports.contains(&None) {
+            blame.best_support = supports.into_iter().flatten().max();
         }
+        blame
+    }
+
+    /// How many nodes support a wait, with the waiting node, if these are known to be no quorum.
+    fn support_below_quorum(
+        &self,
+        unit: &Unit<'_>,
+        wait: &Wait,
+        replies: &[Reply],
+    ) -> Option<usize> {
+        let asked = distinct(replies.iter().map(|reply| reply.asked));
+        let has_asked_all = asked.len() + 1 == self.lives.nodes() as usize;
+        let has_unknown_reply =
+            wait.end.is_some() && replies.iter().any(|reply| reply.status == ReplyStatus::Unknown);
+        if !has_asked_all || !wait.is_declared() || has_unknown_reply {
+            return None;
+        }
+        let peers = supporters(replies);
+        let count = peers.len() + 1;
+        if self.is_quorum(unit, peers.into_iter().chain([wait.node])) { None } else { Some(count) }
     }
 
     fn is_quorum(&self, unit: &Unit<'_>, nodes: impl Iterator<Item = NodeId>) -> bool {
         let nodes = distinct(nodes);
-        match unit.first().taken.quorum as usize {
-            0 => self.runner.definition().is_core(self.lives.nodes(), &nodes),
-            // A view cannot begin without its primary, which is the node of its key.
-            size => nodes.len() >= size && (!unit.is_joint() || nodes.contains(&unit.key().node)),
+        let declared_size = unit.first().taken.quorum as usize;
+        if declared_size == 0 {
+            return self.runner.definition().is_core(self.lives.nodes(), &nodes);
         }
+        // A view cannot begin without its primary, which is the node of its key.
+        nodes.len() >= declared_size && (!unit.is_joint() || nodes.contains(&unit.key().node))
     }
 
-    /// Those of the failed requests of a wait that suffice to explain it.
+    /// Those of the failed replies of a wait that suffice to explain it.
     fn sufficient(&self, unit: &Unit<'_>, wait: &Wait, mut failed: Vec<Reply>) -> Vec<Reply> {
+        // In a view change, no node owes another an answer.
         if unit.is_joint() {
-            failed.retain(|it| it.fate != Fate::Silent);
+            failed.retain(|reply| reply.status != ReplyStatus::Silent);
         }
-        let is_for_quorum = unit.needs_quorum() && wait.awaited.is_some();
-        let prevent_quorum = |is_meant: &dyn Fn(&Reply) -> bool| {
-            let out: BTreeSet<NodeId> =
-                failed.iter().filter(|it| is_meant(it)).map(|it| it.asked).collect();
-            let rest = NodeId::all(self.lives.nodes()).filter(|node| !out.contains(node));
-            is_for_quorum && !out.is_empty() && !self.is_quorum(unit, rest)
-        };
-        if prevent_quorum(&|it| it.fate.is_fault()) {
-            failed.retain(|it| it.fate.is_fault());
-            return failed;
+        let end = self.end_of(wait);
+        let crashed = Reply::new(ReplyStatus::Crashed, wait.node);
+        if !(unit.needs_quorum() && wait.is_declared()) {
+            return if end == WaitEnd::Crash { vec![crashed] } else { failed };
         }
-        match self.end_of(wait) {
-            WaitEnd::Crash => vec![Reply::new(Fate::Crashed, wait.node)],
-            // The election was lost before the rival came.
-            WaitEnd::Message
-                if unit.is_for(Purpose::Leader) && prevent_quorum(&|it| it.fate.is_final()) =>
-            {
-                failed.retain(|it| it.fate.is_final());
-                failed
-            }
-            WaitEnd::Message if is_for_quorum => {
-                // Without the rival, would the answers have been in time?
-                let timeout = self.shortest_timeout(unit);
-                let is_too_slow =
-                    |it: &Reply| it.fate == Fate::Late && timeout.is_some() && it.time > timeout;
-                if prevent_quorum(&is_too_slow) {
-                    failed.retain(is_too_slow);
-                    // Unlike a candidate, a proposer that gives way has ended its ballot itself.
-                    if unit.is_for(Purpose::Value) {
-                        failed.push(Reply::new(Fate::Rival, wait.node));
-                    }
-                    failed
-                } else {
-                    vec![Reply::new(Fate::Rival, wait.node)]
-                }
-            }
-            // While the others could still be a quorum, the failed requests explain nothing.
-            _ if is_for_quorum && !prevent_quorum(&|_| true) => vec![],
-            _ => failed,
+        if let Some(faults) = self.preventing_quorum(unit, &failed, |reply| reply.status.is_fault())
+        {
+            return faults;
+        }
+        match end {
+            WaitEnd::Crash => vec![crashed],
+            WaitEnd::Message => self.before_rival(unit, wait, &failed),
+            // While the other nodes could still be a quorum, the failed replies explain nothing.
+            _ => self.preventing_quorum(unit, &failed, |_| true).unwrap_or_default(),
         }
     }
 
-    /// The shortest timeout after which a node has begun another attempt of this kind.
+    /// The replies that `is_meant` accepts, if the nodes without such a reply are no quorum.
+    fn preventing_quorum(
+        &self,
+        unit: &Unit<'_>,
+        failed: &[Reply],
+        is_meant: impl Fn(&Reply) -> bool,
+    ) -> Option<Vec<Reply>> {
+        let meant: Vec<Reply> = failed.iter().copied().filter(is_meant).collect();
+        let missing: BTreeSet<NodeId> = meant.iter().map(|reply| reply.asked).collect();
+        let rest = NodeId::all(self.lives.nodes()).filter(|node| !missing.contains(node));
+        if meant.is_empty() || self.is_quorum(unit, rest) { None } else { Some(meant) }
+    }
+
+    /// Explains a wait for a quorum that a rival's message has ended. The rival is blamed, unless the attempt would have failed anyway.
+    ///
+    /// That is so if a majority had already refused its vote, or if the answers take 400 ms and the timeout is 300 ms.
+    fn before_rival(&self, unit: &Unit<'_>, wait: &Wait, failed: &[Reply]) -> Vec<Reply> {
+        if unit.is_for(Purpose::Leader)
+            && let Some(lost) =
+                self.preventing_quorum(unit, failed, |reply| reply.status.is_final())
+        {
+            return lost;
+        }
+        let rival = Reply::new(ReplyStatus::Rival, wait.node);
+        let Some(timeout) = self.shortest_timeout(unit) else { return vec![rival] };
+        let is_too_slow =
+            |reply: &Reply| reply.status == ReplyStatus::Late && reply.time > Some(timeout);
+        let Some(mut blamed) = self.preventing_quorum(unit, failed, is_too_slow) else {
+            return vec![rival];
+        };
+        // Unlike a candidate, a proposer that gives way has ended its ballot itself.
+        if unit.is_for(Purpose::Value) {
+            blamed.push(rival);
+        }
+        blamed
+    }
+
+    /// The shortest timeout in the run after which a node has begun another attempt of this kind.
     fn shortest_timeout(&self, unit: &Unit<'_>) -> Option<Duration> {
-        let place = self.log.kinds.iter().position(|kind| std::ptr::eq(kind, unit.kind))?;
-        *self.shortest_timeouts[place].get_or_init(|| {
+        let kind = self.kind_index(unit)?;
+        *self.shortest_timeouts[kind].get_or_init(|| {
             let causality = &self.log.causality;
-            let mut last_waits: BTreeMap<NodeId, u64> = BTreeMap::new();
-            let mut shortest = None;
-            for mark in self.log.marks[place].iter().filter(|it| it.taken.step.awaited.is_some()) {
-                let last = last_waits.insert(mark.node, causality.origin(mark.event));
-                let set =
-                    causality.cause(causality.origin(mark.event)).map(|set| causality.origin(set));
-                if last == set
-                    && let Some(start) = last
-                {
-                    let wait = Wait {
-                        node: mark.node,
-                        awaited: None,
-                        start,
-                        end: Some((mark.event, mark.time)),
-                    };
-                    shortest = self.timeout_of(&wait).into_iter().chain(shortest).min();
+            let mut last_starts: BTreeMap<NodeId, u64> = BTreeMap::new();
+            let mut timeouts = vec![];
+            for mark in self.log.marks[kind].iter().filter(|mark| mark.taken.step.awaited.is_some())
+            {
+                let start = causality.origin(mark.event);
+                let Some(last_start) = last_starts.insert(mark.node, start) else { continue };
+                let timer_set_in = causality.cause(start).map(|event| causality.origin(event));
+                if timer_set_in == Some(last_start) {
+                    timeouts.extend(self.timeout_of(&Wait::undeclared(last_start, mark)));
                 }
             }
-            shortest
+            timeouts.into_iter().min()
         })
     }
 
-    /// Why an update has not reached all running nodes, or not before a fault ended.
+    /// Why an update has not reached all running nodes, or has reached them only after a fault ended.
     fn blame_spread(&self, unit: &Unit<'_>) -> Blame {
-        let opened = unit.first().event;
-        let end = unit.end.map_or(u64::MAX, |end| end.event);
-        let mut during =
-            self.log.faults.iter().filter(|fault| (opened..end).contains(&fault.event));
-        let deadline =
-            if unit.is_success() { during.next_back().map(|it| it.event - 1) } else { Some(end) };
-        let Some(deadline) = deadline.filter(|it| self.log.causality.covers(*it)) else {
-            return Blame::default();
-        };
+        let Some(deadline) = self.spread_deadline(unit) else { return Blame::default() };
         let holders = unit.holders(deadline, &self.lives);
         let mut lacking: BTreeSet<NodeId> =
             self.lives.running(deadline).filter(|node| !holders.contains(node)).collect();
         if unit.outcome == Outcome::Replaced {
-            // It can go on spreading after one node has replaced it.
+            // The update can go on spreading after one node has replaced it.
             let reached = unit.reached();
             lacking.retain(|node| !reached.contains(node));
         }
@@ -268,168 +289,51 @@ impl Run<'_> {
             return Blame::default();
         }
         if holders.iter().all(|node| self.lives.is_down(*node, deadline)) {
-            let fate = Fate::Refused("[was|were] down, and no running node had a copy");
-            return Blame::of(holders.into_iter().map(|node| Reply::new(fate, node)).collect());
+            let status = ReplyStatus::Refused("[was|were] down, and no running node had a copy");
+            return Blame::of(holders.into_iter().map(|node| Reply::new(status, node)).collect());
         }
-        let mut stopped = vec![];
+        self.blame_network(unit, &lacking, deadline)
+    }
+
+    /// The event at which the spread of an update is examined. For an update that has reached all nodes, that is just before the last
+    /// change of the faults on its way, such as the healing of a partition.
+    fn spread_deadline(&self, unit: &Unit<'_>) -> Option<u64> {
+        let mut deadline = unit.end.map_or(END_OF_RUN, |end| end.event);
+        if unit.is_success() {
+            let spreading = unit.first().event..deadline;
+            deadline =
+                self.log.faults.iter().rfind(|fault| spreading.contains(&fault.event))?.event - 1;
+        }
+        self.log.causality.covers(deadline).then_some(deadline)
+    }
+
+    /// Blames the faults that have stopped the messages from the holders of an update to the running nodes that lack it.
+    fn blame_network(&self, unit: &Unit<'_>, lacking: &BTreeSet<NodeId>, deadline: u64) -> Blame {
+        // Any kind of message may carry the update.
+        let stopped = Some(StoppedMessage { kind: None, direction: Direction::To });
+        let mut faults = vec![];
         let mut tries = 0;
         for mark in unit.marks.iter().filter(|mark| mark.event <= deadline && unit.spreads(mark)) {
             let sent = self.log.causality.messages().sent_between(mark.node, mark.event, deadline);
-            for message in sent.filter(|it| lacking.contains(&it.address.to)) {
+            for message in sent.filter(|message| lacking.contains(&message.address.to)) {
                 tries += 1;
-                let reply = self.stopped(message, Direction::To, deadline);
-                // The kind of the message is left out, because any may carry the update.
-                let reply = reply.filter(|it| it.fate.is_fault() && it.fate != Fate::Down);
-                stopped.extend(reply.map(|it| Reply { message: Some(("", Direction::To)), ..it }));
+                if let Some(obstacle) = self.obstacle(message, Direction::To, deadline)
+                    && obstacle.status.is_fault()
+                    && obstacle.status != ReplyStatus::Down
+                {
+                    faults.push(Reply { stopped, ..obstacle });
+                }
             }
         }
-        // Faults explain it only if they have stopped most messages to the nodes that lack it.
-        if stopped.len() * 10 < tries * 7 {
+        if faults.len() * 100 < tries * MIN_STOPPED_PERCENT {
             return Blame::default();
         }
-        Blame::of(stopped)
-    }
-
-    /// The cause of a fold. Units with different causes are counted apart.
-    pub(super) fn cause(&self, units: &[&Unit<'_>], is_duel_possible: bool) -> String {
-        let blames: Vec<&Blame> = units.iter().map(|unit| self.blame(unit)).collect();
-        let mut groups = by_fates(&blames, FATES);
-        if groups.len() > CAUSES {
-            groups = by_fates(&blames, 1);
-        }
-        let mut clauses = vec![];
-        for (fates, group) in groups.into_iter().take(CAUSES) {
-            // A rare cause would bury the main one.
-            if group.len() * 10 < units.len() && !clauses.is_empty() {
-                break;
-            }
-            let is_duel = is_duel_possible && group.len() >= DUEL;
-            let text = self.clauses(units[0], &fates, &group, is_duel);
-            if group.len() == units.len() {
-                clauses.push(text);
-            } else {
-                clauses.push(format!("in {}, {text}", grouped(group.len() as u64)));
-            }
-        }
-        clauses.join("; ")
-    }
-
-    /// The cause of one unit, or of one of its steps.
-    pub(super) fn cause_of(&self, unit: &Unit<'_>, blame: &Blame) -> String {
-        self.clauses(unit, &blame.fates, &[blame], false)
-    }
-
-    /// A clause for each of `fates`, which all `blames` have.
-    fn clauses(&self, unit: &Unit<'_>, fates: &[Fate], blames: &[&Blame], is_duel: bool) -> String {
-        let mut parts: Vec<String> = vec![];
-        for fate in fates {
-            parts.push(match fate {
-                Fate::Rival if is_duel => {
-                    String::from("the proposers duel, and overtake one another")
-                }
-                Fate::Late => lateness(blames, fates.len() == 1),
-                _ => clause(unit, *fate, blames),
-            });
-        }
-        let mut text = parts.join(", and ");
-        let counts: Option<Vec<usize>> = blames.iter().map(|blame| blame.too_few).collect();
-        if let (Some(counts), Some(answers)) = (counts, unit.kind.quorum)
-            && !fates.is_empty()
-            && fates.iter().all(|fate| fate.is_final())
-        {
-            let most = counts.iter().max().copied().unwrap_or_default();
-            let is_single = blames.len() == 1
-                && nodes_of(unit.marks.iter().copied().filter(|it| it.taken.step.is_opening)).len()
-                    == 1;
-            let bound = if is_single { "" } else { "at most " };
-            text = format!("{text} ({bound}{most} of {} {answers})", self.lives.nodes());
-        }
-        text
+        Blame::of(faults)
     }
 }
 
-/// The blames that have any fate, grouped by their first `count` fates. The largest group comes first.
-fn by_fates<'b>(blames: &[&'b Blame], count: usize) -> Vec<(Vec<Fate>, Vec<&'b Blame>)> {
-    let mut groups: BTreeMap<Vec<Fate>, Vec<&Blame>> = BTreeMap::new();
-    for blame in blames.iter().filter(|blame| !blame.is_empty()) {
-        groups.entry(distinct(blame.fates.iter().take(count).copied())).or_default().push(blame);
-    }
-    let mut groups: Vec<_> = groups.into_iter().collect();
-    groups.sort_by_key(|(_, group)| std::cmp::Reverse(group.len()));
-    groups
-}
-
-/// The value that all blames have, if they agree.
-fn common<T: PartialEq>(blames: &[&Blame], value: impl Fn(&Blame) -> T) -> Option<T> {
-    let first = value(blames.first()?);
-    blames[1..].iter().all(|blame| value(blame) == first).then_some(first)
-}
-
-fn clause(unit: &Unit<'_>, fate: Fate, blames: &[&Blame]) -> String {
-    let peers = common(blames, |blame| distinct(blame.with(fate).map(|it| it.peer)));
-    let of_peers = |verb: &str| {
-        if let Some(peers) = &peers {
-            return format!("{} {}", listed(peers), inflected(verb, peers.len()));
-        }
-        // Each unit has its own peers.
-        let all = distinct(blames.iter().flat_map(|it| it.with(fate)).map(|it| it.peer));
-        if all.len() <= CAUSES {
-            format!("{} {}", joined(&all, "or"), inflected(verb, 1))
-        } else {
-            format!("nodes {}", inflected(verb, 2))
-        }
-    };
-    let of_messages = |verb: &str| {
-        let messages = common(blames, |blame| blame.messages(fate));
-        match (messages.as_deref(), &peers) {
-            (Some(all @ [(_, direction), ..]), Some(peers))
-                if all.len() <= FATES && all.iter().all(|it| it.1 == *direction) =>
-            {
-                let kinds: Vec<&str> =
-                    all.iter().map(|it| it.0).filter(|it| !it.is_empty()).collect();
-                let subject =
-                    if kinds.is_empty() { "messages".into() } else { joined(&kinds, "and") };
-                let direction = if *direction == Direction::To { "to" } else { "from" };
-                format!("{subject} {direction} {} {}", listed(peers), inflected(verb, kinds.len()))
-            }
-            _ => format!("messages {}", inflected(verb, 2)),
-        }
-    };
-    match fate {
-        Fate::Lost => of_messages("[was|were] lost"),
-        Fate::NoLink => of_messages("had no link"),
-        Fate::Cut => of_messages("[was|were] lost in the partition"),
-        Fate::Held => of_messages("[was|were] held back"),
-        Fate::Down => of_peers("[was|were] down"),
-        Fate::Paused => of_peers("[was|were] paused"),
-        Fate::Silent => of_peers("did not answer"),
-        Fate::Crashed => of_peers("crashed"),
-        Fate::Refused(reason) => of_peers(reason),
-        Fate::Rival if unit.is_for(Purpose::Log) => of_peers("[was|were] deposed"),
-        Fate::Rival => of_peers("gave way to a rival"),
-        Fate::Quiet => {
-            let times = span(blames.iter().flat_map(|it| it.with(fate)).filter_map(|it| it.time));
-            let from = peers.as_deref().map_or(String::from("the awaited node"), listed);
-            format!(
-                "nothing came from {from}{}",
-                times.map(|it| format!(" for {it}")).unwrap_or_default()
-            )
-        }
-        Fate::Answered | Fate::Unknown | Fate::Late => String::new(),
-    }
-}
-
-fn lateness(blames: &[&Blame], is_alone: bool) -> String {
-    let trips = span(blames.iter().flat_map(|it| it.with(Fate::Late)).filter_map(|it| it.time));
-    let timeouts = span(blames.iter().flat_map(|blame| blame.timeouts.iter().copied()));
-    let is_every = is_alone && blames.iter().all(|blame| !blame.was_answered);
-    match (trips, timeouts) {
-        (None, _) if is_every => String::from("no answer came in time"),
-        (None, _) => String::from("answers did not come in time"),
-        (Some(trips), timeouts) => {
-            let subject = if is_every { "every answer" } else { "answers" };
-            let timeouts = timeouts.map(|it| format!(", timeout {it}")).unwrap_or_default();
-            format!("{subject} came too late (round trip {trips}{timeouts})")
-        }
-    }
+/// The asked nodes that have said yes in time.
+fn supporters(replies: &[Reply]) -> BTreeSet<NodeId> {
+    let answered = replies.iter().filter(|reply| reply.status == ReplyStatus::Answered);
+    answered.map(|reply| reply.asked).collect()
 }

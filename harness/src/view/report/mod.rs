@@ -3,8 +3,8 @@
 //! 1. `log` watches the run. It keeps the [steps](orrery_sim::units) that the protocol reads from each event, and `causality` keeps the
 //!    cause of each event.
 //! 2. `units` groups the steps by their keys, and finds the outcome of each unit. `waits` finds who waited for what, and how long.
-//! 3. `replies` follows the messages of a wait, and `causes` words those fates that explain it.
-//! 4. `lines` words one unit step by step, or many in a fold. `select` folds until the story fits, and spends spare rows on steps.
+//! 3. `replies` follows the messages of a wait, `causes` picks the replies that explain it, and `clauses` words them.
+//! 4. `steps` words one unit step by step, and `lines` many in a fold. `focus` ranks the units, and `select` folds until the story fits.
 //!    `background` and `recovery` add the lines that are about no single unit.
 //! 5. `decision` and `service` answer whether the protocol decided and the clients were served. They need no log, so a sweep gets the
 //!    same answers. `answers` words them.
@@ -18,16 +18,25 @@ mod answers;
 mod background;
 mod causality;
 mod causes;
+mod clauses;
 pub(super) mod decision;
+mod focus;
+mod hurt;
 pub(crate) mod lines;
 mod log;
+mod news;
 pub mod progress;
 mod recovery;
 mod replies;
 mod requests;
+mod round_trips;
+mod rows;
 pub(crate) mod select;
 pub(super) mod service;
+mod silences;
 pub mod standing;
+mod steps;
+mod templates;
 pub(crate) mod units;
 mod waits;
 
@@ -55,6 +64,8 @@ use units::Unit;
 
 /// The column at which the texts of a report begin.
 const INDENT: usize = 12;
+/// An event number that comes after all events of a run.
+const END_OF_RUN: u64 = u64::MAX;
 
 /// A finished run, ready to be told.
 pub struct Narrative {

@@ -99,6 +99,6 @@ impl Run<'_> {
 fn line_of(marks: &[&Mark], text: &str) -> Option<Line> {
     let first = marks.iter().min_by_key(|mark| mark.event)?;
     let last = marks.iter().max_by_key(|mark| mark.event)?;
-    let line = Line::new((first.event, Rank::Step), [first.time, last.time], text);
+    let line = Line::new(first.event, Rank::Step, [first.time, last.time], text);
     Some(Line { shown_at: last.event, ..line })
 }

@@ -1,40 +1,50 @@
-//! Follows the messages of a wait to their fates.
+//! Finds out why a waiting node did or did not get what it waited for.
+//!
+//! A [`Reply`] says how one peer has served one [`Wait`]. There are three kinds of waits:
+//!
+//! - The node has sent *requests*, and waits for answers. `round_trips` follows each request.
+//! - The node waits for the next message of the peer whose message began the wait. That message is the *prompt*.
+//! - The node waits for a message of any leader. `silences` examines these last two kinds.
+//!
+//! The *deadline* is the event that ends the wait. A wait is *declared* if the protocol's step says what the node awaits. An
+//! undeclared wait is only a timer that has fired, such as an election timeout.
 
 use orrery_sim::step::Arrival;
 use orrery_sim::units::Purpose;
 use orrery_sim::{Duration, NodeId};
 
-use super::Run;
-use super::causality::Trigger;
+use super::causality::{Causality, Trigger};
 use super::units::Unit;
 use super::waits::Wait;
+use super::{END_OF_RUN, Run};
 use crate::run::runner::lives::Condition;
-use crate::view::events::messages::{Fate as Delivery, Message};
+use crate::view::events::messages::{Fate, Message};
 
-/// A request is followed through so many nodes if it spreads, and through `LONGEST_CHAIN` if each passes it to one other.
-const DEEPEST_TREE: usize = 4;
-const LONGEST_CHAIN: usize = 9;
-/// The most messages of one handler that are followed.
-const BRANCHES: usize = 8;
-
-/// What became of a request. Of the ways that it has taken, the one that comes first here counts.
+/// How a peer has served a wait. If a request has taken several routes, the status that comes first in this list counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Fate {
+pub(super) enum ReplyStatus {
     Answered,
     /// The peer said no, or did not answer, for this reason.
     Refused(&'static str),
-    /// Nothing is known: a message is on its way, or the answer is about something else.
+    /// Nothing is known: a message is on its way, or the answer is about another unit.
     Unknown,
+    /// The request or its answer arrived after the deadline, although no fault was in the way.
     Late,
+    /// The peer was down.
     Down,
+    /// The peer was paused.
     Paused,
+    /// The network held a message back.
     Held,
+    /// A partition dropped a message.
     Cut,
+    /// The network lost a message.
     Lost,
+    /// The topology has no link for a message.
     NoLink,
-    /// The peer handled it, and sent nothing back.
+    /// The peer handled the request, and sent nothing back.
     Silent,
-    /// The peer whose word was awaited sent nothing.
+    /// The peer whose next message was awaited sent nothing.
     Quiet,
     /// The waiting node crashed.
     Crashed,
@@ -42,7 +52,7 @@ pub(super) enum Fate {
     Rival,
 }
 
-impl Fate {
+impl ReplyStatus {
     pub(super) const fn is_fault(self) -> bool {
         matches!(
             self,
@@ -56,314 +66,224 @@ impl Fate {
     }
 }
 
+/// The direction of a message: to the peer, or from the peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Direction {
     To,
     From,
 }
 
+/// A message that the network has stopped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct StoppedMessage {
+    /// The kind of the message. It is `None` if any message would have served.
+    pub kind: Option<&'static str>,
+    pub direction: Direction,
+}
+
+/// How one peer has served one wait.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Reply {
-    pub fate: Fate,
-    /// The node that the fate is about.
+    pub status: ReplyStatus,
+    /// The node that the status is about.
     pub peer: NodeId,
-    /// The node that was asked. It is another one if that has passed the request on.
+    /// The node that was asked. It differs from `peer` if it has passed the request on.
     pub asked: NodeId,
-    /// The kind of a message that the network has stopped, and its direction as seen from the peer.
-    pub message: Option<(&'static str, Direction)>,
-    /// The round trip of a late answer, or the time without a word.
+    pub stopped: Option<StoppedMessage>,
+    /// The round trip of a late answer, or the time for which a peer was quiet.
     pub time: Option<Duration>,
 }
 
 impl Reply {
-    pub(super) const fn new(fate: Fate, peer: NodeId) -> Self {
-        Self { fate, peer, asked: peer, message: None, time: None }
+    pub(super) const fn new(status: ReplyStatus, peer: NodeId) -> Self {
+        Self { status, peer, asked: peer, stopped: None, time: None }
     }
 }
 
 /// The search for the replies of one wait.
-struct Inquiry<'i> {
-    run: &'i Run<'i>,
-    unit: &'i Unit<'i>,
-    wait: &'i Wait,
+pub(super) struct Inquiry<'i> {
+    pub run: &'i Run<'i>,
+    pub causality: &'i Causality,
+    pub unit: &'i Unit<'i>,
+    pub wait: &'i Wait,
     /// The event whose handler began the wait.
-    start: u64,
-    /// The event that ended it.
-    deadline: u64,
+    pub start: u64,
+    /// The event whose handler ended the wait, or [`END_OF_RUN`].
+    pub deadline: u64,
 }
 
 impl Run<'_> {
-    /// What became of each request of a wait, and of the messages of the node whose word it awaited.
+    /// The replies of a wait. There are none if the run is too long to have kept its messages.
     pub(super) fn replies(&self, unit: &Unit<'_>, wait: &Wait) -> Vec<Reply> {
         let causality = &self.log.causality;
-        let deadline = wait.end.map_or(u64::MAX, |(event, _)| causality.origin(event));
+        let deadline = wait.end.map_or(END_OF_RUN, |end| causality.origin(end.event));
         if !causality.covers(deadline) {
             return vec![];
         }
-        Inquiry { run: self, unit, wait, start: causality.origin(wait.start), deadline }.replies()
+        let start = causality.origin(wait.start);
+        Inquiry { run: self, causality, unit, wait, start, deadline }.replies()
     }
 
-    /// Why a message has not reached its receiver before `deadline`. `None` if it has.
-    pub(super) fn stopped(
+    /// What has kept a message from being handled by `deadline`. `None` if its receiver has handled it in time.
+    ///
+    /// Only what happened by the deadline counts. If n1 times out at 1.2s, and a partition drops its slow request at 1.3s, then the
+    /// request was late, and the partition is not to blame.
+    pub(super) fn obstacle(
         &self,
         message: &Message,
         direction: Direction,
         deadline: u64,
     ) -> Option<Reply> {
         let receiver = message.address.to;
-        let peer = if direction == Direction::To { receiver } else { message.address.from };
-        let in_network =
-            |fate| Reply { message: Some((message.kind, direction)), ..Reply::new(fate, peer) };
+        let peer = match direction {
+            Direction::To => receiver,
+            Direction::From => message.address.from,
+        };
+        let stopped = Some(StoppedMessage { kind: Some(message.kind), direction });
+        let in_network = |status| Reply { stopped, ..Reply::new(status, peer) };
         if message.ended <= deadline {
             match message.fate {
-                Delivery::Handled => return None,
-                Delivery::Lost => return Some(in_network(Fate::Lost)),
-                Delivery::NoLink => return Some(in_network(Fate::NoLink)),
-                Delivery::CutOff => return Some(in_network(Fate::Cut)),
-                Delivery::ReceiverDown => return Some(Reply::new(Fate::Down, receiver)),
-                Delivery::InFlight | Delivery::Held | Delivery::InInbox => {}
+                Fate::Handled => return None,
+                Fate::Lost => return Some(in_network(ReplyStatus::Lost)),
+                Fate::NoLink => return Some(in_network(ReplyStatus::NoLink)),
+                Fate::CutOff => return Some(in_network(ReplyStatus::Cut)),
+                Fate::ReceiverDown => return Some(Reply::new(ReplyStatus::Down, receiver)),
+                Fate::InFlight | Fate::Held | Fate::InInbox => {}
             }
         }
-        Some(match message.delay.filter(|delay| delay.event <= deadline) {
-            Some(delay) if delay.fate == Delivery::Held => in_network(Fate::Held),
-            Some(delay) if self.lives.condition(receiver, delay.event) == Condition::Paused => {
-                Reply::new(Fate::Paused, receiver)
+        if let Some(delay) = message.delay
+            && delay.event <= deadline
+        {
+            if delay.fate == Fate::Held {
+                return Some(in_network(ReplyStatus::Held));
             }
-            _ if deadline == u64::MAX => Reply::new(Fate::Unknown, peer),
-            _ => Reply::new(Fate::Late, peer),
-        })
+            if self.lives.condition(receiver, delay.event) == Condition::Paused {
+                return Some(Reply::new(ReplyStatus::Paused, receiver));
+            }
+        }
+        let status = if deadline == END_OF_RUN { ReplyStatus::Unknown } else { ReplyStatus::Late };
+        Some(Reply::new(status, peer))
     }
 }
 
 impl Inquiry<'_> {
+    /// Decides which of the three kinds the wait is, and examines it.
     fn replies(&self) -> Vec<Reply> {
-        let causality = &self.run.log.causality;
-        let node = self.wait.node;
-        match causality.trigger(self.start) {
-            _ if !self.unit.is_for(Purpose::Request) => {}
-            Trigger::Request(Arrival::Down) => return vec![Reply::new(Fate::Down, node)],
-            Trigger::Request(Arrival::Waits)
-                if self.condition(node, self.start) == Condition::Paused =>
-            {
-                return vec![Reply::new(Fate::Paused, node)];
-            }
-            Trigger::Redirected => {
-                return vec![Reply::new(Fate::Refused("sent the client elsewhere"), node)];
-            }
-            _ => {}
+        if let Some(reply) = self.client_turned_away() {
+            return vec![reply];
         }
-        let prompt = causality.received(self.start);
-        let is_election = self.unit.needs_quorum() || (self.unit.is_joint() && prompt.is_none());
-        let is_election_timeout = is_election && self.wait.awaited.is_none();
-        if is_election_timeout && !prompt.is_some_and(|it| self.run.leads(it.address.from, it.sent))
-        {
+        let prompt = self.causality.received(self.start);
+        if self.waits_for_any_leader(prompt) {
             return self.missed_from_leaders();
         }
-        let mut requests = self.requests();
+        let sent = self.sent_for_unit();
         if let Some(prompt) = prompt {
-            let peer = prompt.address.from;
-            // A member that has only passed a suspicion on owes no further word.
-            let is_about_member =
-                self.unit.is_for(Purpose::Suspicion) || self.unit.is_for(Purpose::Crash);
-            if is_about_member && self.wait.awaited.is_none() && peer != self.unit.key().node {
+            if self.is_hearsay(prompt) {
                 return vec![];
             }
-            let only_answers =
-                node != self.unit.first().node && requests.iter().all(|it| it.address.to == peer);
-            if self.wait.awaited.is_none() || (only_answers && !self.unit.is_attempt()) {
-                return self.word_of(prompt, &requests);
+            if self.waits_for_sender_of(prompt, &sent) {
+                return self.missed_from_sender_of(prompt, &sent);
             }
         }
-        requests.retain(|it| it.topic.as_ref().is_none_or(|topic| !topic.is_answer));
-        let reply_to = |request: &Message| {
-            let reply = self.follow(request, request, &mut vec![node]);
-            Reply { asked: request.address.to, ..reply }
+        let is_answer =
+            |message: &Message| message.topic.as_ref().is_some_and(|topic| topic.is_answer);
+        let requests = sent.into_iter().filter(|message| !is_answer(message));
+        requests.map(|request| self.round_trip(request)).collect()
+    }
+
+    /// The reply to a client whose request no node has worked on: c1 asks n2, which is down, is paused, or names n3 as the leader.
+    fn client_turned_away(&self) -> Option<Reply> {
+        if !self.unit.is_for(Purpose::Request) {
+            return None;
+        }
+        let node = self.wait.node;
+        let is_paused = self.run.lives.condition(node, self.start) == Condition::Paused;
+        let status = match self.causality.trigger(self.start) {
+            Trigger::Request(Arrival::Down) => ReplyStatus::Down,
+            Trigger::Request(Arrival::Waits) if is_paused => ReplyStatus::Paused,
+            Trigger::Redirected => ReplyStatus::Refused("sent the client elsewhere"),
+            _ => return None,
         };
-        requests.into_iter().map(reply_to).collect()
+        Some(Reply::new(status, node))
     }
 
-    fn condition(&self, node: NodeId, event: u64) -> Condition {
-        self.run.lives.condition(node, event)
+    /// Whether the wait is an election timeout that no leader's message has set.
+    ///
+    /// n3 sets its timer when it restarts, or when it grants a vote. A heartbeat of any leader would have reset that timer.
+    fn waits_for_any_leader(&self, prompt: Option<&Message>) -> bool {
+        let is_election = self.unit.needs_quorum() || (self.unit.is_joint() && prompt.is_none());
+        let is_prompted_by_leader =
+            prompt.is_some_and(|prompt| self.run.leads(prompt.address.from, prompt.sent));
+        is_election && !self.wait.is_declared() && !is_prompted_by_leader
     }
 
-    /// The messages that the waiting node has sent for its unit.
-    fn requests(&self) -> Vec<&Message> {
-        let causality = &self.run.log.causality;
+    /// Whether the sender of `prompt` has only passed on news of another member.
+    ///
+    /// n2 tells n1 that n5 is suspected, and n1 sets a timer. n2 owes no further message, so its silence explains nothing.
+    fn is_hearsay(&self, prompt: &Message) -> bool {
+        let is_about_member =
+            self.unit.is_for(Purpose::Suspicion) || self.unit.is_for(Purpose::Crash);
+        is_about_member && !self.wait.is_declared() && prompt.address.from != self.unit.key().node
+    }
+
+    /// Whether the node waits for the next message of the sender of `prompt`, and has no request of its own under way.
+    ///
+    /// A follower that resets its timer on a heartbeat waits for the next heartbeat. A participant that gets `VoteReq`, and sends
+    /// nothing but its vote, waits for the coordinator's decision.
+    fn waits_for_sender_of(&self, prompt: &Message, sent: &[&Message]) -> bool {
+        if !self.wait.is_declared() {
+            return true;
+        }
+        let has_opened_unit = self.wait.node == self.unit.first().node;
+        let has_only_answered =
+            sent.iter().all(|message| message.address.to == prompt.address.from);
+        has_only_answered && !has_opened_unit && !self.unit.is_attempt()
+    }
+
+    /// The messages that the waiting node has sent for its unit during the wait.
+    fn sent_for_unit(&self) -> Vec<&Message> {
+        let causality = self.causality;
         if self.unit.is_for(Purpose::Request) {
             return causality.sent_by(self.start).collect();
         }
-        let is_request = |message: &&Message| {
-            if self.wait.awaited.is_some() {
-                causality.origin_of(message) >= self.start && self.concerns(message)
+        let is_for_unit = |message: &&Message| {
+            let origin = causality.origin_of(message);
+            if self.wait.is_declared() {
+                origin >= self.start && self.is_about_unit(message)
             } else {
-                causality.origin_of(message) == self.start
-                    || causality.trigger(causality.origin_of(message)) == Trigger::Timer
+                // The messages name no unit, so those that began the wait count, and those that a timer has repeated.
+                origin == self.start || causality.trigger(origin) == Trigger::Timer
             }
         };
-        causality
-            .messages()
-            .sent_between(self.wait.node, self.start, self.deadline)
-            .filter(is_request)
-            .collect()
+        let sent = causality.messages().sent_between(self.wait.node, self.start, self.deadline);
+        sent.filter(is_for_unit).collect()
     }
 
-    fn concerns(&self, message: &Message) -> bool {
+    pub(super) fn is_about_unit(&self, message: &Message) -> bool {
         message.topic.as_ref().is_some_and(|topic| topic.concerns(self.unit.key()))
     }
 
-    /// Follows `request` through its receivers, from `message` on, until an answer is back. `path` has the nodes so far.
-    fn follow(&self, request: &Message, message: &Message, path: &mut Vec<NodeId>) -> Reply {
-        let causality = &self.run.log.causality;
-        let receiver = message.address.to;
-        let direction = if path.contains(&receiver) { Direction::From } else { Direction::To };
-        let stopped = self.run.stopped(message, direction, self.deadline);
-        // A message that is only late is followed further, for the time of its round trip.
-        let is_late = stopped.is_some_and(|it| it.fate == Fate::Late);
-        if let Some(reply) = stopped
-            && !(is_late && message.fate == Delivery::Handled)
-        {
-            return reply;
-        }
-        if receiver == self.wait.node {
-            return self.answer(request, message, is_late);
-        }
-        let mut next: Vec<&Message> = causality.sent_by(message.ended).collect();
-        if next.iter().any(|it| it.address.to == self.wait.node) {
-            next.retain(|it| it.address.to == self.wait.node);
-        }
-        if next.is_empty() {
-            return if is_late {
-                Reply::new(Fate::Late, receiver)
-            } else {
-                self.silence(receiver, message.ended)
-            };
-        }
-        if path.len() >= if next.len() == 1 { LONGEST_CHAIN } else { DEEPEST_TREE }
-            || next.len() > BRANCHES
-        {
-            return Reply::new(Fate::Unknown, receiver);
-        }
-        path.push(receiver);
-        let best = next.into_iter().map(|it| self.follow(request, it, path)).min();
-        path.pop();
-        best.unwrap_or(Reply::new(Fate::Unknown, receiver))
+    /// What `peer` has sent to the waiting node from the event `since` to the deadline.
+    pub(super) fn sent_to_waiter(
+        &self,
+        peer: NodeId,
+        since: u64,
+    ) -> impl Iterator<Item = &Message> {
+        let sent = self.causality.messages().sent_between(peer, since, self.deadline);
+        sent.filter(|message| message.address.to == self.wait.node)
     }
 
-    fn answer(&self, request: &Message, answer: &Message, is_late: bool) -> Reply {
-        let causality = &self.run.log.causality;
-        let peer = answer.address.from;
-        if is_late {
-            let times = causality.time(answer.ended).zip(causality.time(request.sent));
-            let time = times.map(|(answered, asked)| answered.since(asked));
-            return Reply { time, ..Reply::new(Fate::Late, peer) };
-        }
-        let fate = match answer.topic.as_ref().map(|topic| topic.refusal) {
-            Some(Some(reason)) if self.concerns(answer) => Fate::Refused(reason),
-            // Its reason is about another term.
-            Some(Some(_)) => Fate::Refused("refused"),
-            Some(None) if self.wait.awaited.is_some() && !self.concerns(answer) => Fate::Unknown,
-            _ => Fate::Answered,
-        };
-        Reply::new(fate, peer)
-    }
-
-    /// The fate of a request that `peer` has handled in `event`, without sending anything.
-    fn silence(&self, peer: NodeId, event: u64) -> Reply {
-        let later = self.run.log.causality.messages().sent_between(peer, event, self.deadline);
-        let mut to_us = later.filter(|it| it.address.to == self.wait.node);
-        let has_topics = self.wait.awaited.is_some() && !self.unit.is_for(Purpose::Request);
-        if let Some(answer) = to_us.find(|it| !has_topics || self.concerns(it)) {
-            if !has_topics {
-                return Reply::new(Fate::Unknown, peer);
-            }
-            // It has answered later, such as after it got a lock.
-            let stopped = self.run.stopped(answer, Direction::From, self.deadline);
-            return match (stopped, self.excuse(peer)) {
-                (Some(Reply { fate: Fate::Late, .. }), Some(excuse)) => excuse,
-                (stopped, _) => stopped.unwrap_or(Reply::new(Fate::Unknown, peer)),
-            };
-        }
-        self.excuse(peer).unwrap_or(Reply::new(Fate::Silent, peer))
-    }
-
-    /// Why `peer` could not answer by the deadline.
-    fn excuse(&self, peer: NodeId) -> Option<Reply> {
-        let fate = match self.condition(peer, self.deadline) {
-            Condition::Down => Fate::Down,
-            Condition::Paused => Fate::Paused,
+    /// Why `peer` could not answer by the deadline: it was down or paused, or a step of it gives a reason, such as a lock.
+    pub(super) fn excuse(&self, peer: NodeId) -> Option<Reply> {
+        let status = match self.run.lives.condition(peer, self.deadline) {
+            Condition::Down => ReplyStatus::Down,
+            Condition::Paused => ReplyStatus::Paused,
             Condition::Up => {
-                let mut own =
-                    self.unit.marks.iter().filter(|it| it.node == peer && it.event < self.deadline);
-                Fate::Refused(own.find_map(|mark| mark.taken.step.reason)?)
+                let marks = self.unit.marks.iter();
+                let mut own = marks.filter(|mark| mark.node == peer && mark.event < self.deadline);
+                ReplyStatus::Refused(own.find_map(|mark| mark.taken.step.reason)?)
             }
         };
-        Some(Reply::new(fate, peer))
-    }
-
-    /// What leaders have sent to the waiting node, if faults have stopped all of it.
-    fn missed_from_leaders(&self) -> Vec<Reply> {
-        let run = self.run;
-        let mut missed = vec![];
-        for peer in NodeId::all(run.lives.nodes()) {
-            for message in
-                run.log.causality.messages().sent_between(peer, self.start, self.deadline)
-            {
-                if message.address.to != self.wait.node || !run.leads(peer, message.sent) {
-                    continue;
-                }
-                let Some(reply) = run.stopped(message, Direction::From, self.deadline) else {
-                    return vec![];
-                };
-                missed.push(reply);
-            }
-        }
-        missed.retain(|reply| reply.fate.is_fault());
-        missed
-    }
-
-    /// Whether `peer` has been down or paused for most of the wait.
-    fn was_mostly_out(&self, peer: NodeId) -> bool {
-        let last = self.run.lives.of(peer).iter().rfind(|it| it.event <= self.deadline);
-        match (last, self.run.log.causality.time(self.start), self.wait.end) {
-            (Some(last), Some(start), Some((_, end))) => {
-                let out = last.time.max(start);
-                last.condition() != Condition::Up && end.since(out) >= out.since(start)
-            }
-            _ => false,
-        }
-    }
-
-    /// Why no further word has come from the sender of `prompt`. `answers` are what the waiting node has sent to it.
-    fn word_of(&self, prompt: &Message, answers: &[&Message]) -> Vec<Reply> {
-        let run = self.run;
-        let peer = prompt.address.from;
-        let is_declared = self.wait.awaited.is_some();
-        let later = run.log.causality.messages().sent_between(peer, prompt.sent + 1, self.deadline);
-        let awaited: Vec<&Message> = later
-            .filter(|it| it.address.to == self.wait.node && (!is_declared || self.concerns(it)))
-            .collect();
-        let stopped = |messages: &[&Message], direction| -> Vec<Reply> {
-            messages.iter().filter_map(|it| run.stopped(it, direction, self.deadline)).collect()
-        };
-        let (missed, late): (Vec<Reply>, Vec<Reply>) =
-            stopped(&awaited, Direction::From).into_iter().partition(|it| it.fate.is_fault());
-        // A heartbeat that was lost just before its sender stopped explains no timeout.
-        if !missed.is_empty() && (is_declared || !self.was_mostly_out(peer)) {
-            return missed;
-        }
-        if let Some(excuse) = self.excuse(peer).filter(|it| it.fate.is_fault()) {
-            return vec![excuse];
-        }
-        let own = stopped(answers, Direction::To).into_iter().find(|it| it.fate.is_fault());
-        if is_declared && let Some(own) = own {
-            return vec![own];
-        }
-        let has_arrived = late.len() < awaited.len();
-        if has_arrived || !(is_declared || run.leads(peer, self.deadline)) {
-            return vec![];
-        }
-        let ends = self.wait.end.zip(run.log.causality.time(self.start));
-        let time = ends.map(|((_, end), start)| end.since(start));
-        vec![Reply { time, ..Reply::new(Fate::Quiet, peer) }]
+        Some(Reply::new(status, peer))
     }
 }

@@ -1,39 +1,36 @@
-//! Makes a story that fits its rows. It gets shorter by folding more, and never leaves a unit out.
+//! Makes a story that fits its rows. The story gets shorter by folding more, and never leaves a unit out.
+//!
+//! Each unit is either *in focus*, and described step by step, or counted in a *fold*, which is one line for units of one class.
+//! `focus` ranks the units. This file takes the lowest [`Level`] of folding at which the most important ones fit, and spends the spare
+//! rows on further units. A unit is named by its index among the counted units.
 
 use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use orrery_sim::SimTime;
-use orrery_sim::text::in_seconds;
-use orrery_sim::units::{Purpose, UnitStep};
+use orrery_sim::units::Purpose;
 
+use super::Run;
 use super::decision::Decision;
-use super::lines::{Line, Rank, sentence};
+use super::focus::Counted;
+use super::lines::{self, FoldContext, Line};
 use super::recovery::catch_up_lines;
 use super::units::{Outcome, Unit, distinct};
-use super::waits::WaitEnd;
-use super::{INDENT, Run, Tone, labelled};
-use crate::view::events::words::{from_until, seconds};
 
-/// The most elections that are all told one by one.
-const FEW_ELECTIONS: usize = 4;
-/// The lines of the example of a duel.
-const EXAMPLE: usize = 8;
-/// The rows that a scenario's own sentences leave to the rest, however many they are.
-const BESIDE_NOTES: usize = 8;
-/// A script that ends before this time is told in thousandths of a second.
-const SHORT_SCRIPT: SimTime = SimTime::from_nanos(1_000_000_000);
+/// The rows that a scenario's own sentences leave to the rest of the story, however many they are.
+const ROWS_BESIDE_NOTES: usize = 8;
+/// So few faults keep their own lines even in a story that does not fit.
+const MAX_UNFOLDED_FAULTS: usize = 4;
 
-/// How much is folded.
+/// How much is folded. Each level folds what the one before it does, and more.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Level {
-    /// Units with the same outcome between two faults are one line.
+    /// The units of one class between two faults are one line.
     BetweenFaults,
-    /// Routine units of the whole run are one line.
+    /// The routine units of one class in the whole run are one line.
     Routine,
-    /// So are all units with the same outcome.
+    /// All units of one class are one line.
     Whole,
-    /// The same, and a won election that has its own line gets no cause.
+    /// A won election that has its own line gets no cause.
     Terse,
     /// The faults are one line too.
     Faults,
@@ -44,30 +41,50 @@ enum Level {
 struct Class<'a> {
     noun: &'static str,
     outcome: Outcome,
-    /// The value that was chosen.
-    text: &'a str,
-    /// Whether it ended in the normal course of the protocol: well, or because a node said no.
+    /// The value that a ballot has chosen. It is empty for other units.
+    value: &'a str,
+    /// Whether the unit ended in the normal course of the protocol: well, or because a node said no.
     is_routine: bool,
-    /// Whether an update has spread only after a fault.
+    /// Whether an update has reached all nodes only after a fault began or ended.
     is_slow: bool,
 }
 
+impl<'a> Class<'a> {
+    fn of(run: &Run<'_>, unit: &Unit<'a>) -> Self {
+        Self {
+            noun: unit.kind.noun,
+            outcome: unit.outcome,
+            value: match unit.end {
+                Some(end) if unit.is_for(Purpose::Value) => &end.mark.taken.text,
+                _ => "",
+            },
+            is_routine: unit.is_success() || unit.has_refusal(),
+            is_slow: unit.is_for(Purpose::Update) && unit.is_success() && run.outlasts_period(unit),
+        }
+    }
+}
+
+/// One way to tell the run.
+#[derive(Clone)]
+struct Plan {
+    focus: Vec<usize>,
+    level: Level,
+}
+
+/// What all plans for one story share.
 struct Selection<'s, 'a> {
     run: &'s Run<'a>,
-    /// The units that are told, in order. Everything else here names them by their places.
-    units: Vec<&'s Unit<'a>>,
-    /// The number of each unit's class.
-    classes: Vec<usize>,
-    /// For each class.
-    is_routine: Vec<bool>,
-    /// The events of the faults.
-    walls: Vec<u64>,
-    faults: Vec<Line>,
-    /// The lines that every level has.
-    fixed: Vec<Line>,
-    /// The folds so far, by their units.
+    units: &'s [&'s Unit<'a>],
+    classes: Vec<Class<'a>>,
+    /// For each unit, the index of its class.
+    class_indices: Vec<usize>,
+    fault_lines: Vec<Line>,
+    /// The lines that every plan has.
+    fixed_lines: Vec<Line>,
+    /// The folds that earlier plans have needed, by their units.
     folds: RefCell<BTreeMap<Vec<usize>, Line>>,
     width: usize,
+    max_rows: usize,
 }
 
 /// The lines of the story.
@@ -77,410 +94,187 @@ pub(crate) fn lines(
     decisions: &[Decision],
     (width, rows): (usize, usize),
 ) -> Vec<Line> {
-    let selection = Selection::new(run, units, width);
-    let notes = run.note_lines();
-    let rows =
-        if notes.is_empty() { rows } else { rows.max(selection.rows(&notes).len() + BESIDE_NOTES) };
-    let fitting = |focus: &[usize], level| {
-        selection.lines(focus, level, rows).filter(|it| selection.rows(it).len() <= rows)
-    };
-
-    // The most important units are told step by step, unless the faults would have to be folded for that.
-    let (needed, wanted) = selection.wanted(decisions);
-    let levels = [Level::BetweenFaults, Level::Routine, Level::Whole, Level::Terse];
-    let mut choices = levels.map(|level| (needed.clone(), level)).to_vec();
-    // Otherwise all is folded, which leaves most room for some of them.
-    choices.push((vec![], Level::Terse));
-    let mut found = choices
-        .into_iter()
-        .filter_map(|(focus, level)| Some((fitting(&focus, level)?, focus, level)));
-    let (mut lines, mut focus, level) = found.next().unwrap_or_else(|| {
-        let level =
-            if selection.faults.len() > FEW_ELECTIONS { Level::Faults } else { Level::Whole };
-        (selection.lines(&[], level, usize::MAX).unwrap_or_default(), vec![], level)
-    });
-    for unit in wanted {
-        if focus.contains(&unit) {
+    let counted = Counted::new(run, units);
+    let wishes = counted.wishes(decisions);
+    let selection = Selection::new(run, units, &counted.units, width, rows);
+    let mut plan = selection.first_plan(&wishes.needed);
+    for unit in wishes.wanted {
+        if plan.focus.contains(&unit) {
             continue;
         }
-        focus.push(unit);
-        match fitting(&focus, level) {
-            Some(more) => lines = more,
-            // The steps of a violated unit are worth more than the height of the screen.
-            None if Some(unit) == selection.violated() => {
-                lines = selection.lines(&focus, level, usize::MAX).unwrap_or_default();
-            }
-            None => drop(focus.pop()),
+        plan.focus.push(unit);
+        if !selection.fits(&plan) && Some(unit) != wishes.violated {
+            plan.focus.pop();
         }
     }
-    let example = selection.example_of_duel();
-    if selection.rows(&lines).len() + selection.rows(&example).len() <= rows {
+    let mut lines = selection.lines(&plan);
+    let example = counted.example_of_duel();
+    if selection.count_rows(&lines) + selection.count_rows(&example) <= selection.max_rows {
         lines.extend(example);
     }
     lines
 }
 
 impl<'s, 'a> Selection<'s, 'a> {
-    fn new(run: &'s Run<'a>, all: &'s [Unit<'a>], width: usize) -> Self {
-        let walls: Vec<u64> = run.log.faults.iter().map(|fault| fault.event).collect();
-        let period = |event: u64| walls.partition_point(|wall| *wall <= event);
-        let units = told(run, all);
-        let mut known: Vec<Class<'_>> = vec![];
-        let mut classes = vec![];
-        for unit in &units {
-            let is_update = unit.is_for(Purpose::Update) && unit.is_success();
-            let class = Class {
-                noun: unit.kind.noun,
-                outcome: unit.outcome,
-                text: match unit.end {
-                    Some(end) if unit.is_for(Purpose::Value) => &end.mark.taken.text,
-                    _ => "",
-                },
-                is_routine: unit.is_success() || has_refusal(unit),
-                is_slow: is_update
-                    && unit.end.is_some_and(|end| period(end.event) != period(unit.first().event)),
-            };
-            let place = known.iter().position(|other| *other == class).unwrap_or(known.len());
-            if place == known.len() {
-                known.push(class);
+    fn new(
+        run: &'s Run<'a>,
+        all: &[Unit<'a>],
+        units: &'s [&'s Unit<'a>],
+        width: usize,
+        mut max_rows: usize,
+    ) -> Self {
+        let mut classes: Vec<Class<'a>> = vec![];
+        let mut class_indices = vec![];
+        for unit in units {
+            let class = Class::of(run, unit);
+            let index = classes.iter().position(|known| *known == class).unwrap_or(classes.len());
+            if index == classes.len() {
+                classes.push(class);
             }
-            classes.push(place);
+            class_indices.push(index);
         }
-        let mut fixed = run.note_lines();
-        fixed.extend(run.limit_line());
-        let notices = all.iter().filter(|unit| unit.is_for(Purpose::Notice));
-        fixed.extend(
-            notices.flat_map(|unit| run.steps(unit)).filter(|line| !run.is_noted(line.order.0)),
-        );
-        if !run.log.has_own_units() {
-            fixed.extend(run.role_lines());
+        if !run.log.notes.is_empty() {
+            max_rows = max_rows.max(run.rows(&run.note_lines(), width).len() + ROWS_BESIDE_NOTES);
         }
-        // A proposer has the role of a leader while it is in phase 2.
-        if !run.log.kinds.iter().any(|kind| kind.purpose == Purpose::Value) {
-            fixed.extend(run.overlap_lines());
-        }
-        fixed.extend(run.minority_lines());
-        let is_routine = known.iter().map(|class| class.is_routine).collect();
-        let faults = run.fault_lines();
         Self {
             run,
             units,
             classes,
-            is_routine,
-            walls,
-            faults,
-            fixed,
+            class_indices,
+            fault_lines: run.fault_lines(),
+            fixed_lines: fixed_lines(run, all),
             folds: RefCell::default(),
             width,
+            max_rows,
         }
     }
 
-    /// The number of faults up to `event`.
-    fn period(&self, event: u64) -> usize {
-        self.walls.partition_point(|wall| *wall <= event)
+    /// The plan that folds least with the `needed` units in focus. They give way only where the faults would have to be folded.
+    fn first_plan(&self, needed: &[usize]) -> Plan {
+        for level in [Level::BetweenFaults, Level::Routine, Level::Whole, Level::Terse] {
+            let plan = Plan { focus: needed.to_vec(), level };
+            if self.fits(&plan) {
+                return plan;
+            }
+        }
+        let mut plan = Plan { focus: vec![], level: Level::Terse };
+        if !self.fits(&plan) {
+            let has_many_faults = self.fault_lines.len() > MAX_UNFOLDED_FAULTS;
+            plan.level = if has_many_faults { Level::Faults } else { Level::Whole };
+        }
+        plan
     }
 
-    /// The story with these units step by step. `None` if it has more than `most` lines.
-    fn lines(&self, focus: &[usize], level: Level, most: usize) -> Option<Vec<Line>> {
+    fn fits(&self, plan: &Plan) -> bool {
+        // Each line needs a row. Counting lines first saves finding the causes of hundreds of folds.
+        let fault_lines = if plan.level == Level::Faults { 0 } else { self.fault_lines.len() };
+        fault_lines + self.groups(plan).len() <= self.max_rows
+            && self.count_rows(&self.lines(plan)) <= self.max_rows
+    }
+
+    fn count_rows(&self, lines: &[Line]) -> usize {
+        self.run.rows(lines, self.width).len()
+    }
+
+    fn lines(&self, plan: &Plan) -> Vec<Line> {
         let run = self.run;
-        let mut lines = self.fixed.clone();
-        match level {
-            Level::Faults => lines.extend(run.folded_faults()),
-            _ if self.faults.len() > most => return None,
-            _ => lines.extend_from_slice(&self.faults),
+        let mut lines = self.fixed_lines.clone();
+        if plan.level == Level::Faults {
+            lines.extend(run.folded_faults());
+        } else {
+            lines.extend_from_slice(&self.fault_lines);
         }
-        let period = |event| if level < Level::Whole { self.period(event) } else { 0 };
-        lines.extend(catch_up_lines(&self.units, period));
-        let focused: Vec<&Unit<'_>> = focus.iter().map(|unit| self.units[*unit]).collect();
+        let period = |event| if plan.level < Level::Whole { run.period(event) } else { 0 };
+        lines.extend(catch_up_lines(self.units, period));
+        let focused = self.units_at(&plan.focus);
         lines.extend(run.readmission_lines(&focused, period));
         for unit in focused {
-            let mut steps = run.steps(unit);
-            steps.retain(|line| !run.is_noted(line.order.0));
-            if level >= Level::Terse && unit.is_for(Purpose::Leader) {
-                for line in &mut steps {
+            for mut line in run.unnoted_steps(unit) {
+                if plan.level >= Level::Terse && unit.is_for(Purpose::Leader) {
                     line.cause.clear();
                 }
+                lines.push(line);
             }
-            lines.extend(steps);
         }
-        let groups = self.groups(focus, level);
-        if lines.len() + groups.len() > most {
-            return None;
-        }
-        lines.extend(groups.into_iter().map(|group| self.fold(group)));
-        lines.sort_by_key(|line| line.order);
-        Some(lines)
+        lines.extend(self.groups(plan).into_iter().map(|group| self.fold(group)));
+        lines::sort(&mut lines);
+        lines
     }
 
-    /// The units that share a line.
-    fn groups(&self, focus: &[usize], level: Level) -> Vec<Vec<usize>> {
-        // A new leader also ends a series of failures.
-        let leaders =
-            focus.iter().map(|unit| self.units[*unit]).filter(|unit| unit.is_for(Purpose::Leader));
-        let elected = distinct(leaders.filter_map(|unit| Some(unit.end?.event)));
+    fn units_at(&self, indices: &[usize]) -> Vec<&'s Unit<'a>> {
+        indices.iter().map(|index| self.units[*index]).collect()
+    }
+
+    /// The units that are not in focus, in groups that share a line.
+    fn groups(&self, plan: &Plan) -> Vec<Vec<usize>> {
+        let run = self.run;
+        let mut elections = self.units_at(&plan.focus);
+        elections.retain(|unit| unit.is_for(Purpose::Leader));
+        let victories = distinct(elections.iter().filter_map(|unit| Some(unit.end?.event)));
         let mut groups: BTreeMap<(usize, usize), Vec<usize>> = BTreeMap::new();
-        for (place, unit) in
-            self.units.iter().enumerate().filter(|(place, _)| !focus.contains(place))
-        {
-            let class = self.classes[place];
-            let (event, _) = unit.beginning();
-            let part = match level {
+        for (index, unit) in self.units.iter().enumerate() {
+            if plan.focus.contains(&index) {
+                continue;
+            }
+            let class = self.class_indices[index];
+            let event = unit.beginning().event;
+            let section = match plan.level {
                 Level::Whole | Level::Terse | Level::Faults => 0,
-                Level::Routine if self.is_routine[class] => 0,
-                _ if unit.is_success() => self.period(event),
-                _ => self.period(event) + elected.partition_point(|it| *it <= event),
+                Level::Routine if self.classes[class].is_routine => 0,
+                _ if unit.is_success() => run.period(event),
+                // A new leader also ends a series of failures.
+                _ => run.period(event) + victories.partition_point(|victory| *victory <= event),
             };
-            groups.entry((class, part)).or_default().push(place);
+            groups.entry((class, section)).or_default().push(index);
         }
-        // The scenario has told these itself.
-        let is_noted =
-            |unit: &usize| self.units[*unit].marks.iter().any(|mark| self.run.is_noted(mark.event));
-        groups
-            .into_values()
-            .filter(|group| self.run.log.notes.is_empty() || !group.iter().all(is_noted))
-            .collect()
+        // A group needs no line if the scenario has a sentence about each of its units.
+        let is_noted = |index: &usize| {
+            !run.log.notes.is_empty()
+                && self.units[*index].marks.iter().any(|mark| run.is_noted(mark.event))
+        };
+        groups.into_values().filter(|group| !group.iter().all(is_noted)).collect()
     }
 
     fn fold(&self, group: Vec<usize>) -> Line {
         let mut folds = self.folds.borrow_mut();
         let line = folds.entry(group).or_insert_with_key(|group| {
-            let units: Vec<&Unit<'_>> = group.iter().map(|unit| self.units[*unit]).collect();
+            let units = self.units_at(group);
             let first = units[0];
-            let same_kind = || self.units.iter().filter(|it| it.kind.noun == first.kind.noun);
-            let mut earlier = same_kind().take_while(|it| it.number < first.number);
-            let is_later = earlier.any(|it| it.outcome == first.outcome);
-            self.run.fold(&units, is_later, same_kind().any(|it| it.is_success()))
+            let same_kind = || self.units.iter().filter(|unit| unit.kind.noun == first.kind.noun);
+            let mut earlier = same_kind().take_while(|unit| unit.number < first.number);
+            let context = FoldContext {
+                is_continuation: earlier.any(|unit| unit.outcome == first.outcome),
+                has_success: same_kind().any(|unit| unit.is_success()),
+            };
+            self.run.fold(&units, context)
         });
         line.clone()
     }
+}
 
-    /// The places of the units that can be told step by step, and that `is_meant` accepts.
-    fn with_steps(&self, is_meant: impl Fn(&Unit<'_>) -> bool) -> impl Iterator<Item = usize> {
-        let has_steps = |unit: &Unit<'_>| match unit.kind.purpose {
-            Purpose::Leader => unit.is_success(),
-            Purpose::Update | Purpose::Crash => true,
-            Purpose::Log | Purpose::Request | Purpose::Preparation => false,
-            Purpose::Suspicion if self.run.is_under_way(unit) => true,
-            _ => told_steps(unit) > 1,
-        };
-        let is_known =
-            |unit: &Unit<'_>| self.run.log.causality.covers(unit.marks[unit.marks.len() - 1].event);
-        (0..self.units.len()).filter(move |place| {
-            let unit = self.units[*place];
-            is_meant(unit) && has_steps(unit) && is_known(unit)
-        })
+/// The lines that are never folded.
+fn fixed_lines(run: &Run<'_>, units: &[Unit<'_>]) -> Vec<Line> {
+    let mut lines = run.note_lines();
+    lines.extend(run.limit_line());
+    for notice in units.iter().filter(|unit| unit.is_for(Purpose::Notice)) {
+        lines.extend(run.unnoted_steps(notice));
     }
-
-    /// The last unit with a step that the violation cites.
-    fn violated(&self) -> Option<usize> {
-        let cited = self.run.cited_events();
-        self.run.violation?;
-        self.with_steps(|unit| unit.marks.iter().any(|mark| cited.contains(&mark.event))).last()
+    if !run.log.has_own_units() {
+        lines.extend(run.role_lines());
     }
-
-    /// The units that must be told step by step, and those that spare rows are spent on, in the order of their importance.
-    fn wanted(&self, decisions: &[Decision]) -> (Vec<usize>, Vec<usize>) {
-        let elections: Vec<usize> = self.with_steps(|unit| unit.is_for(Purpose::Leader)).collect();
-        let has_few_elections = (1..=FEW_ELECTIONS).contains(&elections.len());
-        let mut wanted: Vec<usize> = self.violated().into_iter().collect();
-        // A scenario with sentences of its own has chosen its steps.
-        if self.run.log.notes.is_empty() {
-            let is_stuck = |unit: &Unit<'_>| {
-                let mut stuck = decisions
-                    .iter()
-                    .filter(|it| it.kind.noun == unit.kind.noun)
-                    .flat_map(|it| &it.stuck);
-                !unit.is_attempt()
-                    && (unit.outcome == Outcome::Lost || stuck.any(|it| it.key == unit.key()))
-            };
-            wanted.extend(self.with_steps(is_stuck).next());
-            wanted.extend(self.choices());
-            if self.walls.len() <= self.width {
-                wanted.extend(self.walls.iter().filter_map(|wall| self.first_hurt(*wall)));
-            }
-        }
-        let needed = if has_few_elections {
-            elections.clone()
-        } else {
-            wanted.iter().take(1).copied().collect()
-        };
-        wanted.extend(if has_few_elections { &elections[..] } else { &[] });
-        wanted.extend(elections.first().into_iter().chain(elections.last()));
-        if wanted.is_empty() && self.run.log.notes.is_empty() {
-            let early = self.with_steps(|unit| !unit.is_attempt()).take(12);
-            let typical = early.min_by_key(|it| {
-                (has_refusal(self.units[*it]), std::cmp::Reverse(told_steps(self.units[*it])))
-            });
-            wanted.extend(typical);
-        }
-        (needed, wanted)
+    // A proposer has the role of a leader while it is in phase 2, so two of them at a time are no news.
+    if !run.log.kinds.iter().any(|kind| kind.purpose == Purpose::Value) {
+        lines.extend(run.overlap_lines());
     }
-
-    /// The first ballot that chooses a value, the first that is learned, and the first that must propose a reported value.
-    fn choices(&self) -> Vec<usize> {
-        let mut chosen: Vec<usize> =
-            self.with_steps(|unit| unit.is_for(Purpose::Value) && unit.is_success()).collect();
-        chosen.sort_by_key(|unit| self.units[*unit].end.map(|end| end.event));
-        let is_learned = |unit: &Unit<'_>| {
-            unit.marks.iter().any(|mark| mark.taken.step.name == UnitStep::LEARNED)
-        };
-        let is_forced = |unit: &Unit<'_>| {
-            unit.marks.iter().any(|mark| {
-                mark.taken.step.choice.is_some_and(|it| it.if_same == sentence(unit, mark))
-            })
-        };
-        let first = |is_meant: &dyn Fn(&Unit<'_>) -> bool| {
-            chosen.iter().copied().find(|it| is_meant(self.units[*it]))
-        };
-        [first(&|_| true), first(&is_learned), first(&is_forced)].into_iter().flatten().collect()
-    }
-
-    /// The first unit that the fault at `wall` meets and hurts, or else the first that goes wrong before the next fault.
-    fn first_hurt(&self, wall: u64) -> Option<usize> {
-        let run = self.run;
-        let hits_node = run.lives.all().iter().any(|it| it.event == wall);
-        let is_met = |unit: &Unit<'_>| {
-            let last = unit.marks[unit.marks.len() - 1].event;
-            let end = match unit.end {
-                Some(end) if unit.is_for(Purpose::Update) => end.event,
-                _ => last,
-            };
-            !unit.is_attempt() && (unit.first().event..=end).contains(&wall)
-        };
-        let is_hurt = |unit: &Unit<'_>| {
-            let has_timeout =
-                || run.waits(unit).iter().any(|wait| run.end_of(wait) == WaitEnd::Timeout);
-            is_met(unit)
-                && (!unit.is_success()
-                    || hits_node
-                    || unit.is_for(Purpose::Update)
-                    || has_timeout())
-        };
-        let goes_wrong = |unit: &Unit<'_>| {
-            let is_slow =
-                || unit.end.is_some_and(|end| self.period(end.event) != self.period(wall));
-            let is_notable = match unit.kind.purpose {
-                Purpose::Update => !unit.is_success() || is_slow(),
-                Purpose::Transaction => !unit.is_success() && !has_refusal(unit),
-                _ => !unit.is_attempt(),
-            };
-            unit.first().event > wall
-                && self.period(unit.first().event) == self.period(wall)
-                && is_notable
-        };
-        self.with_steps(is_hurt).next().or_else(|| self.with_steps(goes_wrong).next())
-    }
-
-    /// The steps of a few ballots in a row, if none has chosen a value.
-    fn example_of_duel(&self) -> Vec<Line> {
-        let ballots: Vec<usize> = self.with_steps(|unit| unit.is_for(Purpose::Value)).collect();
-        let has_chosen =
-            self.units.iter().any(|unit| unit.is_for(Purpose::Value) && unit.is_success());
-        if has_chosen || !self.run.log.notes.is_empty() {
-            return vec![];
-        }
-        let Some(first) = ballots.iter().position(|unit| told_steps(self.units[*unit]) > 2) else {
-            return vec![];
-        };
-        let mut lines: Vec<Line> = ballots[first..]
-            .iter()
-            .take(3)
-            .flat_map(|unit| self.run.steps(self.units[*unit]))
-            .collect();
-        lines.sort_by_key(|line| line.order);
-        lines.truncate(EXAMPLE);
-        let times = [SimTime::ZERO; 2];
-        lines
-            .insert(0, Line { times: None, ..Line::new((0, Rank::Remark), times, "For example:") });
-        lines
-    }
-
-    fn rows(&self, lines: &[Line]) -> Vec<(Tone, String)> {
-        self.run.rows(lines, self.width)
-    }
+    lines.extend(run.minority_lines());
+    lines
 }
 
 impl Run<'_> {
-    /// Wraps the lines. A cause gets its own row if that costs no room.
-    pub(super) fn rows(&self, lines: &[Line], width: usize) -> Vec<(Tone, String)> {
-        // A short script has its moments within milliseconds of each other.
-        let last = lines.iter().filter_map(|line| line.times).flatten().max().unwrap_or_default();
-        let is_short = !self.log.notes.is_empty() && last < SHORT_SCRIPT;
-        let times: Vec<String> = lines.iter().map(|line| when(line, is_short)).collect();
-        let column = times.iter().map(String::len).max().unwrap_or_default().max(INDENT - 1);
-        let mut rows = vec![];
-        for (line, time) in lines.iter().zip(times) {
-            let wrap = |label: &str, text: &str| {
-                labelled(&format!("{label:column$}"), &self.with_names(text), width)
-            };
-            let mut wrapped = wrap(&time, &line.text);
-            if !line.cause.is_empty() {
-                let together = wrap(&time, &format!("{}: {}", line.text, line.cause));
-                let apart =
-                    [wrap(&time, &format!("{}:", line.text)), wrap("", &line.cause)].concat();
-                wrapped = if apart.len() == together.len() { apart } else { together };
-            }
-            rows.extend(wrapped.into_iter().map(|row| (line.tone, row)));
-        }
-        rows
+    /// The steps of a unit, without those for which the scenario has a sentence of its own.
+    fn unnoted_steps(&self, unit: &Unit<'_>) -> Vec<Line> {
+        let mut steps = self.steps(unit);
+        steps.retain(|line| !self.is_noted(line.event));
+        steps
     }
-}
-
-/// The units that a story counts.
-fn told<'s, 'a>(run: &Run<'_>, all: &'s [Unit<'a>]) -> Vec<&'s Unit<'a>> {
-    let cited = run.cited_events();
-    let mut units: Vec<&Unit<'_>> = vec![];
-    let mut filled = BTreeSet::new();
-    let mut has_last_failed: BTreeMap<&str, bool> = BTreeMap::new();
-    for unit in all {
-        let outcome = match unit.outcome {
-            Outcome::Step(step) => step.outcome,
-            Outcome::Open => unit.kind.otherwise,
-            Outcome::Replaced | Outcome::Lost => Some(unit.kind.noun),
-        };
-        let is_told = match unit.kind.purpose {
-            _ if outcome.is_none_or(str::is_empty) => false,
-            // A later leader can choose the same slot again.
-            Purpose::Log if unit.is_success() => filled.insert(unit.key().index),
-            // The answer on the service counts them, and the scenario says what matters.
-            Purpose::Request if unit.is_success() => run.log.notes.is_empty(),
-            _ if !run.is_under_way(unit)
-                || unit.marks.iter().any(|mark| cited.contains(&mark.event)) =>
-            {
-                true
-            }
-            // One that is under way at the end is only the last of a series of failures.
-            Purpose::Leader | Purpose::Preparation | Purpose::Value => {
-                unit.is_attempt() && has_last_failed.get(unit.kind.noun) == Some(&true)
-            }
-            _ => false,
-        };
-        if is_told {
-            units.push(unit);
-        }
-        if unit.is_attempt() && !unit.is_for(Purpose::Log) {
-            has_last_failed.insert(unit.kind.noun, is_told && !unit.is_success());
-        }
-    }
-    units
-}
-
-/// Whether a node has said no to it.
-fn has_refusal(unit: &Unit<'_>) -> bool {
-    unit.marks.iter().any(|mark| mark.taken.step.is_refusal)
-}
-
-/// The number of its different steps that have a sentence.
-fn told_steps(unit: &Unit<'_>) -> usize {
-    let steps =
-        unit.marks.iter().map(|mark| mark.taken.step).filter(|step| step.sentence.is_some());
-    distinct(steps.map(|step| step.name)).len()
-}
-
-/// `2.21s`, or `2.21-4.98s`.
-fn when(line: &Line, is_short: bool) -> String {
-    let text = |time: SimTime| {
-        if is_short { in_seconds(time.as_nanos(), 3) + "s" } else { seconds(time) }
-    };
-    line.times.map(|times| from_until(times.map(text))).unwrap_or_default()
 }

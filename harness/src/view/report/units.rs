@@ -1,16 +1,20 @@
 //! Groups steps into units, and finds the outcome of each.
+//!
+//! A *unit* is one piece of a protocol's work: an election, a ballot, a transaction, an update. The protocol declares the kinds of its
+//! units, and their *steps*. A *mark* records that one node has taken one step. Its key says which unit it belongs to: "n2 stands for
+//! term 3" and "n2 wins term 3" are two marks of one election. `news` has the rules for units that must reach every node.
 
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_sim::plan::ActionKind;
 use orrery_sim::units::{Key, Need, Purpose, Scope, UnitKind, UnitStep};
 use orrery_sim::{Duration, NodeId, SimTime};
 
 use super::causes::Blame;
 use super::log::Mark;
+use super::news::conclude_unfinished_updates;
 use super::waits::Wait;
-use crate::run::runner::lives::{Condition, Lives};
+use crate::run::runner::lives::Lives;
 
 /// A node that comes to an election so much later than its first candidate begins another one.
 pub(super) const SAME_ATTEMPT: Duration = Duration::from_secs(1);
@@ -20,21 +24,21 @@ pub(crate) type UnitId = (&'static str, usize);
 
 pub(crate) struct Unit<'a> {
     pub kind: &'a UnitKind,
-    /// Its place among those of its kind, from 1.
+    /// The units of one kind are numbered from 1.
     pub number: usize,
-    /// The first one has opened it. The others are in order. Those of a crash can be older than the crash.
+    /// The first mark has opened the unit. The others are in order. The marks of a crash can be older than the crash.
     pub marks: Vec<&'a Mark>,
     pub outcome: Outcome,
-    /// Where it got its outcome.
+    /// Where the unit got its outcome.
     pub end: Option<End<'a>>,
-    /// These two are computed only for units that need an explanation.
+    /// The waits and the blame are computed only for units that need an explanation.
     pub waits: OnceCell<Vec<Wait>>,
     pub blame: OnceCell<Blame>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Outcome {
-    /// No step has ended it.
+    /// No step has ended the unit.
     Open,
     Step(&'static UnitStep),
     /// A node that had this update has taken a newer one, before this one reached all.
@@ -43,6 +47,20 @@ pub(crate) enum Outcome {
     Lost,
 }
 
+/// An event with its time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Moment {
+    pub event: u64,
+    pub time: SimTime,
+}
+
+impl Moment {
+    pub(super) const fn of(mark: &Mark) -> Self {
+        Self { event: mark.event, time: mark.time }
+    }
+}
+
+/// Where enough nodes have taken a step. That is later than the last mark, if the last node that lacked an update has crashed.
 #[derive(Clone, Copy)]
 pub(crate) struct End<'a> {
     pub event: u64,
@@ -52,7 +70,11 @@ pub(crate) struct End<'a> {
 }
 
 impl<'a> End<'a> {
-    const fn at(mark: &'a Mark) -> Self {
+    pub(super) const fn moment(self) -> Moment {
+        Moment { event: self.event, time: self.time }
+    }
+
+    pub(super) const fn at(mark: &'a Mark) -> Self {
         Self { event: mark.event, time: mark.time, mark }
     }
 }
@@ -60,33 +82,41 @@ impl<'a> End<'a> {
 /// The units of one kind, in the order in which they were opened.
 pub(super) fn group<'a>(kind: &'a UnitKind, marks: &'a [Mark], lives: &Lives) -> Vec<Unit<'a>> {
     let mut units: Vec<Unit<'a>> = vec![];
+    // For each key, the index of the last unit that has it.
     let mut latest: BTreeMap<Key, usize> = BTreeMap::new();
     for mark in marks.iter().filter(|mark| counts(kind, mark, lives)) {
         let key = mark.taken.key;
-        match mark.taken.step.scope {
+        let step = mark.taken.step;
+        match step.scope {
+            // A node that truncates its log from index 7 deletes each of its own entries from there on.
             Scope::OwnFromIndex => {
-                let is_hit = |unit: &&mut Unit<'_>| {
-                    unit.first().node == mark.node && unit.key().index >= key.index
-                };
-                units.iter_mut().filter(is_hit).for_each(|unit| unit.marks.push(mark));
-            }
-            Scope::Lower => {
-                for (_, place) in latest.range(Key::group(key.group)..key).rev() {
-                    // The same step of this node has reached the older units then.
-                    if units[*place].has_taken(mark.node, mark.taken.step) {
-                        break;
+                for unit in &mut units {
+                    if unit.first().node == mark.node && unit.key().index >= key.index {
+                        unit.marks.push(mark);
                     }
-                    units[*place].marks.push(mark);
                 }
             }
-            _ => match latest.get(&key).map(|place| &mut units[*place]) {
-                Some(unit) if !unit.is_succeeded_by(mark) => unit.marks.push(mark),
-                _ if mark.taken.step.is_opening || kind.purpose == Purpose::Transaction => {
+            // The step concerns each unit of its group with a lower key: "alive in incarnation 3" refutes the suspicions of 1 and 2.
+            Scope::Lower => {
+                for (_, index) in latest.range(Key::group(key.group)..key).rev() {
+                    // An earlier mark of this node and step has reached this unit, and all below it.
+                    if units[*index].has_taken(mark.node, step) {
+                        break;
+                    }
+                    units[*index].marks.push(mark);
+                }
+            }
+            _ => {
+                if let Some(index) = latest.get(&key)
+                    && !units[*index].is_succeeded_by(mark)
+                {
+                    units[*index].marks.push(mark);
+                } else if step.is_opening || kind.purpose == Purpose::Transaction {
+                    // A participant can abort a transaction before the coordinator has opened it.
                     latest.insert(key, units.len());
                     units.push(Unit::new(kind, units.len() + 1, mark));
                 }
-                _ => {}
-            },
+            }
         }
     }
     for unit in &mut units {
@@ -96,12 +126,14 @@ pub(super) fn group<'a>(kind: &'a UnitKind, marks: &'a [Mark], lives: &Lives) ->
         unit.conclude(lives);
     }
     if kind.purpose == Purpose::Update {
-        find_replaced(&mut units, &latest, lives);
+        conclude_unfinished_updates(&mut units, &latest, lives);
     }
     units
 }
 
 /// Whether a mark counts, given the condition of the node that it is about.
+///
+/// "n1 declares n5 failed" is the detection of a crash if n5 is down, and a false suspicion if it is not.
 pub(super) fn counts(kind: &UnitKind, mark: &Mark, lives: &Lives) -> bool {
     let subject = mark.taken.key.node;
     // The mark of a restart belongs to the crash before it.
@@ -111,26 +143,6 @@ pub(super) fn counts(kind: &UnitKind, mark: &Mark, lives: &Lives) -> bool {
         Purpose::Crash => was_down(),
         Purpose::Suspicion => !lives.is_down(subject, mark.event),
         _ => true,
-    }
-}
-
-fn find_replaced(units: &mut [Unit<'_>], latest: &BTreeMap<Key, usize>, lives: &Lives) {
-    for place in 0..units.len() {
-        let unit = &units[place];
-        if unit.outcome != Outcome::Open {
-            continue;
-        }
-        let holders = unit.holders(u64::MAX, lives);
-        let newer = latest.range(unit.key()..).skip(1);
-        let newer = newer.take_while(|(key, _)| key.group == unit.key().group);
-        let marks = newer.flat_map(|(_, other)| &units[*other].marks);
-        let first = marks.filter(|mark| holders.contains(&mark.node)).min_by_key(|mark| mark.event);
-        if let Some(mark) = first.copied() {
-            units[place].outcome = Outcome::Replaced;
-            units[place].end = Some(End::at(mark));
-        } else if holders.is_empty() {
-            units[place].outcome = Outcome::Lost;
-        }
     }
 }
 
@@ -155,6 +167,10 @@ impl<'a> Unit<'a> {
         self.marks[0]
     }
 
+    pub(crate) fn last(&self) -> &'a Mark {
+        self.marks[self.marks.len() - 1]
+    }
+
     pub(crate) fn key(&self) -> Key {
         self.first().taken.key
     }
@@ -163,17 +179,17 @@ impl<'a> Unit<'a> {
         self.kind.purpose == purpose
     }
 
-    /// Whether it is one node's attempt to get a quorum.
+    /// Whether the unit is one node's attempt to get a quorum.
     pub(crate) const fn is_attempt(&self) -> bool {
         self.kind.quorum.is_some()
     }
 
-    /// Whether it changes the leader without being one node's attempt, as a view change does. No node owes another an answer in it.
+    /// Whether the unit changes the leader without being one node's attempt, as a view change does. No node owes another an answer in it.
     pub(super) fn is_joint(&self) -> bool {
         self.is_for(Purpose::Leader) && !self.is_attempt()
     }
 
-    /// Whether its waits need only a quorum. Its first step can give the size.
+    /// Whether the unit's waits need only a quorum. The first step can give the size.
     pub(super) fn needs_quorum(&self) -> bool {
         self.is_attempt() || self.first().taken.quorum > 0
     }
@@ -186,48 +202,46 @@ impl<'a> Unit<'a> {
         self.marks.iter().rev().any(|mark| mark.node == node && mark.taken.step == step)
     }
 
-    /// Whether `mark` opens the next unit with its key.
-    fn is_succeeded_by(&self, mark: &Mark) -> bool {
-        let first = self.first();
-        mark.taken.step.is_opening
-            && match self.kind.purpose {
-                Purpose::Crash => true,
-                Purpose::Preparation | Purpose::Leader => {
-                    let is_late = mark.time.since(first.time) > SAME_ATTEMPT;
-                    mark.node == first.node || (self.is_attempt() && is_late)
-                }
-                _ => false,
-            }
+    /// The nodes that have opened the unit, such as the candidates of a term.
+    pub(super) fn owners(&self) -> Vec<NodeId> {
+        nodes_of(self.marks.iter().copied().filter(|mark| mark.taken.step.is_opening))
     }
 
-    /// Where it enters the story. An entry that is committed does so at its commit.
-    pub(super) fn beginning(&self) -> (u64, SimTime) {
+    /// Whether a node has said no to the unit.
+    pub(super) fn has_refusal(&self) -> bool {
+        self.marks.iter().any(|mark| mark.taken.step.is_refusal)
+    }
+
+    /// Whether `mark` opens a new unit with the same key: a member crashes again, or a node stands again for the same term.
+    fn is_succeeded_by(&self, mark: &Mark) -> bool {
+        if !mark.taken.step.is_opening {
+            return false;
+        }
+        let first = self.first();
+        match self.kind.purpose {
+            Purpose::Crash => true,
+            Purpose::Preparation | Purpose::Leader => {
+                let is_late = mark.time.since(first.time) > SAME_ATTEMPT;
+                mark.node == first.node || (self.is_attempt() && is_late)
+            }
+            _ => false,
+        }
+    }
+
+    /// Where the unit enters the story. A committed entry or a served request does so at its end, and any other unit at its first step.
+    pub(super) fn beginning(&self) -> Moment {
         let is_routine = self.is_for(Purpose::Log) || self.is_for(Purpose::Request);
         match self.end {
-            Some(end) if is_routine && self.is_success() => (end.event, end.time),
-            _ => (self.first().event, self.first().time),
+            Some(end) if is_routine && self.is_success() => end.moment(),
+            _ => Moment::of(self.first()),
         }
     }
 
-    /// Adds the nodes that had declared the member failed before it crashed. They will not declare it again.
-    fn add_earlier_verdicts(&mut self, marks: &'a [Mark], lives: &Lives) {
-        let crash = self.first().event;
-        let mut verdicts: BTreeMap<NodeId, &Mark> = BTreeMap::new();
-        let earlier = marks.iter().take_while(|mark| mark.event < crash);
-        for mark in earlier.filter(|mark| mark.taken.key == self.key()) {
-            if self.spreads(mark) {
-                verdicts.insert(mark.node, mark);
-            } else if self.retracts(mark) {
-                verdicts.remove(&mark.node);
-            }
-        }
-        verdicts.retain(|_, mark| !self.is_forgotten(mark, crash, lives));
-        self.marks.splice(1..1, verdicts.into_values());
-    }
-
-    /// Finds its outcome: the first success, or else the first failure. For a suspicion, a failure comes first.
+    /// Finds the outcome: the first success, or else the first failure. An entry that one leader deletes and another commits is committed.
+    ///
+    /// For a suspicion, the failure goes first: a member that was declared failed stays so in the story, even if it refutes that later.
     fn conclude(&mut self, lives: &Lives) {
-        let preferred = !self.is_for(Purpose::Suspicion);
+        let prefers_success = !self.is_for(Purpose::Suspicion);
         let mut tried: Vec<&UnitStep> = vec![];
         for mark in self.marks.clone() {
             let step = mark.taken.step;
@@ -235,124 +249,35 @@ impl<'a> Unit<'a> {
                 continue;
             }
             tried.push(step);
-            let Some(end) = self.reach(step, lives) else { continue };
-            if self.end.is_none() || step.is_success == preferred {
+            let Some(end) = self.completion(step, lives) else { continue };
+            let is_preferred = step.is_success == prefers_success;
+            if self.end.is_none() || is_preferred {
                 self.outcome = Outcome::Step(step);
                 self.end = Some(end);
             }
-            if step.is_success == preferred {
+            if is_preferred {
                 return;
             }
         }
     }
 
-    /// Where enough nodes have taken `step`.
-    pub(super) fn reach(&self, step: &UnitStep, lives: &Lives) -> Option<End<'a>> {
+    /// Where as many nodes have taken `step` as it needs: a quorum, all running nodes, or one.
+    pub(super) fn completion(&self, step: &UnitStep, lives: &Lives) -> Option<End<'a>> {
         let mut marks = self.marks.iter().copied().filter(|mark| mark.taken.step == step);
         match step.need {
             Need::Quorum => {
                 let mut nodes = BTreeSet::new();
-                let completes = |mark: &&Mark| {
+                for mark in marks {
                     nodes.insert(mark.node);
-                    nodes.len() as u32 >= mark.taken.quorum
-                };
-                marks.find(completes).map(End::at)
+                    if nodes.len() as u32 >= mark.taken.quorum {
+                        return Some(End::at(mark));
+                    }
+                }
+                None
             }
-            Need::All => self.reach_all(lives),
+            Need::All => self.reaches_all(lives),
             _ => marks.next().map(End::at),
         }
-    }
-
-    /// The first event after which all running nodes hold it. That can be the crash of the last one that did not.
-    fn reach_all(&self, lives: &Lives) -> Option<End<'a>> {
-        let opened = self.first().event;
-        let mut running: BTreeSet<NodeId> = lives.running(opened).collect();
-        let mut lacking = running.clone();
-        let mut holders = BTreeSet::new();
-        let is_news = |mark: &&Mark| self.spreads(mark) || self.retracts(mark);
-        let mut marks = self.marks.iter().copied().filter(is_news).peekable();
-        let mut transitions = lives.all().iter().filter(|it| it.event > opened).peekable();
-        let mut last = None;
-        loop {
-            let next_event = transitions.peek().map_or(u64::MAX, |it| it.event);
-            let (event, time) = if let Some(mark) = marks.next_if(|mark| mark.event < next_event) {
-                if self.retracts(mark) {
-                    holders.remove(&mark.node);
-                    lacking.insert(mark.node);
-                    continue;
-                }
-                holders.insert(mark.node);
-                lacking.remove(&mark.node);
-                last = Some(mark);
-                (mark.event, mark.time).max((opened, self.first().time))
-            } else {
-                let transition = transitions.next()?;
-                let node = transition.node;
-                if self.is_for(Purpose::Crash)
-                    && node == self.key().node
-                    && transition.kind == ActionKind::Restart
-                {
-                    return None;
-                }
-                if self.forgets_at(transition.kind) {
-                    holders.remove(&node);
-                }
-                if transition.condition() == Condition::Down {
-                    running.remove(&node);
-                    lacking.remove(&node);
-                } else if running.insert(node) && !holders.contains(&node) {
-                    lacking.insert(node);
-                }
-                (transition.event, transition.time)
-            };
-            if lacking.is_empty()
-                && !running.is_empty()
-                && let Some(mark) = last
-            {
-                return Some(End { event, time, mark });
-            }
-        }
-    }
-
-    /// Whether the node of `mark` now has the update, or knows of the crash.
-    pub(crate) fn spreads(&self, mark: &Mark) -> bool {
-        let step = mark.taken.step;
-        step.need == Need::All || (step.is_opening && self.is_for(Purpose::Update))
-    }
-
-    /// Whether the node of `mark` considers the crashed member alive again.
-    fn retracts(&self, mark: &Mark) -> bool {
-        self.is_for(Purpose::Crash) && mark.taken.step.ends_wait
-    }
-
-    /// Whether the node of `mark` has lost its memory of it by `event`.
-    fn is_forgotten(&self, mark: &Mark, event: u64, lives: &Lives) -> bool {
-        let mut later =
-            lives.of(mark.node).iter().filter(|it| (mark.event..=event).contains(&it.event));
-        later.any(|it| self.forgets_at(it.kind))
-    }
-
-    /// An update is on disk, and the news of a crash only in memory.
-    fn forgets_at(&self, kind: ActionKind) -> bool {
-        kind == ActionKind::Wipe || (kind == ActionKind::Crash && self.is_for(Purpose::Crash))
-    }
-
-    /// The nodes that hold it after `event`, also if they are down.
-    pub(super) fn holders(&self, event: u64, lives: &Lives) -> BTreeSet<NodeId> {
-        let mut holders = BTreeSet::new();
-        for mark in self.marks.iter().filter(|mark| mark.event <= event) {
-            if self.retracts(mark) {
-                holders.remove(&mark.node);
-            } else if self.spreads(mark) && !self.is_forgotten(mark, event, lives) {
-                holders.insert(mark.node);
-            }
-        }
-        holders
-    }
-
-    /// All nodes that have ever held it.
-    pub(super) fn reached(&self) -> Vec<NodeId> {
-        nodes_of(self.marks.iter().copied().filter(|mark| self.spreads(mark)))
     }
 }
 
@@ -361,7 +286,7 @@ pub(super) fn nodes_of<'m>(marks: impl IntoIterator<Item = &'m Mark>) -> Vec<Nod
     distinct(marks.into_iter().map(|mark| mark.node))
 }
 
-/// In order, and each once.
+/// These items in order, and each once.
 pub(crate) fn distinct<T: Ord>(items: impl IntoIterator<Item = T>) -> Vec<T> {
     let mut items: Vec<T> = items.into_iter().collect();
     items.sort_unstable();

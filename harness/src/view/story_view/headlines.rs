@@ -133,7 +133,7 @@ impl<'p, 'a> Headliner<'p, 'a> {
         let tells_outcome =
             lines.last().is_some_and(|last| unit.is_success() || rank(last) == Rank::Fold);
         if !tells_outcome {
-            lines.push(self.run.fold(&[unit], false, false));
+            lines.push(self.run.outcome_line(unit));
         }
         lines
     }
@@ -285,10 +285,10 @@ fn is_fold(line: &Line) -> bool {
 
 /// The event by which the report sorts a line.
 const fn report_event(line: &Line) -> u64 {
-    line.order.0
+    line.event
 }
 
 /// Which kind of line this is: a fault, a step of a unit, the outcome of units, or a remark.
 const fn rank(line: &Line) -> Rank {
-    line.order.1
+    line.rank
 }

@@ -1,0 +1,80 @@
+//! Finds the units that the faults of a run have hurt. They are what the user wanted to see by asking for a fault.
+//!
+//! A *period* is the part of a run from one fault to the next. The end of a fault, such as a restart, begins a period too.
+
+use orrery_sim::units::Purpose;
+
+use super::Run;
+use super::units::Unit;
+use super::waits::WaitEnd;
+
+/// A run with more faults than this has drawn them at random, and no single one of them is its point.
+const MAX_FAULTS: usize = 80;
+
+impl Run<'_> {
+    /// For each fault in turn, the first unit that it has hurt, as an index into `units`. Each can be described step by step.
+    ///
+    /// That is a unit which was under way when the fault struck. Failing that, it is the first to go wrong before the next fault.
+    pub(crate) fn hurt_units(&self, units: &[&Unit<'_>]) -> Vec<usize> {
+        if self.log.faults.len() > MAX_FAULTS {
+            return vec![];
+        }
+        let first = |is_hurt: &dyn Fn(&Unit<'_>) -> bool| {
+            units.iter().position(|unit| is_hurt(unit) && self.has_steps(unit))
+        };
+        let mut hurt = vec![];
+        for fault in &self.log.faults {
+            let found = first(&|unit| self.is_struck_by(unit, fault.event))
+                .or_else(|| first(&|unit| self.goes_wrong_after(unit, fault.event)));
+            if let Some(index) = found
+                && !hurt.contains(&index)
+            {
+                hurt.push(index);
+            }
+        }
+        hurt
+    }
+
+    /// The number of the period that an event is in, which is the number of faults up to that event.
+    pub(super) fn period(&self, event: u64) -> usize {
+        self.log.faults.partition_point(|fault| fault.event <= event)
+    }
+
+    /// Whether a unit has got its outcome in a later period than the one in which it began.
+    pub(super) fn outlasts_period(&self, unit: &Unit<'_>) -> bool {
+        unit.end.is_some_and(|end| self.period(end.event) != self.period(unit.first().event))
+    }
+
+    /// Whether a unit was under way at the event of a fault, and shows it.
+    ///
+    /// tx1 begins at 1.00s, a partition cuts off n3 at 1.01s, and n3 times out. A transaction that commits without any timeout has not
+    /// noticed the partition. One that survives a crash is worth describing all the same.
+    fn is_struck_by(&self, unit: &Unit<'_>, fault: u64) -> bool {
+        let last_event = match unit.end {
+            Some(end) if unit.is_for(Purpose::Update) => end.event,
+            _ => unit.last().event,
+        };
+        if unit.is_attempt() || !(unit.first().event..=last_event).contains(&fault) {
+            return false;
+        }
+        !unit.is_success()
+            || unit.is_for(Purpose::Update)
+            || self.lives.all().iter().any(|change| change.event == fault)
+            || self.waits(unit).iter().any(|wait| self.end_of(wait) == WaitEnd::Timeout)
+    }
+
+    /// Whether a unit begins in the period of a fault, and takes another course than it would without faults.
+    ///
+    /// An update spreads only after the partition has healed. A transaction is aborted, although nobody voted no. A member is suspected.
+    fn goes_wrong_after(&self, unit: &Unit<'_>, fault: u64) -> bool {
+        let opened = unit.first().event;
+        if opened <= fault || self.period(opened) != self.period(fault) {
+            return false;
+        }
+        match unit.kind.purpose {
+            Purpose::Update => !unit.is_success() || self.outlasts_period(unit),
+            Purpose::Transaction => !unit.is_success() && !unit.has_refusal(),
+            _ => !unit.is_attempt(),
+        }
+    }
+}

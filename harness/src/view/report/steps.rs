@@ -1,0 +1,226 @@
+//! Describes one unit step by step.
+//!
+//! Only steps for which the protocol declares a sentence get a line. Nodes that take a step in the same way share a line: "n2 and n3 vote
+//! yes". A node that repeats a step has one line with a count. A step that needs a quorum, or all nodes, has one line at its completion.
+
+use orrery_sim::NodeId;
+use orrery_sim::units::{Need, Purpose, UnitStep};
+
+use super::lines::{Line, Rank};
+use super::log::Mark;
+use super::templates::sentence;
+use super::units::{Moment, Outcome, Unit, nodes_of};
+use super::waits::Wait;
+use super::{END_OF_RUN, Run};
+use crate::view::events::words::{capitalised, grouped};
+
+/// The message from which a node has learned a transaction's outcome.
+#[derive(PartialEq, Eq)]
+struct Informant {
+    kind: &'static str,
+    sender: NodeId,
+}
+
+impl Run<'_> {
+    /// The lines of a unit's steps.
+    pub(crate) fn steps(&self, unit: &Unit<'_>) -> Vec<Line> {
+        let mut described: Vec<&UnitStep> = vec![];
+        let mut lines = vec![];
+        for step in unit.marks.iter().map(|mark| mark.taken.step) {
+            if step.sentence.is_none() || described.contains(&step) {
+                continue;
+            }
+            described.push(step);
+            let marks = self.marks_of_step(unit, step);
+            if step.need == Need::Each {
+                for group in self.alike_groups(unit, &marks) {
+                    lines.push(self.step_line(unit, &group, &marks));
+                }
+            } else {
+                lines.extend(self.completion_line(unit, step, marks));
+            }
+        }
+        if self.needs_closing_line(unit) {
+            lines.push(self.closing_line(unit));
+        }
+        lines
+    }
+
+    /// The marks of one step. A step that only ends a wait, such as taking a member back, matters only at a node that has waited.
+    fn marks_of_step<'a>(&self, unit: &Unit<'a>, step: &UnitStep) -> Vec<&'a Mark> {
+        let has_waited = |node| self.waits(unit).iter().any(|wait| wait.node == node);
+        let matters = |mark: &&Mark| !step.ends_wait || has_waited(mark.node);
+        unit.marks.iter().copied().filter(|mark| mark.taken.step == step).filter(matters).collect()
+    }
+
+    /// The line of a step at the moment when enough nodes have taken it: "n1..n3 promise".
+    fn completion_line(
+        &self,
+        unit: &Unit<'_>,
+        step: &UnitStep,
+        mut marks: Vec<&Mark>,
+    ) -> Option<Line> {
+        let end = unit.completion(step, &self.lives)?;
+        marks.retain(|mark| mark.event <= end.mark.event);
+        // The writer of an update can be the only node that runs.
+        if marks.is_empty() {
+            return None;
+        }
+        let line = self.step_line(unit, &marks, &[]);
+        Some(Line { event: end.event, times: Some([end.time; 2]), shown_at: end.event, ..line })
+    }
+
+    /// Whether the steps leave the outcome of an update, a crash or a suspicion unsaid: no step says that an update has got stuck.
+    fn needs_closing_line(&self, unit: &Unit<'_>) -> bool {
+        let has_outcome_sentence = match (unit.outcome, unit.end) {
+            (Outcome::Step(step), Some(end)) => {
+                step.sentence.is_some() && end.mark.taken.step == step
+            }
+            _ => false,
+        };
+        let is_cut_short = self.violation.is_some() && self.is_under_way(unit);
+        matches!(unit.kind.purpose, Purpose::Update | Purpose::Crash | Purpose::Suspicion)
+            && !has_outcome_sentence
+            && !is_cut_short
+    }
+
+    /// The outcome of a unit, placed after all that has led to it.
+    fn closing_line(&self, unit: &Unit<'_>) -> Line {
+        let last = unit.end.map_or(Moment::of(unit.last()), |end| end.moment());
+        let since = self.stranding(unit).unwrap_or(last).max(Moment::of(unit.first()));
+        let mut line = self.outcome_line(unit);
+        line.event = since.event;
+        line.times = line.times.map(|[_, until]| [since.time, until.max(since.time)]);
+        line
+    }
+
+    /// When the last holder of an unfinished update has gone for good: n1 writes at 1s, tells nobody, and crashes at 2s.
+    fn stranding(&self, unit: &Unit<'_>) -> Option<Moment> {
+        if unit.end.is_some() || !unit.is_for(Purpose::Update) {
+            return None;
+        }
+        let stay_down = unit.reached().iter().all(|node| self.lives.is_down(*node, END_OF_RUN));
+        if !(stay_down || unit.outcome == Outcome::Lost) {
+            return None;
+        }
+        let has_no_running_holder = |event| {
+            unit.holders(event, &self.lives).iter().all(|node| self.lives.is_down(*node, event))
+        };
+        let mut later = self.lives.all().iter().filter(|change| change.event > unit.last().event);
+        let gone = later.find(|change| has_no_running_holder(change.event))?;
+        Some(Moment { event: gone.event, time: gone.time })
+    }
+
+    /// The first mark of each node, in groups that can share a line.
+    fn alike_groups<'m>(&self, unit: &Unit<'_>, marks: &[&'m Mark]) -> Vec<Vec<&'m Mark>> {
+        let mut groups: Vec<Vec<&Mark>> = vec![];
+        let mut nodes = vec![];
+        for mark in marks {
+            if nodes.contains(&mark.node) {
+                continue;
+            }
+            nodes.push(mark.node);
+            match groups.last_mut() {
+                Some(group) if self.is_alike(unit, group[0], mark) => group.push(mark),
+                _ => groups.push(vec![mark]),
+            }
+        }
+        groups
+    }
+
+    /// Whether `mark` can join the line of `first`: the sentence is the same, and joining moves `mark` past no other line about it.
+    ///
+    /// n2 aborts at 1s. n3 asks for the decision at 2s, and aborts at 3s. One line for both would have n3 abort before it asks.
+    fn is_alike(&self, unit: &Unit<'_>, first: &Mark, mark: &Mark) -> bool {
+        let has_same_sentence = first.taken.text == mark.taken.text
+            && self.timeout_before(unit, first).is_some()
+                == self.timeout_before(unit, mark).is_some()
+            && self.informant(unit, first) == self.informant(unit, mark);
+        let between = first.event..mark.event;
+        let passes_fault = first.time != mark.time
+            && self.log.faults.iter().any(|fault| between.contains(&fault.event));
+        let passes_own_step = unit.marks.iter().any(|other| {
+            other.node == mark.node
+                && between.contains(&other.event)
+                && other.taken.step.sentence.is_some()
+        });
+        has_same_sentence && !passes_fault && !passes_own_step
+    }
+
+    /// The wait whose timeout the line of a step mentions: "n2 times out, and asks". That needs a sentence whose subject is the node.
+    /// The timeout before an attempt is mentioned with the attempt's outcome.
+    fn timeout_before(&self, unit: &Unit<'_>, mark: &Mark) -> Option<Wait> {
+        let has_node_as_subject =
+            mark.taken.step.sentence.is_some_and(|template| template.starts_with("{who} "));
+        if has_node_as_subject && !unit.is_attempt() { self.wait_before(unit, mark) } else { None }
+    }
+
+    /// The message from which a participant has its outcome, if the story does not say that the sender had that outcome too.
+    ///
+    /// n3 commits on a message from n1, which has aborted. The line must name that message, or the commit comes from nowhere.
+    fn informant(&self, unit: &Unit<'_>, mark: &Mark) -> Option<Informant> {
+        if !is_decision(unit, mark) || mark.node == unit.first().node {
+            return None;
+        }
+        let message = self.log.causality.received(mark.event)?;
+        let sender = message.address.from;
+        if unit.has_taken(sender, mark.taken.step) {
+            return None;
+        }
+        Some(Informant { kind: message.kind, sender })
+    }
+
+    /// The line of a `group` of nodes that have taken a step in the same way. `all` are the marks of that step, with its repetitions.
+    fn step_line(&self, unit: &Unit<'_>, group: &[&Mark], all: &[&Mark]) -> Line {
+        let first = group[0];
+        let step = first.taken.step;
+        let nodes = nodes_of(group.iter().copied());
+        // A node decides once. Later it only reads the decision from its disk, or sends it again.
+        let all = if is_decision(unit, first) { group } else { all };
+        let repeated: Vec<&Mark> =
+            all.iter().copied().filter(|mark| nodes.contains(&mark.node)).collect();
+
+        let mut template = String::from(sentence(unit, first));
+        let mut cause = String::new();
+        let mut timeouts: Vec<Wait> = vec![];
+        if matches!(step.need, Need::Each | Need::First) {
+            timeouts.extend(group.iter().filter_map(|mark| self.timeout_before(unit, mark)));
+        }
+        let is_outcome = unit.outcome == Outcome::Step(step);
+        if !timeouts.is_empty() {
+            template = template.replacen("{who} ", "{who} [times|time] out, and ", 1);
+            cause = self.cause_of(unit, &self.blame_waits(unit, &timeouts));
+        } else if is_outcome && (unit.is_for(Purpose::Leader) || unit.is_for(Purpose::Update)) {
+            cause = self.cause_of(unit, self.blame(unit));
+            if !cause.is_empty() && unit.is_for(Purpose::Leader) {
+                template += ", after a timeout";
+            }
+        }
+
+        let mut text = capitalised(&self.fill(&template, &[unit], group, nodes.len()));
+        if let Some(Informant { kind, sender }) = self.informant(unit, first) {
+            text = format!("{text}, on {kind} from {sender}");
+        }
+        if repeated.len() > group.len() {
+            text += &repetitions(repeated.len(), &nodes);
+        }
+        let until = repeated.last().map_or(first.time, |mark| mark.time);
+        Line {
+            cause,
+            shown_at: group[group.len() - 1].event,
+            units: [unit.id()].into(),
+            ..Line::new(first.event, Rank::Step, [first.time, until], &text)
+        }
+    }
+}
+
+/// Whether the node of `mark` commits or aborts a transaction.
+fn is_decision(unit: &Unit<'_>, mark: &Mark) -> bool {
+    unit.is_for(Purpose::Transaction) && mark.taken.step.outcome.is_some()
+}
+
+/// ` (12 times)` for one node, and ` (12 times in all)` for several.
+pub(super) fn repetitions(count: usize, nodes: &[NodeId]) -> String {
+    let in_all = if nodes.len() > 1 { " in all" } else { "" };
+    format!(" ({} times{in_all})", grouped(count as u64))
+}
