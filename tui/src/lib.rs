@@ -227,7 +227,7 @@ pub fn sweep<N: Testable>(config: ConfigOf<N>) -> PropertyTest<N> {
         let has_violation = session.report().violation.is_some();
         let place = if has_violation { ui::Place::Violation } else { ui::Place::End };
         let options = ui::Options { start_at: Some(place), ..ui::Options::from_environment() };
-        let shown = ui::run(session, &options, ui::Files::default());
+        let shown = ui::run_in_test(session, &options);
         shown.map_err(|error| error.to_string())
     };
     let test = orrery_harness::sweep(config).viewer(std::sync::Arc::new(view));

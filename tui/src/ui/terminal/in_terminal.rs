@@ -44,6 +44,17 @@ pub fn run(session: Box<dyn Session>, options: &Options, files: Files) -> Result
     run_beside(session, vec![], options, files)
 }
 
+/// Like [`run`], inside a test program. That may print its own lines at any time.
+pub(crate) fn run_in_test(session: Box<dyn Session>, options: &Options) -> Result<(), UiError> {
+    let mut model = at_start(Model::new(session, options.settings(false)), options)?;
+    on_screen(options, move |screen, theme| {
+        screen.expect_foreign_output();
+        model.settings.theme = theme;
+        drive(&mut model, screen)?;
+        Ok(model.settings.theme)
+    })
+}
+
 /// Like [`run`], with other runs for comparison.
 ///
 /// # Errors

@@ -11,8 +11,8 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use crossterm::event::{self, Event};
 use crossterm::{cursor, execute, style, terminal};
 use ratatui::Terminal;
-use ratatui::backend::CrosstermBackend;
-use ratatui::buffer::Buffer;
+use ratatui::backend::{Backend as _, CrosstermBackend};
+use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 
 use super::app::{Console, Input};
@@ -24,6 +24,9 @@ use crate::ui::state::update::{Command, TICK_MILLIS};
 
 /// How often signals are checked while nothing else happens.
 const IDLE: Duration = Duration::from_millis(250);
+/// A screen that other threads may print into is written anew after so many waits: about once a second
+/// while nothing happens.
+const WAITS_PER_REWRITE: u32 = 4;
 const TICK: Duration = Duration::from_millis(TICK_MILLIS);
 
 /// The terminal while the debugger uses it.
@@ -39,6 +42,8 @@ pub struct Screen {
     /// The text that was pasted after the last input.
     pasted: Option<String>,
     late_reply: LateReply,
+    /// The waits since the whole screen was last written, if other threads may print into it.
+    waits_since_rewrite: Option<u32>,
 }
 
 impl Screen {
@@ -61,6 +66,7 @@ impl Screen {
             given_back: vec![],
             pasted: None,
             late_reply: LateReply::default(),
+            waits_since_rewrite: None,
         };
         enter(&mut io::stdout(), true)?;
         Ok(screen)
@@ -72,6 +78,17 @@ impl Screen {
         // Keys that were typed ahead would be mistaken for the answer.
         read_events(&mut shared.events, Duration::ZERO)?;
         Ok(Background::detect())
+    }
+
+    /// Makes the screen mend itself when other threads print into it, as libtest does when another
+    /// test ends, or this one has run for 60 seconds. Nothing reports such a line, so all cells are
+    /// written again and again.
+    pub(super) fn expect_foreign_output(&mut self) {
+        self.waits_since_rewrite = Some(0);
+    }
+
+    fn is_rewrite_due(&self) -> bool {
+        self.waits_since_rewrite.is_some_and(|waits| waits >= WAITS_PER_REWRITE)
     }
 
     fn suspend(&mut self) -> io::Result<()> {
@@ -106,6 +123,13 @@ fn enter(out: &mut impl Write, has_mouse: bool) -> io::Result<()> {
         let _ = leave(out);
     }
     shown
+}
+
+/// Writes each cell, whatever the terminal should be showing. Unlike clearing, this does not flicker.
+fn rewrite(backend: &mut CrosstermBackend<Stdout>, painted: &Buffer) -> io::Result<()> {
+    // No frame has this sign, so all cells differ.
+    let unknown = Buffer::filled(painted.area, Cell::new("\u{e000}"));
+    backend.draw(unknown.diff(painted).into_iter())
 }
 
 fn take_mouse(out: &mut impl Write) -> io::Result<()> {
@@ -148,6 +172,10 @@ impl Console for Screen {
             // This clears the screen without asking the terminal for its cursor.
             self.terminal.resize(area)?;
         }
+        if self.is_rewrite_due() {
+            self.waits_since_rewrite = Some(0);
+            rewrite(self.terminal.backend_mut(), &painted)?;
+        }
         let show = |frame: &mut ratatui::Frame<'_>| {
             // Otherwise the size has just changed, and another frame follows.
             if frame.area() == area {
@@ -182,6 +210,13 @@ impl Console for Screen {
         }
         if self.ticks.is_due(is_playing) {
             inputs.push(Input::Tick);
+        }
+        if let Some(waits) = &mut self.waits_since_rewrite {
+            *waits += 1;
+        }
+        if self.is_rewrite_due() {
+            // This input only asks for a frame.
+            inputs.push(Input::Resize);
         }
         inputs.extend(self.signals.pending());
         Ok(inputs)
