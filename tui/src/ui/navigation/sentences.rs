@@ -77,16 +77,31 @@ impl Model {
         let candidates = stops.unwrap_or(self.index().landmarks());
         let place = |event: u64| candidates.partition_point(|candidate| *candidate < event);
         let end = self.story_end().filter(|end| *end > 0 && events.contains(end));
-        let candidates = &candidates[place(events.start)..place(end.unwrap_or(events.end))];
-        let is_told = move |event: &u64| {
-            self.mark(*event).is_some_and(|mark| {
-                stops.is_some()
-                    || mark.is_narrated()
-                    || self.index().violation() == Some(*event)
-                    || self.is_unforeseen(*event, mark)
-            })
+        let range = events.start..end.unwrap_or(events.end);
+        // The stop for a delivery by hand is one event after its candidate.
+        let candidates = &candidates[place(range.start.saturating_sub(1))..place(range.end)];
+        let has_sentence = move |event: u64| {
+            let Some(mark) = self.mark(event) else { return false };
+            match stops {
+                Some(stops) => stops.binary_search(&event).is_ok(),
+                None => {
+                    mark.is_narrated()
+                        || self.index().violation() == Some(event)
+                        || self.is_unforeseen(event, mark)
+                }
+            }
         };
-        candidates.iter().copied().filter(is_told).chain(end)
+        let is_report = self.follows_report();
+        let stop_of = move |event: u64| {
+            if is_report || self.forced_by(event).is_none() {
+                return Some(event);
+            }
+            // The user's "deliver" is one event, and the arrival is the next. Only then has n2
+            // received the message, so the story stops there, and only once.
+            if has_sentence(event + 1) { None } else { Some(event + 1) }
+        };
+        let told = candidates.iter().copied().filter(move |event| has_sentence(*event));
+        told.filter_map(stop_of).filter(move |event| range.contains(event)).chain(end)
     }
 
     /// The event of a violation of safety, if the cursor has reached it.
@@ -164,6 +179,11 @@ impl Model {
     fn own_sentence(&self, event: u64, mark: &Mark) -> Option<String> {
         if mark.is_narrated() {
             self.sentence(event)
+        } else if self.forced_by(event).is_some() {
+            // Nothing has arrived yet.
+            None
+        } else if let Some(forced) = self.forced_by(event - 1) {
+            Some(forced)
         } else if self.is_unforeseen(event, mark) {
             Some(self.unforeseen(&*self.row(event)?))
         } else if self.unscripted_stops().is_some() && self.is_told(event) {
@@ -203,7 +223,6 @@ impl Model {
         let done = self.session().case().map_or(&[][..], |case| &case.interventions);
         let action = done.iter().find(|item| item.behind() == Some(row.number - 1));
         let sentence = match action.map(|item| &item.action) {
-            Some(Intervention::Deliver(_) | Intervention::Fire { .. }) => self.forced_by(row),
             Some(Intervention::Drop(message)) => {
                 Some(format!("The network loses a message from {} to {}", message.from, message.to))
             }
@@ -213,8 +232,15 @@ impl Model {
         sentence.unwrap_or_else(|| format!("{source}: {}", row.title))
     }
 
-    /// The arrival or the timeout that an intervention brings about.
-    fn forced_by(&self, intervention: &Row) -> Option<String> {
+    /// The sentence for the arrival or the timeout that follows `event`, if that is the user's "deliver" or "fire".
+    fn forced_by(&self, event: u64) -> Option<String> {
+        let mark = self.mark(event)?;
+        let MarkKind::Fault(word) = mark.kind else { return None };
+        let is_forcing = matches!(word.kind(), Some(ActionKind::Deliver | ActionKind::Fire));
+        if !is_forcing || mark.is_narrated() || !self.is_by_hand(event) {
+            return None;
+        }
+        let intervention = self.row(event)?;
         let row = self.row(intervention.number + 1).filter(|row| row.time == intervention.time)?;
         let node = row.node.filter(|node| Some(*node) == intervention.node)?;
         let RowKind::Arrive { message, fate, .. } = &row.kind else {
