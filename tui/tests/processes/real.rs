@@ -98,7 +98,7 @@ fn the_demonstration_of_the_manual_keeps_a_value_and_merges() {
     folder.run("orrery client status", 1, &["n3  down"]);
     folder.run("orrery merge orrery-cluster", 0, &["linearizable (kv)", "crash", "sync:"]);
     folder.run("orrery merge orrery-cluster --json --out away.orrery", 0, &["\"write_time\""]);
-    let screen = |file| folder.run(&format!("orrery export screen {file}"), 0, &["✓ pass"]);
+    let screen = |file| folder.run(&format!("orrery export screen {file}"), 0, &["✓ Safe"]);
     assert!(screen("orrery-cluster/run.orrery").contains("] committed"), "Raft's own figure");
     assert!(!screen("away.orrery").contains("] committed"));
     for other in

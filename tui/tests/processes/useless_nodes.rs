@@ -182,7 +182,7 @@ const WAYS: [&str; 6] = [
     "orrery sweep s.toml --seeds 0..2 --jobs 1",
     "rm -f all; orrery sweep s.toml --seeds 0..2 --jobs 1 --progress all; orrery merge all",
     "orrery compare s.toml --vary nodes=1 --seeds 0..2 --jobs 1",
-    "orrery export screen s.toml --to end | grep '✓ pass'",
+    "orrery export screen s.toml --to end | grep -E '✓ (Safe|pass)'",
     "cp *.py work && cd work && orrery test",
 ];
 const CHECK: &str = "orrery export edn s.toml >h.edn; orrery check h.edn --model kv";

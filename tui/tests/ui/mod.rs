@@ -1,6 +1,7 @@
 //! The debugger, without a terminal. One program, since each links everything.
 
 mod actions;
+mod audience;
 mod console;
 mod dashboard;
 mod figure;

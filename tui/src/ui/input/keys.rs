@@ -396,7 +396,7 @@ pub static KEYS: &[Binding] = &[
         &[Char('y')],
         A::Copy,
         Silent,
-        "show and copy the token that reproduces this run",
+        "share: copy a link to this moment; in the debugger, the run's token",
     ),
     bind(PROGRAM, &[Char('t')], A::Theme, Silent, "the next set of colours"),
     bind(

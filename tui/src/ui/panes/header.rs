@@ -1,5 +1,6 @@
-//! The first line (the title and the position of the cursor) and the last lines (messages, prompts and keys).
+//! The first line (the title, the position of the cursor and the verdict) and the last lines (messages, prompts and keys).
 
+use orrery_harness::words::seconds;
 use orrery_sim::text::plural;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -7,201 +8,138 @@ use ratatui::layout::Rect;
 use crate::ui::editor::COMMAND;
 use crate::ui::input::action::Pane;
 use crate::ui::input::prompt::{Prompt, Question, Remark};
-use crate::ui::render::text::{Line, Pen, clip, draw_lines};
+use crate::ui::render::text::{Line, Pen, draw_lines};
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::render::view;
-use crate::ui::state::free_play::END_KEYS;
 use crate::ui::state::model::{Model, SPEEDS, Weight};
 use crate::ui::state::shortcuts::Shortcut;
 
-use super::story::safety;
-use super::words;
+use super::{verdict, words};
 
-/// Draws the first line, with as many details as fit.
+/// The debugger gives up its outlook rather than cut the title to fewer cells than this.
+const MIN_TITLE_WIDTH: usize = 16;
+
+/// How much the debugger's first line says about the cursor.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Wording {
+    Full,
+    Short,
+    Shortest,
+}
+
+/// Draws the first line. Both views have the same title on the left, and the same verdict on the right.
 pub fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
     let width = usize::from(area.width);
-    if model.is_projecting() {
-        Pen::new(buffer, area, theme).line(0, 0, &story_line(model, theme, width));
-        return;
-    }
-    let wordings = [Wording::Full, Wording::Short, Wording::Shortest];
-    // Free play ignores the end with which it was saved.
-    let ignored = if model.is_free_play() { &END_KEYS[..] } else { &[] };
-    let settings =
-        model.overrides().iter().filter(|change| !ignored.contains(&change.key.as_str()));
-    let settings = settings.map(|change| [" ", &change.to_string()].concat());
-    let settings: String = settings.collect();
-    let mut lines =
-        wordings.into_iter().map(|wording| first_line(model, theme, wording, &settings));
-    let fitting = lines.find(|line| line.width() <= width).unwrap_or_else(|| {
-        let shortest = |settings| first_line(model, theme, Wording::Shortest, settings);
-        let room = width.saturating_sub(shortest("").width());
-        first_line(model, theme, Wording::Shortest, &clip(&settings, room, theme.signs.ellipsis))
-    });
-    Pen::new(buffer, area, theme).line(0, 0, &fitting);
-}
-
-/// The first line of the story view: the experiment, the number of interventions, and the standing at the cursor.
-fn story_line(model: &Model, theme: &Theme, width: usize) -> Line {
-    let header = model.session().header();
-    let mut right = Line::default();
-    if !header.bugs.is_empty() && model.source().is_none() {
-        right.add(Tone::Fault, format!("  bug {}", header.bugs.join(",")));
-    }
-    if model.play.is_on {
-        right.add(Tone::Key, format!("  {}", play_words(model, theme, false)));
-    }
-    // The verdict would give the story away.
-    let is_at_end = model.cursor() == model.last() && model.session().is_complete();
-    let has_verdict = if model.is_free_play() {
-        model.session().stall().is_some()
+    let right = if model.is_projecting() {
+        flight_words(model, theme).and(verdict::at_cursor(model, theme))
     } else {
-        // The answers of a report say more than its verdict.
-        is_at_end && !model.is_hiding() && model.walkthrough().is_none()
-    };
-    let standing = if model.is_solved || has_verdict && model.reached_violation().is_none() {
-        outcome(model, theme, Wording::Shortest)
-    } else {
-        safety::headline(model, theme)
-    };
-    right = right.then(Tone::Plain, "  ").and(standing).then(Tone::Plain, " ");
-    let changes = match header.interventions.len() {
-        0 => Line::default(),
-        count => Line::of(Tone::Fault, format!("  +{}", plural(count, "change"))),
+        debugger_words(model, theme, width)
     };
     let room = width.saturating_sub(right.width() + 1);
-    let name = run_name(model, theme, room.saturating_sub(changes.width()));
-    name.and(changes).pad_to(room).and(right)
+    let line = title(model, theme, room.saturating_sub(2)).pad_to(room).and(right);
+    Pen::new(buffer, area, theme).line(0, 0, &line);
 }
 
-/// The command of the run in at most `width` cells, or its title if it has none.
-fn run_name(model: &Model, theme: &Theme, width: usize) -> Line {
+/// The command of the run and the number of the user's changes, in at most `width` cells.
+fn title(model: &Model, theme: &Theme, width: usize) -> Line {
+    let changes = changes(model);
+    let room = width.saturating_sub(changes.width());
+    let name = run_name(model);
     let mut line = Line::of(Tone::Plain, " ");
+    if model.source().is_some() && line.width() + COMMAND.len() + name.width() <= room {
+        line.add(Tone::Faint, COMMAND);
+    }
+    line.and(name).clipped(room, theme.signs.ellipsis).and(changes)
+}
+
+/// The arguments that open the run. A recording or the run of a test has none, and gets its name and seed.
+fn run_name(model: &Model) -> Line {
     if let Some(arguments) = model.arguments() {
-        let arguments = Line::verbatim(Tone::Title, &arguments);
-        if line.width() + COMMAND.len() + arguments.width() <= width {
-            line.add(Tone::Faint, COMMAND);
-        }
-        line = line.and(arguments);
-    } else {
-        line.add(Tone::Title, &model.session().header().title);
+        return Line::verbatim(Tone::Title, &arguments);
     }
-    line.clipped(width, theme.signs.ellipsis)
-}
-
-/// No scenario of the catalogue has a longer name.
-const LONG_NAME: usize = 44;
-
-/// How much the first line says.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Wording {
-    Shortest,
-    Short,
-    Full,
-}
-
-fn first_line(model: &Model, theme: &Theme, wording: Wording, settings: &str) -> Line {
-    let session = model.session();
-    let header = session.header();
-    let (is_full, is_short) = (wording == Wording::Full, Wording::Short <= wording);
-    let bar = format!(" {} ", theme.signs.bar);
-    let mut line = Line::of(Tone::Title, if is_full { " orrery " } else { " " });
-    // The path of a saved failure would leave no room for the verdict.
-    let is_long = !is_short && header.scenario.len() > LONG_NAME;
-    let name = if is_long { header.scenario.rsplit(['/', '\\']).next() } else { None };
-    line.add(Tone::Title, name.unwrap_or(&header.scenario));
-    line.add(
-        Tone::Plain,
-        match wording {
-            Wording::Full => format!(" seed {} {}", header.seed, header.protocol),
-            Wording::Short => format!("@{}", header.seed),
-            Wording::Shortest => String::new(),
-        },
-    );
-    line.add(Tone::Story, settings);
-    if session.recorded().is_some() {
-        let word = if is_full { " a recording, read-only" } else { " recorded" };
-        line.add(Tone::Story, word);
-    }
-    if !header.bugs.is_empty() && is_short {
+    let header = model.session().header();
+    let mut line = Line::of(Tone::Title, format!("{}@{}", header.scenario, header.seed));
+    if !header.bugs.is_empty() {
         line.add(Tone::Fault, format!(" bug {}", header.bugs.join(",")));
     }
-    let done = header.interventions.len();
-    if 0 < done {
-        line.add(
-            Tone::Fault,
-            if is_full { format!(" changed {done}x") } else { format!(" +{done}") },
-        );
+    if model.session().recorded().is_some() {
+        line.add(Tone::Story, " recorded");
     }
-    line.add(Tone::Frame, bar.clone());
-    let time = session.view().time;
-    let time = if is_full { time.to_string() } else { words::short_time(time) };
-    let word = if is_short { "event " } else { "" };
-    let more = if session.is_complete() { "" } else { "+" };
-    let all = if model.is_free_play() { String::new() } else { format!("/{}{more}", model.last()) };
-    line.add(Tone::Plain, format!("{word}{}{all} {time}", model.cursor()));
-    if is_short {
-        line.add(Tone::Frame, bar.clone());
-        line.add(Tone::Key, play_words(model, theme, is_full));
-    }
-    line.then(Tone::Frame, bar).and(outcome(model, theme, wording))
-}
-
-/// How the run ends, or why that is not shown.
-fn outcome(model: &Model, theme: &Theme, wording: Wording) -> Line {
-    let (session, report) = (model.session(), model.session().report());
-    let (is_full, is_short) = (wording == Wording::Full, Wording::Short <= wording);
-    let mut line = Line::default();
-    if model.is_solved {
-        return line.then(Tone::Good, format!("{} task solved", theme.signs.good));
-    }
-    if model.is_free_play() {
-        return words::standing(&model.standing(), theme);
-    }
-    if model.is_hiding() {
-        return line.then(Tone::Key, if is_short { "the rest is hidden" } else { "hidden" });
-    }
-    if !session.is_complete() {
-        let word = match (model.is_making(), session.recorded()) {
-            (true, None) => "making the run",
-            (true, Some(_)) => "reading",
-            (false, None) => "stopped making it",
-            (false, Some(_)) => "stopped reading",
-        };
-        line.add(Tone::Key, format!("{word} {} %", percent_made(model)));
-        return line;
-    }
-    let (sign, tone, ending) = words::ending(session, theme);
-    // The scenario expects nothing of a run that the user has changed, or has planted a bug in.
-    let is_changed = model.branches.here().origin.is_some()
-        || !session.header().bugs.is_empty()
-        || !model.changed_settings().is_empty();
-    let expected = if report.as_expected || is_changed || !is_short { "" } else { " (unexpected)" };
-    line.add(Tone::Plain, if is_full { "the run ends: " } else { "" });
-    line.add(tone, format!("{sign} {ending}{expected}"));
     line
 }
 
-/// How much of an incomplete run has been made, in percent of its time or of its event budget.
-fn percent_made(model: &Model) -> u64 {
-    if let Some(percent) = model.session().percent_made() {
-        return percent;
+fn changes(model: &Model) -> Line {
+    match model.session().header().interventions.len() {
+        0 => Line::default(),
+        count => Line::of(Tone::Fault, format!("  +{}", plural(count, "change"))),
     }
-    let Some(case) = model.session().case() else { return 0 };
-    let share = |part: u64, whole: u64| u128::from(part) * 100 / u128::from(whole.max(1));
-    let by_time = share(model.end().as_nanos(), case.stop_at.as_nanos());
-    let by_events = share(model.last(), case.event_budget);
-    u64::try_from(by_time.max(by_events)).map_or(100, |percent| percent.min(100))
 }
 
-fn play_words(model: &Model, theme: &Theme, is_full: bool) -> String {
-    let speed = SPEEDS[model.play.speed];
-    match (model.play.is_on, is_full) {
-        (true, true) => format!("{} {speed} events/s", theme.signs.is_playing),
-        (true, false) => format!("{} {speed}/s", theme.signs.is_playing),
-        (false, _) if model.follows_picture => format!("{} playing", theme.signs.is_playing),
-        (false, true) => format!("{} paused", theme.signs.is_paused),
-        (false, false) => String::from("paused"),
+/// The time of the picture while the story plays or is frozen. The headline keeps its own time.
+fn flight_words(model: &Model, theme: &Theme) -> Line {
+    let sign = if model.animation.is_frozen() {
+        theme.signs.is_paused
+    } else if model.play.is_on || model.is_animating() {
+        theme.signs.is_playing
+    } else {
+        return Line::default();
+    };
+    Line::of(Tone::Key, format!("{sign} {}  ", seconds(model.shown_time())))
+}
+
+/// The position of the cursor, the verdict and the outlook, in the fullest words that leave the title whole.
+fn debugger_words(model: &Model, theme: &Theme, width: usize) -> Line {
+    let verdict = verdict::at_cursor(model, theme);
+    let mut judgement = verdict.clone();
+    if let Some(outlook) = verdict::outlook(model, theme) {
+        judgement = judgement.then(Tone::Plain, ", ").and(outlook);
+    }
+    if verdict::is_unexpected(model) {
+        judgement.add(Tone::Plain, " (unexpected)");
+    }
+    // A blank stands on each side of the line, and two behind the title.
+    let title_width = run_name(model).width() + changes(model).width() + 4;
+    for (wording, for_title) in [
+        (Wording::Full, title_width + COMMAND.len()),
+        (Wording::Short, title_width),
+        (Wording::Shortest, title_width.min(MIN_TITLE_WIDTH)),
+    ] {
+        let line = position(model, theme, wording).and(judgement.clone());
+        if for_title + line.width() <= width {
+            return line;
+        }
+    }
+    position(model, theme, Wording::Shortest).and(verdict)
+}
+
+/// The event and the time at the cursor, and whether the run plays. A bar follows each.
+fn position(model: &Model, theme: &Theme, wording: Wording) -> Line {
+    let session = model.session();
+    let bar = format!(" {} ", theme.signs.bar);
+    let word = if wording == Wording::Shortest { "" } else { "event " };
+    let more = if session.is_complete() { "" } else { "+" };
+    let all = if model.is_free_play() { String::new() } else { format!("/{}{more}", model.last()) };
+    let time = session.view().time;
+    let time = if wording == Wording::Full { time.to_string() } else { words::short_time(time) };
+    let mut line = Line::of(Tone::Plain, format!("{word}{}{all} {time}", model.cursor()));
+    line.add(Tone::Frame, bar.clone());
+    // Only the fullest line has room to say that nothing moves.
+    if wording == Wording::Full || model.play.is_on || model.follows_picture {
+        line.add(Tone::Key, play_words(model, theme, wording));
+        line.add(Tone::Frame, bar);
+    }
+    line
+}
+
+fn play_words(model: &Model, theme: &Theme, wording: Wording) -> String {
+    let signs = &theme.signs;
+    if model.play.is_on {
+        let unit = if wording == Wording::Full { " events/s" } else { "/s" };
+        format!("{} {}{unit}", signs.is_playing, SPEEDS[model.play.speed])
+    } else if model.follows_picture {
+        format!("{} playing", signs.is_playing)
+    } else {
+        format!("{} paused", signs.is_paused)
     }
 }
 

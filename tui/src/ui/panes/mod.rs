@@ -18,4 +18,5 @@ pub mod scrubber;
 pub mod space_time;
 pub(super) mod story;
 pub mod tree;
+mod verdict;
 pub mod words;

@@ -1,6 +1,9 @@
 //! Moves the cursor to the next headline, so that each of its messages takes the same time to arrive.
 //!
 //! It only moves the cursor, and ends where a jump would. Without a terminal, Enter jumps.
+//!
+//! Playing repeats two phases: a *motion*, in which the messages fly below the last headline, and a
+//! *pause*, in which the audience reads the new one. Space freezes a motion, and resumes it.
 
 use std::collections::VecDeque;
 
@@ -15,9 +18,10 @@ use crate::ui::input::action::Action;
 
 /// The progress of an event that is drawn completely.
 pub(in crate::ui) const WHOLE: u64 = 1_000;
-/// Playing waits after a sentence as long as three events take, and one more for so many letters.
+/// The pause at a headline, before any of its words: the eye must find it first.
 const PAUSE: u64 = 3 * WHOLE;
-const LETTERS_PER_EVENT: u64 = 6;
+/// Each word adds the time of one event. At the usual speed, that is 240 words a minute.
+const PAUSE_PER_WORD: u64 = WHOLE;
 /// With more events for each node between two shown ones, the cursor jumps: no eye could follow them.
 const PLAYED_PER_NODE: u64 = 20;
 /// The most events that are shown one by one on the way to a headline.
@@ -43,12 +47,31 @@ struct Motion {
     since: SimTime,
     progress: u64,
     has_begun: bool,
+    frozen: Option<Frozen>,
+}
+
+/// What a motion must remember while Space has stopped it.
+#[derive(Clone, Copy)]
+struct Frozen {
+    /// Whether the story was playing. After Enter, it stops at the next headline instead.
+    was_playing: bool,
 }
 
 impl Animation {
     pub(super) fn cancel(&mut self) {
         self.motion = None;
         self.pause = 0;
+    }
+
+    /// Whether the messages stand still in mid-flight.
+    pub(in crate::ui) fn is_frozen(&self) -> bool {
+        self.motion.as_ref().is_some_and(|motion| motion.frozen.is_some())
+    }
+
+    /// The event at which it has begun.
+    pub(in crate::ui) fn origin(&self) -> Option<u64> {
+        let (event, _figure) = &self.motion.as_ref()?.origin;
+        Some(*event)
     }
 
     /// The event at which it will end.
@@ -100,18 +123,34 @@ impl Model {
         self.drawing.before = Some(origin.1.clone());
         let safety = self.session().safety();
         let since = self.session().view().time;
-        self.animation.motion =
-            Some(Motion { origin, safety, events, since, progress: 0, has_begun: false });
+        self.animation.motion = Some(Motion {
+            origin,
+            safety,
+            events,
+            since,
+            progress: 0,
+            has_begun: false,
+            frozen: None,
+        });
     }
 
     fn end_at(&mut self, target: u64, origin: (u64, Figure)) {
         self.go(self.after_sync(target));
         self.mark_since(origin);
         if self.play.is_on {
-            let letters = self.told(target).map_or(0, |sentence| sentence.len() as u64);
-            self.animation.pause = PAUSE + letters * WHOLE / LETTERS_PER_EVENT;
+            self.animation.pause = self.reading_time(target);
             self.stop_playing_at_end();
         }
+    }
+
+    /// The pause in which the headlines at `event` can be read, with their causes.
+    fn reading_time(&self, event: u64) -> u64 {
+        let mut words = 0;
+        for sentence in self.sentences_at(event) {
+            words += sentence.text.split_whitespace().count();
+            words += sentence.cause.split_whitespace().count();
+        }
+        PAUSE + words as u64 * PAUSE_PER_WORD
     }
 
     /// Free play offers the messages of an event, and these may wait for the disk. So it stops after their sync.
@@ -122,17 +161,40 @@ impl Model {
         sync.filter(|sync| self.told_within(event + 1..sync + 1).next().is_none()).unwrap_or(event)
     }
 
-    /// Ends the animation for the user's `action`. Returns whether that was all that the user wanted.
+    /// Freezes, resumes or ends the motion for the user's `action`. Returns whether that was all that the user wanted.
     pub(in crate::ui) fn skip_animation(&mut self, action: &Action) -> bool {
-        use Action::{Accept, Faster, NextLandmark, PageDown, Redraw, Resize, Slower, Tick, Type};
-        if matches!(action, Tick | Resize(..) | Redraw | Faster | Slower) {
+        use Action::{Accept, NextLandmark, PageDown, Type};
+        use Action::{Copy, Faster, Redraw, Resize, Slower, Theme, Tick};
+        if matches!(action, Tick | Resize(..) | Redraw | Faster | Slower | Copy | Theme) {
             return false;
         }
         let Some(target) = self.animation.target() else { return false };
+        if *action == Action::Play {
+            self.toggle_freeze();
+            return true;
+        }
+        if self.animation.is_frozen() && !matches!(action, NextLandmark | PageDown) {
+            // A user who freezes the picture and crashes a node means this moment, not the next headline.
+            self.go(self.cursor());
+            return false;
+        }
         let Some(motion) = self.animation.motion.take() else { return false };
         self.end_at(target, motion.origin);
         // A key that was typed ahead is meant for the next screen.
         motion.has_begun && matches!(action, NextLandmark | PageDown | Accept | Type('0'..='9'))
+    }
+
+    fn toggle_freeze(&mut self) {
+        let Some(motion) = &mut self.animation.motion else { return };
+        if let Some(frozen) = motion.frozen.take() {
+            self.play.is_on = frozen.was_playing;
+            self.status = None;
+        } else {
+            motion.frozen = Some(Frozen { was_playing: self.play.is_on });
+            motion.has_begun = true;
+            self.play.is_on = false;
+            self.say("frozen: Space goes on, Enter jumps to the next headline");
+        }
     }
 
     const fn progress_per_tick(&self) -> u64 {
@@ -141,6 +203,9 @@ impl Model {
 
     /// Continues the animation for one tick.
     pub(super) fn animate(&mut self) {
+        if self.animation.is_frozen() {
+            return;
+        }
         let step = self.progress_per_tick();
         let Some((event, progress)) = self.animation.current() else { return };
         let Some(mut motion) = self.animation.motion.take() else { return };

@@ -11,6 +11,7 @@ pub mod model;
 pub(super) mod predict;
 #[cfg(target_family = "wasm")]
 mod revision;
+mod share;
 pub(super) mod shortcuts;
 pub(super) mod source;
 mod story;

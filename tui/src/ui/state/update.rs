@@ -170,6 +170,7 @@ pub(in crate::ui) fn in_run(model: &mut Model, action: Action) -> Option<Command
         Action::Branches => model.open_branches(),
         Action::Compare => model.compare(),
         Action::Save => return model.save().map(Command::Copy),
+        Action::Copy if model.is_projecting() => return model.share_moment(),
         Action::Copy => return copy_token(model),
         Action::Theme => next_theme(model),
         Action::Mouse => return Some(hand_mouse_over(model)),

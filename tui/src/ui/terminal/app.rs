@@ -240,7 +240,10 @@ impl App for Model {
     }
 
     fn is_playing(&self) -> bool {
-        self.play.is_on || self.is_busy() || self.is_animating()
+        if self.is_animating() {
+            return !self.animation.is_frozen();
+        }
+        self.play.is_on || self.is_busy()
     }
 
     fn allow_animation(&mut self) {

@@ -12,7 +12,6 @@ use orrery_harness::Verdict;
 use orrery_harness::progress::Answer;
 use orrery_harness::standing::lasting_faults;
 use orrery_harness::tell::Explained;
-use orrery_harness::words::seconds;
 use orrery_scenarios::lesson::paragraphs;
 
 use super::{labels, safety};
@@ -32,14 +31,16 @@ const MAX_DESCRIPTION_LINES: usize = 4;
 /// All lines above the picture, wrapped to `width`.
 pub(super) fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let width = width.min(MAX_WIDTH);
-    if is_opening(model) {
+    // The words stay while messages fly. The next headline is not true before they have arrived.
+    let event = model.animation.origin().unwrap_or(model.cursor());
+    if is_before_first_headline(model, event) {
         return opening(model, theme, width);
     }
     let here = model.cursor();
     let is_end = model.story_end() == Some(here) && !model.is_animating();
     let violation = safety::violation(model);
 
-    let mut lines = headline(model);
+    let mut lines = headline(model, event);
     let has_conclusion = is_end || !violation.is_empty();
     if lines.is_empty() && !has_conclusion {
         lines = between_headlines(model, theme, width);
@@ -72,11 +73,13 @@ pub(super) fn next(model: &Model) -> Line {
     labelled("next", Line::of(Tone::Plain, text))
 }
 
-/// Whether the cursor is at the start of the run, before any headline.
+/// Whether the picture is that of the start of the run, before any headline.
 pub(super) fn is_opening(model: &Model) -> bool {
-    model.cursor() <= model.drawing.start
-        && !model.is_animating()
-        && model.told_within(0..model.cursor() + 1).next().is_none()
+    !model.is_animating() && is_before_first_headline(model, model.cursor())
+}
+
+fn is_before_first_headline(model: &Model, event: u64) -> bool {
+    event <= model.drawing.start && model.told_within(0..event + 1).next().is_none()
 }
 
 /// The title and the description, which stand in for the first headline.
@@ -113,12 +116,9 @@ fn scenario_description(model: &Model) -> Option<String> {
     first.filter(|paragraph| !paragraph.is_empty())
 }
 
-/// The sentences at the cursor with their causes. While messages fly, only the time is shown.
-fn headline(model: &Model) -> Vec<Line> {
-    if model.is_animating() {
-        return vec![labelled(&seconds(model.shown_time()), Line::default())];
-    }
-    model.sentences_at(model.cursor()).iter().flat_map(sentence_and_cause).collect()
+/// The sentences at `event` with their causes.
+fn headline(model: &Model, event: u64) -> Vec<Line> {
+    model.sentences_at(event).iter().flat_map(sentence_and_cause).collect()
 }
 
 fn sentence_and_cause(sentence: &Sentence) -> Vec<Line> {
@@ -137,7 +137,10 @@ fn between_headlines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     if let Some((_, earlier)) = model.last_sentence() {
         lines.push(labelled(&earlier.when, Line::of(Tone::Plain, earlier.text)));
     }
-    if let Some(row) = model.here() {
+    // In a motion, the events pass too fast to be read.
+    if !model.is_animating()
+        && let Some(row) = model.here()
+    {
         lines.push(labelled(&labels::time(row.time), labels::event(model, &row, theme)));
     }
     lines.into_iter().map(|line| line.clipped(width, theme.signs.ellipsis)).collect()

@@ -1,14 +1,13 @@
-//! Says what has held up to the cursor, and which facts conflict at a violation.
+//! Says which rule is violated at the cursor, and which facts conflict.
 
 use orrery_harness::progress::Question;
-use orrery_harness::properties::PropertyStatus;
 use orrery_harness::standing::Standing;
 use orrery_harness::why;
 use orrery_harness::words::seconds;
 use orrery_sim::NodeId;
 
 use crate::ui::render::text::Line;
-use crate::ui::render::theme::{Theme, Tone};
+use crate::ui::render::theme::Tone;
 use crate::ui::state::model::Model;
 
 /// The letters of the facts that are shown. `!` shows all.
@@ -40,29 +39,6 @@ pub(super) fn facts(model: &Model) -> Vec<Fact> {
         fact.letter = letter;
     }
     facts
-}
-
-/// The standing at the cursor, in a few words.
-pub(in crate::ui) fn headline(model: &Model, theme: &Theme) -> Line {
-    let violated =
-        |rule| Line::of(Tone::Violation, format!("{} Violated: {rule}", theme.signs.bad));
-    if let Some(failure) = &model.session().report().violation
-        && model.reached_violation().is_some()
-    {
-        return violated(&failure.rule);
-    }
-    let results = model.shown_safety();
-    let first = |status| results.iter().find(|result| result.status == status);
-    match (first(PropertyStatus::Violated), first(PropertyStatus::Held)) {
-        // A lesson may be asking about it.
-        (Some(_), _) if model.is_held => Line::of(Tone::Key, "hidden"),
-        (Some(result), _) => violated(&result.name),
-        (None, Some(_)) if model.story_end() == Some(model.cursor()) => {
-            Line::of(Tone::Good, format!("{} Safe", theme.signs.good))
-        }
-        (None, Some(_)) => Line::of(Tone::Good, format!("{} Safe so far", theme.signs.good)),
-        (None, None) => Line::of(Tone::Faint, "nothing checked so far"),
-    }
 }
 
 /// The rule that is violated at the cursor, and its facts. Each line has a label.
