@@ -53,6 +53,21 @@ fn saved_free_play_runs_past_its_last_change() {
     write_plan(folder, "late.toml", "raft/play", "plan = [{ behind = 400, crash = \"n5\" }]");
     assert!(report(folder, "run late.toml")["events"].as_u64().unwrap() > 400);
     assert!(report(folder, "run late.toml --set stop_at=1s")["events"].as_u64().unwrap() < 400);
+
+    let late = "plan = [{ behind = 400, crash = \"n5\" }]";
+    write_plan(folder, "short.toml", "raft/play", &format!("set = [\"stop_at=1s\"]\n{late}"));
+    let events = |arguments: &str| report(folder, arguments)["events"].as_u64().unwrap();
+    for run in ["raft/play --plan late.toml", "raft/play --plan short.toml", "short.toml"] {
+        assert!(events(&format!("run {run}")) > 400, "{run}");
+        assert!(events(&format!("run {run} --duration 1s")) < 400, "{run}");
+        assert!(
+            out(&folder.typed(&format!("why {run} --event 401"))).contains("crash n5"),
+            "{run}"
+        );
+    }
+    // A run that reaches its last change keeps its end.
+    write_plan(folder, "early.toml", "raft/play", "plan = [{ behind = 40, crash = \"n5\" }]");
+    assert!(events("run raft/play --plan early.toml") < 400);
 }
 
 #[test]

@@ -6,11 +6,11 @@ use std::path::Path;
 use orrery_harness::Case;
 use orrery_harness::text::shell_path;
 use orrery_scenarios::internal::for_stored_overrides;
-use orrery_scenarios::{Catalogue, PlanFile, Token};
+use orrery_scenarios::{Catalogue, Override, PlanFile, Token};
 use orrery_sim::real::fingerprint;
 
 use crate::ui::model::Model;
-use crate::ui::{Saved, played_overrides};
+use crate::ui::{Saved, last_change, played_overrides};
 
 use super::args::Which;
 use super::resolve::{Resolved, complete};
@@ -101,15 +101,42 @@ pub(super) fn resolve(cli: &Cli, plan: PlanFile, which: &Which) -> Result<Resolv
     bugs.extend(which.bugs.iter().filter(|bug| !plan.bugs().contains(bug)).cloned());
     let scenario = cli.catalogue.load(plan.scenario().unwrap_or_default())?.with_plan(plan);
     let run = complete(cli, for_stored_overrides(scenario), seed, overrides, bugs)?;
-    // Free play goes on after its scenario's `stop_at`, and files of release 0.1.3 do not say how far.
-    if run.overrides.iter().all(|change| change.key != "stop_at")
-        && let Some(play) = run.scenario.play(&run.overrides)
+    // Files of release 0.1.3 do not say how far free play has gone.
+    if has_end(&run.overrides) { past_last_change(cli, run, which) } else { played_on(cli, run) }
+}
+
+/// The run, made longer if it is free play that would stop before its last change.
+///
+/// `raft/play` has `stop_at = "1s"`, which free play ignores, so a user may crash n5 after 16s.
+/// Only an end that the user gives on the command line may leave that crash out.
+pub(super) fn past_last_change(
+    cli: &Cli,
+    run: Resolved,
+    which: &Which,
+) -> Result<Resolved, CliError> {
+    let last_change = last_change(&run.case);
+    let is_changed_play = last_change > 0 && run.scenario.play(&run.overrides).is_some();
+    if !is_changed_play || has_end(&which.shorthands.and(&which.set)) {
+        return Ok(run);
+    }
+    let mut session = run.subject.begin(&run.case)?;
+    session.advance(last_change);
+    if session.events() < last_change { played_on(cli, run) } else { Ok(run) }
+}
+
+/// The run up to where free play would have made it after its last change. Other runs stay as they are.
+fn played_on(cli: &Cli, run: Resolved) -> Result<Resolved, CliError> {
+    if let Some(play) = run.scenario.play(&run.overrides)
         && let Some(mut session) = run.subject.begin(&run.case)?.begin_free_play(play)
         && let Some(overrides) = played_overrides(&mut *session, &run.overrides)
     {
-        return complete(cli, run.scenario, seed, overrides, run.bugs);
+        return complete(cli, run.scenario, Some(run.case.seed), overrides, run.bugs);
     }
     Ok(run)
+}
+
+fn has_end(overrides: &[Override]) -> bool {
+    overrides.iter().any(|change| matches!(change.key.as_str(), "stop_at" | "duration"))
 }
 
 /// The seed in a name such as `raft-play-42-1.plan.toml`. Files of release 0.1.3 have it only there.

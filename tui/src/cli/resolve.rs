@@ -161,7 +161,8 @@ pub(super) fn resolve(cli: &Cli, which: &Which) -> Result<Resolved, CliError> {
         let (name, seed) = name_and_seed(&which.what);
         let mut overrides = which.shorthands.and(&which.set);
         let scenario = with_plan(load(cli, name, &mut overrides)?, which)?;
-        return complete(cli, scenario, which.seed.or(seed), overrides, which.bugs.clone());
+        let run = complete(cli, scenario, which.seed.or(seed), overrides, which.bugs.clone())?;
+        return plans::past_last_change(cli, run, which);
     }
     let token: Token = which.what.parse().map_err(|error| CliError::Input(format!("{error}")))?;
     let (scenario, seed, mut overrides, mut bugs) =

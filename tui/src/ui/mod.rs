@@ -54,7 +54,9 @@ use update::Command;
 #[doc(inline)]
 pub use model::{Exporter, Saved, Saver};
 #[cfg(feature = "cli")]
-pub(crate) use state::free_play::played_overrides;
+pub(crate) use state::free_play::{last_change, played_overrides};
+#[cfg(not(target_family = "wasm"))]
+pub(crate) use terminal::in_terminal::run_in_test;
 #[cfg(not(target_family = "wasm"))]
 pub use terminal::in_terminal::{follow, pick, run, run_beside, take_lesson};
 #[cfg(feature = "cli")]

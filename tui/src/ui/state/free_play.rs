@@ -16,7 +16,7 @@ const AHEAD: u64 = 1_000;
 pub(in crate::ui) const QUIET: &str = "nothing new happens: i makes a request or a fault";
 
 /// The overrides that let an ordinary run repeat free play: how far it goes, and how its history is checked.
-pub(in crate::ui) const END_KEYS: [&str; 2] = ["stop_at", "check.history.linearizable"];
+const END_KEYS: [&str; 2] = ["stop_at", "check.history.linearizable"];
 
 /// `overrides` with the [`END_KEYS`] for a case of free play.
 pub(super) fn with_end(overrides: &[Override], case: &Case) -> Vec<Override> {
@@ -43,7 +43,8 @@ pub(crate) fn played_overrides(
     Some(with_end(overrides, session.case()?))
 }
 
-fn last_change(case: &Case) -> u64 {
+/// The event of the last intervention of a case; 0 if it has none.
+pub(crate) fn last_change(case: &Case) -> u64 {
     let events = case.interventions.iter().filter_map(Item::behind);
     events.max().map_or(0, |behind| behind.saturating_add(1))
 }
