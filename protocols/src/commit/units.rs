@@ -5,7 +5,8 @@ use orrery_sim::units::{Fact, Key, Moment, Purpose, Taken, Topic, UnitKind, Unit
 
 use crate::shared::bank::TxId;
 
-use super::{Message, Note, Outcome, Record, Site, State, Vote};
+use super::work::Worked;
+use super::{Ballot, Message, Note, Outcome, Record, Site, State, Vote};
 
 pub(super) const UNITS: &[UnitKind] =
     &[UnitKind::new("transaction", "{key}", Purpose::Transaction, transaction)
@@ -146,6 +147,16 @@ pub(super) fn topic(fact: &Fact<'_>) -> Option<Topic> {
         Message::DecisionReply { state: State::Uncertain, .. }
         | Message::StateReport { state: State::Uncertain, .. } => {
             topic.refused("[was|were] uncertain too")
+        }
+        Message::Vote { vote: Vote::No, .. } => topic.refused("voted no"),
+        // In Paxos Commit, a participant votes by proposing its own value in ballot 0.
+        Message::Phase2a { ballot: Ballot::ZERO, values, .. }
+            if values.values().any(|is_yes| !is_yes) =>
+        {
+            topic.refused("voted no")
+        }
+        Message::Worked { tx, read } if Worked::from_message(*tx, read).is_refused => {
+            topic.refused("had restarted")
         }
         Message::Worked { .. }
         | Message::Vote { .. }

@@ -74,7 +74,8 @@ fn held(node: &AnyNode) -> Vec<Taken> {
 
 pub(super) fn topic(fact: &Fact<'_>) -> Option<Topic> {
     Some(match fact.sent()? {
-        Message::Vote { .. } => Topic::of(ONLY).answered(),
+        Message::Vote { vote: Vote::Yes } => Topic::of(ONLY).answered(),
+        Message::Vote { vote: Vote::No } => Topic::of(ONLY).refused("voted no"),
         Message::VoteReq | Message::Decision { .. } | Message::DecisionReq => Topic::of(ONLY),
     })
 }
