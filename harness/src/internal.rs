@@ -3,3 +3,4 @@
 pub use crate::find::sweep::report::slowest_recovery;
 pub use crate::view::events::messages::{Fate, Message, MessageLog};
 pub use crate::view::recording::expanded::{expanded_scenario, with_expanded_scenario};
+pub use crate::view::story_view::traffic::Traffic;

@@ -121,6 +121,8 @@ pub mod cli;
 mod compat;
 #[doc(hidden)]
 pub mod export;
+#[doc(hidden)]
+pub mod internal;
 #[cfg(not(target_family = "wasm"))]
 mod terminal;
 #[doc(hidden)]

@@ -14,6 +14,7 @@ mod bars;
 mod headlines;
 mod spread;
 pub mod timeline;
+pub(crate) mod traffic;
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -16,7 +16,7 @@ pub mod nodes;
 pub mod pending;
 pub mod scrubber;
 pub mod space_time;
-pub(super) mod story;
+pub(crate) mod story;
 pub mod tree;
 mod verdict;
 pub mod words;

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use orrery_harness::text::shown;
 use ratatui::buffer::Buffer;
-use ratatui::layout::Rect;
+use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
@@ -187,6 +187,14 @@ impl<'a> Pen<'a> {
         let area =
             Rect { y: self.area.y + skipped, height: self.area.height - skipped, ..self.area };
         Pen::new(self.buffer, area, self.theme)
+    }
+
+    /// The position on the screen of a cell of its area. `None` if the area has no such cell.
+    pub(in crate::ui) const fn position(&self, x: usize, y: usize) -> Option<Position> {
+        if x >= self.width() || y >= self.height() {
+            return None;
+        }
+        Some(Position::new(self.area.x + x as u16, self.area.y + y as u16))
     }
 
     /// The width of its area.

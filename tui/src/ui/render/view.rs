@@ -145,7 +145,10 @@ fn draw_pane(
     };
     match pane {
         Pane::SpaceTime => return space_time::draw(model, theme, title, place, buffer),
-        Pane::Figure if model.is_projecting() => return story::draw(model, theme, place, buffer),
+        Pane::Figure if model.is_projecting() => {
+            story::draw(model, theme, place, buffer);
+            return;
+        }
         Pane::Figure => return figure::draw(model, theme, title, place, buffer),
         Pane::Network => {
             let caption = Caption { title, is_focused, ..Caption::default() };

@@ -1,22 +1,19 @@
-//! The words of the story for what the engine knows about an event.
+//! The words and signs of the story view: for an event that no headline tells, and for the parts of a scene.
 
+use orrery_harness::internal::Fate;
 use orrery_harness::session::{Row, RowKind};
-use orrery_harness::tell::{UnitOutcome, UnitView};
-use orrery_harness::words::{arrival, span};
+use orrery_harness::words::{arrival, grouped, span};
 use orrery_sim::text::in_seconds;
 use orrery_sim::{NodeId, SimTime};
 
-use crate::ui::navigation::exchange::{Exchange, Message};
+use super::scene::{Arrow, Meaning, MilestoneKind, Scene};
 use crate::ui::panes::words;
 use crate::ui::render::text::{Line, clip};
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
-use orrery_harness::internal::Fate;
 
 /// The most letters of the notes in a sentence.
-const NOTES: usize = 90;
-/// The most letters of a unit's name in a heading.
-const UNIT_NAME: usize = 24;
+const MAX_NOTES: usize = 90;
 
 /// The sentence for an event that the scenario does not tell: its fault, or the new role and the notes of its node.
 pub(in crate::ui) fn sentence(model: &Model, row: &Row) -> Option<String> {
@@ -24,18 +21,19 @@ pub(in crate::ui) fn sentence(model: &Model, row: &Row) -> Option<String> {
         return Some(words);
     }
     let node = row.node?;
-    let notes = clip(&row.notes.join("; "), NOTES, "..");
+    let notes = clip(&row.notes.join("; "), MAX_NOTES, "..");
     match &row.new_role {
         Some(role) if notes.is_empty() => Some(format!("{node} is now {role}")),
         Some(role) => Some(format!("{node} is now {role}: {notes}")),
-        None => (!notes.is_empty()).then(|| format!("{node}: {notes}")),
+        None if notes.is_empty() => None,
+        None => Some(format!("{node}: {notes}")),
     }
 }
 
 /// A fault of nodes or links in plain words.
 fn fault(model: &Model, row: &Row) -> Option<String> {
     let fault = model.session().fault(row.number)?;
-    fault.kind.is_lasting().then(|| fault.sentence())
+    if fault.kind.is_lasting() { Some(fault.sentence()) } else { None }
 }
 
 /// The words for an event that is no headline: the protocol's general sentence, or else what the engine knows.
@@ -57,96 +55,92 @@ pub(super) fn event(model: &Model, row: &Row, theme: &Theme) -> Line {
     words::row_line(&row, model.session().header().nodes, theme, false)
 }
 
-/// The heading of the messages.
-pub(super) fn unit(model: &Model, exchange: &Exchange) -> String {
-    match unit_of(model, exchange) {
-        Some(unit) if unit.name.len() <= UNIT_NAME => unit.name.clone(),
-        Some(unit) => format!("this {}", unit.noun),
-        None => String::from("messages"),
+/// A sign of one cell, with its colour.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct Sign {
+    pub text: &'static str,
+    pub tone: Tone,
+}
+
+impl Sign {
+    /// The sign, followed by words in the same colour.
+    pub(super) fn with(self, words: &str) -> Line {
+        Line::of(self.tone, format!("{} {words}", self.text))
     }
 }
 
-fn unit_of<'a>(model: &'a Model, exchange: &Exchange) -> Option<&'a UnitView> {
-    model.walkthrough()?.units().get(exchange.unit?)
-}
-
-/// The node with which most of the messages begin or end. Of several, it is the one that has acted last.
-pub(super) fn hub(model: &Model, exchange: &Exchange) -> Option<NodeId> {
-    let last = model.mark(model.animation.target().unwrap_or(model.cursor()));
-    let nodes = exchange.messages.iter().map(|message| message.logged.address.from);
-    nodes.max_by_key(|node| {
-        let own = exchange
-            .messages
-            .iter()
-            .filter(|it| it.logged.address.from == *node || it.logged.address.to == *node);
-        let has_ended_it = all_outcomes(model, exchange).any(|it| it.node == *node);
-        let has_begun_it = exchange
-            .origins
-            .iter()
-            .any(|it| model.mark(*it).is_some_and(|it| it.node == Some(*node)));
-        (has_ended_it && has_begun_it, own.count(), last.is_some_and(|it| it.node == Some(*node)))
-    })
-}
-
-/// The outcomes of the unit, also the later ones.
-pub(super) fn all_outcomes<'a>(
-    model: &'a Model,
-    exchange: &Exchange,
-) -> impl Iterator<Item = &'a UnitOutcome> + use<'a> {
-    unit_of(model, exchange).into_iter().flat_map(|unit| &unit.outcomes)
-}
-
-/// Each outcome up to the cursor: its event, its node, and a sign with its words.
-pub(super) fn outcomes(
-    model: &Model,
-    theme: &Theme,
-    exchange: &Exchange,
-) -> Vec<(u64, NodeId, Line)> {
-    let reached = all_outcomes(model, exchange).filter(|it| it.event <= model.cursor());
-    let line = |outcome: &UnitOutcome| {
-        let tone = if outcome.is_success { Tone::Good } else { Tone::Violation };
-        Line::of(tone, format!("{} {}", theme.signs.star, outcome.name))
-    };
-    reached.map(|outcome| (outcome.event, outcome.node, line(outcome))).collect()
-}
-
-/// A fate in one or two words, and with its reason.
-pub(super) const fn fate(fate: Fate) -> [&'static str; 2] {
-    match fate {
-        Fate::Handled => ["", ""],
-        Fate::InFlight => ["under way"; 2],
-        Fate::Held | Fate::InInbox => ["held up"; 2],
-        Fate::Lost | Fate::NoLink => ["lost"; 2],
-        Fate::CutOff => ["lost", "lost in the partition"],
-        Fate::ReceiverDown => ["lost", "lost: receiver down"],
-    }
-}
-
-pub(super) const fn fate_sign(
-    message: &Message,
-    fate: Fate,
-    theme: &Theme,
-) -> (&'static str, Tone) {
+/// The sign for what has become of a message. Only an answer that has arrived, and that does not say no, is green.
+pub(super) const fn arrow_sign(arrow: &Arrow, theme: &Theme) -> Sign {
     let signs = &theme.signs;
-    match fate {
-        Fate::Handled if message.refusal.is_some() => {
-            (if theme.is_ascii() { "N" } else { "○" }, Tone::Bad)
+    match (arrow.fate, arrow.meaning) {
+        (Fate::Handled, Meaning::Refusal) => {
+            Sign { text: if theme.is_ascii() { "N" } else { "○" }, tone: Tone::Bad }
         }
-        Fate::Handled if message.is_answer => (signs.good, Tone::Good),
-        Fate::Handled => (signs.good, Tone::Plain),
-        Fate::InFlight => (signs.ellipsis, Tone::Plain),
-        Fate::Held | Fate::InInbox => (signs.paused, Tone::Fault),
-        Fate::Lost | Fate::NoLink | Fate::CutOff | Fate::ReceiverDown => (signs.lost, Tone::Fault),
+        (Fate::Handled, Meaning::Answer) => Sign { text: signs.good, tone: Tone::Good },
+        (Fate::Handled, Meaning::Request) => Sign { text: signs.good, tone: Tone::Plain },
+        (Fate::InFlight, _) => Sign { text: signs.ellipsis, tone: Tone::Plain },
+        (Fate::Held | Fate::InInbox, _) => Sign { text: signs.paused, tone: Tone::Fault },
+        (Fate::Lost | Fate::NoLink | Fate::CutOff | Fate::ReceiverDown, _) => {
+            Sign { text: signs.lost, tone: Tone::Fault }
+        }
     }
 }
 
-/// How long the messages have taken that have arrived by `event`.
-pub(super) fn latency(exchange: &Exchange, event: u64) -> Option<String> {
-    let arrived =
-        exchange.messages.iter().filter(|it| it.logged.fate_at(event) == Some(Fate::Handled));
-    let times =
-        arrived.filter_map(|message| Some(message.logged.arrives?.since(message.logged.sent_at)));
-    Some(format!("latency {}", span(times)?))
+pub(super) const fn milestone_sign(kind: MilestoneKind, theme: &Theme) -> Sign {
+    let signs = &theme.signs;
+    match kind {
+        MilestoneKind::Timeout => {
+            Sign { text: if theme.is_ascii() { "T" } else { "◆" }, tone: Tone::Role }
+        }
+        MilestoneKind::Request => Sign { text: signs.client, tone: Tone::Client },
+        MilestoneKind::Crash | MilestoneKind::Wipe => Sign { text: signs.crash, tone: Tone::Fault },
+        MilestoneKind::Success(_) => Sign { text: signs.star, tone: Tone::Good },
+        MilestoneKind::Failure(_) => Sign { text: signs.star, tone: Tone::Violation },
+    }
+}
+
+/// The word beside the sign of a milestone. The sign of a crash needs none.
+pub(super) const fn milestone_name(kind: MilestoneKind) -> Option<&'static str> {
+    match kind {
+        MilestoneKind::Timeout => Some("timer"),
+        MilestoneKind::Request => Some("request"),
+        MilestoneKind::Crash => None,
+        MilestoneKind::Wipe => Some("wiped"),
+        MilestoneKind::Success(name) | MilestoneKind::Failure(name) => Some(name),
+    }
+}
+
+/// A fate in one or two words. A message that was handled needs none.
+pub(super) const fn fate_name(fate: Fate) -> &'static str {
+    match fate {
+        Fate::Handled => "",
+        Fate::InFlight => "under way",
+        Fate::Held | Fate::InInbox => "held up",
+        Fate::Lost | Fate::NoLink | Fate::CutOff | Fate::ReceiverDown => "lost",
+    }
+}
+
+/// A fate with its reason, if one is known.
+pub(super) const fn fate_with_reason(fate: Fate) -> &'static str {
+    match fate {
+        Fate::CutOff => "lost in the partition",
+        Fate::ReceiverDown => "lost: receiver down",
+        _ => fate_name(fate),
+    }
+}
+
+/// How long the messages that have arrived were under way: `latency 8 to 12 ms`.
+pub(super) fn latency(scene: &Scene) -> Option<String> {
+    let arrived = scene.arrows().filter(|arrow| arrow.fate == Fate::Handled);
+    let latencies =
+        arrived.filter_map(|arrow| Some(arrow.logged.arrives?.since(arrow.logged.sent_at)));
+    Some(format!("latency {}", span(latencies)?))
+}
+
+/// The sign that a picture with `drawn` messages leaves others out: `9 of 21 messages`. `None` if it has all.
+pub(super) fn share_drawn(scene: &Scene, drawn: usize) -> Option<String> {
+    let all = scene.arrows().count() + scene.other_messages;
+    if drawn < all { Some(format!("{drawn} of {} messages", grouped(all as u64))) } else { None }
 }
 
 /// A time that tells the messages of one exchange apart, in at most six letters.
@@ -158,10 +152,12 @@ pub(in crate::ui) fn time(time: SimTime) -> String {
     }
 }
 
+/// The words of a text, without its punctuation.
 pub(super) fn words_of(text: &str) -> impl Iterator<Item = &str> {
     text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty())
 }
 
+/// The nodes that a text names, such as `n3`.
 pub(super) fn named_nodes(text: &str) -> impl Iterator<Item = NodeId> {
     words_of(text).filter(|word| word.starts_with('n')).filter_map(|word| word.parse().ok())
 }

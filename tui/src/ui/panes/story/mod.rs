@@ -1,15 +1,20 @@
 //! The story view: a headline, the nodes with the messages of the current unit, and the timeline.
 
+mod axis;
 mod canvas;
 mod columns;
 mod curve;
+pub(crate) mod drawn;
 mod epidemic;
 mod fates;
 mod foot;
 mod headline;
 pub(in crate::ui) mod labels;
+mod message_list;
 mod picture;
+mod routes;
 pub(super) mod safety;
+pub(crate) mod scene;
 mod table;
 mod timeline;
 mod wires;
@@ -22,6 +27,7 @@ use crate::ui::input::mouse::Mouse;
 use crate::ui::render::text::{Line, Pen, draw_lines};
 use crate::ui::render::theme::Theme;
 use crate::ui::state::model::Model;
+use drawn::DrawnMessage;
 use timeline::Chart;
 
 /// The lines that the headline takes even if it is shorter, so that the nodes keep their place.
@@ -43,16 +49,22 @@ struct Parts {
     timeline: Option<(Rect, Chart)>,
 }
 
-/// Draws the view between the first line and the keys.
-pub(in crate::ui) fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
+/// Draws the view between the first line and the keys. Returns the messages of its picture.
+pub(in crate::ui) fn draw(
+    model: &Model,
+    theme: &Theme,
+    area: Rect,
+    buffer: &mut Buffer,
+) -> Vec<DrawnMessage> {
     let parts = arrange(model, theme, area);
     for (place, lines) in [&parts.headline, &parts.next] {
         draw_lines(&mut Pen::new(buffer, *place, theme), lines, 0);
     }
-    picture::draw(model, theme, &mut Pen::new(buffer, parts.picture, theme));
+    let messages = picture::draw(model, theme, &mut Pen::new(buffer, parts.picture, theme));
     if let Some((place, chart)) = &parts.timeline {
         chart.draw(model, theme, &mut Pen::new(buffer, *place, theme));
     }
+    messages
 }
 
 /// The time below the mouse, if that is on the timeline of the view in `area`.

@@ -2,10 +2,11 @@
 
 use orrery_harness::figure::Grid;
 
+use super::drawn::DrawnMessage;
 use super::table::{self, Rows, Table};
-use super::{epidemic, fates, wires};
+use super::{epidemic, fates, message_list, wires};
 use crate::ui::navigation::exchange::Exchange;
-use crate::ui::render::text::{Pen, draw_lines};
+use crate::ui::render::text::Pen;
 use crate::ui::render::theme::Theme;
 use crate::ui::state::model::Model;
 
@@ -22,10 +23,11 @@ const LIST: usize = 3;
 /// The columns between the table and the messages.
 const GAP: usize = 2;
 
-pub(super) fn draw(model: &Model, theme: &Theme, pen: &mut Pen<'_>) {
+/// Draws the picture. Returns the messages that it shows.
+pub(super) fn draw(model: &Model, theme: &Theme, pen: &mut Pen<'_>) -> Vec<DrawnMessage> {
     let exchange = model.shown_exchange();
     if epidemic::draw(model, theme, &exchange, pen) {
-        return;
+        return vec![];
     }
     let table = Table::new(model, theme);
     let width = pen.width();
@@ -63,11 +65,16 @@ pub(super) fn draw(model: &Model, theme: &Theme, pen: &mut Pen<'_>) {
     let pitch = (1 + free / nodes.max(1)).min(COLUMN_PITCH);
     let rows: Rows = table.draw(&grid, pitch, pen);
     let left = if table.has_strips() { beside } else { grid.width() };
-    fates::draw_column(model, theme, &exchange, (&rows, left + GAP), pen);
+    fates::draw_column(model, theme, &exchange, (&rows, left + GAP), pen)
 }
 
 /// Draws the figure in its whole width, and lists the messages below it.
-fn draw_with_list(table: &Table<'_>, exchange: &Exchange, mut grid: Grid, pen: &mut Pen<'_>) {
+fn draw_with_list(
+    table: &Table<'_>,
+    exchange: &Exchange,
+    mut grid: Grid,
+    pen: &mut Pen<'_>,
+) -> Vec<DrawnMessage> {
     let height = pen.height();
     if !exchange.messages.is_empty() && grid.height() + LIST > height && height >= 4 * LIST {
         grid = table.grid(pen.width(), height - LIST);
@@ -75,7 +82,12 @@ fn draw_with_list(table: &Table<'_>, exchange: &Exchange, mut grid: Grid, pen: &
     table.draw(&grid, 1, pen);
     let free = height.saturating_sub(grid.height());
     let gap = usize::from(free > LIST);
-    let room = (pen.width(), free.saturating_sub(2 * gap).max(free.min(LIST)));
-    let lines = fates::list(table.model, table.theme, exchange, room);
-    draw_lines(&mut pen.below(grid.height() + gap), &lines, 0);
+    let lines = free.saturating_sub(2 * gap).max(free.min(LIST));
+    message_list::draw(
+        table.model,
+        table.theme,
+        exchange,
+        lines,
+        &mut pen.below(grid.height() + gap),
+    )
 }

@@ -1,0 +1,319 @@
+//! The model of the picture: what it says about messages and nodes, before anything has a position on the screen.
+//!
+//! A *scene* is the exchange of messages at the cursor. An *arrow* is one of its messages. A *milestone* is something
+//! else that happens at a node meanwhile: a timeout, a request, a crash, or the outcome of the unit (the transaction,
+//! ballot or election that the headline is about). The slanted lines, the column of words and the list all draw a
+//! scene, and decide nothing about the run themselves.
+
+use orrery_harness::internal::{Fate, Message as LoggedMessage, Traffic};
+use orrery_harness::tell::UnitView;
+use orrery_harness::{MarkKind, NodeChange};
+use orrery_sim::plan::ActionKind;
+use orrery_sim::{NodeId, SimTime};
+
+use crate::ui::navigation::exchange::{Exchange, Message};
+use crate::ui::state::model::Model;
+
+/// The most letters of a unit's name in a title.
+const MAX_TITLE: usize = 24;
+/// The most crashes that are milestones. Older ones show only as a gap in their node's lane.
+const MAX_CRASHES: usize = 8;
+
+/// What the picture says at the cursor.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Scene {
+    /// The name of the unit, such as `tx1`.
+    pub title: String,
+    /// The event after which the scene is shown.
+    pub cursor: u64,
+    /// The messages in the order of sending. During an animation, some are not sent yet, but already have their room.
+    pub(super) planned_arrows: Vec<Arrow>,
+    /// The milestones in the order of their events, with those that an animation has not reached yet.
+    pub(super) planned_milestones: Vec<Milestone>,
+    /// The node with which most arrows begin or end, such as the coordinator.
+    pub(super) hub: Option<NodeId>,
+    /// How many messages of the run a picture with all arrows still leaves out.
+    pub other_messages: usize,
+}
+
+/// One message of a scene.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Arrow {
+    /// The message, with its fate at the end of the animation.
+    pub logged: LoggedMessage,
+    /// Its fate at the cursor.
+    pub fate: Fate,
+    /// The protocol's label, such as `Vote no, tx1`. Until the message has arrived, this is only its kind.
+    pub label: String,
+    /// What it means to its receiver.
+    pub meaning: Meaning,
+    /// Whether its arrival has given the unit an outcome, as the last vote of a quorum does.
+    pub is_deciding: bool,
+}
+
+/// What a message means, as its protocol declares it for the report.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Meaning {
+    /// It asks for something, or the protocol says nothing about it.
+    Request,
+    /// It answers a request, and does not say no.
+    Answer,
+    /// It answers no.
+    Refusal,
+}
+
+/// Something that happens at a node, other than a message.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct Milestone {
+    /// Its event.
+    pub event: u64,
+    /// The time of that event.
+    pub time: SimTime,
+    /// The node at which it happens.
+    pub node: NodeId,
+    /// What happens.
+    pub kind: MilestoneKind,
+}
+
+/// What happens at a milestone.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum MilestoneKind {
+    /// A timer fires, and sets messages off.
+    Timeout,
+    /// A client's request sets messages off.
+    Request,
+    /// The node goes down.
+    Crash,
+    /// The node loses its disk.
+    Wipe,
+    /// The unit succeeds, with a word such as `committed`.
+    Success(&'static str),
+    /// The unit fails, with a word such as `aborted`.
+    Failure(&'static str),
+}
+
+impl Milestone {
+    pub(super) const fn is_outcome(&self) -> bool {
+        matches!(self.kind, MilestoneKind::Success(_) | MilestoneKind::Failure(_))
+    }
+
+    pub(super) const fn is_fault(&self) -> bool {
+        matches!(self.kind, MilestoneKind::Crash | MilestoneKind::Wipe)
+    }
+}
+
+impl Arrow {
+    fn new(message: &Message, cursor: u64, deciding_events: &[u64]) -> Self {
+        let logged = message.logged.clone();
+        let fate = logged.fate_at(cursor).unwrap_or(Fate::InFlight);
+        let meaning = if message.refusal.is_some() {
+            Meaning::Refusal
+        } else if message.is_answer {
+            Meaning::Answer
+        } else {
+            Meaning::Request
+        };
+        let has_ended = logged.ended <= cursor;
+        let label = if has_ended { message.label.clone() } else { logged.kind.into() };
+        let is_deciding = fate == Fate::Handled && deciding_events.contains(&logged.ended);
+        Self { logged, fate, label, meaning, is_deciding }
+    }
+
+    pub(super) const fn sender(&self) -> NodeId {
+        self.logged.address.from
+    }
+
+    pub(super) const fn receiver(&self) -> NodeId {
+        self.logged.address.to
+    }
+
+    /// Whether it has told its receiver no. On its way, a refusal looks like any other message.
+    pub(super) fn has_refused(&self) -> bool {
+        self.meaning == Meaning::Refusal && self.fate == Fate::Handled
+    }
+
+    /// Whether it explains the outcome, so that a picture with little room keeps it.
+    pub(super) fn matters(&self) -> bool {
+        self.is_deciding || self.has_refused()
+    }
+}
+
+impl Scene {
+    /// The scene that the story view shows.
+    pub fn shown(model: &Model) -> Self {
+        Self::of(model, &model.shown_exchange())
+    }
+
+    pub(super) fn of(model: &Model, exchange: &Exchange) -> Self {
+        let cursor = model.cursor();
+        let unit = exchange.unit.and_then(|index| model.walkthrough()?.units().get(index));
+        let outcomes = unit.iter().flat_map(|unit| &unit.outcomes);
+        let deciding_events: Vec<u64> =
+            outcomes.map(|outcome| before_syncs(model, outcome.event)).collect();
+        let arrow = |message| Arrow::new(message, cursor, &deciding_events);
+        let mut scene = Self {
+            title: title(unit),
+            cursor,
+            planned_arrows: exchange.messages.iter().map(arrow).collect(),
+            planned_milestones: milestones(model, exchange, unit),
+            hub: hub(model, exchange, unit),
+            other_messages: 0,
+        };
+        scene.other_messages = scene.count_other_messages(model);
+        scene
+    }
+
+    /// The messages that have been sent by the cursor.
+    pub fn arrows(&self) -> impl Iterator<Item = &Arrow> {
+        self.planned_arrows.iter().filter(|arrow| arrow.logged.sent <= self.cursor)
+    }
+
+    /// The milestones that have been reached by the cursor.
+    pub fn milestones(&self) -> impl Iterator<Item = &Milestone> {
+        self.planned_milestones.iter().filter(|milestone| milestone.event <= self.cursor)
+    }
+
+    /// The messages in groups that one event has sent, and that have one kind.
+    pub(super) fn broadcasts(&self) -> Vec<Vec<&Arrow>> {
+        let mut broadcasts: Vec<Vec<&Arrow>> = vec![];
+        for arrow in self.arrows() {
+            let is_alike = |other: &Arrow| {
+                other.logged.sent == arrow.logged.sent && other.logged.kind == arrow.logged.kind
+            };
+            match broadcasts.iter_mut().find(|broadcast| is_alike(broadcast[0])) {
+                Some(broadcast) => broadcast.push(arrow),
+                None => broadcasts.push(vec![arrow]),
+            }
+        }
+        broadcasts
+    }
+
+    /// Counts the messages that were sent since the first arrow, but belong to something else.
+    ///
+    /// Free play and recordings have no log of the whole run, so only the messages in flight are counted there.
+    fn count_other_messages(&self, model: &Model) -> usize {
+        let Some(first) = self.arrows().next() else { return 0 };
+        if let Some(walkthrough) = model.walkthrough() {
+            let traffic = Traffic::during(walkthrough, first.logged.sent..=self.cursor);
+            return traffic.sent.saturating_sub(self.arrows().count());
+        }
+        let is_arrow = |address| self.arrows().any(|arrow| arrow.logged.address == address);
+        let in_flight = &model.session().view().in_flight;
+        in_flight.iter().filter(|flight| !is_arrow(flight.message)).count()
+    }
+}
+
+fn title(unit: Option<&UnitView>) -> String {
+    match unit {
+        Some(unit) if unit.name.len() <= MAX_TITLE => unit.name.clone(),
+        Some(unit) => format!("this {}", unit.noun),
+        None => String::from("messages"),
+    }
+}
+
+/// The last event of the scene: the end of the animation, or else the cursor.
+fn last_event(model: &Model) -> u64 {
+    model.animation.target().unwrap_or(model.cursor())
+}
+
+/// The event that has led to `event`, if that only ends a wait for the disk.
+///
+/// The last vote arrives in event 20, and the coordinator writes its decision. The disk answers in event 23, which is
+/// the event of the outcome. So the deciding event is 20.
+fn before_syncs(model: &Model, mut event: u64) -> u64 {
+    while let Some(mark) = model.mark(event)
+        && mark.kind == MarkKind::Synced
+        && let Some(cause) = mark.cause()
+        && cause < event
+    {
+        event = cause;
+    }
+    event
+}
+
+fn milestones(model: &Model, exchange: &Exchange, unit: Option<&UnitView>) -> Vec<Milestone> {
+    let mut milestones = crashes(model, exchange);
+    for event in exchange.origins.iter().copied() {
+        let kind = match model.mark(event).map(|mark| mark.kind) {
+            Some(MarkKind::Timer) => MilestoneKind::Timeout,
+            Some(MarkKind::Ask) => MilestoneKind::Request,
+            _ => continue,
+        };
+        milestones.extend(milestone_at(model, event, kind));
+    }
+    for outcome in unit.iter().flat_map(|unit| &unit.outcomes) {
+        let kind = if outcome.is_success {
+            MilestoneKind::Success(outcome.name)
+        } else {
+            MilestoneKind::Failure(outcome.name)
+        };
+        if let Some(mark) = model.mark(outcome.event) {
+            let node = outcome.node;
+            milestones.push(Milestone { event: outcome.event, time: mark.time, node, kind });
+        }
+    }
+    milestones.retain(|milestone| milestone.event <= last_event(model));
+    milestones.sort_by_key(|milestone| milestone.event);
+    milestones
+}
+
+fn milestone_at(model: &Model, event: u64, kind: MilestoneKind) -> Option<Milestone> {
+    let mark = model.mark(event)?;
+    Some(Milestone { event, time: mark.time, node: mark.node?, kind })
+}
+
+/// The last crashes and wipes since the first message. A wipe with its restart takes no time, so no lane would show it.
+fn crashes(model: &Model, exchange: &Exchange) -> Vec<Milestone> {
+    let Some(first) = exchange.messages.first() else { return vec![] };
+    let landmarks = model.index().landmarks();
+    let end = landmarks.partition_point(|event| *event <= last_event(model));
+    let mut crashes = vec![];
+    for event in landmarks[..end].iter().copied().rev() {
+        if event < first.logged.sent || crashes.len() == MAX_CRASHES {
+            break;
+        }
+        let Some(MarkKind::Fault(fault)) = model.mark(event).map(|mark| mark.kind) else {
+            continue;
+        };
+        if fault.kind() == Some(ActionKind::Wipe) {
+            crashes.extend(milestone_at(model, event, MilestoneKind::Wipe));
+        } else if fault.change() == NodeChange::Down {
+            crashes.extend(milestone_at(model, event, MilestoneKind::Crash));
+        }
+    }
+    crashes
+}
+
+/// How well a node suits as the hub. The fields are compared in their order.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Centrality {
+    has_begun_and_ended_unit: bool,
+    messages: usize,
+    has_acted_last: bool,
+}
+
+/// The sender around which the exchange turns.
+///
+/// n2 times out, asks the four others for their votes, and is elected. It has begun and ended the election, so it is
+/// the hub, even if a rival has sent more messages.
+fn hub(model: &Model, exchange: &Exchange, unit: Option<&UnitView>) -> Option<NodeId> {
+    let node_of = |event: u64| model.mark(event).and_then(|mark| mark.node);
+    let addresses = || exchange.messages.iter().map(|message| message.logged.address);
+    let centrality = |node: NodeId| {
+        let has_begun = exchange.origins.iter().any(|origin| node_of(*origin) == Some(node));
+        let mut outcomes = unit.iter().flat_map(|unit| &unit.outcomes);
+        let has_ended = outcomes.any(|outcome| outcome.node == node);
+        let own = addresses().filter(|address| address.from == node || address.to == node);
+        Centrality {
+            has_begun_and_ended_unit: has_begun && has_ended,
+            messages: own.count(),
+            has_acted_last: node_of(last_event(model)) == Some(node),
+        }
+    };
+    addresses().map(|address| address.from).max_by_key(|sender| centrality(*sender))
+}
