@@ -1,31 +1,62 @@
-//! The picture of one update: a cell for each node, who told whom, and the curve by round.
+//! The picture of one update among many nodes: a tile for each node, who told whom, and the curve by round.
+//!
+//! A node *holds* the update once it has got it, and *spreads* it while it passes it on as a rumor. A *tile* is the
+//! part of the screen for one node. If there are more nodes than cells, several nodes share a tile.
 
 use std::collections::BTreeMap;
 
+use orrery_harness::internal::Traffic;
 use orrery_harness::standing::{Obstacle, lasting_faults};
-use orrery_harness::tell::{Reception, Spread};
+use orrery_harness::tell::{Reception, Spread, UnitView};
 use orrery_harness::words::grouped;
 use orrery_sim::NodeId;
 
 use super::curve;
+use super::labels::Sign;
 use crate::ui::navigation::exchange::Exchange;
 use crate::ui::render::text::{Line, Pen};
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
 
 /// Fewer nodes than this are a table with their messages.
-const FEWEST_NODES: u32 = 8;
+const MIN_NODES: u32 = 8;
 /// The smallest room for the picture.
-const SMALLEST: (usize, usize) = (56, 8);
+const MIN_ROOM: Size = Size::new(56, 8);
 /// The most nodes that are named on the way of an update.
-const HOPS: usize = 6;
+const MAX_HOPS: usize = 6;
+/// The sizes that a tile can have, the most generous first.
+const TILES: [Size; 9] = [
+    Size::new(9, 4),
+    Size::new(8, 3),
+    Size::new(7, 3),
+    Size::new(7, 2),
+    Size::new(6, 2),
+    Size::new(4, 2),
+    Size::new(3, 1),
+    Size::new(2, 1),
+    Size::new(1, 1),
+];
+/// From this width on, a tile has the node's name, and below it who told the node.
+const MIN_NAMED_WIDTH: usize = 6;
 
-/// The columns and the lines of a node's cell, the most generous first.
-const CELLS: [(usize, usize); 9] =
-    [(9, 4), (8, 3), (7, 3), (7, 2), (6, 2), (4, 2), (3, 1), (2, 1), (1, 1)];
-/// From this width on, a cell has the node's name, and below it who told the node.
-const NAMED: usize = 6;
+#[derive(Clone, Copy)]
+struct Size {
+    columns: usize,
+    lines: usize,
+}
 
+impl Size {
+    const fn new(columns: usize, lines: usize) -> Self {
+        Self { columns, lines }
+    }
+
+    /// How many tiles fit into this room.
+    const fn capacity(self, tile: Self) -> usize {
+        (self.columns / tile.columns) * (self.lines / tile.lines)
+    }
+}
+
+/// What a node does with the update. A shared tile shows the last of its nodes' states in this order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum State {
     Lacking,
@@ -39,45 +70,53 @@ struct Epidemic<'a> {
     theme: &'a Theme,
     spread: &'a Spread,
     holders: BTreeMap<NodeId, &'a Reception>,
+    /// The state of each node, `n1` first.
     states: Vec<State>,
 }
 
-/// Draws the picture if the current unit is an update among enough nodes. Returns whether it is.
+/// Draws the picture if the current unit is an update among enough nodes. Returns whether it has.
 pub(super) fn draw(model: &Model, theme: &Theme, exchange: &Exchange, pen: &mut Pen<'_>) -> bool {
-    let Some(walkthrough) = model.walkthrough() else { return false };
-    // Before the first write, the picture is that of the first update.
-    let is_before_all = walkthrough.last_step(model.cursor()).is_none();
-    let unit =
-        exchange.unit.or(is_before_all.then_some(0)).and_then(|it| walkthrough.units().get(it));
-    let Some((name, spread)) = unit.and_then(|unit| Some((&unit.name, unit.spread.as_ref()?)))
-    else {
-        return false;
-    };
-    let is_wanted = model.session().header().nodes >= FEWEST_NODES
-        && model.drawing.pointed.is_empty()
-        && model.reached_violation().is_none();
-    if !is_wanted || pen.width() < SMALLEST.0 || pen.height() < SMALLEST.1 {
+    let Some(unit) = shown_unit(model, exchange) else { return false };
+    let Some(spread) = &unit.spread else { return false };
+    // A lesson's pointer and the facts of a violation need the table.
+    let needs_table = !model.drawing.pointed.is_empty() || model.reached_violation().is_some();
+    let has_room = pen.width() >= MIN_ROOM.columns && pen.height() >= MIN_ROOM.lines;
+    if model.session().header().nodes < MIN_NODES || needs_table || !has_room {
         return false;
     }
     let epidemic = Epidemic::new(model, theme, spread);
-    let left = pen.width() * 3 / 5;
-    let height = pen.height() - 2;
-    let per_cell = epidemic.draw_cells((left, height), pen);
-    pen.line(0, height, &epidemic.way());
-    pen.line(0, height + 1, &epidemic.legend(name, per_cell));
-    curve::draw(model, theme, spread, (left + 1, height), pen);
+    let room = Size::new(pen.width() * 3 / 5, pen.height() - 2);
+    let nodes_per_tile = epidemic.draw_tiles(room, pen);
+    pen.line(0, room.lines, &epidemic.latest_way());
+    let mut legend = epidemic.legend(&unit.name, nodes_per_tile);
+    if let Some(losses) = epidemic.losses(pen.width().saturating_sub(legend.width())) {
+        legend = legend.and(losses);
+    }
+    pen.line(0, room.lines + 1, &legend);
+    curve::draw(model, theme, spread, (room.columns + 1, room.lines), pen);
     true
+}
+
+/// The unit of the exchange. Before the first write, the picture is that of the first update.
+fn shown_unit<'a>(model: &'a Model, exchange: &Exchange) -> Option<&'a UnitView> {
+    let walkthrough = model.walkthrough()?;
+    match exchange.unit {
+        Some(index) => walkthrough.units().get(index),
+        None if walkthrough.last_step(model.cursor()).is_none() => walkthrough.units().first(),
+        None => None,
+    }
 }
 
 impl<'a> Epidemic<'a> {
     fn new(model: &'a Model, theme: &'a Theme, spread: &'a Spread) -> Self {
-        let here = model.cursor();
-        let holders = spread.holders(here);
+        let cursor = model.cursor();
+        let holders = spread.holders(cursor);
         let mut states = vec![];
         for node in &model.session().view().nodes {
-            states.push(if !node.is_up && node.incarnation > 0 {
+            let has_crashed = !node.is_up && node.incarnation > 0;
+            states.push(if has_crashed {
                 State::Down
-            } else if spread.is_spreading(node.id, here) {
+            } else if spread.is_spreading(node.id, cursor) {
                 State::Spreading
             } else if holders.contains_key(&node.id) {
                 State::Holding
@@ -88,18 +127,36 @@ impl<'a> Epidemic<'a> {
         Self { model, theme, spread, holders, states }
     }
 
-    const fn sign(&self, state: State) -> (&'static str, Tone) {
+    const fn sign(&self, state: State) -> Sign {
         let signs = &self.theme.signs;
         match state {
-            State::Lacking => (signs.future, Tone::Plain),
-            State::Holding => (if self.theme.is_ascii() { "#" } else { "■" }, Tone::Good),
-            State::Spreading => (signs.head_up, Tone::Role),
-            State::Down => (signs.crash, Tone::Fault),
+            State::Lacking => Sign { text: signs.future, tone: Tone::Plain },
+            State::Holding => {
+                Sign { text: if self.theme.is_ascii() { "#" } else { "■" }, tone: Tone::Good }
+            }
+            State::Spreading => Sign { text: signs.head_up, tone: Tone::Role },
+            State::Down => Sign { text: signs.crash, tone: Tone::Fault },
+        }
+    }
+
+    /// The sign of a tile in which only some nodes have the update.
+    const fn mixed_sign(&self) -> &'static str {
+        if self.theme.is_ascii() { ":" } else { "▪" }
+    }
+
+    /// The sign of the nodes of one tile. A shared tile must not make the update look further than it is.
+    fn sign_of_tile(&self, states: &[State]) -> Sign {
+        let highest = states.iter().max().copied().unwrap_or(State::Lacking);
+        let some_have_it = matches!(highest, State::Holding | State::Spreading);
+        if some_have_it && states.contains(&State::Lacking) {
+            Sign { text: self.mixed_sign(), ..self.sign(highest) }
+        } else {
+            self.sign(highest)
         }
     }
 
     /// The nodes outside the largest side of a partition.
-    fn cut_off(&self) -> Vec<NodeId> {
+    fn cut_off_nodes(&self) -> Vec<NodeId> {
         let mut faults = lasting_faults(self.model.session().view()).into_iter();
         let Some(Obstacle::Partition(mut sides)) = faults.next() else { return vec![] };
         sides.sort_by_key(Vec::len);
@@ -107,76 +164,65 @@ impl<'a> Epidemic<'a> {
         sides.concat()
     }
 
-    /// Returns the number of nodes in one cell.
-    fn draw_cells(&self, (width, height): (usize, usize), pen: &mut Pen<'_>) -> usize {
+    /// Draws the largest tiles that fit. Returns the number of nodes in one tile.
+    fn draw_tiles(&self, room: Size, pen: &mut Pen<'_>) -> usize {
         let nodes = self.states.len();
-        let fits = |(across, down): &(usize, usize)| (width / across) * (height / down) >= nodes;
-        let (across, down) = CELLS.into_iter().find(fits).unwrap_or((1, 1));
-        let per_line = width / across;
-        let per_cell = nodes.div_ceil(per_line * (height / down));
+        let has_room_for_all = |tile: &Size| room.capacity(*tile) >= nodes;
+        let tile = TILES.into_iter().find(has_room_for_all).unwrap_or(Size::new(1, 1));
+        let tiles_per_row = room.columns / tile.columns;
+        let nodes_per_tile = nodes.div_ceil(room.capacity(tile));
         let round = self.spread.round_at(self.model.shown_time());
-        let cut_off = self.cut_off();
-        for (place, states) in self.states.chunks(per_cell).enumerate() {
-            let x = place % per_line * across;
-            let y = place / per_line * down;
-            // A shared cell must not make the update look further than it is.
-            let lowest = states.iter().min().copied().unwrap_or(State::Lacking);
-            let highest = states.iter().max().copied().unwrap_or(lowest);
-            let (sign, tone) = match (lowest, highest) {
-                (State::Lacking, State::Holding | State::Spreading) => {
-                    (self.mixed(), self.sign(highest).1)
-                }
-                _ => self.sign(highest),
-            };
-            pen.put(x, y, tone, sign);
-            if across < NAMED {
+        let cut_off = self.cut_off_nodes();
+        let told_by = if self.theme.is_ascii() { "<" } else { "←" };
+        for (index, states) in self.states.chunks(nodes_per_tile).enumerate() {
+            let x = index % tiles_per_row * tile.columns;
+            let y = index / tiles_per_row * tile.lines;
+            let sign = self.sign_of_tile(states);
+            pen.put(x, y, sign.tone, sign.text);
+            if tile.columns < MIN_NAMED_WIDTH {
                 continue;
             }
-            let node = NodeId(place as u32 + 1);
-            let end = pen.put(x + 1, y, tone, &node.to_string());
+            let node = NodeId(index as u32 + 1);
+            let after_name = pen.put(x + 1, y, sign.tone, &node.to_string());
             if cut_off.contains(&node) {
-                pen.put(end, y, Tone::Fault, self.theme.signs.cut);
+                pen.put(after_name, y, Tone::Fault, self.theme.signs.cut);
             }
-            if let Some(Reception { from: Some(from), round: told, .. }) = self.holders.get(&node) {
-                let tone = if *told == round { Tone::Title } else { Tone::Faint };
-                pen.put(x, y + 1, tone, &format!("{}{from}", self.told_by()));
+            if let Some(reception) = self.holders.get(&node)
+                && let Some(teller) = reception.from
+            {
+                let tone = if reception.round == round { Tone::Title } else { Tone::Faint };
+                pen.put(x, y + 1, tone, &format!("{told_by}{teller}"));
             }
         }
-        per_cell
+        nodes_per_tile
     }
 
-    /// The sign of a cell in which only some nodes have the update.
-    const fn mixed(&self) -> &'static str {
-        if self.theme.is_ascii() { ":" } else { "▪" }
-    }
-
-    const fn told_by(&self) -> &'static str {
-        if self.theme.is_ascii() { "<" } else { "←" }
-    }
-
-    /// Who told whom, up to the last node that has got the update.
-    fn way(&self) -> Line {
+    /// Who told whom, from the writer up to the last node that has got the update: `last told: n1 → n5 → n2`.
+    fn latest_way(&self) -> Line {
         let receptions = &self.spread.receptions;
-        let last = receptions.iter().rfind(|it| it.events.start <= self.model.cursor());
-        let teller = |told: &&Reception| {
-            let is_source =
-                |it: &&Reception| Some(it.node) == told.from && it.events.start < told.events.start;
-            receptions.iter().rfind(is_source)
-        };
-        let mut names: Vec<String> =
-            std::iter::successors(last, teller).map(|it| it.node.to_string()).collect();
+        let mut names = vec![];
+        let mut next =
+            receptions.iter().rfind(|reception| reception.events.start <= self.model.cursor());
+        while let Some(told) = next {
+            names.push(told.node.to_string());
+            next = receptions.iter().rfind(|earlier| {
+                Some(earlier.node) == told.from && earlier.events.start < told.events.start
+            });
+        }
         if names.len() < 2 {
             return Line::default();
         }
         names.reverse();
-        if names.len() > HOPS {
-            names.splice(1..names.len() + 2 - HOPS, [self.theme.signs.ellipsis.into()]);
+        if names.len() > MAX_HOPS {
+            // The writer and the last nodes stay, and an ellipsis takes the place of one more.
+            names.splice(1..names.len() + 2 - MAX_HOPS, [self.theme.signs.ellipsis.into()]);
         }
         let way = names.join(&format!(" {} ", self.theme.signs.to));
         Line::of(Tone::Faint, "last told: ").then(Tone::Plain, way)
     }
 
-    fn legend(&self, name: &str, per_cell: usize) -> Line {
+    /// The name of the update, and how many nodes are in each state.
+    fn legend(&self, name: &str, nodes_per_tile: usize) -> Line {
         let mut line = Line::of(Tone::Title, format!("{name}:"));
         for (state, words) in [
             (State::Spreading, "spreading"),
@@ -184,15 +230,37 @@ impl<'a> Epidemic<'a> {
             (State::Lacking, "without"),
             (State::Down, "down"),
         ] {
-            let count = self.states.iter().filter(|it| **it == state).count();
+            let count = self.states.iter().filter(|other| **other == state).count();
             if count > 0 {
-                let (sign, tone) = self.sign(state);
-                line.add(tone, format!("  {sign} {} {words}", grouped(count as u64)));
+                let Sign { text, tone } = self.sign(state);
+                line.add(tone, format!("  {text} {} {words}", grouped(count as u64)));
             }
         }
-        if per_cell > 1 {
-            line.add(Tone::Faint, format!("  {} some of {per_cell}", self.mixed()));
+        if nodes_per_tile > 1 {
+            line.add(Tone::Faint, format!("  {} some of {nodes_per_tile}", self.mixed_sign()));
         }
         line
+    }
+
+    /// How many of all messages since the write were lost, in at most `width` columns. The tiles show no messages.
+    fn losses(&self, width: usize) -> Option<Line> {
+        let write = self.spread.receptions.first()?.events.start;
+        let traffic = Traffic::during(self.model.walkthrough()?, write..=self.model.cursor());
+        if traffic.lost == 0 {
+            return None;
+        }
+        let sign = self.theme.signs.lost;
+        let share = format!(
+            "  {sign} {} of {}",
+            grouped(traffic.lost as u64),
+            grouped(traffic.sent as u64)
+        );
+        let forms = [
+            format!("{share} messages lost since the write"),
+            format!("{share} messages lost"),
+            format!("{share} lost"),
+        ];
+        let lines = forms.map(|form| Line::of(Tone::Fault, form));
+        lines.into_iter().find(|line| line.width() <= width)
     }
 }
