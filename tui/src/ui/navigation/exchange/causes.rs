@@ -115,13 +115,14 @@ fn is_of_node(model: &Model, event: u64) -> bool {
 /// The steps of the unit so far, the latest first.
 ///
 /// Of an election that is won, only the winner's steps count. If n2 and n3 both stand and n3 wins, the requests of n2 only hide how.
+/// A view change has no rivals: it belongs to its new primary, and the steps of the others are its quorum.
 fn latest_steps(scope: Scope<'_>, unit: &UnitView) -> Vec<u64> {
     let Scope { model, last_event, .. } = scope;
     let taken = &unit.steps[..unit.steps.partition_point(|step| *step <= last_event)];
     let mut outcomes = unit.outcomes.iter();
     let success = outcomes.find(|outcome| outcome.is_success && outcome.event <= last_event);
     let is_shown = |step: &u64| match success {
-        Some(winner) if unit.purpose == Purpose::Leader => {
+        Some(winner) if unit.purpose == Purpose::Leader && unit.key.node != winner.node => {
             model.mark(*step).is_some_and(|mark| mark.node == Some(winner.node))
         }
         _ => true,

@@ -19,12 +19,17 @@ use crate::ui::state::model::Model;
 
 /// The depth of a reply to a request that has left a chain.
 const REPLY_DEPTH: usize = 1;
+/// The most events that free play looks back for messages in flight. The picture only counts older ones.
+const MAX_EVENTS_IN_FLIGHT: usize = 64;
 
 /// The messages of the exchange, in the order in which they were sent.
 pub(super) fn follow(scope: Scope<'_>, causes: &Causes) -> Vec<Message> {
     let mut search = Search { scope, causes, messages: vec![] };
     for origin in &causes.origins {
         search.visit(*origin, 0);
+    }
+    if scope.model.is_free_play() {
+        search.add_all_in_flight();
     }
     let mut messages = search.messages;
     let order = |logged: &LoggedMessage| (logged.sent, logged.address.to, logged.ended);
@@ -63,6 +68,25 @@ impl Search<'_> {
         }
         for sync in self.scope.effects(event, |kind| kind == MarkKind::Synced) {
             self.visit(sync, depth);
+        }
+    }
+
+    /// Adds the messages in flight that no origin leads to. In free play the user chooses among them, so a rival's request matters.
+    fn add_all_in_flight(&mut self) {
+        let Scope { model, last_event, .. } = self.scope;
+        for event in (1..=last_event).rev().take(MAX_EVENTS_IN_FLIGHT) {
+            let Some(row) = model.row(event) else { return };
+            if row.sent.is_empty() {
+                continue;
+            }
+            for logged in log_of(self.scope, &row).all() {
+                let is_known =
+                    self.messages.iter().any(|known| known.logged.address == logged.address);
+                let is_in_flight = logged.sent == event && logged.fate == Fate::InFlight;
+                if is_in_flight && !is_known && self.messages.len() < MAX_MESSAGES {
+                    self.messages.push(labelled(model, logged));
+                }
+            }
         }
     }
 

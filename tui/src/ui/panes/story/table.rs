@@ -136,13 +136,26 @@ impl<'a> Table<'a> {
         grid
     }
 
+    /// A wall parts nodes that cannot talk to each other both ways. If messages pass it in one direction, its name says so.
+    fn wall_name(&self) -> &'static str {
+        let cut_links = &self.model.session().view().closed;
+        let is_one_way =
+            |(from, to): &(NodeId, NodeId)| cut_links.binary_search(&(*to, *from)).is_err();
+        if cut_links.iter().any(is_one_way) { "one-way cut" } else { WALL }
+    }
+
     /// Draws a grid with `pitch` lines for each node, and its walls across the whole width.
     pub(super) fn draw(&self, grid: &Grid, pitch: usize, pen: &mut Pen<'_>) -> Rows {
         let (spaced, rows) = spread(grid, pitch);
         figure::draw_grid(&spaced, (1, 1), &self.model.drawing.pointed, self.theme, pen);
         for y in &rows.walls {
             pen.put(0, *y, Tone::Lost, &self.theme.signs.cut.repeat(pen.width()));
-            pen.put(pen.width().min(grid.width()) / 3, *y, Tone::Fault, &format!(" {WALL} "));
+            pen.put(
+                pen.width().min(grid.width()) / 3,
+                *y,
+                Tone::Fault,
+                &format!(" {} ", self.wall_name()),
+            );
         }
         for (node, y) in &rows.nodes {
             let own_facts = self.facts.iter().filter(|fact| fact.node == Some(*node));
