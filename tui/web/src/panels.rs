@@ -1,5 +1,7 @@
 //! Describes what stands around the picture: sentence, standing, time line, curve, card and menu.
 
+use std::collections::BTreeSet;
+
 use orrery::export::page;
 use orrery::harness::MarkKind;
 use orrery::harness::figure::Figure;
@@ -8,7 +10,8 @@ use orrery::harness::marks::FaultWord;
 use orrery::harness::play::Request;
 use orrery::harness::session::OperationView;
 use orrery::harness::standing::Standing;
-use orrery::harness::timeline::TrackKind;
+use orrery::harness::timeline::{Track, TrackKind};
+use orrery::sim::figure::Tone;
 use orrery::sim::plan::{ActionKind, Item};
 use orrery::sim::{NodeId, Value};
 use orrery::ui::Sentence;
@@ -18,7 +21,7 @@ use serde_json::{Value as Json, json};
 
 use crate::{picture, tones};
 
-/// The number of slices of a curve, and the most bars of a track.
+/// The number of slices of a curve, and of a track of the timeline.
 const SLICES: u16 = 100;
 /// The most requests that are offered, and the most operations that are listed.
 const FEW: usize = 4;
@@ -96,19 +99,34 @@ pub(crate) fn standing(standing: &Standing) -> Json {
 
 /// The bars of each track of the timeline, with their events up to `last`.
 pub(crate) fn timeline(model: &Model, last: u64) -> Vec<Vec<Json>> {
+    let timeline = model.timeline();
+    let tracks = timeline.tracks.iter().filter(|track| !track.bars.is_empty());
+    tracks.map(|track| bars(model, track, last)).collect()
+}
+
+/// Each bar in the tone that it has while it lasts, and then each outcome as a mark at the end of its bar.
+///
+/// A bar is left out if an earlier one of its tone covers the same slices of the track, because both would look alike.
+fn bars(model: &Model, track: &Track, last: u64) -> Vec<Json> {
     let event = |time| model.session().last_by(time).min(last);
-    let mut tracks = vec![];
-    for track in model.timeline().tracks.iter().filter(|track| !track.bars.is_empty()) {
-        let shown = track.bars.iter().step_by(track.bars.len().div_ceil(SLICES.into()));
-        let bars = shown.map(|bar| {
-            let (words, tone) = bar.words();
-            let tone = if track.kind == TrackKind::Faults { "bad" } else { tones::class(tone) };
-            let title = if words.is_empty() { track.label.into() } else { words };
-            json!({"from": event(bar.from), "until": event(bar.until), "tone": tone, "title": title})
-        });
-        tracks.push(bars.collect());
+    let slice = |event: u64| event * u64::from(SLICES) / last.max(1);
+    let mut seen = BTreeSet::new();
+    let mut bars = vec![];
+    let mut add = |from: u64, until: u64, tone: Tone, title: &str| {
+        let tone = if track.kind == TrackKind::Faults { "bad" } else { tones::class(tone) };
+        if seen.insert((slice(from), slice(until), tone)) {
+            bars.push(json!({"from": from, "until": until, "tone": tone, "title": title}));
+        }
+    };
+    for bar in &track.bars {
+        let title = if bar.label.is_empty() { track.label } else { &bar.label };
+        add(event(bar.from), event(bar.until), bar.tone, title);
     }
-    tracks
+    for bar in track.bars.iter().filter(|bar| bar.outcome.is_some()) {
+        let (title, tone) = bar.words();
+        add(event(bar.until), event(bar.until), tone, &title);
+    }
+    bars
 }
 
 pub(crate) fn chart(model: &Model, figure: &Figure) -> Option<Json> {

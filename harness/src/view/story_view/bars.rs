@@ -1,6 +1,7 @@
-//! The tracks of a timeline that need the units of a run or its history.
-
-use std::collections::BTreeMap;
+//! The tracks of a timeline that need the units of a run or its history: what is decided, and when requests are served.
+//!
+//! A *unit* is a ballot, a transaction, an update or a suspicion. Its *bar* lasts from its first step to its outcome.
+//! The bar itself is neutral, because the outcome is true only at its end. Many like units share one bar.
 
 use orrery_sim::client::HistoryKind;
 use orrery_sim::figure::Tone;
@@ -8,6 +9,7 @@ use orrery_sim::units::Purpose;
 use orrery_sim::{Duration, SimTime};
 
 use super::outcomes;
+use super::streaks::{self, Ending, UnitBar};
 use crate::view::events::words::inflected;
 use crate::view::report::Run;
 use crate::view::report::progress::Answer;
@@ -15,94 +17,106 @@ use crate::view::report::service::Availability;
 use crate::view::report::units::{Outcome, Unit, distinct};
 use crate::view::story_view::timeline::{Bar, Track, TrackKind};
 
-/// Two responses that are closer than this part of the run are in one bar. So are units with one outcome, unless there are few.
-const PARTS: u64 = 20;
-const FEW: usize = 8;
+/// Two responses share a bar if so many of the gap between them fit into the run.
+const GAPS_PER_RUN: u64 = 20;
 
 impl Run<'_> {
-    /// A bar for each unit that decides or spreads something. `None` if the protocol has no such units.
+    /// The bars of the units that decide or spread something. `None` if the protocol has no such units.
     pub(super) fn decision_track(&self, units: &[Unit<'_>]) -> Option<Track> {
-        let label = self.log.kinds.iter().find_map(|kind| label(kind.purpose))?;
-        let own: Vec<&Unit<'_>> =
-            units.iter().filter(|unit| self::label(unit.kind.purpose) == Some(label)).collect();
-        let near = Duration::from_nanos(self.runner.world().now().as_nanos() / PARTS);
-        let mut bars: Vec<Bar> = vec![];
-        // For each outcome, the place of its last bar.
-        let mut latest: BTreeMap<String, usize> = BTreeMap::new();
-        for unit in &own {
-            let from = unit.first().time;
-            let ends =
-                outcomes(unit).into_iter().filter_map(|it| self.log.causality.time(it.event));
-            let until = ends.fold(self.until(unit).max(from), SimTime::max);
-            let outcome = self.outcome_of_bar(unit);
-            match latest.get(&outcome.0).map(|place| &mut bars[*place]) {
-                Some(bar) if own.len() > FEW && from.since(bar.until.min(from)) <= near => {
-                    bar.until = bar.until.max(until);
-                    bar.label = plural(unit.kind.noun);
-                }
-                _ => {
-                    latest.insert(outcome.0.clone(), bars.len());
-                    let bar =
-                        Bar::new([from, until], self.with_names(&self.name(unit)), Tone::Plain);
-                    bars.push(Bar { outcome: Some(outcome), ..bar });
-                }
-            }
-        }
+        let label = self.log.kinds.iter().find_map(|kind| track_label(kind.purpose))?;
+        let own_units = units.iter().filter(|unit| track_label(unit.kind.purpose) == Some(label));
+        let unit_bars = own_units.map(|unit| self.unit_bar(unit)).collect();
+        let bars = streaks::merge(unit_bars, self.length());
         Some(Track { kind: TrackKind::Decisions, label, bars })
     }
 
-    fn outcome_of_bar(&self, unit: &Unit<'_>) -> (String, Tone) {
+    fn length(&self) -> Duration {
+        Duration::from_nanos(self.runner.world().now().as_nanos())
+    }
+
+    /// The bar of one unit. That of a transaction lasts until its last node has decided.
+    fn unit_bar(&self, unit: &Unit<'_>) -> UnitBar {
+        let from = unit.first().time;
+        let mut until = self.until(unit).max(from);
+        for outcome in outcomes(unit) {
+            until = until.max(self.log.causality.time(outcome.event).unwrap_or(until));
+        }
+        let mut chosen_value = None;
+        if let Some(end) = unit.end
+            && unit.is_for(Purpose::Value)
+            && unit.is_success()
+        {
+            chosen_value = Some(end.mark.taken.text.to_string());
+        }
+        UnitBar {
+            from,
+            until,
+            name: self.with_names(&self.name(unit)),
+            plural: plural(unit.kind.noun),
+            ending: self.ending_of(unit, chosen_value.as_deref()),
+            chosen_value,
+        }
+    }
+
+    fn ending_of(&self, unit: &Unit<'_>, chosen_value: Option<&str>) -> Ending {
+        let ending = |words: &str, tone| Ending { words: words.into(), tone, is_split: false };
         let outcomes = outcomes(unit);
-        let is_split =
-            outcomes.iter().any(|it| it.is_success) && outcomes.iter().any(|it| !it.is_success);
-        match (unit.outcome, unit.end) {
-            _ if is_split => (distinct(outcomes.iter().map(|it| it.name)).join(" and "), Tone::Bad),
-            (Outcome::Step(step), Some(end)) if unit.is_for(Purpose::Value) => {
-                (format!("{} {}", end.mark.taken.text, step.name), Tone::Good)
+        let has_success = outcomes.iter().any(|outcome| outcome.is_success);
+        let has_failure = outcomes.iter().any(|outcome| !outcome.is_success);
+        if has_success && has_failure {
+            let words = distinct(outcomes.iter().map(|outcome| outcome.name)).join(" and ");
+            return Ending { words, tone: Tone::Bad, is_split: true };
+        }
+        match (unit.outcome, chosen_value) {
+            (Outcome::Step(step), Some(value)) => {
+                ending(&format!("{value} {}", step.name), Tone::Good)
             }
-            (Outcome::Step(step), _) if step.is_success => (step.name.into(), Tone::Good),
-            (Outcome::Step(step), _) => (step.name.into(), Tone::Bad),
-            (Outcome::Replaced, _) => (String::from("replaced"), Tone::Plain),
-            (Outcome::Lost, _) => (String::from("lost"), Tone::Bad),
-            _ if self.is_under_way(unit) => (String::from("under way"), Tone::Plain),
-            _ if unit.is_attempt() => (String::from("failed"), Tone::Warning),
-            _ => (String::from("unfinished"), Tone::Warning),
+            (Outcome::Step(step), None) if step.is_success => ending(step.name, Tone::Good),
+            (Outcome::Step(step), None) => ending(step.name, Tone::Bad),
+            (Outcome::Replaced, _) => ending("replaced", Tone::Plain),
+            (Outcome::Lost, _) => ending("lost", Tone::Bad),
+            (Outcome::Open, _) if self.is_under_way(unit) => ending("under way", Tone::Plain),
+            (Outcome::Open, _) if unit.is_attempt() => ending("failed", Tone::Warning),
+            (Outcome::Open, _) => ending("unfinished", Tone::Warning),
         }
     }
 
     /// When requests were served, and the gaps of the report. `None` if no client has made a request.
     pub(super) fn service_track(&self) -> Option<Track> {
-        let service = Availability::of(self.runner, self.ending);
-        let answer = service.answer()?;
-        let mut gaps = service.gaps.clone();
-        if matches!(answer, Answer::No | Answer::NotToTheEnd) {
-            let since = service.unsuccessful().into_iter().map(|(_, time)| time).min();
-            let from = since.max(service.last_success);
-            gaps.extend(from.map(|from| [from, self.ending.time]));
-        }
-        let near = Duration::from_nanos(self.runner.world().now().as_nanos() / PARTS);
+        let gaps = self.gaps_in_service()?;
+        let max_pause = Duration::from_nanos(self.length().as_nanos() / GAPS_PER_RUN);
         let mut bars: Vec<Bar> = vec![];
         for entry in self.runner.world().history() {
             let HistoryKind::Ok(_) = entry.what else { continue };
             let time = entry.time;
+            let ends_gap = gaps.iter().any(|[_, until]| *until == time);
             match bars.last_mut() {
-                Some(last)
-                    if time.since(last.until) <= near
-                        && !gaps.iter().any(|[_, until]| *until == time) =>
-                {
-                    last.until = time;
-                }
+                Some(last) if time.since(last.until) <= max_pause && !ends_gap => last.until = time,
                 _ => bars.push(Bar::new([time; 2], String::new(), Tone::Good)),
             }
         }
-        let unserved = |gap| Bar::new(gap, String::from("none served"), Tone::Bad);
-        bars.extend(gaps.into_iter().map(unserved));
+        for gap in gaps {
+            bars.push(Bar::new(gap, String::from("none served"), Tone::Bad));
+        }
         Some(Track { kind: TrackKind::Service, label: "served", bars })
+    }
+
+    /// The times in which clients have waited in vain. If service never came back, the last one lasts to the end.
+    fn gaps_in_service(&self) -> Option<Vec<[SimTime; 2]>> {
+        let service = Availability::of(self.runner, self.ending);
+        let mut gaps = service.gaps.clone();
+        if matches!(service.answer()?, Answer::No | Answer::NotToTheEnd) {
+            let first_unserved = service.unsuccessful().into_iter().map(|(_, time)| time).min();
+            if let Some(from) = first_unserved.max(service.last_success) {
+                gaps.push([from, self.ending.time]);
+            }
+        }
+        Some(gaps)
     }
 }
 
 /// The name of the track for units with this purpose.
-const fn label(purpose: Purpose) -> Option<&'static str> {
+const fn track_label(purpose: Purpose) -> Option<&'static str> {
     match purpose {
         Purpose::Value | Purpose::Transaction => Some("decided"),
         Purpose::Update => Some("updates"),
@@ -111,6 +125,7 @@ const fn label(purpose: Purpose) -> Option<&'static str> {
     }
 }
 
+/// The plural of a noun. An irregular one has both forms in its template: `[crash|crashes]`.
 fn plural(noun: &str) -> String {
     if noun.contains('[') { inflected(noun, 2) } else { format!("{noun}s") }
 }

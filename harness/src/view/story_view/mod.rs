@@ -13,6 +13,7 @@
 mod bars;
 mod headlines;
 mod spread;
+mod streaks;
 pub mod timeline;
 pub(crate) mod traffic;
 

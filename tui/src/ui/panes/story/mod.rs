@@ -17,6 +17,7 @@ pub(super) mod safety;
 pub(crate) mod scene;
 mod table;
 mod timeline;
+mod timeline_lane;
 mod wires;
 
 use orrery_sim::SimTime;
