@@ -283,6 +283,10 @@ impl Registration for Craq {
         chain::of_run(world, notes)
     }
 
+    fn describe_outcome(world: WorldRef<'_, Station>, notes: &[NoteEntry<Chain>]) -> Vec<String> {
+        chain::describe_outcome(world, notes)
+    }
+
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {
         kv::generator(workload)
     }

@@ -86,6 +86,12 @@ pub use shared::assertion;
 pub use shared::{bank, clocks, conformance, figure, kit, kv, quorum, replicated};
 use shared::{number, permutation, planted, undisturbed};
 
+/// What only Orrery's other crates need. Nothing here is promised: it can change or go in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::dynamo::staleness::StaleReads;
+}
+
 /// The path and the text of each source file with planted bugs.
 #[doc(hidden)]
 pub static BUG_FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/bugs_of_protocols.rs"));

@@ -18,6 +18,7 @@ use strum::VariantNames;
 
 use orrery_sim::client::Generator;
 use orrery_sim::figure::{Combine, Tone};
+use orrery_sim::internal::{Results, of_count};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{
     Bug, Context, Difficulty, Duration, Labelled, Monitor, Node, NodeId, OperationId, Protocol,
@@ -326,6 +327,16 @@ impl Registration for Ping {
     fn statistics(_world: WorldRef<'_, Peer>, notes: &[NoteEntry<Ping>]) -> Vec<Option<i64>> {
         let greeted = notes.iter().filter(|entry| matches!(entry.note, Note::Greeted { .. }));
         vec![i64::try_from(greeted.count()).ok()]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Ping>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        results.fill("<greetings> [greeting is|greetings are] answered by all other nodes");
+        let open: usize = world.up().map(|(_, peer)| peer.greetings.len()).sum();
+        if open > 0 {
+            results.add(of_count(open, "still [lacks|lack] an answer at the end"));
+        }
+        results.finish()
     }
 
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {

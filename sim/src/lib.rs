@@ -61,6 +61,8 @@ pub struct Readme;
 
 // The folders, in the order of their imports, are listed in ARCHITECTURE.md.
 mod faults;
+#[doc(hidden)]
+pub mod internal;
 mod monitors;
 pub mod network;
 mod nodes;

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 
 use orrery_sim::base::Base;
 use orrery_sim::client::{Generator, HistoryKind};
+use orrery_sim::internal::{Results, of_mean};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Monitor, NodeId, Registration, Vocabulary, WorldRef};
@@ -98,6 +99,20 @@ impl Registration for Abd {
         let [reads, writes] = mean_times(world);
         // There are no elections.
         vec![reads, writes, Some(0)]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Process>, notes: &[NoteEntry<Abd>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        results.fill("a read takes <read_time> on average");
+        results.fill("a write takes <write_time> on average");
+        let counters = world.counters();
+        if counters.completed == 0 {
+            results.add("no operation is completed");
+        } else {
+            let messages = of_mean(counters.total().sent, counters.completed, "[message|messages]");
+            results.add(format!("a completed operation costs {messages}"));
+        }
+        results.finish()
     }
 
     /// Registers are written, read and deleted.

@@ -17,6 +17,7 @@ mod invariants;
 mod isis;
 mod lamport;
 mod messages;
+mod outcome;
 mod process;
 mod queue;
 mod sequencer;
@@ -186,6 +187,10 @@ impl Registration for Broadcast {
             mean(world.counters().total().sent * 1_000, began.len()),
             mean(took.values().sum(), took.len()),
         ]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        outcome::describe(world, notes)
     }
 
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {

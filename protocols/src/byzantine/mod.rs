@@ -13,6 +13,7 @@ mod bugs;
 mod generals;
 
 use orrery_sim::NodeId;
+use orrery_sim::internal::of_nodes;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::FaultModel;
 
@@ -35,6 +36,15 @@ fn traitors(count: u32, first: Option<NodeId>, nodes: u32) -> Result<Vec<NodeId>
         }
     };
     Ok(NodeId::all(nodes).cycle().skip(skipped as usize).take(count as usize).collect())
+}
+
+/// The sentence that names the traitors.
+fn describe_traitors(traitors: &[NodeId]) -> String {
+    if traitors.is_empty() {
+        "no node is a traitor".into()
+    } else {
+        of_nodes(traitors, "[is a traitor|are traitors]")
+    }
 }
 
 /// Arbitrary delays on reliable links, and this many crashes.

@@ -102,7 +102,7 @@ pub use message::Message;
 pub(crate) use registration::has_core;
 pub use registration::{Parameters, entries, fault_model, is_core, set_up};
 pub use server::Server;
-pub(crate) use statistics::{STATISTICS, of_run};
+pub(crate) use statistics::{STATISTICS, describe_outcome, of_run};
 
 /// The master of every chain.
 pub const MASTER: NodeId = NodeId(1);

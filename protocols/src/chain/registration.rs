@@ -214,6 +214,10 @@ impl Registration for Chain {
         statistics::of_run(world, notes)
     }
 
+    fn describe_outcome(world: WorldRef<'_, Station>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        statistics::describe_outcome(world, notes)
+    }
+
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {
         kv::generator(workload)
     }

@@ -14,6 +14,7 @@ mod host;
 mod invariants;
 mod lundelius_lynch;
 mod ntp;
+mod outcome;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -176,8 +177,8 @@ impl Registration for ClockSync {
             .to_vec()
     }
 
-    fn is_measured(_note: &Note) -> bool {
-        false
+    fn describe_outcome(world: WorldRef<'_, Host>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        outcome::describe(world, notes)
     }
 
     /// The error bounds rely on `min_delay`, and an adversary delivers messages at once.

@@ -8,6 +8,7 @@ use orrery_sim::added::Added;
 use orrery_sim::base::Base;
 use orrery_sim::buggify;
 use orrery_sim::client::Generator;
+use orrery_sim::internal::{Results, of_mean};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Conformance, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef};
@@ -265,6 +266,21 @@ impl Registration for Commit {
 
     fn statistics(world: WorldRef<'_, Site>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
         statistics::of_run(world, notes)
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Site>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        let count = |name| results.value(name).map_or(0, i64::unsigned_abs);
+        let decided = count("commits") + count("aborts");
+        if decided == 0 {
+            results.add("no transaction is decided");
+        } else {
+            let messages = of_mean(count("messages"), decided, "[message|messages]");
+            let writes = of_mean(count("forced"), decided, "forced [write|writes]");
+            results.add(format!("a decision costs {messages} and {writes}"));
+        }
+        results.fill("participants wait up to <in_doubt> for an outcome");
+        results.finish()
     }
 
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {

@@ -42,6 +42,7 @@ mod invariants;
 mod meaning;
 mod message;
 mod ops;
+mod outcome;
 mod parameters;
 mod registration;
 mod replica;

@@ -115,6 +115,10 @@ impl Registration for Crdt {
         vec![Some((merges.count() as u64).cast_signed())]
     }
 
+    fn describe_outcome(world: WorldRef<'_, Replica>, notes: &[NoteEntry<Crdt>]) -> Vec<String> {
+        super::outcome::describe(world, notes)
+    }
+
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {
         if let Some(kind) = workload.mix.keys().find(|kind| !KINDS.contains(&kind.as_str())) {
             return Err(format!("there is no `{kind}`: there are {}", KINDS.join(", ")));

@@ -14,6 +14,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::internal::{Results, of_nodes, seconds};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Duration, DurationRange, Monitor, NodeId, Protocol, Registration, Step, Vocabulary,
@@ -120,6 +121,28 @@ impl Registration for Deadlock {
     fn statistics(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
         let detections = notes.iter().filter(|entry| entry.note == Note::Deadlocked);
         vec![sent(world, &["Probe"]), detections.count().try_into().ok()]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        let on_cycle: Vec<NodeId> =
+            world.up().map(|(id, _)| id).filter(|id| is_on_cycle(*id, world, |_| true)).collect();
+        if on_cycle.is_empty() {
+            results.add("the waits of the running processes form no cycle");
+        } else {
+            results.add(of_nodes(&on_cycle, "[is|are] on a cycle of waits"));
+        }
+        let detections = || notes.iter().filter(|entry| entry.note == Note::Deadlocked);
+        match detections().next() {
+            Some(first) => {
+                let detectors: Vec<NodeId> = detections().map(|entry| entry.node).collect();
+                let detect = of_nodes(&detectors, "[declares|declare] a deadlock[|, first] at");
+                results.add(format!("{detect} {}", seconds(first.time)));
+            }
+            None => results.add("nobody declares a deadlock"),
+        }
+        results.fill("<probe_messages> [probe is|probes are] sent");
+        results.finish()
     }
 
     fn fault_model(_parameters: &Parameters, nodes: u32) -> FaultModel {

@@ -62,6 +62,7 @@ mod estimate;
 mod figure;
 pub mod invariants;
 mod message;
+mod outcome;
 mod process;
 mod registration;
 mod statistics;

@@ -142,6 +142,10 @@ impl Registration for Detector {
         statistics::of(world, notes)
     }
 
+    fn describe_outcome(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        super::outcome::describe(world, notes)
+    }
+
     /// All faults, as long as the disk keeps what it reported as durable. The detectors promise little, but they
     /// promise it always.
     fn fault_model(_parameters: &Parameters, nodes: u32) -> FaultModel {

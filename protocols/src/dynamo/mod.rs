@@ -69,6 +69,7 @@ mod registration;
 mod replica;
 pub mod ring;
 mod server;
+pub(crate) mod staleness;
 mod store;
 mod units;
 

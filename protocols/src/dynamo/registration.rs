@@ -8,6 +8,7 @@ use strum::VariantNames;
 
 use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
+use orrery_sim::internal::{Results, counted, of_count, of_nodes};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef};
@@ -16,6 +17,8 @@ use crate::kit::check_positive;
 
 use super::message::Message;
 use super::server::{Dynamo, Note, Operation, Server, Settings, Timer};
+use super::staleness::StaleReads;
+use super::store::Record;
 use super::{bugs, invariants};
 
 /// Situations that a sweep should reach if its faults make them possible.
@@ -191,6 +194,35 @@ impl Registration for Dynamo {
         }
         let hints = world.up().map(|(_, server)| server.store().hints.len()).sum::<usize>();
         vec![siblings, i64::try_from(hints).ok(), Some(collected)]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        let StaleReads { stale, reads } = StaleReads::of(notes);
+        let Settings { n, r, w, .. } = *world.config(NodeId(1));
+        let overlap = if r + w > n { "exceeds" } else { "does not exceed" };
+        results.add(format!("R + W = {r} + {w} {overlap} N = {n}"));
+        results.add(format!(
+            "of {}, {}",
+            counted(reads as u64, "read"),
+            of_count(stale, "[is|are] stale, missing a write that was acknowledged earlier")
+        ));
+        if results.value("siblings") > Some(1) {
+            results.fill("concurrent writes leave up to <siblings> siblings for a read");
+        }
+        let stand_ins: Vec<NodeId> = NodeId::all(world.node_count())
+            .filter(|id| {
+                world
+                    .journal(*id)
+                    .as_written()
+                    .any(|record| matches!(record, Record::Hinted { .. }))
+            })
+            .collect();
+        if !stand_ins.is_empty() {
+            results.add(of_nodes(&stand_ins, "[stores|store] hints for unreachable owners"));
+        }
+        results.fill_if_any("hints", "<hints> [hint is|hints are] not handed over at the end");
+        results.finish()
     }
 
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {

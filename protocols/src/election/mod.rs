@@ -9,6 +9,7 @@ mod bully;
 mod chang_roberts;
 mod hirschberg_sinclair;
 mod invariants;
+mod outcome;
 mod process;
 mod units;
 
@@ -160,6 +161,10 @@ impl Registration for Election {
             sent(world, &["Coordinator"]),
             elected.and_then(|entry| entry.time.as_nanos().try_into().ok()),
         ]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        outcome::describe(world, notes)
     }
 
     fn fault_model(parameters: &Parameters, nodes: u32) -> FaultModel {

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_sim::client::Generator;
+use orrery_sim::internal::{Results, seconds};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{
     Bug, Duration, DurationRange, Monitor, NodeId, Registration, Vocabulary, WorldRef,
@@ -150,6 +151,31 @@ impl Registration for FastPaxos {
         }
         let values = [learned, fast, Some(collisions), Some(rounds)];
         values.into_iter().map(|value| value.and_then(|value| i64::try_from(value).ok())).collect()
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        let first_learned = notes.iter().find_map(|entry| match &entry.note {
+            Note::Learned { vote } => Some((entry.time, vote)),
+            _ => None,
+        });
+        match first_learned {
+            Some((time, vote)) => {
+                let kind = if vote.round.is_fast() { "fast" } else { "classic" };
+                results.add(format!(
+                    "`{}` is chosen in a {kind} round, and first learned at {}",
+                    vote.value,
+                    seconds(time)
+                ));
+            }
+            None => results.add("no value is learned"),
+        }
+        results.fill_or(
+            "collisions",
+            "proposals collide in <collisions> fast [round|rounds]",
+            "no collision is detected",
+        );
+        results.finish()
     }
 
     /// Each operation proposes a value of its own.

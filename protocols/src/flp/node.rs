@@ -4,6 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::internal::{Results, nodes_by, of_nodes};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, EventTime, Labelled, Monitor, Node, NodeId, Protocol, Registration, Sketch,
@@ -356,6 +357,27 @@ impl Registration for Flp {
         let open = ended.unwrap_or(scheduler.steps);
         let values = [scheduler.steps, open, scheduler.postponed, scheduler.longest_wait];
         values.into_iter().map(|value| i64::try_from(value).ok()).collect()
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        results.fill("the scheduler keeps the outcome open for <open_steps> [step|steps], and delays no message for more than <longest_wait> [step|steps]");
+        let mut decisions = vec![];
+        for entry in notes {
+            match entry.note {
+                Note::Released { .. } => results.add("then it schedules fairly"),
+                Note::Lost { .. } => results.add("then it finds no way to prevent a decision"),
+                Note::Decided { value } => decisions.push((entry.node, value)),
+                Note::Postponed { .. } => {}
+            }
+        }
+        if decisions.is_empty() {
+            results.add("nobody decides");
+        }
+        for (value, nodes) in nodes_by(decisions) {
+            results.add(of_nodes(&nodes, &format!("[decides|decide] {value}")));
+        }
+        results.finish()
     }
 
     fn entries(_parameters: &Parameters, _nodes: u32) -> Vec<NodeId> {

@@ -9,6 +9,7 @@ mod central;
 mod invariants;
 mod lamport;
 mod maekawa;
+mod outcome;
 mod process;
 mod raymond;
 mod ricart_agrawala;
@@ -225,6 +226,10 @@ impl Registration for Mutex {
             ratio(delays.iter().sum(), delays.len()),
             ratio(waits.iter().sum(), waits.len()),
         ]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        outcome::describe(world, notes)
     }
 
     fn fault_model(_parameters: &Parameters, nodes: u32) -> FaultModel {

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_sim::client::Generator;
+use orrery_sim::internal::{Results, counted, of_count};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef};
@@ -208,6 +209,33 @@ impl Registration for Overlay {
             parts(payloads, elsewhere).map(|redundancy| redundancy - 1_000_000),
             last_hop,
         ]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        match results.value("last_hop") {
+            Some(hops) => results.fill(&format!(
+                "on average a broadcast reaches <reliability%> of all nodes, in at most {}",
+                counted(hops.unsigned_abs(), "hop")
+            )),
+            None => results.add("no broadcast is delivered"),
+        }
+        results.fill_or(
+            "redundancy",
+            "it sends <redundancy%> more copies than a tree would",
+            "it sends no more copies than a tree would",
+        );
+        let lost = notes
+            .iter()
+            .filter(|entry| matches!(entry.note, Note::NeighborDown { is_lost: true, .. }))
+            .count();
+        if lost > 0 {
+            results.add(of_count(
+                lost,
+                "[time|times], a node drops a silent neighbour from its active view",
+            ));
+        }
+        results.finish()
     }
 
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_sim::client::Generator;
+use orrery_sim::internal::{Results, of_nodes, seconds};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef};
 
@@ -140,6 +141,25 @@ impl Registration for PrimaryBackup {
 
     fn statistics(world: WorldRef<'_, Party>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
         statistics::of_run(world, notes)
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Party>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        let last_view = notes.iter().rev().find_map(|entry| match &entry.note {
+            Note::ViewChanged { primary, backups, .. } => Some((entry.time, primary, backups)),
+            _ => None,
+        });
+        match last_view {
+    Some((time, primary, backups)) => results.fill(&format!(
+        "the view changes <views> [time|times]; from {} on, {primary} is the primary, and {}",
+        seconds(time),
+        of_nodes(backups, "[is its backup|are its backups]")
+    )),
+    None => results.add("the primary and its backups never change"),
+}
+        results.fill("an update takes <update_latency> on average");
+        results.fill("a read takes <query_latency> on average");
+        results.finish()
     }
 
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {

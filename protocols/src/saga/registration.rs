@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_sim::client::Generator;
+use orrery_sim::internal::{Results, of_count};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef};
@@ -113,6 +114,25 @@ impl Registration for Saga {
             i64::try_from(notes.iter().filter(is_it).count()).ok()
         };
         vec![ended(true), ended(false)]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Site>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        results.fill("<whole> [saga is|sagas are] completed, and <compensated> [is|are] aborted");
+        let count = |is_counted: fn(&Note) -> bool| {
+            notes.iter().filter(|entry| is_counted(&entry.note)).count()
+        };
+        let compensations = count(|note| matches!(note, Note::MadeUp { .. }));
+        results.add(of_count(
+            compensations,
+            "[step is undone by its compensation|steps are undone by their compensations]",
+        ));
+        let begun = count(|note| matches!(note, Note::Began { .. }));
+        let open = begun.saturating_sub(count(|note| matches!(note, Note::Ended { .. })));
+        if open > 0 {
+            results.add(of_count(open, "[saga is|sagas are] unfinished at the end"));
+        }
+        results.finish()
     }
 
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {

@@ -46,6 +46,7 @@ mod client;
 mod figure;
 pub mod invariants;
 mod message;
+mod outcome;
 mod process;
 mod registration;
 mod stamps;

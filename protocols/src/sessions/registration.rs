@@ -139,6 +139,10 @@ impl Registration for Sessions {
         vec![Some(waits), mean, lead, count]
     }
 
+    fn describe_outcome(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        super::outcome::describe(world, notes)
+    }
+
     /// All faults of messages and clocks, but no crashes.
     fn fault_model(_parameters: &Parameters, _nodes: u32) -> FaultModel {
         FaultModel {

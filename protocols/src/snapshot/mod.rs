@@ -9,6 +9,7 @@ mod bank;
 mod chandy_lamport;
 mod invariants;
 mod lai_yang;
+mod outcome;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -136,8 +137,8 @@ impl Registration for Snapshot {
         invariants::all()
     }
 
-    fn is_measured(_note: &Note) -> bool {
-        false
+    fn is_measured(note: &Note) -> bool {
+        matches!(note, Note::Collected { .. })
     }
 
     fn statistics(world: WorldRef<'_, Bank>, _notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
@@ -150,6 +151,10 @@ impl Registration for Snapshot {
             sum.and_then(|sum| (sum.balances + sum.in_transit).try_into().ok()),
             sum.and_then(|sum| sum.in_transit.try_into().ok()),
         ]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Bank>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        outcome::describe(world, notes)
     }
 
     fn fault_model(_parameters: &Parameters, nodes: u32) -> FaultModel {

@@ -13,6 +13,7 @@ mod safra;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use orrery_sim::internal::{Results, of_nodes, seconds};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Duration, DurationRange, Monitor, NodeId, Protocol, Registration, Step,
@@ -112,6 +113,39 @@ impl Registration for Termination {
         let delay =
             || last(Note::Terminated)?.since(last(Note::Passive)?).as_nanos().try_into().ok();
         vec![sent(world, &["Work"]), sent(world, &["Signal", "Token"]), delay()]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        let active: Vec<NodeId> =
+            world.up().filter(|(_, process)| process.is_active).map(|(id, _)| id).collect();
+        let announcement = notes.iter().rposition(|entry| entry.note == Note::Terminated);
+        match announcement {
+            Some(index) => {
+                let announced =
+                    format!("{INITIATOR} announces termination at {}", seconds(notes[index].time));
+                if active.is_empty() && index + 1 == notes.len() {
+                    results.fill(&format!(
+                        "{announced}, <detection_delay> after the last process became passive"
+                    ));
+                } else {
+                    results.add(announced);
+                }
+            }
+            None if active.is_empty() => {
+                results.add("termination is not announced, although no running process is active")
+            }
+            None => results.add("termination is not announced"),
+        }
+        if !active.is_empty() {
+            results.add(of_nodes(&active, "[is|are] still active"));
+        }
+        let control = match world.config(INITIATOR).algorithm {
+            Algorithm::DijkstraScholten => "[signal|signals]",
+            Algorithm::Safra => "[hop|hops] of the token",
+        };
+        results.fill(&format!("the computation sends <basic_messages> [message|messages], and the detection adds <control_messages> {control}"));
+        results.finish()
     }
 
     fn fault_model(_parameters: &Parameters, nodes: u32) -> FaultModel {

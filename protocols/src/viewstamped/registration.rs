@@ -6,6 +6,7 @@ use strum::VariantNames;
 
 use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
+use orrery_sim::internal::Results;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{
@@ -148,6 +149,23 @@ impl Registration for Vr {
         }
         let values = [Some(views), Some(recoveries), longest, Some(committed), Some(views)];
         values.into_iter().map(|value| value.and_then(|value| i64::try_from(value).ok())).collect()
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Replica>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        let primaries = notes.iter().filter_map(|entry| match entry.note {
+            Note::Leads { view, .. } => Some((view.0, entry.node)),
+            _ => None,
+        });
+        match primaries.max() {
+    Some((view, primary)) if view > 0 => results.fill(&format!(
+        "after <view_changes> completed view [change|changes], {primary} is the primary of view {view}"
+    )),
+    _ => results.add("no view change is completed"),
+}
+        results.fill("<committed> [operation is|operations are] committed");
+        results.fill_if_any("recoveries", "<recoveries> [time|times], a replica recovers its state from the others, in up to <recovery_time>");
+        results.finish()
     }
 
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {

@@ -5,6 +5,8 @@ pub mod election;
 pub(crate) mod erased;
 pub mod monitor;
 pub mod registration;
+pub(crate) mod results;
 pub mod units;
+pub(crate) mod words;
 mod workload;
 pub(crate) mod world_ref;

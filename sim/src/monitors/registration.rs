@@ -160,6 +160,15 @@ pub trait Registration: Send + Sync + 'static {
         vec![]
     }
 
+    /// The main result of a finished run, which its report prints after `Result`: a few sentences without their final periods,
+    /// such as `n5 is elected with 19 messages`. They must be true under any faults, also if a violation has ended the run early.
+    fn describe_outcome(
+        _world: WorldRef<'_, Self::Node>,
+        _notes: &[NoteEntry<ProtocolOf<Self>>],
+    ) -> Vec<String> {
+        vec![]
+    }
+
     /// Orrery does not call it: the [units](Base::units) of a base say who waits.
     #[doc(hidden)]
     fn waits(
@@ -180,8 +189,8 @@ pub trait Registration: Send + Sync + 'static {
         vec![]
     }
 
-    /// Whether [`Registration::statistics`] uses this note. Other notes are not kept, which saves memory, because most
-    /// notes accompany single operations.
+    /// Whether [`Registration::statistics`] or [`Registration::describe_outcome`] uses this note. Other notes are not kept,
+    /// which saves memory, because most notes accompany single operations.
     fn is_measured(_note: &<ProtocolOf<Self> as Protocol>::Note) -> bool {
         true
     }

@@ -4,6 +4,8 @@
 //! **Sources:** D. Anderson, "BOINC", GRID 2004; L. Sarmenta, "Sabotage-Tolerance Mechanisms for Volunteer Computing
 //! Systems", 2001. All wrong results of a unit are equal, which is the worst case for voting.
 
+use orrery_sim::internal::{Results, counted, of_count};
+
 use super::COORDINATOR as SERVER;
 use crate::prelude::*;
 
@@ -157,6 +159,20 @@ impl Registration for Voting {
         let wrong = decisions.filter(|Decision(unit, value)| *value != square(*unit)).count();
         let copies = sent(world, &["Compute"]).and_then(|copies| copies.try_into().ok());
         vec![ratio(wrong, units), copies.and_then(|copies| ratio(copies, units))]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Host>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        let accepted = world.journal(SERVER).records().len();
+        let units = counted(world.config(SERVER).units.into(), "unit");
+        results.add(format!("of {units}, {}", of_count(accepted, "[has|have] an accepted result")));
+        results.fill_or(
+            "accepted_wrong",
+            "<accepted_wrong%> of the accepted results are wrong",
+            "no accepted result is wrong",
+        );
+        results.fill("the server sends <copies> [copy|copies] per accepted unit");
+        results.finish()
     }
 }
 

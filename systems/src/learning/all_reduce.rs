@@ -5,6 +5,8 @@
 //! A gradient has one chunk for each of the p workers. In each step, a worker passes one chunk to its successor. The
 //! first p − 1 steps add the chunks (reduce-scatter), and the next p − 1 distribute the sums (all-gather).
 
+use orrery_sim::internal::{Results, of_nodes};
+
 use crate::prelude::*;
 use std::ops::Range;
 
@@ -129,6 +131,28 @@ impl Registration for AllReduce {
             ratio(sent, workers().map(|worker| worker.values.len()).sum()),
             notes.last().filter(|_| is_done).and_then(|last| last.time.as_nanos().try_into().ok()),
         ]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Worker>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        results.fill("all workers have the sum after <steps> [step|steps] and <completion>");
+        let (done, waiting): (Vec<_>, Vec<_>) =
+            world.up().partition(|(_, worker)| worker.is_done());
+        if results.value("completion").is_none() {
+            let waiting: Vec<NodeId> = waiting.iter().map(|(id, _)| *id).collect();
+            if !waiting.is_empty() {
+                results.add(format!(
+                    "the ring is not finished: {}",
+                    of_nodes(&waiting, "[lacks|lack] the sum")
+                ));
+            } else if !done.is_empty() {
+                results.add("all running workers have the sum");
+            } else {
+                results.add("no worker is running");
+            }
+        }
+        results.fill("on average, a worker sends <traffic> [time|times] the size of its gradient");
+        results.finish()
     }
 }
 

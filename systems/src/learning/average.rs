@@ -4,6 +4,8 @@
 //! AISTATS 2017, algorithm 1.
 #![doc = include_str!("details.md")]
 
+use orrery_sim::internal::Results;
+
 use super::RETRY;
 use super::learner::Learner;
 use super::regression::{Examples, Loss, Model};
@@ -283,6 +285,27 @@ impl Registration for FederatedAveraging {
         all.push(server.and_then(|it| ratio(it.done.reports, it.done.round)));
         all.push(sent(world, &["Upload"]));
         all
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Learner>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        if results.value("rounds").is_none() {
+            results.add("training is not finished");
+        } else if results.value("fixed_point").is_some() {
+            results.fill("training converges after <rounds> [round|rounds], with the intercept <fixed_point>");
+        } else {
+            results.fill("training ends after <rounds> [round|rounds]");
+        }
+        results.fill(
+            "the model's loss is <loss>, against <central_loss> on one machine with all data",
+        );
+        results.fill("on average, <reports> [client reports|clients report] in time for a round");
+        results.fill_or(
+            "uploads",
+            "raw data leaves the clients in <uploads> [message|messages]",
+            "no raw data leaves a client",
+        );
+        results.finish()
     }
 }
 

@@ -11,6 +11,7 @@ mod chain;
 mod events;
 mod invariants;
 mod miner;
+mod outcome;
 mod parameters;
 
 use crate::prelude::*;
@@ -117,5 +118,9 @@ impl Registration for Ledger {
             deepest.try_into().ok(),
             Some(reversed),
         ]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Miner>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        outcome::describe(world, notes)
     }
 }

@@ -51,7 +51,7 @@ pub struct Parameters {
     /// The mining strategy of `n1`.
     pub(super) strategy: Strategy,
     /// The attacker's share of the mining power. Honest miners have equal parts of the rest.
-    share: Probability,
+    pub(super) share: Probability,
     /// The probability that an honest miner prefers the attacker's block in a tie.
     pub(super) reach: Probability,
 }

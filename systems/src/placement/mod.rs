@@ -11,6 +11,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use orrery_protocols::kit::only_delays;
+use orrery_sim::internal::{Results, number};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{Bug, Millionths, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
@@ -105,6 +106,22 @@ impl Registration for Placement {
 
     fn statistics(world: WorldRef<'_, Host>, _notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
         measure(world).map_or_else(|| vec![None; 4], Vec::from)
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Host>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        if results.value("moved").is_none() {
+            results.add(
+                "the keys have not settled on running servers, so their spread is not measured",
+            );
+        }
+        let joiner = NodeId(world.node_count());
+        results.fill(&format!(
+            "when {joiner} joins, <moved%> of the keys move; its fair share is {}%",
+            number(100, world.node_count().saturating_sub(1).into())
+        ));
+        results.fill("before that, the fullest server has <peak> [time|times] the mean load, and the standard deviation is <spread%> of the mean");
+        results.finish()
     }
 
     fn fault_model(_parameters: &Parameters, nodes: u32) -> FaultModel {

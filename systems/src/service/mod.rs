@@ -34,6 +34,7 @@ mod keys;
 mod meter;
 mod node;
 mod offload;
+mod outcome;
 mod policy;
 mod popularity;
 mod replayer;
@@ -122,6 +123,10 @@ impl Registration for Service {
 
     fn statistics(world: World<'_>, _notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
         statistics::measure(world)
+    }
+
+    fn describe_outcome(world: World<'_>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        outcome::describe(world, notes)
     }
 
     fn parts(parameters: &Parameters) -> Vec<(String, u32)> {

@@ -65,7 +65,7 @@ pub(super) fn measure(world: World<'_>) -> Vec<Option<i64>> {
     values.map(|value| i64::try_from(value?).ok()).collect()
 }
 
-fn has(world: World<'_>, kind: Kind) -> bool {
+pub(super) fn has(world: World<'_>, kind: Kind) -> bool {
     NodeId::all(world.node_count()).any(|id| world.config(id).0.address.kind == kind)
 }
 

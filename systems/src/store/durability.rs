@@ -13,6 +13,7 @@ use orrery_protocols::bug;
 use orrery_protocols::figure::listed;
 use orrery_protocols::kit::{Facts, Invariant};
 use orrery_sim::figure::{Combine, Tone};
+use orrery_sim::internal::{of_count, seconds};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Duration, Law, Millionths, Monitor, Node, NodeId, Probability, Protocol,
@@ -267,6 +268,29 @@ impl Registration for Durability {
 
     fn statistics(_: WorldRef<'_, Machine>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
         vec![notes.first().and_then(|lost| lost.time.as_nanos().try_into().ok())]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Machine>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        match notes.first() {
+            Some(NoteEntry { time, note: Note::Lost(failures), .. }) => vec![format!(
+                "the last copy of the data is lost at {}, after {}",
+                seconds(*time),
+                of_count(*failures as usize, "disk [failure|failures]")
+            )],
+            _ => {
+                let master = world.up().find(|(_, machine)| machine.is_master);
+                let Some((_, master)) = master else {
+                    return vec![
+                        "the master is down, so nobody counts or repairs the copies".into(),
+                    ];
+                };
+                vec![format!(
+                    "the data survives {}; the master counts {} at the end",
+                    of_count(master.failures as usize, "disk [failure|failures]"),
+                    of_count(master.copies, "[copy|copies]")
+                )]
+            }
+        }
     }
 }
 

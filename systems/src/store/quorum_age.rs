@@ -13,6 +13,7 @@ use orrery_protocols::bug;
 use orrery_protocols::figure::listed;
 use orrery_protocols::kit::{Facts, Invariant, only_delays};
 use orrery_sim::figure::{Cell, Combine, Tone};
+use orrery_sim::internal::{Results, counted, of_count};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Monitor, Node, NodeId, Protocol, Registration, Sketch, Start, Step, Vocabulary,
@@ -226,6 +227,26 @@ impl Registration for QuorumAge {
 
     fn statistics(world: WorldRef<'_, Replica>, _: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
         vec![world.node(CLIENT).and_then(|it| ratio_down(it.stale as usize, it.reads as usize))]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Replica>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let Some(client) = world.node(CLIENT) else {
+            return vec!["the client is down, and its counts are lost".into()];
+        };
+        let mut results = Results::of::<Self>(world, notes);
+        let Parameters { reads, writes, age, .. } = client.parameters;
+        let missed = if age == 1 {
+            "the last write".into()
+        } else {
+            format!("all of the last {age} writes")
+        };
+        results.add(format!(
+            "of {} with R = {reads} and W = {writes}, {}, missing {missed}",
+            counted(client.reads.into(), "read"),
+            of_count(client.stale as usize, "[is|are] stale")
+        ));
+        results.fill_if_any("stale", "that is <stale%>");
+        results.finish()
     }
 }
 

@@ -388,6 +388,9 @@ impl Telling<'_> {
 
 /// Prints the answers and the cost. The word of each answer has a colour.
 fn answers(page: &Page, width: usize, output: &mut Output) -> io::Result<()> {
+    for row in page.result_rows(width) {
+        output.line(row)?;
+    }
     for answer in &page.answers {
         let tone = match (answer.question, answer.answer) {
             (_, Answer::Yes) => Tone::Good,

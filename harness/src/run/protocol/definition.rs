@@ -163,6 +163,14 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
     ) -> Vec<Option<i64>> {
         vec![]
     }
+    /// As [`Registration::describe_outcome`].
+    fn describe_outcome(
+        &self,
+        _world: WorldRef<'_, N>,
+        _notes: &mut dyn Iterator<Item = NoteEntry<N::Protocol>>,
+    ) -> Vec<String> {
+        vec![]
+    }
     /// As [`Registration::BASE`].
     #[doc(hidden)]
     fn base(&self) -> Option<&'static Base> {
@@ -416,6 +424,13 @@ impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
         }
         R::statistics(world, &notes.collect::<Vec<_>>())
     }
+    fn describe_outcome(
+        &self,
+        world: WorldRef<'_, R::Node>,
+        notes: &mut dyn Iterator<Item = NoteEntry<<R::Node as Node>::Protocol>>,
+    ) -> Vec<String> {
+        R::describe_outcome(world, &notes.collect::<Vec<_>>())
+    }
     fn is_measured(&self, note: &<<R::Node as Node>::Protocol as Protocol>::Note) -> bool {
         R::is_measured(note)
     }
@@ -552,6 +567,13 @@ impl<N: Testable> Definition for AnyDefinition<N> {
         notes: &mut dyn Iterator<Item = NoteEntry<AnyProtocol>>,
     ) -> Vec<Option<i64>> {
         self.0.measure(world.known(), &mut notes.map(|entry| erased::note(&entry)))
+    }
+    fn describe_outcome(
+        &self,
+        world: WorldRef<'_, AnyNode>,
+        notes: &mut dyn Iterator<Item = NoteEntry<AnyProtocol>>,
+    ) -> Vec<String> {
+        self.0.describe_outcome(world.known(), &mut notes.map(|entry| erased::note(&entry)))
     }
     fn is_measured(&self, note: &AnyData) -> bool {
         self.0.is_measured(note.get())

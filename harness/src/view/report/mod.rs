@@ -29,6 +29,7 @@ pub mod progress;
 mod recovery;
 mod replies;
 mod requests;
+mod results;
 mod round_trips;
 mod rows;
 pub(crate) mod select;
@@ -82,6 +83,8 @@ pub struct Narrative {
 pub struct Page {
     /// The lines of the story, wrapped.
     pub story: Vec<(Tone, String)>,
+    /// The sentences about the main result; empty if the protocol has none.
+    pub result: String,
     /// Safety comes first. After a violation, it is the only one.
     pub answers: Vec<Explained>,
     /// The sentence about messages.
@@ -121,6 +124,11 @@ impl Explained {
 }
 
 impl Page {
+    /// The rows about the main result in a report of this width.
+    pub fn result_rows(&self, width: usize) -> Vec<String> {
+        if self.result.is_empty() { vec![] } else { labelled("Result", &self.result, width) }
+    }
+
     /// The rows about the cost in a report of this width.
     pub fn cost_rows(&self, width: usize) -> Vec<String> {
         labelled("Cost", &self.cost, width)
@@ -250,8 +258,10 @@ impl Narrative {
         let run = self.run(report);
         let units = run.units();
         let (answers, decisions) = run.answers(&units, report, properties);
-        let mut page = Page { story: vec![], answers, cost: run.cost(report) };
+        let mut page =
+            Page { story: vec![], result: run.result(), answers, cost: run.cost(report) };
         let below: usize = page.answers.iter().map(|it| it.rows(width).len()).sum();
+        let below = below + page.result_rows(width).len();
         let room = rows.saturating_sub(below + page.cost_rows(width).len());
         page.story = run.rows(&select::lines(&run, &units, &decisions, (width, room)), width);
         page

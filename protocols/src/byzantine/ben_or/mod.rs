@@ -9,6 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::internal::{Results, nodes_by, of_count, of_nodes};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{Bug, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
 
@@ -157,6 +158,43 @@ impl Registration for BenOr {
             Note::Decided { round, .. } => round.try_into().ok(),
             Note::Flipped { .. } => None,
         })]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        let (traitors, loyal): (Vec<NodeId>, Vec<NodeId>) =
+            NodeId::all(world.node_count()).partition(|id| world.config(*id).is_traitor);
+        if !traitors.is_empty() {
+            results.add(super::describe_traitors(&traitors));
+        }
+        let inputs = nodes_by(loyal.iter().map(|id| (*id, world.config(*id).input)));
+        let inputs: Vec<String> = inputs
+            .iter()
+            .map(|(input, nodes)| of_nodes(nodes, &format!("[begins|begin] with {input}")))
+            .collect();
+        results.add(inputs.join("; "));
+        let mut undecided: Vec<NodeId> =
+            loyal.into_iter().filter(|id| world.node(*id).is_some()).collect();
+        let mut decisions = vec![];
+        let mut flips = 0;
+        for entry in notes {
+            match entry.note {
+                Note::Decided { value, .. } => {
+                    decisions.push((entry.node, value));
+                    undecided.retain(|id| *id != entry.node);
+                }
+                Note::Flipped { .. } => flips += 1,
+            }
+        }
+        for (value, nodes) in nodes_by(decisions) {
+            results.add(of_nodes(&nodes, &format!("[decides|decide] {value}")));
+        }
+        if !undecided.is_empty() {
+            results.add(of_nodes(&undecided, "[has|have] not decided"));
+        }
+        results.fill("the first decision comes in round <rounds>");
+        results.add(of_count(flips, "[coin is|coins are] flipped"));
+        results.finish()
     }
 
     fn fault_model(parameters: &Parameters, nodes: u32) -> FaultModel {

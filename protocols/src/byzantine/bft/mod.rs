@@ -26,6 +26,7 @@ use strum::VariantNames;
 
 use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
+use orrery_sim::internal::Results;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
 
@@ -226,6 +227,34 @@ impl Registration for Bft {
         let per_request = (messages * 1_000).checked_div(counters.completed);
         let time = took.values().sum::<u64>().checked_div(took.len() as u64);
         [per_request, time, Some(highest)].map(|value| value.map(u64::cast_signed)).to_vec()
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Replica>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        let config = world.config(NodeId(1));
+        let traitors: Vec<NodeId> =
+            NodeId::all(config.nodes).filter(|id| world.config(*id).is_traitor).collect();
+        let conduct = match config.parameters.lies {
+            _ if traitors.is_empty() => "",
+            Lies::Equivocate => ", with different messages for different replicas",
+            Lies::Forget => ", hiding what was prepared",
+            Lies::Silent => ", sending nothing",
+            Lies::Any => ", lying at random",
+        };
+        results.add(super::describe_traitors(&traitors) + conduct);
+        results.add(format!("a quorum is {} of {} replicas", config.quorum(), config.nodes));
+        results.fill("a request costs <messages_per_request> [message|messages] between replicas");
+        match config.parameters.algorithm {
+            Algorithm::Pbft => results.fill_or(
+                "view",
+                "the loyal replicas reach view <view>",
+                "no other view begins",
+            ),
+            Algorithm::Hotstuff => {
+                results.fill_if_any("view", "the leader rotates with each view, up to view <view>")
+            }
+        }
+        results.finish()
     }
 
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {

@@ -11,6 +11,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::internal::{counted, nodes_by, of_count, of_nodes};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
@@ -241,6 +242,47 @@ impl Registration for Generals {
     fn statistics(_world: WorldRef<'_, General>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
         let last = notes.iter().rfind(|entry| matches!(entry.note, Note::Decided { .. }));
         vec![last.map(|entry| entry.time.as_nanos().cast_signed())]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, General>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let config = world.config(COMMANDER);
+        let mut sentences = vec![super::describe_traitors(&config.traitors)];
+        let is_loyal_lieutenant = |id: &NodeId| *id != COMMANDER && !config.traitors.contains(id);
+        let mut undecided: Vec<NodeId> =
+            world.up().map(|(id, _)| id).filter(is_loyal_lieutenant).collect();
+        let mut decisions = vec![];
+        let mut rejected = 0;
+        for entry in notes {
+            match entry.note {
+                Note::Ordered { order } => sentences
+                    .push(format!("the loyal commander {COMMANDER} gives the order to {order}")),
+                Note::Decided { order } => {
+                    decisions.push((entry.node, order));
+                    undecided.retain(|id| *id != entry.node);
+                }
+                Note::Rejected { .. } => rejected += 1,
+            }
+        }
+        if config.traitors.contains(&COMMANDER) {
+            sentences.push(format!(
+                "{COMMANDER} is the commander, so the loyal lieutenants only have to agree"
+            ));
+        }
+        for (order, nodes) in nodes_by(decisions) {
+            sentences.push(of_nodes(&nodes, &format!("[decides|decide] to {order}")));
+        }
+        if !undecided.is_empty() {
+            sentences.push(of_nodes(&undecided, "[has|have] not decided"));
+        }
+        if rejected > 0 {
+            sentences.push(of_count(rejected, "signed [order is|orders are] rejected"));
+        }
+        let messages = counted(world.counters().total().sent, "message");
+        sentences.push(format!(
+            "the algorithm has {}, and sends {messages}",
+            counted(config.rounds as u64, "round")
+        ));
+        sentences
     }
 
     fn entries(_parameters: &Parameters, _nodes: u32) -> Vec<NodeId> {

@@ -19,6 +19,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::internal::{counted, of_count};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
@@ -484,6 +485,43 @@ impl Registration for AtLeastOnce {
         }
         let per_message = |sum: u64| mean(u128::from(sum), sender.config.messages, SCALE);
         [sender.sends, receiver.deliveries, sender.acknowledged].map(per_message).to_vec()
+    }
+
+    fn describe_outcome(
+        world: WorldRef<'_, Party>,
+        notes: &[NoteEntry<AtLeastOnce>],
+    ) -> Vec<String> {
+        let mut sentences = vec![];
+        match sender(world) {
+            Some(sender) => sentences.push(format!(
+                "the sender transmits {}, and {}",
+                counted(sender.sends, "[copy|copies]"),
+                of_count(sender.acknowledged as usize, "[message is|messages are] acknowledged")
+            )),
+            None => sentences.push("the sender is down".into()),
+        }
+        let given_up =
+            notes.iter().filter(|entry| matches!(entry.note, Note::GaveUp { .. })).count();
+        if given_up > 0 {
+            sentences.push(of_count(given_up, "[message is|messages are] given up"));
+        }
+        match receiver(world) {
+            Some(receiver) => {
+                sentences.push(format!(
+                    "the receiver delivers {}",
+                    counted(receiver.deliveries, "[copy|copies]")
+                ));
+                // Messages are numbered from 1, so at most `last` of the deliveries differ.
+                let duplicates = receiver.deliveries.saturating_sub(receiver.last);
+                if duplicates > 0 {
+                    let duplicates =
+                        of_count(duplicates as usize, "of them [is a duplicate|are duplicates]");
+                    sentences.push(format!("at least {duplicates}"));
+                }
+            }
+            None => sentences.push("the receiver is down".into()),
+        }
+        sentences
     }
 
     /// All faults of messages and clocks, and slow or paused nodes. There is no journal, so a crash would lose

@@ -19,6 +19,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::internal::{Results, of_count};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
@@ -285,6 +286,17 @@ impl Registration for CommitWait {
             }
         }
         vec![mean(u128::from(waited), count, 1)]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        let commits =
+            notes.iter().filter(|entry| matches!(entry.note, Note::Committed { .. })).count();
+        results.add(of_count(commits, "[transaction commits|transactions commit]"));
+        results.fill(
+            "the commit wait, which outlasts the uncertainty of the clock, takes <wait> on average",
+        );
+        results.finish()
     }
 
     /// Clocks within their bounds, and all faults that do not lose the message which starts the next transaction.

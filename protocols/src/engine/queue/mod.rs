@@ -21,6 +21,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::internal::Results;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Difficulty, Duration, Labelled, Law, LocalTime, Monitor, Node, NodeId,
@@ -537,6 +538,18 @@ impl Registration for Queue {
             i64::try_from(measures.area).ok(),
             i64::try_from(measures.sojourn_of_all).ok(),
         ]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Station>, notes: &[NoteEntry<Queue>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        if results.value("wait").is_none() {
+            results.add("the dispatcher has measured no job after the warm-up");
+        }
+        results.fill(
+            "on average, a job waits <wait> for a server, and is done <sojourn> after its arrival",
+        );
+        results.fill("the system holds <in_system> [job|jobs] on average");
+        results.finish()
     }
 
     /// None, because the results are only known for a system without faults.

@@ -20,6 +20,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::internal::{Results, counted, of_count};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
@@ -350,6 +351,24 @@ impl Registration for QuorumWait {
             Some(Member::Coordinator(it)) => vec![mean(it.waited, it.done, 1)],
             Some(Member::Replica(_)) | None => vec![],
         }
+    }
+
+    fn describe_outcome(
+        world: WorldRef<'_, Member>,
+        notes: &[NoteEntry<QuorumWait>],
+    ) -> Vec<String> {
+        let Some(Member::Coordinator(coordinator)) = world.node(COORDINATOR) else {
+            return vec!["the coordinator is down, and its measurements are lost".into()];
+        };
+        let mut results = Results::of::<Self>(world, notes);
+        let Parameters { quorum, rounds, .. } = coordinator.config;
+        results.add(format!(
+            "of {}, {} a quorum of {quorum}",
+            counted(rounds, "round"),
+            of_count(coordinator.done as usize, "[gets|get]")
+        ));
+        results.fill("the wait for a quorum takes <wait> on average");
+        results.finish()
     }
 
     /// Late, duplicated and lost answers, as long as a quorum answers.

@@ -17,6 +17,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::internal::{counted, of_count, of_mean};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Difficulty, Labelled, Monitor, Node, NodeId, Probability, Protocol, Registration,
@@ -327,6 +328,25 @@ impl Registration for RetryLayers {
             return vec![];
         }
         [last.calls, top.succeeded].map(|sum| mean(u128::from(sum), top.done, SCALE)).to_vec()
+    }
+
+    fn describe_outcome(
+        world: WorldRef<'_, Layer>,
+        _notes: &[NoteEntry<RetryLayers>],
+    ) -> Vec<String> {
+        let (Some(top), Some(last)) = (world.node(TOP), world.node(NodeId(world.node_count())))
+        else {
+            return vec!["the first or the last layer is down, and its counts are lost".into()];
+        };
+        if top.done == 0 {
+            return vec!["no request has ended".into()];
+        }
+        let calls = of_mean(last.calls, top.done, "[call|calls]");
+        let ended = counted(top.done, "finished request");
+        vec![
+            format!("with the retries of all layers, the last one gets {calls} per request"),
+            format!("of {ended}, {}", of_count(top.succeeded as usize, "[succeeds|succeed]")),
+        ]
     }
 
     /// None, because the results are only known if nothing but the last node fails.

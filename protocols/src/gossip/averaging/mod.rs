@@ -27,6 +27,7 @@ mod bugs;
 mod figure;
 mod invariants;
 mod message;
+mod outcome;
 mod parameters;
 mod registration;
 mod site;

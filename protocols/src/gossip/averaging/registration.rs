@@ -100,6 +100,10 @@ impl Registration for Averaging {
         ]
     }
 
+    fn describe_outcome(world: WorldRef<'_, Site>, notes: &[NoteEntry<Averaging>]) -> Vec<String> {
+        super::outcome::describe(world, notes)
+    }
+
     fn fault_model(_parameters: &Parameters, _nodes: u32) -> FaultModel {
         FaultModel {
             families: FAMILIES.to_vec(),

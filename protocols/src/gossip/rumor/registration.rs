@@ -2,6 +2,7 @@
 
 use strum::VariantNames;
 
+use orrery_sim::internal::{Results, counted, of_count};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
@@ -104,6 +105,27 @@ impl Registration for Rumor {
 
     fn statistics(world: WorldRef<'_, Site>, _notes: &[NoteEntry<Rumor>]) -> Vec<Option<i64>> {
         Tally::of(world).statistics()
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Site>, notes: &[NoteEntry<Rumor>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        let tally = Tally::of(world);
+        let sites = counted(tally.sites, "site");
+        let reached = format!(
+            "of {sites}, {}",
+            of_count(tally.reached as usize, "[has|have] the update at the end")
+        );
+        if tally.reached > 0 {
+            results.add(format!("{reached}; the last one gets it in cycle {}", tally.last));
+        } else {
+            results.add("no running site has the update");
+        }
+        results.fill_if_any("residue", "the residue is <residue%>");
+        if tally.infective > 0 {
+            results.add(of_count(tally.infective as usize, "[is|are] still spreading it"));
+        }
+        results.fill("the update is sent <traffic> [time|times] per site");
+        results.finish()
     }
 
     fn fault_model(_parameters: &Parameters, nodes: u32) -> FaultModel {

@@ -8,6 +8,8 @@
 mod master;
 mod worker;
 
+use orrery_sim::internal::{Results, listed};
+
 use super::COORDINATOR as MASTER;
 use crate::prelude::*;
 use master::Master;
@@ -271,6 +273,30 @@ impl Registration for MapReduce {
             count(|note| matches!(note, Note::Backup { .. })),
             count(|note| matches!(note, Note::Rerun { .. })),
         ]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Machine>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        if results.value("makespan").is_none() {
+            results.add("the job is not finished");
+        }
+        results.fill("the job is finished after <makespan>");
+        let mut lost = vec![];
+        for entry in notes {
+            if let Note::Lost { worker } = entry.note {
+                lost.push(worker);
+            }
+        }
+        if !lost.is_empty() {
+            results.add(format!("the master gives up on {}", listed(&lost)));
+        }
+        results.fill_or(
+    "reruns",
+    "<reruns> finished map [task loses its output and has|tasks lose their output and have] to run again",
+    "no finished task has to run again",
+);
+        results.fill_if_any("backup_tasks", "<backup_tasks> [backup copy of a running task is|backup copies of running tasks are] started");
+        results.finish()
     }
 }
 

@@ -10,6 +10,8 @@
 mod assertions;
 mod nodes;
 
+use orrery_sim::internal::{Results, counted, of_count};
+
 use orrery_protocols::assertion::assertion;
 
 use super::COORDINATOR as QUEUE;
@@ -121,6 +123,31 @@ impl Registration for WorkQueue {
         let parked = queue.jobs.iter().filter(|job| job.state == State::Parked).count();
         let jobs = queue.jobs.len();
         vec![ratio(leases, jobs), ratio(parked, jobs), notes.len().try_into().ok()]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        if let Some(Member::Queue(queue)) = world.node(QUEUE) {
+            let in_state = |state| queue.jobs.iter().filter(|job| job.state == state).count();
+            let jobs = counted(queue.jobs.len() as u64, "job");
+            results.add(format!("of {jobs}, {}", of_count(in_state(State::Done), "[is|are] done")));
+            let repeated = queue.jobs.iter().filter(|job| job.token > 1).count();
+            results.add(of_count(repeated, "[is|are] delivered more than once"));
+            if results.is_positive("parked") {
+                results.add(of_count(
+                    in_state(State::Parked),
+                    "[is parked as a dead letter|are parked as dead letters]",
+                ));
+            }
+        } else {
+            results.add("the queue is down");
+        }
+        results.fill_or(
+            "fenced",
+            "the store refuses <fenced> [request|requests] with an old fencing token",
+            "the store sees no old fencing token",
+        );
+        results.finish()
     }
 }
 

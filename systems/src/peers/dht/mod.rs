@@ -205,6 +205,10 @@ impl Registration for Dht {
         statistics::measure(world, notes)
     }
 
+    fn describe_outcome(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        statistics::describe_outcome(world, notes)
+    }
+
     /// Chord needs a live node in every successor list, so few nodes may be down at a time.
     fn fault_model(_: &Parameters, nodes: u32) -> FaultModel {
         let families = Family::CRASH_RECOVERY.to_vec();

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use orrery_protocols::kit::time;
 use orrery_sim::WorldRef;
+use orrery_sim::internal::{Results, counted, of_nodes};
 use orrery_sim::registration::{NoteEntry, Statistic};
 
 use super::Dht;
@@ -48,4 +49,34 @@ pub(super) fn measure(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Dht>]) -> Ve
         ratio(copies.values().sum(), copies.len()),
         ratio(copies.values().filter(|count| **count == 0).count(), copies.len()),
     ]
+}
+
+/// The main result of a run: the cost of a look-up, the repairs of the tables, and the fate of the values.
+pub(super) fn describe_outcome(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Dht>]) -> Vec<String> {
+    let mut results = Results::of::<Dht>(world, notes);
+    if results.value("hops").is_none() {
+        results.add("no look-up is completed");
+    }
+    let nodes = counted(world.node_count().into(), "node");
+    results.fill(&format!(
+        "among {nodes}, a look-up takes <hops> [hop|hops] and <lookup_time> on average"
+    ));
+    let mut repairers = vec![];
+    let mut evicted = vec![];
+    for entry in notes {
+        match entry.note {
+            Note::Successor { .. } => repairers.push(entry.node),
+            Note::Evicted { peer } => evicted.push(peer),
+            _ => {}
+        }
+    }
+    if !repairers.is_empty() {
+        results.add(of_nodes(&repairers, "[takes|take] a new successor"));
+    }
+    if !evicted.is_empty() {
+        results.add(of_nodes(&evicted, "[is|are] evicted from a routing table"));
+    }
+    results.fill("<found%> of the gets find their value");
+    results.fill_or("lost", "<lost%> of the values are lost", "no value is lost");
+    results.finish()
 }

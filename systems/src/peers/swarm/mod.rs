@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use orrery_protocols::assertion::assertion;
 use orrery_protocols::kit::{Invariant, only_delays, require, time};
+use orrery_sim::internal::{Results, of_nodes, seconds};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
@@ -208,6 +209,34 @@ impl Registration for Swarm {
             mean(true, unit),
             mean(true, BILLION).zip(mean(false, BILLION)).map(|(rider, sharer)| rider - sharer),
         ]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        let lacking: Vec<NodeId> =
+            world.up().filter(|(_, peer)| !peer.is_complete()).map(|(id, _)| id).collect();
+        if !lacking.is_empty() {
+            results.add(of_nodes(&lacking, "still [lacks|lack] pieces of the file at the end"));
+        } else if world.up().next().is_none() {
+            results.add("no peer is running");
+        } else if let Some(last) = notes.last() {
+            results.add(format!(
+                "all running peers have the file; the last download ends at {}",
+                seconds(last.time)
+            ));
+        } else {
+            results.add("no peer downloads the file");
+        }
+        results.fill(
+            "that is <completion>, an upload time being what a peer needs to send the file once",
+        );
+        if results.value("completion").is_some() {
+            results.fill("no strategy needs less than <lower_bound>");
+        }
+        results.fill(
+            "on average, a free rider needs <rider_time>, and a peer that shares <sharer_time>",
+        );
+        results.finish()
     }
 
     fn fault_model(parameters: &Parameters, nodes: u32) -> FaultModel {

@@ -16,6 +16,7 @@ mod wire;
 
 use orrery_protocols::dynamo::{self, Dynamo, ring};
 use orrery_sim::client::Generator;
+use orrery_sim::internal::Results;
 use orrery_sim::registration::{FaultModel, Workload};
 
 use super::{SUCCEEDED, bugs, crash_recovery, kinds, succeeded};
@@ -173,6 +174,22 @@ impl Registration for Cassandra {
             }
         }
         vec![ratio(stale, reads), succeeded(world), Some(lost), Some(handoffs), Some(repairs)]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        results.fill_or(
+            "stale",
+            "<stale%> of the reads are stale, missing a write that was acknowledged earlier",
+            "no read is stale",
+        );
+        results.fill_or(
+    "lost",
+    "<lost> acknowledged [write is|writes are] lost to an earlier write with a higher timestamp",
+    "no write is lost to an earlier one",
+);
+        results.fill("replicas catch up on <handoffs> [version|versions] by hints, and on <read_repairs> by read repair");
+        results.finish()
     }
 
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {

@@ -25,6 +25,7 @@ use strum::VariantNames;
 
 use orrery_protocols::kit::{count, time};
 use orrery_sim::client::Generator;
+use orrery_sim::internal::Results;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{
@@ -221,6 +222,24 @@ impl Registration for Records {
             ratio_down(records.keys().filter(|key| is_gone(key)).count(), records.len()),
             succeeded(world),
         ]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        results.fill("<records> [record is|records are] acknowledged");
+        results.fill_if_any("hints", "stand-ins store <hints> [copy|copies] for silent owners");
+        results.fill_if_any("recopied", "repairs make <recopied> [copy|copies] per record");
+        results.fill_or(
+            "missing",
+            "<missing> [copy is|copies are] missing at the end",
+            "no copy is missing at the end",
+        );
+        results.fill_if_any("unreadable", "<unreadable%> of the records are on no running node");
+        results.fill_if_any(
+            "exported",
+            "<exported> [copy is stored outside its|copies are stored outside their] region",
+        );
+        results.finish()
     }
 
     /// `put` stores an unrestricted record, and the name of a region a restricted one. `get` and `get_eu` read them.

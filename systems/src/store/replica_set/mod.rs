@@ -12,6 +12,7 @@ use strum::VariantNames;
 use orrery_protocols::kit::count;
 use orrery_protocols::kv::{self, Command, Operation, Output, service};
 use orrery_sim::client::{Generator, HistoryKind};
+use orrery_sim::internal::Results;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, Protocol, Registration, Vocabulary, WorldRef};
 
@@ -154,6 +155,32 @@ impl Registration for ReplicaSet {
         }
         let values = [lost(world), rolled_back.try_into().ok(), Some((primaries - 1).max(0))];
         values.into_iter().chain(service::of_service(world)).collect()
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        let elections = notes.iter().filter_map(|entry| match entry.note {
+            Note::Group(oplog::Note::Elected { term }) => Some((term, entry.node)),
+            _ => None,
+        });
+        match elections.max() {
+            Some((term, primary)) => {
+                results.add(format!("the last primary is {primary}, elected in term {term}"))
+            }
+            None => results.add("no primary is elected"),
+        }
+        results.fill_or(
+            "rolled_back",
+            "members roll back <rolled_back> log [entry|entries]",
+            "nothing is rolled back",
+        );
+        results.fill_or(
+            "lost",
+            "<lost> acknowledged [write is|writes are] lost",
+            "no acknowledged write is lost",
+        );
+        results.fill("an update takes <update_latency> on average");
+        results.finish()
     }
 
     fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {

@@ -24,6 +24,7 @@ use serde::{Deserialize, Serialize};
 
 use orrery_protocols::kit::{Facts, Invariant, count, time};
 use orrery_sim::client::Generator;
+use orrery_sim::internal::{Results, of_count};
 use orrery_sim::ledger::Family;
 use orrery_sim::random::Draw;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
@@ -189,6 +190,23 @@ impl Registration for Shards {
             sum.checked_div(all.len() as u128)?.try_into().ok()
         };
         vec![waits.len().try_into().ok(), Some(aborts), mean(&waits), Some(moves), mean(&pauses)]
+    }
+
+    fn describe_outcome(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<String> {
+        let mut results = Results::of::<Self>(world, notes);
+        results.fill("<commits> read-write [transaction commits|transactions commit], and <aborts> [attempt is|attempts are] aborted");
+        let across_groups = notes
+            .iter()
+            .filter(|entry| matches!(entry.note, Note::Decided { groups, .. } if groups > 1))
+            .count();
+        results.add(of_count(
+            across_groups,
+            "[decision needs|decisions need] two-phase commit between groups",
+        ));
+        results.fill("from the choice of a timestamp to the answer, replication and the commit wait take <commit_wait> on average");
+        results.fill_if_any("moves", "<moves> [time|times], a shard moves to another group");
+        results.fill("a moving shard is frozen for <frozen> on average");
+        results.finish()
     }
 
     /// A `write` appends to one key, and reads or appends to two more. A `read` reads three keys.

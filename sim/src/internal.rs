@@ -1,0 +1,7 @@
+//! What only Orrery's other crates need. Nothing here is promised: it can change or go in any release.
+
+pub use crate::monitors::results::{Results, nodes_by};
+pub use crate::monitors::words::{
+    counted, grouped, inflected, listed, listed_clients, number, of_count, of_mean, of_nodes,
+    rough, seconds, span,
+};
