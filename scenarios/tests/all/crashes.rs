@@ -169,7 +169,7 @@ fn a_crash_silences_the_notes_that_it_makes_false() {
     for (name, node, event, claim) in [
         ("store/ring", 1, 50, "The other owners of its keys go on"),
         ("paxos/two-reports", 3, 3, "n1 and n3 are a majority"),
-        ("raft/stale-read", 1, 40, "goes on as leader"),
+        ("raft/stale-read", 1, 40, "still acts as the leader"),
         ("gossip/residue", 1, 30, "Nobody tells the rumor any more"),
         ("service/autoscale", 1, 50, "The load rises"),
     ] {

@@ -34,6 +34,7 @@ const DIGITS: usize = 8;
 /// The number of values of the last three digits.
 const CODES: usize = 1 << 12;
 /// The edits of built-in scenarios since their release: `SCENARIO | RELEASED TEXT | CORRECTED TEXT`, with `\n` for a line break.
+/// They are undone from the top, so an edit of a corrected text goes above the line of that correction.
 const CORRECTIONS: &str = include_str!("corrections.txt");
 
 /// A token that reproduces a run. It prints without characters that a shell would interpret.

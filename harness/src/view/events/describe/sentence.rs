@@ -2,6 +2,7 @@
 
 use orrery_sim::predicate::EventFacts;
 use orrery_sim::step::{Arrival, Event, Outcome};
+use orrery_sim::text::{joined, separated};
 use orrery_sim::{Labelled, Node, NodeId, Value, World};
 
 use crate::run::notation::words::Words;
@@ -41,7 +42,7 @@ pub(super) fn plain(value: &Value) -> String {
         Value::Variant(_, inner) if matches!(**inner, Value::Text(_) | Value::Int(_)) => {
             plain(inner)
         }
-        _ => value.to_string(),
+        _ => spoken(value),
     }
 }
 
@@ -51,8 +52,38 @@ pub(super) fn in_context(value: &Value, before: &str) -> String {
     match value {
         Value::Id(kind, _) if kind.eq_ignore_ascii_case(noun) => plain(value),
         Value::Variant(name, _) if *name == "Value" => plain(value),
-        Value::List(items) if matches!(items[..], [Value::Id("NodeId", _)]) => plain(&items[0]),
-        _ => value.to_string(),
+        _ => spoken(value),
+    }
+}
+
+/// Any value in words that can be read aloud: `n1, n2 and n5` for a list, `3 for n1 and 4 for n2` for a map, and
+/// `(round 2, proposer n1)` for a struct.
+fn spoken(value: &Value) -> String {
+    let enumerated = |items: Vec<String>| {
+        if items.is_empty() { "none".into() } else { joined(&items, "and") }
+    };
+    match value {
+        Value::Null => "none".into(),
+        Value::Bool(_) | Value::Int(_) | Value::Text(_) | Value::Id(..) => value.to_string(),
+        Value::List(items) => enumerated(items.iter().map(spoken).collect()),
+        Value::Map(pairs) => enumerated(
+            pairs
+                .iter()
+                .map(|(key, value)| format!("{} for {}", spoken(value), spoken(key)))
+                .collect(),
+        ),
+        Value::Struct(name, fields) if fields.is_empty() => (*name).into(),
+        Value::Struct(_, fields) => {
+            let fields = fields.iter().map(|(name, value)| {
+                format!("{} {}", name.replace('_', " "), in_context(value, name))
+            });
+            format!("({})", separated(fields, ", "))
+        }
+        Value::Variant(name, inner) => match &**inner {
+            Value::Null => (*name).into(),
+            Value::Struct(_, fields) if fields.is_empty() => (*name).into(),
+            inner => format!("{name} {}", spoken(inner)),
+        },
     }
 }
 
@@ -104,5 +135,33 @@ fn field(fact: &EventFacts<'_>, name: &str, show: &dyn Fn(&Value) -> String) -> 
             }
             Some(show(value))
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use serde::Serialize;
+
+    use super::*;
+
+    #[derive(Serialize)]
+    enum Command {
+        Stop,
+        Move { by_nodes: Vec<NodeId>, limit: Option<u8> },
+    }
+
+    #[test]
+    fn collections_and_structs_are_told_in_words() {
+        let nodes = [NodeId(5), NodeId(4), NodeId(1)];
+        assert_eq!(plain(&Value::of(&nodes)), "n5, n4 and n1");
+        assert_eq!(plain(&Value::of(&nodes[..1])), "n5");
+        assert_eq!(plain(&Value::of(&nodes[..0])), "none");
+        let counts = BTreeMap::from([(NodeId(1), 3), (NodeId(2), 4)]);
+        assert_eq!(plain(&Value::of(&counts)), "3 for n1 and 4 for n2");
+        let commands =
+            [Command::Stop, Command::Move { by_nodes: nodes[..2].to_vec(), limit: None }];
+        assert_eq!(plain(&Value::of(&commands)), "Stop and Move (by nodes n5 and n4, limit none)");
     }
 }

@@ -9,6 +9,7 @@ mod english;
 mod events;
 mod faults;
 mod folds;
+mod results;
 mod scope;
 mod service;
 mod spreading;

@@ -1,0 +1,336 @@
+//! Each base reports a result, and the numbers and names in it are those of the raw events.
+
+use std::collections::BTreeSet;
+
+use orrery_harness::Case;
+use orrery_scenarios::{Catalogue, registry};
+use orrery_sim::Value;
+use proptest::test_runner::TestRunner;
+
+use super::events::{Fact, Run, int, text};
+use super::{WIDTH, draw};
+use crate::support::case;
+
+const BASES: &str = include_str!("../../../../bases/names.txt");
+
+/// Finds in the raw events the phrases that the result of a run must contain.
+type Expectation = fn(&Run) -> Vec<String>;
+
+const EXPECTATIONS: [(&str, Expectation); 16] = [
+    ("ricart-agrawala", entries),
+    ("raymond", entries),
+    ("bully", election),
+    ("causal-broadcast", held_back),
+    ("chandy-lamport", snapshot),
+    ("safra", termination),
+    ("chandy-misra-haas", deadlock),
+    ("generals", decisions),
+    ("ben-or", decisions),
+    ("craq", dirty_reads),
+    ("dynamo", stale_reads),
+    ("quorum-ring", stale_reads),
+    ("saga", compensations),
+    ("bitcoin", forks),
+    ("mapreduce", reruns),
+    ("chord", hops),
+];
+
+/// The sentences of the result, and the rows of the story.
+fn report(case: &Case) -> (String, Vec<String>) {
+    let subject = registry().get(&case.protocol).unwrap().clone();
+    let (report, properties, narrative) = subject.run_told(case, false).unwrap();
+    let Some(narrative) = narrative else { return (String::new(), vec![]) };
+    let page = narrative.page(&report, &properties, (WIDTH, 200));
+    (page.result, page.story.into_iter().map(|(_, row)| row).collect())
+}
+
+fn result(name: &str, options: &[&str]) -> String {
+    report(&case(name, options)).0
+}
+
+/// Whether `text` has `phrase`, with no further digit at either end. Capitals and the commas of numbers are ignored.
+fn says(text: &str, phrase: &str) -> bool {
+    let plain = |text: &str| text.to_lowercase().replace(',', "");
+    let text = plain(text);
+    let phrase = plain(phrase);
+    text.match_indices(&phrase).any(|(start, _)| {
+        let is_digit = |letter: char| letter.is_ascii_digit();
+        !text[..start].ends_with(is_digit) && !text[start + phrase.len()..].starts_with(is_digit)
+    })
+}
+
+/// Whether a text has the brackets of a Rust value or of an unfilled template.
+fn has_code(text: &str) -> bool {
+    text.contains(['{', '}', '[', ']', '|']) || text.contains("Some(")
+}
+
+fn notes<'a>(run: &'a Run, kind: &str) -> Vec<&'a Fact> {
+    run.notes.iter().filter(|note| note.kind() == kind).collect()
+}
+
+fn sent(run: &Run, kind: &str) -> usize {
+    run.messages.iter().filter(|message| message.kind == kind).count()
+}
+
+/// `1 probe`, `2 probes`.
+fn counted(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { " " } else { "s" }).trim_end().into()
+}
+
+/// A quotient below 1,000 with three digits, and without zeros at the end.
+fn mean(sum: usize, count: usize) -> String {
+    let decimals =
+        (0..9).find(|decimals| sum * 10_usize.pow(*decimals) / count >= 100).unwrap_or(9);
+    let unit = 10_usize.pow(decimals);
+    let rounded = (2 * sum * unit + count) / (2 * count);
+    let digits = format!("{}.{:02$}", rounded / unit, rounded % unit, decimals as usize);
+    digits.trim_end_matches('0').trim_end_matches('.').into()
+}
+
+fn time(run: &Run, note: &Fact) -> String {
+    let hundredths = run.events[note.event].time / 10_000_000;
+    format!("{}.{:02}s", hundredths / 100, hundredths % 100)
+}
+
+fn entries(run: &Run) -> Vec<String> {
+    match notes(run, "Entered").len() {
+        0 => vec!["no process enters".into()],
+        entries => vec![
+            format!("entered {}", counted(entries, "time")),
+            format!("with {} message", mean(run.messages.len(), entries)),
+        ],
+    }
+}
+
+/// A process of the bully algorithm has the number of its node as its id.
+fn election(run: &Run) -> Vec<String> {
+    let mut phrases = vec![
+        format!("send {} election message", sent(run, "Election")),
+        counted(sent(run, "Coordinator"), "announcement"),
+    ];
+    phrases.extend(run.finals.values().map(|process| match process.field("elected") {
+        Some(Value::Int(id)) => format!("elected n{id}"),
+        _ => "no leader".into(),
+    }));
+    phrases
+}
+
+fn held_back(run: &Run) -> Vec<String> {
+    let broadcasts = notes(run, "Broadcast").len();
+    if broadcasts == 0 {
+        return vec!["nothing is broadcast".into()];
+    }
+    let held_back = match notes(run, "HeldBack").len() {
+        0 => "no message is held back".into(),
+        count => format!("{}, a message is held back", counted(count, "time")),
+    };
+    vec![format!("{} cost", counted(broadcasts, "broadcast")), held_back]
+}
+
+fn snapshot(run: &Run) -> Vec<String> {
+    let outcome = match notes(run, "Collected").first() {
+        Some(note) => format!(
+            "complete at {}, with a total of {}: {} in the banks and {} in transit",
+            time(run, note),
+            int(&note.value, "total"),
+            int(&note.value, "balances"),
+            int(&note.value, "in_transit"),
+        ),
+        None => "no snapshot is completed".into(),
+    };
+    vec![outcome, counted(sent(run, "Marker"), "marker")]
+}
+
+fn termination(run: &Run) -> Vec<String> {
+    let outcome = match notes(run, "Terminated").last() {
+        Some(note) => format!("announces termination at {}", time(run, note)),
+        None => "termination is not announced".into(),
+    };
+    let work = format!("sends {}", counted(sent(run, "Work"), "message"));
+    vec![outcome, work, counted(sent(run, "Token"), "hop")]
+}
+
+fn deadlock(run: &Run) -> Vec<String> {
+    let outcome = match notes(run, "Deadlocked").first() {
+        Some(note) => format!("at {}", time(run, note)),
+        None => "nobody declares a deadlock".into(),
+    };
+    vec![outcome, counted(sent(run, "Probe"), "probe")]
+}
+
+/// The highest node of each decision ends its list. Generals decide on an order, and Ben-Or on a value.
+fn decisions(run: &Run) -> Vec<String> {
+    let decided = notes(run, "Decided");
+    let choice = |note: &Fact| match note.value.field("order") {
+        Some(order) => format!("to {order}"),
+        None => text(&note.value, "value"),
+    };
+    let phrases = decided.iter().map(|note| {
+        let alike = decided.iter().filter(|other| choice(other) == choice(note));
+        let nodes: BTreeSet<u32> = alike.map(|other| other.node).collect();
+        let verb = if nodes.len() == 1 { "decides" } else { "decide" };
+        format!("n{} {verb} {}", nodes.last().unwrap(), choice(note))
+    });
+    phrases.collect()
+}
+
+fn dirty_reads(run: &Run) -> Vec<String> {
+    let reads = notes(run, "AnsweredVersion");
+    let dirty = reads.iter().filter(|note| text(&note.value, "was_asked") == "true").count();
+    if reads.is_empty() {
+        return vec![];
+    }
+    vec![format!("of {}, {dirty} find", counted(reads.len(), "read"))]
+}
+
+/// The workloads have no deletions, so a version is current until it is overwritten.
+fn stale_reads(run: &Run) -> Vec<String> {
+    let versions = |note: &Fact, field: &str| -> Vec<String> {
+        let Some(Value::List(names)) = note.value.field(field) else { panic!("no {field}") };
+        names.iter().map(Value::to_string).collect()
+    };
+    let writes = notes(run, "Wrote");
+    let acknowledged = notes(run, "Acknowledged");
+    let beginnings = notes(run, "Reads");
+    let is_stale = |read: &&&Fact| {
+        let mut seen: BTreeSet<String> = versions(read, "found").into_iter().collect();
+        for write in writes.iter().rev() {
+            if seen.contains(&text(&write.value, "name")) {
+                seen.extend(versions(write, "over"));
+            }
+        }
+        let is_alike = |note: &Fact, field| text(&note.value, field) == text(&read.value, field);
+        let is_beginning = |note: &&&Fact| {
+            note.event <= read.event && note.node == read.node && is_alike(note, "id")
+        };
+        let began = beginnings.iter().rfind(is_beginning).unwrap().event;
+        acknowledged.iter().any(|write| {
+            write.event < began
+                && is_alike(write, "key")
+                && !seen.contains(&text(&write.value, "name"))
+        })
+    };
+    let reads = notes(run, "Read");
+    let stale = reads.iter().filter(is_stale).count();
+    let verb = if stale == 1 { "is" } else { "are" };
+    vec![format!("of {}, {stale} {verb} stale", counted(reads.len(), "read"))]
+}
+
+fn compensations(run: &Run) -> Vec<String> {
+    let ended = notes(run, "Ended");
+    let whole = ended.iter().filter(|note| text(&note.value, "is_whole") == "true").count();
+    vec![
+        counted(whole, "saga"),
+        format!("completed, and {} ", ended.len() - whole),
+        counted(notes(run, "MadeUp").len(), "step"),
+    ]
+}
+
+fn forks(run: &Run) -> Vec<String> {
+    let deepest = notes(run, "Reorganised").iter().map(|note| int(&note.value, "depth")).max();
+    let fork = match deepest {
+        Some(depth) => format!("a fork of {}", counted(depth as usize, "block")),
+        None => "no miner has to abandon a fork".into(),
+    };
+    let reversed = match notes(run, "Reversed").len() {
+        0 => "no confirmed payment is reversed".into(),
+        count => counted(count, "confirmed payment"),
+    };
+    vec![counted(notes(run, "Found").len(), "block"), fork, reversed]
+}
+
+fn reruns(run: &Run) -> Vec<String> {
+    let job =
+        if notes(run, "Finished").is_empty() { "is not finished" } else { "is finished after" };
+    let reruns = match notes(run, "Rerun").len() {
+        0 => "no finished task has to run again".into(),
+        count => counted(count, "finished map task"),
+    };
+    vec![job.into(), reruns]
+}
+
+fn hops(run: &Run) -> Vec<String> {
+    let found = notes(run, "Found");
+    if found.is_empty() {
+        return vec!["no look-up is completed".into()];
+    }
+    let hops = found.iter().map(|note| int(&note.value, "hops") as usize).sum();
+    vec![format!("takes {} hop", mean(hops, found.len()))]
+}
+
+#[test]
+fn the_numbers_of_a_result_are_those_of_the_run() {
+    for (name, expectation) in EXPECTATIONS {
+        let mut runner = TestRunner::deterministic();
+        let drawn = (0..crate::size(2, 30)).map(|_| draw(name, &mut runner));
+        for case in [case(name, &["duration=3s", "latency=1ms..200ms"])].into_iter().chain(drawn) {
+            let (result, _) = report(&case);
+            for phrase in expectation(&Run::of(&case)) {
+                assert!(
+                    says(&result, &phrase),
+                    "orrery replay {}\n{result}\nlacks: {phrase}",
+                    case.token
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn each_base_has_a_result_with_and_without_faults() {
+    let faults = ["faults.crash=n1@500ms", "faults.partition=n2@500ms..1500ms"];
+    for line in BASES.lines().filter(|line| !line.starts_with('#')) {
+        let (name, _) = line.split_once(" | ").unwrap();
+        let check = |options: &[&str]| {
+            let result = result(name, options);
+            let is_readable = !has_code(&result) && !result.contains(['<', '>']);
+            assert!(result.ends_with('.') && is_readable, "{name} {options:?}: {result}");
+        };
+        check(&["duration=2s"]);
+        for fault in &faults[..crate::size(1, faults.len())] {
+            check(&["duration=2s", fault]);
+        }
+    }
+}
+
+#[test]
+fn a_textbook_exercise_shows_its_point() {
+    let exercises: [(&str, &[&str], &str); 7] = [
+        ("ricart-agrawala", &["nodes=5"], "with 8 messages per entry"),
+        ("central-lock", &["faults.crash=n1@2s"], "n2, n3 and n4 still wait at the end"),
+        ("bully", &["faults.crash=leader@2s"], "n1..n4 have elected n4"),
+        ("chandy-lamport", &["nodes=3"], "6 markers are sent"),
+        ("bitcoin", &["faults.partition=2s..8s"], "1 confirmed payment is reversed"),
+        ("pbft", &["duration=1s", "traitors=1"], "n4 is a traitor"),
+        ("generals", &[], "n7 is a traitor"),
+    ];
+    for (name, options, point) in exercises {
+        let result = result(name, options);
+        assert!(says(&result, point), "{name}: {result}");
+    }
+}
+
+fn assert_has_no_rust_value(name: &str) {
+    let case = case(name, &[]);
+    if case.narration.iter().any(|narration| narration.say.contains('{')) {
+        let (result, story) = report(&case);
+        for row in story.iter().chain([&result]) {
+            assert!(!has_code(row), "{name}: {row}");
+        }
+    }
+}
+
+#[test]
+fn the_first_scenarios_print_no_rust_value() {
+    for name in ["raft/leader-crash", "dynamo/siblings", "clocks/session", "replication/abd"] {
+        assert_has_no_rust_value(name);
+    }
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn no_scenario_prints_a_rust_value() {
+    for name in Catalogue::builtin().names() {
+        assert_has_no_rust_value(name);
+    }
+}
