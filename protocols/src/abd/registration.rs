@@ -2,11 +2,11 @@
 
 use strum::VariantNames;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::base::Base;
 use orrery_sim::client::{Generator, HistoryKind};
-use orrery_sim::internal::{Results, of_mean};
+use orrery_sim::internal::{Results, of_count, of_mean};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Monitor, NodeId, Registration, Vocabulary, WorldRef};
@@ -105,6 +105,23 @@ impl Registration for Abd {
         let mut results = Results::of::<Self>(world, notes);
         results.fill("a read takes <read_time> on average");
         results.fill("a write takes <write_time> on average");
+        let mut propagated = BTreeSet::new();
+        let mut written_back = 0;
+        for entry in notes {
+            match entry.note {
+                Note::Propagated { operation, .. } => _ = propagated.insert(operation),
+                Note::Completed { operation, is_write: false, .. } => {
+                    written_back += usize::from(propagated.contains(&operation))
+                }
+                _ => {}
+            }
+        }
+        if written_back > 0 {
+            results.add(of_count(
+                written_back,
+                "[read writes its|reads write their] value back to a majority before answering",
+            ));
+        }
         let counters = world.counters();
         if counters.completed == 0 {
             results.add("no operation is completed");

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_sim::internal::{Results, counted, of_count, of_nodes};
+use orrery_sim::internal::{Results, of_count, of_nodes};
 use orrery_sim::registration::NoteEntry;
 use orrery_sim::{Duration, NodeId, SimTime, WorldRef};
 
@@ -36,18 +36,17 @@ pub(super) fn describe(
     deliveries.describe_missing(world, &mut results);
     let reason = match world.config(NodeId(1)).algorithm {
         Algorithm::BestEffort | Algorithm::Reliable => None,
-        Algorithm::Uniform => Some("until a majority has it"),
-        Algorithm::Fifo => Some("for an earlier one of its sender"),
-        Algorithm::Causal => Some("for one that may have caused it"),
-        Algorithm::Sequencer | Algorithm::Lamport | Algorithm::Isis => {
-            Some("until its turn in the total order")
-        }
+        Algorithm::Uniform => Some("until a majority has the message"),
+        Algorithm::Fifo => Some("for an earlier message of the same sender"),
+        Algorithm::Causal => Some("for a message that happened before"),
+        Algorithm::Sequencer | Algorithm::Lamport | Algorithm::Isis => Some("for the total order"),
     };
     match reason {
         Some(_) if deliveries.held_back == 0 => results.add("no message is held back"),
         Some(reason) => {
-            let times = counted(deliveries.held_back as u64, "time");
-            results.add(format!("{times}, a message is held back {reason}"));
+            let held_back =
+                of_count(deliveries.held_back, "[delivery is|deliveries are] held back");
+            results.add(format!("{held_back} {reason}"));
         }
         None => {}
     }
@@ -106,7 +105,10 @@ impl Deliveries {
             }
         }
         if partly_delivered > 0 {
-            let broadcasts = of_count(partly_delivered, "[is|are] delivered by some processes");
+            let broadcasts = of_count(
+                partly_delivered,
+                "[broadcast is|broadcasts are] delivered by some processes",
+            );
             let lacking = Vec::from_iter(lacking);
             results.add(format!(
                 "{broadcasts}, but {}",
@@ -114,7 +116,7 @@ impl Deliveries {
             ));
         }
         if undelivered > 0 {
-            results.add(of_count(undelivered, "[is|are] delivered by nobody"));
+            results.add(of_count(undelivered, "[broadcast is|broadcasts are] delivered by nobody"));
         }
         if partly_delivered + undelivered == 0 && world.up().next().is_some() {
             let rest = if under_way > 0 {

@@ -2,7 +2,7 @@
 
 use orrery_sim::internal::{counted, of_count, of_nodes, seconds};
 use orrery_sim::registration::NoteEntry;
-use orrery_sim::text::{and_more, beginning};
+use orrery_sim::text::{and_more, beginning, joined};
 use orrery_sim::{NodeId, WorldRef};
 
 use super::{Crdt, Kind, Note, Replica, Value};
@@ -75,6 +75,10 @@ fn describe_value(value: &Value) -> String {
     match value {
         Value::Number(number) => number.to_string(),
         Value::Elements(elements) if elements.is_empty() => "no element".into(),
+        Value::Elements(elements) if elements.len() <= MAX_NAMED => joined(
+            &elements.iter().map(|element| format!("`{element}`")).collect::<Vec<_>>(),
+            "and",
+        ),
         Value::Elements(elements) => {
             and_more(elements.iter().map(|element| format!("`{element}`")), MAX_NAMED)
         }

@@ -202,11 +202,14 @@ impl Registration for Dynamo {
         let Settings { n, r, w, .. } = *world.config(NodeId(1));
         let overlap = if r + w > n { "exceeds" } else { "does not exceed" };
         results.add(format!("R + W = {r} + {w} {overlap} N = {n}"));
-        results.add(format!(
-            "of {}, {}",
-            counted(reads as u64, "read"),
-            of_count(stale, "[is|are] stale, missing a write that was acknowledged earlier")
-        ));
+        let stale = match stale {
+            0 => "none is stale".into(),
+            _ => of_count(
+                stale,
+                "[is stale: it misses|are stale: they miss] a write that was acknowledged earlier",
+            ),
+        };
+        results.add(format!("of {}, {stale}", counted(reads as u64, "read")));
         if results.value("siblings") > Some(1) {
             results.fill("concurrent writes leave up to <siblings> siblings for a read");
         }

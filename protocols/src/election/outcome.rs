@@ -9,12 +9,16 @@ use super::process::{Note, Process};
 
 pub(super) fn describe(world: WorldRef<'_, Process>, notes: &[NoteEntry<Election>]) -> Vec<String> {
     let mut results = Results::of::<Election>(world, notes);
+    let mut beliefs = vec![];
     for (elected, nodes) in nodes_by(world.up().map(|(id, process)| (id, process.elected))) {
         let belief = match elected {
             Some(uid) => format!("[has|have] elected {}", leader(world, notes, uid)),
             None => "[knows|know] no leader".into(),
         };
-        results.add(format!("at the end, {}", of_nodes(&nodes, &belief)));
+        beliefs.push(of_nodes(&nodes, &belief));
+    }
+    if !beliefs.is_empty() {
+        results.add(format!("at the end, {}", beliefs.join("; ")));
     }
     let answers = if results.is_positive("answer_messages") {
         ", <answer_messages> [answer|answers]"
@@ -30,8 +34,10 @@ pub(super) fn describe(world: WorldRef<'_, Process>, notes: &[NoteEntry<Election
 /// The process that has won with this id.
 fn leader(world: WorldRef<'_, Process>, notes: &[NoteEntry<Election>], uid: u64) -> String {
     let victory = notes.iter().rfind(|entry| entry.note == Note::Elected { id: uid });
+    let is_highest = world.up().all(|(_, process)| process.uid <= uid);
     match victory.map(|entry| entry.node) {
         Some(id) if world.node(id).is_none() => format!("{id}, which is down"),
+        Some(id) if is_highest => format!("{id}, the running process with the highest id"),
         Some(id) => id.to_string(),
         None => format!("the id {uid}"),
     }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_sim::client::Generator;
-use orrery_sim::internal::{Results, seconds};
+use orrery_sim::internal::{Results, rough};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{
     Bug, Duration, DurationRange, Monitor, NodeId, Registration, Vocabulary, WorldRef,
@@ -162,10 +162,12 @@ impl Registration for FastPaxos {
         match first_learned {
             Some((time, vote)) => {
                 let kind = if vote.round.is_fast() { "fast" } else { "classic" };
+                let proposed =
+                    world.history().iter().next().map_or(time, |request| request.time.min(time));
                 results.add(format!(
-                    "`{}` is chosen in a {kind} round, and first learned at {}",
+                    "`{}` is chosen in a {kind} round, and learned {} after the first proposal",
                     vote.value,
-                    seconds(time)
+                    rough(time.since(proposed))
                 ));
             }
             None => results.add("no value is learned"),

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use orrery_sim::internal::{Results, of_nodes, seconds};
 use orrery_sim::registration::NoteEntry;
-use orrery_sim::{Duration, NodeId, WorldRef};
+use orrery_sim::{Duration, NodeId, SimTime, WorldRef};
 
 use super::Mutex;
 use super::process::{Note, Phase, Process};
@@ -13,7 +13,7 @@ pub(super) fn describe(world: WorldRef<'_, Process>, notes: &[NoteEntry<Mutex>])
     let mut results = Results::of::<Mutex>(world, notes);
     results.fill_or(
         "entries",
-        "the critical section is entered <entries> [time|times], with <messages_per_entry> [message|messages] per entry",
+        "the critical section has <entries> [entry|entries], with <messages_per_entry> [message|messages] per entry",
         "no process enters the critical section",
     );
     results.fill("on average, an entry comes <waiting_time> after its request");
@@ -27,18 +27,21 @@ pub(super) fn describe(world: WorldRef<'_, Process>, notes: &[NoteEntry<Mutex>])
         }
     }
     let starved = starved(world, notes);
-    if !starved.is_empty() {
-        results.add(of_nodes(&starved, "still [waits|wait] at the end"));
-        if let Some(last) = notes.iter().rfind(|entry| entry.note == Note::Entered) {
-            results.add(format!("nobody enters after {}", seconds(last.time)));
+    if let Some(since) = starved.values().min() {
+        let nodes: Vec<NodeId> = starved.keys().copied().collect();
+        let wait = of_nodes(&nodes, "still [waits|wait] at the end, [since|the first since]");
+        results.add(format!("{wait} {}", seconds(*since)));
+        if world.next_time().is_none() {
+            results.add("no further message will arrive, so nobody can enter again");
         }
     }
     results.finish()
 }
 
-/// The waiting processes that the end of the run has not merely interrupted: either nothing more can happen, or they have
-/// waited longer than any granted request. If grants took up to 80 ms, a request from 9.98s of a run of 10 s is left out.
-fn starved(world: WorldRef<'_, Process>, notes: &[NoteEntry<Mutex>]) -> Vec<NodeId> {
+/// The waiting processes that the end of the run has not merely interrupted, with the times of their requests. Either nothing
+/// more can happen, or they have waited longer than any granted request.
+/// If grants took up to 80 ms, a request from 9.98s of a run of 10 s is left out.
+fn starved(world: WorldRef<'_, Process>, notes: &[NoteEntry<Mutex>]) -> BTreeMap<NodeId, SimTime> {
     let mut requested = BTreeMap::new();
     let mut longest_wait = Duration::ZERO;
     for entry in notes {
@@ -54,5 +57,5 @@ fn starved(world: WorldRef<'_, Process>, notes: &[NoteEntry<Mutex>]) -> Vec<Node
         let is_waiting = world.node(*id).is_some_and(|process| process.phase == Phase::Waiting);
         is_waiting && (world.next_time().is_none() || world.now().since(*since) > longest_wait)
     });
-    requested.into_keys().collect()
+    requested
 }

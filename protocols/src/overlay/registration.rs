@@ -232,7 +232,7 @@ impl Registration for Overlay {
         if lost > 0 {
             results.add(of_count(
                 lost,
-                "[time|times], a node drops a silent neighbour from its active view",
+                "[link to a silent neighbour is|links to silent neighbours are] dropped from the active views",
             ));
         }
         results.finish()

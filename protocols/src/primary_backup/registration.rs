@@ -151,7 +151,7 @@ impl Registration for PrimaryBackup {
         });
         match last_view {
     Some((time, primary, backups)) => results.fill(&format!(
-        "the view changes <views> [time|times]; from {} on, {primary} is the primary, and {}",
+        "after <views> [change|changes] of view, {primary} is the primary from {} on, and {}",
         seconds(time),
         of_nodes(backups, "[is its backup|are its backups]")
     )),

@@ -123,10 +123,13 @@ impl Registration for Saga {
             notes.iter().filter(|entry| is_counted(&entry.note)).count()
         };
         let compensations = count(|note| matches!(note, Note::MadeUp { .. }));
-        results.add(of_count(
-            compensations,
-            "[step is undone by its compensation|steps are undone by their compensations]",
-        ));
+        results.add(match compensations {
+            0 => "no step is compensated".into(),
+            _ => of_count(
+                compensations,
+                "[step is undone by its compensation|steps are undone by their compensations]",
+            ),
+        });
         let begun = count(|note| matches!(note, Note::Began { .. }));
         let open = begun.saturating_sub(count(|note| matches!(note, Note::Ended { .. })));
         if open > 0 {

@@ -35,6 +35,6 @@ pub(super) fn describe(world: WorldRef<'_, Process>, notes: &[NoteEntry<Sessions
         "no hybrid clock gets ahead of its wall clock",
     );
     results
-        .fill("<waits> [time|times], a read waits for its follower to catch up with the session");
+        .fill("<waits> [read waits for its follower|reads wait for their followers] to catch up with the session");
     results.finish()
 }

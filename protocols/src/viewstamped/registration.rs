@@ -164,7 +164,7 @@ impl Registration for Vr {
     _ => results.add("no view change is completed"),
 }
         results.fill("<committed> [operation is|operations are] committed");
-        results.fill_if_any("recoveries", "<recoveries> [time|times], a replica recovers its state from the others, in up to <recovery_time>");
+        results.fill_if_any("recoveries", "<recoveries> [recovery of a lost state from the other replicas takes|recoveries of a lost state from the other replicas take up to] <recovery_time>");
         results.finish()
     }
 

@@ -136,22 +136,25 @@ impl Registration for AllReduce {
     fn describe_outcome(world: WorldRef<'_, Worker>, notes: &[NoteEntry<Self>]) -> Vec<String> {
         let mut results = Results::of::<Self>(world, notes);
         results.fill("all workers have the sum after <steps> [step|steps] and <completion>");
-        let (done, waiting): (Vec<_>, Vec<_>) =
-            world.up().partition(|(_, worker)| worker.is_done());
+
         if results.value("completion").is_none() {
-            let waiting: Vec<NodeId> = waiting.iter().map(|(id, _)| *id).collect();
+            let waiting: Vec<NodeId> =
+                world.up().filter(|(_, worker)| !worker.is_done()).map(|(id, _)| id).collect();
             if !waiting.is_empty() {
                 results.add(format!(
                     "the ring is not finished: {}",
                     of_nodes(&waiting, "[lacks|lack] the sum")
                 ));
-            } else if !done.is_empty() {
+            } else if world.up().next().is_some() {
                 results.add("all running workers have the sum");
             } else {
                 results.add("no worker is running");
             }
         }
-        results.fill("on average, a worker sends <traffic> [time|times] the size of its gradient");
+        results.fill_if_any(
+            "completion",
+            "on average, a worker sends <traffic> [time|times] the size of its gradient",
+        );
         results.finish()
     }
 }

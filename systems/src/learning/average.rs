@@ -4,7 +4,7 @@
 //! AISTATS 2017, algorithm 1.
 #![doc = include_str!("details.md")]
 
-use orrery_sim::internal::Results;
+use orrery_sim::internal::{Results, counted};
 
 use super::RETRY;
 use super::learner::Learner;
@@ -290,7 +290,13 @@ impl Registration for FederatedAveraging {
     fn describe_outcome(world: WorldRef<'_, Learner>, notes: &[NoteEntry<Self>]) -> Vec<String> {
         let mut results = Results::of::<Self>(world, notes);
         if results.value("rounds").is_none() {
-            results.add("training is not finished");
+            results.add(match world.node(SERVER) {
+                Some(server) => format!(
+                    "training is not finished after {}",
+                    counted(server.done.round as u64, "round")
+                ),
+                None => "training is not finished, and the server is down".into(),
+            });
         } else if results.value("fixed_point").is_some() {
             results.fill("training converges after <rounds> [round|rounds], with the intercept <fixed_point>");
         } else {

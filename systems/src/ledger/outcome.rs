@@ -17,14 +17,14 @@ pub(super) fn describe(world: WorldRef<'_, Miner>, notes: &[NoteEntry<Ledger>]) 
         Strategy::Honest => {}
         Strategy::DoubleSpend => {
             let outcome = match results.value("overtaken") {
-                Some(0) => "fails to spend its coins twice: the honest chain stays",
+                Some(0) => "fails to spend its coins twice: the merchant keeps the honest chain",
                 Some(_) => "spends its coins twice: its secret branch replaces the payment",
                 None => "tries to spend its coins twice; the race is not decided",
             };
             results.add(format!("{attacker} {outcome}"));
         }
         Strategy::Selfish => {
-            results.add(format!("{attacker} mines selfishly{}", attackers_blocks(world)))
+            results.add(format!("{attacker} mines selfishly{}", attackers_blocks(world, notes)))
         }
     }
     describe_forks(world, notes, &mut results);
@@ -39,7 +39,7 @@ pub(super) fn describe(world: WorldRef<'_, Miner>, notes: &[NoteEntry<Ledger>]) 
 }
 
 /// The attacker's share of an honest miner's chain. The statistic `revenue` exists only after a fixed number of blocks.
-fn attackers_blocks(world: WorldRef<'_, Miner>) -> String {
+fn attackers_blocks(world: WorldRef<'_, Miner>, notes: &[NoteEntry<Ledger>]) -> String {
     let Some(merchant) = world.node(MERCHANT) else { return String::new() };
     let blocks = &merchant.chain.blocks;
     if blocks.is_empty() {
@@ -47,7 +47,12 @@ fn attackers_blocks(world: WorldRef<'_, Miner>) -> String {
     }
     let own = blocks.iter().filter(|block| block.miner() == ATTACKER).count();
     let share = number(own as i128 * 100, blocks.len() as u64);
-    format!(", and has {share}% of the blocks in the chain of {MERCHANT}")
+    let found = || notes.iter().filter(|entry| matches!(entry.note, Note::Found { .. }));
+    let own_found = found().filter(|entry| entry.node == ATTACKER).count();
+    let luck = number(own_found as i128 * 100, found().count() as u64);
+    format!(
+        ": it finds {luck}% of all blocks, and has {share}% of those in the chain of {MERCHANT}"
+    )
 }
 
 fn describe_forks(world: WorldRef<'_, Miner>, notes: &[NoteEntry<Ledger>], results: &mut Results) {

@@ -31,9 +31,11 @@ pub(super) fn describe(world: World<'_>, notes: &[NoteEntry<Service>]) -> Vec<St
         results.fill(
             "stores apply <applied> [write|writes], with <duplicates> [duplicate|duplicates]",
         );
+        // The run may end while a broker still has a write to pass on.
+        let fate = if has(world, Kind::Broker) { "lost, or still at a broker" } else { "lost" };
         results.fill_or(
             "lost",
-            "<lost> confirmed [write is|writes are] in no store at the end",
+            &format!("<lost> confirmed [write is|writes are] {fate}"),
             "every confirmed write is in a store",
         );
     }
@@ -41,7 +43,7 @@ pub(super) fn describe(world: World<'_>, notes: &[NoteEntry<Service>]) -> Vec<St
 }
 
 fn describe_requests(world: World<'_>, results: &mut Results) {
-    let requests = if has(world, Kind::Source) { "requests" } else { "readings" };
+    let requests = if has(world, Kind::Source) { "requests" } else { "uploads of readings" };
     match results.value("succeeded") {
         None => results.add(format!("no running part has measured any {requests}")),
         Some(0) => results.add(format!("none of the {requests} succeeds")),

@@ -242,7 +242,13 @@ impl Registration for Bft {
             Lies::Any => ", lying at random",
         };
         results.add(super::describe_traitors(&traitors) + conduct);
-        results.add(format!("a quorum is {} of {} replicas", config.quorum(), config.nodes));
+        let Config { nodes, faults, .. } = *config;
+        let bound =
+            if nodes as usize > 3 * faults { "" } else { ", although N > 3f does not hold" };
+        results.add(format!(
+            "a quorum is {} of {nodes} replicas, for f = {faults}{bound}",
+            config.quorum()
+        ));
         results.fill("a request costs <messages_per_request> [message|messages] between replicas");
         match config.parameters.algorithm {
             Algorithm::Pbft => results.fill_or(

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use orrery_protocols::assertion::assertion;
 use orrery_protocols::kit::{Invariant, only_delays, require, time};
-use orrery_sim::internal::{Results, of_nodes, seconds};
+use orrery_sim::internal::{Results, of_count, of_nodes, seconds};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
@@ -217,6 +217,13 @@ impl Registration for Swarm {
             world.up().filter(|(_, peer)| !peer.is_complete()).map(|(id, _)| id).collect();
         if !lacking.is_empty() {
             results.add(of_nodes(&lacking, "still [lacks|lack] pieces of the file at the end"));
+            let pieces = 0..world.config(NodeId(1)).0.pieces as usize;
+            let extinct = pieces
+                .filter(|piece| world.up().all(|(_, peer)| peer.data[*piece].is_none()))
+                .count();
+            if extinct > 0 {
+                results.add(of_count(extinct, "[piece is|pieces are] at no running peer"));
+            }
         } else if world.up().next().is_none() {
             results.add("no peer is running");
         } else if let Some(last) = notes.last() {
@@ -227,12 +234,8 @@ impl Registration for Swarm {
         } else {
             results.add("no peer downloads the file");
         }
-        results.fill(
-            "that is <completion>, an upload time being what a peer needs to send the file once",
-        );
-        if results.value("completion").is_some() {
-            results.fill("no strategy needs less than <lower_bound>");
-        }
+        results
+            .fill("that is <completion> of the whole file, and the lower bound is <lower_bound>");
         results.fill(
             "on average, a free rider needs <rider_time>, and a peer that shares <sharer_time>",
         );

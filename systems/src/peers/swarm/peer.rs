@@ -61,7 +61,7 @@ pub enum Note {
 
 #[derive(Clone, Serialize)]
 pub struct Peer {
-    data: Vec<Option<u64>>,
+    pub(super) data: Vec<Option<u64>>,
     upload: Option<(NodeId, u32)>,
     /// The neighbours, each with the pieces that it has announced or has been sent since.
     neighbours: Vec<(NodeId, u64)>,

@@ -188,7 +188,12 @@ impl Registration for Cassandra {
     "<lost> acknowledged [write is|writes are] lost to an earlier write with a higher timestamp",
     "no write is lost to an earlier one",
 );
-        results.fill("replicas catch up on <handoffs> [version|versions] by hints, and on <read_repairs> by read repair");
+        results
+            .fill_if_any("handoffs", "hints bring replicas <handoffs> missed [version|versions]");
+        results.fill_if_any(
+            "read_repairs",
+            "read repair brings replicas <read_repairs> missed [version|versions]",
+        );
         results.finish()
     }
 

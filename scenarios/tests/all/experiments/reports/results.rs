@@ -96,7 +96,7 @@ fn entries(run: &Run) -> Vec<String> {
     match notes(run, "Entered").len() {
         0 => vec!["no process enters".into()],
         entries => vec![
-            format!("entered {}", counted(entries, "time")),
+            format!("has {entries} entr"),
             format!("with {} message", mean(run.messages.len(), entries)),
         ],
     }
@@ -122,7 +122,7 @@ fn held_back(run: &Run) -> Vec<String> {
     }
     let held_back = match notes(run, "HeldBack").len() {
         0 => "no message is held back".into(),
-        count => format!("{}, a message is held back", counted(count, "time")),
+        count => format!(". {count} deliver"),
     };
     vec![format!("{} cost", counted(broadcasts, "broadcast")), held_back]
 }
@@ -212,8 +212,12 @@ fn stale_reads(run: &Run) -> Vec<String> {
     };
     let reads = notes(run, "Read");
     let stale = reads.iter().filter(is_stale).count();
-    let verb = if stale == 1 { "is" } else { "are" };
-    vec![format!("of {}, {stale} {verb} stale", counted(reads.len(), "read"))]
+    let stale = match stale {
+        0 => "none is".into(),
+        1 => "1 is".into(),
+        _ => format!("{stale} are"),
+    };
+    vec![format!("of {}, {stale} stale", counted(reads.len(), "read"))]
 }
 
 fn compensations(run: &Run) -> Vec<String> {
@@ -221,8 +225,11 @@ fn compensations(run: &Run) -> Vec<String> {
     let whole = ended.iter().filter(|note| text(&note.value, "is_whole") == "true").count();
     vec![
         counted(whole, "saga"),
-        format!("completed, and {} ", ended.len() - whole),
-        counted(notes(run, "MadeUp").len(), "step"),
+        format!("completed, and {}", ended.len() - whole),
+        match notes(run, "MadeUp").len() {
+            0 => "no step is compensated".into(),
+            count => counted(count, "step"),
+        },
     ]
 }
 
