@@ -34,6 +34,7 @@ use crate::view::events::row::Row;
 use crate::view::live::{self, LiveSession};
 use crate::view::recording::{Line, Recorder, Source};
 use crate::view::report::Narrative;
+use crate::view::report::bugs::planted_bugs;
 use crate::view::report::progress::Progress;
 use crate::view::session::{Header, Illustration, Session};
 
@@ -212,6 +213,7 @@ impl Subject for SubjectOf {
     ) -> Result<(Report, Vec<PropertyResult>, Option<Narrative>), CaseError> {
         let runner = Runner::new(&*self.0, case, &RunOptions::default())?;
         let mut narrative = Narrative::of(runner, has_curves);
+        narrative.log.bugs = planted_bugs(&*self.0, case);
         let (report, properties) = self.conclude(narrative.runner());
         Ok((report, properties, Some(narrative)))
     }

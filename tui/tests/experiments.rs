@@ -208,6 +208,22 @@ fn a_run_without_any_success_is_not_steady() {
 }
 
 #[test]
+fn a_constant_latency_or_loss_is_stated() {
+    let folder = scratch("constant-network");
+    for (options, clause) in [
+        ("--latency 40ms", Some("messages take 40ms")),
+        ("--loss 20%", Some("20% of messages are lost")),
+        ("--latency 10ms..80ms --loss 5%", Some("messages take 10ms to 80ms, and 5% are lost")),
+        ("--latency 300ms@1s..2s --loss 50%@1s..2s", None),
+        ("--loss AppendEntries:30%", None),
+    ] {
+        let text = out(&folder.typed(&format!("run raft --duration 2s {options}")));
+        let stated = text.lines().find_map(|row| row.strip_prefix("  Throughout the run, "));
+        assert_eq!(stated, clause, "{text}");
+    }
+}
+
+#[test]
 fn a_new_file_and_a_recording_hold_the_options() {
     let folder = scratch("kept-options");
     let options = "2pc --nodes 4 --duration 2s --crash --clock n2:2x --seed 5";
@@ -216,7 +232,7 @@ fn a_new_file_and_a_recording_hold_the_options() {
         text.lines().skip(1).take_while(|it| !it.contains("step it")).collect::<Vec<_>>().join("\n")
     };
     let typed = story(&format!("run {options} --record r.orrery"));
-    assert!(typed.contains("The clock of n2 runs 100% fast"), "{typed}");
+    assert!(typed.contains("The clock of n2 runs 2 times as fast"), "{typed}");
     assert!(folder.typed("replay r.orrery").status.success());
     assert!(folder.typed(&format!("new scenario {options}")).status.success());
     assert_eq!(story("run 2pc.toml"), typed);

@@ -63,6 +63,23 @@ pub(super) fn is_experiment(resolved: &Resolved) -> bool {
         && !resolved.is_real_time()
 }
 
+/// The latency and the loss that a person has chosen for the whole run. The story has a line only for a change of them.
+fn constant_network(resolved: &Resolved) -> Option<String> {
+    let is_chosen = |name: &str| {
+        resolved.overrides.iter().any(|chosen| {
+            let has_time = chosen.value.contains('@');
+            chosen.key.strip_prefix("link.").unwrap_or(&chosen.key) == name && !has_time
+        })
+    };
+    let links = &resolved.case.links;
+    let are_links_alike = links.overrides.is_empty() && links.geography.is_none();
+    if !are_links_alike || !(is_chosen("latency") || is_chosen("loss")) {
+        return None;
+    }
+    let latency = is_chosen("latency").then_some(&links.default.latency);
+    orrery_harness::internal::describe_network(latency, links.default.loss)
+}
+
 /// What the run has not checked, including the faults that did nothing.
 pub(super) fn unchecked(resolved: &Resolved, report: &Report) -> Vec<String> {
     let Resolved { scenario, case, overrides, .. } = resolved;
@@ -185,6 +202,9 @@ impl Telling<'_> {
             summary::title(&self.header(), output)?;
         } else {
             self.heading(output)?;
+        }
+        if let Some(network) = constant_network(resolved) {
+            output.prose(&format!("  {network}"), 2)?;
         }
         if extras.contains(&Extra::About) {
             settings::about(&resolved.scenario, output)?;

@@ -24,6 +24,8 @@ pub struct Fault {
     pub nodes: Vec<NodeId>,
     /// The nodes that had a leading role just before.
     pub(crate) chiefs: Vec<Chief>,
+    /// Whether it is a cut or a repair that leaves all links as they were, because another cut covers its own.
+    pub(crate) changes_no_link: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -149,7 +151,7 @@ pub struct Messages {
 
 impl Fault {
     pub(crate) fn new(kind: FaultKind, node: Option<NodeId>) -> Self {
-        Self { kind, nodes: node.into_iter().collect(), chiefs: vec![] }
+        Self { kind, nodes: node.into_iter().collect(), chiefs: vec![], changes_no_link: false }
     }
 
     /// The last event of a run, if that is a fault with an effect.
@@ -162,6 +164,8 @@ impl Fault {
     pub(crate) fn of_last<N: Node>(world: &World<N>, leader: &'static str) -> Option<Self> {
         let Event::Deed(outcome) = &world.last().event else { return None };
         let mut fault = Self::new(FaultKind::of(outcome, world)?, outcome.node);
+        fault.changes_no_link =
+            outcome.kind() == Some(ActionKind::Heal) && outcome.pairs.is_empty();
         let has_stopped = matches!(fault.kind, FaultKind::Crash | FaultKind::Stop);
         for node in NodeId::all(world.node_count()) {
             let state = match fault.kind {
@@ -269,11 +273,6 @@ impl FaultKind {
     /// Whether it changes nodes or links, and not just one message.
     pub const fn is_lasting(&self) -> bool {
         !matches!(self, Self::Drop(_) | Self::Duplicate(_) | Self::Deliver(_) | Self::Delay(..))
-    }
-
-    /// Whether it is a fault of its nodes, and not the end of one.
-    pub(crate) const fn hits_node(&self) -> bool {
-        self.is_of_node() && !matches!(self, Self::Restart | Self::Resume)
     }
 
     /// Whether its sentence is about its nodes.

@@ -1,40 +1,36 @@
-//! The lines that are about no single unit: faults, the scenario's own sentences, and roles.
+//! The lines about what happens around the units: faults, the scenario's own sentences, and the lack of a majority.
 
-use std::collections::BTreeMap;
-
-use orrery_sim::predicate::LEADER;
-use orrery_sim::{Duration, NodeId, SimTime};
+use orrery_sim::{Duration, NodeId};
 
 use super::Run;
 use super::lines::{Line, Rank};
-use super::log::{NewRole, Timed};
+use super::log::Timed;
 use super::units::distinct;
-use crate::run::protocol::roles::is_leading;
-use crate::view::events::fault::{Fault, FaultKind, Lasting};
-use crate::view::events::marks::leads;
-use crate::view::events::words::{counted, grouped, inflected, listed, seconds};
+use crate::view::events::fault::{Fault, FaultKind, Lasting, Links};
+use crate::view::events::words::{grouped, inflected, listed, seconds};
 
-/// Two leaders, or the lack of a majority, are told if they last so long.
-const NOTABLE: Duration = Duration::from_millis(250);
-/// The most changes to one role, or overlaps of leaders, that get lines of their own.
-const FEW: usize = 4;
+/// Two leaders, or the lack of a majority, get a line if they last so long.
+pub(super) const NOTABLE: Duration = Duration::from_millis(250);
+/// Up to so many of these remarks of one kind get lines of their own.
+pub(super) const MAX_REMARKS: usize = 2;
 
-/// The time in which a node leads.
-struct Reign {
-    node: NodeId,
-    event: u64,
-    from: SimTime,
-    until: SimTime,
+/// The faults of a run that one phrase describes.
+struct FaultGroup {
+    phrase: &'static str,
+    count: u64,
+    nodes: Vec<NodeId>,
 }
 
-/// Whether both faults cut links, or both repair cut links.
-fn is_same_change(one: &Fault, other: &Fault) -> bool {
-    match (&one.kind, &other.kind) {
-        (FaultKind::Cut(_), FaultKind::Cut(_)) => true,
-        (FaultKind::Heal { ended: one, .. }, FaultKind::Heal { ended: other, .. }) => {
-            *one == [Lasting::Partition] && one == other
+impl FaultGroup {
+    /// "n2 and n4 crash (3 times)". There is no count if each node is hit once, or if there is only one fault.
+    fn describe(&self) -> String {
+        let nodes = distinct(self.nodes.iter().copied());
+        let text = inflected(self.phrase, nodes.len()).replace("{who}", &listed(&nodes));
+        if self.count > nodes.len().max(1) as u64 {
+            format!("{text} ({} times)", grouped(self.count))
+        } else {
+            text
         }
-        _ => false,
     }
 }
 
@@ -44,153 +40,98 @@ impl Run<'_> {
         self.log.notes.binary_search_by_key(&event, |note| note.event).is_ok()
     }
 
+    /// The scenario's own sentences. One about the event of a fault has the colour of a fault.
     pub(super) fn note_lines(&self) -> Vec<Line> {
         let line = |note: &Timed<String>| {
-            let is_fault = self.log.faults.binary_search_by_key(&note.event, |it| it.event).is_ok();
-            let rank = if is_fault { Rank::Fault } else { Rank::Note };
+            let fault = self.log.faults.binary_search_by_key(&note.event, |fault| fault.event);
+            let rank = if fault.is_ok() { Rank::Fault } else { Rank::Note };
             Line::new(note.event, rank, [note.time; 2], &note.what)
         };
         self.log.notes.iter().map(line).collect()
     }
 
-    /// The faults, without the end of a partition that has cut no link, such as one with all nodes on one side.
-    /// Of several cuts or repairs at one time, the last says which links are cut.
-    fn told_faults(&self) -> Vec<&Timed<Fault>> {
-        let mut faults: Vec<&Timed<Fault>> = vec![];
-        let mut is_cut = false;
-        for fault in &self.log.faults {
-            match &fault.what.kind {
-                FaultKind::Cut(_) => is_cut = true,
-                FaultKind::Heal { ended, rest } if *ended == [Lasting::Partition] => {
-                    if !is_cut {
+    /// The faults that a story mentions.
+    ///
+    /// A cut or a repair describes all links that are cut after it. So of several at one time only the last is needed, and none is needed
+    /// for the end of a partition that has cut no link, such as one with all nodes on one side.
+    fn mentioned_faults(&self) -> Vec<Timed<Fault>> {
+        let mut faults: Vec<Timed<Fault>> = vec![];
+        let mut cut_links: Option<&Links> = None;
+        for original in &self.log.faults {
+            let mut fault = original.clone();
+            match &original.what.kind {
+                FaultKind::Cut(links) => {
+                    fault.what.changes_no_link = cut_links == Some(links);
+                    cut_links = Some(links);
+                }
+                FaultKind::Heal { ended, rest } if ended.contains(&Lasting::Partition) => {
+                    if cut_links.is_none() && ended.len() == 1 {
                         continue;
                     }
-                    is_cut = rest.is_some();
+                    // A repair of several kinds of faults says which links stay cut only if it has opened any.
+                    if ended.len() == 1 || !original.what.changes_no_link {
+                        cut_links = rest.as_ref();
+                    }
                 }
+                FaultKind::Calm => cut_links = None,
                 _ => {}
             }
-            faults
-                .pop_if(|last| last.time == fault.time && is_same_change(&last.what, &fault.what));
+            let is_superseded = |last: &mut Timed<Fault>| {
+                last.time == fault.time && is_same_change(&last.what, &fault.what)
+            };
+            if let Some(superseded) = faults.pop_if(is_superseded) {
+                fault.what.changes_no_link &= superseded.what.changes_no_link;
+            }
             faults.push(fault);
         }
         faults
     }
 
-    /// A line for each fault. The same fault of several nodes at one time is one.
+    /// A line for each fault. The same fault of several nodes at one time has one line: "n1 and n2 crash".
     pub(crate) fn fault_lines(&self) -> Vec<Line> {
         let mut merged: Vec<Timed<Fault>> = vec![];
-        // The scenario's sentence may not say whom a fault of the network hits.
-        for fault in self
-            .told_faults()
-            .into_iter()
-            .filter(|it| !(self.is_noted(it.event) && it.what.kind.is_of_node()))
-        {
-            let mut recent = merged.iter_mut().rev().take_while(|it| it.time == fault.time);
-            if !recent.any(|earlier| earlier.what.absorb(&fault.what)) {
-                merged.push(fault.clone());
+        for fault in self.mentioned_faults() {
+            // The scenario's sentence replaces that about a node. It may not say whom a fault of the network hits.
+            if self.is_noted(fault.event) && fault.what.kind.is_of_node() {
+                continue;
+            }
+            let mut simultaneous =
+                merged.iter_mut().rev().take_while(|other| other.time == fault.time);
+            if !simultaneous.any(|earlier| earlier.what.absorb(&fault.what)) {
+                merged.push(fault);
             }
         }
-        let line =
-            |it: &Timed<Fault>| Line::new(it.event, Rank::Fault, [it.time; 2], &it.what.sentence());
+        let line = |fault: &Timed<Fault>| {
+            Line::new(fault.event, Rank::Fault, [fault.time; 2], &fault.what.sentence())
+        };
         merged.iter().map(line).collect()
     }
 
-    /// All faults in one line.
+    /// All faults in one line: "Faults: n2 and n4 crash (3 times); messages are lost". Restarts and repairs only extend its time.
     pub(super) fn folded_faults(&self) -> Option<Line> {
-        let faults = self.told_faults();
-        let (first, last) = faults.first().zip(faults.last())?;
-        let mut kinds: Vec<(&str, u64, Vec<NodeId>)> = vec![];
-        for Timed { what: fault, .. } in faults.iter().copied() {
-            let noun = fault.kind.noun();
-            let place = kinds.iter().position(|kind| kind.0 == noun).unwrap_or(kinds.len());
-            if place == kinds.len() {
-                kinds.push((noun, 0, vec![]));
+        let faults = self.mentioned_faults();
+        let first = faults.first()?;
+        let last = faults.last()?;
+        let mut groups: Vec<FaultGroup> = vec![];
+        for Timed { what: fault, .. } in &faults {
+            let Some(phrase) = fault.kind.phrase() else { continue };
+            let index =
+                groups.iter().position(|group| group.phrase == phrase).unwrap_or(groups.len());
+            if index == groups.len() {
+                groups.push(FaultGroup { phrase, count: 0, nodes: vec![] });
             }
-            kinds[place].1 += 1;
-            if fault.kind.hits_node() {
-                kinds[place].2.extend(&fault.nodes);
+            groups[index].count += 1;
+            if fault.kind.is_of_node() {
+                groups[index].nodes.extend(&fault.nodes);
             }
         }
-        let part = |(noun, count, nodes): &(&str, u64, Vec<NodeId>)| match nodes[..] {
-            [] => counted(*count, noun),
-            _ => format!("{} ({})", counted(*count, noun), listed(nodes)),
+        let parts: Vec<String> = groups.iter().map(FaultGroup::describe).collect();
+        let text = if parts.is_empty() {
+            "Faults end".into()
+        } else {
+            format!("Faults: {}", parts.join("; "))
         };
-        let text = format!("Faults: {}", kinds.iter().map(part).collect::<Vec<_>>().join(", "));
         Some(Line::new(first.event, Rank::Fault, [first.time, last.time], &text))
-    }
-
-    /// The changes of role, for a protocol that declares no units. A scenario with sentences gets only its leaders.
-    pub(super) fn role_lines(&self) -> Vec<Line> {
-        let mut by_role: BTreeMap<&str, Vec<&Timed<NewRole>>> = BTreeMap::new();
-        for change in self.log.new_roles.iter().flatten() {
-            let NewRole { role, is_initial, .. } = change.what;
-            let is_wanted = self.log.notes.is_empty() || leads(role);
-            if !role.is_empty() && !is_initial && is_wanted {
-                by_role.entry(role).or_default().push(change);
-            }
-        }
-        let mut lines = vec![];
-        for (role, mut changes) in by_role {
-            changes.sort_by_key(|change| change.event);
-            if leads(role) && changes.len() <= FEW {
-                let told = changes.iter().filter(|change| !self.is_noted(change.event));
-                lines.extend(told.map(|change| role_line(role, &[change])));
-            } else {
-                lines.push(role_line(role, &changes));
-            }
-        }
-        lines
-    }
-
-    /// The times in which a node still leads beside a newer leader.
-    pub(super) fn overlap_lines(&self) -> Vec<Line> {
-        // Only a protocol with units is known to have one primary at a time.
-        let is_reign =
-            |role| if self.log.has_own_units() { is_leading(role) } else { role == LEADER };
-        let mut reigns = vec![];
-        for changes in &self.log.new_roles {
-            for (place, change) in
-                changes.iter().enumerate().filter(|(_, it)| is_reign(it.what.role))
-            {
-                let until =
-                    changes.get(place + 1).map_or(self.runner.world().now(), |next| next.time);
-                reigns.push(Reign {
-                    node: change.what.node,
-                    event: change.event,
-                    from: change.time,
-                    until,
-                });
-            }
-        }
-        reigns.sort_by_key(|reign| reign.event);
-        let mut lines = vec![];
-        for (place, old) in reigns.iter().enumerate() {
-            let overlap = |new: &Reign| old.until.min(new.until).since(new.from.min(old.until));
-            let mut newer = reigns[place + 1..].iter().take_while(|new| new.from < old.until);
-            if let Some(new) = newer.find(|new| overlap(new) >= NOTABLE) {
-                let text = if self.log.has_own_units() {
-                    format!("Two leaders: {} still believes that it leads", old.node)
-                } else {
-                    format!("Both {} and {} have the role leader", old.node, new.node)
-                };
-                lines.push(Line::new(
-                    new.event,
-                    Rank::Remark,
-                    [new.from, old.until.min(new.until)],
-                    &text,
-                ));
-            }
-        }
-        if lines.len() <= FEW / 2 {
-            return lines;
-        }
-        let times = || lines.iter().filter_map(|line| line.times).flatten();
-        let times = [times().min().unwrap_or_default(), times().max().unwrap_or_default()];
-        let text = format!(
-            "{} times, a node leads beside a newer leader for at least {NOTABLE}",
-            lines.len()
-        );
-        vec![Line::new(lines[0].event, Rank::Remark, times, &text)]
     }
 
     /// The long times in which too many nodes are down for a protocol that needs a majority.
@@ -203,8 +144,8 @@ impl Run<'_> {
         let nodes = self.lives.nodes();
         let transitions = self.lives.all();
         let mut lines = vec![];
-        for (place, transition) in transitions.iter().enumerate() {
-            let until = transitions.get(place + 1).map_or(self.ending.time, |next| next.time);
+        for (index, transition) in transitions.iter().enumerate() {
+            let until = transitions.get(index + 1).map_or(self.ending.time, |next| next.time);
             let up: Vec<NodeId> = self.lives.running(transition.event).collect();
             let is_minority = !up.is_empty() && up.len() * 2 <= nodes as usize;
             // With a smaller quorum, a minority can be enough.
@@ -217,7 +158,7 @@ impl Run<'_> {
             }
         }
         // With many crashes, the causes of the units say enough.
-        if lines.len() <= FEW / 2 { lines } else { vec![] }
+        if lines.len() <= MAX_REMARKS { lines } else { vec![] }
     }
 
     /// Says from when on the story has no causes.
@@ -228,14 +169,13 @@ impl Run<'_> {
     }
 }
 
-fn role_line(role: &str, changes: &[&Timed<NewRole>]) -> Line {
-    let first = changes[0];
-    let nodes = distinct(changes.iter().map(|change| change.what.node));
-    let mut text =
-        format!("{} {} {role}", listed(&nodes), inflected("[becomes|become]", nodes.len()));
-    if changes.len() > nodes.len() {
-        let in_all = if nodes.len() > 1 { " in all" } else { "" };
-        text = format!("{text} ({} times{in_all})", grouped(changes.len() as u64));
+/// Whether both faults cut links, or both repair cut links.
+fn is_same_change(one: &Fault, other: &Fault) -> bool {
+    match (&one.kind, &other.kind) {
+        (FaultKind::Cut(_), FaultKind::Cut(_)) => true,
+        (FaultKind::Heal { ended: one, .. }, FaultKind::Heal { ended: other, .. }) => {
+            *one == [Lasting::Partition] && one == other
+        }
+        _ => false,
     }
-    Line::new(first.event, Rank::Step, [first.time, changes[changes.len() - 1].time], &text)
 }

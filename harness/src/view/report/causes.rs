@@ -80,6 +80,23 @@ impl Run<'_> {
             || (unit.is_for(Purpose::Preparation) && self.waits(unit).is_empty())
     }
 
+    /// Whether an election has failed because its candidates have divided the votes.
+    ///
+    /// n1 and n2 both stand for term 3, and each refuses the other its vote. That refusal must be part of the blame: if a partition or
+    /// slow answers would have stopped a single candidate too, the rivalry is not the cause.
+    pub(super) fn is_split_vote(&self, unit: &Unit<'_>) -> bool {
+        if !(unit.is_for(Purpose::Leader) && unit.is_attempt() && unit.outcome == Outcome::Open) {
+            return false;
+        }
+        let blame = self.blame(unit);
+        let candidates = unit.owners();
+        let is_refusal_of_rival = |reply: &Reply| {
+            matches!(reply.status, ReplyStatus::Refused(_)) && candidates.contains(&reply.peer)
+        };
+        blame.replies.iter().any(is_refusal_of_rival)
+            && !blame.statuses.contains(&ReplyStatus::Late)
+    }
+
     /// Explains the timeout that began a unit: n2 is elected "after a timeout: n5 was down".
     fn blame_beginning(&self, unit: &Unit<'_>) -> Blame {
         let mut first = unit.first();

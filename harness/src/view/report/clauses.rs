@@ -22,32 +22,30 @@ const MIN_CAUSE_PERCENT: usize = 10;
 const MAX_ALTERNATIVES: usize = 3;
 /// A clause names at most so many kinds of messages.
 const MAX_MESSAGE_KINDS: usize = 2;
-/// So many ballots that give way to each other are a duel.
-const MIN_DUEL: usize = 20;
+/// So many ballots in one fold that give way to each other are a duel.
+const MIN_DUEL: usize = 10;
 
 /// The blames of units that have the same statuses.
 struct Cause<'b> {
     statuses: Vec<ReplyStatus>,
     blames: Vec<&'b Blame>,
-    is_duel: bool,
 }
 
 impl Run<'_> {
     /// The cause of a fold. Units with different causes are counted apart: "in 7, n4 was down; in 2, n3 voted no".
-    pub(super) fn cause(&self, units: &[&Unit<'_>], is_duel_possible: bool) -> String {
+    pub(super) fn cause(&self, units: &[&Unit<'_>]) -> String {
         let blames: Vec<&Blame> = units.iter().map(|unit| self.blame(unit)).collect();
         let mut causes = by_statuses(&blames, MAX_STATUSES);
         if causes.len() > MAX_CAUSES {
             causes = by_statuses(&blames, 1);
         }
         let mut parts = vec![];
-        for mut cause in causes.into_iter().take(MAX_CAUSES) {
+        for cause in causes.into_iter().take(MAX_CAUSES) {
             let count = cause.blames.len();
             let is_rare = count * 100 < units.len() * MIN_CAUSE_PERCENT;
             if is_rare && !parts.is_empty() {
                 break;
             }
-            cause.is_duel = is_duel_possible && count >= MIN_DUEL;
             let text = self.describe_cause(units[0], &cause);
             if count == units.len() {
                 parts.push(text);
@@ -60,7 +58,7 @@ impl Run<'_> {
 
     /// The cause of one unit, or of one of its steps.
     pub(super) fn cause_of(&self, unit: &Unit<'_>, blame: &Blame) -> String {
-        let cause = Cause { statuses: blame.statuses.clone(), blames: vec![blame], is_duel: false };
+        let cause = Cause { statuses: blame.statuses.clone(), blames: vec![blame] };
         self.describe_cause(unit, &cause)
     }
 
@@ -94,7 +92,7 @@ fn by_statuses<'b>(blames: &[&'b Blame], count: usize) -> Vec<Cause<'b>> {
         let statuses = distinct(blame.statuses.iter().take(count).copied());
         groups.entry(statuses).or_default().push(blame);
     }
-    let cause = |(statuses, blames)| Cause { statuses, blames, is_duel: false };
+    let cause = |(statuses, blames)| Cause { statuses, blames };
     let mut causes: Vec<Cause<'b>> = groups.into_iter().map(cause).collect();
     causes.sort_by_key(|cause| Reverse(cause.blames.len()));
     causes
@@ -114,7 +112,7 @@ impl Cause<'_> {
             ReplyStatus::Silent => of_peers("did not answer"),
             ReplyStatus::Crashed => of_peers("crashed"),
             ReplyStatus::Refused(reason) => of_peers(reason),
-            ReplyStatus::Rival if self.is_duel => {
+            ReplyStatus::Rival if self.is_duel(unit) => {
                 String::from("the proposers duel, and overtake one another")
             }
             ReplyStatus::Rival if unit.is_for(Purpose::Log) => of_peers("[was|were] deposed"),
@@ -123,6 +121,12 @@ impl Cause<'_> {
             ReplyStatus::Late => self.lateness(),
             ReplyStatus::Answered | ReplyStatus::Unknown => String::new(),
         }
+    }
+
+    /// Whether several proposers have given way again and again.
+    fn is_duel(&self, unit: &Unit<'_>) -> bool {
+        let proposers = distinct(self.replies(ReplyStatus::Rival).map(|reply| reply.peer));
+        unit.is_for(Purpose::Value) && self.blames.len() >= MIN_DUEL && proposers.len() > 1
     }
 
     fn replies(&self, status: ReplyStatus) -> impl Iterator<Item = &Reply> {

@@ -30,6 +30,8 @@ pub(super) struct Wishes {
     pub needed: Vec<usize>,
     /// Spare rows are spent on these units. The most important one comes first.
     pub wanted: Vec<usize>,
+    /// The wanted units that are stuck, or that the user's own faults have hurt. Routine gives way to them.
+    pub hurt: Vec<usize>,
     /// The unit that shows a violation. Its steps are worth more than the height of the screen.
     pub violated: Option<usize>,
 }
@@ -86,10 +88,17 @@ impl<'c, 'a> Counted<'c, 'a> {
         let mut wanted: Vec<usize> = violated.into_iter().collect();
         // A scenario with sentences of its own has chosen its steps.
         let is_scripted = !self.run.log.notes.is_empty();
+        let mut hurt = vec![];
         if !is_scripted {
-            wanted.extend(self.candidates(|unit| is_stuck(unit, decisions)).next());
+            hurt.extend(self.candidates(|unit| is_stuck(unit, decisions)).next());
+            hurt.extend(self.run.hurt_units(&self.units));
+            wanted.extend(&hurt);
             wanted.extend(self.deciding_ballots());
-            wanted.extend(self.run.hurt_units(&self.units));
+            wanted.extend(self.run.disturbed_by_repairs(&self.units));
+        }
+        // Nobody has asked for a particular one of the random faults.
+        if self.run.runner.case().swarm.is_some() {
+            hurt.clear();
         }
         let elections: Vec<usize> = self.candidates(|unit| unit.is_for(Purpose::Leader)).collect();
         let mut needed: Vec<usize> = wanted.iter().take(1).copied().collect();
@@ -103,7 +112,7 @@ impl<'c, 'a> Counted<'c, 'a> {
         if wanted.is_empty() && !is_scripted {
             wanted.extend(self.typical());
         }
-        Wishes { needed, wanted, violated }
+        Wishes { needed, wanted, hurt, violated }
     }
 
     /// An early unit that shows how the protocol works: no node refuses it, and it has the most steps.

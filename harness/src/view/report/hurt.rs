@@ -7,32 +7,41 @@ use orrery_sim::units::Purpose;
 use super::Run;
 use super::units::Unit;
 use super::waits::WaitEnd;
+use crate::view::events::fault::FaultKind;
 
 /// A run with more faults than this has drawn them at random, and no single one of them is its point.
 const MAX_FAULTS: usize = 80;
 
 impl Run<'_> {
     /// For each fault in turn, the first unit that it has hurt, as an index into `units`. Each can be described step by step.
-    ///
-    /// That is a unit which was under way when the fault struck. Failing that, it is the first to go wrong before the next fault.
     pub(crate) fn hurt_units(&self, units: &[&Unit<'_>]) -> Vec<usize> {
+        self.first_affected(units, |fault| !fault.is_end())
+    }
+
+    /// The same for the ends of faults: a paused member resumes, and suspects the others.
+    pub(super) fn disturbed_by_repairs(&self, units: &[&Unit<'_>]) -> Vec<usize> {
+        self.first_affected(units, FaultKind::is_end)
+    }
+
+    /// For each fault that `is_meant` accepts, a unit that was under way when it struck, or else the first to go wrong in its period.
+    fn first_affected(&self, units: &[&Unit<'_>], is_meant: fn(&FaultKind) -> bool) -> Vec<usize> {
         if self.log.faults.len() > MAX_FAULTS {
             return vec![];
         }
-        let first = |is_hurt: &dyn Fn(&Unit<'_>) -> bool| {
-            units.iter().position(|unit| is_hurt(unit) && self.has_steps(unit))
+        let first = |is_affected: &dyn Fn(&Unit<'_>) -> bool| {
+            units.iter().position(|unit| is_affected(unit) && self.has_steps(unit))
         };
-        let mut hurt = vec![];
-        for fault in &self.log.faults {
+        let mut affected = vec![];
+        for fault in self.log.faults.iter().filter(|fault| is_meant(&fault.what.kind)) {
             let found = first(&|unit| self.is_struck_by(unit, fault.event))
                 .or_else(|| first(&|unit| self.goes_wrong_after(unit, fault.event)));
             if let Some(index) = found
-                && !hurt.contains(&index)
+                && !affected.contains(&index)
             {
-                hurt.push(index);
+                affected.push(index);
             }
         }
-        hurt
+        affected
     }
 
     /// The number of the period that an event is in, which is the number of faults up to that event.

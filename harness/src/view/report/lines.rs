@@ -11,8 +11,8 @@ use orrery_sim::units::Purpose;
 
 use super::templates::{in_brackets, owners};
 use super::units::{Unit, UnitId, distinct};
-use super::{Run, Tone};
-use crate::view::events::words::{capitalised, grouped, inflected, listed};
+use super::{END_OF_RUN, Run, Tone};
+use crate::view::events::words::{capitalised, counted, grouped, inflected, listed};
 
 /// One line of a story.
 #[derive(Clone, Debug)]
@@ -65,29 +65,59 @@ pub(super) fn sort(lines: &mut [Line]) {
     lines.sort_by_key(|line| (line.event, line.rank));
 }
 
-/// What the wording of a fold takes from the rest of the story.
-#[derive(Clone, Copy, Default)]
-pub(super) struct FoldContext {
-    /// Whether an earlier line has units with this outcome, so that the fold says "6 more".
-    pub is_continuation: bool,
-    /// Whether any unit of this kind has succeeded in the run.
-    pub has_success: bool,
+/// Moves each fold that lasts beyond a fault below it to the time at which the fold ends. The lines must be sorted.
+///
+/// "tx1 is aborted: its vote was lost in the partition" begins at 0.12s, and the partition at 0.15s. At its beginning, the line would
+/// give the effect before the cause.
+pub(super) fn sink_folds(lines: &mut Vec<Line>, is_fold: impl Fn(&Line) -> bool) {
+    let mut sinking = vec![];
+    let mut next_fault: Option<SimTime> = None;
+    for index in (0..lines.len()).rev() {
+        let line = &lines[index];
+        let Some([from, until]) = line.times else { continue };
+        if line.rank == Rank::Fault {
+            next_fault = Some(from);
+        } else if is_fold(line) && next_fault.is_some_and(|fault| fault < until) {
+            sinking.push((until, lines.remove(index)));
+        }
+    }
+    sinking.reverse();
+    sinking.sort_by_key(|(until, _)| *until);
+    for (until, fold) in sinking {
+        let has_begun = |line: &Line| {
+            line.event != END_OF_RUN && line.times.is_some_and(|[from, _]| from <= until)
+        };
+        let index = lines.iter().rposition(has_begun).map_or(0, |last| last + 1);
+        lines.insert(index, fold);
+    }
+}
+
+/// Whether the story has mentioned units of a fold's kind and outcome before the fold.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Mention {
+    /// "6 transactions are aborted".
+    First,
+    /// "6 more transactions are aborted".
+    Further,
 }
 
 impl Run<'_> {
     /// The outcome of one unit in a line: "The election for term 3 fails: n4 and n5 were down".
     pub(crate) fn outcome_line(&self, unit: &Unit<'_>) -> Line {
-        self.fold(&[unit], FoldContext::default())
+        self.fold(&[unit], Mention::First)
     }
 
     /// One line for units of one kind and outcome.
-    pub(super) fn fold(&self, units: &[&Unit<'_>], context: FoldContext) -> Line {
+    pub(super) fn fold(&self, units: &[&Unit<'_>], mention: Mention) -> Line {
         let first = units[0];
-        let subject = self.subject(units, context);
-        let mut text = capitalised(&format!("{subject} {}{}", self.outcome(units), tallies(units)));
+        let mut counts = tallies(units);
+        counts.extend(self.split_votes(units));
+        let subject = self.subject(units, mention);
+        let mut text =
+            capitalised(&format!("{subject} {}{}", self.outcome(units), in_brackets(&counts)));
         let mut cause = String::new();
         if needs_cause(first) {
-            cause = self.cause(units, first.is_for(Purpose::Value) && !context.has_success);
+            cause = self.cause(units);
         }
         if !cause.is_empty()
             && !first.is_for(Purpose::Update)
@@ -107,16 +137,25 @@ impl Run<'_> {
     }
 
     /// "tx3", "6 transactions", "6 more transactions", or for failed attempts "6 ballots of n1 and n3".
-    fn subject(&self, units: &[&Unit<'_>], context: FoldContext) -> String {
+    fn subject(&self, units: &[&Unit<'_>], mention: Mention) -> String {
         let names = self.names(units);
         if units.len() == 1 {
             names
         } else if units[0].is_attempt() && !units[0].is_success() {
             format!("{names} of {}", listed(&owners(units)))
-        } else if context.is_continuation {
+        } else if mention == Mention::Further {
             names.replacen(' ', " more ", 1)
         } else {
             names
+        }
+    }
+
+    /// How many of these elections were split votes, if any was.
+    fn split_votes(&self, units: &[&Unit<'_>]) -> Option<String> {
+        match units.iter().filter(|unit| self.is_split_vote(unit)).count() {
+            0 => None,
+            _ if units.len() == 1 => Some(String::from("a split vote")),
+            count => Some(counted(count as u64, "split vote")),
         }
     }
 
@@ -146,12 +185,12 @@ fn needs_cause(unit: &Unit<'_>) -> bool {
     !(is_everyday_work && unit.is_success())
 }
 
-/// How many of the units took each step that the protocol wants counted: ` (179 reached phase 2)`.
-fn tallies(units: &[&Unit<'_>]) -> String {
+/// How many of the units took each step that the protocol wants counted: `179 reached phase 2`.
+fn tallies(units: &[&Unit<'_>]) -> Vec<String> {
     // A ballot or an entry that has succeeded has been through all phases.
     let first = units[0];
     if first.is_success() && (first.is_for(Purpose::Value) || first.is_for(Purpose::Log)) {
-        return String::new();
+        return vec![];
     }
     let mut counts: BTreeMap<&str, u64> = BTreeMap::new();
     for unit in units {
@@ -167,5 +206,5 @@ fn tallies(units: &[&Unit<'_>]) -> String {
             format!("{} {tally}", grouped(count))
         });
     }
-    in_brackets(&parts)
+    parts
 }

@@ -11,6 +11,7 @@ use orrery_sim::step::{Arrival, Event, Outcome};
 use orrery_sim::units::{Fact, FactKind, Taken, UnitKind};
 use orrery_sim::{Effect, Ending, Node, NodeId, OperationId, SimTime, World};
 
+use super::bugs::PlantedBug;
 use super::causality::Causality;
 use super::requests;
 use crate::run::runner::Runner;
@@ -68,6 +69,8 @@ pub(crate) struct Log {
     pub(crate) new_roles: Vec<Vec<Timed<NewRole>>>,
     /// The scenario's own sentences.
     pub(crate) notes: Vec<Timed<String>>,
+    /// The planted bugs, if the run was repeated to see whether they strike.
+    pub(crate) bugs: Vec<PlantedBug>,
     /// The attempts of each client's last request.
     pub(super) attempts: Vec<Vec<Attempt>>,
     /// Whether a violation, a missed goal or a limit has stopped the run.
@@ -95,6 +98,7 @@ impl Log {
             roles: vec![""; nodes as usize],
             new_roles: vec![vec![]; nodes as usize],
             notes: vec![],
+            bugs: vec![],
             attempts: vec![],
             has_ended_early: false,
         }

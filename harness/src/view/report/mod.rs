@@ -5,7 +5,7 @@
 //! 2. `units` groups the steps by their keys, and finds the outcome of each unit. `waits` finds who waited for what, and how long.
 //! 3. `replies` follows the messages of a wait, `causes` picks the replies that explain it, and `clauses` words them.
 //! 4. `steps` words one unit step by step, and `lines` many in a fold. `focus` ranks the units, and `select` folds until the story fits.
-//!    `background` and `recovery` add the lines that are about no single unit.
+//!    `background`, `bugs`, `roles` and `recovery` add the lines that are about no single unit.
 //! 5. `decision` and `service` answer whether the protocol decided and the clients were served. They need no log, so a sweep gets the
 //!    same answers. `answers` words them.
 //! 6. `walkthrough` gives each line an event, for the story view.
@@ -16,6 +16,7 @@
 
 mod answers;
 mod background;
+pub(crate) mod bugs;
 mod causality;
 mod causes;
 mod clauses;
@@ -30,6 +31,7 @@ mod recovery;
 mod replies;
 mod requests;
 mod results;
+mod roles;
 mod round_trips;
 mod rows;
 pub(crate) mod select;

@@ -1,8 +1,11 @@
-//! Makes a story that fits its rows. The story gets shorter by folding more, and never leaves a unit out.
+//! Makes a story that fits its rows. The story gets shorter by folding more.
 //!
 //! Each unit is either *in focus*, and described step by step, or counted in a *fold*, which is one line for units of one class.
 //! `focus` ranks the units. This file takes the lowest [`Level`] of folding at which the most important ones fit, and spends the spare
 //! rows on further units. A unit is named by its index among the counted units.
+//!
+//! Only one thing is ever left out. If a unit that the user's fault has hurt does not fit otherwise, it gets the rows of the routine
+//! transactions and updates, which the answers below the story count anyway. The first such unit may even exceed the rows.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -12,7 +15,7 @@ use orrery_sim::units::Purpose;
 use super::Run;
 use super::decision::Decision;
 use super::focus::Counted;
-use super::lines::{self, FoldContext, Line};
+use super::lines::{self, Line, Mention};
 use super::recovery::catch_up_lines;
 use super::units::{Outcome, Unit, distinct};
 
@@ -24,16 +27,32 @@ const MAX_UNFOLDED_FAULTS: usize = 4;
 /// How much is folded. Each level folds what the one before it does, and more.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Level {
-    /// The units of one class between two faults are one line.
+    /// The units of one class that end between two faults are one line. Failures that began before the first of these are another.
+    Finest,
+    /// The units of one class that end between two faults are one line.
     BetweenFaults,
     /// The routine units of one class in the whole run are one line.
     Routine,
+    /// The other units of one class are two lines: up to the last fault, and after it. That shows whether the protocol has recovered.
+    LastFault,
     /// All units of one class are one line.
     Whole,
     /// A won election that has its own line gets no cause.
     Terse,
     /// The faults are one line too.
     Faults,
+}
+
+impl Level {
+    /// The levels at which each fault has its line.
+    const WITH_EACH_FAULT: [Self; 6] = [
+        Self::Finest,
+        Self::BetweenFaults,
+        Self::Routine,
+        Self::LastFault,
+        Self::Whole,
+        Self::Terse,
+    ];
 }
 
 /// What the units of one fold have in common, apart from their time.
@@ -64,11 +83,29 @@ impl<'a> Class<'a> {
     }
 }
 
+/// Units with the same key share a line.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct GroupKey {
+    /// The index of their class.
+    class: usize,
+    /// The part of the run in which they end. The level decides how the run is divided.
+    section: usize,
+    /// Whether they are failures that a fault or a repair has fallen into, and are kept apart for that.
+    is_interrupted: bool,
+}
+
 /// One way to tell the run.
 #[derive(Clone)]
 struct Plan {
     focus: Vec<usize>,
     level: Level,
+    omits_routine: bool,
+}
+
+impl Plan {
+    fn new(focus: &[usize], level: Level) -> Self {
+        Self { focus: focus.to_vec(), level, omits_routine: false }
+    }
 }
 
 /// What all plans for one story share.
@@ -78,11 +115,15 @@ struct Selection<'s, 'a> {
     classes: Vec<Class<'a>>,
     /// For each unit, the index of its class.
     class_indices: Vec<usize>,
+    /// For each unit, the period in which it ends.
+    last_periods: Vec<usize>,
+    /// The nouns of the units that the answers count by their outcomes. After a violation there are none.
+    answered_nouns: Vec<&'static str>,
     fault_lines: Vec<Line>,
     /// The lines that every plan has.
     fixed_lines: Vec<Line>,
-    /// The folds that earlier plans have needed, by their units.
-    folds: RefCell<BTreeMap<Vec<usize>, Line>>,
+    /// The folds that earlier plans have needed, by their units and their wording.
+    folds: RefCell<BTreeMap<(Vec<usize>, Mention), Line>>,
     width: usize,
     max_rows: usize,
 }
@@ -96,15 +137,25 @@ pub(crate) fn lines(
 ) -> Vec<Line> {
     let counted = Counted::new(run, units);
     let wishes = counted.wishes(decisions);
-    let selection = Selection::new(run, units, &counted.units, width, rows);
+    let selection = Selection::new(run, units, &counted.units, decisions, width, rows);
     let mut plan = selection.first_plan(&wishes.needed);
     for unit in wishes.wanted {
         if plan.focus.contains(&unit) {
             continue;
         }
-        plan.focus.push(unit);
-        if !selection.fits(&plan) && Some(unit) != wishes.violated {
-            plan.focus.pop();
+        let mut wider = plan.clone();
+        wider.focus.push(unit);
+        if selection.fits(&wider) || Some(unit) == wishes.violated {
+            plan = wider;
+        } else if wishes.hurt.contains(&unit) {
+            let is_first = wishes.hurt.first() == Some(&unit);
+            let highest = if is_first { Level::Terse } else { Level::Routine };
+            if let Some(tighter) = selection.making_room(&wider, highest) {
+                plan = tighter;
+            } else if is_first && !selection.has_many_faults() {
+                // The point of the experiment is worth more than the height of the screen.
+                plan = Plan { level: Level::Whole, omits_routine: true, ..wider };
+            }
         }
     }
     let mut lines = selection.lines(&plan);
@@ -120,6 +171,7 @@ impl<'s, 'a> Selection<'s, 'a> {
         run: &'s Run<'a>,
         all: &[Unit<'a>],
         units: &'s [&'s Unit<'a>],
+        decisions: &[Decision],
         width: usize,
         mut max_rows: usize,
     ) -> Self {
@@ -134,13 +186,16 @@ impl<'s, 'a> Selection<'s, 'a> {
             class_indices.push(index);
         }
         if !run.log.notes.is_empty() {
-            max_rows = max_rows.max(run.rows(&run.note_lines(), width).len() + ROWS_BESIDE_NOTES);
+            let own_lines = [run.note_lines(), run.bug_lines()].concat();
+            max_rows = max_rows.max(run.rows(&own_lines, width).len() + ROWS_BESIDE_NOTES);
         }
         Self {
             run,
             units,
             classes,
             class_indices,
+            last_periods: units.iter().map(|unit| last_period(run, unit)).collect(),
+            answered_nouns: decisions.iter().map(|decision| decision.kind.noun).collect(),
             fault_lines: run.fault_lines(),
             fixed_lines: fixed_lines(run, all),
             folds: RefCell::default(),
@@ -151,18 +206,40 @@ impl<'s, 'a> Selection<'s, 'a> {
 
     /// The plan that folds least with the `needed` units in focus. They give way only where the faults would have to be folded.
     fn first_plan(&self, needed: &[usize]) -> Plan {
-        for level in [Level::BetweenFaults, Level::Routine, Level::Whole, Level::Terse] {
-            let plan = Plan { focus: needed.to_vec(), level };
+        for level in Level::WITH_EACH_FAULT {
+            let plan = Plan::new(needed, level);
             if self.fits(&plan) {
                 return plan;
             }
         }
-        let mut plan = Plan { focus: vec![], level: Level::Terse };
+        let mut plan = Plan::new(&[], Level::Terse);
         if !self.fits(&plan) {
-            let has_many_faults = self.fault_lines.len() > MAX_UNFOLDED_FAULTS;
-            plan.level = if has_many_faults { Level::Faults } else { Level::Whole };
+            plan.level = if self.has_many_faults() { Level::Faults } else { Level::Whole };
         }
         plan
+    }
+
+    fn has_many_faults(&self) -> bool {
+        self.fault_lines.len() > MAX_UNFOLDED_FAULTS
+    }
+
+    /// The same focus in fewer rows, by folding up to the `highest` level. Routine is left out before failures lose their periods.
+    fn making_room(&self, plan: &Plan, highest: Level) -> Option<Plan> {
+        let highest = highest.max(plan.level);
+        for level in Level::WITH_EACH_FAULT {
+            if !(Level::Routine..=highest).contains(&level) {
+                continue;
+            }
+            let mut tighter = Plan::new(&plan.focus, level);
+            if self.fits(&tighter) {
+                return Some(tighter);
+            }
+            tighter.omits_routine = true;
+            if self.fits(&tighter) {
+                return Some(tighter);
+            }
+        }
+        None
     }
 
     fn fits(&self, plan: &Plan) -> bool {
@@ -196,9 +273,39 @@ impl<'s, 'a> Selection<'s, 'a> {
                 lines.push(line);
             }
         }
-        lines.extend(self.groups(plan).into_iter().map(|group| self.fold(group)));
+        let groups = self.groups(plan);
+        lines.extend(groups.iter().map(|group| self.fold(group, Mention::First)));
         lines::sort(&mut lines);
+        let group_of = |line: &Line| {
+            let first = line.units.first()?;
+            groups.iter().find(|group| self.units[group[0]].id() == *first)
+        };
+        lines::sink_folds(&mut lines, |line| group_of(line).is_some());
+        for index in 0..lines.len() {
+            if let Some(group) = group_of(&lines[index])
+                && self.has_predecessor(group[0], &lines[..index])
+            {
+                lines[index] = self.fold(group, Mention::Further);
+            }
+        }
         lines
+    }
+
+    /// Whether the lines `above`, or the scenario's sentences, are about an earlier unit with the same kind and outcome as this one.
+    fn has_predecessor(&self, index: usize, above: &[Line]) -> bool {
+        let unit = self.units[index];
+        let mentioned = distinct(above.iter().filter_map(|line| line.units.first().copied()));
+        self.units[..index].iter().any(|earlier| {
+            earlier.kind.noun == unit.kind.noun
+                && earlier.outcome == unit.outcome
+                && (mentioned.contains(&earlier.id()) || self.is_noted(earlier))
+        })
+    }
+
+    /// Whether the scenario has a sentence about a step of this unit.
+    fn is_noted(&self, unit: &Unit<'_>) -> bool {
+        !self.run.log.notes.is_empty()
+            && unit.marks.iter().any(|mark| self.run.is_noted(mark.event))
     }
 
     fn units_at(&self, indices: &[usize]) -> Vec<&'s Unit<'a>> {
@@ -211,50 +318,68 @@ impl<'s, 'a> Selection<'s, 'a> {
         let mut elections = self.units_at(&plan.focus);
         elections.retain(|unit| unit.is_for(Purpose::Leader));
         let victories = distinct(elections.iter().filter_map(|unit| Some(unit.end?.event)));
-        let mut groups: BTreeMap<(usize, usize), Vec<usize>> = BTreeMap::new();
+        let mut groups: BTreeMap<GroupKey, Vec<usize>> = BTreeMap::new();
         for (index, unit) in self.units.iter().enumerate() {
             if plan.focus.contains(&index) {
                 continue;
             }
             let class = self.class_indices[index];
-            let event = unit.beginning().event;
+            let period = self.last_periods[index];
             let section = match plan.level {
                 Level::Whole | Level::Terse | Level::Faults => 0,
-                Level::Routine if self.classes[class].is_routine => 0,
-                _ if unit.is_success() => run.period(event),
+                Level::Routine | Level::LastFault if self.classes[class].is_routine => 0,
+                Level::LastFault => usize::from(period == run.log.faults.len()),
+                _ if unit.is_success() => period,
                 // A new leader also ends a series of failures.
-                _ => run.period(event) + victories.partition_point(|victory| *victory <= event),
+                _ => {
+                    period + victories.partition_point(|victory| *victory <= unit.beginning().event)
+                }
             };
-            groups.entry((class, section)).or_default().push(index);
+            let is_interrupted = plan.level == Level::Finest
+                && !self.classes[class].is_routine
+                && run.period(unit.beginning().event) != period;
+            groups.entry(GroupKey { class, section, is_interrupted }).or_default().push(index);
         }
-        // A group needs no line if the scenario has a sentence about each of its units.
-        let is_noted = |index: &usize| {
-            !run.log.notes.is_empty()
-                && self.units[*index].marks.iter().any(|mark| run.is_noted(mark.event))
+        let needs_no_line = |index: &usize| {
+            let unit = self.units[*index];
+            let class = self.classes[self.class_indices[*index]];
+            let is_omitted = plan.omits_routine
+                && self.answered_nouns.contains(&class.noun)
+                && is_dispensable(unit, class);
+            is_omitted || self.is_noted(unit)
         };
-        groups.into_values().filter(|group| !group.iter().all(is_noted)).collect()
+        groups.into_values().filter(|group| !group.iter().all(needs_no_line)).collect()
     }
 
-    fn fold(&self, group: Vec<usize>) -> Line {
+    fn fold(&self, group: &[usize], mention: Mention) -> Line {
         let mut folds = self.folds.borrow_mut();
-        let line = folds.entry(group).or_insert_with_key(|group| {
-            let units = self.units_at(group);
-            let first = units[0];
-            let same_kind = || self.units.iter().filter(|unit| unit.kind.noun == first.kind.noun);
-            let mut earlier = same_kind().take_while(|unit| unit.number < first.number);
-            let context = FoldContext {
-                is_continuation: earlier.any(|unit| unit.outcome == first.outcome),
-                has_success: same_kind().any(|unit| unit.is_success()),
-            };
-            self.run.fold(&units, context)
-        });
-        line.clone()
+        let fold = folds.entry((group.to_vec(), mention));
+        fold.or_insert_with(|| self.run.fold(&self.units_at(group), mention)).clone()
     }
+}
+
+/// Whether a count in the answers says all about a unit: it is a transaction or an update in whose course nothing was notable.
+fn is_dispensable(unit: &Unit<'_>, class: Class<'_>) -> bool {
+    (unit.is_for(Purpose::Transaction) || unit.is_for(Purpose::Update))
+        && class.is_routine
+        && !class.is_slow
+        && unit.marks.iter().all(|mark| mark.taken.step.tally.is_none())
+}
+
+/// The period in which a unit ends. A fold takes the units that end in one period, so that it lasts beyond no later fault.
+fn last_period(run: &Run<'_>, unit: &Unit<'_>) -> usize {
+    let first = run.period(unit.beginning().event);
+    if first == run.log.faults.len() {
+        return first;
+    }
+    let until = run.until(unit);
+    first.max(run.log.faults.partition_point(|fault| fault.time < until))
 }
 
 /// The lines that are never folded.
 fn fixed_lines(run: &Run<'_>, units: &[Unit<'_>]) -> Vec<Line> {
     let mut lines = run.note_lines();
+    lines.extend(run.bug_lines());
     lines.extend(run.limit_line());
     for notice in units.iter().filter(|unit| unit.is_for(Purpose::Notice)) {
         lines.extend(run.unnoted_steps(notice));

@@ -135,7 +135,8 @@ impl Run<'_> {
         let has_same_sentence = first.taken.text == mark.taken.text
             && self.timeout_before(unit, first).is_some()
                 == self.timeout_before(unit, mark).is_some()
-            && self.informant(unit, first) == self.informant(unit, mark);
+            && self.informant(unit, first) == self.informant(unit, mark)
+            && self.is_blocked(unit, first) == self.is_blocked(unit, mark);
         let between = first.event..mark.event;
         let passes_fault = first.time != mark.time
             && self.log.faults.iter().any(|fault| between.contains(&fault.event));
@@ -153,6 +154,29 @@ impl Run<'_> {
         let has_node_as_subject =
             mark.taken.step.sentence.is_some_and(|template| template.starts_with("{who} "));
         if has_node_as_subject && !unit.is_attempt() { self.wait_before(unit, mark) } else { None }
+    }
+
+    /// Whether the node of `mark` is a *blocked* participant: it asks for what it already awaits, in vain, and must ask again.
+    ///
+    /// n3 has voted yes, and awaits the decision. It times out and asks, but a partition drops the question, or the others are uncertain
+    /// too. A participant whose answer is merely slow is not blocked.
+    fn is_blocked(&self, unit: &Unit<'_>, mark: &Mark) -> bool {
+        if !unit.is_for(Purpose::Transaction) || mark.node == unit.first().node {
+            return false;
+        }
+        let step = mark.taken.step;
+        let asks_for_awaited = self
+            .timeout_before(unit, mark)
+            .is_some_and(|wait| wait.is_declared() && wait.awaited == step.awaited);
+        if !asks_for_awaited {
+            return false;
+        }
+        let mut later = unit.marks.iter().filter(|other| other.event > mark.event);
+        let again = later.find(|other| other.node == mark.node && other.taken.step == step);
+        let Some(unanswered) = again.and_then(|again| self.timeout_before(unit, again)) else {
+            return false;
+        };
+        self.blame_waits(unit, &[unanswered]).statuses.iter().any(|status| status.is_final())
     }
 
     /// The message from which a participant has its outcome, if the story does not say that the sender had that outcome too.
@@ -186,8 +210,16 @@ impl Run<'_> {
         if matches!(step.need, Need::Each | Need::First) {
             timeouts.extend(group.iter().filter_map(|mark| self.timeout_before(unit, mark)));
         }
+        let is_repetition = |mark: &&&Mark| !group.iter().any(|own| std::ptr::eq(*own, **mark));
+        let repetitions_only = repeated.iter().filter(is_repetition);
+        let repeating_timeouts: Vec<Wait> =
+            repetitions_only.filter_map(|mark| self.timeout_before(unit, mark)).collect();
         let is_outcome = unit.outcome == Outcome::Step(step);
-        if !timeouts.is_empty() {
+        if self.is_blocked(unit, first) {
+            template = template.replacen("{who} ", "{who} [is|are] blocked, and ", 1);
+            cause = self.cause_of(unit, &self.blame_waits(unit, &repeating_timeouts));
+        } else if !timeouts.is_empty() {
+            timeouts.extend(repeating_timeouts);
             template = template.replacen("{who} ", "{who} [times|time] out, and ", 1);
             cause = self.cause_of(unit, &self.blame_waits(unit, &timeouts));
         } else if is_outcome && (unit.is_for(Purpose::Leader) || unit.is_for(Purpose::Update)) {

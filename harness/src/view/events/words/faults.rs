@@ -48,6 +48,9 @@ impl Fault {
                 of_part("wall [clock|clocks]", &format!("[jumps|jump] by {sign}{by}"))
             }
             FaultKind::Disk(fault) => of_part("[disk|disks]", disk(*fault)),
+            FaultKind::Cut(_) if self.changes_no_link => {
+                String::from("Another cut begins, but its links are cut already")
+            }
             FaultKind::Cut(links) => self.cut(links),
             FaultKind::Clog(links) => format!("Messages wait {}", self.between(links)),
             FaultKind::Disconnect(links) => format!("Connections break {}", self.between(links)),
@@ -189,6 +192,9 @@ impl Fault {
 
     fn heal(&self, ended: &[Lasting], rest: Option<&Links>) -> String {
         match (ended, rest) {
+            (_, Some(_)) if self.changes_no_link => {
+                String::from("One cut ends, but its links stay cut by another")
+            }
             (_, Some(rest)) => format!("Some links are repaired. {}", self.cut(rest)),
             ([Lasting::Partition], _) => String::from("The partition heals"),
             ([Lasting::Clog], _) => String::from("The waiting messages flow again"),
@@ -200,47 +206,79 @@ impl Fault {
 }
 
 impl FaultKind {
-    /// What several of them are called.
-    pub(crate) const fn noun(&self) -> &'static str {
-        match self {
-            Self::Crash | Self::Stop => "[crash|crashes]",
-            Self::Wipe => "lost disk",
-            Self::Restart => "restart",
-            Self::Pause => "pause",
-            Self::Slow(_) => "[change|changes] of speed",
-            Self::Byzantine(_) => "[change|changes] of honesty",
-            Self::Install(_) => "[change|changes] of version",
-            Self::Terminate => "termination",
-            Self::ClockRate(_) | Self::ClockJump(_) => "[change|changes] of a clock",
-            Self::Disk(_) => "[change|changes] of a disk",
-            Self::Cut(_) => "partition",
-            Self::Clog(_) => "clog",
-            Self::Disconnect(_) => "broken connection",
-            Self::Disturb(..) => "[disturbance|disturbances] of links",
-            Self::Hold(_) => "hold",
-            Self::Resume | Self::Release | Self::Heal { .. } | Self::Calm => "repair",
-            Self::Drop(_) => "dropped message",
-            Self::Duplicate(_) => "duplicated message",
-            Self::Deliver(_) => "chosen [delivery|deliveries]",
-            Self::Delay(..) => "delayed message",
-            Self::Buggify(..) => "rare path",
-        }
+    /// Whether it ends a fault, as a restart or a repair does.
+    pub(crate) fn is_end(&self) -> bool {
+        self.phrase().is_none()
+    }
+
+    /// How a summary of many faults mentions this one. `{who}` stands for the nodes. The end of a fault has no phrase.
+    pub(crate) fn phrase(&self) -> Option<&'static str> {
+        Some(match self {
+            Self::Restart
+            | Self::Resume
+            | Self::Release
+            | Self::Heal { .. }
+            | Self::Calm
+            | Self::ClockRate(0)
+            | Self::Byzantine(Behaviour::Honest)
+            | Self::Disk(DiskFault::Answer | DiskFault::Mend) => return None,
+            Self::Slow(time) if *time == Law::default() => return None,
+            Self::Crash | Self::Stop => "{who} [crashes|crash]",
+            Self::Wipe => "{who} [loses its disk|lose their disks]",
+            Self::Pause => "{who} [is|are] paused",
+            Self::Slow(_) => "{who} [is|are] slow",
+            Self::Byzantine(_) => "{who} [is|are] dishonest",
+            Self::Install(_) => "{who} [gets|get] another version",
+            Self::Terminate => "{who} [gets|get] SIGTERM",
+            Self::ClockRate(_) | Self::ClockJump(_) => {
+                "the [clock|clocks] of {who} [goes|go] wrong"
+            }
+            Self::Disk(_) => "the [disk|disks] of {who} [fails|fail]",
+            Self::Cut(_) => "links are cut",
+            Self::Disconnect(_) => "connections break",
+            Self::Clog(_) | Self::Hold(_) => "messages are held back",
+            Self::Drop(_) | Self::Disturb(_, LinkFault::Loss(_) | LinkFault::Burst(_)) => {
+                "messages are lost"
+            }
+            Self::Disturb(_, LinkFault::Corruption(_)) => "messages are damaged",
+            Self::Duplicate(_) | Self::Disturb(_, LinkFault::Duplication(_)) => {
+                "messages are duplicated"
+            }
+            Self::Delay(..) | Self::Disturb(_, LinkFault::Delay(_) | LinkFault::Bandwidth(_)) => {
+                "messages are delayed"
+            }
+            Self::Deliver(_) => "messages arrive early",
+            Self::Buggify(..) => "nodes take rare paths",
+        })
     }
 }
 
 /// The rate of a clock that stands still, in parts per billion.
 const STOPPED: i64 = -1_000_000_000;
 
-/// The rate of a clock that is so many parts per billion faster than true time: `0.25% fast`, `50 ppm slow`, `stopped`.
+/// The rate of a clock that is so many parts per billion faster than true time: `0.25% fast`, `50 ppm slow`, `3 times as fast`, `stopped`.
 pub fn clock_rate(ppb: i64) -> String {
     const PERCENT: u64 = 10_000_000;
+    const WHOLE: u64 = 100 * PERCENT;
     let direction = if ppb > 0 { "fast" } else { "slow" };
     match ppb.unsigned_abs() {
         0 => String::from("exact"),
         _ if ppb <= STOPPED => String::from("stopped"),
+        size if size >= WHOLE => format!("{} times as fast", quotient(size + WHOLE, WHOLE)),
         size if size >= PERCENT / 10 => format!("{}% {direction}", quotient(size, PERCENT)),
         size => format!("{} ppm {direction}", quotient(size, 1_000)),
     }
+}
+
+/// The sentence about what holds for all messages of a run. `None` if there is nothing to say.
+pub fn describe_network(latency: Option<&Law>, loss: Probability) -> Option<String> {
+    let clause = match (latency.map(distribution), loss.as_ppb() > 0) {
+        (Some(time), true) => format!("messages take {time}, and {} are lost", percent(loss)),
+        (Some(time), false) => format!("messages take {time}"),
+        (None, true) => format!("{} of messages are lost", percent(loss)),
+        (None, false) => return None,
+    };
+    Some(format!("Throughout the run, {clause}"))
 }
 
 fn distribution(law: &Law) -> String {
@@ -378,7 +416,9 @@ mod tests {
     #[test]
     fn a_rate_is_exact() {
         assert_eq!(clock_rate(2_500_000), "0.25% fast");
-        assert_eq!(clock_rate(1_000_000_000), "100% fast");
+        assert_eq!(clock_rate(990_000_000), "99% fast");
+        assert_eq!(clock_rate(1_000_000_000), "2 times as fast");
+        assert_eq!(clock_rate(2_500_000_000), "3.5 times as fast");
         assert_eq!(clock_rate(-50_500), "50.5 ppm slow");
         assert_eq!(clock_rate(STOPPED), "stopped");
     }

@@ -1,6 +1,6 @@
 //! The words for what happens in a run. Every view takes them from here. A recording has its own text, so these are free to change.
 
-mod faults;
+pub(crate) mod faults;
 mod messages;
 
 pub use faults::clock_rate;

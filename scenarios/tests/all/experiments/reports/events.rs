@@ -242,7 +242,7 @@ impl Run {
                 self.attempts.push(Attempt { event: number, node: node.0, request, is_handled });
             }
             step::Event::Deed(deed) => {
-                let fault = Fault::of(deed, world);
+                let fault = Fault::of(deed, world).map(|fault| fault.after(self.faults.last()));
                 let has_effect = fault.as_ref().is_some_and(|it| it.has_effect(self.faults.last()));
                 if has_effect {
                     self.faults.extend(fault);

@@ -22,6 +22,8 @@ pub(super) struct Fault {
     amount: String,
     /// The links that are cut afterwards.
     cut: Links,
+    /// Whether the same links were cut before.
+    leaves_links: bool,
 }
 
 fn kind_and_amount<O>(action: &Action<O>) -> (&'static str, String) {
@@ -71,7 +73,12 @@ impl Fault {
             node: deed.node.map_or(0, |node| node.0),
             amount,
             cut: world.closed_pairs().iter().map(|(from, to)| (from.0, to.0)).collect(),
+            leaves_links: false,
         })
+    }
+
+    pub(super) fn after(self, previous: Option<&Self>) -> Self {
+        Self { leaves_links: previous.is_some_and(|previous| previous.cut == self.cut), ..self }
     }
 
     /// A partition with all nodes on one side cuts nothing, and its end repairs nothing.
@@ -100,7 +107,8 @@ pub(super) fn to_tell(run: &Run) -> Vec<&Fault> {
 }
 
 /// Each sentence about nodes, with its kind of fault and its amount, in which `$` is the second hole.
-const OF_NODES: [(&str, &str, &str); 10] = [
+const OF_NODES: [(&str, &str, &str); 11] = [
+    ("The [clock|clocks] of <any> [runs|run] <any> times as fast", "rate", "x"),
     ("The [clock|clocks] of <any> [runs|run] at the right speed", "rate", "0"),
     ("The [clock|clocks] of <any> [stops|stop], and so do [its|their] timers", "rate", "-100"),
     ("The [clock|clocks] of <any> [runs|run] <n>% fast", "rate", "$"),
@@ -121,7 +129,13 @@ pub(super) fn check(run: &Run, line: &Line, untold: &mut Vec<&Fault>) -> Checked
     let is_now = |it: &Fault| [run.clock(it.event); 2] == line.times;
     for (pattern, what, amount) in OF_NODES {
         let Some(holes) = fit(pattern, &line.text) else { continue };
-        let amount = amount.replace('$', holes[holes.len() - 1]);
+        let last = holes[holes.len() - 1];
+        let amount = match amount {
+            "x" => {
+                format!("{:.0}", (last.parse::<f64>().map_err(|_| "not understood")? - 1.0) * 100.0)
+            }
+            _ => amount.replace('$', last),
+        };
         let is_it = |it: &Fault| is_now(it) && it.what == what && it.amount == amount;
         let first = untold.iter().find(|it| is_it(it)).ok_or("no such fault")?;
         for node in named(run, holes[0], first.event)? {
@@ -140,8 +154,17 @@ pub(super) fn check(run: &Run, line: &Line, untold: &mut Vec<&Fault>) -> Checked
         fault.what == "repair" && fault.amount.contains(what)
     } else if line.text == "The partition heals" || line.text == "The network heals" {
         fault.what == "repair" && fault.cut.is_empty()
+    } else if line.text == "Another cut begins, but its links are cut already" {
+        fault.what == "partition" && fault.leaves_links
+    } else if line.text == "One cut ends, but its links stay cut by another" {
+        fault.what == "repair" && fault.leaves_links && !fault.cut.is_empty()
     } else if let Some(rest) = line.text.strip_prefix("Some links are repaired. ") {
-        fault.what == "repair" && links(run, rest, fault.event)? == fault.cut
+        // Of several repairs at one time, an earlier one may have opened the links.
+        let mut same_time =
+            run.faults.iter().filter(|it| run.time(it.event) == run.time(fault.event));
+        same_time.any(|it| !it.leaves_links)
+            && fault.what == "repair"
+            && links(run, rest, fault.event)? == fault.cut
     } else {
         fault.what == "partition" && links(run, &line.text, fault.event)? == fault.cut
     };
@@ -187,37 +210,36 @@ fn links(run: &Run, text: &str, event: usize) -> Result<Links, String> {
     Ok(links)
 }
 
+/// Checks the one line for all faults. It leaves out their ends.
 fn check_fold(run: &Run, line: &Line, list: &str, faults: &[&Fault]) -> Checked {
-    const NOUNS: [(&str, &[&str]); 8] = [
-        ("[crash|crashes]", &["crash"]),
-        ("lost disk[s|]", &["wipe"]),
-        ("restart[s|]", &["restart"]),
-        ("pause[s|]", &["pause"]),
-        ("change[s|] of a clock", &["rate", "jump"]),
-        ("partition[s|]", &["partition"]),
-        ("disturbance[s|] of links", &["loss", "delay"]),
-        ("repair[s|]", &["repair", "resume"]),
+    const PHRASES: [(&str, &[&str]); 7] = [
+        ("<nodes> [crashes|crash]", &["crash"]),
+        ("<nodes> [loses its disk|lose their disks]", &["wipe"]),
+        ("<nodes> [is|are] paused", &["pause"]),
+        ("the [clock|clocks] of <nodes> [goes|go] wrong", &["rate", "jump"]),
+        ("links are cut", &["partition"]),
+        ("messages are lost", &["loss"]),
+        ("messages are delayed", &["delay"]),
     ];
     let (first, last) = faults.first().zip(faults.last()).ok_or("there is no fault")?;
     ensure!(line.times == [run.clock(first.event), run.clock(last.event)], "wrong times");
-    let mut total = 0;
-    let mut rest = list;
-    while !rest.is_empty() {
-        // A comma before a number ends a part. The others are in lists of nodes.
-        let mut commas = rest.match_indices(", ").map(|(place, _)| place);
-        let end = commas.find(|it| rest.as_bytes()[it + 2].is_ascii_digit()).unwrap_or(rest.len());
-        let (part, who) = rest[..end].split_once(" (").unwrap_or((&rest[..end], ""));
-        let is_it = |(noun, kinds)| Some((parts(&format!("<n> {noun}"), part)?, kinds));
-        let ([count], kinds) = NOUNS.into_iter().find_map(is_it).ok_or("not understood")?;
+    let is_end = |fault: &Fault| {
+        ["restart", "resume", "repair"].contains(&fault.what)
+            || (fault.what == "rate" && fault.amount == "0")
+    };
+    let mut untold: Vec<&Fault> = faults.iter().copied().filter(|fault| !is_end(fault)).collect();
+    for part in list.split("; ") {
+        let (phrase, repeats) = super::steps::without_repeats(part);
+        let fitting = |(pattern, kinds)| Some((fit(pattern, phrase)?, kinds));
+        let (who, kinds) = PHRASES.into_iter().find_map(fitting).ok_or("not understood")?;
         let hit: Vec<u32> =
-            faults.iter().filter(|it| kinds.contains(&it.what)).map(|it| it.node).collect();
-        ensure!(hit.len() == number(count), "there are {} for `{part}`", hit.len());
-        total += hit.len();
+            untold.extract_if(.., |fault| kinds.contains(&fault.what)).map(|it| it.node).collect();
+        let count = repeats.unwrap_or_else(|| who.first().map_or(1, |who| size(who)));
+        ensure!(hit.len() == count, "there are {} for `{part}`", hit.len());
         let hit = Nodes::from_iter(hit);
-        ensure!(who.is_empty() || are(who.trim_end_matches(')'), &hit), "they hit {hit:?}");
-        rest = rest[end..].trim_start_matches(", ");
+        ensure!(who.iter().all(|who| are(who, &hit)), "they hit {hit:?}");
     }
-    ensure!(total == faults.len(), "there are {} faults", faults.len());
+    ensure!(untold.is_empty(), "it leaves out a {}", untold[0].what);
     Ok(())
 }
 

@@ -1,9 +1,9 @@
 //! The lines that give the outcome of one unit, or of many.
 
 use super::causes;
-use super::english::{Nodes, are, fit, items, number, parts, uncapitalised};
+use super::english::{Nodes, are, fit, fits, items, number, parts, uncapitalised};
 use super::events::Run;
-use super::scope::Scope;
+use super::scope::{Scope, is_split_vote};
 use super::spreading::{are_all, have_reached, have_taken};
 use super::units::Unit;
 use super::{Checked, Line, ensure};
@@ -220,6 +220,14 @@ impl Fold {
         }
         for tally in items(&self.tallies).into_iter().filter(|it| !it.is_empty()) {
             let [count, words] = parts("<n> <any>", tally).unwrap_or(["1", tally]);
+            if fits("[a |]split vote[s|]", words) {
+                let found = units.iter().filter(|unit| is_split_vote(run, unit)).count();
+                ensure!(
+                    found >= number(count),
+                    "{found} elections had rivals that refused each other"
+                );
+                continue;
+            }
             let (_, step) = TALLIES.iter().find(|it| it.0 == words).ok_or("not understood")?;
             let found = units.iter().filter(|unit| unit.first(step).is_some()).count();
             ensure!(found == number(count), "{found} {words}");

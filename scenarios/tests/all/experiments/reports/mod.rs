@@ -8,6 +8,7 @@ mod causes;
 mod english;
 mod events;
 mod faults;
+mod focus;
 mod folds;
 mod results;
 mod scope;

@@ -295,6 +295,12 @@ fn refusers(run: &Run, scope: &Scope<'_>, is_meant: impl Fn(&Message) -> bool) -
     scope.answers(run).filter(|it| is_meant(it)).map(|message| message.from).collect()
 }
 
+/// Whether an election has no winner, and one of its candidates has refused another its vote.
+pub(super) fn is_split_vote(run: &Run, unit: &Unit) -> bool {
+    let refusers = refusers(run, &Scope::life(run, unit), is_no);
+    unit.outcome == "open" && !refusers.is_disjoint(&unit.who("opened"))
+}
+
 fn is_no(message: &Message) -> bool {
     text(&message.value, "vote_granted") == "false"
 }

@@ -70,6 +70,8 @@ pub(super) struct Claim {
     repeats: Option<usize>,
     /// Whether its nodes have timed out.
     is_timeout: bool,
+    /// Whether its nodes are called blocked.
+    is_blocked: bool,
     /// Whether its election began with a timeout.
     is_after_timeout: bool,
     cause: String,
@@ -94,6 +96,8 @@ impl Claim {
         let plain = uncapitalised(text)
             .replace(" times out, and ", " ")
             .replace(" time out, and ", " ")
+            .replace(" is blocked, and ", " ")
+            .replace(" are blocked, and ", " ")
             .replace(", after a timeout", "");
         let fitting = |&(pattern, name, meanings)| Some((fit(pattern, &plain)?, name, meanings));
         let (found, name, meanings): (_, _, &str) = SENTENCES.iter().find_map(fitting)?;
@@ -102,7 +106,8 @@ impl Claim {
             name,
             holes,
             repeats,
-            is_timeout: text.contains(" out, and "),
+            is_timeout: text.contains(" out, and ") || text.contains(" blocked, and "),
+            is_blocked: text.contains(" blocked, and "),
             is_after_timeout: text.contains(", after a timeout"),
             cause: cause.into(),
         })
@@ -115,10 +120,22 @@ impl Claim {
             let is_true = steps.iter().all(|step| is_true(run, unit, step, meaning, word));
             ensure!(is_true, "`{word}` is false of {}", unit.name);
         }
+        if self.is_blocked {
+            let are_all_blocked = steps.iter().all(|step| is_blocked(unit, step.node));
+            ensure!(are_all_blocked && !self.cause.is_empty(), "not all were blocked");
+        }
         let mut scope = Scope::life(run, unit);
         if self.is_timeout {
             ensure!(steps.iter().all(|it| run.timer(it.event).is_some()), "no timer has fired");
-            scope = Scope::before(run, unit, &steps).ok_or("no timer has fired")?;
+            // The cause of a repeated step lies before any of its repetitions.
+            let is_repeated = |step: &&Step| {
+                self.repeats.is_some()
+                    && run.timer(step.event).is_some()
+                    && steps.iter().any(|first| first.node == step.node)
+            };
+            let all: Vec<Step> =
+                unit.all(self.name).filter(is_repeated).chain(&steps).cloned().collect();
+            scope = Scope::before(run, unit, &all).ok_or("no timer has fired")?;
         } else if self.is_after_timeout {
             scope = Scope::beginning(run, unit).ok_or("no timer has fired")?;
         }
@@ -183,6 +200,14 @@ fn is_true(run: &Run, unit: &Unit, step: &Step, meaning: &str, word: &str) -> bo
         "means" => items(word).iter().all(|item| is_tally_true(unit, item)),
         _ => panic!("no such meaning: {meaning}"),
     }
+}
+
+/// Whether a node has voted yes, and has asked twice without having a decision.
+fn is_blocked(unit: &Unit, node: u32) -> bool {
+    let own = |name| unit.all(name).filter(move |step| step.node == node).map(|step| step.event);
+    let Some(second) = own("asked").nth(1) else { return false };
+    own("yes").any(|vote| vote < second)
+        && own("committed").chain(own("aborted")).all(|decision| decision > second)
 }
 
 /// `9 by rumor`.

@@ -1,8 +1,8 @@
-//! Reads a story line by line, and checks that it tells each fault and each unit once.
+//! Reads a story line by line, and checks that it tells each fault and each unit once, and in order.
 
 use std::collections::BTreeSet;
 
-use super::english::Nodes;
+use super::english::{Nodes, fits};
 use super::events::Run;
 use super::folds::{Fold, is_name};
 use super::steps::{self, Claim};
@@ -38,7 +38,7 @@ pub(super) fn check(run: &Run, units: &[Unit], rows: &[(bool, String)]) -> Check
     let mut untold = faults::to_tell(run);
     let mut folds = vec![];
     let mut is_example = false;
-    for (is_fault, row) in rows {
+    for (position, (is_fault, row)) in rows.iter().enumerate() {
         if row.trim() == "For example:" {
             is_example = true;
             continue;
@@ -64,28 +64,64 @@ pub(super) fn check(run: &Run, units: &[Unit], rows: &[(bool, String)]) -> Check
             checked
         } else {
             // A fold has the units that no steps tell, so those come first.
-            folds.push((row, line));
+            folds.push((position, row, line));
             Ok(())
         };
         checked.map_err(|error| format!("{row}\n  {error}"))?;
     }
     // So do the lines that name their unit.
-    folds.sort_by_key(|(_, line)| line.text.starts_with(|it: char| it.is_ascii_digit()));
-    for (row, line) in folds {
-        check_fold(run, &line, units, &mut told).map_err(|error| format!("{row}\n  {error}"))?;
+    folds.sort_by_key(|(_, _, line)| line.text.starts_with(|it: char| it.is_ascii_digit()));
+    for (position, row, line) in folds {
+        let (above, below) = rows.split_at(position);
+        check_fold(run, &line, units, &mut told)
+            .and_then(|()| check_position(&line, above, below))
+            .map_err(|error| format!("{row}\n  {error}"))?;
     }
+    // The answers count routine, so it may give way to the steps of a unit that a fault has hurt.
+    let has_hurt_unit = !run.faults.is_empty() && told.iter().any(|told| !told.steps.is_empty());
     ensure!(untold.is_empty(), "no line tells the {}", untold[0].what);
     for (unit, told) in units.iter().zip(told) {
         let has_outcome =
             told.has(unit.outcome) || (unit.outcome == "open" && !told.steps.is_empty());
         ensure!(
-            told.is_folded || has_outcome || unit.is_under_way(run),
+            told.is_folded
+                || has_outcome
+                || unit.is_under_way(run)
+                || (has_hurt_unit && is_routine(unit)),
             "no line tells {} of {}: {}",
             unit.name,
             run.clock(unit.begin()),
             unit.outcome
         );
     }
+    Ok(())
+}
+
+/// Whether a unit is an update that has spread, or a transaction that was committed or voted down without a question.
+fn is_routine(unit: &Unit) -> bool {
+    match unit.noun {
+        "update" => unit.outcome == "spread",
+        "transaction" => {
+            (unit.outcome == "committed" || unit.first("no").is_some())
+                && unit.first("asked").or(unit.first("takeover")).is_none()
+        }
+        _ => false,
+    }
+}
+
+/// Checks that a line which counts units lasts beyond no fault below it, and says "more" only after another line about units.
+fn check_position(line: &Line, above: &[(bool, String)], below: &[(bool, String)]) -> Checked {
+    if !fits("<n> <any>", &line.text) {
+        return Ok(());
+    }
+    let mut faults = below.iter().filter(|(is_fault, _)| *is_fault);
+    let next_fault = faults.next().and_then(|(_, row)| Line::read(row));
+    ensure!(
+        next_fault.is_none_or(|fault| line.times[1] <= fault.times[0]),
+        "it spans the next fault"
+    );
+    let is_first = above.iter().all(|(is_fault, _)| *is_fault);
+    ensure!(!(is_first && fits("<n> more <any>", &line.text)), "nothing precedes it");
     Ok(())
 }
 
