@@ -1,59 +1,74 @@
 //! The lines about nodes that recover: they catch up on updates, or are taken back as members.
 //!
-//! `period` numbers the times between faults. Each of them has at most one line.
+//! The caller's function `period` maps each event to a part of the run, such as the time between two faults. Each part gets at most one
+//! line of each kind.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::NodeId;
 use orrery_sim::units::Purpose;
 
-use super::Run;
 use super::lines::{Line, Rank};
 use super::log::Mark;
 use super::units::{Unit, distinct, nodes_of};
+use super::{END_OF_RUN, Run};
 use crate::view::events::words::{counted, grouped, inflected, listed};
 
-/// The nodes that get an update after all that ran had it, or that get it again.
+/// The late arrivals of updates in one period.
+#[derive(Default)]
+struct CatchUp<'a> {
+    marks: Vec<&'a Mark>,
+    /// The numbers of the updates.
+    updates: BTreeSet<usize>,
+}
+
+/// The lines "n3 catches up on 4 updates".
+///
+/// n3 is down while an update reaches all running nodes, which ends that unit, and gets the update after its restart. Or n3 had the
+/// update, loses its disk, and gets it a second time.
 pub(super) fn catch_up_lines(units: &[&Unit<'_>], period: impl Fn(u64) -> usize) -> Vec<Line> {
-    let mut late: BTreeMap<usize, Vec<_>> = BTreeMap::new();
+    let mut periods: BTreeMap<usize, CatchUp<'_>> = BTreeMap::new();
     for unit in units.iter().filter(|unit| unit.is_for(Purpose::Update)) {
-        let end = unit.end.filter(|_| unit.is_success()).map_or(u64::MAX, |end| end.event);
+        let reached_all = match unit.end {
+            Some(end) if unit.is_success() => end.event,
+            _ => END_OF_RUN,
+        };
         let mut reached = BTreeSet::new();
         for mark in unit.marks.iter().filter(|mark| unit.spreads(mark)) {
-            let is_first = reached.insert(mark.node);
-            if mark.event > end || !is_first {
-                late.entry(period(mark.event)).or_default().push((*mark, unit.number));
+            let had_it_before = !reached.insert(mark.node);
+            if mark.event > reached_all || had_it_before {
+                let catch_up = periods.entry(period(mark.event)).or_default();
+                catch_up.marks.push(mark);
+                catch_up.updates.insert(unit.number);
             }
         }
     }
     let mut lines = vec![];
-    for marks in late.into_values() {
-        let updates = distinct(marks.iter().map(|(_, number)| *number)).len();
-        let marks: Vec<&Mark> = marks.into_iter().map(|(mark, _)| mark).collect();
+    for CatchUp { marks, updates } in periods.into_values() {
         let nodes = nodes_of(marks.iter().copied());
         let verb = inflected("[catches|catch]", nodes.len());
-        let text = format!("{} {verb} up on {}", listed(&nodes), counted(updates as u64, "update"));
-        lines.extend(line_of(&marks, &text));
+        let updates = counted(updates.len() as u64, "update");
+        lines.extend(line_of(&marks, &format!("{} {verb} up on {updates}", listed(&nodes))));
     }
     lines
 }
 
 impl Run<'_> {
-    /// The members that are taken back, apart from those in the steps of the `told` units.
+    /// The lines "n5 is taken back by n1..n4". They leave out what the steps of the `focused` units say.
     pub(super) fn readmission_lines(
         &self,
-        told: &[&Unit<'_>],
+        focused: &[&Unit<'_>],
         period: impl Fn(u64) -> usize,
     ) -> Vec<Line> {
-        let is_told = |mark: &Mark| {
-            told.iter().any(|unit| {
-                unit.marks.iter().any(|it| std::ptr::eq(*it, mark))
-                    && self.waits(unit).iter().any(|wait| wait.node == mark.node)
-            })
+        let is_step_of = |unit: &Unit<'_>, mark: &Mark| {
+            unit.marks.iter().any(|own| std::ptr::eq(*own, mark))
+                && self.waits(unit).iter().any(|wait| wait.node == mark.node)
         };
         let mut periods: BTreeMap<usize, Vec<&Mark>> = BTreeMap::new();
-        for mark in self.readmissions().into_iter().filter(|mark| !is_told(mark)) {
-            periods.entry(period(mark.event)).or_default().push(mark);
+        for mark in self.readmissions() {
+            if !focused.iter().any(|unit| is_step_of(unit, mark)) {
+                periods.entry(period(mark.event)).or_default().push(mark);
+            }
         }
         let mut lines = vec![];
         for marks in periods.into_values() {
@@ -69,29 +84,33 @@ impl Run<'_> {
         lines
     }
 
-    /// The steps by which a node takes back a member that it has declared failed since its own last crash.
+    /// The steps by which a node takes back a member that it has declared failed.
+    ///
+    /// n1 declares n5 failed at 2s, and hears from it at 4s. If n1 has crashed in between, it has forgotten its verdict, and takes nobody
+    /// back.
     fn readmissions(&self) -> Vec<&Mark> {
         let kinds = self.log.kinds.iter().zip(&self.log.marks);
         let suspicions = kinds.filter(|(kind, _)| kind.purpose == Purpose::Suspicion);
-        let mut declared: BTreeMap<(NodeId, NodeId), u64> = BTreeMap::new();
-        let mut marks = vec![];
+        // For a node and a member, the event of the node's verdict on that member.
+        let mut verdicts: BTreeMap<(NodeId, NodeId), u64> = BTreeMap::new();
+        let mut readmissions = vec![];
         for mark in suspicions.flat_map(|(_, marks)| marks) {
-            let pair = (mark.node, mark.taken.key.node);
+            let node_and_member = (mark.node, mark.taken.key.node);
             if mark.taken.step.awaited.is_some() {
-                declared.insert(pair, mark.event);
+                verdicts.insert(node_and_member, mark.event);
             } else if mark.taken.step.ends_wait
-                && let Some(since) = declared.remove(&pair)
+                && let Some(verdict) = verdicts.remove(&node_and_member)
             {
-                let mut own = self.lives.of(mark.node).iter().map(|it| it.event);
-                let has_crashed = own.any(|event| {
-                    (since..mark.event).contains(&event) && self.lives.is_down(mark.node, event)
+                let has_crashed = self.lives.of(mark.node).iter().any(|change| {
+                    (verdict..mark.event).contains(&change.event)
+                        && self.lives.is_down(mark.node, change.event)
                 });
                 if !has_crashed {
-                    marks.push(mark);
+                    readmissions.push(mark);
                 }
             }
         }
-        marks
+        readmissions
     }
 }
 
