@@ -16,9 +16,6 @@ use super::Cli;
 /// The largest length of a file name. The end of a token is kept, because it distinguishes runs best.
 const NAME: usize = 180;
 
-/// While a file with this name exists, scenarios open in the debugger.
-const DEBUGGER_FIRST: &str = "debugger-first";
-
 /// The files of one folder.
 pub(super) struct Kept {
     folder: PathBuf,
@@ -57,20 +54,6 @@ impl Keeper for Kept {
                 .and_then(|()| write_atomically(&path, |file| file.write_all(text.as_bytes()))),
         };
         written.map_err(|error| format!("cannot write {}: {error}", path.display()))
-    }
-
-    fn prefers_debugger(&self) -> bool {
-        self.folder.join(DEBUGGER_FIRST).exists()
-    }
-
-    fn prefer_debugger(&self, is_preferred: bool) {
-        let path = self.folder.join(DEBUGGER_FIRST);
-        // An error only loses convenience.
-        let _ = if is_preferred {
-            std::fs::create_dir_all(&self.folder).and_then(|()| std::fs::write(path, ""))
-        } else {
-            std::fs::remove_file(path)
-        };
     }
 
     fn plan_of(&self, case: &Case) -> Result<String, String> {

@@ -38,14 +38,14 @@ fn the_theme_follows_the_background_and_is_remembered_for_it() {
 }
 
 #[test]
-fn the_choice_between_story_and_debugger_is_remembered() {
+fn the_choice_between_story_and_debugger_holds_for_one_run() {
     let mut terminal = shell(r#"for seed in 1 2 3; do "$0" tui raft/figure-8 --seed $seed; done"#);
-    for (seed, hint, keys) in
-        [(1, "Tab debugger", "\tq"), (2, "P story", "Pq"), (3, "Tab debugger", "q")]
-    {
+    for (seed, keys) in [(1, "\t"), (2, "P"), (3, "P")] {
         wait_for_seed(&mut terminal, "raft/figure-8", seed);
-        terminal.wait_for(hint);
+        terminal.wait_for("P debugger");
         terminal.press(keys);
+        terminal.wait_for("P story");
+        terminal.press("q");
     }
     assert_eq!(terminal.closed(), 0);
 }
@@ -65,7 +65,7 @@ fn q_quits_an_experiment_that_was_opened_from_the_shell() {
     // Tab leads from the story view to the debugger.
     for keys in ["q", "\tq"] {
         let mut terminal = Terminal::open(&["tui", "2pc", "--crash", "coordinator@voted"]);
-        terminal.wait_for("Enter goes on");
+        terminal.wait_for("Enter next");
         terminal.press("\r");
         terminal.wait_for("q quit");
         terminal.press(keys);
@@ -74,13 +74,41 @@ fn q_quits_an_experiment_that_was_opened_from_the_shell() {
 }
 
 #[test]
-fn a_protocol_opens_its_run_and_one_key_its_list() {
+fn a_protocol_opens_its_run_and_a_command_its_list() {
     let mut terminal = Terminal::open(&["tui", "gossip", "--duration", "2s"]);
-    terminal.wait_for("Esc lists the lessons");
+    terminal.wait_for("Enter next");
     terminal.press("\u{1b}");
+    terminal.wait_for("nothing is open: q quits");
+    terminal.press(":lessons\r");
     terminal.wait_for("Esc returns to the topics");
     terminal.wait_for("gossip/play");
     terminal.press("\u{3}");
+    assert_eq!(terminal.closed(), 0);
+}
+
+#[test]
+fn a_message_is_selected_read_and_lost_and_a_clicked_node_crashes() {
+    let mut terminal = Terminal::open(&["tui", "raft", "--duration", "1s"]);
+    terminal.wait_for("Enter next");
+    terminal.press("\r");
+    terminal.wait_for("wins term 1");
+    for (keys, text) in [
+        ("\x1b[B", "x lose"),
+        ("v", "content"),
+        ("q", "x lose"),
+        ("x", "+1 change"),
+        ("u", "back in the previous run"),
+    ] {
+        terminal.press(keys);
+        terminal.wait_for(text);
+    }
+    let is_row_of_n2 = |row: String| row.starts_with(" n2 ");
+    let row = terminal.screen.screen().rows(0, 80).position(is_row_of_n2).unwrap() + 1;
+    terminal.press(&format!("\x1b[<0;3;{row}M\x1b[<0;3;{row}m"));
+    terminal.wait_for("D crash");
+    terminal.press("D");
+    terminal.wait_for("n2 crashes");
+    terminal.press("q");
     assert_eq!(terminal.closed(), 0);
 }
 

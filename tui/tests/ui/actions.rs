@@ -120,7 +120,7 @@ fn panes_zoom_and_the_way_back() {
     assert_eq!((model.focus, model.lower), (Pane::SpaceTime, Pane::History));
     assert_eq!(keys(&mut model, "<Esc>"), None);
     model.settings.has_picker = true;
-    assert_eq!(keys(&mut model, "<Esc>"), Some(Command::Close));
+    assert_eq!(keys(&mut model, "<Esc>"), None);
     assert_eq!(keys(&mut model, "q"), Some(Command::Close));
     assert_eq!(keys(&mut model, "<Ctrl-c>"), Some(Command::Leave));
     assert_eq!(keys(&mut model, "g<Ctrl-c>"), Some(Command::Leave));
@@ -199,7 +199,7 @@ fn a_run_that_cannot_be_made_again_says_so_and_stays_usable() {
 fn an_unknown_key_points_to_the_help() {
     let mut model = model();
     keys(&mut model, "Q");
-    assert_eq!(status(&model), "Q does nothing here; ? shows all keys");
+    assert_eq!(status(&model), "Q does nothing here; ? shows the keys");
 }
 
 #[test]

@@ -13,6 +13,7 @@ mod properties;
 mod protocol_figures;
 mod runs;
 mod screens;
+mod selection;
 mod shortcuts;
 mod stories;
 mod story_report;

@@ -198,7 +198,7 @@ fn it_is_shown_from_when_on_a_run_had_to_fail() {
 
 /// Keeps everything in memory. Plans are not written as text: the interventions are kept instead.
 #[derive(Default)]
-struct Memory {
+pub(super) struct Memory {
     texts: RefCell<BTreeMap<String, String>>,
     plans: RefCell<Vec<Vec<Item<Json>>>>,
 }

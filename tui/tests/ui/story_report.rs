@@ -60,7 +60,7 @@ fn a_fold_opens_into_its_units_and_closes_again() {
     assert!(status(model).contains("no fold"));
     read_until(model, "entries are committed");
     let folded = screen(model, SIZE);
-    assert!(folded.contains("X unfold"));
+    assert!(folded.contains("X open"));
     keys(model, "X<Enter>");
     assert_shows(model, &["n5's entry 2 is committed", "X fold"]);
     keys(model, "X");

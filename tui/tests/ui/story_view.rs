@@ -80,7 +80,7 @@ fn each_press_of_enter_brings_a_new_sentence_in_every_narrated_scenario() {
 #[test]
 fn a_story_opens_first_but_an_event_opens_the_debugger() {
     let model = &mut story("raft/figure-8", &[]);
-    assert_shows(model, &["raft/figure-8", "n5  follower", "Enter next", "Tab debugger", "q quit"]);
+    assert_shows(model, &["raft/figure-8", "n5  follower", "Enter next", "P debugger", "q quit"]);
     keys(model, "<Tab>");
     assert_shows(model, &["Space-time", "P story", "q quit"]);
     keys(model, "P");

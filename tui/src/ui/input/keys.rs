@@ -237,7 +237,7 @@ pub static KEYS: &[Binding] = &[
         &[Char('P')],
         A::Projector,
         Alone(16, "story"),
-        "the story view: only the figure and its narration; there Tab leads back",
+        "switch between the story view, with the figure and its narration, and the debugger",
     ),
     bind(
         SPACE,
@@ -414,13 +414,7 @@ pub static KEYS: &[Binding] = &[
         Silent,
         "back to the shell for a while (`fg` comes back)",
     ),
-    bind(
-        PROGRAM,
-        &[Key::Esc],
-        A::Back,
-        Silent,
-        "one step out: of a pane, a search, a selection, the run",
-    ),
+    bind(PROGRAM, &[Key::Esc], A::Back, Silent, "one step out: of a pane, a search, a selection"),
     bind(PROGRAM, &[Char('q')], A::Quit, Alone(4, "quit"), "quit: close the run"),
     bind(PROGRAM, &[Ctrl('c')], A::Leave, Silent, "leave, wherever you are"),
     bind(HELP, &[Char('j'), Key::Down], A::Next, WithNext(1, "scroll"), "a line down"),

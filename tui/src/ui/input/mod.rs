@@ -7,3 +7,4 @@ pub mod keys;
 pub mod mouse;
 pub(super) mod phrase;
 pub mod prompt;
+pub(super) mod story_keys;

@@ -78,9 +78,7 @@ pub fn point(model: &mut Model, mouse: Mouse) -> Option<Command> {
         if let Some(step) = mouse.gesture.as_step() {
             return update(model, step);
         }
-        let time = story::time_at(model, area, mouse)?;
-        model.status = None;
-        model.jump_to(model.session().last_by(time));
+        in_story(model, area, mouse);
         return None;
     }
     match (mouse.gesture, mouse.gesture.as_step()) {
@@ -97,6 +95,17 @@ pub fn point(model: &mut Model, mouse: Mouse) -> Option<Command> {
         (_, None) => {}
     }
     None
+}
+
+/// Goes to a time on the timeline, or selects a message or a node. A click on nothing ends the selection.
+fn in_story(model: &mut Model, area: Rect, mouse: Mouse) {
+    if let Some(time) = story::time_at(model, area, mouse) {
+        model.status = None;
+        model.jump_to(model.session().last_by(time));
+    } else if mouse.gesture == Gesture::Press {
+        model.status = None;
+        model.select(story::selection_at(model, area, mouse));
+    }
 }
 
 /// Selects the entry below the mouse, or executes it if it was already selected. Outside of the list, closes the list.

@@ -181,7 +181,7 @@ impl LessonApp {
     /// A step is told in the story view, unless it names a pane. The task needs the debugger's single events.
     fn choose_view(&mut self) {
         // In a browser, the page tells the story, and the terminal is its debugger.
-        let wants_debugger = cfg!(target_family = "wasm") || self.model.prefers_debugger();
+        let wants_debugger = cfg!(target_family = "wasm");
         let pane = match self.told() {
             Some((step, _)) if step.pane.is_some() || !wants_debugger => step.pane.clone(),
             _ => Some(String::from("figure")),
@@ -428,6 +428,13 @@ impl App for LessonApp {
             )
             | (Context::Lesson, Some(Kind::Node(_)), Key::Char(letter @ ('0'..='9' | 'n'))) => {
                 Some(Action::Type(letter))
+            }
+            (Context::Lesson, ..)
+                if self.model.is_projecting()
+                    && key != Key::Enter
+                    && let Some(action) = self.model.selection_action(key) =>
+            {
+                Some(action)
             }
             (Context::Menu | Context::Help, ..) => self.model.action_of(key),
             (context, ..) => keys::action_of(context, key),

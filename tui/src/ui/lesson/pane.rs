@@ -84,8 +84,8 @@ fn draw_footer(
     edge: Rect,
     buffer: &mut Buffer,
 ) {
-    // An open list or prompt has the keys, and its own footer.
-    if app.model.context() != Context::Run {
+    // An open list, a prompt or a selection has the keys, and its own footer.
+    if app.model.context() != Context::Run || app.model.selection().is_some() {
         return;
     }
     let theme = theme(app);
@@ -112,7 +112,7 @@ fn hints(app: &LessonApp, has_more: bool) -> Vec<(String, &'static str)> {
         (_, None, Some(Attempt::Done(_))) => "finish",
         (_, None, _) => "hint",
     };
-    let other_view = if app.model.is_projecting() { ("Tab", "debugger") } else { ("P", "story") };
+    let other_view = if app.model.is_projecting() { ("P", "debugger") } else { ("P", "story") };
     let hints = [
         ("?", "help"),
         ("Enter", enter),

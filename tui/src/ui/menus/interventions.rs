@@ -14,7 +14,7 @@ use serde_json::Value as Json;
 use super::menu::{Entry, Menu, Then};
 
 /// The additional latency of a delayed message.
-const LATER: Duration = Duration::from_millis(100);
+pub(in crate::ui) const LATER: Duration = Duration::from_millis(100);
 /// The time that a slow node needs for each event.
 const SLOWLY: Duration = Duration::from_millis(20);
 /// The additional latency of all messages on a slow network.

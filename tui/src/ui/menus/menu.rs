@@ -12,6 +12,7 @@ use crate::export::Format;
 use crate::ui::input::action::Action;
 use crate::ui::input::key::Key;
 use crate::ui::input::keys::{Binding, Context, KEYS};
+use crate::ui::input::story_keys::NAMED_COMMANDS;
 
 /// A list to choose from.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -114,7 +115,13 @@ impl Menu {
                 && (line.help.to_lowercase().contains(&wanted)
                     || line.action.name().contains(&wanted))
         };
-        let entries = KEYS.iter().filter(fits).map(entry).collect();
+        let mut entries: Vec<Entry> = KEYS.iter().filter(fits).map(entry).collect();
+        // `lose` is a part of "close", but begins no word of a key. So "lose a message" comes before "close the run".
+        let has_good_match = KEYS.iter().filter(fits).any(|line| {
+            begins_a_word(&wanted, line.help) || begins_a_word(&wanted, line.action.name())
+        });
+        let index = if has_good_match { entries.len() } else { 0 };
+        entries.splice(index..index, named_commands(&wanted));
         let title = if typed.is_empty() {
             String::from("type what you want to do")
         } else {
@@ -127,4 +134,22 @@ impl Menu {
     pub fn entry(&self) -> Option<&Entry> {
         self.entries.get(self.chosen)
     }
+}
+
+/// Whether `wanted`, which is in lower case, stands in `text` at the beginning of a word.
+fn begins_a_word(wanted: &str, text: &str) -> bool {
+    let text = text.to_lowercase();
+    text.match_indices(wanted).any(|(index, _)| !text[..index].ends_with(char::is_alphanumeric))
+}
+
+/// The commands without a key of their own that have a word beginning with `wanted`.
+fn named_commands(wanted: &str) -> Vec<Entry> {
+    let mut entries = vec![];
+    for command in NAMED_COMMANDS {
+        if begins_a_word(wanted, command.help) {
+            let text = format!("{:<10} {}", "", command.help);
+            entries.push(Entry { text, then: Then::Act(command.action) });
+        }
+    }
+    entries
 }

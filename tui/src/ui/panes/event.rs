@@ -36,12 +36,12 @@ pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     }
     if width < TWO_COLUMNS {
         let mut lines = happening(model, theme, width);
-        lines.extend(state(model, theme, width));
+        lines.extend(state(model, model.selected, theme, width));
         return lines;
     }
     let left_width = width / 2 - 1;
     let left = happening(model, theme, left_width);
-    let right = state(model, theme, width - left_width - 3);
+    let right = state(model, model.selected, theme, width - left_width - 3);
     let bar = format!(" {} ", theme.signs.lane);
     (0..left.len().max(right.len()))
         .map(|y| {
@@ -263,8 +263,8 @@ fn consequences(model: &Model, row: &Row) -> Option<Line> {
 }
 
 /// The state of the selected node.
-fn state(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
-    let Some(node) = model.selected_node() else {
+pub(super) fn state(model: &Model, id: NodeId, theme: &Theme, width: usize) -> Vec<Line> {
+    let Some(node) = model.session().view().nodes.iter().find(|node| node.id == id) else {
         return vec![Line::of(Tone::Faint, "no node is known at this event")];
     };
     let mut lines = vec![state_heading(model, node)];
@@ -309,7 +309,11 @@ fn numbers<'a>(
 
 fn state_heading(model: &Model, node: &NodeView) -> Line {
     let line = Line::of(Tone::Title, format!("state of {}", node.id));
-    let pinned = if model.is_pinned { ", stays selected (Esc clears)" } else { "" };
+    let pinned = if model.is_pinned && model.reading.is_none() {
+        ", stays selected (Esc clears)"
+    } else {
+        ""
+    };
     let role = if node.role.is_empty() { String::new() } else { format!(" {}", node.role) };
     line.then(Tone::Role, role).then(Tone::Faint, pinned)
 }

@@ -152,6 +152,9 @@ pub fn draw_grid(
         let emphasis = if signs.is_empty() { Modifier::UNDERLINED } else { Modifier::BOLD };
         for span in spans {
             let (mut x, y) = (scaled(span.x), line * down);
+            if let Some(node) = span.node {
+                pen.mark_node(node, x, y, span.text.chars().count());
+            }
             let mut style = theme.figure_style(span);
             if is_pointed(span) {
                 style = style.add_modifier(emphasis);

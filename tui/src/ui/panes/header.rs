@@ -14,6 +14,7 @@ use crate::ui::render::view;
 use crate::ui::state::model::{Model, SPEEDS, Weight};
 use crate::ui::state::shortcuts::Shortcut;
 
+use super::story::footer;
 use super::{verdict, words};
 
 /// The debugger gives up its outlook rather than cut the title to fewer cells than this.
@@ -246,7 +247,11 @@ fn found(model: &Model) -> String {
 }
 
 fn draw_hints(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
-    let line = hint_line(model.hints(), theme, area.width.into());
+    let line = if model.is_in_story() {
+        footer::line(model, theme, area.width.into())
+    } else {
+        hint_line(model.hints(), theme, area.width.into())
+    };
     Pen::new(buffer, area, theme).line(0, 0, &line);
 }
 

@@ -1,11 +1,8 @@
-//! The help: all keys, from their table, and what the signs mean. Other texts over the panes are drawn the same way.
+//! The help: one page of keys, and then what the signs mean. `:` lists all commands. Other texts over the panes are drawn the same way.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
-use crate::ui::input::action::Action;
-use crate::ui::input::key::Key;
-use crate::ui::input::keys::{Context, Group, KEYS, key_of};
 use crate::ui::render::frame::{self, Caption};
 use crate::ui::render::text::{Line, Pen, draw_lines};
 use crate::ui::render::theme::{Theme, Tone};
@@ -13,45 +10,105 @@ use crate::ui::render::theme::{Theme, Tone};
 /// Cells for the keys.
 const KEYS_WIDTH: usize = 14;
 
-/// The keys that a first lecture needs.
-const FIRST: [(Action, &str); 10] = [
-    (Action::NextLandmark, "go to the next important event"),
-    (Action::PreviousLandmark, "go back to the one before"),
-    (Action::Next, "step one event forward"),
-    (Action::Previous, "step one event back"),
-    (Action::Play, "play and pause"),
-    (Action::Intervene, "crash a node, partition the network, make a request"),
-    (Action::Undo, "undo that"),
-    (Action::Toggle, "read about the scenario, and change its settings"),
-    (Action::Explain, "explain a violation, or a lack of progress"),
-    (Action::Quit, "quit"),
+/// Keys under a heading, each with its meaning.
+struct Section {
+    title: &'static str,
+    keys: &'static [(&'static str, &'static str)],
+}
+
+/// The first page in the story view. It fits a screen of 80 by 24.
+const STORY_PAGE: [Section; 3] = [
+    Section {
+        title: "Eight keys",
+        keys: &[
+            ("Enter Right", "the next headline"),
+            ("[ Left", "the headline before"),
+            ("Up Down", "select a message or a node; a click does too, Esc ends it"),
+            ("Space", "play and pause; < and > change the speed"),
+            ("y", "share this moment"),
+            ("P", "switch between the story and the debugger"),
+            ("q", "quit"),
+            ("?", "this help"),
+        ],
+    },
+    Section {
+        title: "With a selection",
+        keys: &[
+            ("v", "read the message, or the state of the node"),
+            ("x d", "lose the message; delay it"),
+            ("D U", "crash the node now (down); restart it (up)"),
+            ("x H", "cut the node off from all others; heal the network"),
+            ("u", "undo the last change"),
+        ],
+    },
+    Section {
+        title: "More",
+        keys: &[
+            ("r i", "edit the flags and run them; all faults and requests"),
+            ("X j k", "open a headline that counts; the next, the previous event"),
+            (":", "every command, by name: type a word, such as `lesson`"),
+        ],
+    },
 ];
 
-/// The keys that differ in the story view.
-const STORY: [(&str, &str); 11] = [
-    (
-        "Enter Right",
-        "the next headline, after the messages that cause it; a second press skips them",
-    ),
-    ("[ Left", "the headline before"),
-    ("X", "open a fold such as `17 entries are committed`, or close it"),
-    ("{ }", "jump along the timeline; a click goes to a time"),
-    ("r", "edit the flags in the first line, and run them"),
-    ("Space", "play headline after headline"),
-    ("Tab", "the debugger, also for later runs; P leads back"),
-    ("E", "ask whether something can happen from here"),
-    ("Up Down", "free play: choose a message or a timer for Enter"),
-    ("1 to 9", "free play: deliver that message, or fire that timer"),
-    ("x", "free play: lose the chosen message"),
+/// What follows that page.
+const FREE_PLAY: Section = Section {
+    title: "In free play",
+    keys: &[
+        ("1 to 9", "deliver that message, or fire that timer"),
+        ("Enter", "the same for the selected line"),
+        ("W R", "the first and the second request, at the node that h and l choose"),
+        ("E", "ask whether something can happen from here"),
+    ],
+};
+
+/// The first page in the debugger. It fits a screen of 80 by 24.
+const DEBUGGER_PAGE: [Section; 2] = [
+    Section {
+        title: "Eight keys",
+        keys: &[
+            ("] Enter", "the next important event"),
+            ("[", "the one before"),
+            ("j k", "the next and the previous event"),
+            ("Space", "play and pause; < and > change the speed"),
+            ("i", "crash a node, partition the network, make a request"),
+            ("P", "switch between the story and the debugger"),
+            ("q", "quit"),
+            ("?", "this help"),
+        ],
+    },
+    Section {
+        title: "More",
+        keys: &[
+            ("u", "undo the last change"),
+            ("h l", "select a node"),
+            ("Tab z", "use the next pane; give it the whole screen"),
+            ("g /", "go to an event or a time; search for a text"),
+            ("!", "explain a violation, or a lack of progress"),
+            ("a r", "read about the scenario; edit its flags and run them"),
+            ("y", "share the run"),
+            ("Esc", "close what is open"),
+            (":", "every command with its key, by name"),
+        ],
+    },
 ];
+
+impl Section {
+    fn lines(&self, width: usize) -> Vec<Line> {
+        let mut lines = vec![Line::of(Tone::Title, self.title)];
+        for (keys, meaning) in self.keys {
+            lines.extend(entry(Tone::Key, keys, meaning, width));
+        }
+        lines
+    }
+}
 
 /// The text of the help in the story view.
-pub(in crate::ui) fn story_lines(theme: &Theme, width: usize) -> Vec<Line> {
-    let mut all = vec![Line::of(Tone::Title, "The story view")];
-    all.extend(STORY.iter().flat_map(|(keys, meaning)| entry(Tone::Key, keys, meaning, width)));
-    all.push(Line::default());
-    all.extend(lines(theme, width));
-    all
+pub(in crate::ui) fn story_lines(width: usize) -> Vec<Line> {
+    let mut lines: Vec<Line> = STORY_PAGE.iter().flat_map(|section| section.lines(width)).collect();
+    lines.push(Line::default());
+    lines.extend(FREE_PLAY.lines(width));
+    lines
 }
 
 /// Draws a text over the panes.
@@ -77,21 +134,9 @@ pub fn draw(
 
 /// The text of the help.
 pub fn lines(theme: &Theme, width: usize) -> Vec<Line> {
-    let mut lines = vec![Line::of(Tone::Title, "Ten keys to begin with")];
-    for (action, meaning) in &FIRST {
-        lines.extend(entry(Tone::Key, &key_of(action), meaning, width));
-    }
+    let mut lines: Vec<Line> =
+        DEBUGGER_PAGE.iter().flat_map(|section| section.lines(width)).collect();
     lines.push(Line::default());
-    for group in Group::ALL {
-        lines.push(Line::of(Tone::Title, group.title()));
-        let bindings =
-            KEYS.iter().filter(|line| line.context == Context::Run && line.group == group);
-        for binding in bindings {
-            let keys: Vec<String> = binding.keys.iter().map(Key::to_string).collect();
-            lines.extend(entry(Tone::Key, &keys.join(" "), binding.help, width));
-        }
-        lines.push(Line::default());
-    }
     lines.push(Line::of(Tone::Title, "The space-time diagram"));
     let words = "Time runs downward, one event per line in the order in which they happened. Each node has a lane. \
                  An arrow is drawn on the line where the message arrives; its sender is further up (the cause).";

@@ -14,6 +14,7 @@ pub mod menu;
 pub mod network;
 pub mod nodes;
 pub mod pending;
+pub(super) mod reading;
 pub mod scrubber;
 pub mod space_time;
 pub(crate) mod story;

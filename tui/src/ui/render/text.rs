@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use orrery_harness::text::shown;
+use orrery_sim::NodeId;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
@@ -172,13 +173,34 @@ pub struct Pen<'a> {
     buffer: &'a mut Buffer,
     area: Rect,
     theme: &'a Theme,
+    /// The cells that have been marked as showing a node.
+    nodes: Vec<NodeArea>,
+}
+
+/// Cells of the screen that show something about one node.
+pub(in crate::ui) struct NodeArea {
+    pub node: NodeId,
+    pub area: Rect,
 }
 
 impl<'a> Pen<'a> {
     /// A pen for `area`.
     pub fn new(buffer: &'a mut Buffer, area: Rect, theme: &'a Theme) -> Self {
         let area = area.intersection(buffer.area);
-        Self { buffer, area, theme }
+        Self { buffer, area, theme, nodes: vec![] }
+    }
+
+    /// Notes that `width` cells from `x` on show `node`, so that a click on them can select the node.
+    pub(in crate::ui) fn mark_node(&mut self, node: NodeId, x: usize, y: usize, width: usize) {
+        if x < self.width() && y < self.height() {
+            let area = Rect::new(self.area.x + x as u16, self.area.y + y as u16, width as u16, 1);
+            self.nodes.push(NodeArea { node, area: area.intersection(self.area) });
+        }
+    }
+
+    /// The marked cells, in the order of drawing.
+    pub(in crate::ui) fn into_node_areas(self) -> Vec<NodeArea> {
+        self.nodes
     }
 
     /// A pen for the lines of its area from `y` on.

@@ -12,7 +12,7 @@ use crate::ui::input::action::Pane;
 use crate::ui::input::mouse::Mouse;
 use crate::ui::panes::{
     about, cluster, difference, event, explanation, figure, header, help, history, menu, network,
-    nodes, pending, scrubber, space_time, story,
+    nodes, pending, reading, scrubber, space_time, story,
 };
 use crate::ui::state::model::{Model, Sheet};
 
@@ -252,8 +252,11 @@ pub fn body_now(model: &Model) -> Option<Rect> {
 fn sheet(model: &Model, theme: &Theme, width: usize) -> (&'static str, Vec<Line>) {
     let _names = Names::of(model.session().groups());
     match model.sheet {
+        _ if let Some(page) = &model.reading => {
+            (reading::title(page), reading::lines(model, page, theme, width))
+        }
         _ if model.has_about => ("About", about::lines(model, theme, width)),
-        Sheet::Help if model.is_projecting() => ("Help", help::story_lines(theme, width)),
+        Sheet::Help if model.is_projecting() => ("Help", help::story_lines(width)),
         Sheet::Help => ("Help", help::lines(theme, width)),
         Sheet::Explanation if model.is_free_play() => {
             ("Safety and progress", explanation::lines(model, theme, width))

@@ -251,10 +251,12 @@ impl Model {
         self.open_fork(name.clone(), fork);
         if self.session().had_no_effect() {
             self.problem(format!("`{name}` has no effect here: u undoes it"));
-        } else if !self.is_free_play() {
-            self.say("another run now: u goes back, T shows all runs, w saves it to a file");
-        } else if !self.is_projecting() {
+        } else if self.is_projecting() {
+            // The headline tells the change, and a message would cover the footer with its `u undo`.
+        } else if self.is_free_play() {
             self.say("] shows what follows, Space plays it, u undoes the change");
+        } else {
+            self.say("another run now: u goes back, T shows all runs, w saves it to a file");
         }
         Ok(())
     }
@@ -286,10 +288,19 @@ impl Model {
         self.branches.turn_to(here);
     }
 
+    /// The run from which a change or other flags have led to this one.
+    fn previous_run(&self) -> Option<u32> {
+        let parent = self.branches.here().origin.map(|(parent, _)| parent);
+        parent.or_else(|| self.source()?.before)
+    }
+
+    pub(in crate::ui) fn can_undo(&self) -> bool {
+        self.previous_run().is_some()
+    }
+
     /// Returns to the parent of this run.
     pub fn undo(&mut self) {
-        let parent = self.branches.here().origin.map(|(parent, _)| parent);
-        match parent.or_else(|| self.source()?.before) {
+        match self.previous_run() {
             None if self.last_change() > 0 => {
                 self.say("these changes come from a file: a new change before one replaces it");
             }

@@ -1,121 +1,198 @@
-//! The user as the network: in free play, the story view lists the messages and timers, and one press makes one happen.
+//! The user as the network: applies a verb to the selected message, timer or node.
 
 use orrery_harness::MarkKind;
 use orrery_harness::session::RowKind;
-use orrery_sim::plan::{Action as Intervention, MessageAddress, Target};
-use orrery_sim::{Duration, NodeId, SimTime};
+use orrery_sim::Duration;
+use orrery_sim::plan::{Action as Intervention, Cut, Item, MessageAddress, Target};
+use orrery_sim::text::plural;
 use serde_json::Value as Json;
 
 use super::model::Model;
-use crate::ui::input::action::Action;
-
-/// The actions of the arrow keys in the list. [`Action`] is released, and cannot grow.
-pub(in crate::ui) const UP: Action = Action::Type('↑');
-pub(in crate::ui) const DOWN: Action = Action::Type('↓');
+use super::selection::{Offer, OfferedMessage, Selection};
+use super::verbs::Verb;
+use crate::ui::menus::interventions::LATER;
 
 /// The events that are searched for the end of a sync, and the most syncs and delays of one press.
 const AHEAD: u64 = 64;
 /// How long after a sync a message arrives that would have overtaken it.
 const MARGIN: Duration = Duration::from_millis(10);
 
-/// Something that can happen next.
-pub(in crate::ui) enum Offer<'a> {
-    Message(MessageAddress, &'a str),
-    Timer(Timer<'a>),
-}
-
-/// A timer that an intervention can fire.
-pub(in crate::ui) struct Timer<'a> {
-    pub node: NodeId,
-    pub label: &'a str,
-    pub due: Option<SimTime>,
-    kind: &'static str,
-}
-
-impl Timer<'_> {
-    pub(in crate::ui) fn fire(&self) -> Intervention<Json> {
-        Intervention::Fire { node: Target::Node(self.node), timer: self.kind.into() }
-    }
-}
-
 impl Model {
-    /// Whether the list is on the screen.
-    pub(in crate::ui) fn has_offers(&self) -> bool {
-        self.is_projecting()
-            && self.is_free_play()
-            && self.index().violation() != Some(self.cursor())
+    /// Applies a verb of [`Verb::of`] to the selection. If nothing fitting is selected, asks the user to choose.
+    pub(super) fn apply_verb(&mut self, verb: Verb) {
+        let selected = self.selected_offer().filter(|offer| offer.verbs().contains(&verb));
+        let Some(offer) = selected else { return self.ask_for_object(verb) };
+        if let Some(objection) = self.objection(verb, &offer) {
+            return self.say(objection);
+        }
+        let selection = offer.selection();
+        match (offer, verb) {
+            (Offer::Message(message), Verb::Read) => self.read_message(&message),
+            (Offer::Message(message), Verb::Lose) => {
+                self.change_message(&message, &Intervention::Drop(message.address));
+            }
+            (Offer::Message(message), _) => {
+                let delay = Intervention::Delay { message: message.address, by: LATER };
+                self.change_message(&message, &delay);
+            }
+            (Offer::Node(node), Verb::Read) => self.read_node(node.id),
+            (Offer::Node(node), _) => {
+                let cut = Intervention::Cut(Cut::Isolate(Target::Node(node.id)));
+                self.intervene(&cut);
+            }
+            (Offer::Timer(_), _) => {}
+        }
+        if verb == Verb::Lose && self.is_time_stopped() {
+            self.select_first_pending_message();
+        } else {
+            self.select(Some(selection));
+        }
     }
 
-    /// The first timer of each kind on each node. An intervention names a kind, so it cannot reach the others.
-    pub(in crate::ui) fn timers(&self) -> Vec<Timer<'_>> {
-        let mut timers = vec![];
-        for node in &self.session().view().nodes {
-            let kinds = self.session().timer_kinds(node.id);
-            for (place, ((label, due), kind)) in node.timers.iter().zip(kinds).enumerate() {
-                if !kinds[..place].contains(kind) {
-                    timers.push(Timer { node: node.id, label, due: *due, kind });
+    /// Selects something for `verb` in the story view: the message that has just arrived, or else the first fitting offer.
+    fn ask_for_object(&mut self, verb: Verb) {
+        self.project();
+        self.catch_up();
+        let arrived = match self.here().as_deref().map(|row| &row.kind) {
+            Some(RowKind::Arrive { message, .. }) => Some(Selection::Message(*message)),
+            _ => None,
+        };
+        let mut fitting = vec![];
+        for offer in self.offers() {
+            if offer.verbs().contains(&verb) && self.objection(verb, &offer).is_none() {
+                fitting.push(offer.selection());
+            }
+        }
+        let just_arrived = arrived.filter(|message| fitting.contains(message));
+        match just_arrived.or(fitting.first().copied()) {
+            Some(selection) => self.select(Some(selection)),
+            None => self.say(format!("the picture has nothing to {}: Enter goes on", verb.word())),
+        }
+    }
+
+    /// Loses or delays a message. If the message has arrived, the new run differs from just before that arrival.
+    fn change_message(&mut self, message: &OfferedMessage, change: &Intervention<Json>) {
+        let moment = self.moment();
+        let origin = self.cursor();
+        let parent = self.branches.here().id();
+        let outcome = self.go_to_flight(message).and_then(|()| {
+            let later = self.changes_since_cursor(origin);
+            self.try_intervene(change)?;
+            Ok(later)
+        });
+        match outcome {
+            Ok(later) => self.repeat_changes(&later),
+            Err(problem) => {
+                self.go(origin);
+                return self.problem(problem);
+            }
+        }
+        self.mark_since(moment);
+        // `u` must lead back to the picture in which the user has selected the message.
+        if let Some(branch) = self.branches.get_mut(parent)
+            && let Err(error) = branch.session.seek(origin)
+        {
+            self.problem(error.to_string());
+        }
+    }
+
+    /// Goes to the last event up to the cursor after which the network has the message.
+    ///
+    /// A vote that leaves in event 9 and is handled in event 12 is in flight after event 11. If the vote has waited in the inbox
+    /// of a paused node since event 10, it is in flight only after event 9.
+    fn go_to_flight(&mut self, message: &OfferedMessage) -> Result<(), String> {
+        if self.is_in_network(message.address) {
+            return Ok(());
+        }
+        if let Some(drawn) = &message.drawn {
+            for event in [drawn.ended.saturating_sub(1), drawn.sent] {
+                self.go(event);
+                if self.is_in_network(message.address) {
+                    return Ok(());
                 }
             }
         }
-        timers
+        Err(String::from("the run does not go back to when this message was under way"))
     }
 
-    /// The messages that can arrive and then the timers, each in the order in which they are due. The list numbers them from 1.
-    pub(in crate::ui) fn offers(&self) -> Vec<Offer<'_>> {
-        let view = self.session().view();
-        let can_arrive = |message: MessageAddress| {
-            view.closed.binary_search(&(message.from, message.to)).is_err()
-                && view.nodes.get(message.to.index()).is_some_and(|node| node.is_up)
-        };
-        let flights = view.in_flight.iter().chain(&view.kept_back);
-        let flights = flights.filter(|flight| can_arrive(flight.message));
-        let messages = flights.map(|flight| Offer::Message(flight.message, &flight.payload));
-        let mut timers = self.timers();
-        timers.sort_by_key(|timer| timer.due.unwrap_or(SimTime::MAX));
-        messages.chain(timers.into_iter().map(Offer::Timer)).collect()
+    fn is_in_network(&self, address: MessageAddress) -> bool {
+        self.content_in_network(address).is_some()
     }
 
-    /// Executes an action of the list. Returns whether it is one.
-    pub(super) fn in_offers(&mut self, action: &Action) -> bool {
-        let chosen = self.drawing.offer;
-        let lines = self.offers().len() + 1;
-        match action {
-            _ if *action == DOWN => self.drawing.offer = (chosen + 1) % lines,
-            _ if *action == UP => self.drawing.offer = (chosen + lines - 1) % lines,
-            Action::Accept => self.take_offer(chosen, false),
-            Action::Hide => self.take_offer(chosen, true),
-            Action::Type(digit @ '1'..='9') => {
-                self.take_offer(*digit as usize - '0' as usize, false);
+    /// The user's changes after the cursor, up to the event `last`. A fork at the cursor does not have them.
+    fn changes_since_cursor(&self, last: u64) -> Vec<Intervention<Json>> {
+        let span = self.cursor()..last;
+        let is_within =
+            |item: &&Item<Json>| item.behind().is_some_and(|event| span.contains(&event));
+        let items = self.session().case().into_iter().flat_map(|case| &case.interventions);
+        items.filter(is_within).map(|item| item.action.clone()).collect()
+    }
+
+    /// Repeats the losses and delays among `changes` in the current run, and says how many other changes are gone.
+    ///
+    /// The user loses the second vote of an election, and then the first. The second vote is under way when the first is lost, so it
+    /// stays lost. A crash after both votes has no moment in the new run.
+    fn repeat_changes(&mut self, changes: &[Intervention<Json>]) {
+        let status = self.status.take();
+        let mut gone = 0;
+        for change in changes {
+            let is_repeatable = match change {
+                Intervention::Drop(message) | Intervention::Delay { message, .. } => {
+                    self.is_in_network(*message)
+                }
+                _ => false,
+            };
+            if is_repeatable && let Ok(fork) = self.session().fork(change) {
+                self.branches.replace(fork);
+                self.show_other();
+            } else {
+                gone += 1;
             }
-            _ => return false,
         }
-        self.play.is_on = false;
-        true
+        self.status = status;
+        if gone > 0 {
+            self.say(format!("this replaces {}: u undoes it", plural(gone, "later change")));
+        }
     }
 
-    fn take_offer(&mut self, number: usize, is_lost: bool) {
-        let offers = self.offers();
-        let action = match (number.checked_sub(1).and_then(|place| offers.get(place)), is_lost) {
-            (Some(Offer::Message(message, _)), true) => Intervention::Drop(*message),
-            (Some(Offer::Message(message, _)), false) => Intervention::Deliver(*message),
-            (Some(Offer::Timer(timer)), false) => timer.fire(),
-            (_, true) => return self.say("x loses a message: choose one with Up and Down"),
-            (None, false) => return self.say(format!("the list has no line {number}")),
+    /// Delivers the pending message, or fires the timer, that has this number in the list.
+    pub(super) fn make_happen_by_number(&mut self, number: usize) {
+        let selection = self.pending_offers().get(number - 1).map(Offer::selection);
+        match selection {
+            Some(selection) => self.make_happen(selection),
+            None => self.say(format!("the list has no line {number}")),
+        }
+    }
+
+    /// Delivers a pending message, or fires a timer.
+    pub(super) fn make_happen(&mut self, selection: Selection) {
+        let had_selection = self.selection().is_some();
+        let offer = self.pending_offers().into_iter().find(|offer| offer.selection() == selection);
+        let intervention = match offer {
+            Some(Offer::Message(message)) => Intervention::Deliver(message.address),
+            Some(Offer::Timer(timer)) => timer.fire(),
+            Some(Offer::Node(_)) | None => return,
         };
-        let was_in_list = self.drawing.offer > 0;
         let moment = self.moment();
-        if let Err(problem) = self.try_intervene(&action) {
+        if let Err(problem) = self.try_intervene(&intervention) {
             return self.problem(problem);
         }
-        if !is_lost && !self.session().had_no_effect() {
+        if !self.session().had_no_effect() {
             // The arrival or the timeout is an event of its own.
             self.make(1);
             self.go(self.cursor() + 1);
             self.complete_syncs();
         }
         self.mark_since(moment);
-        let has_message = matches!(self.offers().first(), Some(Offer::Message(..)));
-        self.drawing.offer = usize::from(was_in_list && has_message);
+        if had_selection {
+            self.select_first_pending_message();
+        }
+    }
+
+    /// The user who is the network goes on with the next message.
+    fn select_first_pending_message(&mut self) {
+        let first = self.pending_offers().first().map(Offer::selection);
+        self.select(first.filter(|selection| matches!(selection, Selection::Message(_))));
     }
 
     /// Goes on until the disks have answered. That takes time, so the messages that would arrive meanwhile are delayed.

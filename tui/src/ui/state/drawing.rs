@@ -8,6 +8,7 @@ use orrery_harness::session::NodeView;
 use orrery_sim::{NodeId, SimTime, Value};
 
 use super::model::Model;
+use super::selection::Selection;
 use crate::ui::input::action::{Action, Pane};
 use crate::ui::menus::menu::{Entry, Menu, Then};
 use crate::ui::navigation::exchange::Exchange;
@@ -30,8 +31,8 @@ pub(in crate::ui) struct Drawing {
     pub(in crate::ui) since: u64,
     /// The event at which the run opens, when its nodes have started.
     pub(in crate::ui) start: u64,
-    /// The chosen line in the list of what can happen next. Line 0 lets the run go on by itself.
-    pub(in crate::ui) offer: usize,
+    /// What the user has selected in the story view. A move of the cursor ends the selection.
+    pub(in crate::ui) selection: Option<Selection>,
     /// The messages of this run that were shown last.
     pub(in crate::ui) exchange: RefCell<Option<(ExchangeKey, Rc<Exchange>)>>,
     /// Whether a lesson shows the run. Its timeline never has a future.

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use orrery_harness::Case;
+use orrery_harness::{Case, Session};
 use orrery_sim::plan::Item;
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
@@ -39,12 +39,12 @@ pub trait Keeper {
     /// If the file does not fit that run.
     fn items_of(&self, token: &str, plan: &str) -> Result<Vec<Item<Json>>, String>;
 
-    /// Whether the user has last switched from the story view to the debugger.
+    /// Orrery does not call this method: every run opens in the story view.
     fn prefers_debugger(&self) -> bool {
         false
     }
 
-    /// Remembers that choice.
+    /// Orrery does not call this method: a switch of the view holds for one run.
     fn prefer_debugger(&self, _is_preferred: bool) {}
 }
 
@@ -188,10 +188,10 @@ impl Model {
                 parent.session.seek(event).ok()?;
                 let token = parent.session.header().token.clone();
                 let items = keeper.items_of(&token, run.plan.as_ref()?).ok()?;
-                let fork = parent.session.fork(&items.last()?.action);
+                let fork = fork_with(&*parent.session, &items);
                 parent.session.seek(before).ok()?;
                 let parent = parent.id();
-                self.branches.add(run.name.clone(), Some((parent, event)), fork.ok()?)
+                self.branches.add(run.name.clone(), Some((parent, event)), fork?)
             }
         };
         let branch = self.branches.get_mut(id)?;
@@ -201,6 +201,16 @@ impl Model {
         branch.saved.clone_from(&run.saved);
         Some(id)
     }
+}
+
+/// The run that has the `items` from the cursor of `parent` on. One key can make several changes in a row.
+fn fork_with(parent: &dyn Session, items: &[Item<Json>]) -> Option<Box<dyn Session>> {
+    let mut own = items.iter().filter(|item| item.behind() >= Some(parent.cursor()));
+    let mut fork = parent.fork(&own.next()?.action).ok()?;
+    for item in own {
+        fork = fork.fork(&item.action).ok()?;
+    }
+    Some(fork)
 }
 
 /// Makes the run up to `event`, if it is that long.

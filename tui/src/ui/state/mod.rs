@@ -2,18 +2,21 @@
 
 pub(super) mod animation;
 pub mod branches;
-pub(super) mod by_hand;
+mod by_hand;
 mod drawing;
 pub(super) mod free_play;
 pub mod keep;
 pub(super) mod limited_session;
 pub mod model;
 pub(super) mod predict;
+pub(super) mod reading;
 #[cfg(target_family = "wasm")]
 mod revision;
+pub(super) mod selection;
 mod share;
 pub(super) mod shortcuts;
 pub(super) mod source;
 mod story;
 pub mod update;
+pub(super) mod verbs;
 mod walkthrough;

@@ -13,6 +13,7 @@ use super::animation::Animation;
 use super::branches::Branches;
 use super::drawing::Drawing;
 use super::predict::Prediction;
+use super::reading::Reading;
 use crate::ui::Files;
 use crate::ui::analysis::difference::Difference;
 use crate::ui::analysis::endings::Drawn;
@@ -90,7 +91,7 @@ pub struct Settings {
 pub(in crate::ui) enum OpenedFrom {
     /// The list of scenarios, or a sweep's list of failures. `q` goes back there.
     List,
-    /// The shell. `q` ends the program, even if Esc leads to a list.
+    /// The shell. `q` ends the program, even if a command of `:` leads to a list.
     Shell,
 }
 
@@ -178,6 +179,8 @@ pub struct Model {
     pub sheet: Sheet,
     /// Whether it is the scenario's description instead.
     pub(in crate::ui) has_about: bool,
+    /// The message or the node that it shows instead.
+    pub(in crate::ui) reading: Option<Reading>,
     /// The comparison with another run, while it is open.
     pub difference: Option<Difference>,
     /// At which landmarks to stop.
@@ -230,6 +233,7 @@ impl Model {
             help: None,
             sheet: Sheet::Help,
             has_about: false,
+            reading: None,
             difference: None,
             landmarks: Landmarks::All,
             hidden: BTreeSet::new(),
@@ -429,7 +433,7 @@ impl Model {
         session.seek(event)?;
         self.drawing.before = figure;
         self.drawing.since = event.saturating_sub(1);
-        self.drawing.offer = 0;
+        self.drawing.selection = None;
         self.before = before;
         self.scroll[Pane::Event.index()] = 0;
         if let Some(node) = node.filter(|_| !self.is_pinned) {

@@ -7,6 +7,7 @@ use orrery_sim::{ClientId, NodeId};
 use serde_json::Value as Json;
 
 use super::model::Model;
+use super::selection::Selection;
 
 /// A change of the run that needs no menu.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,6 +51,11 @@ impl Shortcut {
 impl Model {
     /// The node for a request or a fault. Until the user selects one, free play takes the leader, or a running node.
     pub(in crate::ui) fn target(&self) -> NodeId {
+        if self.menus.is_empty()
+            && let Some(Selection::Node(node)) = self.selection()
+        {
+            return node;
+        }
         if self.is_pinned || !self.is_free_play() || !self.menus.is_empty() {
             return self.selected;
         }
@@ -63,17 +69,21 @@ impl Model {
             Ok(intervention) => {
                 let was_playing = self.play.is_on;
                 let moment = self.moment();
+                let selection = self.selection();
                 if let Err(problem) = self.try_intervene(&intervention) {
                     return self.problem(problem);
                 }
                 if let Intervention::Request { client, .. } = intervention {
                     self.go_to_invocation(client);
-                    if self.has_offers() {
+                    if self.is_time_stopped() {
                         self.complete_syncs();
                     }
                 }
                 self.mark_since(moment);
                 self.play.is_on = was_playing;
+                if matches!(selection, Some(Selection::Node(_))) {
+                    self.drawing.selection = selection;
+                }
             }
             Err(reason) => self.say(reason),
         }
@@ -166,7 +176,7 @@ impl Model {
         Ok(Intervention::Cut(Cut::Groups(groups.into())))
     }
 
-    fn may_have_link_faults(&self) -> bool {
+    pub(super) fn may_have_link_faults(&self) -> bool {
         let view = self.session().view();
         let mut is_disturbed = false;
         // The view shows neither a disturbance, nor a flapping between two of its cuts.

@@ -21,21 +21,17 @@ impl Model {
         }
     }
 
-    /// Opens the story view, unless the user has chosen the debugger. A `start` at some event or time is something to debug.
+    /// Opens the story view, unless `start` is some event or time. That is something to debug.
     pub fn choose_first_view(&mut self, start: Option<Place>) {
         self.follow_narration();
         let is_within =
             start.is_some_and(|place| !matches!(place, Place::Start | Place::Violation));
-        if !is_within && !self.prefers_debugger() {
+        if !is_within {
             self.project();
         }
     }
 
-    pub(in crate::ui) fn prefers_debugger(&self) -> bool {
-        self.files.keeper.as_ref().is_some_and(|keeper| keeper.prefers_debugger())
-    }
-
-    /// Switches between the story view and the debugger, also for later runs.
+    /// Switches between the story view and the debugger.
     pub(super) fn switch_view(&mut self) {
         if self.is_projecting() {
             self.focus = Pane::SpaceTime;
@@ -44,9 +40,6 @@ impl Model {
             self.go(self.cursor());
         } else {
             self.project();
-        }
-        if let Some(keeper) = &self.files.keeper {
-            keeper.prefer_debugger(!self.is_projecting());
         }
     }
 

@@ -5,11 +5,14 @@ use orrery_sim::NodeId;
 
 use super::free_play::QUIET;
 use super::model::{Model, OpenedFrom, SPEEDS, Sheet};
+use super::selection::Selection;
 use super::shortcuts::Shortcut;
+use super::verbs::Verb;
 use crate::ui::editor::EDIT;
 use crate::ui::input::action::{Action, Pane};
 use crate::ui::input::mouse::point;
 use crate::ui::input::prompt::Question;
+use crate::ui::input::story_keys::{OPEN_LIST, SELECT_NEXT, SELECT_PREVIOUS};
 use crate::ui::menus::choose::in_menu;
 use crate::ui::menus::menu::Menu;
 use crate::ui::navigation::landmarks::Landmarks;
@@ -87,6 +90,9 @@ fn apply(model: &mut Model, action: Action) -> Option<Command> {
     }
     if let Some(offset) = model.help {
         model.help = in_help(model, offset, &action);
+        if model.help.is_none() {
+            model.reading = None;
+        }
         return None;
     }
     if model.is_projecting() { in_story(model, action) } else { in_run(model, action) }
@@ -94,10 +100,16 @@ fn apply(model: &mut Model, action: Action) -> Option<Command> {
 
 /// Executes `action` in the story view. The keys of a presenter's remote control move through its sentences.
 fn in_story(model: &mut Model, action: Action) -> Option<Command> {
-    if model.has_offers() && model.in_offers(&action) {
-        return None;
-    }
     match action {
+        SELECT_NEXT => model.select_next(),
+        SELECT_PREVIOUS => model.select_previous(),
+        Action::Accept if let Some(selection) = model.selection() => model.make_happen(selection),
+        Action::Type(digit @ '1'..='9') if model.is_time_stopped() => {
+            model.make_happen_by_number(digit as usize - '0' as usize);
+        }
+        Action::Hide if model.is_time_stopped() => {
+            model.say("x loses a message: choose one with Up and Down");
+        }
         Action::NextPane | Action::PreviousPane => model.switch_view(),
         Action::ShowAll => model.toggle_fold(),
         Action::PreviousLandmark | Action::PageUp => model.previous_sentence(),
@@ -127,10 +139,8 @@ pub(in crate::ui) fn in_run(model: &mut Model, action: Action) -> Option<Command
         Action::NextPane => focus(model, beside(model.focus, 1)),
         Action::PreviousPane => focus(model, beside(model.focus, Pane::ALL.len() - 1)),
         Action::Zoom => model.is_zoomed = !model.is_zoomed,
-        Action::Help | Action::Explain => {
-            model.sheet = if action == Action::Help { Sheet::Help } else { Sheet::Explanation };
-            (model.help, model.has_about) = (Some(0), false);
-        }
+        Action::Help => open_sheet(model, Sheet::Help),
+        Action::Explain => open_sheet(model, Sheet::Explanation),
         Action::Toggle => model.open_about(),
         Action::Landmarks => model.open_landmarks(),
         Action::LandmarksOf(kind) => model.stop_at_landmarks(kind),
@@ -165,6 +175,8 @@ pub(in crate::ui) fn in_run(model: &mut Model, action: Action) -> Option<Command
         }
         Action::Type(key @ ('{' | '}')) => model.jump(key == '}'),
         EDIT => model.open_editor(),
+        OPEN_LIST => return open_list(model),
+        _ if let Some(verb) = Verb::of(&action) => model.apply_verb(verb),
         Action::Type(letter) => model.use_shortcut(Shortcut::of(letter)?),
         Action::Undo => model.undo(),
         Action::Branches => model.open_branches(),
@@ -174,7 +186,7 @@ pub(in crate::ui) fn in_run(model: &mut Model, action: Action) -> Option<Command
         Action::Copy => return copy_token(model),
         Action::Theme => next_theme(model),
         Action::Mouse => return Some(hand_mouse_over(model)),
-        Action::Back => return back(model),
+        Action::Back => back(model),
         Action::Quit => return Some(quit(model)),
         Action::PageDown | Action::PageUp if model.focus != Pane::SpaceTime => {
             let page = view::page(model, model.focus).saturating_sub(1).max(1);
@@ -188,6 +200,21 @@ pub(in crate::ui) fn in_run(model: &mut Model, action: Action) -> Option<Command
 /// Ends the program, or goes back to the list from which the run was opened.
 fn quit(model: &Model) -> Command {
     if model.opened_from == Some(OpenedFrom::Shell) { Command::Leave } else { Command::Close }
+}
+
+/// Closes the run for the list of lessons and scenarios, if the program has that list.
+fn open_list(model: &mut Model) -> Option<Command> {
+    if model.settings.has_picker {
+        return Some(Command::Close);
+    }
+    model.say("`orrery tui` without a name lists the lessons and scenarios");
+    None
+}
+
+fn open_sheet(model: &mut Model, sheet: Sheet) {
+    model.sheet = sheet;
+    model.has_about = false;
+    model.help = Some(0);
 }
 
 fn next_theme(model: &mut Model) {
@@ -418,6 +445,9 @@ fn select(model: &mut Model, is_right: bool) {
 pub(in crate::ui) fn choose(model: &mut Model, node: NodeId) {
     model.selected = node;
     model.is_pinned = true;
+    if matches!(model.selection(), Some(Selection::Node(_))) {
+        return model.select(Some(Selection::Node(node)));
+    }
     let escape = if model.is_free_play() { "ends that" } else { "follows the events again" };
     model.say(format!("{node} stays selected; Esc {escape}"));
 }
@@ -458,10 +488,12 @@ pub(in crate::ui) fn scroll(model: &mut Model, pane: Pane, is_down: bool, lines:
     *offset = if is_down { (*offset + lines).min(most) } else { offset.saturating_sub(lines) };
 }
 
-/// Closes the innermost thing that is open.
-fn back(model: &mut Model) -> Option<Command> {
+/// Closes the innermost thing that is open, but never the run.
+fn back(model: &mut Model) {
     if model.play.is_on {
         model.play.is_on = false;
+    } else if model.selection().is_some() {
+        model.select(None);
     } else if model.stop_drawing() {
         model.say("no more endings are drawn");
     } else if model.exploration.take().is_some() {
@@ -472,8 +504,6 @@ fn back(model: &mut Model) -> Option<Command> {
         // Only the debugger shows that the run is being made.
         model.is_making = false;
         model.say("the rest of the run is not simulated; G continues it");
-    } else if model.drawing.offer > 0 {
-        model.drawing.offer = 0;
     } else if model.is_zoomed && !model.is_projecting() {
         model.is_zoomed = false;
     } else if model.search.is_some() || model.watches.asked.is_some() {
@@ -486,12 +516,11 @@ fn back(model: &mut Model) -> Option<Command> {
         }
     } else if model.focus != Pane::SpaceTime && !model.is_projecting() {
         model.focus = Pane::SpaceTime;
-    } else if model.settings.has_picker {
-        return Some(Command::Close);
+    } else if model.opened_from == Some(OpenedFrom::List) {
+        model.say("nothing is open: q returns to the list");
     } else {
-        model.say("q leaves the debugger");
+        model.say("nothing is open: q quits");
     }
-    None
 }
 
 fn in_help(model: &Model, offset: usize, action: &Action) -> Option<usize> {

@@ -12,7 +12,6 @@ use crate::ui::input::keys::{self, Context};
 use crate::ui::input::mouse::Mouse;
 use crate::ui::menus::menu::Then;
 use crate::ui::render::view;
-use crate::ui::state::by_hand::{DOWN, Offer, UP};
 use crate::ui::state::model::{Model, OpenedFrom};
 use crate::ui::state::update::{Command, update};
 
@@ -107,9 +106,6 @@ impl Model {
 
     /// The hints of the context, and those of the keys that only some lists have.
     pub(in crate::ui) fn hints(&self) -> Vec<(String, &'static str)> {
-        if self.is_in_story() {
-            return self.story_hints();
-        }
         if self.editor.is_some() {
             return Editor::hints();
         }
@@ -136,8 +132,17 @@ impl Model {
             let quit = hints.iter().position(|(keys, _)| keys == "q").unwrap_or(0);
             hints[..=quit].sort_by_key(|(keys, _)| keys == "Space");
             self.say_where_q_leads(&mut hints);
+            if self.play.is_on {
+                hints.retain(|(keys, _)| keys != "Space" && keys != "a");
+                hints.insert(2, ("Space".into(), "pause"));
+            }
         }
         hints
+    }
+
+    /// What the footer says about `q`.
+    pub(in crate::ui) fn quit_words(&self) -> &'static str {
+        if self.opened_from == Some(OpenedFrom::List) { "back to list" } else { "quit" }
     }
 
     /// In a run that was opened from a list, `q quit` becomes `q back to list`.
@@ -146,59 +151,26 @@ impl Model {
             return;
         }
         let Some(index) = hints.iter().position(|(keys, _)| keys == "q") else { return };
-        hints[index].1 = "back to list";
+        hints[index].1 = self.quit_words();
         // A narrow footer leaves out its last hints. These words are longer, so they move ahead of one other hint.
         hints.swap(index, index.saturating_sub(1));
     }
 
-    fn is_in_story(&self) -> bool {
+    pub(in crate::ui) fn is_in_story(&self) -> bool {
         self.is_projecting() && self.context() == Context::Run
-    }
-
-    fn story_hints(&self) -> Vec<(String, &'static str)> {
-        let offers = if self.has_offers() { self.offers() } else { vec![] };
-        let explore = ("E", "can it happen?");
-        let edit = ("r", "edit flags");
-        let first: &[_] = match self.drawing.offer.checked_sub(1).and_then(|at| offers.get(at)) {
-            Some(Offer::Message(..)) => {
-                &[("Enter", "deliver"), ("x", "lose"), ("u", "undo"), explore]
-            }
-            Some(Offer::Timer(_)) => &[("Enter", "fire"), ("u", "undo"), explore],
-            None if self.is_free_play() => &[("Enter", "next"), ("u", "undo"), explore],
-            None if self.story_end() == Some(self.cursor()) => &[("[", "back"), edit],
-            None => match self.fold_here() {
-                Some(fold) if fold.is_unfolded => &[("Enter", "next"), ("X", "fold"), edit],
-                Some(_) => &[("Enter", "next"), ("X", "unfold"), edit],
-                None => &[("Enter", "next"), ("[", "back"), edit],
-            },
-        };
-        let rest = [
-            ("Tab", "debugger"),
-            ("q", "quit"),
-            if self.is_free_play() { ("[", "back") } else { ("{ }", "jump") },
-            ("Space", "play"),
-            ("i", "faults"),
-        ];
-        let rest = rest.iter().filter(|hint| !first.contains(hint));
-        let all = [("?", "help")].iter().chain(first).chain(rest);
-        let mut hints: Vec<_> = all.map(|(keys, words)| (String::from(*keys), *words)).collect();
-        self.say_where_q_leads(&mut hints);
-        hints
     }
 }
 
 impl App for Model {
     fn action_of(&self, key: Key) -> Option<Action> {
         let is_aiming = self.is_in_fault_menu();
-        let has_offers = self.is_in_story() && self.has_offers();
         match key {
             _ if self.editor.is_some() => Editor::action_of(key),
-            Key::Up if has_offers => Some(UP),
-            Key::Down if has_offers => Some(DOWN),
-            Key::Enter if has_offers && self.drawing.offer > 0 => Some(Action::Accept),
-            Key::Char(digit @ '1'..='9') if has_offers => Some(Action::Type(digit)),
-            Key::Right if self.is_in_story() => Some(Action::NextLandmark),
-            Key::Left | Key::Backspace if self.is_in_story() => Some(Action::PreviousLandmark),
+            _ if self.is_in_story()
+                && let Some(action) = self.story_action(key) =>
+            {
+                Some(action)
+            }
             Key::Char('h' | 'l') | Key::Left | Key::Right if is_aiming => {
                 keys::action_of(Context::Run, key)
             }
@@ -252,7 +224,7 @@ impl App for Model {
 
     fn puzzle(&mut self, key: Key) {
         self.skip_animation(&Action::Back);
-        self.say(format!("{key} does nothing here; ? shows all keys"));
+        self.say(format!("{key} does nothing here; ? shows the keys"));
     }
 }
 

@@ -151,7 +151,7 @@ pub(crate) fn pick_with(
     })
 }
 
-/// Like [`pick_with`], but it begins with a run. There Esc leads to the list, and `q` quits.
+/// Like [`pick_with`], but it begins with a run. There a command of `:` leads to the list, and `q` quits.
 #[cfg(feature = "cli")]
 pub(crate) fn present_before(
     session: Box<dyn Session>,
@@ -164,9 +164,6 @@ pub(crate) fn present_before(
     prepare(&mut model);
     let mut model = at_start(model, options)?;
     model.opened_from = Some(OpenedFrom::Shell);
-    if model.status.is_none() {
-        model.say("Enter goes on. r edits the flags. Esc lists the lessons of this topic");
-    }
     on_screen(options, move |screen, theme| {
         model.settings.theme = theme;
         let driven = drive(&mut model, screen);

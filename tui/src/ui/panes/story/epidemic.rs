@@ -180,10 +180,12 @@ impl<'a> Epidemic<'a> {
             let sign = self.sign_of_tile(states);
             pen.put(x, y, sign.tone, sign.text);
             if tile.columns < MIN_NAMED_WIDTH {
+                pen.mark_node(NodeId((index * nodes_per_tile) as u32 + 1), x, y, 1);
                 continue;
             }
             let node = NodeId(index as u32 + 1);
             let after_name = pen.put(x + 1, y, sign.tone, &node.to_string());
+            pen.mark_node(node, x, y, after_name - x);
             if cut_off.contains(&node) {
                 pen.put(after_name, y, Tone::Fault, self.theme.signs.cut);
             }

@@ -1,58 +1,132 @@
-//! The last lines of the story view in free play: the list of what can happen next.
+//! The list of offers at the foot of the story view. Free play always shows it, and any other run while something is selected.
 
+use orrery_harness::session::NodeView;
+
+use crate::ui::panes::reading::fate_words;
 use crate::ui::panes::words;
 use crate::ui::render::text::Line;
 use crate::ui::render::theme::{Theme, Tone};
-use crate::ui::state::by_hand::Offer;
 use crate::ui::state::model::Model;
+use crate::ui::state::selection::{Offer, Selection};
 
-/// The list of what can happen next, in exactly `height` lines.
-pub(super) fn offers(model: &Model, theme: &Theme, height: usize) -> Vec<Line> {
-    if model.is_animating() {
-        return vec![Line::default(); height];
-    }
-    let offers = model.offers();
-    let chosen = model.drawing.offer;
-    let page = height.saturating_sub(1).max(1);
-    let first = (chosen + 1).saturating_sub(page);
-    let mut title = Line::of(Tone::Title, "What happens next?");
-    if !offers.is_empty() {
-        title.add(Tone::Faint, "  Press a number, or choose with Up and Down.");
-    }
-    if first + page <= offers.len() {
-        title.add(Tone::Faint, format!(" {} more below", offers.len() + 1 - first - page));
-    }
-    let mut lines = vec![title];
-    for number in (first..=offers.len()).take(page) {
-        let (tone, text) = match number.checked_sub(1) {
-            Some(place) => offer_words(model, &offers[place], theme),
-            None if offers.is_empty() && model.landmark(true).is_none() => (
-                Tone::Plain,
-                String::from("nothing, until you make a request; h and l choose its node"),
-            ),
-            None => (Tone::Plain, String::from("the run goes on by itself")),
-        };
-        let key = if (1..=9).contains(&number) { number.to_string() } else { " ".into() };
-        let (cursor, tone) =
-            if number == chosen { (theme.signs.cursor, Tone::Selected) } else { (" ", tone) };
-        lines.push(Line::of(Tone::Key, format!("{cursor} {key} ")).then(tone, text));
-    }
-    lines.resize(height, Line::default());
-    lines
+/// The offers that have a digit as their key.
+const MAX_NUMBER: usize = 9;
+/// The columns for the sender and the receiver, or for the node.
+const NODES_WIDTH: usize = 9;
+
+/// A line of the list.
+pub(super) struct ListLine {
+    pub text: Line,
+    /// What a click on the line selects.
+    pub selection: Option<Selection>,
 }
 
-fn offer_words(model: &Model, offer: &Offer<'_>, theme: &Theme) -> (Tone, String) {
-    let view = model.session().view();
+/// The title and the lines around the selection, in at most `height` lines.
+pub(super) fn list(model: &Model, theme: &Theme, height: usize) -> Vec<ListLine> {
+    if model.is_animating() {
+        return vec![];
+    }
+    let selected = model.selection();
+    let offers = if selected.is_some() { model.offers() } else { model.pending_offers() };
+    let mut lines = vec![];
+    if model.is_time_stopped() {
+        lines.push(line_without_selection(model, theme, selected.is_none()));
+    }
+    for (index, offer) in offers.iter().enumerate() {
+        let has_number = offer.is_pending() && index < MAX_NUMBER;
+        let key = if has_number { (index + 1).to_string() } else { String::from(" ") };
+        let selection = Some(offer.selection());
+        let text = marked(describe(model, offer, theme), &key, selection == selected, theme);
+        lines.push(ListLine { text, selection });
+    }
+
+    let page = height.saturating_sub(1).max(1);
+    let selected_index = lines.iter().position(|line| line.selection == selected).unwrap_or(0);
+    // The line after the selection shows where Down leads.
+    let shown_end = (selected_index + page.min(2)).min(lines.len());
+    let first = shown_end.saturating_sub(page);
+    let below = lines.len().saturating_sub(first + page);
+    let mut shown =
+        vec![ListLine { text: title(model, !offers.is_empty(), below), selection: None }];
+    shown.extend(lines.into_iter().skip(first).take(page));
+    shown
+}
+
+fn title(model: &Model, has_offers: bool, lines_below: usize) -> Line {
+    let mut title;
+    if model.is_time_stopped() {
+        title = Line::of(Tone::Title, "What happens next?");
+        if has_offers {
+            title.add(Tone::Faint, "  Press a number, or choose with Up and Down.");
+        }
+    } else {
+        title = Line::of(Tone::Title, "What if?");
+        title.add(Tone::Faint, "  Up and Down choose a message, or a node after them.");
+    }
+    if lines_below > 0 {
+        title.add(Tone::Faint, format!(" {lines_below} more below"));
+    }
+    title
+}
+
+/// The first line in free play. It says what Enter does while nothing is selected.
+fn line_without_selection(model: &Model, theme: &Theme, is_selected: bool) -> ListLine {
+    let is_idle = model.pending_offers().is_empty() && model.landmark(true).is_none();
+    let words = if is_idle {
+        "nothing, until you make a request; h and l choose its node"
+    } else {
+        "the run goes on by itself"
+    };
+    ListLine {
+        text: marked(Line::of(Tone::Plain, words), " ", is_selected, theme),
+        selection: None,
+    }
+}
+
+/// `text` after the cursor's column and the key.
+fn marked(text: Line, key: &str, is_selected: bool, theme: &Theme) -> Line {
+    if !is_selected {
+        return Line::of(Tone::Key, format!("  {key} ")).and(text);
+    }
+    let mut line = Line::of(Tone::Key, format!("{} {key} ", theme.signs.cursor));
+    for (_, piece) in text.pieces() {
+        line = line.and(Line::verbatim(Tone::Selected, piece));
+    }
+    line
+}
+
+fn describe(model: &Model, offer: &Offer<'_>, theme: &Theme) -> Line {
+    let columns =
+        |tone, nodes: String, text: &str| Line::of(tone, format!("{nodes:<NODES_WIDTH$} {text}"));
     match offer {
-        Offer::Message(message, payload) => {
-            let way = format!("{} {} {}", message.from, theme.signs.to, message.to);
-            (Tone::Message, format!("{way:<9} {payload}"))
+        Offer::Message(message) => {
+            let address = message.address;
+            let way = format!("{} {} {}", address.from, theme.signs.to, address.to);
+            let line = columns(Tone::Message, way, &message.label);
+            if offer.is_pending() {
+                return line;
+            }
+            line.then(Tone::Faint, format!("  ({})", fate_words(message.fate)))
         }
         Offer::Timer(timer) => {
-            let due =
-                timer.due.map(|due| format!(", due in {}", words::rounded(due.since(view.time))));
-            let node = timer.node.to_string();
-            (Tone::Plain, format!("{node:<9} timeout: {}{}", timer.label, due.unwrap_or_default()))
+            let mut line = columns(Tone::Plain, timer.node.to_string(), "timeout: ");
+            line.add(Tone::Plain, timer.label);
+            if let Some(due) = timer.due {
+                let wait = due.since(model.session().view().time);
+                line.add(Tone::Plain, format!(", due in {}", words::rounded(wait)));
+            }
+            line
         }
+        Offer::Node(node) => columns(Tone::Plain, node.id.to_string(), &describe_node(node)),
+    }
+}
+
+fn describe_node(node: &NodeView) -> String {
+    if !node.is_up {
+        String::from("the node  (down)")
+    } else if node.role.is_empty() {
+        String::from("the node")
+    } else {
+        format!("the node  ({})", node.role)
     }
 }

@@ -121,7 +121,7 @@ pub(super) const fn fate_name(fate: Fate) -> &'static str {
 }
 
 /// A fate with its reason, if one is known.
-pub(super) const fn fate_with_reason(fate: Fate) -> &'static str {
+pub(in crate::ui) const fn fate_with_reason(fate: Fate) -> &'static str {
     match fate {
         Fate::CutOff => "lost in the partition",
         Fate::ReceiverDown => "lost: receiver down",

@@ -8,10 +8,12 @@ pub(crate) mod drawn;
 mod epidemic;
 mod fates;
 mod foot;
+pub(super) mod footer;
 mod headline;
 pub(in crate::ui) mod labels;
 mod message_list;
 mod picture;
+mod pointing;
 mod routes;
 pub(super) mod safety;
 pub(crate) mod scene;
@@ -25,10 +27,13 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
 use crate::ui::input::mouse::Mouse;
+use crate::ui::render::names::Names;
 use crate::ui::render::text::{Line, Pen, draw_lines};
 use crate::ui::render::theme::Theme;
 use crate::ui::state::model::Model;
+use crate::ui::state::selection::Selection;
 use drawn::DrawnMessage;
+use pointing::Picture;
 use timeline::Chart;
 
 /// The lines that the headline takes even if it is shorter, so that the nodes keep their place.
@@ -40,13 +45,17 @@ const SPARE: usize = 8;
 /// From these heights on, the view has its timeline and blank lines, and shows the next headline.
 const USUAL: u16 = 18;
 const TALL: u16 = 30;
+/// The fewest lines of the list of offers: its title and the selected line.
+const MIN_LIST: usize = 2;
 
 /// The parts of the view, each with its place.
 struct Parts {
     headline: (Rect, Vec<Line>),
     picture: Rect,
-    /// What can happen next in free play, or the next headline.
+    /// The next headline.
     next: (Rect, Vec<Line>),
+    /// The list of offers. It takes the place of the next headline and the timeline, so that a selection does not move the picture.
+    list: Option<Rect>,
     timeline: Option<(Rect, Chart)>,
 }
 
@@ -61,11 +70,17 @@ pub(in crate::ui) fn draw(
     for (place, lines) in [&parts.headline, &parts.next] {
         draw_lines(&mut Pen::new(buffer, *place, theme), lines, 0);
     }
-    let messages = picture::draw(model, theme, &mut Pen::new(buffer, parts.picture, theme));
+    let picture = draw_picture(model, theme, parts.picture, buffer);
+    picture.highlight(model, theme, buffer);
+    if let Some(place) = parts.list {
+        let list = foot::list(model, theme, place.height.into());
+        let lines: Vec<Line> = list.into_iter().map(|line| line.text).collect();
+        draw_lines(&mut Pen::new(buffer, place, theme), &lines, 0);
+    }
     if let Some((place, chart)) = &parts.timeline {
         chart.draw(model, theme, &mut Pen::new(buffer, *place, theme));
     }
-    messages
+    picture.messages
 }
 
 /// The time below the mouse, if that is on the timeline of the view in `area`.
@@ -74,6 +89,29 @@ pub(in crate::ui) fn time_at(model: &Model, area: Rect, mouse: Mouse) -> Option<
     let (place, chart) = arrange(model, &theme, area).timeline?;
     let is_inside = place.contains((mouse.x, mouse.y).into());
     is_inside.then(|| chart.time_at(usize::from(mouse.x - place.x)))
+}
+
+/// The offer below the mouse, in the view in `area`.
+pub(in crate::ui) fn selection_at(model: &Model, area: Rect, mouse: Mouse) -> Option<Selection> {
+    // The names of the nodes decide how wide the columns are.
+    let _names = Names::of(model.session().groups());
+    let theme = Theme::new(model.settings.theme, model.settings.is_ascii);
+    let parts = arrange(model, &theme, area);
+    let position = (mouse.x, mouse.y).into();
+    if let Some(place) = parts.list.filter(|place| place.contains(position)) {
+        let list = foot::list(model, &theme, place.height.into());
+        return list.get(usize::from(mouse.y - place.y))?.selection;
+    }
+    if !parts.picture.contains(position) {
+        return None;
+    }
+    draw_picture(model, &theme, parts.picture, &mut Buffer::empty(area)).selection_at(position)
+}
+
+fn draw_picture(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) -> Picture {
+    let mut pen = Pen::new(buffer, area, theme);
+    let messages = picture::draw(model, theme, &mut pen);
+    Picture { messages, nodes: pen.into_node_areas() }
 }
 
 fn arrange(model: &Model, theme: &Theme, area: Rect) -> Parts {
@@ -96,8 +134,8 @@ fn arrange(model: &Model, theme: &Theme, area: Rect) -> Parts {
             timeline = Some((take_bottom(&mut rest, chart.height()), chart));
         }
     }
-    let next = if model.has_offers() {
-        foot::offers(model, theme, (height * 3 / 10).min(10))
+    let mut next = if model.is_time_stopped() {
+        vec![Line::default(); (height * 3 / 10).min(10)]
     } else if is_tall && model.follows_report() && !model.hides_future() {
         vec![Line::default(), headline::next(model), Line::default()]
     } else {
@@ -107,7 +145,16 @@ fn arrange(model: &Model, theme: &Theme, area: Rect) -> Parts {
             usize::from(usize::from(rest.height) >= lines.len() + for_nodes + SPARE)
         ]
     };
-    let next = (take_bottom(&mut rest, next.len()), next);
+    let next_place = take_bottom(&mut rest, next.len());
+    let mut list = None;
+    if model.is_time_stopped() || model.selection().is_some() {
+        let below = usize::from(area.bottom() - rest.bottom());
+        take_bottom(&mut rest, MIN_LIST.saturating_sub(below));
+        list = Some(Rect { y: rest.bottom(), height: area.bottom() - rest.bottom(), ..rest });
+        next.clear();
+        timeline = None;
+    }
+    let next = (next_place, next);
 
     let room = usize::from(rest.height).saturating_sub(for_nodes).max(HEADLINE);
     take_top(&mut rest, usize::from(is_usual && lines.len() + 2 <= room));
@@ -119,7 +166,7 @@ fn arrange(model: &Model, theme: &Theme, area: Rect) -> Parts {
     let least = if is_usual { HEADLINE } else { HEADLINE - 1 };
     let place = take_top(&mut rest, lines.len().max(least));
     take_top(&mut rest, usize::from(is_usual && lines.len() + 2 <= room || is_tall));
-    Parts { headline: (place, lines), picture: rest, next, timeline }
+    Parts { headline: (place, lines), picture: rest, next, list, timeline }
 }
 
 fn take_top(area: &mut Rect, lines: usize) -> Rect {
