@@ -1,7 +1,7 @@
 //! Arranges the report of a run: its story, the answers, the verdict, and what to type next.
 //!
-//! A person's own experiment gets only these. A scenario with a script also shows its nodes and settings, and in a pipe or with
-//! `--verbose` all its numbers.
+//! A person's own experiment gets only these. A scenario with a script also shows its nodes and settings. `--verbose` adds each
+//! check, the faults and the digest, and so does a pipe, unless a built-in scenario has passed.
 
 use std::io;
 
@@ -14,6 +14,7 @@ use orrery_harness::standing::{Obstacle, Stall};
 use orrery_harness::tell::{self, Narrative, Page};
 use orrery_harness::{Report, Verdict};
 use orrery_scenarios::Override;
+use orrery_scenarios::internal::is_built_in;
 
 use super::counterexample::{self, COMMAND_ROWS};
 use super::output::{Output, Tone};
@@ -141,25 +142,23 @@ pub(super) fn stall(resolved: &Resolved, report: &Report) -> Result<Option<Strin
 
 impl Telling<'_> {
     pub(super) fn print(&self, output: &mut Output) -> Result<(), CliError> {
-        if self.report.verdict == Verdict::Fail && !self.is_told_by_units() {
+        if self.report.verdict == Verdict::Fail && !self.is_failure_told_briefly() {
             return self.failure(output);
         }
         if is_experiment(self.resolved) && !self.is_verbose {
             output.fit_page(PAGE);
         }
         let (width, height) = output.screen().unwrap_or(PAGE);
+        let mut extras = self.required_extras(output);
         // The title of a scenario and its numbers can scroll away, but the story and the verdict should fit together.
         let around = match output.screen() {
-            Some(_) => output.rows_of(|trial| self.with_page(None, &[], trial))?,
+            Some(_) => output.rows_of(|trial| self.with_page(None, &extras, trial))?,
             None => 0,
         };
         // An empty line precedes the story, and the next prompt follows. The last line repeats the command.
         let rows = height.saturating_sub(around + 2).max(FEWEST_ROWS);
         let page = self.narrative.map(|it| it.page(self.report, self.properties, (width, rows)));
-        let mut extras = vec![];
-        if output.screen().is_none() {
-            extras.push(Extra::Figure);
-        } else if !is_experiment(self.resolved) {
+        if output.screen().is_some() && !is_experiment(self.resolved) {
             for extra in [Extra::About, Extra::Figure] {
                 extras.push(extra);
                 if output.rows_of(|trial| self.with_page(page.as_ref(), &extras, trial))? + PROMPTS
@@ -177,15 +176,37 @@ impl Telling<'_> {
         Ok(())
     }
 
-    /// Whether the protocol's units tell this failure. Otherwise only its trace shows the cause. So does that of a run which a
-    /// search has found, because its few events were selected for that.
-    fn is_told_by_units(&self) -> bool {
+    /// Whether a story and the answers tell this failure, in place of its trace. That needs the protocol's units, or a built-in
+    /// name, whose failure is the lesson of the fault that was typed. A run that a search has found keeps its trace, because its
+    /// few events were selected to show the cause.
+    fn is_failure_told_briefly(&self) -> bool {
         let Resolved { scenario, case, fit, .. } = self.resolved;
+        let Some(narrative) = self.narrative else { return false };
         let is_found = case.is_episode() || fit.is_some() || scenario.saved_failure().is_some();
+        let is_built_in_name = scenario.is_whole_base() && is_experiment(self.resolved);
         let kind = self.report.violation.as_ref().map(Failure::kind);
-        self.narrative.is_some_and(Narrative::has_own_units)
+        (narrative.has_own_units() || is_built_in_name)
             && !is_found
             && !matches!(kind, Some(FailureKind::Panic | FailureKind::Purity))
+    }
+
+    /// What the report shows even if a screen has no room for it. Without units, a story says little about the nodes, so an
+    /// experiment shows their last states.
+    fn required_extras(&self, output: &Output) -> Vec<Extra> {
+        let lacks_units = self.narrative.is_some_and(|narrative| !narrative.has_own_units());
+        if output.screen().is_none() || (lacks_units && is_experiment(self.resolved)) {
+            vec![Extra::Figure]
+        } else {
+            vec![]
+        }
+    }
+
+    /// Whether the report lists each check, the faults and the digest. A pipe gets them, unless a built-in scenario has passed:
+    /// its reader wants the story, and the verdict has counted the checks.
+    fn has_bookkeeping(&self, output: &Output) -> bool {
+        let is_lesson =
+            is_built_in(&self.resolved.scenario) && self.report.verdict == Verdict::Pass;
+        output.screen().is_none() && (self.is_verbose || !is_lesson)
     }
 
     /// Prints the report around `page`.
@@ -231,7 +252,7 @@ impl Telling<'_> {
         }
         self.verdict(output)?;
         summary::unchecked(&unchecked(resolved, report), output)?;
-        if output.screen().is_some() && report.verdict == Verdict::Pass {
+        if !self.has_bookkeeping(output) && report.verdict == Verdict::Pass {
             summary::skipped(self.properties, output)?;
         }
         if !is_brief {
@@ -369,16 +390,15 @@ impl Telling<'_> {
     /// The checks, the settings with their effect, and how to reproduce the run.
     fn results(&self, output: &mut Output) -> io::Result<()> {
         let Self { resolved, report, run, .. } = self;
-        // On a screen, the answers and the verdict have the counts and the checks.
-        if output.screen().is_some() {
-            summary::measurements(report, self.properties, resolved, output)?;
-        } else {
+        if self.has_bookkeeping(output) {
             summary::numbers(report, self.properties, resolved, output)?;
+        } else {
+            summary::measurements(report, self.properties, resolved, output)?;
         }
         self.settings(output)?;
         if resolved.is_real_time() {
             output.line(format!("  again:    {REAL_TIME}.\n            {TURNS}"))?;
-        } else if output.screen().is_none() {
+        } else if self.has_bookkeeping(output) {
             output.line(format!("  again:    {} replay {run}", environment::command()))?;
         }
         Ok(())
@@ -414,7 +434,7 @@ fn answers(page: &Page, width: usize, output: &mut Output) -> io::Result<()> {
     for answer in &page.answers {
         let tone = match (answer.question, answer.answer) {
             (_, Answer::Yes) => Tone::Good,
-            (Question::Safe, Answer::No) => Tone::Bad,
+            (Question::Safe | Question::Live, Answer::No) => Tone::Bad,
             _ => Tone::Doubtful,
         };
         let word = format!("{}.", answer.headline);
