@@ -65,6 +65,7 @@ pub mod engine;
 pub mod fast_paxos;
 pub mod flp;
 pub mod gossip;
+pub mod internal;
 pub mod multi_paxos;
 pub mod mutex;
 pub mod overlay;

@@ -80,6 +80,10 @@ impl<N: Testable> Monitor<N> for Watched<N> {
         self.0.name()
     }
 
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        self.0.liveness_rules()
+    }
+
     fn depends_on(&self) -> Changes {
         self.0.depends_on()
     }

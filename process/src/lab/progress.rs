@@ -159,6 +159,15 @@ impl Monitor<Member> for Progress {
         "Progress"
     }
 
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        vec![
+            rules::NO_DEADLOCK.name,
+            rules::LEADER_ELECTED.name,
+            rules::CATCH_UP.name,
+            rules::LOG_TRIMMED.name,
+        ]
+    }
+
     fn after(&mut self, step: &Step<Lines>, world: WorldRef<'_, Member>) -> Result<(), Violation> {
         self.observe(&step.event, &server::notes(&step.notes), world);
         // A leader that is elected in time gets the time to last.

@@ -18,15 +18,18 @@ type World<'a> = WorldRef<'a, Process>;
 pub(super) fn monitor(property: Property) -> Box<dyn Monitor<Process>> {
     Box::new(match property {
         Property::Integrity => Invariant::on_notes("Integrity", SOURCE, integrity),
-        Property::Validity => {
-            Invariant::on_notes("Validity", SOURCE, record).at_end(validity).provided(settled)
-        }
+        Property::Validity => Invariant::on_notes("Validity", SOURCE, record)
+            .at_end(validity)
+            .provided(settled)
+            .of_liveness(),
         Property::Agreement => Invariant::on_notes("Agreement", SOURCE, record)
             .at_end(|past, world| agreement(past, world, false))
-            .provided(settled),
+            .provided(settled)
+            .of_liveness(),
         Property::UniformAgreement => Invariant::on_notes("Uniform Agreement", SOURCE, record)
             .at_end(|past, world| agreement(past, world, true))
-            .provided(settled),
+            .provided(settled)
+            .of_liveness(),
         Property::FifoOrder => Invariant::on_notes("FIFO Order", SOURCE, fifo_order),
         Property::CausalOrder => Invariant::on_notes("Causal Order", SOURCE, causal_order),
         Property::TotalOrder => Invariant::on_notes("Total Order", SOURCE, total_order),

@@ -5,13 +5,14 @@ use orrery_sim::units::{Fact, Key, Moment, Purpose, Taken, Topic, UnitKind, Unit
 
 use crate::shared::bank::TxId;
 
+use super::coordinator::Phase;
 use super::work::Worked;
 use super::{Ballot, Message, Note, Outcome, Record, Site, State, Vote};
 
 pub(super) const UNITS: &[UnitKind] =
     &[UnitKind::new("transaction", "{key}", Purpose::Transaction, transaction)
         .with_key(name)
-        .with_held(uncertain)
+        .with_held(waits)
         .or_else("[is|are] not decided")
         .with_moments(MOMENTS)];
 
@@ -112,10 +113,25 @@ fn is_prepared(site: &Site, tx: TxId) -> bool {
     site.participant.as_ref().is_some_and(|bank| bank.prepared.contains_key(&tx))
 }
 
-/// A bank that has voted yes waits for the decision (Bernstein, Hadzilacos and Goodman, §7.4).
-fn uncertain(node: &AnyNode) -> Vec<Taken> {
-    let bank = node.try_get::<Site>().and_then(|site| site.participant.as_ref());
-    bank.into_iter().flat_map(|bank| bank.prepared.keys()).map(|tx| VOTED.of(key(*tx))).collect()
+/// The transactions whose outcome a site does not know yet.
+fn waits(node: &AnyNode) -> Vec<Taken> {
+    let Some(site) = node.try_get::<Site>() else { return vec![] };
+    let mut waits = vec![];
+    // A bank that has voted yes waits for the decision (Bernstein, Hadzilacos and Goodman, §7.4).
+    for tx in site.participant.iter().flat_map(|bank| bank.prepared.keys()) {
+        waits.push(VOTED.of(key(*tx)));
+    }
+    for (tx, open) in site.coordinator.iter().flat_map(|coordinator| &coordinator.open) {
+        let step = match open.phase {
+            Phase::Voting { .. } => &PREPARE,
+            Phase::PreCommitting { .. } => &PRECOMMIT,
+            Phase::Waiting => &BLOCKED,
+            // The commit protocol has not begun, or has its outcome.
+            Phase::Working { .. } | Phase::Telling { .. } => continue,
+        };
+        waits.push(step.of(key(*tx)));
+    }
+    waits
 }
 
 pub(super) fn topic(fact: &Fact<'_>) -> Option<Topic> {

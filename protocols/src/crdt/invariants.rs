@@ -210,6 +210,10 @@ impl Monitor<Replica> for Convergence {
         "Convergence"
     }
 
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
+    }
+
     fn after(&mut self, step: &Step<Crdt>, world: WorldRef<'_, Replica>) -> Result<(), Violation> {
         let is_update = |note: &Note| matches!(note, Note::Updated { .. });
         if matches!(step.event, Event::Deed(_)) || step.notes.iter().any(is_update) {

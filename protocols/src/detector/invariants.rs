@@ -65,6 +65,9 @@ struct Book {
     heard: BTreeMap<NodeId, Heard>,
 }
 
+/// The only rule of [`DueSuspicion`] that demands that something happens.
+const BOUNDED_DETECTION: &str = "Bounded Detection";
+
 /// A suspicion happens exactly when it is due, and for no other reason.
 #[derive(Clone, Debug, Serialize)]
 pub struct DueSuspicion {
@@ -174,7 +177,7 @@ impl DueSuspicion {
             return Err(("No Early Suspicion", fact));
         }
         if is_well && heard.deadline + self.settings.own_pause + NOTHING < now {
-            return Err(("Bounded Detection", fact));
+            return Err((BOUNDED_DETECTION, fact));
         }
         Ok(())
     }
@@ -187,7 +190,7 @@ impl DueSuspicion {
         }
         let (silence, due) = (now.since(heard.at), heard.deadline.since(heard.at));
         let fact = format!("suspects nobody after {silence} of silence; {due} are due");
-        Err(("Bounded Detection", fact))
+        Err((BOUNDED_DETECTION, fact))
     }
 
     fn judge(
@@ -246,6 +249,10 @@ impl DueSuspicion {
 impl Monitor<Process> for DueSuspicion {
     fn name(&self) -> &'static str {
         "Due Suspicion"
+    }
+
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        vec![BOUNDED_DETECTION]
     }
 
     fn after(

@@ -367,6 +367,10 @@ impl Monitor<Server> for ReplicasConverge {
         "Replicas Converge"
     }
 
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
+    }
+
     fn after(
         &mut self,
         step: &Step<Dynamo>,

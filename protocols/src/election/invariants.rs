@@ -5,6 +5,7 @@ use orrery_sim::{EventTime, Monitor, NodeId, SimTime, Step, WorldRef};
 
 use super::process::{Note, Process, Role};
 use super::{Algorithm, Election};
+use crate::internal::liveness_rule;
 use crate::kit::{Eventually, Facts, Invariant, require, require_elapsed};
 
 type World<'a> = WorldRef<'a, Process>;
@@ -15,7 +16,7 @@ pub(super) fn of(algorithm: Algorithm) -> Vec<Box<dyn Monitor<Process>>> {
         let source = "Garcia-Molina 1982";
         return vec![
             Invariant::always("One Leader", source, one_leader),
-            Invariant::with_precondition(
+            liveness_rule(
                 name,
                 source,
                 remember_fault,

@@ -229,6 +229,10 @@ impl Monitor<Member> for Fair {
         "Fair"
     }
 
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
+    }
+
     fn after(&mut self, step: &Step<Flp>, world: WorldRef<'_, Member>) -> Result<(), Violation> {
         let Some(scheduler) = scheduler(step, world) else { return Ok(()) };
         Self::check(scheduler, step.when())

@@ -217,6 +217,10 @@ impl Monitor<Peer> for ActiveLinksAreMutual {
         "Active Links Are Mutual"
     }
 
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
+    }
+
     fn after(&mut self, step: &Step<Overlay>, world: WorldRef<'_, Peer>) -> Result<(), Violation> {
         self.undisturbed.remember::<Peer>(step);
         if let Some(id) = step.event.node() {
@@ -355,6 +359,10 @@ impl PeersDeliver {
 impl Monitor<Peer> for PeersDeliver {
     fn name(&self) -> &'static str {
         "Peers Deliver"
+    }
+
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
     }
 
     fn after(&mut self, step: &Step<Overlay>, world: WorldRef<'_, Peer>) -> Result<(), Violation> {

@@ -121,6 +121,10 @@ impl Monitor<Peer> for NobodyStaysAlone {
         "Nobody Stays Alone"
     }
 
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
+    }
+
     fn after(&mut self, step: &Step<Overlay>, world: WorldRef<'_, Peer>) -> Result<(), Violation> {
         self.quiet.remember(step);
         if let Some(id) = step.event.node() {
@@ -175,6 +179,10 @@ impl OverlayMends {
 impl Monitor<Peer> for OverlayMends {
     fn name(&self) -> &'static str {
         "Overlay Mends"
+    }
+
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
     }
 
     fn after(&mut self, step: &Step<Overlay>, _world: WorldRef<'_, Peer>) -> Result<(), Violation> {
@@ -294,6 +302,10 @@ impl BroadcastsReachAll {
 impl Monitor<Peer> for BroadcastsReachAll {
     fn name(&self) -> &'static str {
         "Broadcasts Reach All"
+    }
+
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
     }
 
     fn after(&mut self, step: &Step<Overlay>, world: WorldRef<'_, Peer>) -> Result<(), Violation> {

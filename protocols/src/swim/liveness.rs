@@ -166,6 +166,10 @@ impl Monitor<Member> for TimeBoundedCompleteness {
         self.rule
     }
 
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
+    }
+
     fn after(&mut self, step: &Step<Swim>, world: WorldRef<'_, Member>) -> Result<(), Violation> {
         self.remember(step, world);
         while let Some(due) = self.due.first().copied().filter(|due| due.by < step.time) {
@@ -310,6 +314,10 @@ impl DenialsAreHeard {
 impl Monitor<Member> for DenialsAreHeard {
     fn name(&self) -> &'static str {
         "Denials Are Heard"
+    }
+
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
     }
 
     fn after(&mut self, step: &Step<Swim>, world: WorldRef<'_, Member>) -> Result<(), Violation> {

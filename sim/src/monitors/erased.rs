@@ -38,6 +38,10 @@ impl<N: Node> Panel for TypedPanel<N> {
         self.monitors.assertions()
     }
 
+    fn liveness_rules(&self) -> Vec<(usize, &'static str)> {
+        self.monitors.liveness_rules()
+    }
+
     fn checks_steps_only(&self) -> bool {
         self.monitors.checks_steps_only()
     }

@@ -123,6 +123,12 @@ pub trait Monitor<N: Node>: MonitorState<N> + Send {
     fn is_assertion(&self) -> bool {
         false
     }
+
+    /// The [rules](Violation::rule) of this monitor that demand that something happens in the end, such as `Every Request
+    /// Granted`. A run that violates one fails, but reports do not call it unsafe. All other rules are rules of safety.
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        vec![]
+    }
 }
 
 /// What every monitor needs besides its check: it is copied with the world, and its memory is part of the explorer's
@@ -261,6 +267,10 @@ pub trait Panel<N: Node = AnyNode>: Send {
     fn assertions(&self) -> Vec<&'static str> {
         vec![]
     }
+    /// The [rules of liveness](Monitor::liveness_rules), each with the index of its monitor, in order.
+    fn liveness_rules(&self) -> Vec<(usize, &'static str)> {
+        vec![]
+    }
     /// Whether all monitors [check steps only](Monitor::checks_steps_only).
     #[doc(hidden)]
     fn checks_steps_only(&self) -> bool {
@@ -377,6 +387,16 @@ impl<N: Node> Panel<N> for Monitors<N> {
             }
         }
         names
+    }
+
+    fn liveness_rules(&self) -> Vec<(usize, &'static str)> {
+        let mut rules = Vec::new();
+        for (index, watcher) in self.0.iter().enumerate() {
+            for rule in watcher.monitor.liveness_rules() {
+                rules.push((index, rule));
+            }
+        }
+        rules
     }
 
     fn checks_steps_only(&self) -> bool {

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use orrery_protocols::assertion::{Turn, assertion};
+use orrery_protocols::internal::liveness_rule;
 use orrery_protocols::kit::{Facts, Invariant, require, require_idle};
 use orrery_sim::{Monitor, Step, WorldRef};
 
@@ -14,7 +15,7 @@ type World<'a> = WorldRef<'a, Host>;
 pub(super) fn of(scheme: Scheme) -> Vec<Box<dyn Monitor<Host>>> {
     let source = "Karger et al. 1997";
     let mut all = vec![Invariant::always("No Key Lost", "DeCandia et al. 2007", no_key_lost)];
-    all.push(Invariant::with_precondition(
+    all.push(liveness_rule(
         "Keys At Their Owners",
         source,
         |(): &mut (), _, _| vec![],

@@ -34,7 +34,7 @@ use std::sync::Arc;
 use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::real::Turn;
 use orrery_sim::registration::{Membership, NoteEntry};
-use orrery_sim::{Conformance, Duration, Panel, Sequence, World};
+use orrery_sim::{Conformance, Duration, Panel, Sequence, Violation, World};
 
 use crate::run::checks::administration::Kinds;
 use crate::run::checks::at_once::{CheckLinearizable, OnlineLinearizability};
@@ -135,8 +135,8 @@ pub struct Runner {
     // What the checks have found.
     /// Only [`set_finding`](Self::set_finding) changes it.
     finding: Option<Finding>,
-    /// The index of each monitor that found a violation, with its facts.
-    violated: BTreeMap<usize, String>,
+    /// The violations that monitors have found, by the index of the monitor.
+    violated: BTreeMap<usize, Violation>,
     ignored: Vec<Ignored>,
     /// The result of the assertions, if they do not apply to this run.
     disabled_assertions: Option<PropertyResult>,

@@ -111,7 +111,7 @@ impl Runner {
         let event = self.world.events();
         let time_ns = self.world.now().as_nanos();
         for (index, violation) in self.without_ignored(violations) {
-            self.violated.insert(index, violation.facts.join("; "));
+            self.violated.insert(index, violation.clone());
             self.add_finding(Finding::of_violation(violation).at(event, time_ns));
         }
     }

@@ -93,8 +93,13 @@ impl Runner {
         for (index, name) in self.monitors.names().into_iter().enumerate() {
             // A host reports violations in the name of a monitor.
             let host_failure = self.finding.as_ref().filter(|failure| failure.found_by == name);
-            results.push(if let Some(facts) = self.violated.get(&index) {
-                kind.violated(name, facts)
+            results.push(if let Some(violation) = self.violated.get(&index) {
+                let violates_liveness =
+                    self.monitors.liveness_rules().contains(&(index, violation.rule));
+                PropertyResult {
+                    violates_liveness,
+                    ..kind.violated(name, &violation.facts.join("; "))
+                }
             } else if let Some(failure) = host_failure {
                 kind.violated(name, &failure.sentences().join("; "))
             } else if let Some(Caveat::Undecided(reason)) = caveats.get(&index) {

@@ -78,12 +78,21 @@ pub struct PropertyResult {
     /// Whether it has held without a look at some field that it names. That cannot make up for a run which misses the field.
     #[serde(rename = "unseen_field", default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) has_unseen_field: bool,
+    /// Whether it is violated, and the violated rule is one [of liveness](orrery_sim::Monitor::liveness_rules).
+    #[serde(rename = "liveness", default, skip_serializing_if = "std::ops::Not::not")]
+    pub violates_liveness: bool,
     /// What the check has counted, such as the upgrades to a new version.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub counts: BTreeMap<String, u64>,
 }
 
 impl PropertyResult {
+    /// Whether it is an invariant or a check of the history, unless it is known to be about liveness.
+    pub(crate) const fn is_about_safety(&self) -> bool {
+        matches!(self.kind, PropertyKind::Invariant | PropertyKind::History)
+            && !self.violates_liveness
+    }
+
     /// Says that the property was not checked, and why.
     pub(crate) fn not_checked_sentence(&self) -> String {
         format!("`{}` was not checked: {}", self.name, self.reason.as_deref().unwrap_or_default())
@@ -133,6 +142,7 @@ impl PropertyKind {
             is_required: false,
             is_undecided: false,
             has_unseen_field: false,
+            violates_liveness: false,
             counts: BTreeMap::new(),
         }
     }

@@ -6,14 +6,15 @@ use orrery_sim::{NodeId, SimTime};
 
 use super::decision::{Decision, Stuck};
 use super::log::Attempt;
+use super::safety::Safety;
 use super::service::Availability;
 use super::units::{Outcome, Unit, distinct, nodes_of};
 use super::waits::{Wait, WaitEnd};
 use super::{Explained, Run};
 use crate::run::runner::Ignored;
 use crate::run::verdict::finding::{Fact, Finding};
-use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
-use crate::run::verdict::report::{Failure, Report};
+use crate::run::verdict::properties::{PropertyResult, PropertyStatus};
+use crate::run::verdict::report::{Failure, FailureKind, Report};
 use crate::view::events::messages::Fate;
 use crate::view::events::words::{
     capitalised, counted, grouped, inflected, joined, listed, listed_clients, seconds, span,
@@ -34,6 +35,10 @@ fn explained(
 ) -> Explained {
     let headline = match until {
         Some(time) if answer == Answer::NotToTheEnd => format!("Until {}", seconds(time)),
+        // Only these answers fail a run.
+        _ if answer == Answer::No && matches!(question, Question::Safe | Question::Live) => {
+            String::from("NO")
+        }
         _ => capitalised(answer.words()),
     };
     let sentences =
@@ -47,28 +52,44 @@ fn of_nodes(nodes: &[NodeId], text: &str) -> String {
 }
 
 impl Run<'_> {
-    pub(super) fn safety(&self, report: &Report, properties: &[PropertyResult]) -> Explained {
-        let is_complete = self.runner.checklist().is_complete();
+    pub(super) fn safety(&self, safety: Safety, properties: &[PropertyResult]) -> Explained {
         let ignored = self.runner.ignored();
-        let answer = Answer::of_safety(report, properties.iter(), is_complete);
-        let is_safety = |it: &&PropertyResult| {
-            matches!(it.kind, PropertyKind::Invariant | PropertyKind::History)
-        };
-        let has_held =
-            properties.iter().filter(is_safety).any(|it| it.status == PropertyStatus::Held);
+        // `Live?` follows with a broken rule.
+        let rule = if safety.violates_only_liveness() { "rule of safety" } else { "rule" };
         let sentences = match self.violation {
-            Some(failure) => self.facts(failure),
-            None if answer == Answer::Yes => vec![String::from("No rule was broken")],
-            None if !ignored.is_empty() => ignored.iter().map(Ignored::reason).collect(),
-            None if !is_complete => vec![String::from("The evidence is incomplete")],
-            None if has_held => vec![String::from("No rule was broken, but not all were checked")],
+            Some(failure) if safety.is_violated() => self.facts_of_safety(failure, properties),
+            _ if safety.answer == Answer::Yes => vec![format!("No {rule} was broken")],
+            _ if !ignored.is_empty() => ignored.iter().map(Ignored::reason).collect(),
+            _ if !self.runner.checklist().is_complete() => {
+                vec![String::from("The evidence is incomplete")]
+            }
+            _ if safety.has_held_check => {
+                vec![format!("No {rule} was broken, but not all were checked")]
+            }
+            Some(_) => vec![String::from("No rule of safety was checked")],
             None => vec![String::from("No invariant and no history was checked")],
         };
-        let mut explained = explained(Question::Safe, answer, None, &sentences);
-        if answer == Answer::No {
-            explained.headline = String::from("NO");
+        explained(Question::Safe, safety.answer, None, &sentences)
+    }
+
+    /// The facts that make a run unsafe. If it violates a rule of liveness too, its failure may be about that rule.
+    fn facts_of_safety(&self, failure: &Failure, properties: &[PropertyResult]) -> Vec<String> {
+        let mut violated =
+            properties.iter().filter(|result| result.status == PropertyStatus::Violated);
+        // The failure of a run is that of its first violated monitor.
+        if failure.kind() == FailureKind::Invariant
+            && violated.next().is_some_and(|first| first.violates_liveness)
+            && let Some(result) = violated.find(|result| result.is_about_safety())
+        {
+            let facts = result.reason.as_deref().unwrap_or_default();
+            return vec![format!("{} is violated: {facts}", result.name)];
         }
-        explained
+        self.facts(failure)
+    }
+
+    /// The answer of a run that has violated a rule of liveness.
+    pub(super) fn liveness(&self) -> Option<Explained> {
+        Some(explained(Question::Live, Answer::No, None, &self.facts(self.violation?)))
     }
 
     /// The facts of a violation, with times in place of the numbers of events.

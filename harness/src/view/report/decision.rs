@@ -184,14 +184,7 @@ impl Finished<'_> {
         }
         let mut began = None;
         for (node, key, awaited) in open {
-            let own = self.marks(kind).filter(|mark| mark.taken.key == key);
-            let (waits, others): (Vec<Mark>, Vec<Mark>) =
-                own.partition(|mark| mark.node == node && mark.taken.step.awaited.is_some());
-            let waits = waits.iter().find(|mark| mark.taken.step.awaited == Some(awaited));
-            // A crash can come between a vote and its note. A protocol without notes begins with the run.
-            let restarted = if others.is_empty() { None } else { self.lives.of(node).last() };
-            let since = waits.map(|mark| mark.time).or(restarted.map(|it| it.time));
-            let since = since.or(others.last().map(|mark| mark.time)).unwrap_or(SimTime::ZERO);
+            let since = self.waiting_since(kind, node, key, awaited);
             began = Some(since);
             self.add_if_stuck(decision, Stuck { node, key, awaited, since });
         }
@@ -201,6 +194,23 @@ impl Finished<'_> {
             (false, true) => self.undecided(began),
             (false, false) => Some(Answer::No),
         }
+    }
+
+    /// Since when `node` has waited for `awaited` in the transaction `key`, as far as the notes of the run show it.
+    fn waiting_since(&self, kind: &UnitKind, node: NodeId, key: Key, awaited: &str) -> SimTime {
+        let marks: Vec<Mark> = self.marks(kind).filter(|mark| mark.taken.key == key).collect();
+        // A protocol without notes begins its only transaction with the run.
+        let Some((first, last)) = marks.first().zip(marks.last()) else { return SimTime::ZERO };
+        let own_waits =
+            || marks.iter().filter(|mark| mark.node == node && mark.taken.step.awaited.is_some());
+        if let Some(wait) = own_waits().find(|mark| mark.taken.step.awaited == Some(awaited)) {
+            return wait.time;
+        }
+        // Not every wait has a note. A coordinator notes that it asks for the votes, but not that it sends `PreCommit`.
+        let earlier_wait = own_waits().next_back().map(|mark| mark.time);
+        // A crash can come between a vote and its note. Then the node waits from its restart on.
+        let restart = self.lives.of(node).last().map(|transition| transition.time.max(first.time));
+        earlier_wait.max(restart).unwrap_or(last.time)
     }
 
     /// Whether any node has the outcome of a unit in its log.

@@ -34,6 +34,7 @@ mod results;
 mod roles;
 mod round_trips;
 mod rows;
+pub(crate) mod safety;
 pub(crate) mod select;
 pub(super) mod service;
 mod silences;
@@ -62,6 +63,7 @@ use crate::view::report::progress::{Answer, Progress, Question};
 
 use decision::{Decision, Finished};
 use log::Log;
+use safety::Safety;
 use service::Availability;
 use units::Unit;
 
@@ -87,7 +89,7 @@ pub struct Page {
     pub story: Vec<(Tone, String)>,
     /// The sentences about the main result; empty if the protocol has none.
     pub result: String,
-    /// Safety comes first. After a violation, it is the only one.
+    /// Safety comes first. After a violation of safety, it is the only one.
     pub answers: Vec<Explained>,
     /// The sentence about messages.
     pub cost: String,
@@ -151,7 +153,7 @@ pub(crate) struct Run<'a> {
     pub(crate) log: &'a Log,
     pub(crate) lives: Lives,
     pub(crate) ending: Ending,
-    /// The violation of safety, if there is one.
+    /// The violation of a rule of safety or of liveness, if there is one.
     violation: Option<&'a Failure>,
     /// For each kind of unit, once a cause has needed it.
     shortest_timeouts: Vec<OnceCell<Option<Duration>>>,
@@ -285,7 +287,7 @@ impl Narrative {
             log: &self.log,
             lives: self.runner.lives(),
             ending: Ending::of(&self.runner, self.log.has_ended_early),
-            violation: Answer::violation(report),
+            violation: safety::violation(report),
             shortest_timeouts: vec![OnceCell::new(); self.log.kinds.len()],
         }
     }
@@ -308,9 +310,13 @@ impl<'a> Run<'a> {
         report: &Report,
         properties: &[PropertyResult],
     ) -> (Vec<Explained>, Vec<Decision>) {
-        let mut answers = vec![self.safety(report, properties)];
+        let safety = Safety::of(report, properties, self.runner.checklist().is_complete());
+        let mut answers = vec![self.safety(safety, properties)];
+        if safety.violates_only_liveness() {
+            answers.extend(self.liveness());
+        }
         let mut decisions = vec![];
-        if self.violation.is_none() && !self.log.has_ended_early {
+        if !safety.is_violated() && !self.log.has_ended_early {
             let Self { runner, ending, .. } = *self;
             let service = Availability::of(runner, ending);
             decisions =

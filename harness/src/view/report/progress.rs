@@ -10,12 +10,12 @@ use orrery_sim::{ClientId, NodeId, SimTime};
 use crate::run::checks::checklist::Checklist;
 use crate::run::runner::Runner;
 use crate::run::runner::lives::{Condition, Lives};
-use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
-use crate::run::verdict::report::{Failure, FailureKind, Report, Verdict};
+use crate::run::verdict::report::Report;
 use crate::view::events::snapshot;
 use crate::view::events::words::{listed, listed_clients};
 use crate::view::report::Ending;
 use crate::view::report::decision::{Decision, Finished};
+use crate::view::report::safety::Safety;
 use crate::view::report::service::Availability;
 use crate::view::report::standing::{Obstacle, has_core, lasting_faults};
 
@@ -26,7 +26,7 @@ pub use crate::view::events::words::seconds;
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Question {
-    /// Did all invariants and checks of the history hold?
+    /// Did all rules of safety and all checks of the history hold?
     Safe,
     /// Did the protocol choose its value, fill its log, or end its transactions?
     Decided,
@@ -38,6 +38,8 @@ pub enum Question {
     Accurate,
     /// Did the clients' requests succeed?
     Served,
+    /// Did all [rules of liveness](orrery_sim::Monitor::liveness_rules) hold? Only the report of a run that violates one asks this.
+    Live,
 }
 
 impl Question {
@@ -50,6 +52,7 @@ impl Question {
             Self::Detected => "Detected?",
             Self::Accurate => "Accurate?",
             Self::Served => "Served?",
+            Self::Live => "Live?",
         }
     }
 }
@@ -92,56 +95,19 @@ impl Answer {
         }
     }
 
-    /// All answers of a run. After a violation, only that on safety counts.
+    /// The answers that a sweep counts for a run. After a violation of safety, it counts only that on safety.
     pub(crate) fn of_run(
         report: &Report,
         checklist: &Checklist,
         progress: Option<Progress>,
     ) -> Answers {
+        let safety = Safety::of(report, checklist.results(), checklist.is_complete());
         let mut answers = match progress {
-            Some(progress) if Self::violation(report).is_none() => progress.answers,
+            Some(progress) if !safety.is_violated() => progress.answers,
             _ => Answers::new(),
         };
-        let safety = Self::of_safety(report, checklist.results(), checklist.is_complete());
-        answers.insert(Question::Safe, safety);
+        answers.insert(Question::Safe, safety.answer);
         answers
-    }
-
-    /// The failure of a run, unless it is only a missed goal or a doubt.
-    pub(crate) fn violation(report: &Report) -> Option<&Failure> {
-        let is_unsafe =
-            |it: &&Failure| !matches!(it.kind(), FailureKind::Goal | FailureKind::Undecided);
-        report.violation.as_ref().filter(is_unsafe)
-    }
-
-    /// Whether a run was safe. That needs complete evidence, a check that has held, and none that was left undecided.
-    pub(crate) fn of_safety<'p>(
-        report: &Report,
-        properties: impl Iterator<Item = &'p PropertyResult>,
-        is_complete: bool,
-    ) -> Self {
-        if Self::violation(report).is_some() {
-            return if report.verdict == Verdict::Fail { Self::No } else { Self::Unknown };
-        }
-        if !is_complete {
-            return Self::Unknown;
-        }
-        // A history without a completed operation has nothing to decide.
-        let has_operations = report.stats.get("operations").is_some_and(|it| it.value > 0);
-        let mut has_held = false;
-        for result in properties {
-            let is_needed = match result.kind {
-                PropertyKind::Invariant => result.is_required,
-                PropertyKind::History => has_operations,
-                _ => continue,
-            };
-            if result.status == PropertyStatus::Held {
-                has_held = true;
-            } else if is_needed {
-                return Self::Unknown;
-            }
-        }
-        if has_held { Self::Yes } else { Self::Unknown }
     }
 }
 

@@ -6,12 +6,13 @@ use orrery_sim::client::HistoryKind;
 use orrery_sim::{ClientId, Duration, NodeId};
 
 use crate::run::runner::Runner;
-use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
+use crate::run::verdict::properties::{PropertyResult, PropertyStatus};
 use crate::run::verdict::report::{Failure, Report, Verdict};
 use crate::view::events::network::Cuts;
 use crate::view::events::snapshot;
 use crate::view::events::snapshot::{NodeView, WorldView};
-use crate::view::report::progress::{self, Progress, Waiting};
+use crate::view::report::progress::{self, Answer, Progress, Waiting};
+use crate::view::report::safety::Safety;
 
 #[doc(hidden)]
 pub use crate::view::events::words::listed;
@@ -22,7 +23,7 @@ pub use crate::view::events::words::listed;
 pub enum Standing {
     /// No property is violated, and nothing is known to prevent progress.
     Safe,
-    /// No safety property is violated, but the system makes no progress.
+    /// No safety property is violated, but the system makes no progress, or violates a rule of liveness.
     Stalled(Stall),
     /// A safety property is violated, or a node has panicked.
     Violated(Failure),
@@ -100,27 +101,42 @@ pub enum Obstacle {
     CutLinks(Vec<(NodeId, NodeId)>),
     /// Nodes or clients have waited long when the run ends.
     Blocked(Waiting),
+    /// This [rule of liveness](orrery_sim::Monitor::liveness_rules) is violated.
+    NotLive(Failure),
 }
 
 impl Stall {
-    /// The stall that the results alone show.
+    /// The stall that the results alone show: a violated rule of liveness, or a missed goal.
     pub(crate) fn of_report(report: &Report, properties: &[PropertyResult]) -> Option<Self> {
-        let missed = report.violation.as_ref().filter(|failure| failure.is_goal())?;
-        let safety = || {
-            properties.iter().filter(|result| {
-                matches!(result.kind, PropertyKind::Invariant | PropertyKind::History)
-            })
+        let failure = report.violation.as_ref()?;
+        let safety = Safety::of(report, properties, true);
+        if safety.violates_only_liveness() {
+            let obstacles = vec![Obstacle::NotLive(failure.clone())];
+            return Some(Self { obstacles, is_checked: safety.answer == Answer::Yes });
+        }
+        let has_result = |status| {
+            properties.iter().any(|result| result.is_about_safety() && result.status == status)
         };
-        let has = |status| safety().any(|result| result.status == status);
-        (!has(PropertyStatus::Violated)).then(|| Self {
-            obstacles: vec![Obstacle::MissedGoal(missed.rule.clone())],
-            is_checked: has(PropertyStatus::Held) && !has(PropertyStatus::NotChecked),
+        if !failure.is_goal() || has_result(PropertyStatus::Violated) {
+            return None;
+        }
+        Some(Self {
+            obstacles: vec![Obstacle::MissedGoal(failure.rule.clone())],
+            is_checked: safety.has_held_check && !has_result(PropertyStatus::NotChecked),
         })
+    }
+
+    /// Whether a rule of liveness is violated.
+    pub(crate) const fn violates_liveness(&self) -> bool {
+        matches!(self.obstacles.as_slice().first(), Some(Obstacle::NotLive(_)))
     }
 
     /// The stall of a concluded run. The faults that remain at its end are named only if it makes no progress.
     pub(crate) fn at_end(report: &Report, runner: &Runner) -> Option<Self> {
         let mut stall = Self::of_report(report, runner.properties())?;
+        if stall.violates_liveness() {
+            stall.is_checked &= runner.checklist().is_complete();
+        }
         let view = snapshot::view(runner.world());
         let faults = lasting_faults(&view);
         // Nothing says which groups a goal needs.
@@ -157,6 +173,7 @@ impl Stall {
                     | Obstacle::Waiting(..)
                     | Obstacle::GaveUp(_)
                     | Obstacle::Blocked(_)
+                    | Obstacle::NotLive(_)
             )
         )
     }
@@ -164,6 +181,8 @@ impl Stall {
     /// The stall in a few words. It claims safety only if that was checked.
     pub const fn headline(&self) -> &'static str {
         match (self.is_checked, self.lacks_progress()) {
+            (true, _) if self.violates_liveness() => "Safe, but not live",
+            (false, _) if self.violates_liveness() => "Not live",
             (true, true) => "Safe, but no progress",
             (true, false) => "Safe, but goal missed",
             (false, true) => "No violation, but no progress",
@@ -203,6 +222,9 @@ impl fmt::Display for Obstacle {
             },
             Self::GaveUp(client) => write!(f, "{client} has given up without a response"),
             Self::Blocked(waiting) => f.write_str(&waiting.sentence()),
+            Self::NotLive(failure) => {
+                write!(f, "{} is violated: {}", failure.rule, failure.facts.join("; "))
+            }
             Self::Held(1) => f.write_str("1 message is held"),
             Self::Held(count) => write!(f, "{count} messages are held"),
             Self::TooFew(Some(needs)) => f.write_str(needs.trim_end_matches('.')),

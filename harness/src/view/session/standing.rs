@@ -17,7 +17,14 @@ impl Standing {
         match (report.violation.as_ref().filter(is_reached), session.stall()) {
             _ if !is_free && !session.is_complete() => Self::Unknown,
             (Some(failure), _) if failure.kind() == FailureKind::Undecided => Self::Unknown,
-            (Some(failure), _) if !failure.is_goal() => Self::Violated(failure.clone()),
+            (Some(_), Some(stall)) if stall.violates_liveness() => Self::Stalled(stall),
+            // The stall of free play is that at the cursor, which knows no results.
+            (Some(failure), _) if !failure.is_goal() => {
+                match Stall::of_report(report, &session.properties()) {
+                    Some(stall) => Self::Stalled(stall),
+                    None => Self::Violated(failure.clone()),
+                }
+            }
             (_, Some(stall)) if stall.lacks_progress() => Self::Stalled(stall),
             (_, Some(stall)) => Self::GoalMissed(stall),
             (Some(failure), None) => Self::Violated(failure.clone()),
@@ -28,7 +35,7 @@ impl Standing {
 }
 
 impl Stall {
-    /// Repeats the run of `session`. `None` unless it fails only by a missed goal, and can be repeated.
+    /// Repeats the run of `session`. `None` unless it fails only by a missed goal or a rule of liveness, and can be repeated.
     pub fn of_run(session: &dyn Session) -> Option<Self> {
         let mut runner = session.rerun().filter(|_| session.free_play().is_none())?;
         while runner.step() {}

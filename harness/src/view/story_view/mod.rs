@@ -31,7 +31,6 @@ use crate::run::verdict::report::Report;
 use crate::view::events::marks::leads;
 use crate::view::events::words::inflected;
 use crate::view::figure::declared;
-use crate::view::report::progress::Answer;
 use crate::view::story_view::timeline::Track;
 
 pub use headlines::Headline;
@@ -229,9 +228,9 @@ impl Walkthrough {
         Some((last.event, last.unit))
     }
 
-    /// The event at which a rule of safety is violated.
+    /// The event at which a rule of safety or of liveness is violated.
     pub fn violation(&self) -> Option<u64> {
-        let failure = Answer::violation(&self.report)?;
+        let failure = crate::view::report::safety::violation(&self.report)?;
         // A checker that can blame no single answer names event 0. The whole run is then at fault.
         let blames_whole_run = failure.event == 0;
         Some(if blames_whole_run { self.narrative.runner.world().events() } else { failure.event })

@@ -164,6 +164,10 @@ impl Monitor<Member> for Progress {
         "Progress"
     }
 
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        vec![rules::CALLS_RETURN.name, rules::LOG_BOUNDED.name]
+    }
+
     fn after(&mut self, step: &Step<Lines>, world: WorldRef<'_, Member>) -> Result<(), Violation> {
         self.observe(&step.event, &server::notes(&step.notes), world);
         let Some(calm) = &self.calm else { return Ok(()) };

@@ -248,6 +248,10 @@ impl Monitor<Site> for EverybodyDecides {
         self.promise.name()
     }
 
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
+    }
+
     fn after(&mut self, step: &Step<Commit>, world: WorldRef<'_, Site>) -> Result<(), Violation> {
         if let Event::Deed(performed) = &step.event {
             self.notice(performed.kind(), step.time);

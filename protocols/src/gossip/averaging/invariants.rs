@@ -163,6 +163,10 @@ impl Monitor<Site> for Agreement {
         "Agreement"
     }
 
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
+    }
+
     fn after(
         &mut self,
         step: &Step<Averaging>,

@@ -264,6 +264,10 @@ impl Monitor<Site> for Convergence {
         "Convergence"
     }
 
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
+    }
+
     fn after(&mut self, step: &Step<Database>, world: WorldRef<'_, Site>) -> Result<(), Violation> {
         if let Event::Deed(_) = &step.event {
             self.disturbed = step.time;

@@ -215,6 +215,10 @@ impl Monitor<Site> for EverybodyLearns {
         "Everybody Learns"
     }
 
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
+    }
+
     fn after(&mut self, step: &Step<Rumor>, _world: WorldRef<'_, Site>) -> Result<(), Violation> {
         if matches!(step.event, Event::Deed(_)) {
             self.disturbed = step.time;

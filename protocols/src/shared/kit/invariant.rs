@@ -27,6 +27,8 @@ pub struct Invariant<N: Node, M> {
     finish: fn(&M, WorldRef<'_, N>) -> Facts,
     #[serde(skip)]
     precondition: Precondition<N, M>,
+    #[serde(skip)]
+    is_liveness: bool,
 }
 
 /// What an invariant checks during a run.
@@ -56,8 +58,7 @@ impl<N: Node + Clone, M: Clone + Default + Serialize + Send + 'static> Invariant
         finish: fn(&M, WorldRef<'_, N>) -> Facts,
         precondition: Precondition<N, M>,
     ) -> Box<dyn Monitor<N>> {
-        let check = Check::Event(after);
-        Box::new(Self { name, source, memory: M::default(), check, finish, precondition })
+        Box::new(Self::on_events(name, source, after).at_end(finish).provided(precondition))
     }
 
     /// An invariant that can be checked only after some events; `after` returns `None` for the others. If a run has only
@@ -86,14 +87,28 @@ impl<N: Node + Clone, M: Clone + Default + Serialize + Send + 'static> Invariant
         source: &'static str,
         on_note: OnNote<N, M>,
     ) -> Self {
+        Self::new(name, source, Check::Note(on_note))
+    }
+
+    fn on_events(name: &'static str, source: &'static str, after: After<N, M>) -> Self {
+        Self::new(name, source, Check::Event(after))
+    }
+
+    fn new(name: &'static str, source: &'static str, check: Check<N, M>) -> Self {
         Self {
             name,
             source,
             memory: M::default(),
-            check: Check::Note(on_note),
+            check,
             finish: |_, _| vec![],
             precondition: |_, _| Ok(()),
+            is_liveness: false,
         }
+    }
+
+    /// Declares it a [rule of liveness](Monitor::liveness_rules).
+    pub(crate) fn of_liveness(self) -> Self {
+        Self { is_liveness: true, ..self }
     }
 
     /// Adds a check at the end of the run.
@@ -107,9 +122,25 @@ impl<N: Node + Clone, M: Clone + Default + Serialize + Send + 'static> Invariant
     }
 }
 
+/// Like [`Invariant::with_precondition`], for a [rule of liveness](Monitor::liveness_rules).
+pub fn liveness_rule<N: Node + Clone, M: Clone + Default + Serialize + Send + 'static>(
+    name: &'static str,
+    source: &'static str,
+    after: After<N, M>,
+    finish: fn(&M, WorldRef<'_, N>) -> Facts,
+    precondition: Precondition<N, M>,
+) -> Box<dyn Monitor<N>> {
+    let invariant = Invariant::on_events(name, source, after).at_end(finish).provided(precondition);
+    Box::new(invariant.of_liveness())
+}
+
 impl<N: Node + Clone, M: Clone + Serialize + Send + 'static> Monitor<N> for Invariant<N, M> {
     fn name(&self) -> &'static str {
         self.name
+    }
+
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        if self.is_liveness { vec![self.name] } else { vec![] }
     }
 
     fn after(&mut self, step: &Step<N::Protocol>, world: WorldRef<'_, N>) -> Result<(), Violation> {
@@ -183,6 +214,10 @@ pub struct Eventually<N: Node> {
 impl<N: Node + Clone> Monitor<N> for Eventually<N> {
     fn name(&self) -> &'static str {
         self.name
+    }
+
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
     }
 
     fn after(&mut self, _: &Step<N::Protocol>, _: WorldRef<'_, N>) -> Result<(), Violation> {

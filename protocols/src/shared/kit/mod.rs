@@ -2,7 +2,7 @@
 
 mod bugs;
 mod events;
-mod invariant;
+pub(crate) mod invariant;
 
 use std::fmt::Display;
 

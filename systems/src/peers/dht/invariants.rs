@@ -7,6 +7,7 @@ use serde::Serialize;
 
 use orrery_protocols::assertion::journal_assertions;
 use orrery_protocols::figure::few;
+use orrery_protocols::internal::liveness_rule;
 use orrery_protocols::kit::{Facts, Invariant, require};
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, Monitor, NodeId, SimTime, Step, WorldRef};
@@ -35,7 +36,7 @@ pub(super) fn of(parameters: &Parameters) -> Vec<Box<dyn Monitor<Peer>>> {
                 "the ring never changed",
             ),
             answers("Correct Owner", "Stoica et al. 2001"),
-            Invariant::with_precondition(
+            liveness_rule(
                 "Ideal Ring",
                 "Zave 2017",
                 Churn::watch,
@@ -51,7 +52,7 @@ pub(super) fn of(parameters: &Parameters) -> Vec<Box<dyn Monitor<Peer>>> {
     if 0 < parameters.values {
         let source = "Stoica et al. 2001";
         all.push(Invariant::always("Copied Before Deleted", source, copied_before_deleted));
-        all.push(Invariant::with_precondition(
+        all.push(liveness_rule(
             "Values At Their Owners",
             source,
             Values::after,

@@ -2,6 +2,7 @@
 
 use orrery_protocols::assertion::assertion;
 use orrery_protocols::figure::or;
+use orrery_protocols::internal::liveness_rule;
 use orrery_protocols::kit::{require, require_elapsed};
 use orrery_sim::plan::ActionKind::{Calm, Heal, Moment, Release, Request, Restart, Resume};
 use orrery_sim::step::Event;
@@ -16,7 +17,7 @@ type Versions = BTreeMap<String, Version>;
 type Held = BTreeMap<NodeId, Versions>;
 
 pub(super) fn all(parameters: &Parameters) -> Vec<Box<dyn Monitor<Server>>> {
-    let mut all = vec![Invariant::with_precondition(
+    let mut all = vec![liveness_rule(
         "Replicas Converge",
         "anti-entropy",
         calm,

@@ -104,7 +104,7 @@ impl Model {
         told.filter_map(stop_of).filter(move |event| range.contains(event)).chain(end)
     }
 
-    /// The event of a violation of safety, if the cursor has reached it.
+    /// The event of a violation of a rule, if the cursor has reached it.
     pub(in crate::ui) fn reached_violation(&self) -> Option<u64> {
         self.violation_event().filter(|event| *event <= self.cursor())
     }
@@ -216,7 +216,12 @@ impl Model {
         if failure.is_goal() {
             return String::from("The run ends without reaching a goal");
         }
-        Standing::of(self.session()).headline()
+        match Standing::of(self.session()) {
+            Standing::Stalled(stall) => {
+                format!("{}: {} is violated", stall.headline(), failure.rule)
+            }
+            standing => standing.headline(),
+        }
     }
 
     fn unforeseen(&self, row: &Row) -> String {

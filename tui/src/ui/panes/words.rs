@@ -228,6 +228,7 @@ pub(super) fn failure(model: &Model) -> (&'static str, Tone) {
 pub(super) fn shown_row(model: &Model, event: u64) -> Option<Rc<Row>> {
     let row = model.row(event)?;
     let is_goal = row.violation.is_some()
+        && model.violation_event().is_none()
         && matches!(model.standing(), Standing::Stalled(_) | Standing::GoalMissed(_))
         && !model.is_free_play();
     Some(if is_goal { Rc::new(Row { violation: None, ..Row::clone(&row) }) } else { row })

@@ -36,6 +36,10 @@ impl Panel for Joined {
         self.first.assertions()
     }
 
+    fn liveness_rules(&self) -> Vec<(usize, &'static str)> {
+        self.join(self.first.liveness_rules(), self.second.liveness_rules())
+    }
+
     fn checks_steps_only(&self) -> bool {
         self.first.checks_steps_only() && self.second.checks_steps_only()
     }

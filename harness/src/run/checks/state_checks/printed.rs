@@ -20,6 +20,10 @@ impl Monitor<AnyNode> for EachState {
         self.monitor.name()
     }
 
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        self.monitor.liveness_rules()
+    }
+
     fn after(
         &mut self,
         step: &Step<AnyProtocol>,

@@ -19,16 +19,23 @@ impl<N: Node> Scoped<N> {
         Ok(Self { name, group: constant(group)?, monitor })
     }
 
+    fn rule_in_group(&self, rule: &str) -> &'static str {
+        constant(&name_in(rule, self.group)).unwrap_or(self.name)
+    }
+
     fn renamed(&self, violation: Violation) -> Violation {
         // A monitor of several rules names the one that is violated.
-        let rule = constant(&name_in(violation.rule, self.group)).unwrap_or(self.name);
-        Violation { rule, ..violation }
+        Violation { rule: self.rule_in_group(violation.rule), ..violation }
     }
 }
 
 impl<N: Node> Monitor<N> for Scoped<N> {
     fn name(&self) -> &'static str {
         self.name
+    }
+
+    fn liveness_rules(&self) -> Vec<&'static str> {
+        self.monitor.liveness_rules().into_iter().map(|rule| self.rule_in_group(rule)).collect()
     }
 
     fn depends_on(&self) -> Changes {

@@ -46,10 +46,10 @@ pub(super) fn violation(model: &Model) -> Vec<(Line, Line)> {
     if model.reached_violation() != Some(model.cursor()) || model.is_animating() {
         return vec![];
     }
-    let rule =
-        Line::of(Tone::Violation, format!("NO. {}.", Standing::of(model.session()).headline()));
+    let Some(failure) = &model.session().report().violation else { return vec![] };
+    let rule = Line::of(Tone::Violation, format!("NO. Violated: {}.", failure.rule));
     let mut lines = vec![(
-        Line::of(Tone::Title, Question::Safe.label()),
+        Line::of(Tone::Title, failed_question(model)),
         rule.then(Tone::Faint, " Press ! to see why."),
     )];
     for fact in facts(model) {
@@ -59,4 +59,17 @@ pub(super) fn violation(model: &Model) -> Vec<(Line, Line)> {
         lines.push((label, Line::of(Tone::Plain, fact.text)));
     }
     lines
+}
+
+/// The label of the question that the violation answers with no.
+fn failed_question(model: &Model) -> &'static str {
+    let is_of_liveness = match model.walkthrough() {
+        Some(walkthrough) => {
+            walkthrough.answers().iter().any(|answer| answer.question == Question::Live)
+        }
+        // A recording does not say which of its rules are of liveness.
+        None if model.session().recorded().is_some() => return "Correct?",
+        None => matches!(Standing::of(model.session()), Standing::Stalled(_)),
+    };
+    if is_of_liveness { Question::Live.label() } else { Question::Safe.label() }
 }
