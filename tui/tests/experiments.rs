@@ -183,6 +183,22 @@ fn every_command_says_that_three_phase_commit_decides_where_two_phase_commit_blo
 }
 
 #[test]
+fn a_failing_experiment_without_units_gets_the_short_report_with_its_nodes() {
+    let folder = scratch("short-failure");
+    for (experiment, parts) in [
+        ("central-lock --crash n1@2s", ["n1 crashes", "n2  waiting", "Live?       NO. n2 waits"]),
+        ("maekawa --partition", ["A partition", "n7  waiting", "The trace has more facts"]),
+        ("dolev-strong --partition", ["A partition", "n4  traitor", "Safe?       NO. n2 is loyal"]),
+    ] {
+        let text = out(&folder.typed(&format!("run {experiment}")));
+        assert!(parts.iter().all(|part| text.contains(part)), "{text}");
+        assert!(text.lines().count() <= 30 && !text.contains("this scenario expects"), "{text}");
+        let verbose = out(&folder.typed(&format!("run {experiment} --verbose")));
+        assert!(verbose.contains(" events.") && !text.contains(" events."), "{verbose}");
+    }
+}
+
+#[test]
 fn a_violation_has_one_name() {
     let folder = scratch("one-name");
     let text = out(&folder.typed("run raft --nodes 3 --wipe n1@1s --duration 2s --verbose"));

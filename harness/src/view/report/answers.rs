@@ -23,6 +23,8 @@ use crate::view::report::progress::{Answer, Question};
 
 /// The most gaps, and the most missing updates, that an answer names.
 const NAMED: usize = 2;
+/// A rule of liveness often has the same fact about each node that waits, so an answer shows only so many facts.
+const MAX_LIVENESS_FACTS: usize = 3;
 /// So many last waits of a blocked node show why it is blocked.
 const LAST_WAITS: usize = 3;
 
@@ -89,7 +91,12 @@ impl Run<'_> {
 
     /// The answer of a run that has violated a rule of liveness.
     pub(super) fn liveness(&self) -> Option<Explained> {
-        Some(explained(Question::Live, Answer::No, None, &self.facts(self.violation?)))
+        let mut facts = self.facts(self.violation?);
+        if facts.len() > MAX_LIVENESS_FACTS {
+            facts.truncate(MAX_LIVENESS_FACTS);
+            facts.push(String::from("The trace has more facts"));
+        }
+        Some(explained(Question::Live, Answer::No, None, &facts))
     }
 
     /// The facts of a violation, with times in place of the numbers of events.

@@ -25,7 +25,7 @@ use orrery_sim::units::{Key, Purpose, Topic};
 use orrery_sim::{Node, NodeId, SimTime};
 
 use super::report::units::{Outcome, Unit};
-use super::report::{Explained, Narrative, Run};
+use super::report::{Explained, Narrative, Run, safety};
 use crate::run::runner::Runner;
 use crate::run::verdict::report::Report;
 use crate::view::events::marks::leads;
@@ -230,7 +230,7 @@ impl Walkthrough {
 
     /// The event at which a rule of safety or of liveness is violated.
     pub fn violation(&self) -> Option<u64> {
-        let failure = crate::view::report::safety::violation(&self.report)?;
+        let failure = safety::violation(&self.report)?;
         // A checker that can blame no single answer names event 0. The whole run is then at fault.
         let blames_whole_run = failure.event == 0;
         Some(if blames_whole_run { self.narrative.runner.world().events() } else { failure.event })

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use orrery_sim::Value;
+
 use super::english::{Nodes, among, are, fits, items, listed, number, parts, time, uncapitalised};
 use super::events::{Run, nodes};
 use super::folds::{Fold, is_name, is_subject};
@@ -54,7 +56,8 @@ fn is_word_true(run: &Run, units: &[&Unit], label: &str, word: &str) -> bool {
     let old = || units.iter().filter(|unit| !run.is_recent(unit.begin()));
     let is_blocked = |unit: &&Unit| {
         let waiting = undecided(run, unit);
-        unit.all("yes").any(|it| waiting.contains(&it.node) && !run.is_recent(it.event))
+        let mut waits = unit.all("yes").chain(unit.all("prepare"));
+        waits.any(|step| waiting.contains(&step.node) && !run.is_recent(step.event))
     };
     let is_missed = |unit: &&Unit| {
         unit.outcome == "restarted" || (unit.outcome == "open" && !run.is_recent(unit.begin()))
@@ -147,9 +150,15 @@ fn undecided(run: &Run, unit: &Unit) -> Nodes {
         if run.protocol == "two-phase-commit" {
             return !["committed", "aborted"].contains(&run.state(node, run.last()).role);
         }
-        let prepared = state.field("participant").and_then(|bank| bank.field("prepared"));
-        let Some(orrery_sim::Value::Map(prepared)) = prepared else { return false };
-        prepared.iter().any(|(tx, _)| super::units::transaction(tx) == unit.topic)
+        let entry_in = |role: &str, table: &str| {
+            let Value::Map(entries) = state.field(role)?.field(table)? else { return None };
+            let entry = entries.iter().find(|(tx, _)| super::units::transaction(tx) == unit.topic);
+            entry.map(|(_, entry)| entry)
+        };
+        let phase = entry_in("coordinator", "open").and_then(|open| open.field("phase"));
+        let is_coordinating = phase
+            .is_some_and(|phase| phase.field("votes").is_some() || phase.field("acks").is_some());
+        is_coordinating || entry_in("participant", "prepared").is_some()
     })
 }
 
@@ -196,6 +205,7 @@ fn blocked(run: &Run, units: &[&Unit], who: &str, rest: &str) -> Checked {
     let step = match awaited {
         "the decision" => "yes",
         "the votes" => "prepare",
+        "acknowledgements" => "precommit",
         "the request to vote" => "opened",
         _ => return Err("not understood".into()),
     };
@@ -227,7 +237,7 @@ fn blocked(run: &Run, units: &[&Unit], who: &str, rest: &str) -> Checked {
 
 /// The running nodes whose last state has neither an update nor a newer one, or does not have a crashed member as failed.
 fn lacking(run: &Run, unit: &Unit) -> Nodes {
-    let lacks = |state: &orrery_sim::Value| {
+    let lacks = |state: &Value| {
         if unit.noun == "crash" {
             return !nodes(state, "faulty").contains(&unit.steps[0].node);
         }

@@ -18,7 +18,8 @@ mod steps;
 mod story;
 mod units;
 
-use orrery_harness::progress::{Answers, Question};
+use orrery_harness::progress::{Answer, Answers, Question};
+use orrery_harness::standing::Standing;
 use orrery_harness::tell::{Page, Tone};
 use orrery_harness::{Case, RunOptions, Verdict};
 use orrery_scenarios::registry;
@@ -46,6 +47,18 @@ const NAMES: [&str; 11] = [
     "cassandra",
     "primary-backup",
     "crdt",
+];
+
+/// The rules of these protocols that demand that something happens.
+const LIVENESS: [&str; 8] = [
+    "Decided without Faults",
+    "Decided after Repair",
+    "Non-Blocking",
+    "Convergence",
+    "Replicas Converge",
+    "Denials Are Heard",
+    "Time-Bounded Completeness",
+    "Time-Bounded Confirmation",
 ];
 
 /// So wide that a line is one row.
@@ -111,6 +124,8 @@ struct Experiment {
     run: Run,
     units: Vec<Unit>,
     verdict: Verdict,
+    /// The violated rules.
+    violated: Vec<String>,
     texts: Vec<Text>,
     /// The answers on progress.
     answers: Answers,
@@ -124,10 +139,20 @@ impl Experiment {
         let pages = HEIGHTS.map(|rows| narrative.page(&report, &properties, (WIDTH, rows)));
         let mut texts: Vec<Text> = pages.iter().map(Text::of).collect();
         texts.dedup();
-        let on_progress = pages[0].answers.iter().filter(|it| it.question != Question::Safe);
+        let is_on_progress = |question| !matches!(question, Question::Safe | Question::Live);
+        let on_progress = pages[0].answers.iter().filter(|answer| is_on_progress(answer.question));
         let answers = on_progress.map(|it| (it.question, it.answer)).collect();
         let run = Run::of(case);
-        Self { units: units::find(&run), run, verdict: report.verdict, texts, answers }
+        let broken = report.invariants.iter().filter(|(_, has_held)| !**has_held);
+        let mut violated: Vec<String> = broken.map(|(monitor, _)| monitor.clone()).collect();
+        // A monitor can have several rules, and a wrong history has no monitor.
+        if let Some(failure) = &report.violation
+            && report.verdict == Verdict::Fail
+            && !failure.is_goal()
+        {
+            violated.push(failure.rule.clone());
+        }
+        Self { units: units::find(&run), run, verdict: report.verdict, violated, texts, answers }
     }
 
     fn check(&self, text: &Text) -> Checked {
@@ -144,16 +169,33 @@ impl Experiment {
         let (word, rest) = sentences.split_first().ok_or("not understood")?;
         match label {
             "Safe?" => self.check_safety(word, rest),
+            "Live?" => {
+                ensure!(*word == "NO" && self.violates_only_liveness(), "{:?}", self.violated);
+                Ok(())
+            }
             "Served?" => service::check(&self.run, word, rest),
             "Cost" => service::check_cost(&self.run, text.trim()),
             _ => answers::check(&self.run, &self.units, label, word, rest),
         }
     }
 
+    fn violates_only_liveness(&self) -> bool {
+        let is_of_liveness = |rule: &String| LIVENESS.contains(&rule.as_str());
+        !self.violated.is_empty() && self.violated.iter().all(is_of_liveness)
+    }
+
     /// The facts of a violation are the words of its rule, which has its own tests.
     fn check_safety(&self, word: &str, sentences: &[&str]) -> Checked {
         let is_true = match (word, sentences) {
-            ("NO", _) => self.verdict == Verdict::Fail,
+            ("NO", _) => self.verdict == Verdict::Fail && !self.violates_only_liveness(),
+            ("Yes", ["No rule of safety was broken"])
+            | (
+                "Unknown",
+                [
+                    "No rule of safety was broken, but not all were checked"
+                    | "No rule of safety was checked",
+                ],
+            ) => self.violates_only_liveness(),
             ("Unknown", ["The evidence is incomplete"]) => self.verdict != Verdict::Pass,
             ("Yes", ["No rule was broken"])
             | (
@@ -162,7 +204,7 @@ impl Experiment {
                     "No rule was broken, but not all were checked"
                     | "No invariant and no history was checked",
                 ],
-            ) => true,
+            ) => self.violated.is_empty(),
             _ => false,
         };
         ensure!(is_true, "the verdict is {:?}", self.verdict);
@@ -235,6 +277,42 @@ fn each_statement_of_a_report_is_true() {
                 panic!("orrery replay {}\n{error}", case.token);
             }
         }
+    }
+}
+
+#[test]
+fn a_coordinator_without_the_outcome_is_reported_as_blocked() {
+    for (name, fault, decided) in [
+        ("3pc", "faults.partition=coordinator@precommit", Answer::NotAll),
+        ("3pc", "faults.partition=coordinator@precommit..+2s", Answer::NotAll),
+        // A coordinator that is down waits for nothing.
+        ("3pc", "faults.crash=coordinator@precommit", Answer::Yes),
+    ] {
+        let case = case(name, &[fault]);
+        check(&case).unwrap_or_else(|error| panic!("{name} {fault}: {error}"));
+        assert_eq!(Experiment::of(&case).answers[&Question::Decided], decided, "{name} {fault}");
+    }
+}
+
+#[test]
+fn only_a_violation_of_safety_is_called_unsafe() {
+    for (name, fault, safe, standing) in [
+        ("3pc", "faults.partition=coordinator@precommit..+2s", Answer::Yes, "Safe, but not live"),
+        ("central-lock", "faults.crash=n1@2s", Answer::Yes, "Safe, but not live"),
+        ("isis", "faults.crash=n1@2s", Answer::Yes, "Safe, but not live"),
+        // No snapshot is complete, so none was checked.
+        ("chandy-lamport", "faults.crash=n1@2s", Answer::Unknown, "Not live"),
+        ("durability", "faults.crash=n2@2s", Answer::No, "Violated: Counted Copies Exist"),
+    ] {
+        let case = case(name, &[fault]);
+        let subject = registry().get(&case.protocol).unwrap().clone();
+        let (report, properties, narrative) = subject.run_told(&case, false).unwrap();
+        assert_eq!(report.verdict, Verdict::Fail, "{name}");
+        let explained = narrative.unwrap().answers(&report, &properties);
+        let answers: Answers = explained.iter().map(|one| (one.question, one.answer)).collect();
+        assert_eq!(answers[&Question::Safe], safe, "{name}");
+        assert_eq!(answers.contains_key(&Question::Live), safe != Answer::No, "{name}");
+        assert_eq!(Standing::of(&*subject.open(&case).unwrap()).headline(), standing, "{name}");
     }
 }
 
