@@ -1,4 +1,8 @@
-//! Watches a run, and keeps what its story needs.
+//! Watches a run event by event, and keeps what its story needs: the marks, the faults, the roles and the clients' attempts.
+//!
+//! A *fact* is something that a node has done, such as sending a message, appending a record or taking a role. The protocol reads each
+//! fact, and says whether it is a *step* of a *unit*, such as a vote in an election. A *mark* is such a step with its node and its time.
+//! If the protocol's own units say nothing about the clients, the log adds a kind of unit for their requests.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +22,7 @@ use crate::run::runner::Runner;
 use crate::view::events::fault::{Fault, FaultKind};
 use crate::view::events::messages::Payload;
 
-/// Something with its event.
+/// A value with the event at which it came about.
 #[derive(Clone, Debug)]
 pub(crate) struct Timed<T> {
     pub event: u64,
@@ -35,28 +39,34 @@ pub(crate) struct Mark {
     pub taken: Taken,
 }
 
-/// A node has taken a role. That of a node that is down is empty.
+/// A node has taken a role. The role of a node that is down is the empty text.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct NewRole {
     pub node: NodeId,
     pub role: &'static str,
-    /// Whether the node has just started with it.
+    /// Whether the node has just started with this role.
     pub is_initial: bool,
 }
 
-/// One attempt of a request.
+/// One copy of a request that a client has sent to one node.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Attempt {
     pub operation: OperationId,
     pub node: NodeId,
     pub arrival: Arrival,
+    /// Whether the node has sent the client elsewhere.
     pub is_redirected: bool,
 }
 
+/// If the log has a kind of unit for the clients' requests, it has this index among the kinds.
+const REQUESTS: usize = 0;
+
+/// What has happened in a run so far.
 pub(crate) struct Log {
+    /// The protocol's base, if it declares units.
     base: Option<&'static Base>,
     pub(crate) kinds: Vec<UnitKind>,
-    /// Whether the first kind is that of the clients' requests.
+    /// Whether the kind at [`REQUESTS`] is that of the clients' requests.
     has_requests: bool,
     /// The marks of each kind, in order.
     pub(super) marks: Vec<Vec<Mark>>,
@@ -64,6 +74,7 @@ pub(crate) struct Log {
     /// The step that the receiver of a message takes when it handles the message, by the message's index.
     carried: BTreeMap<usize, Taken>,
     pub(crate) faults: Vec<Timed<Fault>>,
+    /// The current role of each node.
     roles: Vec<&'static str>,
     /// The changes of each node's role.
     pub(crate) new_roles: Vec<Vec<Timed<NewRole>>>,
@@ -80,11 +91,11 @@ pub(crate) struct Log {
 impl Log {
     pub(super) fn new(runner: &Runner) -> Self {
         let base = runner.definition().base().filter(|base| !base.units.is_empty());
-        let own = base.map_or(&[][..], |base| base.units);
-        let has_requests = requests::are_needed(own);
-        let mut kinds = own.to_vec();
+        let own_kinds = base.map_or(&[][..], |base| base.units);
+        let has_requests = requests::are_needed(own_kinds);
+        let mut kinds = own_kinds.to_vec();
         if has_requests {
-            kinds.insert(0, requests::KIND);
+            kinds.insert(REQUESTS, requests::KIND);
         }
         let nodes = runner.world().node_count();
         Self {
@@ -116,6 +127,7 @@ impl Log {
     /// Adds the last event of `world`, which must trace its effects.
     pub(super) fn add(&mut self, world: &World<AnyNode>) {
         let step = world.last();
+        // The messages of this event get the next indices, in the order in which they were sent.
         let mut next_message = self.causality.messages().all().len();
         let arrived = self.add_messages(world);
         match &step.event {
@@ -176,7 +188,7 @@ impl Log {
 
     fn set_role(&mut self, world: &World<AnyNode>, node: NodeId, role: &'static str) {
         let former = self.roles[node.index()];
-        // Most events leave the very same text.
+        // Most events leave the role at the same address, which is cheaper to compare than the text.
         if std::ptr::eq(former, role) || former == role {
             return;
         }
@@ -200,34 +212,38 @@ impl Log {
                 operation,
                 ending: Ending::Elsewhere(_) | Ending::HandedOver(_),
                 ..
-            } => {
-                self.causality.add_redirection();
-                let attempts =
-                    self.attempts.get_mut(operation.client.index()).into_iter().flatten();
-                if let Some(last) =
-                    attempts.rev().find(|it| it.node == node && it.operation == *operation)
-                {
-                    last.is_redirected = true;
-                }
-            }
+            } => self.add_redirection(node, *operation),
             _ => {}
         }
     }
 
-    /// Asks the protocol which steps a fact is.
-    fn read(&mut self, world: &World<AnyNode>, node: NodeId, kind: FactKind<'_>) {
+    /// `node` has sent the client of `operation` to another node.
+    fn add_redirection(&mut self, node: NodeId, operation: OperationId) {
+        self.causality.add_redirection();
+        let Some(attempts) = self.attempts.get_mut(operation.client.index()) else { return };
+        let last_at_node = attempts
+            .iter_mut()
+            .rfind(|attempt| attempt.node == node && attempt.operation == operation);
+        if let Some(attempt) = last_at_node {
+            attempt.is_redirected = true;
+        }
+    }
+
+    /// Asks each kind of unit whether a fact about `node` is one of its steps, and marks the steps.
+    fn read(&mut self, world: &World<AnyNode>, node: NodeId, what: FactKind<'_>) {
         if self.base.is_none() {
             return;
         }
-        let fact = fact(world, node, kind, self.roles[node.index()]);
+        let fact = fact(world, node, what, self.roles[node.index()]);
         for (kind, marks) in self.kinds.iter().zip(&mut self.marks) {
             if let Some(taken) = (kind.read)(&fact) {
-                push(marks, world, node, taken);
+                add_mark(marks, world, node, taken);
             }
         }
     }
 
-    /// The same for the message with this index. Some steps count only on delivery: a vote counts when the candidate receives it.
+    /// Like [`read`](Self::read), for the sent message with this index. Some steps count only on delivery, so the message *carries*
+    /// them: n2 grants its vote at 0.15s, but the candidate has that vote only at 0.16s, and never if the message is lost.
     fn read_sent(&mut self, world: &World<AnyNode>, node: NodeId, payload: &Payload, index: usize) {
         if self.base.is_none() {
             return;
@@ -236,20 +252,21 @@ impl Log {
         for (kind, marks) in self.kinds.iter().zip(&mut self.marks) {
             let Some(taken) = (kind.read)(&fact) else { continue };
             if !taken.step.is_on_delivery {
-                push(marks, world, node, taken);
+                add_mark(marks, world, node, taken);
             } else if self.causality.covers(world.events()) {
                 self.carried.insert(index, taken);
             }
         }
     }
 
-    /// A carried step belongs to the kind with a quorum, whose answers carry it.
+    /// Marks a step that a message has carried to `node`. Only the answers to a quorum carry steps, so it belongs to the kind with one.
     fn add_carried(&mut self, world: &World<AnyNode>, node: NodeId, taken: Taken) {
-        if let Some(place) = self.kinds.iter().position(|kind| kind.quorum.is_some()) {
-            push(&mut self.marks[place], world, node, taken);
+        if let Some(index) = self.kinds.iter().position(|kind| kind.quorum.is_some()) {
+            add_mark(&mut self.marks[index], world, node, taken);
         }
     }
 
+    /// Adds an attempt that has reached `node`. Only the attempts of each client's newest request are kept.
     fn add_attempt(
         &mut self,
         world: &World<AnyNode>,
@@ -263,17 +280,23 @@ impl Log {
         }
         let attempts = &mut self.attempts[client];
         match attempts.first().map(|first| first.operation.number) {
-            // It has waited in an inbox, and its client has moved on.
+            // This attempt has waited in the inbox of a paused node, and its client has moved on.
             Some(number) if number > operation.number => return,
             Some(number) if number < operation.number => attempts.clear(),
             _ => {}
         }
         attempts.push(Attempt { operation, node, arrival, is_redirected: false });
         if self.has_requests {
-            push(&mut self.marks[0], world, node, requests::ASKED.of(requests::key(operation)));
+            add_mark(
+                &mut self.marks[REQUESTS],
+                world,
+                node,
+                requests::ASKED.of(requests::key(operation)),
+            );
         }
     }
 
+    /// Marks the ends of the requests that have ended in the last event.
     fn add_responses(&mut self, world: &World<AnyNode>) {
         let history = world.history().iter().rev();
         for entry in history.take_while(|entry| entry.event == world.events()) {
@@ -284,15 +307,22 @@ impl Log {
                 (HistoryKind::Info, Some(_)) => &requests::UNKNOWN,
                 (HistoryKind::Info, None) => &requests::GIVEN_UP,
             };
+            // No node ends a request that is given up, but each mark needs one.
             let node = entry.node.unwrap_or(NodeId(1));
-            push(&mut self.marks[0], world, node, step.of(requests::key(entry.operation)));
+            add_mark(
+                &mut self.marks[REQUESTS],
+                world,
+                node,
+                step.of(requests::key(entry.operation)),
+            );
         }
     }
 
     /// The role of `node` after `event`.
     pub(super) fn role(&self, node: NodeId, event: u64) -> &'static str {
-        let own = &self.new_roles[node.index()];
-        own[..own.partition_point(|it| it.event <= event)].last().map_or("", |it| it.what.role)
+        let changes = &self.new_roles[node.index()];
+        let made = changes.partition_point(|change| change.event <= event);
+        changes[..made].last().map_or("", |change| change.what.role)
     }
 }
 
@@ -300,6 +330,7 @@ fn timed<T>(world: &World<AnyNode>, what: T) -> Timed<T> {
     Timed { event: world.events(), time: world.now(), what }
 }
 
+/// A fact about `node` in the last event, with the node's role before that event and its state after it.
 fn fact<'a>(
     world: &'a World<AnyNode>,
     node: NodeId,
@@ -312,7 +343,7 @@ fn fact<'a>(
 }
 
 /// Adds a mark, unless the same event has just made it: a broadcast is one step.
-fn push(marks: &mut Vec<Mark>, world: &World<AnyNode>, node: NodeId, taken: Taken) {
+fn add_mark(marks: &mut Vec<Mark>, world: &World<AnyNode>, node: NodeId, taken: Taken) {
     let event = world.events();
     let is_repeated = marks.last().is_some_and(|last| {
         last.event == event && last.taken.step == taken.step && last.taken.key == taken.key

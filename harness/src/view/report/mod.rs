@@ -6,9 +6,10 @@
 //! 3. `replies` follows the messages of a wait, `causes` picks the replies that explain it, and `clauses` words them.
 //! 4. `steps` words one unit step by step, and `lines` many in a fold. `focus` ranks the units, and `select` folds until the story fits.
 //!    `background`, `bugs`, `roles` and `recovery` add the lines that are about no single unit.
-//! 5. `decision` and `service` answer whether the protocol decided and the clients were served. They need no log, so a sweep gets the
-//!    same answers. `answers` words them.
-//! 6. `walkthrough` gives each line an event, for the story view.
+//! 5. `safety`, `decision` and `service` answer whether the run was safe, the protocol decided and the clients were served. They need no
+//!    log, so a sweep gets the same answers. `answers` puts them into words, and `progress` and `standing` sum them up.
+//!
+//! The story view, in `view/story_view`, shows the same lines, each at its event.
 //!
 //! For example, a Raft leader that is cut off appends entry 18. That opens a unit, and the leader waits for a majority. Its four
 //! `AppendEntries` are lost, which leaves it no quorum, so nothing else is blamed. A truncation ends the unit: "n5's entry 18 is never
@@ -53,8 +54,9 @@ use orrery_sim::{Duration, SimTime};
 
 use crate::run::runner::Runner;
 use crate::run::runner::lives::Lives;
+use crate::run::verdict::finding::Finding;
 use crate::run::verdict::properties::PropertyResult;
-use crate::run::verdict::report::{Failure, Report};
+use crate::run::verdict::report::Report;
 use crate::support::text::one_line;
 use crate::support::wrap::hanging;
 use crate::view::events::describe::Describer;
@@ -76,8 +78,9 @@ const END_OF_RUN: u64 = u64::MAX;
 pub struct Narrative {
     pub(crate) runner: Runner,
     pub(crate) log: Log,
-    /// It finds the scenario's own sentences, if they are told.
+    /// Finds the scenario's own sentences, if the story has them.
     describer: Option<Describer>,
+    /// Counts for the curves of the figure, if it has curves.
     sampler: Option<Sampler>,
 }
 
@@ -99,9 +102,9 @@ pub struct Page {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Tone {
-    /// The protocol.
+    /// The line is about the protocol.
     Plain,
-    /// A fault.
+    /// The line is about a fault.
     Fault,
 }
 
@@ -109,14 +112,14 @@ pub enum Tone {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Explained {
-    /// The question.
+    /// The question that is answered.
     pub question: Question,
     /// The answer in one word.
     pub answer: Answer,
     /// That word as a report has it: `Yes`, `Until 2.35s`.
     #[serde(skip)]
     pub headline: String,
-    /// The sentences that follow it.
+    /// The sentences that follow the headline.
     pub text: String,
 }
 
@@ -141,6 +144,7 @@ impl Page {
 
 /// `text` after its label, in rows of at most `width` columns. A number keeps its unit.
 pub fn labelled(label: &str, text: &str, width: usize) -> Vec<String> {
+    // A character that no text has takes the place of the space in `11 ms`, so that no row ends there.
     const GLUE: &str = "\u{fdd1}";
     let glued = text.replace(" ms", &format!("{GLUE}ms"));
     let lead = format!("{label:0$} ", INDENT - 1);
@@ -154,8 +158,8 @@ pub(crate) struct Run<'a> {
     pub(crate) lives: Lives,
     pub(crate) ending: Ending,
     /// The violation of a rule of safety or of liveness, if there is one.
-    violation: Option<&'a Failure>,
-    /// For each kind of unit, once a cause has needed it.
+    violation: Option<Finding>,
+    /// The shortest timeout of each kind of unit, computed when a cause first needs it.
     shortest_timeouts: Vec<OnceCell<Option<Duration>>>,
 }
 
@@ -167,13 +171,19 @@ pub(crate) struct Ending {
 }
 
 impl Ending {
-    pub(super) fn of(runner: &Runner, is_early: bool) -> Self {
-        let planned = runner.case().stop_at;
-        // A second, but between a twentieth and a half of the run.
-        let run = planned.as_nanos();
-        let long = Duration::from_secs(1).as_nanos().clamp(run / 20, run / 2).max(1);
-        let time = if is_early { runner.world().now() } else { planned };
+    /// The ending of a run that has lasted as long as it was meant to.
+    ///
+    /// A long wait is a second, but between a twentieth and a half of the run: 3 s in a run of 60 s, and 0.5 s in a run of 1 s.
+    fn as_planned(runner: &Runner) -> Self {
+        let time = runner.spec().stop_at;
+        let length = time.as_nanos();
+        let long = Duration::from_secs(1).as_nanos().clamp(length / 20, length / 2).max(1);
         Self { time, long: Duration::from_nanos(long) }
+    }
+
+    /// The ending of a run that a failure or a limit has stopped at its last event.
+    fn early(runner: &Runner) -> Self {
+        Self { time: runner.world().now(), ..Self::as_planned(runner) }
     }
 
     /// Whether it is long from `since` to the end.
@@ -190,14 +200,16 @@ impl Narrative {
         narrative
     }
 
+    /// Prepares to watch a run that has not begun.
     pub(crate) fn begin(mut runner: Runner, has_curves: bool) -> Self {
         let log = Log::new(&runner);
-        let case = runner.case();
-        // The units tell a run that leaves its script better than the few notes that stay true.
-        let leaves_script = case.only_interventions || !case.interventions.is_empty();
-        let has_notes = !(case.narration.is_empty() || (leaves_script && log.has_own_units()));
+        let spec = runner.spec();
+        // If a person has changed the faults of a script, few of its sentences stay true. Units then tell the run better.
+        let leaves_script = spec.only_interventions || !spec.interventions.is_empty();
+        let prefers_units = leaves_script && log.has_own_units();
+        let has_notes = !spec.narration.is_empty() && !prefers_units;
         let describer = has_notes.then(|| Describer::of_notes(&runner));
-        let sampler = has_curves.then(|| Sampler::new(case.nodes));
+        let sampler = has_curves.then(|| Sampler::new(spec.nodes));
         if has_notes {
             runner.trace();
         } else {
@@ -249,7 +261,8 @@ impl Narrative {
     /// The answers alone.
     pub fn answers(&self, report: &Report, properties: &[PropertyResult]) -> Vec<Explained> {
         let run = self.run(report);
-        run.answers(&run.units(), report, properties).0
+        let (answers, _) = run.answers(&run.units(), report, properties);
+        answers
     }
 
     /// The story and the answers. The story is folded until both fit `rows`, as far as folding helps.
@@ -264,7 +277,7 @@ impl Narrative {
         let (answers, decisions) = run.answers(&units, report, properties);
         let mut page =
             Page { story: vec![], result: run.result(), answers, cost: run.cost(report) };
-        let below: usize = page.answers.iter().map(|it| it.rows(width).len()).sum();
+        let below: usize = page.answers.iter().map(|answer| answer.rows(width).len()).sum();
         let below = below + page.result_rows(width).len();
         let room = rows.saturating_sub(below + page.cost_rows(width).len());
         page.story = run.rows(&select::lines(&run, &units, &decisions, (width, room)), width);
@@ -281,13 +294,18 @@ impl Narrative {
         self.log.has_own_units()
     }
 
+    /// The run with its `report`, for the modules that tell it.
     pub(crate) fn run<'a>(&'a self, report: &'a Report) -> Run<'a> {
         Run {
             runner: &self.runner,
             log: &self.log,
             lives: self.runner.lives(),
-            ending: Ending::of(&self.runner, self.log.has_ended_early),
-            violation: safety::violation(report),
+            ending: if self.log.has_ended_early {
+                Ending::early(&self.runner)
+            } else {
+                Ending::as_planned(&self.runner)
+            },
+            violation: safety::violation(report).map(Finding::from),
             shortest_timeouts: vec![OnceCell::new(); self.log.kinds.len()],
         }
     }
@@ -311,9 +329,9 @@ impl<'a> Run<'a> {
         properties: &[PropertyResult],
     ) -> (Vec<Explained>, Vec<Decision>) {
         let safety = Safety::of(report, properties, self.runner.checklist().is_complete());
-        let mut answers = vec![self.safety(safety, properties)];
+        let mut answers = vec![self.explain_safety(safety, properties)];
         if safety.violates_only_liveness() {
-            answers.extend(self.liveness());
+            answers.extend(self.explain_liveness());
         }
         let mut decisions = vec![];
         if !safety.is_violated() && !self.log.has_ended_early {
@@ -321,10 +339,11 @@ impl<'a> Run<'a> {
             let service = Availability::of(runner, ending);
             decisions =
                 Finished { runner, lives: &self.lives, service: &service, ending }.decisions();
-            answers.extend(decisions.iter().map(|decision| self.decision(decision, units)));
-            let is_explained = self.log.kinds.iter().any(|kind| kind.purpose == Purpose::Request)
-                || decisions.iter().any(|it| it.answer != Answer::Yes);
-            answers.extend(self.service(&service, is_explained));
+            answers.extend(decisions.iter().map(|decision| self.explain_decision(decision, units)));
+            // A client's wait has its cause in the story if that tells requests, and in a decision that is not a plain yes.
+            let is_cause_told = self.log.kinds.iter().any(|kind| kind.purpose == Purpose::Request)
+                || decisions.iter().any(|decision| decision.answer != Answer::Yes);
+            answers.extend(self.explain_service(&service, is_cause_told));
         }
         for answer in &mut answers {
             answer.text = self.with_names(&answer.text);
@@ -334,7 +353,9 @@ impl<'a> Run<'a> {
 
     /// The events that show the violation.
     pub(crate) fn cited_events(&self) -> Vec<u64> {
-        self.violation.iter().flat_map(|it| it.cited_events().chain([it.event])).collect()
+        let Some(violation) = &self.violation else { return vec![] };
+        let cited = violation.plain_facts().iter().flat_map(|fact| fact.events.iter().copied());
+        cited.chain([violation.event]).collect()
     }
 
     /// `text` with the names of the nodes, if they have groups.

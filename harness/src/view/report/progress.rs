@@ -1,4 +1,7 @@
-//! Whether a run has made progress, and if not, who waits for what. This is no part of the verdict: a correct protocol blocks too.
+//! The questions about a whole run, and its progress: whether it has done its work, and if not, who waits for what.
+//!
+//! Progress is no part of the verdict, because a correct protocol blocks too. A run is *blocked* if a node or a client has waited long
+//! at its end. *Long* is about a second: `Ending` has the rule. `decision` finds the nodes that wait, and `service` the clients.
 
 use std::collections::BTreeMap;
 
@@ -13,11 +16,11 @@ use crate::run::runner::lives::{Condition, Lives};
 use crate::run::verdict::report::Report;
 use crate::view::events::snapshot;
 use crate::view::events::words::{listed, listed_clients};
-use crate::view::report::Ending;
-use crate::view::report::decision::{Decision, Finished};
+use crate::view::report::decision::{Decision, Finished, Stuck};
 use crate::view::report::safety::Safety;
 use crate::view::report::service::Availability;
 use crate::view::report::standing::{Obstacle, has_core, lasting_faults};
+use crate::view::report::{END_OF_RUN, Ending};
 
 pub use crate::view::events::words::seconds;
 
@@ -132,7 +135,7 @@ pub struct Progress {
     pub status: Status,
     /// The number of operations that have taken effect.
     pub completed: u64,
-    /// The number of those that were refused or aborted.
+    /// The number of operations that were refused or aborted.
     pub refused: u64,
     /// What the nodes have achieved, in the words of the protocol's base.
     pub achieved: Option<&'static str>,
@@ -140,7 +143,7 @@ pub struct Progress {
     pub longest_gap: Option<[SimTime; 2]>,
     /// Who has waited long at the end.
     pub waiting: Vec<Waiting>,
-    /// Sentences on what is in their way.
+    /// Sentences on what is in the way of those who wait.
     pub obstacles: Vec<String>,
     /// The answers to the questions on progress.
     #[serde(skip)]
@@ -151,11 +154,11 @@ pub struct Progress {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Waiting {
-    /// The nodes.
+    /// The nodes that wait; empty if clients do.
     pub nodes: Vec<NodeId>,
-    /// The clients.
+    /// The clients that wait; empty if nodes do.
     pub clients: Vec<ClientId>,
-    /// What they wait for.
+    /// What they wait for, such as `a leader`.
     pub what: String,
     /// Since when all of them wait.
     pub since: SimTime,
@@ -169,56 +172,51 @@ impl Progress {
 
     /// The progress of a run that has reached its end.
     pub(crate) fn of_whole(runner: &Runner) -> Option<Self> {
-        let ending = Ending::of(runner, false);
+        let ending = Ending::as_planned(runner);
         let service = Availability::of(runner, ending);
         let lives = runner.lives();
         let decisions = Finished { runner, lives: &lives, service: &service, ending }.decisions();
-        let mut answers: Answers = decisions.iter().map(|it| (it.question, it.answer)).collect();
+        let mut answers: Answers =
+            decisions.iter().map(|decision| (decision.question, decision.answer)).collect();
         answers.extend(service.answer().map(|answer| (Question::Served, answer)));
         if answers.is_empty() {
             return None;
         }
 
-        let mut waiting = Waiting::of_nodes(&decisions);
-        // The work of a failure detector never ends, and no client waits for it.
-        if waiting.is_empty() && answers.contains_key(&Question::Accurate) {
-            waiting.extend(Waiting::of_stopped(&lives, ending));
+        let mut waiting = Waiting::of_stuck_nodes(&decisions);
+        // No client waits for a failure detector. But its work never ends, so it is blocked if no node runs.
+        let is_failure_detector = answers.contains_key(&Question::Accurate);
+        if waiting.is_empty() && is_failure_detector {
+            waiting.extend(Waiting::of_stopped_nodes(&lives, ending));
         }
-        let is_done = waiting.is_empty() && runner.world().up().next().is_some();
-        let base = runner.definition().base();
-        let achieved = if is_done { base.and_then(|base| base.achieves) } else { None };
-        if service.silence.since.is_some_and(|since| ending.is_long_after(since)) {
-            waiting.extend(Waiting::of_clients(&service.unanswered(), "a response"));
-        } else if service.last_success.is_none_or(|last| ending.is_long_after(last)) {
-            let clients = service.unsuccessful();
-            let has_waited_long = clients.iter().any(|(_, since)| ending.is_long_after(*since));
-            if has_waited_long && (service.is_always_refused || lacks_quorum(runner)) {
-                waiting.extend(Waiting::of_clients(&clients, "a request to succeed"));
-            }
-        }
-        let longest_gap =
-            Some(service.silence.longest).filter(|[from, to]| to.since(*from) >= ending.long);
-        let status = match longest_gap {
-            _ if !waiting.is_empty() => Status::Blocked,
-            Some(_) => Status::Resumed,
-            None => Status::Steady,
+        let are_nodes_done = waiting.is_empty() && runner.world().up().next().is_some();
+        let goal_of_base = runner.definition().base().and_then(|base| base.achieves);
+        waiting.extend(Waiting::of_blocked_clients(runner, &service, ending));
+
+        let [from, to] = service.silence.longest;
+        let has_long_silence = to.since(from) >= ending.long;
+        let mut sentences_on_obstacles = vec![];
+        let status = if !waiting.is_empty() {
+            sentences_on_obstacles.extend(obstacles(runner).iter().map(Obstacle::to_string));
+            Status::Blocked
+        } else if has_long_silence {
+            Status::Resumed
+        } else {
+            Status::Steady
         };
-        let obstacles = if status == Status::Blocked { obstacles(runner) } else { vec![] };
-        let obstacles = obstacles.iter().map(Obstacle::to_string).collect();
-        let Availability { served: completed, refused, .. } = service;
         Some(Self {
             status,
-            completed,
-            refused,
-            achieved,
-            longest_gap,
+            completed: service.served,
+            refused: service.refused,
+            achieved: if are_nodes_done { goal_of_base } else { None },
+            longest_gap: has_long_silence.then_some([from, to]),
             waiting,
-            obstacles,
+            obstacles: sentences_on_obstacles,
             answers,
         })
     }
 
-    /// The same in words.
+    /// The progress in sentences without their full stops.
     pub fn sentences(&self) -> Vec<String> {
         if self.status == Status::Blocked {
             let waiting = self.waiting.iter().map(Waiting::sentence);
@@ -240,45 +238,72 @@ impl Progress {
 }
 
 impl Waiting {
-    fn of_nodes(decisions: &[Decision]) -> Vec<Self> {
-        let mut all: Vec<Self> = vec![];
-        let mut stuck: Vec<_> = decisions.iter().flat_map(|decision| &decision.stuck).collect();
-        stuck.sort_by_key(|it| (it.node, it.since));
-        for it in stuck {
-            match all.iter_mut().find(|waiting| waiting.what == it.awaited) {
-                Some(same) if same.nodes.last() == Some(&it.node) => {}
-                Some(same) => {
-                    same.nodes.push(it.node);
-                    same.since = same.since.max(it.since);
+    /// The stuck nodes, grouped by what they wait for. A node that waits for one thing in several units counts with its oldest wait.
+    fn of_stuck_nodes(decisions: &[Decision]) -> Vec<Self> {
+        let mut all_stuck: Vec<&Stuck> =
+            decisions.iter().flat_map(|decision| &decision.stuck).collect();
+        all_stuck.sort_by_key(|stuck| (stuck.node, stuck.since));
+        let mut groups: Vec<Self> = vec![];
+        for &Stuck { node, awaited, since, .. } in all_stuck {
+            match groups.iter_mut().find(|group| group.what == awaited) {
+                Some(group) if group.nodes.contains(&node) => {}
+                Some(group) => {
+                    group.nodes.push(node);
+                    group.since = group.since.max(since);
                 }
-                None => all.push(Self {
-                    nodes: vec![it.node],
-                    clients: vec![],
-                    what: it.awaited.into(),
-                    since: it.since,
-                }),
+                None => {
+                    groups.push(Self {
+                        nodes: vec![node],
+                        clients: vec![],
+                        what: awaited.into(),
+                        since,
+                    });
+                }
             }
         }
-        all
+        groups
     }
 
-    /// All nodes, if they have long been paused or down.
-    fn of_stopped(lives: &Lives, ending: Ending) -> Option<Self> {
+    /// All nodes, if each of them has long been paused or down.
+    fn of_stopped_nodes(lives: &Lives, ending: Ending) -> Option<Self> {
         let since = lives.all().last()?.time;
         let nodes: Vec<NodeId> = NodeId::all(lives.nodes()).collect();
-        let is_up = |node: &NodeId| lives.condition(*node, u64::MAX) == Condition::Up;
+        let is_up = |node: &NodeId| lives.condition(*node, END_OF_RUN) == Condition::Up;
         if nodes.iter().any(is_up) || !ending.is_long_after(since) {
             return None;
         }
         Some(Self { nodes, clients: vec![], what: "the end of a fault".into(), since })
     }
 
-    fn of_clients(waiting: &[(ClientId, SimTime)], what: &str) -> Option<Self> {
-        let clients = waiting.iter().map(|(client, _)| *client).collect();
-        let since = waiting.iter().map(|(_, since)| *since).max()?;
+    /// The clients that have long had no response, or only refusals.
+    ///
+    /// Refusals can be right: a bank with an empty account refuses each transfer. So they block the clients only if no request has ever
+    /// succeeded, or if the protocol lacks its quorum.
+    fn of_blocked_clients(runner: &Runner, service: &Availability, ending: Ending) -> Option<Self> {
+        if service.silence.since.is_some_and(|since| ending.is_long_after(since)) {
+            return Self::of_clients(&service.silence.unanswered(), "a response");
+        }
+        let has_recent_success =
+            service.last_success.is_some_and(|last| !ending.is_long_after(last));
+        let clients = service.unsuccessful();
+        let has_waited_long = clients.iter().any(|(_, since)| ending.is_long_after(*since));
+        if !has_recent_success
+            && has_waited_long
+            && (service.is_always_refused || lacks_quorum(runner))
+        {
+            return Self::of_clients(&clients, "a request to succeed");
+        }
+        None
+    }
+
+    /// `waits` has each client with the time from which it waits.
+    fn of_clients(waits: &[(ClientId, SimTime)], what: &str) -> Option<Self> {
+        let clients = waits.iter().map(|(client, _)| *client).collect();
+        let since = waits.iter().map(|(_, since)| *since).max()?;
         Some(Self { nodes: vec![], clients, what: what.into(), since })
     }
 
+    /// `n2 and n3 have waited for the decision since 0.15s`.
     pub(super) fn sentence(&self) -> String {
         let who =
             if self.nodes.is_empty() { listed_clients(&self.clients) } else { listed(&self.nodes) };

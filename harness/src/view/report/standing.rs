@@ -1,4 +1,8 @@
-//! Tells a violated property from a lack of progress, and finds what is in the way.
+//! Tells a violation of safety from a lack of progress, and finds what is in the way of progress.
+//!
+//! The *standing* of a run is what the debugger's header says about it. A *stall* is a run that violates no rule of safety, but has
+//! missed a goal, has violated a rule of liveness, or ends blocked. An *obstacle* is one fact that explains a stall. A *core* is a set of
+//! running nodes that reach each other and are enough for the protocol, such as a majority.
 
 use std::fmt;
 
@@ -131,7 +135,8 @@ impl Stall {
         matches!(self.obstacles.as_slice().first(), Some(Obstacle::NotLive(_)))
     }
 
-    /// The stall of a concluded run. The faults that remain at its end are named only if it makes no progress.
+    /// The stall of a concluded run. The faults that remain at its end are named only if it lacks a core or a client waits:
+    /// a node that is down beside a working majority explains nothing.
     pub(crate) fn at_end(report: &Report, runner: &Runner) -> Option<Self> {
         let mut stall = Self::of_report(report, runner.properties())?;
         if stall.violates_liveness() {
@@ -139,9 +144,9 @@ impl Stall {
         }
         let view = snapshot::view(runner.world());
         let faults = lasting_faults(&view);
-        // Nothing says which groups a goal needs.
-        let has_quorums = runner.world().groups().is_empty();
-        let cause = if has_quorums && !faults.is_empty() && !has_core(runner, &view) {
+        // If nodes have groups, such as brokers and consumers, nothing says which of them a goal needs.
+        let is_core_defined = runner.world().groups().is_empty();
+        let cause = if is_core_defined && !faults.is_empty() && !has_core(runner, &view) {
             Some(Obstacle::TooFew(None))
         } else {
             unserved_client(&view, runner)
@@ -158,13 +163,14 @@ impl Stall {
         if report.verdict != Verdict::Pass || !report.goals.is_empty() {
             return None;
         }
-        let first = Progress::of(runner)?.waiting.into_iter().next()?;
+        let first_waiting = Progress::of(runner)?.waiting.into_iter().next()?;
         let mut obstacles = progress::obstacles(runner);
-        obstacles.push(Obstacle::Blocked(first));
+        obstacles.push(Obstacle::Blocked(first_waiting));
         Some(Self { obstacles, is_checked: !report.invariants.is_empty() })
     }
 
-    /// Many goals only pin the story of a scenario, so a missed one does not show a lack of progress.
+    /// Whether the stall shows a lack of progress. A missed goal alone does not: a goal such as "n3 becomes the leader" only pins the
+    /// story of a scenario.
     pub(crate) const fn lacks_progress(&self) -> bool {
         matches!(
             self.obstacles.as_slice().last(),
@@ -180,13 +186,14 @@ impl Stall {
 
     /// The stall in a few words. It claims safety only if that was checked.
     pub const fn headline(&self) -> &'static str {
-        match (self.is_checked, self.lacks_progress()) {
-            (true, _) if self.violates_liveness() => "Safe, but not live",
-            (false, _) if self.violates_liveness() => "Not live",
-            (true, true) => "Safe, but no progress",
-            (true, false) => "Safe, but goal missed",
-            (false, true) => "No violation, but no progress",
-            (false, false) => "No violation, but goal missed",
+        if self.violates_liveness() {
+            if self.is_checked { "Safe, but not live" } else { "Not live" }
+        } else if self.lacks_progress() {
+            if self.is_checked { "Safe, but no progress" } else { "No violation, but no progress" }
+        } else if self.is_checked {
+            "Safe, but goal missed"
+        } else {
+            "No violation, but goal missed"
         }
     }
 
@@ -237,27 +244,29 @@ impl fmt::Display for Obstacle {
     }
 }
 
-/// A node that has yet to start is not down.
+/// Whether a node has crashed and not restarted. A node that has yet to start is not down.
 const fn is_down(node: &NodeView) -> bool {
-    !node.is_up && 0 < node.incarnation
+    !node.is_up && node.incarnation > 0
 }
 
 /// The cuts, crashes, pauses, faults of disks and holds that last at this moment.
 pub fn lasting_faults(view: &WorldView) -> Vec<Obstacle> {
-    let those = |is_so: fn(&NodeView) -> bool| {
-        let nodes = view.nodes.iter().filter(|node| is_so(node)).map(|node| node.id);
-        Some(nodes.collect::<Vec<_>>()).filter(|nodes| !nodes.is_empty())
+    let nodes_where = |is_affected: fn(&NodeView) -> bool| {
+        let nodes: Vec<NodeId> =
+            view.nodes.iter().filter(|node| is_affected(node)).map(|node| node.id).collect();
+        if nodes.is_empty() { None } else { Some(nodes) }
     };
-    let all = [
-        network_fault(view),
-        those(is_down).map(Obstacle::Down),
-        those(|node| node.is_paused).map(Obstacle::Paused),
-        those(|node| !node.disk.is_empty()).map(Obstacle::FaultyDisk),
-        (!view.kept_back.is_empty()).then_some(Obstacle::Held(view.kept_back.len())),
-    ];
-    all.into_iter().flatten().collect()
+    let mut faults = Vec::from_iter(network_fault(view));
+    faults.extend(nodes_where(is_down).map(Obstacle::Down));
+    faults.extend(nodes_where(|node| node.is_paused).map(Obstacle::Paused));
+    faults.extend(nodes_where(|node| !node.disk.is_empty()).map(Obstacle::FaultyDisk));
+    if !view.kept_back.is_empty() {
+        faults.push(Obstacle::Held(view.kept_back.len()));
+    }
+    faults
 }
 
+/// The links that carry no messages: a partition if they split the nodes, and otherwise the links themselves.
 fn network_fault(view: &WorldView) -> Option<Obstacle> {
     if view.closed.is_empty() && view.clogged.is_empty() {
         return None;
@@ -281,6 +290,7 @@ pub(crate) fn waiting_client(view: &WorldView, patience: Duration) -> Option<Obs
 
 /// A client that has asked and given up since the last response of a run, or that has waited long at its end.
 fn unserved_client(view: &WorldView, runner: &Runner) -> Option<Obstacle> {
+    // The history is read backwards, so the end of a request comes before its beginning.
     let mut given_up = vec![];
     for entry in runner.world().history().iter().rev() {
         match entry.what {
@@ -293,16 +303,19 @@ fn unserved_client(view: &WorldView, runner: &Runner) -> Option<Obstacle> {
         }
     }
     // A client may have more patience than the run has time.
-    let length = Duration::from_nanos(view.time.as_nanos());
-    waiting_client(view, runner.case().clients.patience.min(length))
+    let length_of_run = Duration::from_nanos(view.time.as_nanos());
+    waiting_client(view, runner.case().clients.patience.min(length_of_run))
 }
 
+/// Whether some running nodes that reach each other are enough for the protocol.
 pub(crate) fn has_core(runner: &Runner, view: &WorldView) -> bool {
+    let world = runner.world();
     let running = view.nodes.iter().filter(|node| !is_down(node) && !node.is_paused);
     let groups = Cuts::of_view(view).groups(running.map(|node| node.id));
-    let (definition, world) = (runner.definition(), runner.world());
-    // The protocol knows its current members, but assumes that all nodes which are up can work together.
-    let is_connected = matches!(&groups[..], [all] if all.len() == world.up().count());
-    let known = is_connected.then(|| runner.has_core()).flatten();
-    known.unwrap_or_else(|| groups.iter().any(|set| definition.is_core(world.node_count(), set)))
+    // The runner knows the protocol's current members, but assumes that all nodes which are up can work together.
+    let can_all_work_together = matches!(&groups[..], [only] if only.len() == world.up().count());
+    if can_all_work_together && let Some(has_core) = runner.has_core() {
+        return has_core;
+    }
+    groups.iter().any(|group| runner.definition().is_core(world.node_count(), group))
 }
