@@ -65,7 +65,6 @@ pub mod engine;
 pub mod fast_paxos;
 pub mod flp;
 pub mod gossip;
-pub mod internal;
 pub mod multi_paxos;
 pub mod mutex;
 pub mod overlay;
@@ -91,6 +90,7 @@ use shared::{number, permutation, planted, undisturbed};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::dynamo::staleness::StaleReads;
+    pub use crate::shared::kit::invariant::liveness_rule;
 }
 
 /// The path and the text of each source file with planted bugs.
