@@ -199,6 +199,13 @@ fn a_failing_experiment_without_units_gets_the_short_report_with_its_nodes() {
 }
 
 #[test]
+fn a_sweep_does_not_call_a_failure_of_liveness_only_safe() {
+    let folder = scratch("sweep-liveness");
+    let text = out(&folder.typed("sweep central-lock --crash n1@2s --seeds 0..3"));
+    assert!(has(&text, "Safe?       Yes in 3") && has(&text, "Live?       No in 3"), "{text}");
+}
+
+#[test]
 fn a_violation_has_one_name() {
     let folder = scratch("one-name");
     let text = out(&folder.typed("run raft --nodes 3 --wipe n1@1s --duration 2s --verbose"));

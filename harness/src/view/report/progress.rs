@@ -41,7 +41,7 @@ pub enum Question {
     Accurate,
     /// Did the clients' requests succeed?
     Served,
-    /// Did all [rules of liveness](orrery_sim::Monitor::liveness_rules) hold? Only the report of a run that violates one asks this.
+    /// Did all [rules of liveness](orrery_sim::Monitor::liveness_rules) hold? Only a run that violates one answers this.
     Live,
 }
 
@@ -110,6 +110,9 @@ impl Answer {
             _ => Answers::new(),
         };
         answers.insert(Question::Safe, safety.answer);
+        if safety.violates_only_liveness() {
+            answers.insert(Question::Live, Answer::No);
+        }
         answers
     }
 }
