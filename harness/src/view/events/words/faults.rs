@@ -173,7 +173,16 @@ impl Fault {
     fn between(&self, links: &Links) -> String {
         match links {
             Links::Sides { sides, .. } => match &sides[..] {
-                [one, other] => format!("between {} and {}", self.side(one), self.side(other)),
+                [one, other] if one.len() + other.len() == 2 => {
+                    format!("between {} and {}", self.named(one), self.named(other))
+                }
+                [one, other] => {
+                    format!(
+                        "between {} on one side and {} on the other",
+                        self.named(one),
+                        listed(other)
+                    )
+                }
                 _ => format!("between {}", several_sides(sides)),
             },
             Links::OneWay { from, to } => {
@@ -183,11 +192,6 @@ impl Fault {
             Links::Ring(order) => format!("on all links but {}", ring(order)),
             Links::Scattered(links) => format!("on these links: {}", scattered(links)),
         }
-    }
-
-    /// Nodes that stand beside others with `and` between them.
-    fn side(&self, nodes: &[NodeId]) -> String {
-        if nodes.len() == 1 { self.named(nodes) } else { format!("{{{}}}", listed(nodes)) }
     }
 
     fn heal(&self, ended: &[Lasting], rest: Option<&Links>) -> String {
