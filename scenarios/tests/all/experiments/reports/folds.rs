@@ -116,6 +116,11 @@ fn until(run: &Run, unit: &Unit) -> [usize; 2] {
     }
 }
 
+/// Whether a unit can be said to end by this time.
+pub(super) fn has_ended_by(run: &Run, unit: &Unit, nanos: u64) -> bool {
+    run.time(until(run, unit)[0]) <= nanos
+}
+
 /// A story may keep those apart that a node has refused, and the updates that a fault has met.
 fn is_apart(run: &Run, unit: &Unit) -> bool {
     let life = unit.begin()..=unit.end.unwrap_or(0);

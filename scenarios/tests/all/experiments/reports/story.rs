@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::english::{Nodes, fits};
 use super::events::Run;
-use super::folds::{Fold, is_name};
+use super::folds::{Fold, has_ended_by, is_name};
 use super::steps::{self, Claim};
 use super::units::Unit;
 use super::{Checked, Line, ensure, faults, spreading};
@@ -73,8 +73,11 @@ pub(super) fn check(run: &Run, units: &[Unit], rows: &[(bool, String)]) -> Check
     folds.sort_by_key(|(_, _, line)| line.text.starts_with(|it: char| it.is_ascii_digit()));
     for (position, row, line) in folds {
         let (above, below) = rows.split_at(position);
-        check_fold(run, &line, units, &mut told)
-            .and_then(|()| check_position(&line, above, below))
+        let next_fault = below.iter().find(|(is_fault, _)| *is_fault);
+        let next_fault =
+            next_fault.and_then(|(_, row)| Line::read(row)).map(|fault| fault.times[0]);
+        check_position(&line, above, next_fault)
+            .and_then(|()| check_fold(run, &line, next_fault, units, &mut told))
             .map_err(|error| format!("{row}\n  {error}"))?;
     }
     // The answers count routine, so it may give way to the steps of a unit that a fault has hurt.
@@ -110,16 +113,11 @@ fn is_routine(unit: &Unit) -> bool {
 }
 
 /// Checks that a line which counts units lasts beyond no fault below it, and says "more" only after another line about units.
-fn check_position(line: &Line, above: &[(bool, String)], below: &[(bool, String)]) -> Checked {
+fn check_position(line: &Line, above: &[(bool, String)], next_fault: Option<u64>) -> Checked {
     if !fits("<n> <any>", &line.text) {
         return Ok(());
     }
-    let mut faults = below.iter().filter(|(is_fault, _)| *is_fault);
-    let next_fault = faults.next().and_then(|(_, row)| Line::read(row));
-    ensure!(
-        next_fault.is_none_or(|fault| line.times[1] <= fault.times[0]),
-        "it spans the next fault"
-    );
+    ensure!(next_fault.is_none_or(|fault| line.times[1] <= fault), "it spans the next fault");
     let is_first = above.iter().all(|(is_fault, _)| *is_fault);
     ensure!(!(is_first && fits("<n> more <any>", &line.text)), "nothing precedes it");
     Ok(())
@@ -148,7 +146,14 @@ fn find_step(
     Err(format!("no unit has this step then; {}", errors.join("; ")))
 }
 
-fn check_fold(run: &Run, line: &Line, units: &[Unit], told: &mut [Told]) -> Checked {
+/// `next_fault` is the time of the first line about a fault below this line.
+fn check_fold(
+    run: &Run,
+    line: &Line,
+    next_fault: Option<u64>,
+    units: &[Unit],
+    told: &mut [Told],
+) -> Checked {
     let fold = readings(&line.text).find_map(|(text, cause)| Fold::read(text, cause));
     let fold = fold.ok_or("not understood")?;
     let mut errors = vec![];
@@ -166,7 +171,14 @@ fn check_fold(run: &Run, line: &Line, units: &[Unit], told: &mut [Told]) -> Chec
             }
         }
     }
-    let is_free = |place: usize| !told[place].is_folded && told[place].steps.is_empty();
+    // The printed times are too coarse to say which units end before that fault.
+    let limit = run.faults.iter().rfind(|fault| Some(run.clock(fault.event)) == next_fault);
+    let limit = limit.map_or(u64::MAX, |fault| run.time(fault.event));
+    let is_free = |place: usize| {
+        !told[place].is_folded
+            && told[place].steps.is_empty()
+            && has_ended_by(run, &units[place], limit)
+    };
     let places = fold.find(run, line, units, is_free);
     for place in places.map_err(|error| format!("{error}; {}", errors.join("; ")))? {
         told[place].is_folded = true;
