@@ -200,6 +200,25 @@ fn a_delayed_message_arrives_a_tenth_of_a_second_later() {
 }
 
 #[test]
+fn a_message_stays_in_the_picture_when_it_is_lost_or_delayed() {
+    for name in ["paxos", "gossip", "2pc", "raft"] {
+        for (verb, fate) in [("x", "(lost)"), ("d", "(under way)")] {
+            for downs in 1..=3 {
+                let model = &mut experiment(name);
+                keys(model, "<Enter><Enter>");
+                keys(model, &"<Down>".repeat(downs));
+                let way: String = selected_line(model).chars().take(14).collect();
+                assert!(way.contains('→'), "{name} {downs}:\n{}", screen(model, SMALL));
+                keys(model, verb);
+                make_all(model);
+                let line = selected_line(model);
+                assert!(line.starts_with(&way) && line.ends_with(fate), "{name} {way}: {line}");
+            }
+        }
+    }
+}
+
+#[test]
 fn reading_shows_all_fields_and_changes_nothing() {
     let model = &mut election();
     select(model, &["RequestVoteResponse", "arrived"]);

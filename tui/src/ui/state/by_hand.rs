@@ -51,8 +51,7 @@ impl Model {
 
     /// Selects something for `verb` in the story view: the message that has just arrived, or else the first fitting offer.
     fn ask_for_object(&mut self, verb: Verb) {
-        self.project();
-        self.catch_up();
+        self.project_at_once();
         let arrived = match self.here().as_deref().map(|row| &row.kind) {
             Some(RowKind::Arrive { message, .. }) => Some(Selection::Message(*message)),
             _ => None,

@@ -64,6 +64,12 @@ impl Model {
         }
     }
 
+    /// Opens the story view with the picture that it will keep. Without its walkthrough, the view would show other messages.
+    pub(super) fn project_at_once(&mut self) {
+        self.project();
+        self.make_walkthrough(WALKTHROUGH);
+    }
+
     /// Tells the next sentence. Returns whether there is one.
     pub(super) fn next_sentence(&mut self) -> bool {
         if self.landmarks_in_use() == Landmarks::Told {

@@ -82,8 +82,9 @@ fn chain(model: &Model, event: u64, first_step: u64, max_causes: usize) -> Vec<u
 
 /// The events that the messages should explain, the most important first.
 fn events_to_explain(scope: Scope<'_>) -> Vec<u64> {
-    let Scope { model, last_event, unit } = scope;
+    let Scope { model, last_event, unit, changed } = scope;
     let mut events = vec![];
+    events.extend(changed.map(|message| message.sent));
     if unit.is_some_and(|unit| matches!(unit.purpose, Purpose::Crash | Purpose::Suspicion)) {
         events.extend(unanswered_before_timeout(scope));
     }

@@ -55,7 +55,9 @@ impl Search<'_> {
         let log = log_of(self.scope, &row);
         let mut arrivals = vec![];
         for logged in log.all().iter().filter(|message| message.sent == event) {
-            if !self.is_near_chain(logged, depth) && !self.is_on_chain(logged) {
+            let is_changed =
+                self.scope.changed.is_some_and(|changed| changed.address == logged.address);
+            if !is_changed && !self.is_near_chain(logged, depth) && !self.is_on_chain(logged) {
                 continue;
             }
             if logged.fate == Fate::Handled {

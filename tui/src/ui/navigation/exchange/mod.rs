@@ -11,6 +11,7 @@
 //! 3. `messages` follows the messages forward from each origin: the vote requests of n3, and then the votes.
 
 mod causes;
+mod changed;
 mod messages;
 
 use std::collections::BTreeSet;
@@ -22,6 +23,7 @@ use orrery_harness::tell::UnitView;
 use orrery_sim::units::Purpose;
 
 use crate::ui::state::model::Model;
+use changed::ChangedMessage;
 
 /// The most messages that an exchange takes because they concern its unit. More lines could not be told apart.
 const MAX_MESSAGES: usize = 40;
@@ -66,7 +68,9 @@ impl Model {
 
     /// The messages to show after `event`, with their fates up to there. The last result is kept, because each frame asks again.
     pub(in crate::ui) fn exchange(&self, event: u64) -> Rc<Exchange> {
-        let unit_index = self.unit_at(event);
+        let changed = ChangedMessage::at(self, event);
+        let unit_index =
+            changed.and_then(|message| message.unit(self)).or_else(|| self.unit_at(event));
         let key = (event, unit_index, self.branches.has_labels(), self.index().violation());
         if let Some((kept_key, kept)) = &*self.drawing.exchange.borrow()
             && *kept_key == key
@@ -74,7 +78,7 @@ impl Model {
             return Rc::clone(kept);
         }
         let unit = unit_index.and_then(|index| self.walkthrough()?.units().get(index));
-        let scope = Scope { model: self, last_event: event, unit };
+        let scope = Scope { model: self, last_event: event, unit, changed };
         let causes = causes::find(scope);
         let messages = messages::follow(scope, &causes);
         let mut origins = causes.origins;
@@ -136,6 +140,8 @@ struct Scope<'a> {
     /// The event at which the exchange is shown. No later event is looked at.
     last_event: u64,
     unit: Option<&'a UnitView>,
+    /// The message that the last event has lost or delayed.
+    changed: Option<ChangedMessage>,
 }
 
 impl Scope<'_> {
