@@ -1,6 +1,7 @@
 //! The list of offers at the foot of the story view. Free play always shows it, and any other run while something is selected.
 
 use orrery_harness::session::NodeView;
+use ratatui::layout::Size;
 
 use crate::ui::panes::reading::fate_words;
 use crate::ui::panes::words;
@@ -11,6 +12,8 @@ use crate::ui::state::selection::{Offer, Selection};
 
 /// The offers that have a digit as their key.
 const MAX_NUMBER: usize = 9;
+/// The columns for the cursor and the key.
+const KEY_WIDTH: usize = 4;
 /// The columns for the sender and the receiver, or for the node.
 const NODES_WIDTH: usize = 9;
 
@@ -21,13 +24,14 @@ pub(super) struct ListLine {
     pub selection: Option<Selection>,
 }
 
-/// The title and the lines around the selection, in at most `height` lines.
-pub(super) fn list(model: &Model, theme: &Theme, height: usize) -> Vec<ListLine> {
+/// The title and the lines around the selection, as many as fit into `room`.
+pub(super) fn list(model: &Model, theme: &Theme, room: Size) -> Vec<ListLine> {
     if model.is_animating() {
         return vec![];
     }
     let selected = model.selection();
     let offers = if selected.is_some() { model.offers() } else { model.pending_offers() };
+    let width = usize::from(room.width).saturating_sub(KEY_WIDTH);
     let mut lines = vec![];
     if model.is_time_stopped() {
         lines.push(line_without_selection(model, theme, selected.is_none()));
@@ -36,11 +40,11 @@ pub(super) fn list(model: &Model, theme: &Theme, height: usize) -> Vec<ListLine>
         let has_number = offer.is_pending() && index < MAX_NUMBER;
         let key = if has_number { (index + 1).to_string() } else { String::from(" ") };
         let selection = Some(offer.selection());
-        let text = marked(describe(model, offer, theme), &key, selection == selected, theme);
+        let text = marked(describe(model, offer, theme, width), &key, selection == selected, theme);
         lines.push(ListLine { text, selection });
     }
 
-    let page = height.saturating_sub(1).max(1);
+    let page = usize::from(room.height).saturating_sub(1).max(1);
     let selected_index = lines.iter().position(|line| line.selection == selected).unwrap_or(0);
     // The line after the selection shows where Down leads.
     let shown_end = (selected_index + page.min(2)).min(lines.len());
@@ -95,7 +99,8 @@ fn marked(text: Line, key: &str, is_selected: bool, theme: &Theme) -> Line {
     line
 }
 
-fn describe(model: &Model, offer: &Offer<'_>, theme: &Theme) -> Line {
+/// The words for an offer. A long label is cut, so that the fate of its message fits into `width`.
+fn describe(model: &Model, offer: &Offer<'_>, theme: &Theme, width: usize) -> Line {
     let columns =
         |tone, nodes: String, text: &str| Line::of(tone, format!("{nodes:<NODES_WIDTH$} {text}"));
     match offer {
@@ -106,7 +111,8 @@ fn describe(model: &Model, offer: &Offer<'_>, theme: &Theme) -> Line {
             if offer.is_pending() {
                 return line;
             }
-            line.then(Tone::Faint, format!("  ({})", fate_words(message.fate)))
+            let fate = Line::of(Tone::Faint, format!("  ({})", fate_words(message.fate)));
+            line.clipped(width.saturating_sub(fate.width()), theme.signs.ellipsis).and(fate)
         }
         Offer::Timer(timer) => {
             let mut line = columns(Tone::Plain, timer.node.to_string(), "timeout: ");

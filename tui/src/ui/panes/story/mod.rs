@@ -73,7 +73,7 @@ pub(in crate::ui) fn draw(
     let picture = draw_picture(model, theme, parts.picture, buffer);
     picture.highlight(model, theme, buffer);
     if let Some(place) = parts.list {
-        let list = foot::list(model, theme, place.height.into());
+        let list = foot::list(model, theme, place.as_size());
         let lines: Vec<Line> = list.into_iter().map(|line| line.text).collect();
         draw_lines(&mut Pen::new(buffer, place, theme), &lines, 0);
     }
@@ -99,7 +99,7 @@ pub(in crate::ui) fn selection_at(model: &Model, area: Rect, mouse: Mouse) -> Op
     let parts = arrange(model, &theme, area);
     let position = (mouse.x, mouse.y).into();
     if let Some(place) = parts.list.filter(|place| place.contains(position)) {
-        let list = foot::list(model, &theme, place.height.into());
+        let list = foot::list(model, &theme, place.as_size());
         return list.get(usize::from(mouse.y - place.y))?.selection;
     }
     if !parts.picture.contains(position) {
