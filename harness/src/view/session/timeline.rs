@@ -100,9 +100,14 @@ fn faults(session: &dyn Session, end: SimTime) -> Track {
     for (event, mark) in (session.oldest() + 1..).zip(session.marks()) {
         let MarkKind::Fault(_) = mark.kind else { continue };
         let Some(fault) = session.fault(event) else { continue };
-        for (_, place) in open.extract_if(.., |(affected, _)| affected.is_ended_by(&fault)) {
+        for (affected, place) in open.extract_if(.., |(affected, _)| affected.is_ended_by(&fault)) {
             bars[place].0.until = mark.time;
             bars[place].0.events.end = event;
+            // Four links that are cut at one moment are four faults, and only the last state of the network lasts.
+            if affected == Affected::Network(Lasting::Partition) && bars[place].0.from == mark.time
+            {
+                bars[place].0.tone = Tone::Faint;
+            }
         }
         if is_repair(&fault.kind) {
             continue;

@@ -13,6 +13,8 @@ use super::timeline::Bar;
 const MAX_SINGLE_BARS: usize = 6;
 /// A time is *long* if fewer than so many of it fit into the run. That is about seven columns of a small terminal.
 const LONG_TIMES_PER_RUN: u64 = 10;
+/// The fewest units in a row with one outcome that are more than chance.
+const MIN_PHASE: usize = 4;
 /// A unit is *slow* if it takes more than so many times as long as the median unit, and more than half a long time.
 const SLOW_FACTOR: u64 = 4;
 
@@ -109,7 +111,7 @@ fn find_streaks(units: Vec<UnitBar>, long: Duration) -> Vec<Streak> {
     // Commits before a partition and aborts during it are two bars. Commits and aborts that take turns are one.
     let alike = join(usual, long, Streak::ends_like);
     let take_turns = |earlier: &Streak, later: &Streak| {
-        (earlier.is_mixed() || earlier.length() < long) && later.length() < long
+        (earlier.is_mixed() || earlier.is_brief(long)) && later.is_brief(long)
     };
     streaks.extend(join(alike, long, take_turns));
     streaks
@@ -153,8 +155,9 @@ impl Streak {
         &self.units[0].plural
     }
 
-    fn length(&self) -> Duration {
-        self.until.since(self.from)
+    /// Whether it has too few units, or lasts too short a time, to be a phase of the run.
+    fn is_brief(&self, long: Duration) -> bool {
+        self.units.len() < MIN_PHASE || self.until.since(self.from) < long
     }
 
     fn gap_before(&self, later: &Self) -> Duration {

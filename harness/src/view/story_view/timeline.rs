@@ -19,7 +19,7 @@ pub struct Timeline {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Track {
-    /// What it shows.
+    /// What the track shows.
     pub kind: TrackKind,
     /// Its name, in one word.
     pub label: &'static str,
@@ -49,9 +49,9 @@ pub struct Bar {
     pub from: SimTime,
     /// Its end.
     pub until: SimTime,
-    /// What it is.
+    /// What lasts, such as `n1 is down` or `tx1`.
     pub label: String,
-    /// Its tone while it lasts.
+    /// Its tone while it lasts. A faint fault is a state that the next fault has replaced at once.
     pub tone: Tone,
     /// How it ends, and its tone then.
     pub outcome: Option<(String, Tone)>,

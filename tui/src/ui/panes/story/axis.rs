@@ -11,7 +11,7 @@ use orrery_harness::internal::Fate;
 use orrery_sim::{Duration, NodeId, SimTime};
 
 use super::canvas::{DOTS_ACROSS, column_of, x_of_column};
-use super::scene::{Arrow, Milestone, Scene};
+use super::scene::{Arrow, Meaning, Milestone, Scene};
 use crate::ui::state::model::Model;
 
 /// The columns of a pause.
@@ -20,6 +20,8 @@ const PAUSE: usize = 5;
 const MIN_BURST: usize = 9;
 /// The columns before the first burst, and after the last one.
 const MARGIN: usize = 3;
+/// The free columns before a refusal, which hold its shortest label.
+const REFUSAL_LABEL: usize = " no ".len();
 
 pub(super) struct Burst {
     pub from: SimTime,
@@ -62,6 +64,14 @@ struct Anchor {
     x: i64,
     /// The node on whose lane it has a sign. An event that only sends has none.
     sign_at: Option<NodeId>,
+    /// The columns that must stay free between the previous sign of that lane and its own.
+    label_room: usize,
+}
+
+impl Anchor {
+    const fn new(x: i64, sign_at: Option<NodeId>) -> Self {
+        Self { x, sign_at, label_room: 0 }
+    }
 }
 
 pub(super) struct Axis {
@@ -137,13 +147,14 @@ impl Axis {
         for arrow in &scene.planned_arrows {
             let logged = &arrow.logged;
             let Some(x) = self.x_of_time(logged.sent_at) else { continue };
-            self.anchors
-                .entry(AnchorId::of_event(logged.sent))
-                .or_insert(Anchor { x, sign_at: None });
+            self.anchors.entry(AnchorId::of_event(logged.sent)).or_insert(Anchor::new(x, None));
             if reaches_receiver(logged.fate)
                 && let Some(x) = self.x_of_time(self.arrival_time(arrow))
             {
-                let anchor = Anchor { x, sign_at: Some(arrow.receiver()) };
+                let mut anchor = Anchor::new(x, Some(arrow.receiver()));
+                if arrow.meaning == Meaning::Refusal && logged.fate == Fate::Handled {
+                    anchor.label_room = REFUSAL_LABEL;
+                }
                 self.anchors.insert(AnchorId::of_event(logged.ended), anchor);
             }
         }
@@ -153,7 +164,7 @@ impl Axis {
                 x = self.x_in_pause(milestone.time);
             }
             if let Some(x) = x {
-                let anchor = Anchor { x, sign_at: Some(milestone.node) };
+                let anchor = Anchor::new(x, Some(milestone.node));
                 self.anchors.insert(AnchorId::of_milestone(milestone), anchor);
             }
         }
@@ -162,14 +173,15 @@ impl Axis {
     /// Gives each sign on a lane its own cell, and keeps the order of all events.
     ///
     /// A yes and a no reach n1 within 0.1 ms, and n1 aborts. In one cell, the last sign would hide the others. So the
-    /// no moves one column to the right and the outcome two: `●○★`. What is pushed over the right edge pushes back.
+    /// no and the outcome move to the right: `● no ○★`. What is pushed over the right edge pushes back.
     fn separate_signs(&mut self) {
         let mut earliest = 0;
         let mut next_free: BTreeMap<NodeId, i64> = BTreeMap::new();
         for anchor in self.anchors.values_mut() {
             anchor.x = anchor.x.max(earliest);
             if let Some(node) = anchor.sign_at {
-                anchor.x = anchor.x.max(next_free.get(&node).copied().unwrap_or(0));
+                let free = next_free.get(&node).copied().unwrap_or(0);
+                anchor.x = anchor.x.max(free + x_of_column(anchor.label_room));
                 next_free.insert(node, x_of_column(column_of(anchor.x) + 1));
             }
             earliest = anchor.x;
@@ -183,7 +195,8 @@ impl Axis {
             if let Some(node) = anchor.sign_at {
                 let limit = last_free.get(&node).copied().unwrap_or(latest);
                 anchor.x = anchor.x.min(limit).max(left_edge);
-                last_free.insert(node, x_of_column(column_of(anchor.x)) - 1);
+                let label_start = column_of(anchor.x).saturating_sub(anchor.label_room);
+                last_free.insert(node, x_of_column(label_start) - 1);
             }
             latest = anchor.x;
         }

@@ -179,8 +179,10 @@ impl<'a> Column<'a> {
             } else {
                 Rank::Message
             };
-            let line = self
-                .first_fitting(labels::arrow_sign(arrow, self.theme), &texts_of_one(arrow, side));
+            let line = self.first_fitting(
+                labels::arrow_sign(arrow, self.theme),
+                &texts_of_one(arrow, side, self.theme),
+            );
             let node = if is_from_hub { arrow.receiver() } else { arrow.sender() };
             self.add(node, Entry { event, rank, line, arrows: vec![arrow] });
         }
@@ -228,13 +230,15 @@ impl<'a> Column<'a> {
 }
 
 /// The words for a message that is not lost, as one side sees it, the longest first.
-fn texts_of_one(arrow: &Arrow, side: Side) -> Vec<String> {
+fn texts_of_one(arrow: &Arrow, side: Side, theme: &Theme) -> Vec<String> {
     if arrow.fate != Fate::Handled {
         return texts_of_undelivered(&[arrow], arrow.fate, side);
     }
     let label = &arrow.label;
     let kind = kind_of(arrow);
     let peer = peers(&[arrow], side);
+    let short_label = labels::short_label(arrow, theme);
+    let names = [Some(label.as_str()), short_label.as_deref(), Some(kind)].into_iter().flatten();
     match side {
         Side::Sender if arrow.has_refused() => {
             vec![format!("{label} {peer}"), format!("said no {peer}")]
@@ -242,8 +246,8 @@ fn texts_of_one(arrow: &Arrow, side: Side) -> Vec<String> {
         Side::Receiver if arrow.has_refused() => {
             vec![format!("got {label}"), format!("got a no {peer}")]
         }
-        Side::Sender => vec![format!("{label} {peer}"), format!("{kind} {peer}")],
-        Side::Receiver => vec![format!("got {label}"), format!("got {kind}")],
+        Side::Sender => names.map(|name| format!("{name} {peer}")).collect(),
+        Side::Receiver => names.map(|name| format!("got {name}")).collect(),
     }
 }
 

@@ -14,6 +14,8 @@ use crate::ui::state::model::Model;
 
 /// The most letters of the notes in a sentence.
 const MAX_NOTES: usize = 90;
+/// A kind of message with so many letters leaves no room for the facts of its label.
+const MIN_LONG_KIND: usize = 16;
 
 /// The sentence for an event that the scenario does not tell: its fault, or the new role and the notes of its node.
 pub(in crate::ui) fn sentence(model: &Model, row: &Row) -> Option<String> {
@@ -108,6 +110,19 @@ pub(super) const fn milestone_name(kind: MilestoneKind) -> Option<&'static str> 
         MilestoneKind::Wipe => Some("wiped"),
         MilestoneKind::Success(name) | MilestoneKind::Failure(name) => Some(name),
     }
+}
+
+/// The label of a message with a long kind, cut down to the last word of that kind: `…Response no, t1`.
+///
+/// In free play no report says which answers are refusals. The kind alone would then make a no look like a yes.
+pub(super) fn short_label(arrow: &Arrow, theme: &Theme) -> Option<String> {
+    let kind = arrow.logged.kind;
+    let facts = arrow.label.strip_prefix(kind)?;
+    if kind.len() < MIN_LONG_KIND || facts.is_empty() || arrow.meaning != Meaning::Request {
+        return None;
+    }
+    let last_word = &kind[kind.rfind(char::is_uppercase)?..];
+    Some(format!("{}{last_word}{facts}", theme.signs.ellipsis))
 }
 
 /// A fate in one or two words. A message that was handled needs none.

@@ -9,6 +9,7 @@ use std::rc::Rc;
 use orrery_harness::timeline::{Bar, Timeline, Track, TrackKind};
 use orrery_harness::words::seconds;
 use orrery_sim::SimTime;
+use orrery_sim::figure::Tone as BarTone;
 use unicode_width::UnicodeWidthStr as _;
 
 use super::timeline_lane::{self, PlacedBar};
@@ -158,6 +159,10 @@ impl Chart {
 fn lanes_of(track_index: usize, track: &Track, max_lanes: usize) -> Vec<Lane> {
     let mut lanes: Vec<Lane> = vec![];
     for (bar_index, bar) in track.bars.iter().enumerate() {
+        let is_replaced_at_once = track.kind == TrackKind::Faults && bar.tone == BarTone::Faint;
+        if is_replaced_at_once {
+            continue;
+        }
         let is_free = |lane: &Lane| lane.until <= bar.from;
         if !lanes.iter().any(is_free) && lanes.len() < max_lanes {
             lanes.push(Lane { track_index, bar_indexes: vec![], until: bar.from });

@@ -14,8 +14,11 @@ use orrery_sim::figure::Tone as BarTone;
 use ratatui::style::{Modifier, Style};
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::ui::render::text::Pen;
+use crate::ui::render::text::{Pen, clip};
 use crate::ui::render::theme::{Theme, Tone};
+
+/// The fewest columns of a bar on which the beginning of a long label says something.
+const MIN_CLIPPED_BAR: usize = 16;
 
 /// A bar with the columns of its time.
 pub(super) struct PlacedBar<'a> {
@@ -132,6 +135,11 @@ impl Painter<'_, '_> {
         if let Some((_, tone)) = bar.outcome {
             self.pen.replace(columns.end - 1, 0, self.colour(tone), self.outcome_sign(tone));
             self.contents[columns.end - 1] = Content::Edge(index);
+            // A longer bar goes on below this one. Without a gap, its outcome would seem to belong to this bar's label.
+            if let Some(&Content::Body(below)) = self.contents.get(columns.end) {
+                self.pen.put(columns.end, 0, Tone::Faint, self.theme.signs.ellipsis);
+                self.contents[columns.end] = Content::Edge(below);
+            }
         }
     }
 
@@ -148,8 +156,11 @@ impl Painter<'_, '_> {
         }
         let body_style = self.body_style(bar);
         let Some((outcome, tone)) = &bar.outcome else {
-            if !self.write_on_body(index, placed, &bar.label) {
-                self.write_beside(index, columns, &bar.label, self.colour(bar.tone));
+            let is_written = self.write_on_body(index, placed, &bar.label)
+                || self.write_beside(index, columns, &bar.label, self.colour(bar.tone));
+            if !is_written && columns.len() >= MIN_CLIPPED_BAR {
+                let clipped = clip(&bar.label, columns.len() - 2, self.theme.signs.ellipsis);
+                self.write_on_body(index, placed, &clipped);
             }
             return;
         };

@@ -129,14 +129,19 @@ fn legend(scene: &Scene, wires: &[Wire<'_>], theme: &Theme, width: usize) -> Lin
 }
 
 /// The labels that a message can have, the best first.
-fn label_texts(arrow: &Arrow) -> Vec<String> {
+fn label_texts(arrow: &Arrow, theme: &Theme) -> Vec<String> {
     let kind = arrow.logged.kind;
     let label = arrow.label.clone();
     match (arrow.fate, arrow.meaning) {
         // The kind alone, such as `Vote`, would not say that the answer is no.
         (Fate::Handled, Meaning::Refusal) => vec![label, "no".into()],
         (Fate::Handled, Meaning::Answer) => vec![label, kind.into(), "reply".into()],
-        (Fate::Handled, Meaning::Request) => vec![label, kind.into()],
+        (Fate::Handled, Meaning::Request) => {
+            [Some(label), labels::short_label(arrow, theme), Some(kind.into())]
+                .into_iter()
+                .flatten()
+                .collect()
+        }
         (Fate::InFlight, Meaning::Request) => vec![kind.into()],
         (Fate::InFlight, _) => vec![],
         (fate, _) => {
@@ -210,7 +215,7 @@ impl Diagram<'_> {
     /// Names a message beside its tip, if there is room. Returns the cells of the label.
     fn add_label(&mut self, wire: &Wire<'_>, all: &[Wire<'_>]) -> Option<Vec<Cell>> {
         let tone = labels::arrow_sign(wire.arrow, self.theme).tone;
-        for text in label_texts(wire.arrow) {
+        for text in label_texts(wire.arrow, self.theme) {
             let label = Line::of(tone, format!(" {text} "));
             if label.width() > MAX_LABEL {
                 continue;
@@ -232,7 +237,7 @@ impl Diagram<'_> {
     /// The columns at which a label of this width may begin, the best first.
     ///
     /// Replies leave to the right of an arrival, so its label stands on the left. If another sign is there, a message
-    /// that matters may be named on the right, behind the outcome that it has caused: `Vote yes ●○★ Vote no`.
+    /// that matters may be named on the right, behind the outcome that it has caused: `Vote yes ●●★ Vote yes`.
     fn label_columns(&self, wire: &Wire<'_>, all: &[Wire<'_>], width: usize) -> Vec<usize> {
         let before = wire.tip.column.checked_sub(width);
         let after = wire.tip.column + 1;
