@@ -21,4 +21,5 @@ mod story_screen;
 mod story_view;
 mod support;
 mod travel;
+mod true_picture;
 mod wording;

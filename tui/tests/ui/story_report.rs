@@ -109,7 +109,7 @@ fn a_violation_shows_its_own_transaction_with_the_lost_messages() {
     keys(model, "G");
     let shown = screen(model, SIZE);
     line_with(&shown, &["✗ PreCommit, Commit to n3 lost in the partition"]);
-    line_with(&shown, &["tx1: aborted and committed"]);
+    line_with(&shown, &["▏tx1 ─", "aborted and committed ▶✗"]);
     line_with(&shown, &["A n1", "★ committed"]);
     line_with(&screen(model, LARGE), &["╳", "✗ PreCommit lost"]);
 }
