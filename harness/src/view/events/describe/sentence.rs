@@ -35,11 +35,14 @@ pub(super) fn with_request<N: Node>(world: &World<N>, note: Option<String>) -> O
     }
 }
 
-/// A value as a sentence has it: `3` for the term `t3`, and for the output `Value(3)`.
+/// A value as a sentence has it: `3` for the term `t3`, and for the output `Value(3)`; `x and y` for `Elements([x, y])`.
 pub(super) fn plain(value: &Value) -> String {
     match value {
         Value::Id(kind, number) if !["NodeId", "ClientId"].contains(kind) => number.to_string(),
-        Value::Variant(_, inner) if matches!(**inner, Value::Text(_) | Value::Int(_)) => {
+        Value::Variant("Value", inner) => plain(inner),
+        Value::Variant(_, inner)
+            if matches!(**inner, Value::Text(_) | Value::Int(_) | Value::List(_)) =>
+        {
             plain(inner)
         }
         _ => spoken(value),
@@ -51,7 +54,9 @@ pub(super) fn in_context(value: &Value, before: &str) -> String {
     let noun = before.split_whitespace().next_back().unwrap_or_default();
     match value {
         Value::Id(kind, _) if kind.eq_ignore_ascii_case(noun) => plain(value),
-        Value::Variant(name, _) if *name == "Value" => plain(value),
+        Value::Variant(name, inner) if *name == "Value" || matches!(**inner, Value::List(_)) => {
+            plain(value)
+        }
         _ => spoken(value),
     }
 }
@@ -158,6 +163,8 @@ mod tests {
         assert_eq!(plain(&Value::of(&nodes)), "n5, n4 and n1");
         assert_eq!(plain(&Value::of(&nodes[..1])), "n5");
         assert_eq!(plain(&Value::of(&nodes[..0])), "none");
+        let elements = Value::Variant("Elements", Box::new(Value::of(&["x", "y"])));
+        assert_eq!(in_context(&Value::Variant("Value", Box::new(elements)), "reads"), "x and y");
         let counts = BTreeMap::from([(NodeId(1), 3), (NodeId(2), 4)]);
         assert_eq!(plain(&Value::of(&counts)), "3 for n1 and 4 for n2");
         let commands =

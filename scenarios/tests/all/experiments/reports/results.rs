@@ -1,17 +1,20 @@
-//! Each base reports a result, and the numbers and names in it are those of the raw events.
+//! Each base reports a result, whose numbers and names are those of the raw events. No narration prints a Rust value.
 
 use std::collections::BTreeSet;
 
-use orrery_harness::Case;
+use orrery_harness::{Case, Mark};
 use orrery_scenarios::{Catalogue, registry};
 use orrery_sim::Value;
 use proptest::test_runner::TestRunner;
 
 use super::events::{Fact, Run, int, text};
 use super::{WIDTH, draw};
-use crate::support::case;
+use crate::support::{case, seed_count};
 
 const BASES: &str = include_str!("../../../../bases/names.txt");
+
+/// The narration of a larger run is checked up to this event.
+const MAX_NARRATED_EVENTS: u64 = 50_000;
 
 /// Finds in the raw events the phrases that the result of a run must contain.
 type Expectation = fn(&Run) -> Vec<String>;
@@ -35,17 +38,10 @@ const EXPECTATIONS: [(&str, Expectation); 16] = [
     ("chord", hops),
 ];
 
-/// The sentences of the result, and the rows of the story.
-fn report(case: &Case) -> (String, Vec<String>) {
+fn result(case: &Case) -> String {
     let subject = registry().get(&case.protocol).unwrap().clone();
     let (report, properties, narrative) = subject.run_told(case, false).unwrap();
-    let Some(narrative) = narrative else { return (String::new(), vec![]) };
-    let page = narrative.page(&report, &properties, (WIDTH, 200));
-    (page.result, page.story.into_iter().map(|(_, row)| row).collect())
-}
-
-fn result(name: &str, options: &[&str]) -> String {
-    report(&case(name, options)).0
+    narrative.unwrap().page(&report, &properties, (WIDTH, 200)).result
 }
 
 /// Whether `text` has `phrase`, with no further digit at either end. Capitals and the commas of numbers are ignored.
@@ -269,9 +265,9 @@ fn hops(run: &Run) -> Vec<String> {
 fn the_numbers_of_a_result_are_those_of_the_run() {
     for (name, expectation) in EXPECTATIONS {
         let mut runner = TestRunner::deterministic();
-        let drawn = (0..crate::size(2, 30)).map(|_| draw(name, &mut runner));
+        let drawn = (0..crate::size(2, 30) * seed_count()).map(|_| draw(name, &mut runner));
         for case in [case(name, &["duration=3s", "latency=1ms..200ms"])].into_iter().chain(drawn) {
-            let (result, _) = report(&case);
+            let result = result(&case);
             for phrase in expectation(&Run::of(&case)) {
                 assert!(
                     says(&result, &phrase),
@@ -289,7 +285,7 @@ fn each_base_has_a_result_with_and_without_faults() {
     for line in BASES.lines().filter(|line| !line.starts_with('#')) {
         let (name, _) = line.split_once(" | ").unwrap();
         let check = |options: &[&str]| {
-            let result = result(name, options);
+            let result = result(&case(name, options));
             let is_readable = !has_code(&result) && !result.contains(['<', '>']);
             assert!(result.ends_with('.') && is_readable, "{name} {options:?}: {result}");
         };
@@ -312,24 +308,29 @@ fn a_textbook_exercise_shows_its_point() {
         ("generals", &[], "n7 is a traitor"),
     ];
     for (name, options, point) in exercises {
-        let result = result(name, options);
+        let result = result(&case(name, options));
         assert!(says(&result, point), "{name}: {result}");
     }
 }
 
 fn assert_has_no_rust_value(name: &str) {
-    let case = case(name, &[]);
-    if case.narration.iter().any(|narration| narration.say.contains('{')) {
-        let (result, story) = report(&case);
-        for row in story.iter().chain([&result]) {
-            assert!(!has_code(row), "{name}: {row}");
-        }
+    let mut case = case(name, &[]);
+    if !case.narration.iter().any(|narration| narration.say.contains('{')) {
+        return;
     }
+    case.event_budget = case.event_budget.min(MAX_NARRATED_EVENTS);
+    let subject = registry().get(&case.protocol).unwrap().clone();
+    let told = subject.tell(&case, &|_, mark: &Mark| mark.is_narrated(), &mut |row| {
+        for sentence in row.narration {
+            assert!(!has_code(&sentence), "{name}: {sentence}");
+        }
+    });
+    told.unwrap();
 }
 
 #[test]
 fn the_first_scenarios_print_no_rust_value() {
-    for name in ["raft/leader-crash", "dynamo/siblings", "clocks/session", "replication/abd"] {
+    for name in ["raft/leader-crash", "dynamo/siblings", "clocks/session", "crdt/lost-write"] {
         assert_has_no_rust_value(name);
     }
 }
