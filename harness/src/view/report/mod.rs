@@ -8,6 +8,7 @@
 //!    `background`, `bugs`, `roles` and `recovery` add the lines that are about no single unit.
 //! 5. `safety`, `decision` and `service` answer whether the run was safe, the protocol decided and the clients were served. They need no
 //!    log, so a sweep gets the same answers. `answers` puts them into words, and `progress` and `standing` sum them up.
+//! 6. `results` adds the protocol's own sentences about its main result.
 //!
 //! The story view, in `view/story_view`, shows the same lines, each at its event.
 //!
