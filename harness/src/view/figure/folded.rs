@@ -1,4 +1,16 @@
-//! Replicated logs that are too long for their table. The boxes where they differ or end stay, and the stretches between are folded.
+//! Folds replicated logs that are too long for their table.
+//!
+//! The boxes at which the logs differ or end stay. Each *stretch* of boxes between them becomes one box, which has their text if they
+//! are all equal, and `..` otherwise. For example, n1 was cut off after entry 30, and has appended one more entry of term 1:
+//!
+//! ```text
+//! log  1..30 31 32..199 200
+//!     [  1  ](1)
+//!     [  1  ][2][   2   ](2 )
+//!             ^ the logs differ here
+//! ```
+//!
+//! A sketch has only the last boxes of a log one by one. It describes the older ones by stretches of its own.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -8,11 +20,11 @@ use unicode_width::UnicodeWidthStr;
 
 use super::NodeFigure;
 use super::grid::{Grid, Span};
-use super::strips::{boxed, detail, end_of, shown_slot, slot, strip};
-use super::table::{BOX, Table};
+use super::strips::{BORDERS, boxed, detail, end_of, shown_slot, slot, strip};
+use super::table::{MAX_BOX_WIDTH, Table};
 
 /// The most boxes at the end that stay, although they are equal.
-const TAIL: usize = 4;
+const MAX_TAIL: usize = 4;
 /// From this width on, boxes have their details, and a stretch both of its numbers.
 const ROOMY: usize = 48;
 
@@ -20,6 +32,7 @@ const ROOMY: usize = 48;
 pub(super) struct Logs<'a> {
     table: &'a Table<'a>,
     name: &'a str,
+    /// The numbers from the first box of any log to the last.
     numbers: Range<u64>,
     /// The first number at which two nodes have different boxes.
     conflict: Option<u64>,
@@ -45,29 +58,35 @@ impl<'a> Logs<'a> {
             return None;
         }
         // A difference can begin only where a box or a stretch does.
-        let mut starts: BTreeSet<u64> = strips().flat_map(|it| it.first..end_of(it)).collect();
+        let mut starts: BTreeSet<u64> =
+            strips().flat_map(|strip| strip.first..end_of(strip)).collect();
         for node in table.rows {
             starts.extend(stretches(node, name).iter().map(|(numbers, _)| numbers.start));
         }
+        // A log begins at 1 even if all nodes have compacted its first boxes, or at 0 if it has such a box.
         let numbers = *starts.first()?.min(&1)..strips().map(end_of).max()?;
         let mut logs = Self { table, name, numbers, conflict: None };
         logs.conflict = starts.into_iter().find(|number| logs.has_conflict(*number));
         Some(logs)
     }
 
+    /// Whether two nodes have different entries at `number`. A node that has no box there differs from no one.
     fn has_conflict(&self, number: u64) -> bool {
         let name = self.name;
-        let mut holders =
-            self.table.rows.iter().filter_map(|it| Some((it, known(it, name, number)?)));
-        let Some((first, one)) = holders.next() else { return false };
-        holders.any(|(node, other)| {
-            if one.cell.text == other.cell.text {
-                let details = detail(first, name, number).zip(detail(node, name, number));
-                return details.is_some_and(|(one, other)| one != other);
+        let rows = self.table.rows.iter();
+        let mut holders = rows.filter_map(|node| Some((node, known(node, name, number)?)));
+        let Some((first, first_box)) = holders.next() else { return false };
+        holders.any(|(other, other_box)| {
+            if first_box.cell.text == other_box.cell.text {
+                // Two entries of one term differ if their commands do.
+                let details = detail(first, name, number).zip(detail(other, name, number));
+                return details.is_some_and(|(one, another)| one != another);
             }
-            // The same entry may have other words in a stretch, or at another stage.
-            let are_whole = slot(first, name, number).and(slot(node, name, number)).is_some();
-            one.cell.tone != other.cell.tone || are_whole && one.stage == other.stage
+            // One entry can have two texts: `2c` in its own box and `2` in a stretch, or another text at another stage. It keeps its tone.
+            let are_own_boxes =
+                slot(first, name, number).is_some() && slot(other, name, number).is_some();
+            let are_comparable = are_own_boxes && first_box.stage == other_box.stage;
+            are_comparable || first_box.cell.tone != other_box.cell.tone
         })
     }
 
@@ -77,15 +96,16 @@ impl<'a> Logs<'a> {
         let old = strip(before, self.name)?;
         let end = end_of(strip(node, self.name)?);
         (old.first..end_of(old)).find(|number| {
+            let is_deleted = *number >= end;
             let both = slot(before, self.name, *number).zip(known(node, self.name, *number));
-            *number >= end || both.is_some_and(|(was, is)| was.cell.tone != is.cell.tone)
+            is_deleted || both.is_some_and(|(was, is)| was.cell.tone != is.cell.tone)
         })
     }
 
     fn first_uncommitted(&self, node: &NodeFigure) -> Option<u64> {
         let strip = strip(node, self.name)?;
         (strip.first..end_of(strip)).find(|number| {
-            slot(node, self.name, *number).is_some_and(|it| it.stage <= Stage::Accepted)
+            slot(node, self.name, *number).is_some_and(|slot| slot.stage == Stage::Accepted)
         })
     }
 
@@ -94,53 +114,64 @@ impl<'a> Logs<'a> {
         self.table.rows.iter().filter_map(|node| strip(node, self.name)).map(end_of).collect()
     }
 
-    /// Whether the boxes from the number `first` on are not enough.
-    pub(super) fn need_folding(&self, first: u64) -> bool {
+    /// Whether the boxes from the number `first_shown` on are not enough.
+    ///
+    /// The story view shows each log from its beginning. The other views fold only to show a conflict.
+    pub(super) fn need_folding(&self, first_shown: u64) -> bool {
         if self.table.emphasis.has_captions {
-            return first > self.numbers.start;
+            return first_shown > self.numbers.start;
         }
-        self.conflict.is_some_and(|number| number < first)
+        self.conflict.is_some_and(|number| number < first_shown)
     }
 
     /// The numbers that should keep their boxes, the most important first.
     fn wanted(&self) -> Vec<u64> {
         let ends = self.ends();
+        // First come the boxes that the story is about: where the logs differ, what was just replaced, and what the headline names.
         let mut wanted = Vec::from_iter(self.conflict);
         wanted.extend(self.table.rows.iter().filter_map(|node| self.first_replaced(node)).min());
         wanted.extend(&self.table.emphasis.boxes);
         // A stretch has the lowest stage of its boxes, so it should end where the committed ones do.
         wanted.extend(self.table.rows.iter().filter_map(|node| self.first_uncommitted(node)));
+        // The last box of each log shows its length: first of the shortest log, and then from the longest down.
         wanted.extend(ends.first().and_then(|end| end.checked_sub(1)));
         wanted.extend(ends.iter().rev().filter_map(|end| end.checked_sub(1)));
+        // The rest is context: the first box that a log lacks, the last one on which all agree, and the newest ones.
         wanted.extend(ends.first());
         wanted.extend(self.conflict.and_then(|number| number.checked_sub(1)));
-        wanted.extend(self.numbers.clone().rev().take(TAIL));
+        wanted.extend(self.numbers.clone().rev().take(MAX_TAIL));
         wanted.retain(|number| self.numbers.contains(number));
         wanted
     }
 
-    /// `None` if not even one box fits.
-    pub(super) fn folded(&self, heading: Span, width: usize) -> Option<Grid> {
-        let mut x = heading.end() + 1;
-        let mut borders = BTreeSet::from([self.numbers.start, self.numbers.end]);
+    /// The columns that fit into `width`. Each wanted number in turn is cut out of its stretch, unless the columns then get too wide.
+    fn fitting_columns(&self, width: usize, is_roomy: bool) -> Option<Vec<Column>> {
+        let mut cuts = BTreeSet::from([self.numbers.start, self.numbers.end]);
         let mut fitting = None;
         for number in self.wanted() {
-            let mut tried = borders.clone();
+            let mut tried = cuts.clone();
             tried.extend([number, number + 1]);
-            if tried == borders {
+            if tried == cuts {
                 continue;
             }
             let ranges = tried.iter().zip(tried.iter().skip(1));
             let columns: Vec<_> =
-                ranges.map(|(start, end)| self.column(*start..*end, width >= ROOMY)).collect();
-            if x + columns.iter().map(|column| column.inner + 2).sum::<usize>() <= width {
-                borders = tried;
+                ranges.map(|(start, end)| self.column(*start..*end, is_roomy)).collect();
+            if columns.iter().map(|column| column.inner + BORDERS).sum::<usize>() <= width {
+                cuts = tried;
                 fitting = Some(columns);
             }
         }
+        fitting
+    }
+
+    /// The heading and the folded logs. `None` if not even one box fits.
+    pub(super) fn folded(&self, heading: Span, width: usize) -> Option<Grid> {
+        let mut x = heading.end() + 1;
+        let columns = self.fitting_columns(width.saturating_sub(x), width >= ROOMY)?;
         let mut grid = Grid::default();
         grid.put(0, heading);
-        for Column { numbers, heading, slots, inner } in fitting? {
+        for Column { numbers, heading, slots, inner } in columns {
             grid.put(0, Span::new(x + 1, Tone::Faint, heading));
             let is_single = numbers.end - numbers.start == 1;
             for ((node, slot), y) in self.table.rows.iter().zip(slots).zip(1..) {
@@ -148,13 +179,14 @@ impl<'a> Logs<'a> {
                 if !is_single {
                     slot.cell.text = format!("{:^inner$}", slot.cell.text);
                 }
+                // Only a single box is marked as changed. A stretch changes whenever the log grows.
                 let content = |node: &NodeFigure| {
                     if is_single { known(node, self.name, numbers.start).cloned() } else { None }
                 };
                 grid.put(y, self.table.placed(boxed(x, &slot, inner), node, self.name, content));
             }
             self.point_at_conflict(numbers.start, x + 1, width, &mut grid);
-            x += inner + 2;
+            x += inner + BORDERS;
         }
         Some(grid)
     }
@@ -170,7 +202,8 @@ impl<'a> Logs<'a> {
             format!("..{last}")
         };
         // A detail that only some nodes still draw would look like a difference.
-        let mut holders = self.table.rows.iter().filter(|it| known(it, self.name, last).is_some());
+        let mut holders =
+            self.table.rows.iter().filter(|node| known(node, self.name, last).is_some());
         let has_details = is_roomy && holders.all(|node| detail(node, self.name, last).is_some());
         let content = |node: &NodeFigure| {
             let whole =
@@ -179,7 +212,8 @@ impl<'a> Logs<'a> {
         };
         let slots: Vec<_> = self.table.rows.iter().map(|node| content(node)).collect();
         let widest = slots.iter().flatten().map(|slot| slot.cell.text.width()).max().unwrap_or(0);
-        let inner = widest.clamp(1, if is_roomy { 2 * BOX } else { BOX }).max(heading.len() - 1);
+        let max_width = if is_roomy { 2 * MAX_BOX_WIDTH } else { MAX_BOX_WIDTH };
+        let inner = widest.clamp(1, max_width).max(heading.len() - 1);
         Column { numbers, heading, slots, inner }
     }
 
@@ -189,20 +223,20 @@ impl<'a> Logs<'a> {
             return;
         }
         let arrow = if self.table.layout.is_ascii { '^' } else { '▲' };
-        let placed = |words: &str| {
+        let y = self.table.rows.len() + 1;
+        // The words follow the arrow if they have room there, and precede it otherwise.
+        for words in ["the logs differ here", "logs differ"] {
             if x + words.len() + 2 <= width {
-                return Some((x, format!("{arrow} {words}")));
+                return grid.put(y, Span::new(x, Tone::Warning, format!("{arrow} {words}")));
             }
-            Some((x.checked_sub(words.len() + 1)?, format!("{words} {arrow}")))
-        };
-        if let Some((x, text)) =
-            ["the logs differ here", "logs differ"].into_iter().find_map(placed)
-        {
-            grid.put(self.table.rows.len() + 1, Span::new(x, Tone::Warning, text));
+            if let Some(left) = x.checked_sub(words.len() + 1) {
+                return grid.put(y, Span::new(left, Tone::Warning, format!("{words} {arrow}")));
+            }
         }
     }
 }
 
+/// The stretches by which a sketch describes the boxes before its strip. Only its first strip has them.
 fn stretches<'a>(node: &'a NodeFigure, name: &str) -> &'a [(Range<u64>, Slot)] {
     let is_first = node.sketch.strips.first().is_some_and(|strip| strip.name == name);
     if is_first { &node.sketch.stretches } else { &[] }
@@ -219,9 +253,9 @@ fn known<'a>(node: &'a NodeFigure, name: &str, number: u64) -> Option<&'a Slot> 
 /// One box for all that a node has at these numbers. It has their text if that is equal, and their lowest stage.
 fn summary(node: &NodeFigure, name: &str, numbers: &Range<u64>) -> Option<Slot> {
     let strip = strip(node, name)?;
-    let place = |number: u64| (number.clamp(strip.first, end_of(strip)) - strip.first) as usize;
+    let index = |number: u64| (number.clamp(strip.first, end_of(strip)) - strip.first) as usize;
     let mut slots: Vec<&Slot> =
-        strip.slots[place(numbers.start)..place(numbers.end)].iter().flatten().collect();
+        strip.slots[index(numbers.start)..index(numbers.end)].iter().flatten().collect();
     for (stretch, slot) in stretches(node, name) {
         if stretch.start < numbers.end && stretch.end > numbers.start {
             slots.push(slot);
@@ -230,11 +264,12 @@ fn summary(node: &NodeFigure, name: &str, numbers: &Range<u64>) -> Option<Slot> 
     let Some(first) = slots.first() else {
         // These boxes are compacted or left out. They are at least as final as the next one.
         let stage = strip.slots.iter().flatten().next().map_or(Stage::Applied, |slot| slot.stage);
-        return (numbers.start < strip.first).then(|| Slot::new("..", Tone::Faint, stage));
+        let is_before_strip = numbers.start < strip.first;
+        return if is_before_strip { Some(Slot::new("..", Tone::Faint, stage)) } else { None };
     };
     let stage = slots.iter().map(|slot| slot.stage).min()?;
     let is_whole =
-        [numbers.start, numbers.end - 1].iter().all(|it| known(node, name, *it).is_some());
+        known(node, name, numbers.start).is_some() && known(node, name, numbers.end - 1).is_some();
     if is_whole && slots.iter().all(|slot| slot.cell == first.cell) {
         return Some(Slot { cell: first.cell.clone(), stage });
     }

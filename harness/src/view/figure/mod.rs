@@ -1,14 +1,26 @@
 //! The figure of a world: the [sketches](orrery_sim::figure) of its nodes, laid out on a grid of characters. Terminals
 //! print the grid, and exports draw it as shapes.
+//!
+//! A figure has up to four *forms*. This file decides which of them get room:
+//!
+//! - the *table* has one row for each node;
+//! - the *crowd* has one dot for each node, and stands in for a table that would be too long;
+//! - the *circle* is a ring of positions, or a graph of edges;
+//! - the *chart* is one curve over time.
+//!
+//! The table and the crowd come first. The circle stands beside or below them, and the chart gets the width that is left.
 
 mod annotate;
 pub mod chart;
 pub mod circle;
+mod columns;
 mod crowd;
 mod curves;
 pub(super) mod derived;
 mod folded;
 mod grid;
+mod legend;
+mod matrix;
 mod strips;
 mod table;
 mod unrolled;
@@ -32,7 +44,13 @@ pub use grid::{Grid, Shape, Span};
 /// More nodes than this are drawn as a crowd, even if their protocol declares none.
 const CROWDED: usize = 32;
 /// With this many nodes, a ring says more than the last columns of the table, which make room for it.
-const RING: usize = 6;
+const MIN_NODES_FOR_RING: usize = 6;
+/// The most lines of a table beside or below a crowd: 16 rows, the headings and the legend.
+const MAX_CROWD_TABLE_HEIGHT: usize = 18;
+/// The percentage of the width that a ring takes from the table, if its nodes have only their names.
+const RING_SHARE: usize = 45;
+/// The same if they have badges, as in `n3:139`.
+const RING_SHARE_WITH_BADGES: usize = 55;
 /// The columns between two forms that stand side by side.
 const GAP: usize = 3;
 
@@ -107,7 +125,7 @@ impl NodeFigure {
     pub fn side(&self) -> Option<Cell> {
         let number = self.sketch.side?;
         let tone = Tone::Series(number + 2);
-        let letter = ('A'..='Z').zip(1..).find(|(_, place)| *place == number);
+        let letter = ('A'..='Z').zip(1..).find(|(_, rank)| *rank == number);
         Some(letter.map_or_else(|| tone.on(number), |(letter, _)| tone.on(letter)))
     }
 
@@ -117,7 +135,7 @@ impl NodeFigure {
             |node: &AnyNode| derived::sketch(&Value::brief(node, SHOWN), node.epoch(), notation);
         let sketch =
             world.last_state(id).map(|node| declared(node).unwrap_or_else(|| derived(node)));
-        let is_down = world.node(id).is_none() && 0 < world.incarnation(id);
+        let is_down = world.node(id).is_none() && world.incarnation(id) > 0;
         let status = status(world.node(id).map_or("", Node::role), is_down, world.is_paused(id));
         let mut node = Self { id, is_down, status, sketch: sketch.unwrap_or_default() };
         node.use_names(world.groups());
@@ -144,7 +162,7 @@ impl NodeFigure {
 
     /// A node of a view, with the default sketch.
     fn of_view(node: &NodeView) -> Self {
-        let is_down = !node.is_up && 0 < node.incarnation;
+        let is_down = !node.is_up && node.incarnation > 0;
         let sketch = derived::sketch(&node.state, node.epoch, Notation::RUST);
         Self { id: node.id, is_down, status: status(&node.role, is_down, node.is_paused), sketch }
     }
@@ -166,6 +184,11 @@ fn status(role: &str, is_down: bool, is_paused: bool) -> Cell {
     } else {
         role.into()
     }
+}
+
+/// The width that is free for a further form beside `grid`.
+fn spare_width(grid: &Grid, layout: &Layout<'_>) -> usize {
+    layout.width.saturating_sub(grid.width() + GAP)
 }
 
 impl Figure {
@@ -191,7 +214,7 @@ impl Figure {
 
     /// Whether the nodes are drawn as dots.
     pub fn is_crowd(&self) -> bool {
-        CROWDED < self.nodes.len() || self.nodes.iter().any(|node| node.sketch.dot.is_some())
+        self.nodes.len() > CROWDED || self.nodes.iter().any(|node| node.sketch.dot.is_some())
     }
 
     /// The target of the path, and the marks that nodes which are up have on the ring.
@@ -222,52 +245,79 @@ impl Figure {
     #[doc(hidden)]
     pub fn emphasized(&self, layout: &Layout<'_>, wanted: &Emphasis) -> Grid {
         let mut grid = self.rows(layout, wanted);
-        let spare = |grid: &Grid| layout.width.saturating_sub(grid.width() + GAP);
-        let reserved = self.chart_width(layout);
         if let Some(circle) = circle::Circle::of(self) {
-            let drawn = |width, height| circle.grid(self, &Layout { width, height, ..*layout });
-            let beside = drawn(spare(&grid).saturating_sub(reserved), layout.height);
-            let free = layout.height.saturating_sub(grid.height() + 1);
-            let has_badges = self.nodes.iter().any(|node| node.sketch.badge.is_some());
-            let share = layout.width * if has_badges { 11 } else { 9 } / 20;
-            if let Some(circle) = beside {
-                grid.put_beside(GAP, circle);
-            } else if let Some(circle) = drawn(grid.width(), free) {
-                grid.put_below(1, circle);
-            } else if layout.width < table::NARROW
-                && RING <= self.nodes.len()
-                && let Some(line) = unrolled::grid(self, layout, &wanted.nodes)
-            {
-                return line;
-            } else if circle.is_ring
-                && RING <= self.nodes.len()
-                && let Some(circle) = drawn(share, layout.height)
-            {
-                let width = layout.width.saturating_sub(share + GAP);
-                grid = self.rows(&Layout { width, chart: None, ..*layout }, wanted);
-                grid.put_beside(GAP + width.saturating_sub(grid.width()), circle);
+            if let Some(both) = self.with_circle_in_spare_room(&grid, &circle, layout) {
+                grid = both;
+            } else if self.nodes.len() >= MIN_NODES_FOR_RING {
+                if layout.width < table::NARROW
+                    && let Some(line) = unrolled::grid(self, layout, &wanted.nodes)
+                {
+                    return line;
+                }
+                grid = self.narrow_rows_with_ring(&circle, layout, wanted).unwrap_or(grid);
             }
         }
-        if let Some(chart) = layout.chart.filter(|_| chart::NARROWEST <= spare(&grid)) {
-            let width = spare(&grid).min((layout.width / 3).max(chart::NARROWEST));
+        let spare = spare_width(&grid, layout);
+        if let Some(chart) = layout.chart
+            && spare >= chart::NARROWEST
+        {
+            let width = spare.min((layout.width / 3).max(chart::NARROWEST));
             let height = grid.height().max(chart::LOWEST).min(layout.height);
             // At the right edge, the chart stays in place while the other forms grow.
-            let gap = GAP + spare(&grid) - width;
-            grid.put_beside(gap, chart.grid(width, height, layout.is_ascii));
+            grid.put_beside(GAP + spare - width, chart.grid(width, height, layout.is_ascii));
         }
         grid
     }
 
-    /// The columns that are kept free for the chart. Only a crowd needs one.
+    /// The `rows` with the circle beside them, or else below them. `None` if neither place has room.
+    fn with_circle_in_spare_room(
+        &self,
+        rows: &Grid,
+        circle: &circle::Circle<'_>,
+        layout: &Layout<'_>,
+    ) -> Option<Grid> {
+        let width = spare_width(rows, layout).saturating_sub(self.chart_width(layout));
+        let mut grid = rows.clone();
+        if let Some(beside) = circle.grid(self, &Layout { width, ..*layout }) {
+            grid.put_beside(GAP, beside);
+        } else {
+            let height = layout.height.saturating_sub(rows.height() + 1);
+            let below = circle.grid(self, &Layout { width: rows.width(), height, ..*layout })?;
+            grid.put_below(1, below);
+        }
+        Some(grid)
+    }
+
+    /// The ring in its share of the width, and the rows in the rest. `None` for a graph, whose edges the table lists anyway.
+    fn narrow_rows_with_ring(
+        &self,
+        circle: &circle::Circle<'_>,
+        layout: &Layout<'_>,
+        wanted: &Emphasis,
+    ) -> Option<Grid> {
+        if !circle.is_ring {
+            return None;
+        }
+        let has_badges = self.nodes.iter().any(|node| node.sketch.badge.is_some());
+        let share = if has_badges { RING_SHARE_WITH_BADGES } else { RING_SHARE };
+        let ring_width = layout.width * share / 100;
+        let ring = circle.grid(self, &Layout { width: ring_width, ..*layout })?;
+        let width = layout.width.saturating_sub(ring_width + GAP);
+        let mut grid = self.rows(&Layout { width, chart: None, ..*layout }, wanted);
+        grid.put_beside(GAP + width.saturating_sub(grid.width()), ring);
+        Some(grid)
+    }
+
+    /// The width that is kept free for the chart. Only a crowd without a whole table needs one.
     fn chart_width(&self, layout: &Layout<'_>) -> usize {
-        let has_chart = layout.chart.is_some() && 2 * chart::NARROWEST <= layout.width;
+        let has_chart = layout.chart.is_some() && layout.width >= 2 * chart::NARROWEST;
         let is_needed = has_chart && !self.fits_table(layout) && self.is_crowd();
         if is_needed { GAP + (layout.width / 4).max(chart::NARROWEST) } else { 0 }
     }
 
     /// Whether the table has room for all nodes, below a crowd of one line.
     fn fits_table(&self, layout: &Layout<'_>) -> bool {
-        self.nodes.len() + 2 <= layout.height.min(CROWDED / 2 + 2)
+        self.nodes.len() + 2 <= layout.height.min(MAX_CROWD_TABLE_HEIGHT)
     }
 
     /// The crowd and the table, without ring, graph and chart.
@@ -275,6 +325,7 @@ impl Figure {
         self.rows(layout, &Emphasis::default())
     }
 
+    /// A table alone, a table above the counts of its crowd, or a crowd above the table of a few of its nodes.
     fn rows(&self, layout: &Layout<'_>, wanted: &Emphasis) -> Grid {
         if !self.is_crowd() {
             return table::grid(self, layout, wanted);
@@ -289,10 +340,10 @@ impl Figure {
         }
         let width = layout.width - self.chart_width(layout);
         let mut grid = crowd::grid(self, &Layout { width, ..*layout });
-        let height = layout.height.saturating_sub(grid.height() + 1).min(CROWDED / 2 + 2);
+        let height = layout.height.saturating_sub(grid.height() + 1).min(MAX_CROWD_TABLE_HEIGHT);
         // A few rows say nothing about a large crowd, and a class cannot read them.
         let is_wanted = !wanted.has_captions || self.nodes.len() <= CROWDED;
-        if table::LOWEST <= height && is_wanted {
+        if height >= table::MIN_HEIGHT && is_wanted {
             grid.put_below(1, table::grid(self, &Layout { width, height, ..*layout }, wanted));
         }
         grid

@@ -44,7 +44,7 @@ pub(super) fn grid(figure: &Figure, layout: &Layout<'_>, wanted: &[NodeId]) -> O
     }
     let used = grid.height().max(top + HOPS + 1) + 1;
     let height = layout.height.saturating_sub(used);
-    if height >= table::LOWEST {
+    if height >= table::MIN_HEIGHT {
         let wanted = Emphasis { nodes: wanted, ..Emphasis::default() };
         let rows = table::grid(figure, &Layout { height, ..*layout }, &wanted);
         grid.put_below(used - grid.height(), rows);
