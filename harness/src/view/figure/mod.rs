@@ -13,6 +13,7 @@
 mod annotate;
 pub mod chart;
 pub mod circle;
+mod circle_text;
 mod columns;
 mod crowd;
 mod curves;
