@@ -2,16 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use orrery_sim::erased::AnyNode;
+use orrery_sim::SimTime;
 use orrery_sim::figure::{Combine, Sketch};
-use orrery_sim::{Node, SimTime, World};
 
 use super::Figure;
 
-/// The maximum number of samples of a run. When it is reached, every second one is dropped.
-const SAMPLES: u64 = 512;
-/// The most curves of a run.
-const CURVES: usize = 24;
 /// The rate at a moment is the mean over a window. The run is this many windows long.
 const RATE_PARTS: u64 = 50;
 
@@ -93,18 +88,39 @@ impl Curve {
 
 /// Combines what the nodes say at one moment.
 #[derive(Default)]
-struct Tally {
-    /// The declared curves, each with the values of the nodes.
-    declared: Vec<(String, Combine, Vec<i64>)>,
+pub(super) struct Tally {
+    declared: Vec<Declared>,
+    /// The number of nodes in each state of the crowd.
     dots: BTreeMap<String, i64>,
 }
 
+/// A curve that sketches declare, with the value that each node gives.
+struct Declared {
+    name: String,
+    combine: Combine,
+    values: Vec<i64>,
+}
+
+impl Declared {
+    fn combined(&self) -> i64 {
+        let values = self.values.iter().copied();
+        let highest = values.clone().max().unwrap_or(0);
+        match self.combine {
+            Combine::Sum => values.fold(0, i64::saturating_add),
+            Combine::Highest => highest,
+            Combine::Spread => highest.saturating_sub(values.min().unwrap_or(0)),
+        }
+    }
+}
+
 impl Tally {
-    fn add(&mut self, sketch: &Sketch) {
+    pub(super) fn add(&mut self, sketch: &Sketch) {
         for (name, combine, value) in &sketch.curves {
-            match self.declared.iter_mut().find(|(known, ..)| known == name) {
-                Some((.., values)) => values.push(*value),
-                None => self.declared.push((name.clone(), *combine, vec![*value])),
+            if let Some(known) = self.declared.iter_mut().find(|known| known.name == *name) {
+                known.values.push(*value);
+            } else {
+                let values = vec![*value];
+                self.declared.push(Declared { name: name.clone(), combine: *combine, values });
             }
         }
         if let Some(state) = &sketch.dot {
@@ -112,90 +128,11 @@ impl Tally {
         }
     }
 
-    fn values(self) -> impl Iterator<Item = (String, i64)> {
-        let combined = |(name, combine, values): (String, Combine, Vec<i64>)| {
-            let (low, high) = (*values.iter().min()?, *values.iter().max()?);
-            let value = match combine {
-                Combine::Sum => values.into_iter().fold(0, i64::saturating_add),
-                Combine::Highest => high,
-                Combine::Spread => high.saturating_sub(low),
-            };
-            Some((name, value))
-        };
+    /// The name and the value of each declared curve, and then of the count of each state, such as `nodes suspecting`.
+    pub(super) fn values(self) -> impl Iterator<Item = (String, i64)> {
+        let declared =
+            self.declared.into_iter().map(|curve| (curve.name.clone(), curve.combined()));
         let dots = self.dots.into_iter().map(|(state, count)| (format!("nodes {state}"), count));
-        self.declared.into_iter().filter_map(combined).chain(dots)
-    }
-}
-
-/// Samples the curves of a run while it is made. Its memory does not depend on the length of the run.
-#[derive(Clone, Debug)]
-pub(crate) struct Sampler {
-    /// Those of the protocol, then those of the engine.
-    pub(crate) curves: Vec<Curve>,
-    /// The events between two samples.
-    stride: u64,
-}
-
-/// The curves of every run, and whether each is a rate.
-const ENGINE: [(&str, bool); 3] =
-    [("messages per second", true), ("operations per second", true), ("nodes up", false)];
-
-impl Sampler {
-    pub(crate) fn new(nodes: u32) -> Self {
-        let curve = |(name, is_rate): (&str, _)| Curve {
-            name: name.to_string(),
-            scale: 1,
-            is_rate,
-            points: vec![],
-        };
-        // A sample sketches all nodes, so large worlds are sampled less often.
-        Self { curves: ENGINE.map(curve).into(), stride: u64::from(nodes / 8).next_power_of_two() }
-    }
-
-    /// Looks at the world after each event.
-    pub(crate) fn pass(&mut self, world: &World<AnyNode>) {
-        if !world.events().is_multiple_of(self.stride) {
-            return;
-        }
-        self.sample(world);
-        if SAMPLES * self.stride <= world.events() {
-            self.stride *= 2;
-            let stride = self.stride;
-            self.retain(|event| event.is_multiple_of(stride));
-        }
-    }
-
-    /// Keeps only the samples of some events.
-    pub(crate) fn retain(&mut self, is_kept: impl Fn(u64) -> bool) {
-        for curve in &mut self.curves {
-            curve.points.retain(|point| is_kept(point.event));
-        }
-    }
-
-    /// Takes a sample now.
-    pub(crate) fn sample(&mut self, world: &World<AnyNode>) {
-        let point = |value| Point { event: world.events(), time: world.now(), value };
-        let mut tally = Tally::default();
-        for (_, node) in world.up() {
-            let default = || Sketch::new().curve("epoch", Combine::Highest, node.epoch());
-            if let Some(sketch) = super::declared(node).or((0 < node.epoch()).then(default)) {
-                tally.add(&sketch);
-            }
-        }
-        let counters = world.counters();
-        let engine = [counters.total().sent, counters.completed, world.up().count() as u64];
-        let engine = ENGINE.iter().zip(engine);
-        let engine = engine.map(|((name, _), value)| (String::from(*name), value.cast_signed()));
-        let values: Vec<(String, i64)> = engine.chain(tally.values()).collect();
-        for (name, _) in &values {
-            if self.curves.len() < CURVES && self.curves.iter().all(|curve| curve.name != *name) {
-                let curve = Curve { name: name.clone(), scale: 1, is_rate: false, points: vec![] };
-                self.curves.insert(self.curves.len() - ENGINE.len(), curve);
-            }
-        }
-        for curve in &mut self.curves {
-            let value = values.iter().find(|(name, _)| *name == curve.name);
-            curve.points.push(point(value.map_or(0, |(_, value)| *value)));
-        }
+        declared.chain(dots)
     }
 }

@@ -22,6 +22,7 @@ mod folded;
 mod grid;
 mod legend;
 mod matrix;
+mod sampler;
 mod strips;
 mod table;
 mod unrolled;
@@ -38,9 +39,9 @@ use crate::support::panics;
 use crate::view::events::snapshot::{NodeView, SHOWN, WorldView};
 
 pub use chart::Chart;
-pub(crate) use curves::Sampler;
 pub use curves::{Curve, Point};
 pub use grid::{Grid, Shape, Span};
+pub(crate) use sampler::Sampler;
 
 /// More nodes than this are drawn as a crowd, even if their protocol declares none.
 const CROWDED: usize = 32;
