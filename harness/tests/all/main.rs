@@ -8,6 +8,7 @@ mod evidence;
 mod explore;
 mod explored_cases;
 mod fault_models;
+mod figures;
 mod goals;
 mod groups;
 mod handle;

@@ -1,4 +1,4 @@
-//! Continues a table of nodes below itself, so that no column is left out.
+//! Continues a table of nodes below itself, so that no column that matters is left out.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -8,8 +8,12 @@ use orrery_sim::figure::Cell;
 
 use crate::view::figure::{Figure, Layout, NodeFigure};
 
-/// The figure with the columns that fit into `width`, and then tables with the others.
-pub(super) fn split(mut figure: Figure, width: usize) -> Vec<Figure> {
+/// The figure with the columns that fit into `width`, and then tables with the others that `is_needed` accepts.
+pub(super) fn split(
+    mut figure: Figure,
+    width: usize,
+    is_needed: impl Fn(&String) -> bool,
+) -> Vec<Figure> {
     let mut bands = vec![];
     // A crowd has no row for each node.
     while !figure.is_crowd() {
@@ -18,11 +22,13 @@ pub(super) fn split(mut figure: Figure, width: usize) -> Vec<Figure> {
         let shown: BTreeSet<_> = spans.filter_map(|span| Some((span.node?, span.part))).collect();
         let has_room =
             |node: &NodeFigure, heading: &String| shown.contains(&(node.id, heading.clone()));
-        let rest = with_columns(&figure, |node, heading| !has_room(node, heading));
+        let moves =
+            |node: &NodeFigure, heading: &String| is_needed(heading) && !has_room(node, heading);
+        let rest = with_columns(&figure, moves);
         if columns(&rest) == 0 || !bands.is_empty() && columns(&rest) == columns(&figure) {
             break;
         }
-        bands.push(with_columns(&figure, has_room));
+        bands.push(with_columns(&figure, |node, heading| !moves(node, heading)));
         figure = only_columns(&rest);
     }
     bands.push(figure);

@@ -163,7 +163,9 @@ impl Counterexample {
     pub(crate) fn figure(&self, width: usize) -> Vec<String> {
         let width = WIDEST_FIGURE.min(width - 2);
         let figure = self.story.figure();
-        let bands = if self.is_stall() { bands::split(figure, width) } else { vec![figure] };
+        let is_needed =
+            |heading: &String| self.is_stall() || self.story.named_columns.contains(heading);
+        let bands = bands::split(figure, width, is_needed);
         let mut rows = vec![];
         for lines in bands.iter().map(|band| band.text_within(&[], width)) {
             rows.extend(lines.first().map(|_| String::new()));

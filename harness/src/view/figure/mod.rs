@@ -133,8 +133,16 @@ impl NodeFigure {
 
     /// A node of a world that is tracing.
     pub(crate) fn of(world: &World<AnyNode>, id: NodeId, notation: Notation) -> Self {
-        let derived =
-            |node: &AnyNode| derived::sketch(&Value::brief(node, SHOWN), node.epoch(), notation);
+        let derived = |node: &AnyNode| {
+            let source = derived::Source {
+                state: &Value::brief(node, SHOWN),
+                whole_state: &|| Some(Value::of(node)),
+                epoch: node.epoch(),
+                has_kind: !node.role().is_empty() || world.groups().of(id).is_some(),
+                notation,
+            };
+            source.sketch()
+        };
         let sketch =
             world.last_state(id).map(|node| declared(node).unwrap_or_else(|| derived(node)));
         let is_down = world.node(id).is_none() && world.incarnation(id) > 0;
@@ -165,7 +173,14 @@ impl NodeFigure {
     /// A node of a view, with the default sketch.
     fn of_view(node: &NodeView) -> Self {
         let is_down = !node.is_up && node.incarnation > 0;
-        let sketch = derived::sketch(&node.state, node.epoch, Notation::RUST);
+        let source = derived::Source {
+            state: &node.state,
+            whole_state: &|| None,
+            epoch: node.epoch,
+            has_kind: !node.role.is_empty(),
+            notation: Notation::RUST,
+        };
+        let sketch = source.sketch();
         Self { id: node.id, is_down, status: status(&node.role, is_down, node.is_paused), sketch }
     }
 }

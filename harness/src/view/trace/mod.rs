@@ -100,6 +100,8 @@ pub(crate) struct Story {
     pub left_out: Option<String>,
     /// The nodes at the failure. A [`Figure`] could not leave its thread.
     nodes: Vec<NodeFigure>,
+    /// The headings of the columns of the nodes that the violation names.
+    pub(crate) named_columns: Vec<String>,
     /// For a cited sync that only releases what an earlier event has done: that event.
     origins: BTreeMap<u64, u64>,
 }
@@ -111,6 +113,7 @@ impl Story {
             events,
             left_out: None,
             nodes: figure.nodes.into_iter().map(Rc::unwrap_or_clone).collect(),
+            named_columns: vec![],
             origins: BTreeMap::new(),
         }
     }
@@ -179,7 +182,9 @@ impl Story {
             suspect: suspect.as_ref(),
         };
         let figure = scenes::figure(runner.world(), &relevance, notation, kind);
-        let story = Self::new(writer.entries(&scenes), trace.last(), figure);
+        let named_columns = scenes::named_columns(&figure, &relevance);
+        let story =
+            Self { named_columns, ..Self::new(writer.entries(&scenes), trace.last(), figure) };
         let origins =
             slice.evidence.iter().filter_map(|it| Some((*it, trace.event(*it).origin()?)));
         Ok(Self { left_out: selection.left_out(kind), origins: origins.collect(), ..story })

@@ -13,7 +13,7 @@ use super::{Kind, Notation};
 use crate::run::runner::Runner;
 use crate::view::events::describe::{Describer, row_in};
 use crate::view::events::row::Row;
-use crate::view::figure::{Figure, declared};
+use crate::view::figure::{Figure, declared, derived};
 
 /// An event as people see it.
 pub(super) struct Scene<'a> {
@@ -75,7 +75,9 @@ pub(super) fn figure(
     let mut figure = Figure::of(world, notation);
     let strips = figure.nodes.iter().flat_map(|node| &node.sketch.strips);
     let strips: BTreeSet<_> = strips.map(|strip| strip.name.clone()).collect();
-    let is_shown = |name: &str| kind.is_stall || relevance.of_column(name) != Tie::Bookkeeping;
+    let is_shown = |name: &str| {
+        kind.is_stall || name == derived::STATE || relevance.of_column(name) != Tie::Bookkeeping
+    };
     for node in &mut figure.nodes {
         let Some(state) = world.last_state(node.id).filter(|it| declared(*it).is_none()) else {
             continue;
@@ -91,6 +93,16 @@ pub(super) fn figure(
         sketch.strips.retain(|strip| is_shown(&strip.name));
     }
     figure
+}
+
+/// The headings of the columns of `figure` that a fact of the violation names.
+pub(super) fn named_columns(figure: &Figure, relevance: &Relevance<'_>) -> Vec<String> {
+    let columns = figure.nodes.iter().flat_map(|node| &node.sketch.columns);
+    let headings: BTreeSet<&String> = columns.map(|(heading, _)| heading).collect();
+    let is_named = |heading: &&String| {
+        relevance.of_column(heading) == Tie::Named || relevance.names_cell(heading)
+    };
+    headings.into_iter().filter(is_named).cloned().collect()
 }
 
 /// The fields of a state that are empty lists or sets. A default sketch leaves them out.

@@ -77,7 +77,7 @@ impl Origin {
 }
 
 /// Whether an entry has no content, or a term in which no node leads.
-fn is_dummy(entry: &Value) -> bool {
+pub(crate) fn is_dummy(entry: &Value) -> bool {
     if let Some(term) = entry.field("term").or_else(|| entry.field("Term")) {
         return is_dummy(term);
     }

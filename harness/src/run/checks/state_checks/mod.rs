@@ -31,6 +31,8 @@ mod panel;
 mod printed;
 pub(crate) mod scoped;
 
+pub(crate) use decided::is_dummy;
+
 use std::sync::Arc;
 
 use orrery_sim::erased::AnyNode;
