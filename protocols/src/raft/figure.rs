@@ -21,7 +21,7 @@ pub(super) fn sketch(server: &Server) -> Sketch {
     let Server { log, current_term, commit_index, last_applied, .. } = server;
     let mut sketch = Sketch::new()
         .internal_fields(&["written", "forced"])
-        .main_columns(&["term", "voters"])
+        .main_columns(main_columns(server))
         .badge("term", current_term.0)
         .column("term", Tone::Series(current_term.0).on(current_term.0))
         .column("voted for", vote(server))
@@ -56,6 +56,20 @@ pub(super) fn sketch(server: &Server) -> Sketch {
         })
         .curve("committed", Combine::Highest, commit_index.0)
         .curve("leaders", Combine::Sum, server.is_leader())
+}
+
+/// During an election, the votes show how it splits, and the timers show who will stand next.
+fn main_columns(server: &Server) -> &'static [&'static str] {
+    let is_electing = match server.role {
+        Role::Candidate { .. } | Role::PreCandidate { .. } => true,
+        Role::Follower { leader: Some(_) } | Role::Leader(_) => false,
+        Role::Follower { leader: None } => {
+            // At the start, the first election is coming. A server that is absent or has not joined takes no part in it.
+            let is_member = server.settings.is_live && !server.configuration().voters().is_empty();
+            server.voted_for.is_some() || (server.current_term.0 == 0 && is_member)
+        }
+    };
+    if is_electing { &["term", "voted for", "timer", "voters"] } else { &["term", "voters"] }
 }
 
 /// The command in a box. Given logs consist of no-ops, and a row of that word would hide their terms.

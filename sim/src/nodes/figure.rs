@@ -229,6 +229,9 @@ pub struct Sketch {
     /// The fields of its state that the debugger shows only with whole values.
     pub internal_fields: &'static [&'static str],
     /// The headings of the columns that the story view shows in an experiment. If there are none, it shows all.
+    ///
+    /// They may change with the node's state, and a column is shown for all nodes while one of them names it. The story view itself
+    /// fills a column `timer`, with the time until the next timeout of each node that does not lead.
     pub main_columns: &'static [&'static str],
     /// One word for each of the [details](Self::details), which replaces it there.
     pub short_details: BTreeMap<u64, &'static str>,

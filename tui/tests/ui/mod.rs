@@ -17,6 +17,7 @@ mod selection;
 mod shortcuts;
 mod stories;
 mod story_report;
+mod story_room;
 mod story_screen;
 mod story_view;
 mod support;

@@ -1,4 +1,7 @@
 //! The columns of a table, with one short cell for each node. If not all fit, this file decides which stay.
+//!
+//! A column first claims the width of its widest cell, but at most [`MAX_CLAIM`], so that one long value cannot push out all other
+//! columns. The room that is then left goes to the cells that were cut.
 
 use orrery_sim::figure::{Cell, Tone};
 
@@ -6,13 +9,32 @@ use super::NodeFigure;
 use super::grid::{Grid, Span, clipped};
 use super::table::{GAP, NARROW, Table, distinct};
 
-/// The widest cell of a column.
-const MAX_CELL_WIDTH: usize = 40;
+/// The most width that a column gets before all others have theirs.
+const MAX_CLAIM: usize = 40;
 
 /// The heading and the cells of one column.
 struct Column<'a> {
     heading: &'a str,
+    /// The heading and the cells, uncut.
     grid: Grid,
+}
+
+impl Column<'_> {
+    fn cut_to(mut self, width: usize) -> Grid {
+        for span in self.grid.lines.iter_mut().flatten() {
+            span.text = clipped(&span.text, width);
+        }
+        self.grid
+    }
+}
+
+/// The width that the names and the columns may take. The rest belongs to the logs.
+#[derive(Clone, Copy)]
+pub(super) struct Room {
+    /// Up to this width, any column gets room.
+    pub for_any: usize,
+    /// Up to this width, an emphasized column does.
+    pub for_emphasized: usize,
 }
 
 /// The columns of a table in a given width.
@@ -24,37 +46,62 @@ pub(super) struct Fitted<'a> {
 }
 
 impl Table<'_> {
-    /// Fits the names and the columns into `width`. The emphasized columns get their room first, and then the others from the left.
-    pub(super) fn fit_columns(&self, width: usize) -> Fitted<'_> {
+    /// Fits the names and the columns into their room. The emphasized columns come first, and then the others from the left.
+    pub(super) fn fit_columns(&self, room: Room) -> Fitted<'_> {
         let mut band = self.names();
         let mut columns = self.columns();
         // `None` sorts first, so the other columns stay before the last ones.
         let last_columns = self.emphasis.last_columns;
         columns.sort_by_key(|column| last_columns.iter().position(|last| *last == column.heading));
 
-        let needed: usize = columns.iter().map(|column| GAP + column.grid.width()).sum();
-        // On a narrow screen, the columns move together to make room for sides, clocks and timers.
-        let is_tight =
-            self.has_side_column() || (self.emphasis.has_captions && band.width() + needed > width);
-        let gap = if is_tight && self.layout.width < NARROW { 1 } else { GAP };
+        let gap = self.gap(&columns, room.for_any.saturating_sub(band.width()));
+        let mut ranked: Vec<usize> = (0..columns.len()).collect();
+        ranked.sort_by_key(|index| self.rank(columns[*index].heading));
 
-        let mut ranked: Vec<&Column<'_>> = columns.iter().collect();
-        ranked.sort_by_key(|column| self.rank(column.heading));
+        let mut widths: Vec<Option<usize>> = vec![None; columns.len()];
         let mut used = band.width();
         let mut left_out = vec![];
-        for column in ranked {
-            if used + gap + column.grid.width() <= width {
-                used += gap + column.grid.width();
+        for &index in &ranked {
+            let column = &columns[index];
+            let is_emphasized = self.rank(column.heading) < self.emphasis.columns.len();
+            let limit = if is_emphasized { room.for_emphasized } else { room.for_any };
+            // In the story view, no column passes one that has no room. A narrow `commit` that passed a wide `voters` would lose its
+            // place again in a wider terminal, where `voters` fits.
+            let is_blocked = self.emphasis.has_captions && !left_out.is_empty();
+            if !is_blocked && used + gap + self.claim(column) <= limit {
+                used += gap + self.claim(column);
+                widths[index] = Some(self.claim(column));
             } else {
                 left_out.push(column.heading);
             }
         }
-        for column in columns {
-            if !left_out.contains(&column.heading) {
-                band.put_beside(gap, column.grid);
+        let mut spare = room.for_any.saturating_sub(used);
+        for index in ranked {
+            let Some(width) = &mut widths[index] else { continue };
+            let growth = (columns[index].grid.width() - *width).min(spare);
+            *width += growth;
+            spare -= growth;
+        }
+        for (column, width) in columns.into_iter().zip(widths) {
+            if let Some(width) = width {
+                band.put_beside(gap, column.cut_to(width));
             }
         }
         Fitted { band, left_out }
+    }
+
+    /// The width without which a column is left out.
+    fn claim(&self, column: &Column<'_>) -> usize {
+        column.grid.width().min(MAX_CLAIM).min(self.layout.width / 2)
+    }
+
+    /// The space between two columns. They move together in the story view if they need more than `width`, and on a narrow screen to
+    /// make room for the sides of a partition.
+    fn gap(&self, columns: &[Column<'_>], width: usize) -> usize {
+        let needed: usize = columns.iter().map(|column| GAP + self.claim(column)).sum();
+        let is_crammed = self.emphasis.has_captions && needed > width;
+        let makes_room_for_sides = self.has_side_column() && self.layout.width < NARROW;
+        if is_crammed || makes_room_for_sides { 1 } else { GAP }
     }
 
     /// A column with a lower rank gets its room first. All columns that are not emphasized have the same rank.
@@ -99,13 +146,12 @@ impl Table<'_> {
         heading: &'h str,
         cell_of: impl Fn(&NodeFigure) -> Option<Cell>,
     ) -> Column<'h> {
-        let width = MAX_CELL_WIDTH.min(self.layout.width / 2);
         let text_of = |node: &NodeFigure| cell_of(node).map(|cell| cell.text);
         let mut grid = Grid::default();
-        grid.put(0, Span::heading(0, clipped(heading, width)));
+        grid.put(0, Span::heading(0, clipped(heading, usize::MAX)));
         for (node, y) in self.rows.iter().zip(1..) {
             if let Some(cell) = cell_of(node) {
-                grid.put(y, self.placed(Span::of(0, &cell, width), node, heading, text_of));
+                grid.put(y, self.placed(Span::of(0, &cell, usize::MAX), node, heading, text_of));
             }
         }
         Column { heading, grid }

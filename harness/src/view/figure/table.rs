@@ -19,6 +19,7 @@ use std::rc::Rc;
 use orrery_sim::NodeId;
 use orrery_sim::figure::{Cell, Tone};
 
+use super::columns::Room;
 use super::folded::Logs;
 use super::grid::{Grid, Span};
 use super::{Emphasis, Figure, Layout, NodeFigure};
@@ -33,6 +34,8 @@ pub(super) const MAX_BOX_WIDTH: usize = 10;
 const RESERVED: usize = 36;
 /// The same for a strip that can do with less: its details give way, or its logs fold.
 const RESERVED_IF_FLEXIBLE: usize = 24;
+/// The width that folded logs keep against emphasized columns. It has room for `log [..19](2)`.
+const RESERVED_IF_FOLDED: usize = 13;
 /// A table of less than this width is narrow.
 pub(super) const NARROW: usize = 90;
 
@@ -165,7 +168,7 @@ impl Table<'_> {
     fn grid(&self, group_size: usize) -> Grid {
         let width = self.layout.width;
         let wide_parts = self.wide_parts();
-        let fitted = self.fit_columns(width.saturating_sub(self.reserved_width()));
+        let fitted = self.fit_columns(self.room_for_columns());
         let spare = |band: &Grid| width.saturating_sub(band.width() + GAP);
 
         let mut band = fitted.band;
@@ -184,13 +187,22 @@ impl Table<'_> {
         grid
     }
 
-    /// The width that the columns must leave to the first wide part. A short log reserves only what it needs.
-    fn reserved_width(&self) -> usize {
-        let Some(first) = self.wide_parts().first().copied() else { return 0 };
-        let is_log = matches!(first, WidePart::Strip(name) if Logs::of(self, name).is_some());
-        let is_flexible = self.box_legend().is_some() || (self.emphasis.has_captions && is_log);
+    /// The width that the first wide part leaves to the columns. A short log reserves only what it needs.
+    fn room_for_columns(&self) -> Room {
+        let width = self.layout.width;
+        let Some(first) = self.wide_parts().first().copied() else {
+            return Room { for_any: width, for_emphasized: width };
+        };
+        let can_fold = self.emphasis.has_captions
+            && matches!(first, WidePart::Strip(name) if Logs::of(self, name).is_some());
+        let is_flexible = can_fold || self.box_legend().is_some();
         let limit = if is_flexible { RESERVED_IF_FLEXIBLE } else { RESERVED };
-        GAP + self.draw(first, limit.min(self.layout.width / 2)).width()
+        let reserved = self.draw(first, limit.min(width / 2)).width();
+        let least_reserved = if can_fold { reserved.min(RESERVED_IF_FOLDED) } else { reserved };
+        Room {
+            for_any: width.saturating_sub(GAP + reserved),
+            for_emphasized: width.saturating_sub(GAP + least_reserved),
+        }
     }
 
     /// The strips in the order of their first appearance, and then the matrix.

@@ -21,8 +21,10 @@ use crate::ui::state::model::Model;
 
 /// The heading of the column with the error of each clock.
 pub(super) const CLOCK: &str = "clock";
-/// A clock that is off by less than this many nanoseconds counts as right. Offsets are rounded to this unit.
-const MIN_OFFSET: u64 = 1_000_000;
+/// The heading of the column with the time until each node's next timeout. A protocol asks for it among its main columns.
+pub(super) const TIMER: &str = "timer";
+/// Offsets of clocks and timers are rounded to this many nanoseconds. A clock that is off by less counts as right.
+const MILLISECOND: u64 = 1_000_000;
 /// A clock drifts if its rate is off by so many parts in a billion, which is one percent. A lower rate matters only by its offset.
 const MIN_DRIFT: u64 = 10_000_000;
 /// The fewest letters of a stem. A shorter one, such as the `i` of `id`, would begin too many words.
@@ -36,6 +38,7 @@ pub(super) struct Style<'a> {
     shown: Shown,
     /// The words of the violation's facts, in lower case.
     cited: Vec<String>,
+    main_columns: Vec<&'static str>,
     is_brief: bool,
 }
 
@@ -67,7 +70,7 @@ impl<'a> Style<'a> {
         }
         let is_about_past = !facts.is_empty() && has_violated_transaction_ended(model);
         let shown = if is_about_past { Shown::OnlyRoles } else { Shown::Columns };
-        Self { theme, marks_leaders, shown, cited, is_brief }
+        Self { theme, marks_leaders, shown, cited, main_columns: main_columns(figure), is_brief }
     }
 
     /// Leaves out what a class need not read, and makes leaders and crashed nodes stand out.
@@ -96,10 +99,9 @@ impl<'a> Style<'a> {
     /// Keeps the main columns of a node and those that the violation cites, and one word of each box's detail.
     fn abridge(&self, node: &mut NodeFigure) {
         let sketch = &mut node.sketch;
-        let main = sketch.main_columns;
-        if !main.is_empty() {
+        if !sketch.main_columns.is_empty() {
             sketch.columns.retain(|(heading, _)| {
-                main.contains(&heading.as_str()) || is_named(heading, &self.cited)
+                self.main_columns.contains(&heading.as_str()) || is_named(heading, &self.cited)
             });
         }
         // A violation can be about the values in the boxes, so these keep their whole details then.
@@ -111,6 +113,22 @@ impl<'a> Style<'a> {
             }
         }
     }
+}
+
+/// The main columns of the figure, which are those of any node. While one Raft server is a candidate, all show their votes.
+///
+/// A node that is down has no say as long as another is up, because its sketch is from before its crash.
+fn main_columns(figure: &Figure) -> Vec<&'static str> {
+    let is_any_up = figure.nodes.iter().any(|node| !node.is_down);
+    let mut headings = vec![];
+    for node in figure.nodes.iter().filter(|node| !(node.is_down && is_any_up)) {
+        for heading in node.sketch.main_columns {
+            if !headings.contains(heading) {
+                headings.push(*heading);
+            }
+        }
+    }
+    headings
 }
 
 /// Whether the violated unit is a transaction that has ended at several nodes.
@@ -139,13 +157,13 @@ pub(super) fn add_column(figure: &mut Figure, heading: &str, cells: &[Option<Cel
 }
 
 /// What must be visible. For "n2 votes for n3 and stores entry 7", these are the rows of n2 and n3, the column `voted for`, and box 7.
-pub(super) fn emphasis(model: &Model, figure: &Figure, facts: &[Fact]) -> Emphasis {
+pub(super) fn emphasis(model: &Model, figure: &Figure, facts: &[Fact], is_brief: bool) -> Emphasis {
     let text = text_on_screen(model, facts);
     let said: Vec<String> = labels::words_of(&text).map(String::from).collect();
 
     let mut emphasis = Emphasis::default();
     emphasis.has_captions = true;
-    emphasis.last_columns = &[CLOCK];
+    emphasis.last_columns = &[TIMER, CLOCK];
     emphasis.nodes = figure::wanted_nodes(model);
     emphasis.nodes.extend(labels::named_nodes(&text));
     for pair in said.windows(2) {
@@ -159,6 +177,9 @@ pub(super) fn emphasis(model: &Model, figure: &Figure, facts: &[Fact]) -> Emphas
         emphasis.columns.extend(headings.filter(|heading| is_named(heading, &said)).cloned());
     }
     emphasis.columns.push(CLOCK.into());
+    if is_brief {
+        emphasis.columns.extend(main_columns(figure).into_iter().map(String::from));
+    }
     emphasis
 }
 
@@ -177,6 +198,31 @@ fn is_named(heading: &str, said: &[String]) -> bool {
     let first = labels::words_of(heading).next().unwrap_or(heading);
     let stem = first.trim_end_matches(['s', 'd']).trim_end_matches('e');
     said.iter().any(|word| word == first || (stem.len() >= MIN_STEM && word.starts_with(stem)))
+}
+
+/// The time until the next timeout of each node. The list is empty unless the protocol asks for it.
+///
+/// Two candidates with `12ms` and `15ms` will split the next vote. A leader has no cell, because its timer only paces its heartbeats.
+pub(super) fn timers(model: &Model, figure: &Figure) -> Vec<Option<Cell>> {
+    // In free play the user fires the timers, and a lesson needs the width for the columns that it asks about.
+    if model.is_free_play() || model.drawing.is_lesson || !main_columns(figure).contains(&TIMER) {
+        return vec![];
+    }
+    let view = model.session().view();
+    let timer = |node: &NodeView| {
+        if leads(&node.role) {
+            return None;
+        }
+        let due = node.timers.iter().filter_map(|(_, due)| *due).min()?;
+        Some(Cell::from(short_duration(due.since(view.time.min(due)))))
+    };
+    view.nodes.iter().map(timer).collect()
+}
+
+/// A duration in at most five letters, so that its column keeps its width: `7ms`, `283ms`, `1.25s`.
+fn short_duration(duration: Duration) -> String {
+    let millis = duration.as_nanos().div_ceil(MILLISECOND);
+    words::rounded(Duration::from_nanos(millis.saturating_mul(MILLISECOND)))
 }
 
 /// How the clock of each node deviates from true time. The list is empty if all clocks agree.
@@ -198,9 +244,9 @@ fn clock(model: &Model, node: &NodeView, is_roomy: bool) -> Option<Cell> {
     if is_drifting {
         parts.push(orrery_harness::words::clock_rate(rate));
     }
-    if offset.unsigned_abs() >= MIN_OFFSET && (is_roomy || !is_drifting) {
+    if offset.unsigned_abs() >= MILLISECOND && (is_roomy || !is_drifting) {
         let sign = if offset < 0 { '-' } else { '+' };
-        let size = Duration::from_nanos(offset.unsigned_abs() / MIN_OFFSET * MIN_OFFSET);
+        let size = Duration::from_nanos(offset.unsigned_abs() / MILLISECOND * MILLISECOND);
         parts.push(format!("{sign}{:5}", words::rounded(size)));
     }
     if parts.is_empty() { None } else { Some(Tone::Warning.on(parts.join(" "))) }

@@ -14,6 +14,7 @@ pub(in crate::ui) mod labels;
 mod message_list;
 mod picture;
 mod pointing;
+mod room;
 mod routes;
 pub(super) mod safety;
 pub(crate) mod scene;

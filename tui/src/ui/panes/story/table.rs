@@ -5,10 +5,12 @@
 //! there. A *wall* is the line between two sides of a partition.
 
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use orrery_harness::figure::circle::Circle;
 use orrery_harness::figure::{Emphasis, Figure, Grid, Layout, Shape, Span};
 use orrery_sim::NodeId;
+use orrery_sim::figure::Cell;
 
 use super::columns::{self, Style};
 use super::headline::is_opening;
@@ -28,6 +30,7 @@ const MARGIN: usize = 2;
 const SPACED_WALL_PITCH: usize = 4;
 
 /// The nodes at the cursor.
+#[derive(Clone)]
 pub(super) struct Table<'a> {
     pub model: &'a Model,
     pub theme: &'a Theme,
@@ -37,7 +40,7 @@ pub(super) struct Table<'a> {
     /// The figure at the last headline. Cells that differ from it are underlined.
     before: Option<Figure>,
     /// The facts of the violation at the cursor.
-    facts: Vec<Fact>,
+    facts: Rc<[Fact]>,
     emphasis: Emphasis,
 }
 
@@ -61,6 +64,12 @@ fn is_wall(line: &[Span]) -> bool {
     matches!(line, [span] if span.part == Emphasis::WALL)
 }
 
+/// The texts of the names and cells of all rows, without the boxes of strips.
+pub(super) fn cells(grid: &Grid) -> impl Iterator<Item = &str> {
+    let is_cell = |span: &&Span| span.node.is_some() && !matches!(span.shape, Shape::Slot(_));
+    grid.lines.iter().flatten().filter(is_cell).map(|span| span.text.as_str())
+}
+
 /// The number of lines of a grid that are rows of nodes.
 pub(super) fn row_count(grid: &Grid) -> usize {
     grid.lines.iter().filter(|line| node_of(line).is_some()).count()
@@ -73,7 +82,8 @@ pub(super) fn height_of_rows(grid: &Grid) -> usize {
 }
 
 impl<'a> Table<'a> {
-    pub(super) fn new(model: &'a Model, theme: &'a Theme) -> Self {
+    /// The table for a picture of this size.
+    pub(super) fn new(model: &'a Model, theme: &'a Theme, width: usize, height: usize) -> Self {
         let view = model.session().view();
         let facts = safety::facts(model);
         let is_brief = model.follows_report() && model.drawing.pointed.is_empty();
@@ -81,14 +91,40 @@ impl<'a> Table<'a> {
         let before = if is_opening(model) { None } else { model.drawing.before.clone() };
         let mut before = before.map(|before| before.annotated(view));
 
-        let emphasis = columns::emphasis(model, &figure, &facts);
+        let emphasis = columns::emphasis(model, &figure, &facts, is_brief);
         if !is_large(&figure) {
             let style = Style::new(model, theme, &figure, &facts, is_brief);
             for figure in before.iter_mut().chain([&mut figure]) {
                 style.apply(figure);
             }
         }
-        Self { model, theme, is_brief, figure, before, facts, emphasis }
+        let table = Self { model, theme, is_brief, figure, before, facts: facts.into(), emphasis };
+        if is_large(&table.figure) {
+            return table;
+        }
+        let timers = columns::timers(model, &table.figure);
+        table.with_column(columns::TIMER, &timers).with_clocks(width, height)
+    }
+
+    /// Adds the clocks. One that drifts also gets its offset, if the picture is roomy and no other column has to go for it.
+    fn with_clocks(self, width: usize, height: usize) -> Self {
+        let short_cells = columns::clocks(self.model, false);
+        let long_cells = columns::clocks(self.model, true);
+        if width < ROOMY || long_cells == short_cells {
+            return self.with_column(columns::CLOCK, &short_cells);
+        }
+        let short = self.clone().with_column(columns::CLOCK, &short_cells);
+        let long = self.with_column(columns::CLOCK, &long_cells);
+        let cell_count = |table: &Self| cells(&table.grid(width, height)).count();
+        if cell_count(&long) >= cell_count(&short) { long } else { short }
+    }
+
+    /// Adds a column that depends on the time. Both figures get the same cells, because the passing of time is no change to mark.
+    fn with_column(mut self, heading: &str, cells: &[Option<Cell>]) -> Self {
+        for figure in self.before.iter_mut().chain([&mut self.figure]) {
+            columns::add_column(figure, heading, cells);
+        }
+        self
     }
 
     /// Whether a node has a row of boxes, such as a log.
@@ -110,23 +146,15 @@ impl<'a> Table<'a> {
     /// The layout of the table in this room, with its margin.
     pub(super) fn grid(&self, width: usize, height: usize) -> Grid {
         let model = self.model;
-        let mut figure = self.figure.clone();
-        let mut before = self.before.clone();
-        if !is_large(&figure) {
-            let cells = columns::clocks(model, width >= ROOMY);
-            // Both figures get the same cells, because the passing of time is no change to mark.
-            for figure in before.iter_mut().chain([&mut figure]) {
-                columns::add_column(figure, columns::CLOCK, &cells);
-            }
-        }
-        let has_chart = (is_large(&figure) && figure.is_crowd()) || model.drawing.curve.is_some();
+        let figure = &self.figure;
+        let has_chart = (is_large(figure) && figure.is_crowd()) || model.drawing.curve.is_some();
         let layout = Layout {
             width: width.saturating_sub(self.margin()),
             height,
             is_ascii: self.theme.is_ascii(),
-            against: before.as_ref(),
+            against: self.before.as_ref(),
             focus: Some(model.selected),
-            chart: if has_chart { model.chart(&figure) } else { None },
+            chart: if has_chart { model.chart(figure) } else { None },
         };
         let mut grid = figure.emphasized(&layout, &self.emphasis);
         grid.lines.truncate(height);
