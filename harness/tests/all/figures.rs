@@ -211,5 +211,5 @@ fn the_report_of_a_large_run_makes_few_sketches_and_has_the_true_last_value() {
     let figure = narrative.unwrap().figure(76).join("\n");
     assert!(figure.contains("1200 ticking") && figure.contains("ticks: 72000"), "{figure}");
     let sketches = SKETCHES.load(Relaxed);
-    assert!(3 * sketches < report.events, "{sketches} sketches in {} events", report.events);
+    assert!(2 * sketches < report.events, "{sketches} sketches in {} events", report.events);
 }

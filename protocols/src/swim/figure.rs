@@ -1,7 +1,5 @@
 //! The figure of SWIM: whom each member probes, and what it believes about the others.
 
-use std::collections::BTreeSet;
-
 use orrery_sim::NodeId;
 use orrery_sim::figure::{Cell, Combine, Sketch, Tone};
 
@@ -23,7 +21,9 @@ pub(super) fn sketch(member: &Member) -> Sketch {
         helpers => Tone::Warning.on(format!("{} via {helpers}", probe.target)),
     });
     let accused = member.suspects().chain(member.faulty.iter().copied()).take(ROW);
-    let about: BTreeSet<NodeId> = NodeId::all(member.members).take(ROW).chain(accused).collect();
+    let mut about: Vec<NodeId> = NodeId::all(member.members).take(ROW).chain(accused).collect();
+    about.sort_unstable();
+    about.dedup();
     Sketch::new()
         .dot(state)
         .column("probes now", Cell::or_dash(probe))
@@ -34,11 +34,12 @@ pub(super) fn sketch(member: &Member) -> Sketch {
 
 /// The words are short, so that eight members fit on the smallest screen.
 fn belief(opinion: Opinion) -> Cell {
-    match opinion.status {
-        Status::Alive => Tone::Faint.on(numbered("ok", opinion)),
-        Status::Suspect => Tone::Warning.on(numbered("susp", opinion)),
-        Status::Faulty => Tone::Bad.on(numbered("dead", opinion)),
-    }
+    let (tone, word) = match opinion.status {
+        Status::Alive => (Tone::Faint, "ok"),
+        Status::Suspect => (Tone::Warning, "susp"),
+        Status::Faulty => (Tone::Bad, "dead"),
+    };
+    Cell { tone, text: numbered(word, opinion) }
 }
 
 /// The word, and the incarnation unless it is the first.

@@ -1,11 +1,11 @@
 //! Samples the curves of a run while the run is made.
 //!
-//! A sample sketches every node, and one sketch costs about as much as one event. So the number of nodes decides how many events lie
-//! between two samples.
+//! A sample sketches every node, and one sketch costs about as much as one event. A viewer gets *fine* curves, with hundreds of
+//! samples. The report of a large run gets *coarse* ones, with about one sample for each character of its chart.
 
 use orrery_sim::erased::AnyNode;
 use orrery_sim::figure::{Combine, Sketch};
-use orrery_sim::{Node, World};
+use orrery_sim::{Node, SimTime, World};
 
 use super::curves::{Curve, Point, Tally};
 
@@ -17,8 +17,10 @@ const MAX_CURVES: usize = 24;
 const MAX_SKETCHES_PER_EVENT: u32 = 8;
 /// Up to this many nodes, a report has fine curves too. They then cost less than a person notices.
 const MAX_NODES_FOR_FINE_REPORT: u32 = 1_000;
-/// Coarse curves cost one sketch for so many events, once the run is under way.
-const EVENTS_PER_SKETCH: u64 = 5;
+/// The planned time of a run has so many parts, and coarse curves have a sample in each.
+const COARSE_PARTS: u64 = 20;
+/// Further coarse samples cost at most one sketch for so many events.
+const EVENTS_PER_FURTHER_SKETCH: u64 = 10;
 
 /// A curve that every run has.
 struct EngineCurve {
@@ -53,20 +55,40 @@ pub(crate) struct Sampler {
 #[derive(Clone, Copy, Debug)]
 enum Pace {
     /// After each multiple of `stride`, which doubles as the run grows. The memory does not depend on the length of the run.
-    Fine { stride: u64 },
-    /// After the event `next`, and then after [`coarse_gap`] more.
-    Coarse { next: u64 },
+    Fine {
+        stride: u64,
+    },
+    Coarse(Coarse),
 }
 
-/// The number of events from a coarse sample after `event` to the next one.
+/// The next coarse sample is due at a time or after an event, whichever comes first.
 ///
-/// The early samples are closer, because a curve often settles early, and its chart then shows only that part. A world of 10,000 nodes
-/// is sampled after 10,000 events, after 20,000, 30,000, 45,000, 67,500 and 101,250, and from then on after every 50,000.
-fn coarse_gap(event: u64, nodes: u32) -> u64 {
-    let nodes = u64::from(nodes);
-    let gap = (event / 2).clamp(nodes, EVENTS_PER_SKETCH * nodes);
-    // A very long run needs no more samples than a fine curve has.
-    gap.max(event / MAX_SAMPLES)
+/// For example, a run of 10,000 nodes that is planned for 20 s is sampled once in each second. A run that is planned for an hour may
+/// reach its goal within a minute, so it is also sampled whenever 100,000 events have passed without a sample.
+#[derive(Clone, Copy, Debug)]
+struct Coarse {
+    /// The length of one part of the planned time, in nanoseconds.
+    part: u64,
+    due_nanos: u64,
+    due_event: u64,
+}
+
+impl Coarse {
+    fn is_due(self, world: &World<AnyNode>) -> bool {
+        world.now().as_nanos() >= self.due_nanos || world.events() >= self.due_event
+    }
+
+    /// The pace after a sample of `world`.
+    fn after_sample(self, world: &World<AnyNode>) -> Self {
+        let parts_passed = world.now().as_nanos() / self.part;
+        let gap = EVENTS_PER_FURTHER_SKETCH * u64::from(world.node_count());
+        Self {
+            part: self.part,
+            due_nanos: parts_passed.saturating_add(1).saturating_mul(self.part),
+            // A very long run needs no more samples than a fine curve has.
+            due_event: world.events() + gap.max(world.events() / MAX_SAMPLES),
+        }
+    }
 }
 
 impl Sampler {
@@ -78,10 +100,12 @@ impl Sampler {
     }
 
     /// Curves for the chart of a report, which is about 20 characters wide. In a large world, fine ones would cost several times the run.
-    pub(crate) fn for_report(nodes: u32) -> Self {
+    pub(crate) fn for_report(nodes: u32, planned_end: SimTime) -> Self {
         let mut sampler = Self::new(nodes);
         if nodes > MAX_NODES_FOR_FINE_REPORT {
-            sampler.pace = Pace::Coarse { next: nodes.into() };
+            let part = (planned_end.as_nanos() / COARSE_PARTS).max(1);
+            // The first sample is taken when all nodes have started.
+            sampler.pace = Pace::Coarse(Coarse { part, due_nanos: part, due_event: nodes.into() });
         }
         sampler
     }
@@ -97,11 +121,11 @@ impl Sampler {
                     self.retain(|sampled| sampled.is_multiple_of(2 * stride));
                 }
             }
-            Pace::Coarse { next } if event >= next => {
+            Pace::Coarse(coarse) if coarse.is_due(world) => {
                 self.sample(world);
-                self.pace = Pace::Coarse { next: event + coarse_gap(event, world.node_count()) };
+                self.pace = Pace::Coarse(coarse.after_sample(world));
             }
-            Pace::Fine { .. } | Pace::Coarse { .. } => {}
+            Pace::Fine { .. } | Pace::Coarse(_) => {}
         }
     }
 

@@ -210,7 +210,7 @@ impl Narrative {
         let prefers_units = leaves_script && log.has_own_units();
         let has_notes = !spec.narration.is_empty() && !prefers_units;
         let describer = has_notes.then(|| Describer::of_notes(&runner));
-        let sampler = has_curves.then(|| Sampler::for_report(spec.nodes));
+        let sampler = has_curves.then(|| Sampler::for_report(spec.nodes, spec.stop_at));
         if has_notes {
             runner.trace();
         } else {
