@@ -25,6 +25,8 @@ pub(super) const CLOCK: &str = "clock";
 pub(super) const TIMER: &str = "timer";
 /// Offsets of clocks and timers are rounded to this many nanoseconds. A clock that is off by less counts as right.
 const MILLISECOND: u64 = 1_000_000;
+/// A script that fires the timeouts itself sets longer timers than this. Their times would say nothing.
+const MAX_TIMER: Duration = Duration::from_secs(60);
 /// A clock drifts if its rate is off by so many parts in a billion, which is one percent. A lower rate matters only by its offset.
 const MIN_DRIFT: u64 = 10_000_000;
 /// The fewest letters of a stem. A shorter one, such as the `i` of `id`, would begin too many words.
@@ -214,7 +216,8 @@ pub(super) fn timers(model: &Model, figure: &Figure) -> Vec<Option<Cell>> {
             return None;
         }
         let due = node.timers.iter().filter_map(|(_, due)| *due).min()?;
-        Some(Cell::from(short_duration(due.since(view.time.min(due)))))
+        let left = due.since(view.time.min(due));
+        if left > MAX_TIMER { None } else { Some(Cell::from(short_duration(left))) }
     };
     view.nodes.iter().map(timer).collect()
 }
