@@ -48,7 +48,8 @@ fn the_fault_is_the_third_headline_and_the_last_screen_has_the_answers() {
     line_with(&shown, &["why", "AppendEntries from n5 was lost in the partition"]);
     line_with(&shown, &["now", "n5 is cut off"]);
     line_with(&shown, &[" n5 ", "★ LEADER", "✗ RequestVote from", "lost"]);
-    assert!(!shown.contains("voted for") && !shown.contains("Safe?"), "{shown}");
+    line_with(&shown, &["role", "term", "voted for", "timer"]);
+    assert!(!shown.contains("commit ") && !shown.contains("Safe?"), "{shown}");
     keys(model, "G");
     assert_shows(model, &["Safe?       Yes.", "Decided?    Yes.", "Served?     With gaps."]);
 }

@@ -93,7 +93,12 @@ fn a_run_without_a_script_shows_its_partition_its_losses_and_its_clocks() {
     let shown = screen(model, SIZE);
     let wall = line_with(&shown, &["╳ partition ╳"]);
     assert!(line_with(&shown, &[" n3  "]) < wall, "{shown}");
-    assert_eq!(line_with(&shown, &[" n2  ", "stopped", "✗ RequestVote from", "lost"]), wall + 1);
+    assert_eq!(line_with(&shown, &[" n2  ", "stopped"]), wall + 1);
+    line_with(&shown, &["RequestVote", "n2 ✗ lost"]);
+
+    // A wider terminal has room for the messages beside the table.
+    let shown = screen(model, (100, 24));
+    line_with(&shown, &[" n2  ", "stopped", "✗ RequestVote from", "lost"]);
     line_with(&shown, &["★ elected"]);
 }
 
