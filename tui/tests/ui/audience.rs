@@ -7,6 +7,7 @@ use orrery::ui::Saved;
 use orrery::ui::action::Action;
 use orrery::ui::app::App as _;
 use orrery::ui::model::Model;
+use orrery::ui::theme::{Theme, ThemeName, Tone};
 use orrery::ui::update::{Command, TICK_MILLIS};
 
 use super::free_play::assert_shows;
@@ -218,4 +219,30 @@ fn both_views_have_the_same_title_and_verdict() {
         );
         assert!(first_line(model, 80).contains(verdict));
     }
+}
+
+/// The colour of the first `sign` in the first line of the screen that has `text`.
+fn colour_of(model: &mut Model, text: &str, sign: &str) -> Option<ratatui::style::Color> {
+    let size = (100, 40);
+    let y = super::story_screen::line_with(&screen(model, size), &[text, sign]);
+    let buffer = draw(model, size);
+    let mut cells = (0..size.0).map(|x| &buffer[(x, u16::try_from(y).unwrap())]);
+    cells.find(|cell| cell.symbol() == sign).map(|cell| cell.fg)
+}
+
+#[test]
+fn a_refusal_and_an_answer_have_their_colours_in_both_views() {
+    let model = &mut opened("2pc", &["votes_no=['n3']", "stop_at=200ms"], &[]);
+    model.choose_first_view(None);
+    make_all(model);
+    let is_abort = |event: &u64| model.row(*event).unwrap().title.contains("Abort");
+    let abort = (1..=model.last()).find(is_abort).unwrap();
+    model.go(abort);
+    let colour = |tone| Theme::new(ThemeName::Dark, false).style(tone).fg;
+    assert_eq!(colour_of(model, " n3 ", "○"), colour(Tone::Bad));
+    assert_eq!(colour_of(model, " n2 ", "✓"), colour(Tone::Good));
+    keys(model, "P");
+    assert_eq!(colour_of(model, "Vote no", "◉"), colour(Tone::Bad));
+    assert_eq!(colour_of(model, "Vote yes", "◉"), colour(Tone::Good));
+    assert_eq!(colour_of(model, "Prepare", "◉"), colour(Tone::Message));
 }

@@ -106,6 +106,8 @@ pub struct Strip<'a> {
     lanes: &'a Lanes,
     theme: &'a Theme,
     cells: Vec<(Tone, &'static str)>,
+    /// The colour of the message that arrives in this line.
+    pub(super) message_tone: Tone,
 }
 
 impl<'a> Strip<'a> {
@@ -124,7 +126,7 @@ impl<'a> Strip<'a> {
                 *cell = (Tone::Frame, sign);
             }
         }
-        Self { lanes, theme, cells }
+        Self { lanes, theme, cells, message_tone: Tone::Message }
     }
 
     /// The cells, left to right.
@@ -139,8 +141,8 @@ impl<'a> Strip<'a> {
             let signs = &self.theme.signs;
             let way = match *fate {
                 Arrival::CutOff => (Tone::Lost, signs.wire_lost),
-                _ if self.lanes.has(message.from) => (Tone::Message, signs.wire),
-                _ => (Tone::Message, signs.wire_hidden),
+                _ if self.lanes.has(message.from) => (self.message_tone, signs.wire),
+                _ => (self.message_tone, signs.wire_hidden),
             };
             let from = if self.lanes.has(message.from) { Some(message.from) } else { origin };
             if let Some(from) = from {
@@ -193,7 +195,7 @@ impl<'a> Strip<'a> {
             ) => (Tone::Lost, signs.lost),
             (RowKind::Panic, _) => (Tone::Fault, signs.crash),
             (_, Some(role)) if words::leads(role) => (Tone::Role, signs.star),
-            (RowKind::Arrive { .. }, _) => (Tone::Message, signs.arrived),
+            (RowKind::Arrive { .. }, _) => (self.message_tone, signs.arrived),
             (RowKind::Ask { .. } | RowKind::GiveUp { .. }, _) => (Tone::Client, signs.client),
             (RowKind::Fault { .. }, _) => (Tone::Fault, signs.local),
             (RowKind::Start | RowKind::Timer | RowKind::Synced, _) => (Tone::Plain, signs.local),
@@ -234,7 +236,7 @@ impl<'a> Strip<'a> {
             self.put(column, tone, if is_lane { signs.crossing } else { wire });
         }
         let is_right = start < end;
-        if tone != Tone::Lost {
+        if wire != signs.wire_lost {
             let (before, head) =
                 if is_right { (end - 1, signs.head_right) } else { (end + 1, signs.head_left) };
             self.put(before, tone, head);

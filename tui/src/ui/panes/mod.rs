@@ -11,6 +11,7 @@ pub mod help;
 pub mod history;
 pub mod lanes;
 pub mod menu;
+mod message_tone;
 pub mod network;
 pub mod nodes;
 pub mod pending;

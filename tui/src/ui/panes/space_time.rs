@@ -237,6 +237,9 @@ fn draw_line(
             lost_line(&row)
         }
         Some(row) => {
+            if let Some(tone) = super::message_tone::of_arrival(model, &row) {
+                strip.message_tone = tone;
+            }
             strip.draw_row(&row, origin(model, &row));
             if let Some((sign, tone)) = words::mark(&Mark::of(&row), theme) {
                 pen.put(1, y, tone, sign);

@@ -7,7 +7,7 @@ use orrery_sim::text::in_seconds;
 use orrery_sim::{NodeId, SimTime};
 
 use super::scene::{Arrow, Meaning, MilestoneKind, Scene};
-use crate::ui::panes::words;
+use crate::ui::panes::{message_tone, words};
 use crate::ui::render::text::{Line, clip};
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
@@ -74,18 +74,15 @@ impl Sign {
 /// The sign for what has become of a message. Only an answer that has arrived, and that does not say no, is green.
 pub(super) const fn arrow_sign(arrow: &Arrow, theme: &Theme) -> Sign {
     let signs = &theme.signs;
-    match (arrow.fate, arrow.meaning) {
-        (Fate::Handled, Meaning::Refusal) => {
-            Sign { text: if theme.is_ascii() { "N" } else { "○" }, tone: Tone::Bad }
-        }
-        (Fate::Handled, Meaning::Answer) => Sign { text: signs.good, tone: Tone::Good },
-        (Fate::Handled, Meaning::Request) => Sign { text: signs.good, tone: Tone::Plain },
-        (Fate::InFlight, _) => Sign { text: signs.ellipsis, tone: Tone::Plain },
-        (Fate::Held | Fate::InInbox, _) => Sign { text: signs.paused, tone: Tone::Fault },
-        (Fate::Lost | Fate::NoLink | Fate::CutOff | Fate::ReceiverDown, _) => {
-            Sign { text: signs.lost, tone: Tone::Fault }
-        }
-    }
+    let text = match (arrow.fate, arrow.meaning) {
+        (Fate::Handled, Meaning::Refusal) if theme.is_ascii() => "N",
+        (Fate::Handled, Meaning::Refusal) => "○",
+        (Fate::Handled, _) => signs.good,
+        (Fate::InFlight, _) => signs.ellipsis,
+        (Fate::Held | Fate::InInbox, _) => signs.paused,
+        (Fate::Lost | Fate::NoLink | Fate::CutOff | Fate::ReceiverDown, _) => signs.lost,
+    };
+    Sign { text, tone: message_tone::of(arrow.fate, arrow.meaning) }
 }
 
 pub(super) const fn milestone_sign(kind: MilestoneKind, theme: &Theme) -> Sign {

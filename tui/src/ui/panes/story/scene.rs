@@ -107,17 +107,24 @@ impl Milestone {
     }
 }
 
+impl Meaning {
+    /// The meaning of a message whose topic has these fields.
+    pub(in crate::ui) const fn new(is_answer: bool, refusal: Option<&str>) -> Self {
+        if refusal.is_some() {
+            Self::Refusal
+        } else if is_answer {
+            Self::Answer
+        } else {
+            Self::Request
+        }
+    }
+}
+
 impl Arrow {
     fn new(message: &Message, cursor: u64, deciding_events: &[u64]) -> Self {
         let logged = message.logged.clone();
         let fate = logged.fate_at(cursor).unwrap_or(Fate::InFlight);
-        let meaning = if message.refusal.is_some() {
-            Meaning::Refusal
-        } else if message.is_answer {
-            Meaning::Answer
-        } else {
-            Meaning::Request
-        };
+        let meaning = Meaning::new(message.is_answer, message.refusal);
         let has_ended = logged.ended <= cursor;
         let label = if has_ended { message.label.clone() } else { logged.kind.into() };
         let is_deciding = fate == Fate::Handled && deciding_events.contains(&logged.ended);
