@@ -239,8 +239,8 @@ fn a_refusal_and_an_answer_have_their_colours_in_both_views() {
     let abort = (1..=model.last()).find(is_abort).unwrap();
     model.go(abort);
     let colour = |tone| Theme::new(ThemeName::Dark, false).style(tone).fg;
-    assert_eq!(colour_of(model, " n3 ", "○"), colour(Tone::Bad));
-    assert_eq!(colour_of(model, " n2 ", "✓"), colour(Tone::Good));
+    assert_eq!(colour_of(model, "Vote no", "○"), colour(Tone::Bad));
+    assert_eq!(colour_of(model, "Vote yes", "✓"), colour(Tone::Good));
     keys(model, "P");
     assert_eq!(colour_of(model, "Vote no", "◉"), colour(Tone::Bad));
     assert_eq!(colour_of(model, "Vote yes", "◉"), colour(Tone::Good));

@@ -35,6 +35,33 @@ fn read_until(model: &mut Model, text: &str) -> usize {
     panic!("no headline has `{text}`:\n{}", screen(model, SIZE));
 }
 
+/// The headlines that Enter shows, up to the end of the run.
+fn all_headlines(model: &mut Model) -> Vec<String> {
+    let mut headlines = vec![];
+    while model.cursor() < model.last() {
+        keys(model, "<Enter>");
+        headlines.extend(model.sentences_at(model.cursor()).into_iter().map(|line| line.text));
+    }
+    headlines
+}
+
+#[test]
+fn enter_walks_through_the_first_transaction_that_the_users_fault_has_hurt() {
+    for (name, fault, step) in [
+        ("2pc", "votes_no=['n3']", "n3 votes no on tx1"),
+        ("2pc", "votes_no=['n2']", "n2 votes no on tx1"),
+        ("3pc", "votes_no=['n3']", "n3 votes no on tx1"),
+        ("2pc", "faults.crash=n3@140ms", "aborts tx1"),
+    ] {
+        let headlines = all_headlines(&mut experiment(name, &[fault, "stop_at=2s"]));
+        assert!(headlines.iter().any(|text| text.contains(step)), "{fault}: {headlines:#?}");
+    }
+    // Without a fault, a bank refuses some transfers too, but the story is that of a commit.
+    let headlines = all_headlines(&mut experiment("2pc", &["stop_at=2s"]));
+    assert!(headlines.iter().any(|text| text.ends_with("are aborted")), "{headlines:#?}");
+    assert!(!headlines.iter().any(|text| text.contains("votes no on")), "{headlines:#?}");
+}
+
 fn millis(model: &Model) -> u64 {
     model.session().view().time.as_nanos() / 1_000_000
 }

@@ -2,6 +2,8 @@
 //!
 //! A *period* is the part of a run from one fault to the next. The end of a fault, such as a restart, begins a period too.
 
+use std::collections::BTreeSet;
+
 use orrery_sim::units::Purpose;
 
 use super::Run;
@@ -15,7 +17,30 @@ const MAX_FAULTS: usize = 80;
 impl Run<'_> {
     /// For each fault in turn, the first unit that it has hurt, as an index into `units`. Each can be described step by step.
     pub(crate) fn hurt_units(&self, units: &[&Unit<'_>]) -> Vec<usize> {
-        self.first_affected(units, |fault| !fault.is_end())
+        let mut hurt = self.first_affected(units, |fault| !fault.is_end());
+        if let Some(vetoed) = self.first_vetoed(units)
+            && !hurt.contains(&vetoed)
+        {
+            hurt.push(vetoed);
+        }
+        hurt
+    }
+
+    /// The first transaction that is refused by a node which takes part in no success.
+    ///
+    /// With `--vote-no n3`, no event is a fault, but each transaction that involves n3 is aborted. A bank that refuses one
+    /// overdraft and commits other transfers is working as usual.
+    fn first_vetoed(&self, units: &[&Unit<'_>]) -> Option<usize> {
+        let mut cooperating = BTreeSet::new();
+        for unit in units.iter().filter(|unit| unit.is_success()) {
+            cooperating.extend(unit.marks.iter().map(|mark| mark.node));
+        }
+        units.iter().position(|unit| {
+            let mut refusals = unit.marks.iter().filter(|mark| mark.taken.step.is_refusal);
+            unit.is_for(Purpose::Transaction)
+                && refusals.any(|refusal| !cooperating.contains(&refusal.node))
+                && self.has_steps(unit)
+        })
     }
 
     /// The same for the ends of faults: a paused member resumes, and suspects the others.
