@@ -31,6 +31,8 @@ pub(crate) struct Blame {
     pub(super) best_support: Option<usize>,
     /// Whether any answer, yes or no, has come in time.
     pub(super) was_answered: bool,
+    /// Whether the unit is a ballot that its proposer has given up for a higher one, and not because it has learned the value.
+    pub(super) is_overtaken: bool,
 }
 
 impl Blame {
@@ -175,6 +177,8 @@ impl Run<'_> {
         let mut blame = Blame::of(blamed);
         blame.timeouts = waits.iter().filter_map(|wait| self.timeout_of(wait)).collect();
         blame.was_answered = was_answered;
+        blame.is_overtaken =
+            unit.is_for(Purpose::Value) && unit.marks.iter().any(|mark| mark.taken.step.ends_wait);
         // A proposer need not be an acceptor, so its own support cannot be counted.
         if unit.is_attempt() && !unit.is_for(Purpose::Value) && !supports.contains(&None) {
             blame.best_support = supports.into_iter().flatten().max();

@@ -92,8 +92,21 @@ fn by_statuses<'b>(blames: &[&'b Blame], count: usize) -> Vec<Cause<'b>> {
         let statuses = distinct(blame.statuses.iter().take(count).copied());
         groups.entry(statuses).or_default().push(blame);
     }
-    let cause = |(statuses, blames)| Cause { statuses, blames };
-    let mut causes: Vec<Cause<'b>> = groups.into_iter().map(cause).collect();
+    let mut causes = vec![];
+    for (statuses, blames) in groups {
+        // The ballots of a duel are counted apart from those that have given way to its winner.
+        let (overtaken, others): (Vec<&Blame>, Vec<&Blame>) =
+            blames.iter().partition(|blame| blame.is_overtaken);
+        let duel = Cause { statuses: statuses.clone(), blames: overtaken };
+        if !duel.is_duel() {
+            causes.push(Cause { statuses, blames });
+            continue;
+        }
+        causes.push(duel);
+        if !others.is_empty() {
+            causes.push(Cause { statuses, blames: others });
+        }
+    }
     causes.sort_by_key(|cause| Reverse(cause.blames.len()));
     causes
 }
@@ -112,7 +125,7 @@ impl Cause<'_> {
             ReplyStatus::Silent => of_peers("did not answer"),
             ReplyStatus::Crashed => of_peers("crashed"),
             ReplyStatus::Refused(reason) => of_peers(reason),
-            ReplyStatus::Rival if self.is_duel(unit) => {
+            ReplyStatus::Rival if self.is_duel() => {
                 String::from("the proposers duel, and overtake one another")
             }
             ReplyStatus::Rival if unit.is_for(Purpose::Log) => of_peers("[was|were] deposed"),
@@ -123,10 +136,13 @@ impl Cause<'_> {
         }
     }
 
-    /// Whether several proposers have given way again and again.
-    fn is_duel(&self, unit: &Unit<'_>) -> bool {
+    /// Whether several proposers have overtaken each other again and again.
+    fn is_duel(&self) -> bool {
         let proposers = distinct(self.replies(ReplyStatus::Rival).map(|reply| reply.peer));
-        unit.is_for(Purpose::Value) && self.blames.len() >= MIN_DUEL && proposers.len() > 1
+        self.statuses.contains(&ReplyStatus::Rival)
+            && self.blames.iter().all(|blame| blame.is_overtaken)
+            && self.blames.len() >= MIN_DUEL
+            && proposers.len() > 1
     }
 
     fn replies(&self, status: ReplyStatus) -> impl Iterator<Item = &Reply> {

@@ -84,10 +84,13 @@ pub(super) fn sink_folds(lines: &mut Vec<Line>, is_fold: impl Fn(&Line) -> bool)
     sinking.reverse();
     sinking.sort_by_key(|(until, _)| *until);
     for (until, fold) in sinking {
-        let has_begun = |line: &Line| {
-            line.event != END_OF_RUN && line.times.is_some_and(|[from, _]| from <= until)
+        // Another fold is earlier if it ends earlier, and any other line if it begins earlier.
+        let is_earlier = |line: &Line| {
+            let Some([begins, ends]) = line.times else { return false };
+            let time = if is_fold(line) { ends } else { begins };
+            line.event != END_OF_RUN && time <= until
         };
-        let index = lines.iter().rposition(has_begun).map_or(0, |last| last + 1);
+        let index = lines.iter().rposition(is_earlier).map_or(0, |last| last + 1);
         lines.insert(index, fold);
     }
 }

@@ -75,6 +75,13 @@ fn a_duel_after_a_decision_is_told_below_the_repair() {
 }
 
 #[test]
+fn a_ballot_that_gives_way_to_the_winner_is_no_part_of_a_duel() {
+    let story =
+        checked_story("paxos", 899, &["nodes=3", "faults.wipe=n2@0ms", "loss=30%@7ms..496ms"]);
+    assert_in_order(&story, &["in 20, the proposers duel", "in 11,", "gave way to a rival"]);
+}
+
+#[test]
 fn only_candidates_that_refuse_each_other_split_the_vote() {
     let options = ["duration=2s", "latency=20ms", "election_timeout=150ms..151ms"];
     assert_in_order(&checked_story("raft", 1, &options), &["without a winner", "split vote"]);

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::english::{Nodes, fits};
-use super::events::Run;
+use super::events::{Fate, Run};
 use super::folds::{Fold, has_ended_by, is_name};
 use super::steps::{self, Claim};
 use super::units::Unit;
@@ -81,7 +81,9 @@ pub(super) fn check(run: &Run, units: &[Unit], rows: &[(bool, String)]) -> Check
             .map_err(|error| format!("{row}\n  {error}"))?;
     }
     // The answers count routine, so it may give way to the steps of a unit that a fault has hurt.
-    let has_hurt_unit = !run.faults.is_empty() && told.iter().any(|told| !told.steps.is_empty());
+    let has_fault =
+        !run.faults.is_empty() || run.messages.iter().any(|message| message.fate == Fate::Lost);
+    let has_hurt_unit = has_fault && told.iter().any(|told| !told.steps.is_empty());
     ensure!(untold.is_empty(), "no line tells the {}", untold[0].what);
     for (unit, told) in units.iter().zip(told) {
         let has_outcome =
