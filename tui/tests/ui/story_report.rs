@@ -143,6 +143,20 @@ fn a_violation_shows_its_own_transaction_with_the_lost_messages() {
 }
 
 #[test]
+fn a_failure_of_liveness_is_called_neither_unsafe_nor_only_safe() {
+    let model = &mut experiment("central-lock", &["faults.crash=n1@2s"]);
+    keys(model, "G");
+    let shown = screen(model, SIZE);
+    line_with(&shown, &["Live?", "NO. Violated: Every Request Granted"]);
+    assert!(!shown.contains("Safe"), "{shown}");
+    keys(model, "P");
+    assert_shows(model, &["Violated: Every Request Granted"]);
+    assert_eq!(model.standing().reason().rsplit_once(". ").unwrap().1, "n1 is down.");
+    keys(model, "gstart<Enter>");
+    line_with(&screen(model, LARGE), &["ends ~ Safe, but not live"]);
+}
+
+#[test]
 fn a_slow_message_is_under_way_and_a_crashed_sender_has_no_lane() {
     let model = &mut experiment("2pc", &["faults.crash=coordinator@voted", "stop_at=2s"]);
     read_until(model, "crashes");

@@ -139,11 +139,14 @@ impl Stall {
     /// a node that is down beside a working majority explains nothing.
     pub(crate) fn at_end(report: &Report, runner: &Runner) -> Option<Self> {
         let mut stall = Self::of_report(report, runner.properties())?;
-        if stall.violates_liveness() {
-            stall.is_checked &= runner.checklist().is_complete();
-        }
         let view = snapshot::view(runner.world());
         let faults = lasting_faults(&view);
+        // The rule itself shows the lack of progress, so no missing core or waiting client needs to.
+        if stall.violates_liveness() {
+            stall.is_checked &= runner.checklist().is_complete();
+            stall.obstacles.extend(faults);
+            return Some(stall);
+        }
         // If nodes have groups, such as brokers and consumers, nothing says which of them a goal needs.
         let is_core_defined = runner.world().groups().is_empty();
         let cause = if is_core_defined && !faults.is_empty() && !has_core(runner, &view) {
@@ -172,16 +175,16 @@ impl Stall {
     /// Whether the stall shows a lack of progress. A missed goal alone does not: a goal such as "n3 becomes the leader" only pins the
     /// story of a scenario.
     pub(crate) const fn lacks_progress(&self) -> bool {
-        matches!(
-            self.obstacles.as_slice().last(),
-            Some(
-                Obstacle::TooFew(_)
-                    | Obstacle::Waiting(..)
-                    | Obstacle::GaveUp(_)
-                    | Obstacle::Blocked(_)
-                    | Obstacle::NotLive(_)
+        self.violates_liveness()
+            || matches!(
+                self.obstacles.as_slice().last(),
+                Some(
+                    Obstacle::TooFew(_)
+                        | Obstacle::Waiting(..)
+                        | Obstacle::GaveUp(_)
+                        | Obstacle::Blocked(_)
+                )
             )
-        )
     }
 
     /// The stall in a few words. It claims safety only if that was checked.
