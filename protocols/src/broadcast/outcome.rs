@@ -109,7 +109,7 @@ impl Deliveries {
                 partly_delivered,
                 "[broadcast is|broadcasts are] delivered by some processes",
             );
-            let lacking = Vec::from_iter(lacking);
+            let lacking: Vec<NodeId> = lacking.into_iter().collect();
             results.add(format!(
                 "{broadcasts}, but {}",
                 of_nodes(&lacking, "[misses|each miss] at least one")

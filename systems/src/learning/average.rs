@@ -293,7 +293,7 @@ impl Registration for FederatedAveraging {
             results.add(match world.node(SERVER) {
                 Some(server) => format!(
                     "training is not finished after {}",
-                    counted(server.done.round as u64, "round")
+                    counted(server.done.round.into(), "round")
                 ),
                 None => "training is not finished, and the server is down".into(),
             });

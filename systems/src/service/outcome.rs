@@ -32,7 +32,8 @@ pub(super) fn describe(world: World<'_>, notes: &[NoteEntry<Service>]) -> Vec<St
             "stores apply <applied> [write|writes], with <duplicates> [duplicate|duplicates]",
         );
         // The run may end while a broker still has a write to pass on.
-        let fate = if has(world, Kind::Broker) { "lost, or still at a broker" } else { "lost" };
+        let fate =
+            if has(world, Kind::Broker) { "not passed on to a store by the end" } else { "lost" };
         results.fill_or(
             "lost",
             &format!("<lost> confirmed [write is|writes are] {fate}"),
