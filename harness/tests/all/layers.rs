@@ -240,8 +240,14 @@ fn a_circle_is_noticed_however_it_is_written() {
 
 #[test]
 fn only_compat_knows_an_encoding() {
-    let encodings =
-        ["checks.always", "Checks{always", "(&Family::Moment", "_with(\"answer", "_prefix(\"print"];
+    let encodings = [
+        "Fact::decode",
+        "checks.always",
+        "Checks{always",
+        "(&Family::Moment",
+        "_with(\"answer",
+        "_prefix(\"print",
+    ];
     for folder in ["harness", "scenarios", "process", "course", "tui", "tui/web"] {
         for (module, code) in modules(folder).iter().filter(|(it, _)| !is_within(it, "compat")) {
             let code: String = code.split_whitespace().collect();

@@ -37,6 +37,7 @@ mod shrinking_orders;
 mod state_checks;
 mod stories;
 mod story_rows;
+mod stuck_states;
 mod support;
 mod swarms;
 mod sweeps;

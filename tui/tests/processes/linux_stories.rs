@@ -92,3 +92,62 @@ serve()";
     write_scenario(&folder, "echo hello", "check.always = ['Programs Do Not Fail']");
     folder.run("orrery run s.toml", 0, &["nothing happened"]);
 }
+
+#[test]
+#[ignore = "needs tracing"]
+fn a_short_way_of_a_value_is_whole() {
+    let folder = Folder::new("linux-double-booking", "tui/tests/processes/double-booking");
+    folder.run("orrery run scenario.toml", 1, &["charge_first", "charge_again"]);
+    folder.write("bank.py", &folder.read("bank.py").replace(" poll charge_again ", " poll "));
+    folder.run("orrery run scenario.toml", 0, &[]);
+}
+
+#[test]
+#[ignore = "needs tracing"]
+fn a_long_way_of_a_value_keeps_what_lies_next_to_a_fault() {
+    let folder = Folder::new("linux-long-way", "tui/tests/processes/double-booking");
+    let verbs = format!("{0}charge_first charge_again {0}", "poll ".repeat(10));
+    let program = folder.read("bank.py").replace("charge_first poll charge_again ", &verbs);
+    // The pause comes after the 13th message with the value, which is the first charge.
+    let pause = r#"plan = [{ name = "halt", when = "deliver Data to bank #13", pause = "bank" },
+        { after = "halt + 5ms", resume = "bank" },"#;
+    folder.write("bank.py", &program);
+    folder.write("scenario.toml", &folder.read("scenario.toml").replace("plan = [", pause));
+    let text = folder.run("orrery run scenario.toml", 1, &["charge_first", "charge_again"]);
+    assert!(text.matches("poll").count() < 10, "{text}");
+}
+
+#[test]
+#[ignore = "needs tracing"]
+fn a_value_of_one_digit_is_followed() {
+    let folder = Folder::new("linux-lost-handout", "tui/tests/processes/lost-handout");
+    folder.run("orrery run scenario.toml", 1, &["handout"]);
+}
+
+#[test]
+#[ignore = "needs tracing"]
+fn attempts_at_a_machine_that_is_down_share_a_row() {
+    let folder = folder("attempts");
+    let client = r#"while read -r line; do
+        case $line in *'"put"'*) echo '{"type":"put_ok"}' ;; *) echo '{"type":"get_ok","value":null}' ;; esac
+    done"#;
+    let scenario = r#"format = 2
+        title = "A store that keeps nothing"
+        protocol = "linux"
+        nodes = 1
+        stop_at = "8s"
+        command = "sleep 999"
+        client = "sh client.sh"
+        clients = { count = 1, patience = "5s" }
+        check.history.linearizable = "kv"
+        plan = [
+          { at = "1s", crash = "n1" },
+          { at = "1100ms", request = { client = "c1", operation = { type = "put", key = "k", value = "v1" } } },
+          { at = "4s", restart = "n1" },
+          { at = "7s", request = { client = "c1", operation = { type = "get", key = "k" } } },
+        ]"#;
+    folder.write("client.sh", client);
+    folder.write("s.toml", scenario);
+    let text = folder.run("orrery run s.toml", 1, &["more attempts"]);
+    assert_eq!(text.matches("(nobody there)").count(), 1, "{text}");
+}

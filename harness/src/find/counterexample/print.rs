@@ -159,7 +159,8 @@ impl Counterexample {
         rows
     }
 
-    /// The figure after an empty row; nothing if the nodes show no state. A stall has all columns, because any can be the stuck one.
+    /// The stuck state and the figure, each after an empty row; nothing if the nodes show no state.
+    /// A stall has all columns, because any can be the stuck one.
     pub(crate) fn figure(&self, width: usize) -> Vec<String> {
         let width = WIDEST_FIGURE.min(width - 2);
         let figure = self.story.figure();
@@ -167,6 +168,11 @@ impl Counterexample {
             |heading: &String| self.is_stall() || self.story.named_columns.contains(heading);
         let bands = bands::split(figure, width, is_needed);
         let mut rows = vec![];
+        let stuck_state = self.story.stuck_state.rows(width + 2);
+        if !stuck_state.is_empty() {
+            rows.push(String::new());
+            rows.extend(stuck_state.iter().map(|row| shown(row).to_string()));
+        }
         for lines in bands.iter().map(|band| band.text_within(&[], width)) {
             rows.extend(lines.first().map(|_| String::new()));
             rows.extend(lines.iter().map(|line| format!("  {}", shown(line)).trim_end().into()));

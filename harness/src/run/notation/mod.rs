@@ -11,9 +11,6 @@ use crate::run::notation::readable::readable;
 use crate::run::notation::words::Words;
 use crate::support::wrap::clipped;
 
-/// The most items that are written of a list or map.
-const ITEMS: usize = 48;
-
 type Label = fn(&<AnyProtocol as Protocol>::Config, Labelled<'_, AnyProtocol>) -> Option<String>;
 
 /// The way in which a programming language writes values.
@@ -24,6 +21,9 @@ pub struct Notation {
 }
 
 impl Notation {
+    /// The most items that are written of a list or map.
+    pub(crate) const MAX_ITEMS: usize = 48;
+
     /// The protocol's labels, and states such as `(id=c1.3 votes=[n1 n2] leader=None)`.
     pub const RUST: Self =
         Self::new(AnyNode::label_with, |value| compact(&readable(value.clone()), "None"));
@@ -148,7 +148,7 @@ fn compact(value: &Value, null: &str) -> String {
 }
 
 fn joined(items: impl ExactSizeIterator<Item = String>, separator: &str) -> String {
-    first_few(items, ITEMS, separator, " ..")
+    first_few(items, Notation::MAX_ITEMS, separator, " ..")
 }
 
 /// The key of a map. It has no quotes, because JSON turns all keys into text.

@@ -15,6 +15,12 @@ const SHORT_VALUE: usize = 6;
 /// Lists with at most so many characters are shown whole, because they are mostly tuples.
 const SHORT_LIST: usize = 16;
 
+/// A map or struct with more characters is divided into [`Piece`]s.
+const MAX_PIECE_WIDTH: usize = 40;
+
+/// The path of a state that has no fields, such as an enum.
+pub(super) const WHOLE_STATE: &str = "state";
+
 /// The numbers, ids and texts in some data. A story follows them from event to event.
 pub(super) type Scalars = BTreeSet<String>;
 
@@ -113,11 +119,116 @@ impl Change {
 
     /// Whether the two parts are the same, or one contains the other.
     pub(super) fn overlaps(&self, other: &Self) -> bool {
-        let contains = |outer: &str, inner: &str| {
-            let rest = inner.strip_prefix(outer);
-            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
-        };
-        contains(&self.path, &other.path) || contains(&other.path, &self.path)
+        paths_overlap(&self.path, &other.path)
+    }
+
+    /// The change without its keys and numbers.
+    pub(super) fn transition(&self) -> Transition<'_> {
+        let mut from = Labels::new();
+        if let Edit::Replace(old) = &self.edit {
+            add_labels(old, &mut from);
+        }
+        let mut to = Labels::new();
+        add_labels(&self.value, &mut to);
+        let is_decrease = self.difference().is_some_and(i128::is_negative);
+        Transition { field: &self.field, kind: self.kind, from, to, is_decrease }
+    }
+}
+
+/// The names of the variants in some data, its booleans, and its texts that are single words, such as `"done"`.
+pub(super) type Labels = BTreeSet<String>;
+
+/// What changes of different entries have in common: `jobs[1].state Running -> Done` has the transition of `jobs[7]`.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Transition<'a> {
+    field: &'a str,
+    kind: ChangeKind,
+    from: Labels,
+    to: Labels,
+    is_decrease: bool,
+}
+
+pub(super) fn add_labels(value: &Value, labels: &mut Labels) {
+    let mut add = |value| add_labels(value, labels);
+    match value {
+        Value::Bool(_) => labels.extend([value.to_string()]),
+        Value::Text(text) if is_name(text) => labels.extend([text.clone()]),
+        Value::Null | Value::Int(_) | Value::Id(..) | Value::Text(_) => {}
+        Value::List(items) => items.iter().for_each(add),
+        Value::Struct(_, fields) => fields.iter().map(|(_, field)| field).for_each(add),
+        Value::Map(entries) => entries.iter().map(|(_, entry)| entry).for_each(add),
+        Value::Variant(name, content) => {
+            add(content);
+            labels.insert((*name).into());
+        }
+    }
+}
+
+/// Whether two paths are the same, or one leads into the other, as `jobs` and `jobs[1].state` do.
+fn paths_overlap(one: &str, other: &str) -> bool {
+    let contains = |outer: &str, inner: &str| {
+        let rest = inner.strip_prefix(outer);
+        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+    };
+    contains(one, other) || contains(other, one)
+}
+
+/// A field of a state, or an entry of a long map in it.
+pub(super) struct Piece {
+    /// The path that a [`Change`] of it has. It is empty for a state without fields.
+    pub path: String,
+    pub value: Value,
+    pub entry: Option<MapEntry>,
+}
+
+/// Where a piece stands in its map.
+pub(super) struct MapEntry {
+    /// The path of the map.
+    pub map: String,
+    pub key: Value,
+}
+
+impl Piece {
+    /// Whether `change` has changed this piece.
+    pub(super) fn has(&self, change: &Change) -> bool {
+        self.path.is_empty() || paths_overlap(&self.path, &change.path)
+    }
+
+    /// Whether both are entries of one map.
+    pub(super) fn is_sibling_of(&self, other: &Self) -> bool {
+        matches!((&self.entry, &other.entry), (Some(own), Some(other)) if own.map == other.map)
+    }
+}
+
+/// The pieces of which a state consists, in its own order.
+pub(super) fn pieces(state: &Value) -> Vec<Piece> {
+    let mut pieces = vec![];
+    add_pieces(&Place::default(), state, &mut pieces);
+    pieces
+}
+
+fn add_pieces(place: &Place, value: &Value, pieces: &mut Vec<Piece>) {
+    let is_root = place.path.is_empty();
+    let is_divided = is_root || Notation::RUST.write(value).len() > MAX_PIECE_WIDTH;
+    match value {
+        Value::Struct(_, fields) if is_divided && !fields.is_empty() => {
+            for (name, field) in fields {
+                add_pieces(&place.field(name), field, pieces);
+            }
+        }
+        // The state of a program is a map from the names of its variables.
+        Value::Map(variables) if is_root && !variables.is_empty() => {
+            for (name, variable) in variables {
+                add_pieces(&place.entry(name), variable, pieces);
+            }
+        }
+        Value::Map(entries) if is_divided && !entries.is_empty() => {
+            for (key, value) in entries {
+                let entry = Some(MapEntry { map: place.path.clone(), key: key.clone() });
+                pieces.push(Piece { path: place.entry(key).path, value: value.clone(), entry });
+            }
+        }
+        _ => pieces.push(Piece { path: place.path.clone(), value: value.clone(), entry: None }),
     }
 }
 
@@ -183,7 +294,7 @@ impl Place {
     fn change(&self, edit: Edit, value: &Value) -> Change {
         let Self { path, field, keys: mut scalars } = self.clone();
         add_scalars(value, &mut scalars);
-        let path = if path.is_empty() { String::from("state") } else { path };
+        let path = if path.is_empty() { String::from(WHOLE_STATE) } else { path };
         let kind = match edit {
             _ if begins_with_position(value) => ChangeKind::Position,
             Edit::Remove | Edit::RemoveItems => ChangeKind::Removal,

@@ -10,7 +10,7 @@ use orrery_sim::predicate::EventKind;
 use orrery_sim::step::{self, ActionOutcome, Step};
 use orrery_sim::{Digest, NodeId, OperationId, Protocol, SimTime, Value};
 
-use super::changes::{Change, Scalars, add_scalars};
+use super::changes::{Change, Labels, Scalars, Transition, add_labels, add_scalars};
 use super::contents;
 use crate::view::events::messages::Message;
 
@@ -88,6 +88,10 @@ pub(super) struct Event {
     pub exchange: Vec<u128>,
     /// The number of its [`Shape`].
     pub shape: usize,
+    /// The number of its [`Pattern`], in a run that misses its goal.
+    pub pattern: usize,
+    /// The labels of its input.
+    pub labels: Labels,
     pub changes: Vec<Change>,
     pub has_new_role: bool,
     /// Whether its node leads afterwards.
@@ -126,6 +130,16 @@ pub(super) struct Shape<'a> {
     fields: BTreeSet<&'a str>,
     sent: BTreeSet<&'a str>,
     flags: [bool; 6],
+}
+
+/// A shape with the variants of its input and of its changes. `Settle(Confirmed)` and `Settle(Cancelled)` differ only in their patterns.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Pattern<'a> {
+    shape: usize,
+    input: &'a Labels,
+    transitions: BTreeSet<Transition<'a>>,
+    timers: BTreeSet<&'a str>,
+    loses_message: bool,
 }
 
 impl Event {
@@ -167,6 +181,7 @@ impl Event {
         };
         event.exchange.extend(Digest::of(&(&data, kind, event.request())).map(|it| it.bits()));
         add_scalars(&data, &mut event.scalars);
+        add_labels(&data, &mut event.labels);
         if let Some(operation) = event.request() {
             event.scalars.insert(operation.to_string());
             event.key = data.field("key").map(Value::to_string);
@@ -205,6 +220,16 @@ impl Event {
             Write::Append(record) => !contents::is_writeback(&Value::of(record)),
             _ => true,
         })
+    }
+
+    /// Whether the kernel only writes back its cache in it, as it does every few seconds.
+    pub(super) fn is_bare_writeback(&self) -> bool {
+        let has_output = self.is_milestone() || self.has_notes || self.has_printed;
+        let only_writes = !has_output && self.sent.is_empty() && self.changes.is_empty();
+        self.input == Input::Timer
+            && only_writes
+            && !self.writes.is_empty()
+            && !self.has_own_writes()
     }
 
     pub(super) fn add_answer<O>(&mut self, operation: OperationId, ending: &Ending<O>) {
@@ -310,6 +335,16 @@ impl Event {
     /// The events in which its messages were handled.
     pub(super) fn arrivals(&self) -> impl Iterator<Item = u64> {
         self.sent.iter().flat_map(|sent| sent.message.deliveries())
+    }
+
+    pub(super) fn pattern(&self) -> Pattern<'_> {
+        Pattern {
+            shape: self.shape,
+            input: &self.labels,
+            transitions: self.changes.iter().map(Change::transition).collect(),
+            timers: self.timers.iter().copied().collect(),
+            loses_message: self.sent.iter().any(|sent| sent.message.fate.is_loss()),
+        }
     }
 
     pub(super) fn shape(&self) -> Shape<'_> {

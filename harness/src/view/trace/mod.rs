@@ -2,9 +2,10 @@
 //!
 //! 1. `trace` records what each event changed.
 //! 2. `select` takes all events of a shrunk run. Of a long run, it takes those that `slice` finds by following the data back from the
-//!    failure. Of a missed goal, it takes the way into the stuck state and one round of what repeats (`stall`).
+//!    failure. Of a missed goal, it takes the way into the stuck state (`way_in`) and one round of what repeats (`stall`).
 //! 3. `scenes` describes these events, and `rounds` and `timers` decide which of them share a row.
 //! 4. `wording` makes an entry of each row, and `table` lays them out.
+//! 5. For a missed goal, `stuck_state` prints the nodes whole, with the rows that last changed them.
 
 mod cells;
 mod changes;
@@ -22,11 +23,13 @@ mod select;
 mod setting;
 mod slice;
 mod stall;
+mod stuck_state;
 mod suspect;
 pub(crate) mod table;
 mod timers;
 mod traced;
 mod value;
+mod way_in;
 mod wording;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -55,6 +58,8 @@ use replay::Trace;
 use select::Selection;
 pub(crate) use setting::{changed_parameters, setting};
 use slice::Slice;
+use stuck_state::{StatePart, StuckState, StuckStateWriter};
+use suspect::Suspect;
 use wording::Writer;
 
 /// A trace keeps all events in memory. A longer run gets an [`Outline`].
@@ -102,6 +107,8 @@ pub(crate) struct Story {
     nodes: Vec<NodeFigure>,
     /// The headings of the columns of the nodes that the violation names.
     pub(crate) named_columns: Vec<String>,
+    /// For a missed goal: the nodes that are printed whole, in place of their rows in the figure.
+    pub stuck_state: StuckState,
     /// For a cited sync that only releases what an earlier event has done: that event.
     origins: BTreeMap<u64, u64>,
 }
@@ -114,6 +121,7 @@ impl Story {
             left_out: None,
             nodes: figure.nodes.into_iter().map(Rc::unwrap_or_clone).collect(),
             named_columns: vec![],
+            stuck_state: StuckState::default(),
             origins: BTreeMap::new(),
         }
     }
@@ -129,7 +137,7 @@ impl Story {
             sketch.columns.iter_mut().map(|(_, cell)| cell).chain(slots.map(|it| &mut it.cell))
         });
         let of_rows = self.entries.iter_mut().flat_map(Entry::own_texts_mut);
-        of_rows.chain(cells.map(|cell| &mut cell.text))
+        of_rows.chain(cells.map(|cell| &mut cell.text)).chain(self.stuck_state.texts_mut())
     }
 
     /// Repeats the run of `case`, whose report is `report`.
@@ -147,11 +155,11 @@ impl Story {
         };
         let failure = report.violation.as_ref();
         let last = last_event(report);
-        let suspect = match failure.and_then(|failure| failure.facts.first()) {
-            Some(fact) if extras == Extras::Doubt => Some((last, fact.clone())),
+        let suspect = match report.finding() {
+            Some(finding) if extras == Extras::Doubt => Suspect::of_finding(&finding, last),
             _ => suspect::first(start()?, last),
         };
-        let suspected = suspect.as_ref().map(|(event, _)| *event);
+        let suspected = suspect.as_ref().map(|suspect| suspect.event);
         let lists_requests = case.clients.workload.is_none() || !case.plan.places.is_empty();
         let kind = Kind {
             is_shrunk: case.is_episode() || case.swarm.is_none() && lists_requests,
@@ -163,9 +171,15 @@ impl Story {
             is_traced: definition.node_kind().has_printed_state(),
         };
         let compared = if kind.is_shrunk { COMPARED_IF_SHRUNK } else { COMPARED };
-        let trace = Trace::of(&mut start()?, last, compared, kind.is_traced);
+        let mut runner = start()?;
+        let mut trace = Trace::of(&mut runner, last, compared, kind.is_traced);
+        let mut stuck_parts = vec![];
+        if kind.is_stall && !kind.is_traced {
+            trace.number_patterns();
+            stuck_parts = StatePart::all(runner.world(), &trace);
+        }
         let slice = Slice::of(&trace, failure, evidence(&trace, failure, suspected));
-        let selection = Selection::new(&trace, &slice, kind);
+        let selection = Selection::new(&trace, &slice, kind, &stuck_parts);
         let relevance = Relevance::new(&trace, &slice);
 
         let mut runner = start()?;
@@ -183,11 +197,21 @@ impl Story {
         };
         let figure = scenes::figure(runner.world(), &relevance, notation, kind);
         let named_columns = scenes::named_columns(&figure, &relevance);
-        let story =
-            Self { named_columns, ..Self::new(writer.entries(&scenes), trace.last(), figure) };
+        let mut story = Self::new(writer.entries(&scenes), trace.last(), figure);
+        story.named_columns = named_columns;
         let origins =
             slice.evidence.iter().filter_map(|it| Some((*it, trace.event(*it).origin()?)));
-        Ok(Self { left_out: selection.left_out(kind), origins: origins.collect(), ..story })
+        story.origins = origins.collect();
+        story.left_out = selection.left_out(kind);
+        let stuck_state_writer = StuckStateWriter {
+            world: runner.world(),
+            notation,
+            stuck_after: selection.stuck_after().unwrap_or(trace.last()),
+            row_of: &|event| story.row_of(event),
+        };
+        story.stuck_state = stuck_state_writer.describe(&stuck_parts);
+        story.nodes.retain(|node| !story.stuck_state.has(node.id));
+        Ok(story)
     }
 
     /// The event in whose row a fact about `event` can be seen.

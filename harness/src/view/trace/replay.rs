@@ -86,16 +86,19 @@ impl Trace {
             }
         }
         trace.add_fates();
-        let mut numbers = BTreeMap::new();
-        let mut shapes = vec![];
-        for event in &trace.events {
-            let next = numbers.len();
-            shapes.push(*numbers.entry(event.shape()).or_insert(next));
-        }
+        let shapes = numbered(trace.events.iter().map(Event::shape));
         for (event, shape) in trace.events.iter_mut().zip(shapes) {
             event.shape = shape;
         }
         trace
+    }
+
+    /// Gives each event the number of its pattern. Only a run that misses its goal needs these.
+    pub(super) fn number_patterns(&mut self) {
+        let patterns = numbered(self.events.iter().map(Event::pattern));
+        for (event, pattern) in self.events.iter_mut().zip(patterns) {
+            event.pattern = pattern;
+        }
     }
 
     pub(super) fn after(&self, number: u64) -> &[Event] {
@@ -294,6 +297,17 @@ impl Trace {
             event.scalars.extend(change.scalars.iter().cloned());
         }
     }
+}
+
+/// A number for each of `keys`. Equal keys get the same number.
+fn numbered<K: Ord>(keys: impl Iterator<Item = K>) -> Vec<usize> {
+    let mut known = BTreeMap::new();
+    let mut numbers = vec![];
+    for key in keys {
+        let next = known.len();
+        numbers.push(*known.entry(key).or_insert(next));
+    }
+    numbers
 }
 
 /// The state of a node. `None` if its `Serialize` panics.

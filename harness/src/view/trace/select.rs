@@ -11,12 +11,16 @@ use super::event::{Event, Input};
 use super::replay::Trace;
 use super::slice::{Slice, of_cited_operations};
 use super::stall::Stall;
+use super::stuck_state::StatePart;
 use super::value::Way;
+use super::way_in::WayIn;
 use super::{Kind, heartbeats, traced};
 
 /// A shrunk run is whole up to so many events that tell something, and any other run up to `SHORT`.
 const WHOLE: usize = 80;
 const SHORT: usize = 24;
+/// The most events of the way into a stuck state, if a shrunk run is too long to be whole. Another run has `NEAREST`.
+const MAX_WAY_IN: usize = 60;
 /// A longer shrunk run keeps the first and the last of more than so many events that are alike.
 const REPEATS: usize = 5;
 /// So many of the nearest events of a long run are shown, if each costs at most `MAX_COST`.
@@ -45,17 +49,20 @@ pub(super) struct Selection<'a> {
     pub stall: Option<Stall>,
     /// The ways of the cited values through traced programs.
     pub ways: Vec<Way>,
+    /// The attempts that have no row, by the attempt of a traced program's request that stands for them.
+    pub retries: BTreeMap<u64, Vec<u64>>,
     groups: BTreeMap<Group, Vec<u64>>,
 }
 
 impl<'a> Selection<'a> {
-    pub(super) fn new(trace: &'a Trace, slice: &Slice, kind: Kind) -> Self {
+    pub(super) fn new(trace: &'a Trace, slice: &Slice, kind: Kind, stuck: &[StatePart]) -> Self {
         let mut selection = Self {
             trace,
             shown: slice.evidence.clone(),
             end_of_moves: if kind.is_episode { end_of_moves(trace) } else { None },
             stall: None,
             ways: vec![],
+            retries: BTreeMap::new(),
             groups: BTreeMap::new(),
         };
         for event in &trace.events {
@@ -67,14 +74,18 @@ impl<'a> Selection<'a> {
             selection.add_faults(slice, kind, Event::is_fault);
             selection.ways = Way::all(trace, &of_cited_operations(trace, &slice.evidence));
             selection.shown.extend(traced::events(trace, &slice.evidence, &selection.ways));
+            selection.retries = traced::fold_retries(trace, &mut selection.shown, &slice.evidence);
             traced::add_crashes(trace, &mut selection.shown);
             traced::add_pauses(trace, &mut selection.shown);
         } else if narrated.count() >= WHOLE_NARRATION {
             selection.add_faults(slice, kind, Event::is_crash);
+        } else if kind.is_stall {
+            selection.add_stalled_run(slice, kind, stuck);
         } else {
             selection.add_run(slice, kind);
         }
         if kind.has_kernel {
+            traced::remove_idle_writebacks(trace, &mut selection.shown, &slice.evidence);
             traced::add_writes(trace, &mut selection.shown, kind.is_traced, &selection.ways);
         }
         selection.shown.extend(slice.evidence.iter().filter_map(|it| trace.event(*it).origin()));
@@ -85,27 +96,11 @@ impl<'a> Selection<'a> {
     }
 
     fn add_run(&mut self, slice: &Slice, kind: Kind) {
-        if kind.is_stall {
-            self.stall = Some(Stall::of(self.trace, kind.has_workload));
-        }
         self.shown.extend(self.end_of_moves);
-        let mut events = self.whole_run(kind);
-        if let Some(stall) = &self.stall {
-            self.shown.extend(&stall.events);
-            // Shrinking leaves the time after the faults as it is, so that counts as a run of its own.
-            let end = stall.last_fault.max(self.end_of_moves.unwrap_or(0));
-            let shrunk = events.partition_point(|event| event.number <= end);
-            if kind.has_workload && events.len() - shrunk > SHORT {
-                events.truncate(shrunk);
-            }
-        }
-        if kind.is_shrunk && events.len() > SHORT && self.trace.uncompared.is_none() {
-            let regular = heartbeats::regular(self.trace, self.events(), &slice.evidence);
-            events.retain(|event| self.is_move(event, kind) || !regular.contains(&event.number));
-        }
+        let mut events = self.without_heartbeats(self.whole_run(kind), slice, kind);
         let most = if kind.is_shrunk { WHOLE } else { SHORT };
         if events.len() > most {
-            self.add_nearest(slice);
+            self.add_nearest(slice, &|_| true);
             self.add_faults(slice, kind, |it| it.is_fault() || it.is_late_request());
             fold(&mut events);
         }
@@ -114,6 +109,59 @@ impl<'a> Selection<'a> {
             events.retain(|event| self.is_move(event, kind));
         }
         self.shown.extend(events.iter().map(|event| event.number));
+    }
+
+    /// Adds the way into the stuck state, and one round of what repeats. Idle events give way first, and then routine changes.
+    fn add_stalled_run(&mut self, slice: &Slice, kind: Kind, stuck: &[StatePart]) {
+        let stall = Stall::of(self.trace, kind.has_workload);
+        self.stall = Some(stall.clone());
+        let way_in = WayIn::new(self.trace, &stall, stuck);
+        self.shown.extend(self.end_of_moves);
+        self.shown.extend(&stall.round);
+
+        let mut events = self.without_heartbeats(self.whole_run(kind), slice, kind);
+        // A timer that is not set again has the input and the output of all those before it.
+        events.extend(
+            self.events().iter().filter(|event| stall.lapsed_timers.contains(&event.number)),
+        );
+        events.sort_by_key(|event| event.number);
+        events.dedup_by_key(|event| event.number);
+        let is_needed = |event: &Event| event.is_fault() || self.is_move(event, kind);
+        if events.len() > SHORT {
+            events.retain(|event| is_needed(event) || !way_in.is_idle(event));
+        }
+        let whole_length = events.len();
+        // Shrinking leaves the workload after the faults as it is, whether the stall needs it or not.
+        if events.iter().filter(|event| event.number > stall.last_fault).count() > SHORT {
+            events.retain(|event| !stall.served.contains(&event.number) || way_in.is_rare(event));
+        }
+        let most = if kind.is_shrunk { WHOLE } else { SHORT };
+        if events.len() < whole_length || events.len() > most {
+            let max = if kind.is_shrunk { MAX_WAY_IN } else { NEAREST };
+            self.shown.extend(way_in.select(&events, kind.is_shrunk, max));
+        } else {
+            self.shown.extend(way_in.last_writers().into_iter().take(most));
+        }
+        if events.len() > most {
+            self.add_faults(slice, kind, |it| it.is_fault() || it.is_late_request());
+            self.add_nearest(slice, &|event| slice.unanswered.contains(&event.number));
+            events.retain(|event| self.is_move(event, kind));
+        }
+        self.shown.extend(events.iter().map(|event| event.number));
+    }
+
+    /// `events` without the heartbeats that only keep their rhythm, if a shrunk run is long enough for these to hide the others.
+    fn without_heartbeats(
+        &self,
+        mut events: Vec<&'a Event>,
+        slice: &Slice,
+        kind: Kind,
+    ) -> Vec<&'a Event> {
+        if kind.is_shrunk && events.len() > SHORT && self.trace.uncompared.is_none() {
+            let regular = heartbeats::regular(self.trace, self.events(), &slice.evidence);
+            events.retain(|event| self.is_move(event, kind) || !regular.contains(&event.number));
+        }
+        events
     }
 
     /// The event after which a stalled run only repeats itself.
@@ -183,11 +231,12 @@ impl<'a> Selection<'a> {
         self.shown.extend(chosen);
     }
 
-    fn add_nearest(&mut self, slice: &Slice) {
+    fn add_nearest(&mut self, slice: &Slice, is_wanted: &dyn Fn(&Event) -> bool) {
         let mut costs = BTreeMap::new();
         for event in self.events().iter().filter(|it| it.is_telling() && !it.is_fault()) {
             if let Some(distance) = slice.distances.get(&event.number)
                 && !self.shown.contains(&event.number)
+                && is_wanted(event)
             {
                 costs.insert(event.number, distance + self.routine_cost(slice, event, *distance));
             }

@@ -10,12 +10,17 @@ const REPEATS: usize = 3;
 /// A round with more events has each kind of event for one node only.
 const ROUND: usize = 16;
 
+#[derive(Clone)]
 pub(super) struct Stall {
     pub last_fault: u64,
     /// The last fault, or the last kind of change that does not repeat.
     pub stuck_after: u64,
-    /// The first event of each kind between these two, and again after them.
-    pub events: Vec<u64>,
+    /// One round of what repeats after `stuck_after`: the first event of each kind.
+    pub round: Vec<u64>,
+    /// The requests after the faults that succeed, with their messages.
+    pub served: BTreeSet<u64>,
+    /// The events in which a periodic timer fires for the last time.
+    pub lapsed_timers: BTreeSet<u64>,
     /// Whether requests that succeed are left out after `stuck_after`.
     pub has_service: bool,
 }
@@ -46,13 +51,54 @@ impl Stall {
                 stuck_after = stuck_after.max(last.number);
             }
         }
-        let (way, rest) = calm.split_at(calm.partition_point(|it| it.number <= stuck_after));
-        let mut events = [one_round(way), one_round(rest)].concat();
-        let steps = way.iter().filter(|event| event.has_effect());
-        let last_steps: BTreeMap<_, _> = steps.map(|event| (event.node, event.number)).collect();
-        events.extend(last_steps.into_values());
-        Self { last_fault, stuck_after, events, has_service: served.last() > Some(&stuck_after) }
+        stuck_after = stuck_after.max(last_passing_change(&calm, middle, has_workload));
+        let round = one_round(&calm[calm.partition_point(|event| event.number <= stuck_after)..]);
+        let has_service = served.last() > Some(&stuck_after);
+        Self {
+            last_fault,
+            stuck_after,
+            round,
+            served,
+            lapsed_timers: lapsed_timers(trace),
+            has_service,
+        }
     }
+}
+
+/// The last change or timer with a pattern that does not occur after the event `middle`, or 0.
+///
+/// A job that goes from `Running` to `Failed` once has the shape of those that go to `Done` until the end, but it does not repeat.
+fn last_passing_change(calm: &[&Event], middle: u64, has_workload: bool) -> u64 {
+    let mut last_of_pattern = BTreeMap::new();
+    for event in calm {
+        let is_drawn = has_workload && event.request().is_some();
+        if event.input == Input::Timer || !event.is_routine() && !is_drawn {
+            last_of_pattern.insert(event.pattern, event.number);
+        }
+    }
+    last_of_pattern.into_values().filter(|last| *last <= middle).max().unwrap_or(0)
+}
+
+/// The events in which a periodic timer ends: it fires, and its node never sets it again.
+/// A timer counts as periodic if some node sets it at its start, or when it fires.
+fn lapsed_timers(trace: &Trace) -> BTreeSet<u64> {
+    let mut periodic_kinds = BTreeSet::new();
+    let mut lapsed = BTreeMap::new();
+    for event in &trace.events {
+        if event.input == Input::Timer && event.is_handled {
+            lapsed.insert((event.node, event.kind), event.number);
+            if event.timers.contains(&event.kind) {
+                periodic_kinds.insert(event.kind);
+            }
+        } else if event.input == Input::Start {
+            periodic_kinds.extend(&event.timers);
+        }
+        for kind in &event.timers {
+            lapsed.remove(&(event.node, *kind));
+        }
+    }
+    lapsed.retain(|(_, kind), _| periodic_kinds.contains(kind));
+    lapsed.into_values().collect()
 }
 
 /// The requests that begin after the event `start` and get a result, with their messages and syncs.

@@ -2,12 +2,27 @@
 
 use crate::run::checks::oracles::{Oracles, Weight};
 use crate::run::runner::Runner;
+use crate::run::verdict::finding::{Fact, Finding};
 
 /// A longer run has suspects that have nothing to do with its failure.
 const EVENTS_AT_MOST: u64 = 3_000;
 
-/// The first suspect event up to `last`, and what is suspect about it. `runner` is tracing, and has not begun.
-pub(super) fn first(mut runner: Runner, last: u64) -> Option<(u64, String)> {
+/// An event that an oracle doubts.
+pub(super) struct Suspect {
+    pub event: u64,
+    /// What is suspect about the event.
+    pub fact: Fact,
+}
+
+impl Suspect {
+    /// The step that `finding` doubts in its first fact.
+    pub(super) fn of_finding(finding: &Finding, event: u64) -> Option<Self> {
+        Some(Self { event, fact: finding.facts.first()?.clone() })
+    }
+}
+
+/// The first suspect event up to `last`. `runner` is tracing, and has not begun.
+pub(super) fn first(mut runner: Runner, last: u64) -> Option<Suspect> {
     let (is_episode, harmless) =
         (runner.case().is_episode(), runner.case().checks.harmless_suspects());
     // The fair end of an episode can be long, but its moves come first.
@@ -23,7 +38,7 @@ pub(super) fn first(mut runner: Runner, last: u64) -> Option<(u64, String)> {
         // A verdict that ends the run is its failure already.
         let is_told = |weight| weight == Weight::Verdict && runner.has_ended();
         if let Some(alarm) = alarm.filter(|it| Weight::Hint < it.weight && !is_told(it.weight)) {
-            return Some((runner.world().events(), alarm.fact));
+            return Suspect::of_finding(&alarm.failure(runner.world()), runner.world().events());
         }
         if !is_episode {
             oracles.remember_state(runner.world());

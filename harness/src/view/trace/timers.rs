@@ -39,6 +39,11 @@ fn is_unheard(writer: &Writer<'_>, round: &Round<'_>) -> bool {
             && event.answers.is_empty()
             && !(event.has_new_role || event.has_notes || event.has_printed)
             && !(event.is_fault() || event.has_checkpoint() || writer.is_cited(event))
+            && !writer
+                .selection
+                .stall
+                .as_ref()
+                .is_some_and(|it| it.lapsed_timers.contains(&event.number))
             && !(writer.kind.is_narrated && event.is_narrated)
     };
     // A timer of a program only wakes a thread, whose calls matter.

@@ -52,7 +52,7 @@ pub(super) fn events(trace: &Trace, evidence: &BTreeSet<u64>, ways: &[Way]) -> V
     let has_news = |event: &&Event| event.has_notes && !is_all_banner(trace, event);
     events.extend(trace.events.iter().rev().filter(has_news).take(room));
     for way in ways {
-        events.extend(way.shown().map(|number| trace.event(number)));
+        events.extend(way.shown(trace).into_iter().map(|number| trace.event(number)));
         events.extend(faults_after(trace, trace.event(way.last())));
         // The fault may have come while the last message was under way.
         let mut carriers = way.carriers.keys().map(|number| trace.event(*number));
@@ -107,6 +107,51 @@ fn faults_after<'a>(trace: &'a Trace, last: &'a Event) -> impl Iterator<Item = &
         fault.is_fault() && (fault.node.is_none() || [last.node, last.peer()].contains(&fault.node))
     };
     trace.after(last.number).iter().filter(is_near).take(NEXT_FAULTS)
+}
+
+/// Keeps the first of the attempts that a request makes in vain at a node, and returns the others by the one that stands for them.
+///
+/// A client that waits three seconds for its machine tries 180 times. The attempt that gets through has a row again.
+pub(super) fn fold_retries(
+    trace: &Trace,
+    shown: &mut BTreeSet<u64>,
+    evidence: &BTreeSet<u64>,
+) -> BTreeMap<u64, Vec<u64>> {
+    let mut first_attempts = BTreeMap::new();
+    let mut retries: BTreeMap<u64, Vec<u64>> = BTreeMap::new();
+    for event in shown.clone().into_iter().map(|number| trace.event(number)) {
+        let Some(operation) = event.request() else { continue };
+        let is_in_vain = !event.is_handled || event.has_redirected;
+        if !is_in_vain || event.is_fault() || evidence.contains(&event.number) {
+            continue;
+        }
+        let attempt = (operation, event.node, event.is_handled);
+        let first = *first_attempts.entry(attempt).or_insert(event.number);
+        if first != event.number {
+            shown.remove(&event.number);
+            retries.entry(first).or_default().push(event.number);
+        }
+    }
+    retries
+}
+
+/// Removes the events in which a kernel only writes back its cache. The last one before a crash stays: it says what has survived.
+pub(super) fn remove_idle_writebacks(
+    trace: &Trace,
+    shown: &mut BTreeSet<u64>,
+    evidence: &BTreeSet<u64>,
+) {
+    let mut nodes_before_crash = BTreeSet::new();
+    for event in shown.clone().into_iter().rev().map(|number| trace.event(number)) {
+        if event.is_crash() {
+            nodes_before_crash.insert(event.node);
+        } else if event.is_bare_writeback() {
+            let is_last_before_crash = nodes_before_crash.remove(&event.node);
+            if !is_last_before_crash && !evidence.contains(&event.number) {
+                shown.remove(&event.number);
+            }
+        }
+    }
 }
 
 /// Shows the crash before each restart, and the restart between a crash and what its node does later.

@@ -21,7 +21,12 @@ const ID_LENGTH: usize = 8;
 const QUOTED: usize = 24;
 /// A word in more events names something that many requests share, such as a connection.
 const MOST_CARRIERS: usize = 60;
-/// So many of the first and of the last events with a value are shown.
+/// A way of at most this many events is shown whole, since any of them can be the one too many.
+const MAX_WHOLE_WAY: usize = 16;
+/// A longer way keeps this many events on each side of a fault, for the first `MAX_FAULTS` faults that it meets.
+const NEXT_TO_FAULT: usize = 2;
+const MAX_FAULTS: usize = 4;
+/// It also keeps so many of its first and of its last events.
 const FIRST: usize = 2;
 const LAST: usize = 4;
 /// The values of so many requests are followed.
@@ -61,9 +66,9 @@ impl Way {
             let work = until_answer.iter().filter(|event| follows_from(trace, event, request));
             ids = work.map(new_ids).find(|ids| !ids.is_empty()).unwrap_or_default();
         }
-        // One digit stands in any message. An encoded value occurs later only by chance.
+        // An encoded value occurs later only by chance.
         let is_plain = |value: &String| until_answer.iter().any(|it| it.contents.contains(value));
-        let values = values.iter().filter(|it| it.len() > 1 && is_new(it) && is_plain(it));
+        let values = values.iter().filter(|value| is_new(value) && is_plain(value));
 
         let mut way = Self { operation, words: vec![], carriers: BTreeMap::new() };
         for word in values.chain(ids) {
@@ -73,7 +78,9 @@ impl Way {
                 .map(|event| event.number)
                 .collect();
             let is_news = events.iter().any(|event| !way.carriers.contains_key(event));
-            let is_value = request.arguments.contains(word);
+            // One digit that is in very many events stands there for other things too.
+            let is_ambiguous = word.len() == 1 && events.len() > MOST_CARRIERS;
+            let is_value = request.arguments.contains(word) && !is_ambiguous;
             // A word that other requests also bring belongs to their client.
             let is_shared = events.iter().map(|number| trace.event(*number)).any(|event| {
                 !event.arguments.is_empty() && event.request().is_some_and(|it| it != operation)
@@ -93,8 +100,36 @@ impl Way {
         self.carriers.keys().next_back().copied().unwrap_or(0)
     }
 
-    pub(super) fn shown(&self) -> impl Iterator<Item = u64> {
-        self.carriers.keys().take(FIRST).chain(self.carriers.keys().rev().take(LAST)).copied()
+    /// The events that a trace shows of this way, with the faults that they lie next to.
+    pub(super) fn shown(&self, trace: &Trace) -> Vec<u64> {
+        let carriers: Vec<u64> = self.carriers.keys().copied().collect();
+        if carriers.len() <= MAX_WHOLE_WAY {
+            return carriers;
+        }
+        let mut shown = [&carriers[..FIRST], &carriers[carriers.len() - LAST..]].concat();
+        for fault in self.faults_on_the_way(trace).into_iter().take(MAX_FAULTS) {
+            let earlier = self.carriers.range(..fault).rev().take(NEXT_TO_FAULT);
+            let later = self.carriers.range(fault..).take(NEXT_TO_FAULT);
+            shown.extend(earlier.chain(later).map(|(number, _)| *number));
+            shown.push(fault);
+        }
+        shown
+    }
+
+    /// The faults of the network, and of the nodes that the value has reached, between the first event of the way and its last.
+    fn faults_on_the_way(&self, trace: &Trace) -> Vec<u64> {
+        let mut reached = BTreeSet::new();
+        let mut faults = vec![];
+        for event in &trace.events[..self.last() as usize] {
+            if self.carriers.contains_key(&event.number) {
+                reached.extend(event.node.into_iter().chain(event.peer()));
+            }
+            let is_near = event.node.map_or(!reached.is_empty(), |node| reached.contains(&node));
+            if event.is_fault() && is_near {
+                faults.push(event.number);
+            }
+        }
+        faults
     }
 }
 

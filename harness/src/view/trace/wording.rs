@@ -9,7 +9,7 @@ use orrery_sim::context::Effect;
 use orrery_sim::erased::{AnyData, AnyProtocol};
 use orrery_sim::journal::Change as Write;
 use orrery_sim::plan::ActionKind;
-use orrery_sim::text::joined;
+use orrery_sim::text::{joined, plural};
 use orrery_sim::{Labelled, NodeId, SimTime, Value};
 
 use super::cells::{self, CellChange};
@@ -21,6 +21,7 @@ use super::replay::Trace;
 use super::rounds::{self, Round};
 use super::scenes::Scene;
 use super::select::Selection;
+use super::suspect::Suspect;
 use super::value::shortened;
 use super::{Kind, Notation, answers, contents, new_role, table, traced};
 use crate::run::notation::words::Words;
@@ -55,7 +56,7 @@ pub(super) struct Writer<'a> {
     pub kind: Kind,
     pub cited: &'a BTreeSet<u64>,
     /// The first suspect event, and what is suspect about it.
-    pub suspect: Option<&'a (u64, String)>,
+    pub suspect: Option<&'a Suspect>,
 }
 
 /// The parts of a row so far.
@@ -260,11 +261,14 @@ impl Writer<'_> {
         parts.list
     }
 
-    /// A stall can come from a timer that a restart forgets, or that a message keeps putting off.
+    /// A stall can come from a timer that a restart or a handler forgets, or that a message keeps putting off.
     fn add_timers(&self, parts: &mut Parts, event: &Event) {
         let is_restart = event.input == Input::Fault(Some(ActionKind::Restart)) && event.is_handled;
         let is_stuck = self.selection.stuck_after().is_some_and(|it| event.number > it);
-        if is_restart && event.timers.is_empty() {
+        let stall = self.selection.stall.as_ref();
+        if stall.is_some_and(|stall| stall.lapsed_timers.contains(&event.number)) {
+            parts.push(Part::new("does not set the timer again"));
+        } else if is_restart && event.timers.is_empty() {
             parts.push(Part::new("sets no timer"));
         } else if is_restart || is_stuck && event.peer().is_some() {
             for timer in &event.timers {
@@ -329,9 +333,9 @@ impl Writer<'_> {
         one_line(&clipped(&self.words.of(data), width))
     }
 
-    fn doubt(&self, event: &Event) -> Option<&str> {
-        let (number, fact) = self.suspect?;
-        if *number == event.number { Some(fact) } else { None }
+    fn doubt(&self, event: &Event) -> Option<&Fact> {
+        let suspect = self.suspect?;
+        if suspect.event == event.number { Some(&suspect.fact) } else { None }
     }
 
     fn add_below(&self, entry: &mut Entry, Scene { row, event, .. }: &Scene<'_>) {
@@ -340,13 +344,13 @@ impl Writer<'_> {
             entry.below.extend(row.narration.iter().map(|text| (NARRATION, one_line(text))));
         }
         if let Some(fact) = self.doubt(event) {
-            let doubt = Fact::decode(fact).text;
+            let doubt = &fact.text;
             // The row has named the message.
             let message = event
                 .peer()
                 .zip(event.node)
                 .map(|(from, to)| format!("{from} -> {to} {} ", event.kind));
-            let doubt = message.and_then(|message| doubt.strip_prefix(&message)).unwrap_or(&doubt);
+            let doubt = message.and_then(|message| doubt.strip_prefix(&message)).unwrap_or(doubt);
             entry.below.push((DOUBT, format!("suspect step: {}", one_line(doubt))));
         }
     }
@@ -513,6 +517,12 @@ impl Writer<'_> {
             if let Some(word) = way.carriers.get(&event.number) {
                 add(format!("has {} of {}", shortened(word), way.operation));
             }
+        }
+        if let Some(retries) = self.selection.retries.get(&event.number)
+            && let Some(last) = retries.last()
+        {
+            let until = table::time(self.trace.event(*last).time);
+            add(format!("{} until {until}", plural(retries.len(), "more attempt")));
         }
         if let Some(first) = event.duplicate_of {
             add(format!("duplicate of #{}", row_of(first)));

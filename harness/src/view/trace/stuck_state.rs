@@ -1,0 +1,261 @@
+//! The state in which a run misses its goal, part by part, with the events that changed each part.
+//!
+//! A goal is a function that no trace can look into, so any part can be the one that it waits for. All are printed whole:
+//!
+//! ```text
+//! db  jobs[1]   (state=Running attempts=3)  #212
+//!     jobs[..]  {2: (state=Completed attempts=1), 3: (state=Completed attempts=1)}
+//!     outbox    {}                          #340
+//! ```
+//!
+//! A *part* is a field of a node, or one entry of a long map. Its *writers* are the events that changed it.
+//! A node that draws its own figure has no parts, because its author has said what a reader needs.
+
+use orrery_sim::erased::AnyNode;
+use orrery_sim::{NodeId, Value, World};
+use unicode_width::UnicodeWidthStr;
+
+use super::Notation;
+use super::changes::{self, Piece};
+use super::replay::{Trace, fields_of};
+use crate::support::text::one_line;
+use crate::support::wrap::{hanging, padded};
+use crate::view::figure::{NodeFigure, declared};
+
+/// The states of more nodes would take several screens, so a table stands for them.
+const MAX_NODES: u32 = 12;
+/// A value that changes at least this often after the run is stuck changes by routine, as a counter of retries does.
+const MIN_ONGOING_CHANGES: usize = 3;
+/// A line names the rows of at most this many of the last writers of its part.
+const MAX_CITED_WRITERS: usize = 3;
+/// A wider path or value does not push the next column of the other lines to the right.
+const MAX_PATH_COLUMN: usize = 24;
+const MAX_VALUE_COLUMN: usize = 40;
+/// The spaces between two columns.
+const GAP: usize = 2;
+
+const HEADING: &str = "The stuck state, with the rows that last changed it:";
+
+/// A field of a node, or one entry of a long map, at the end of the run.
+pub(super) struct StatePart {
+    pub node: NodeId,
+    pub piece: Piece,
+    /// The events that changed it, the earliest first.
+    pub writers: Vec<u64>,
+}
+
+impl StatePart {
+    /// The parts of all nodes that have any. `world` is at the last event of `trace`.
+    pub(super) fn all(world: &World<AnyNode>, trace: &Trace) -> Vec<Self> {
+        let mut parts = vec![];
+        if world.node_count() > MAX_NODES {
+            return parts;
+        }
+        for id in NodeId::all(world.node_count()) {
+            let Some(node) = world.last_state(id) else { continue };
+            if declared(node).is_some() {
+                continue;
+            }
+            for piece in fields_of(node).iter().flat_map(changes::pieces) {
+                parts.push(Self { node: id, writers: writers(trace, id, &piece), piece });
+            }
+        }
+        parts
+    }
+
+    /// The writers that explain the part. If it changes often after the event `stuck_after`, these are only the earlier ones:
+    /// a queue that grows behind its blocked head says nothing new.
+    pub(super) fn telling_writers(&self, stuck_after: u64) -> &[u64] {
+        let earlier = self.writers.partition_point(|writer| *writer <= stuck_after);
+        let goes_on_changing = self.writers.len() - earlier >= MIN_ONGOING_CHANGES;
+        if goes_on_changing { &self.writers[..earlier] } else { &self.writers }
+    }
+}
+
+/// The events that changed `piece` of a node. Those before a stretch of unknown changes are left out, since none may be the last.
+fn writers(trace: &Trace, id: NodeId, piece: &Piece) -> Vec<u64> {
+    let last_unknown = trace.uncompared.map_or(0, |(_, last)| last);
+    let mut writers = vec![];
+    for event in trace.handled_before(id, trace.last() + 1) {
+        if event.number > last_unknown && event.changes.iter().any(|change| piece.has(change)) {
+            writers.push(event.number);
+        }
+    }
+    writers.reverse();
+    writers
+}
+
+/// The stuck state as text, before it is laid out.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct StuckState {
+    nodes: Vec<StuckNode>,
+}
+
+#[derive(Clone, Debug)]
+struct StuckNode {
+    id: NodeId,
+    name: String,
+    lines: Vec<Line>,
+}
+
+#[derive(Clone, Debug)]
+struct Line {
+    path: String,
+    value: String,
+    /// The rows that last changed the value.
+    history: String,
+}
+
+impl Line {
+    fn new(path: &str, value: &str) -> Self {
+        Self { path: one_line(path), value: one_line(value), history: String::new() }
+    }
+}
+
+/// Describes the nodes of a stuck world.
+pub(super) struct StuckStateWriter<'a> {
+    pub world: &'a World<AnyNode>,
+    pub notation: Notation,
+    /// The event after which the run only repeats itself.
+    pub stuck_after: u64,
+    /// The number of the row that shows an event, if one does.
+    pub row_of: &'a dyn Fn(u64) -> Option<u64>,
+}
+
+impl StuckStateWriter<'_> {
+    pub(super) fn describe(&self, parts: &[StatePart]) -> StuckState {
+        let nodes = parts.chunk_by(|one, next| one.node == next.node);
+        StuckState { nodes: nodes.map(|parts| self.node(parts)).collect() }
+    }
+
+    fn node(&self, parts: &[StatePart]) -> StuckNode {
+        let id = parts[0].node;
+        let figure = NodeFigure::of(self.world, id, self.notation);
+        let mut lines = vec![];
+        if !figure.status.text.is_empty() {
+            lines.push(Line::new("is", &figure.status.text));
+        }
+        for siblings in parts.chunk_by(|one, next| one.piece.is_sibling_of(&next.piece)) {
+            lines.extend(self.lines_of_siblings(siblings));
+        }
+        for line in &mut lines {
+            line.path = self.world.groups().with_names(&line.path).into();
+            line.value = self.world.groups().with_names(&line.value).into();
+        }
+        StuckNode { id, name: figure.name(), lines }
+    }
+
+    /// The lines of one field, or of the entries of one map. The entries of which the trace shows nothing share the last line.
+    fn lines_of_siblings(&self, siblings: &[StatePart]) -> Vec<Line> {
+        let mut lines = vec![];
+        let mut other_entries = vec![];
+        for part in siblings {
+            let Piece { path, value, entry } = &part.piece;
+            let rows = self.rows_of_last_writers(part);
+            match entry {
+                Some(entry) if rows.is_empty() => {
+                    other_entries.push((entry.key.clone(), value.clone()));
+                }
+                // A node without fields is a unit struct, which has nothing to print.
+                None if path.is_empty() && *value == Value::Null => {}
+                _ => {
+                    let path = if path.is_empty() { changes::WHOLE_STATE } else { path };
+                    let history = self.history(part, &rows);
+                    lines.push(Line { history, ..Line::new(path, &self.whole(value)) });
+                }
+            }
+        }
+        if let Some(entry) = &siblings[0].piece.entry
+            && !other_entries.is_empty()
+        {
+            let path = format!("{}[..]", entry.map);
+            lines.push(Line::new(&path, &self.whole(&Value::Map(other_entries))));
+        }
+        lines
+    }
+
+    /// A value with all its items. A notation abridges a long list or map, so that is written in several portions.
+    fn whole(&self, value: &Value) -> String {
+        let portions: Vec<Value> = match value {
+            Value::List(items) if !items.is_empty() => {
+                items.chunks(Notation::MAX_ITEMS).map(|items| Value::List(items.into())).collect()
+            }
+            Value::Map(entries) if !entries.is_empty() => {
+                entries.chunks(Notation::MAX_ITEMS).map(|some| Value::Map(some.into())).collect()
+            }
+            _ => vec![value.clone()],
+        };
+        let texts: Vec<String> = portions.iter().map(|some| self.notation.write(some)).collect();
+        texts.join(" + ")
+    }
+
+    /// The rows that last changed the part, the earliest first. They end where a writer has no row, so that they have no hidden gap.
+    fn rows_of_last_writers(&self, part: &StatePart) -> Vec<u64> {
+        let latest_first = part.telling_writers(self.stuck_after).iter().rev();
+        let mut rows: Vec<u64> = latest_first.map_while(|writer| (self.row_of)(*writer)).collect();
+        rows.dedup();
+        rows.truncate(MAX_CITED_WRITERS);
+        rows.reverse();
+        rows
+    }
+
+    /// The last column of a line, such as `#31 #57 (12 later changes)`.
+    fn history(&self, part: &StatePart, rows: &[u64]) -> String {
+        let mut history: Vec<String> = rows.iter().map(|row| format!("#{row}")).collect();
+        let later_changes = part.writers.len() - part.telling_writers(self.stuck_after).len();
+        if later_changes > 0 {
+            history.push(format!("({later_changes} later changes)"));
+        }
+        history.join(" ")
+    }
+}
+
+impl StuckState {
+    /// Whether it has this node, which then needs no row in the table of nodes.
+    pub(super) fn has(&self, id: NodeId) -> bool {
+        self.nodes.iter().any(|node| node.id == id)
+    }
+
+    pub(super) fn texts_mut(&mut self) -> impl Iterator<Item = &mut String> {
+        self.nodes.iter_mut().flat_map(|node| &mut node.lines).map(|line| &mut line.value)
+    }
+
+    /// Its heading and its lines, in at most `width` columns. There are none if no node has parts.
+    pub(crate) fn rows(&self, width: usize) -> Vec<String> {
+        if self.nodes.is_empty() {
+            return vec![];
+        }
+        let lines = || self.nodes.iter().flat_map(|node| &node.lines);
+        let name_column = column(self.nodes.iter().map(|node| &node.name), width / 4);
+        let path_column = column(lines().map(|line| &line.path), MAX_PATH_COLUMN.min(width / 4));
+        let values = lines().filter(|line| !line.history.is_empty()).map(|line| &line.value);
+        let value_column = column(values, MAX_VALUE_COLUMN.min(width / 4));
+
+        let mut rows = hanging("", HEADING, width);
+        for node in &self.nodes {
+            let mut name = node.name.as_str();
+            for line in &node.lines {
+                let lead =
+                    format!("  {}{}", cell(name, name_column), cell(&line.path, path_column));
+                let text = cell(&line.value, value_column) + &line.history;
+                if lead.width() <= width * 2 / 3 {
+                    rows.extend(hanging(&lead, text.trim_end(), width));
+                } else {
+                    rows.extend(hanging("  ", lead[GAP..].trim_end(), width));
+                    rows.extend(hanging(&" ".repeat(width / 4), text.trim_end(), width));
+                }
+                name = "";
+            }
+        }
+        rows
+    }
+}
+
+/// The width of the widest of `texts` that has at most `max` columns.
+fn column<'a>(texts: impl Iterator<Item = &'a String>, max: usize) -> usize {
+    texts.map(|text| text.width()).filter(|width| *width <= max).max().unwrap_or(0)
+}
+
+fn cell(text: &str, width: usize) -> String {
+    padded(text, width) + &" ".repeat(GAP)
+}

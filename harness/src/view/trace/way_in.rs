@@ -1,0 +1,207 @@
+//! Selects the *way in* of a run that misses its goal and is too long to be shown whole: the events that made its stuck state.
+//!
+//! A goal cites no event, so there is nothing to follow back. But most of such a run is routine, and the mistake is in what is unusual.
+//! Two events are alike if they have the same [pattern](super::event::Pattern). Here seven jobs succeed, and job 1 is stuck:
+//!
+//! ```text
+//! event                                              in the run
+//! Reserve job=2     holds[2] = Reserved              8 times      routine
+//! Confirm job=2     holds[2] Reserved -> Confirmed   7 times      routine
+//! Cancel job=1      changes nothing                  once         a rare event
+//! Reserve job=1     holds[1] = Reserved              8 times      the last writer of an unusual part: no other hold has stayed so
+//! ```
+//!
+//! An event is *idle* if it changes nothing and recurs with the same input and output, as a poll does.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::changes::{Scalars, add_scalars};
+use super::event::Event;
+use super::replay::Trace;
+use super::stall::Stall;
+use super::stuck_state::StatePart;
+
+/// A pattern is rare if at most this many events have it. The entries of a map are unusual if at most this many share their history.
+const MAX_RARE: usize = 2;
+/// An event that changes nothing is idle if it occurs at least this often.
+const MIN_IDLE_REPEATS: usize = 3;
+/// This many of the last writers of an unusual entry are shown, which is mostly its whole life.
+const MAX_ENTRY_WRITERS: usize = 10;
+/// The same for a field. It serves all requests in turn, so its older values are about other requests.
+const MAX_FIELD_WRITERS: usize = 3;
+/// The messages of a last writer are followed this far: to the request's arrival, and to that of the reply.
+const MAX_HOPS: usize = 2;
+
+pub(super) struct WayIn<'a> {
+    trace: &'a Trace,
+    stall: &'a Stall,
+    parts: &'a [StatePart],
+    /// The fields, and the entries whose history is unusual.
+    unusual_parts: Vec<&'a StatePart>,
+    idle: BTreeSet<u64>,
+    /// The number of events with each pattern.
+    pattern_counts: BTreeMap<usize, usize>,
+}
+
+impl<'a> WayIn<'a> {
+    pub(super) fn new(trace: &'a Trace, stall: &'a Stall, parts: &'a [StatePart]) -> Self {
+        let mut pattern_counts = BTreeMap::new();
+        for event in &trace.events {
+            *pattern_counts.entry(event.pattern).or_default() += 1;
+        }
+        let mut unusual_parts = vec![];
+        for siblings in parts.chunk_by(|one, next| one.piece.is_sibling_of(&next.piece)) {
+            unusual_parts.extend(unusual_siblings(trace, siblings));
+        }
+        Self { trace, stall, parts, unusual_parts, idle: idle_events(trace), pattern_counts }
+    }
+
+    pub(super) fn is_idle(&self, event: &Event) -> bool {
+        self.idle.contains(&event.number)
+    }
+
+    pub(super) fn is_rare(&self, event: &Event) -> bool {
+        self.pattern_counts[&event.pattern] <= MAX_RARE
+    }
+
+    /// The event that last changed each unusual part.
+    pub(super) fn last_writers(&self) -> Vec<u64> {
+        let last_writer =
+            |part: &&StatePart| part.telling_writers(self.stall.stuck_after).last().copied();
+        self.unusual_parts.iter().filter_map(last_writer).collect()
+    }
+
+    /// At most `max` events that explain the stuck state. `candidates` are the events before it that are not idle.
+    pub(super) fn select(
+        &self,
+        candidates: &[&Event],
+        is_shrunk: bool,
+        max: usize,
+    ) -> BTreeSet<u64> {
+        let most_telling_first = [
+            self.last_writers(),
+            self.stall.lapsed_timers.iter().copied().collect(),
+            self.rare_events(candidates),
+            self.entries_of_ignored_messages(),
+            self.histories(),
+            self.fates_of_last_messages(),
+            if is_shrunk { self.during_faults(candidates) } else { vec![] },
+            first_of_each_pattern(candidates),
+        ];
+        let mut selected = BTreeSet::new();
+        for mut events in most_telling_first {
+            // The faults have set off the mistake, so where room is short the events next to their end stay.
+            events.sort_by_key(|number| number.abs_diff(self.stall.last_fault));
+            for number in events {
+                if selected.len() < max {
+                    selected.insert(number);
+                }
+            }
+        }
+        selected
+    }
+
+    /// The rare events, each with the event that sent its message. A cancellation that finds nothing to cancel is such an event.
+    fn rare_events(&self, candidates: &[&Event]) -> Vec<u64> {
+        let mut events = vec![];
+        for event in candidates.iter().filter(|event| self.is_rare(event) && !event.is_fault()) {
+            events.push(event.number);
+            events.extend(event.sender.filter(|sender| !self.idle.contains(sender)));
+        }
+        events
+    }
+
+    /// The last writers of the unusual parts. The last one alone may only be a consequence of the mistake.
+    fn histories(&self) -> Vec<u64> {
+        let mut events = vec![];
+        for part in &self.unusual_parts {
+            let is_entry = part.piece.entry.is_some();
+            let max = if is_entry { MAX_ENTRY_WRITERS } else { MAX_FIELD_WRITERS };
+            events.extend(part.telling_writers(self.stall.stuck_after).iter().rev().take(max));
+        }
+        events
+    }
+
+    /// The writers of the entries whose keys stand in a message that changes nothing while the run is stuck.
+    ///
+    /// If `Granted(12)` is ignored for ever, then the history of `tasks[12]` says why.
+    fn entries_of_ignored_messages(&self) -> Vec<u64> {
+        let mut ignored: Vec<&Event> =
+            self.stall.round.iter().map(|number| self.trace.event(*number)).collect();
+        ignored.retain(|event| event.peer().is_some() && event.is_routine());
+        let mut events = vec![];
+        for part in self.parts {
+            let Some(entry) = &part.piece.entry else { continue };
+            let mut key = Scalars::new();
+            add_scalars(&entry.key, &mut key);
+            if !key.is_empty() && ignored.iter().any(|event| key.is_subset(&event.scalars)) {
+                events.extend(
+                    part.telling_writers(self.stall.stuck_after)
+                        .iter()
+                        .rev()
+                        .take(MAX_ENTRY_WRITERS),
+                );
+            }
+        }
+        events
+    }
+
+    /// What became of the messages of the last writers. A node that waits for good has often asked once, and was ignored.
+    fn fates_of_last_messages(&self) -> Vec<u64> {
+        let mut events = vec![];
+        let mut senders = self.last_writers();
+        for _ in 0..MAX_HOPS {
+            let arrivals = senders.iter().flat_map(|sender| self.trace.event(*sender).arrivals());
+            senders = arrivals.collect();
+            events.extend(&senders);
+        }
+        events
+    }
+
+    /// The events before the faults end. Shrinking has removed those that the stall does not need.
+    fn during_faults(&self, candidates: &[&Event]) -> Vec<u64> {
+        let numbers = candidates.iter().map(|event| event.number);
+        numbers.filter(|number| *number <= self.stall.last_fault).collect()
+    }
+}
+
+/// One example of each routine change, against which a reader can see what is unusual.
+fn first_of_each_pattern(candidates: &[&Event]) -> Vec<u64> {
+    let mut seen = BTreeSet::new();
+    let mut events = vec![];
+    for event in candidates {
+        if !event.is_routine() && seen.insert(event.pattern) {
+            events.push(event.number);
+        }
+    }
+    events
+}
+
+/// The entries of one map whose writers have other patterns than those of most entries. A field has no siblings, so it is unusual.
+///
+/// If many entries share a history, all of them may be stuck alike, so the first of them stands for the others.
+fn unusual_siblings<'a>(trace: &Trace, siblings: &'a [StatePart]) -> Vec<&'a StatePart> {
+    let mut by_history: BTreeMap<Vec<usize>, Vec<&StatePart>> = BTreeMap::new();
+    for part in siblings {
+        let patterns = part.writers.iter().map(|writer| trace.event(*writer).pattern);
+        by_history.entry(patterns.collect()).or_default().push(part);
+    }
+    let mut unusual = vec![];
+    for alike in by_history.into_values() {
+        if alike.len() <= MAX_RARE {
+            unusual.extend(alike);
+        } else {
+            unusual.extend(alike.into_iter().min_by_key(|part| part.writers.first()));
+        }
+    }
+    unusual
+}
+
+fn idle_events(trace: &Trace) -> BTreeSet<u64> {
+    let mut repeats: BTreeMap<_, Vec<u64>> = BTreeMap::new();
+    for event in trace.events.iter().filter(|event| event.is_routine() && !event.is_fault()) {
+        let exchange = (event.node, event.peer(), &event.exchange, event.pattern);
+        repeats.entry(exchange).or_default().push(event.number);
+    }
+    repeats.into_values().filter(|events| events.len() >= MIN_IDLE_REPEATS).flatten().collect()
+}
