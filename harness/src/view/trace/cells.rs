@@ -49,13 +49,14 @@ pub(super) fn between(before: &Sketch, after: &Sketch) -> Vec<CellChange> {
     // Pointers come and go with a role, so only their moves are news.
     let mut moves = vec![];
     compare(&pointers(before), &pointers(after), &mut moves);
-    changes.extend(moves.into_iter().filter(|it| !it.is_cleared() && !it.was_empty()));
+    changes
+        .extend(moves.into_iter().filter(|pointer| !pointer.is_cleared() && !pointer.was_empty()));
 
     // A column mostly says how far a strip is committed.
     if changes.is_empty() {
-        for (place @ (name, number), (_, stage)) in &new {
-            if let Some((_, earlier)) = old.get(place).filter(|(_, earlier)| earlier != stage) {
-                let [old, new] = [earlier, stage].map(|stage| word(after, *stage).into());
+        for (key @ (name, number), (_, stage)) in &new {
+            if let Some((_, earlier)) = old.get(key).filter(|(_, earlier)| earlier != stage) {
+                let [old, new] = [earlier, stage].map(|stage| name_of_stage(after, *stage).into());
                 changes.push(CellChange {
                     name: format!("{name}[{number}]"),
                     old,
@@ -126,7 +127,7 @@ fn boxes(sketch: &Sketch) -> Boxes<'_> {
     boxes
 }
 
-fn word(sketch: &Sketch, stage: Stage) -> &'static str {
+fn name_of_stage(sketch: &Sketch, stage: Stage) -> &'static str {
     let own = sketch.legend.iter().find(|(other, _)| *other == stage);
     match (own, stage) {
         (Some((_, word)), _) => word,

@@ -1,28 +1,31 @@
-//! Compares two states of a node, and words each difference: `quota 1000 -> 30`.
+//! Compares two states of a node, and describes each difference.
+//!
+//! A *change* is an innermost part in which the states differ. Its *path* names that part, and its *field* is the path without keys.
+//!
+//! ```text
+//! before                      after                       change                        field
+//! quota: 1000                 quota: 30                   quota 1000 -> 30              quota
+//! peers: {n2: {next: 4}}      peers: {n2: {next: 5}}      peers[n2].next 4 -> 5         peers.next
+//! votes: [n1]                 votes: [n1, n2]             votes += [n2]                 votes
+//! locks: {a: c1}              locks: {}                   locks[a] removed (was c1)     locks
+//! ```
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use orrery_sim::{NodeId, Value};
+use orrery_sim::Value;
 
 use super::Notation;
-use crate::run::notation::{default_label, is_ballot, key_text};
+use super::path::{self, Path, WHOLE_STATE};
+use super::scalars::{Labels, Scalars, add_labels, add_scalars, is_name, words};
+use crate::run::notation::{default_label, is_ballot};
 use crate::support::wrap::clipped;
 
 /// The most characters of a value in a change.
-const VALUE_WIDTH: usize = 72;
-/// An old value with at most so many characters is shown on narrow screens too.
-const SHORT_VALUE: usize = 6;
-/// Lists with at most so many characters are shown whole, because they are mostly tuples.
-const SHORT_LIST: usize = 16;
-
-/// A map or struct with more characters is divided into [`Piece`]s.
-const MAX_PIECE_WIDTH: usize = 40;
-
-/// The path of a state that has no fields, such as an enum.
-pub(super) const WHOLE_STATE: &str = "state";
-
-/// The numbers, ids and texts in some data. A story follows them from event to event.
-pub(super) type Scalars = BTreeSet<String>;
+const MAX_VALUE_WIDTH: usize = 72;
+/// An old value with at most this many characters is shown on narrow screens too.
+const MAX_SHORT_VALUE: usize = 6;
+/// A value with at most this many characters is written whole. Such a list is mostly a tuple, such as `[3 red]`.
+const MAX_SHORT_LIST: usize = 16;
 
 /// A part of a state that an event has changed.
 pub(super) struct Change {
@@ -31,46 +34,94 @@ pub(super) struct Change {
     /// The path without its keys and indices, such as `peers.next`.
     pub field: String,
     edit: Edit,
-    /// What came or went.
+    /// The value that came or went.
     value: Value,
-    /// Those of its keys, and of what came or went.
+    /// The scalars of the path's keys, and of the value.
     pub scalars: Scalars,
     pub kind: ChangeKind,
 }
 
 enum Edit {
-    /// The part is new.
+    /// A map has gained this entry.
     Insert,
-    /// It had this value.
+    /// The part had this other value before.
     Replace(Value),
+    /// A map has lost this entry.
     Remove,
+    /// A list or set has gained these items.
     AddItems,
+    /// A list or set has lost these items.
     RemoveItems,
 }
 
-/// A row has the earlier kinds first.
+/// How much a change says to a reader. A row has the earlier kinds first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum ChangeKind {
     Value,
+    /// Something is removed, or has become `None`.
     Removal,
     /// A position in the journal, or a queue of effects that wait for one.
     Position,
 }
 
+/// When the words for a replaced value have the old value too.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum OldValue {
+    Always,
+    /// Only if it is short, or if the new value is `None` and says nothing by itself.
+    IfNeeded,
+}
+
+/// What changes of different entries have in common: `jobs[1].state Running -> Done` has the transition of `jobs[7]`.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Transition<'a> {
+    field: &'a str,
+    kind: ChangeKind,
+    from: Labels,
+    to: Labels,
+    is_decrease: bool,
+}
+
 impl Change {
-    /// `quota = 30`, or with the old value `quota 1000 -> 30`. A value that the row's `input` has shown is called by its name there.
-    pub(super) fn told(&self, notation: Notation, input: &str, with_old: bool) -> String {
-        let path = &self.path;
-        let mut value = notation.brief(&self.value, VALUE_WIDTH);
-        if let Some((name, text)) = shown_part(&self.value, notation, input) {
-            value = clipped(&notation.write(&self.value).replace(&text, &name), VALUE_WIDTH);
+    fn new(path: &Path, edit: Edit, value: &Value) -> Self {
+        let mut scalars = path.keys.clone();
+        add_scalars(value, &mut scalars);
+        let kind = match edit {
+            _ if begins_with_position(value) => ChangeKind::Position,
+            Edit::Remove | Edit::RemoveItems => ChangeKind::Removal,
+            Edit::Replace(_) if *value == Value::Null => ChangeKind::Removal,
+            _ => ChangeKind::Value,
+        };
+        let text = if path.is_root() { WHOLE_STATE } else { &path.text };
+        Self {
+            path: text.into(),
+            field: path.field.clone(),
+            edit,
+            value: value.clone(),
+            scalars,
+            kind,
         }
+    }
+
+    fn replacement(path: &Path, before: &Value, after: &Value) -> Self {
+        Self::new(path, Edit::Replace(before.clone()), after)
+    }
+
+    /// `quota = 30`, or with the old value `quota 1000 -> 30`. `input` is the text of the row's input.
+    pub(super) fn describe(&self, notation: Notation, input: &str, old_value: OldValue) -> String {
+        let path = &self.path;
+        let value = match Quotation::of(&self.value, notation, input) {
+            Some(Quotation { text, name }) => {
+                clipped(&notation.write(&self.value).replace(&text, &name), MAX_VALUE_WIDTH)
+            }
+            None => notation.brief(&self.value, MAX_VALUE_WIDTH),
+        };
         match &self.edit {
             Edit::Replace(old) => {
-                let text = notation.brief(old, VALUE_WIDTH);
-                let is_short = text.len() <= SHORT_VALUE && *old != Value::Null;
-                if with_old || is_short || self.kind == ChangeKind::Removal {
-                    format!("{path} {text} -> {value}")
+                let old_text = notation.brief(old, MAX_VALUE_WIDTH);
+                let is_short = old_text.len() <= MAX_SHORT_VALUE && *old != Value::Null;
+                if old_value == OldValue::Always || is_short || self.kind == ChangeKind::Removal {
+                    format!("{path} {old_text} -> {value}")
                 } else {
                     format!("{path} = {value}")
                 }
@@ -82,21 +133,22 @@ impl Change {
         }
     }
 
-    /// `queue -= the same`, if it removes the items that `other` has added elsewhere.
-    pub(super) fn told_as_move(&self, other: &Self) -> Option<String> {
-        let is_move = matches!((&self.edit, &other.edit), (Edit::RemoveItems, Edit::AddItems));
-        if is_move && self.value == other.value {
+    /// `queue -= the same`, if this change removes the items that `previous` has added elsewhere, as in `done += [7]`.
+    pub(super) fn describe_as_move(&self, previous: &Self) -> Option<String> {
+        let is_move = matches!((&previous.edit, &self.edit), (Edit::AddItems, Edit::RemoveItems));
+        if is_move && self.value == previous.value {
             Some(format!("{} -= the same", self.path))
         } else {
             None
         }
     }
 
+    /// Whether the new value is the reading of a clock.
     pub(super) fn is_time(&self) -> bool {
         matches!(self.value, Value::Id("SimTime" | "LocalTime" | "WallTime", _))
     }
 
-    /// By how much a whole number has grown.
+    /// By how much a whole number has grown. `None` for any other change.
     pub(super) const fn difference(&self) -> Option<i128> {
         match (&self.edit, &self.value) {
             (Edit::Replace(Value::Int(old)), Value::Int(new)) => Some(new.saturating_sub(*old)),
@@ -104,7 +156,7 @@ impl Change {
         }
     }
 
-    /// Whether it adds to a list, set or text, which keeps what it had.
+    /// Whether the change adds to a list, set or text, which keeps what it had.
     pub(super) fn is_addition(&self) -> bool {
         match (&self.edit, &self.value) {
             (Edit::Replace(Value::Text(old)), Value::Text(new)) => new.starts_with(old),
@@ -112,14 +164,14 @@ impl Change {
         }
     }
 
-    /// Whether it has one of these values. Small numbers occur everywhere, so they do not count.
+    /// Whether the change has one of these values. Numbers below 256 occur everywhere, so they do not count.
     pub(super) fn has_any(&self, values: &Scalars) -> bool {
         self.scalars.intersection(values).any(|value| value.parse::<u8>().is_err())
     }
 
-    /// Whether the two parts are the same, or one contains the other.
+    /// Whether the two changed parts are the same, or one contains the other.
     pub(super) fn overlaps(&self, other: &Self) -> bool {
-        paths_overlap(&self.path, &other.path)
+        path::overlap(&self.path, &other.path)
     }
 
     /// The change without its keys and numbers.
@@ -135,180 +187,6 @@ impl Change {
     }
 }
 
-/// The names of the variants in some data, its booleans, and its texts that are single words, such as `"done"`.
-pub(super) type Labels = BTreeSet<String>;
-
-/// What changes of different entries have in common: `jobs[1].state Running -> Done` has the transition of `jobs[7]`.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Transition<'a> {
-    field: &'a str,
-    kind: ChangeKind,
-    from: Labels,
-    to: Labels,
-    is_decrease: bool,
-}
-
-pub(super) fn add_labels(value: &Value, labels: &mut Labels) {
-    let mut add = |value| add_labels(value, labels);
-    match value {
-        Value::Bool(_) => labels.extend([value.to_string()]),
-        Value::Text(text) if is_name(text) => labels.extend([text.clone()]),
-        Value::Null | Value::Int(_) | Value::Id(..) | Value::Text(_) => {}
-        Value::List(items) => items.iter().for_each(add),
-        Value::Struct(_, fields) => fields.iter().map(|(_, field)| field).for_each(add),
-        Value::Map(entries) => entries.iter().map(|(_, entry)| entry).for_each(add),
-        Value::Variant(name, content) => {
-            add(content);
-            labels.insert((*name).into());
-        }
-    }
-}
-
-/// Whether two paths are the same, or one leads into the other, as `jobs` and `jobs[1].state` do.
-fn paths_overlap(one: &str, other: &str) -> bool {
-    let contains = |outer: &str, inner: &str| {
-        let rest = inner.strip_prefix(outer);
-        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
-    };
-    contains(one, other) || contains(other, one)
-}
-
-/// A field of a state, or an entry of a long map in it.
-pub(super) struct Piece {
-    /// The path that a [`Change`] of it has. It is empty for a state without fields.
-    pub path: String,
-    pub value: Value,
-    pub entry: Option<MapEntry>,
-}
-
-/// Where a piece stands in its map.
-pub(super) struct MapEntry {
-    /// The path of the map.
-    pub map: String,
-    pub key: Value,
-}
-
-impl Piece {
-    /// Whether `change` has changed this piece.
-    pub(super) fn has(&self, change: &Change) -> bool {
-        self.path.is_empty() || paths_overlap(&self.path, &change.path)
-    }
-
-    /// Whether both are entries of one map.
-    pub(super) fn is_sibling_of(&self, other: &Self) -> bool {
-        matches!((&self.entry, &other.entry), (Some(own), Some(other)) if own.map == other.map)
-    }
-}
-
-/// The pieces of which a state consists, in its own order.
-pub(super) fn pieces(state: &Value) -> Vec<Piece> {
-    let mut pieces = vec![];
-    add_pieces(&Place::default(), state, &mut pieces);
-    pieces
-}
-
-fn add_pieces(place: &Place, value: &Value, pieces: &mut Vec<Piece>) {
-    let is_root = place.path.is_empty();
-    let is_divided = is_root || Notation::RUST.write(value).len() > MAX_PIECE_WIDTH;
-    match value {
-        Value::Struct(_, fields) if is_divided && !fields.is_empty() => {
-            for (name, field) in fields {
-                add_pieces(&place.field(name), field, pieces);
-            }
-        }
-        // The state of a program is a map from the names of its variables.
-        Value::Map(variables) if is_root && !variables.is_empty() => {
-            for (name, variable) in variables {
-                add_pieces(&place.entry(name), variable, pieces);
-            }
-        }
-        Value::Map(entries) if is_divided && !entries.is_empty() => {
-            for (key, value) in entries {
-                let entry = Some(MapEntry { map: place.path.clone(), key: key.clone() });
-                pieces.push(Piece { path: place.entry(key).path, value: value.clone(), entry });
-            }
-        }
-        _ => pieces.push(Piece { path: place.path.clone(), value: value.clone(), entry: None }),
-    }
-}
-
-/// The name and the text of the first long part of `value` that `input` has as `name=text`, or that is the input itself.
-fn shown_part(value: &Value, notation: Notation, input: &str) -> Option<(String, String)> {
-    let parts: Vec<&Value> = match value {
-        Value::List(items) => items.iter().collect(),
-        Value::Map(entries) => entries.iter().map(|(_, entry)| entry).collect(),
-        Value::Struct(_, fields) => fields.iter().map(|(_, field)| field).collect(),
-        Value::Variant(_, content) => vec![content],
-        _ => return None,
-    };
-    let text = notation.write(value);
-    match input.split_once(&format!("={text}")) {
-        _ if text.len() <= SHORT_LIST => None,
-        Some((before, _)) => {
-            Some((format!("input.{}", words(before).last().filter(|it| is_name(it))?), text))
-        }
-        None if let Some(kind) = value.kind()
-            && input.ends_with(&default_label(value.clone())) =>
-        {
-            Some((format!("{kind}(..)"), text))
-        }
-        None => parts.into_iter().find_map(|part| shown_part(part, notation, input)),
-    }
-}
-
-/// The innermost parts in which two states differ.
-pub(super) fn between(before: &Value, after: &Value) -> Vec<Change> {
-    let mut changes = vec![];
-    compare(&Place::default(), before, after, &mut changes);
-    changes
-}
-
-#[derive(Clone, Default)]
-struct Place {
-    path: String,
-    field: String,
-    keys: Scalars,
-}
-
-impl Place {
-    fn field(&self, name: &str) -> Self {
-        let dot = if self.path.is_empty() { "" } else { "." };
-        Self {
-            path: format!("{}{dot}{name}", self.path),
-            field: format!("{}{dot}{name}", self.field),
-            keys: self.keys.clone(),
-        }
-    }
-
-    fn entry(&self, key: &Value) -> Self {
-        // A flattened struct is a map, and so is a program's object.
-        if matches!(key, Value::Text(text) if self.path.is_empty() || is_name(text)) {
-            return self.field(&key.to_string());
-        }
-        let name = clipped(&key_text(key), VALUE_WIDTH);
-        let mut place = Self { path: format!("{}[{name}]", self.path), ..self.clone() };
-        add_scalars(key, &mut place.keys);
-        place
-    }
-
-    fn change(&self, edit: Edit, value: &Value) -> Change {
-        let Self { path, field, keys: mut scalars } = self.clone();
-        add_scalars(value, &mut scalars);
-        let path = if path.is_empty() { String::from(WHOLE_STATE) } else { path };
-        let kind = match edit {
-            _ if begins_with_position(value) => ChangeKind::Position,
-            Edit::Remove | Edit::RemoveItems => ChangeKind::Removal,
-            Edit::Replace(_) if *value == Value::Null => ChangeKind::Removal,
-            _ => ChangeKind::Value,
-        };
-        Change { path, field, edit, value: value.clone(), scalars, kind }
-    }
-
-    fn replacement(&self, before: &Value, after: &Value) -> Change {
-        self.change(Edit::Replace(before.clone()), after)
-    }
-}
-
 fn begins_with_position(value: &Value) -> bool {
     match value {
         Value::List(items) => items.first().is_some_and(begins_with_position),
@@ -316,115 +194,159 @@ fn begins_with_position(value: &Value) -> bool {
     }
 }
 
-fn compare(place: &Place, before: &Value, after: &Value, changes: &mut Vec<Change>) {
+/// A long part of a changed value that the row's input has shown already, so that a name can stand for it.
+///
+/// After the input `Append entry=(term=3 command=Put(a))`, a row says `log += [input.entry]`. If the value is the input itself,
+/// the row says `last = Put(..)`.
+struct Quotation {
+    text: String,
+    name: String,
+}
+
+impl Quotation {
+    /// The outermost part of `value` that `input` has.
+    fn of(value: &Value, notation: Notation, input: &str) -> Option<Self> {
+        let inner_values: Vec<&Value> = match value {
+            Value::List(items) => items.iter().collect(),
+            Value::Map(entries) => entries.iter().map(|(_, entry)| entry).collect(),
+            Value::Struct(_, fields) => fields.iter().map(|(_, field)| field).collect(),
+            Value::Variant(_, content) => vec![content],
+            _ => return None,
+        };
+        let text = notation.write(value);
+        if text.len() <= MAX_SHORT_LIST {
+            return None;
+        }
+        if let Some((before, _)) = input.split_once(&format!("={text}")) {
+            let field = words(before).last().filter(|word| is_name(word))?;
+            return Some(Self { text, name: format!("input.{field}") });
+        }
+        if let Some(variant) = value.kind()
+            && input.ends_with(&default_label(value.clone()))
+        {
+            return Some(Self { text, name: format!("{variant}(..)") });
+        }
+        inner_values.into_iter().find_map(|inner| Self::of(inner, notation, input))
+    }
+}
+
+/// The innermost parts in which two states differ.
+pub(super) fn between(before: &Value, after: &Value) -> Vec<Change> {
+    let mut changes = vec![];
+    compare(&Path::default(), before, after, &mut changes);
+    changes
+}
+
+fn compare(path: &Path, before: &Value, after: &Value, changes: &mut Vec<Change>) {
     match (before, after) {
         _ if before == after => {}
-        (Value::Struct(..), Value::Struct(..)) if !place.path.is_empty() && is_ballot(after) => {
-            changes.push(place.replacement(before, after));
+        // `promised 1.n1 -> 2.n3` is one fact, and not one about a round and another about a node.
+        (Value::Struct(..), Value::Struct(..)) if !path.is_root() && is_ballot(after) => {
+            changes.push(Change::replacement(path, before, after));
         }
-        (Value::Struct(_, old), Value::Struct(_, new)) => {
-            let removed = old.iter().filter(|(name, _)| after.field(name).is_none());
-            for (name, _) in new.iter().chain(removed) {
-                let [old, new] = [before, after].map(|it| it.field(name).unwrap_or(&Value::Null));
+        (Value::Struct(_, old_fields), Value::Struct(_, new_fields)) => {
+            // A field that is not serialized when it is empty counts as `None`.
+            let removed = old_fields.iter().filter(|(name, _)| after.field(name).is_none());
+            for (name, _) in new_fields.iter().chain(removed) {
+                let old = before.field(name).unwrap_or(&Value::Null);
+                let new = after.field(name).unwrap_or(&Value::Null);
                 if old != new {
-                    compare(&place.field(name), old, new, changes);
+                    compare(&path.to_field(name), old, new, changes);
                 }
             }
         }
-        (Value::Variant(old_kind, old), Value::Variant(kind, new)) if old_kind == kind => {
-            compare(place, old, new, changes);
+        (Value::Variant(old_name, old), Value::Variant(new_name, new)) if old_name == new_name => {
+            compare(path, old, new, changes);
         }
-        (Value::Map(old), Value::Map(new)) => compare_maps(place, old, new, changes),
+        (Value::Map(old), Value::Map(new)) => compare_maps(path, old, new, changes),
         (Value::List(old), Value::List(new)) => {
-            if old.len() == new.len() && Notation::RUST.write(after).len() <= SHORT_LIST {
-                changes.push(place.replacement(before, after));
+            let is_tuple =
+                old.len() == new.len() && Notation::RUST.write(after).len() <= MAX_SHORT_LIST;
+            if is_tuple {
+                changes.push(Change::replacement(path, before, after));
+            } else if is_array(old, new) {
+                compare_arrays(path, old, new, changes);
             } else {
-                compare_lists(place, old, new, changes);
+                compare_collections(path, old, new, changes);
             }
         }
-        _ => changes.push(place.replacement(before, after)),
+        _ => changes.push(Change::replacement(path, before, after)),
     }
 }
 
 fn compare_maps(
-    place: &Place,
+    path: &Path,
     old: &[(Value, Value)],
     new: &[(Value, Value)],
     changes: &mut Vec<Change>,
 ) {
-    let (old, new) = without_common_ends(old, new);
-    let mut gone: BTreeMap<_, _> = old.iter().map(|entry| (entry.0.to_string(), entry)).collect();
-    for (key, value) in new {
-        let place = place.entry(key);
-        match gone.remove(&key.to_string()) {
-            Some((_, before)) => compare(&place, before, value, changes),
-            None => changes.push(place.change(Edit::Insert, value)),
+    let differing = Differing::of(old, new);
+    let mut unmatched: BTreeMap<String, _> =
+        differing.old.iter().map(|entry| (entry.0.to_string(), entry)).collect();
+    for (key, value) in differing.new {
+        let path = path.to_entry(key);
+        match unmatched.remove(&key.to_string()) {
+            Some((_, before)) => compare(&path, before, value, changes),
+            None => changes.push(Change::new(&path, Edit::Insert, value)),
         }
     }
-    for (key, value) in gone.into_values() {
-        changes.push(place.entry(key).change(Edit::Remove, value));
+    for (key, value) in unmatched.into_values() {
+        changes.push(Change::new(&path.to_entry(key), Edit::Remove, value));
     }
 }
 
-fn compare_lists(place: &Place, old: &[Value], new: &[Value], changes: &mut Vec<Change>) {
-    let (gone, added) = without_common_ends(old, new);
-    // A list that keeps its length is mostly an array, unless its items have moved as in a queue.
-    let has_moved = gone.len() > 1 && added.starts_with(&gone[1..]);
-    if old.len() == new.len() && !has_moved {
-        for (index, (before, after)) in old.iter().zip(new).enumerate() {
-            if before != after {
-                let place = Place { path: format!("{}[{index}]", place.path), ..place.clone() };
-                compare(&place, before, after, changes);
-            }
+/// Whether the items of a list are known by their indices. A list that keeps its length mostly is such an array.
+/// But `[a b c]` to `[b c d]` is a queue, whose items have moved.
+fn is_array(old: &[Value], new: &[Value]) -> bool {
+    let differing = Differing::of(old, new);
+    let has_moved = differing.old.len() > 1 && differing.new.starts_with(&differing.old[1..]);
+    old.len() == new.len() && !has_moved
+}
+
+fn compare_arrays(path: &Path, old: &[Value], new: &[Value], changes: &mut Vec<Change>) {
+    for (index, (before, after)) in old.iter().zip(new).enumerate() {
+        if before != after {
+            compare(&path.to_index(index), before, after, changes);
         }
-        return;
     }
+}
+
+/// Compares two lists by the items that came and went. If these are none, the order or the number of equal items has changed.
+fn compare_collections(path: &Path, old: &[Value], new: &[Value], changes: &mut Vec<Change>) {
     let only_in = |items: &[Value], others: &[Value]| {
         Value::List(items.iter().filter(|item| !others.contains(item)).cloned().collect())
     };
-    let [gone, added] = [only_in(gone, added), only_in(added, gone)];
-    if gone.is_empty() && added.is_empty() {
-        changes.push(place.replacement(&Value::List(old.to_vec()), &Value::List(new.to_vec())));
+    let differing = Differing::of(old, new);
+    let removed = only_in(differing.old, differing.new);
+    let added = only_in(differing.new, differing.old);
+    if removed.is_empty() && added.is_empty() {
+        changes.push(Change::replacement(
+            path,
+            &Value::List(old.to_vec()),
+            &Value::List(new.to_vec()),
+        ));
     }
-    if !gone.is_empty() {
-        changes.push(place.change(Edit::RemoveItems, &gone));
+    if !removed.is_empty() {
+        changes.push(Change::new(path, Edit::RemoveItems, &removed));
     }
     if !added.is_empty() {
-        changes.push(place.change(Edit::AddItems, &added));
+        changes.push(Change::new(path, Edit::AddItems, &added));
     }
 }
 
-fn without_common_ends<'a, T: PartialEq>(old: &'a [T], new: &'a [T]) -> (&'a [T], &'a [T]) {
-    let start = old.iter().zip(new).take_while(|(old, new)| old == new).count();
-    let (old, new) = (&old[start..], &new[start..]);
-    let end = old.iter().rev().zip(new.iter().rev()).take_while(|(old, new)| old == new).count();
-    (&old[..old.len() - end], &new[..new.len() - end])
+/// Two sequences without the items with which both begin and end. Of `[a b z]` and `[a c d z]`, these are `[b]` and `[c d]`.
+struct Differing<'a, T> {
+    old: &'a [T],
+    new: &'a [T],
 }
 
-fn is_name(key: &str) -> bool {
-    key.len() > 1 && key.chars().all(|letter| letter.is_alphabetic() || letter == '_')
-}
-
-/// Adds the scalars of `value`. Booleans, nodes and positions in a journal do not tell where data came from.
-pub(super) fn add_scalars(value: &Value, scalars: &mut Scalars) {
-    let mut add = |value| add_scalars(value, scalars);
-    match value {
-        Value::Null | Value::Bool(_) | Value::Id("NodeId" | "Position", _) => {}
-        Value::Int(_) | Value::Id(..) => scalars.extend([value.to_string()]),
-        Value::Struct(..) if is_ballot(value) => scalars.extend([Notation::RUST.write(value)]),
-        Value::Text(text) => {
-            let is_node = |word: &str| word.parse::<NodeId>().is_ok();
-            scalars.extend(words(text).filter(|word| !is_node(word)).map(String::from));
-        }
-        Value::List(items) => items.iter().for_each(add),
-        Value::Struct(_, fields) => fields.iter().map(|(_, value)| value).for_each(add),
-        Value::Map(entries) => entries.iter().flat_map(|(key, value)| [key, value]).for_each(add),
-        Value::Variant(_, content) => add(content),
+impl<'a, T: PartialEq> Differing<'a, T> {
+    fn of(old: &'a [T], new: &'a [T]) -> Self {
+        let are_equal = |(one, other): &(&T, &T)| one == other;
+        let prefix = old.iter().zip(new).take_while(are_equal).count();
+        let old = &old[prefix..];
+        let new = &new[prefix..];
+        let suffix = old.iter().rev().zip(new.iter().rev()).take_while(are_equal).count();
+        Self { old: &old[..old.len() - suffix], new: &new[..new.len() - suffix] }
     }
-}
-
-/// The words of a text. `c1.3` and `voted_for` are one each.
-pub(super) fn words(text: &str) -> impl Iterator<Item = &str> {
-    let words = text.split(|letter: char| !letter.is_alphanumeric() && !"._".contains(letter));
-    words.map(|word| word.trim_matches('.')).filter(|word| !word.is_empty())
 }

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use orrery_sim::Value;
 use orrery_sim::text::{beginning, plural};
 
-use super::changes::{Scalars, words};
+use super::scalars::{Scalars, words};
 
 /// The most characters that are quoted of a write.
-const QUOTED: usize = 40;
+const MAX_QUOTED: usize = 40;
 
 /// The bytes of a packet or of a write, as text with escapes.
 fn bytes(value: &Value) -> Option<&str> {
@@ -23,8 +23,9 @@ fn plain(text: &str) -> String {
         let length = if part.starts_with('x') { 3 } else { 1 };
         unescaped.extend([" ", part.get(length..).unwrap_or_default()]);
     }
-    let is_length =
-        |word: &&str| word.strip_prefix(['$', '*']).is_some_and(|it| it.parse::<u32>().is_ok());
+    let is_length = |word: &&str| {
+        word.strip_prefix(['$', '*']).is_some_and(|digits| digits.parse::<u32>().is_ok())
+    };
     let pieces = unescaped.split(|letter: char| letter.is_whitespace() || letter.is_control());
     pieces.filter(|word| !word.is_empty() && !is_length(word)).collect::<Vec<_>>().join(" ")
 }
@@ -56,10 +57,11 @@ fn write(record: &Value) -> Option<(&str, &str)> {
 
 /// Whether the beginning of a text is worth quoting. Random bytes seldom have four letters in a row.
 fn has_words(text: &str) -> bool {
-    let is_word = |word: &str| word.len() >= 4 && word.chars().all(|it| it.is_ascii_alphanumeric());
-    let beginning = &text[..text.floor_char_boundary(QUOTED)];
-    let is_number = !text.is_empty() && text.chars().all(|it| it.is_ascii_digit());
-    is_number || beginning.split(|it: char| !it.is_alphanumeric()).any(is_word)
+    let is_word =
+        |word: &str| word.len() >= 4 && word.chars().all(|letter| letter.is_ascii_alphanumeric());
+    let beginning = &text[..text.floor_char_boundary(MAX_QUOTED)];
+    let is_number = !text.is_empty() && text.chars().all(|letter| letter.is_ascii_digit());
+    is_number || beginning.split(|letter: char| !letter.is_alphanumeric()).any(is_word)
 }
 
 /// Words for records, each given with its label. The writes to one file become one entry, without their offsets.
@@ -80,10 +82,10 @@ pub(super) fn of_records(records: &[(Value, String)]) -> Vec<String> {
         entries.push(match all.len() {
             1 if is_binary => format!("write {label}"),
             count if is_binary => format!("{} to {path}", plural(count, "write")),
-            1 => format!("write `{}` to {path}", beginning(&text, QUOTED, "..")),
+            1 => format!("write `{}` to {path}", beginning(&text, MAX_QUOTED, "..")),
             count => format!(
                 "write `{}` and {} more to {path}",
-                beginning(&text, QUOTED, ".."),
+                beginning(&text, MAX_QUOTED, ".."),
                 count - 1
             ),
         });

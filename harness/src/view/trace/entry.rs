@@ -78,7 +78,7 @@ impl Entry {
         let (origin, input) = match &row.kind {
             RowKind::Arrive { message, fate, .. } => {
                 let fate =
-                    words::short_fate(*fate).map(|it| format!(" ({it})")).unwrap_or_default();
+                    words::short_fate(*fate).map(|fate| format!(" ({fate})")).unwrap_or_default();
                 let label = row.payload.as_ref().unwrap_or(&row.title);
                 (Origin::Peers(vec![message.from]), format!("{label}{fate}"))
             }
@@ -150,9 +150,9 @@ impl Entry {
         if round.repliers != self.nodes {
             round.input = format!("{} (from {})", round.input, names(&round.repliers, groups));
         }
-        round
-            .parts
-            .extend(replies.parts.iter().filter(|it| !it.is_optional || !it.is_remark()).cloned());
+        round.parts.extend(
+            replies.parts.iter().filter(|part| !part.is_optional || !part.is_remark()).cloned(),
+        );
         round.below.extend(replies.below.iter().cloned());
         round
     }
@@ -178,7 +178,7 @@ impl Entry {
         is_wanted: fn(char) -> bool,
     ) -> impl Iterator<Item = &mut String> {
         let parts =
-            self.parts.iter_mut().flat_map(|it| it.with_old.iter_mut().chain([&mut it.text]));
+            self.parts.iter_mut().flat_map(|part| part.with_old.iter_mut().chain([&mut part.text]));
         let below = self.below.iter_mut().filter(move |(sign, _)| is_wanted(*sign));
         parts.chain(below.map(|(_, text)| text)).chain([&mut self.input])
     }

@@ -10,8 +10,9 @@ use orrery_sim::predicate::EventKind;
 use orrery_sim::step::{self, ActionOutcome, Step};
 use orrery_sim::{Digest, NodeId, OperationId, Protocol, SimTime, Value};
 
-use super::changes::{Change, Labels, Scalars, Transition, add_labels, add_scalars};
+use super::changes::{Change, Transition};
 use super::contents;
+use super::scalars::{Labels, Scalars, add_labels, add_scalars};
 use crate::view::events::messages::Message;
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -76,7 +77,7 @@ pub(super) struct Event {
     pub target: Option<MessageAddress>,
     /// The key of its request.
     pub key: Option<String>,
-    /// Those of its input, its changes and its output.
+    /// The scalars of its input, its changes and its output.
     pub scalars: Scalars,
     /// For a traced program: the words with a digit in its request, and in what it has received, written and printed.
     pub arguments: Scalars,
@@ -179,7 +180,9 @@ impl Event {
             has_notes: !step.notes.is_empty(),
             ..Self::default()
         };
-        event.exchange.extend(Digest::of(&(&data, kind, event.request())).map(|it| it.bits()));
+        event
+            .exchange
+            .extend(Digest::of(&(&data, kind, event.request())).map(|digest| digest.bits()));
         add_scalars(&data, &mut event.scalars);
         add_labels(&data, &mut event.labels);
         if let Some(operation) = event.request() {
@@ -224,8 +227,7 @@ impl Event {
 
     /// Whether the kernel only writes back its cache in it, as it does every few seconds.
     pub(super) fn is_bare_writeback(&self) -> bool {
-        let has_output = self.is_milestone() || self.has_notes || self.has_printed;
-        let only_writes = !has_output && self.sent.is_empty() && self.changes.is_empty();
+        let only_writes = !self.has_output() && self.sent.is_empty() && self.changes.is_empty();
         self.input == Input::Timer
             && only_writes
             && !self.writes.is_empty()
@@ -261,6 +263,11 @@ impl Event {
     /// The operations that it has begun or ended.
     pub(super) fn operations(&self) -> impl Iterator<Item = OperationId> {
         self.answers.iter().copied().chain(self.request())
+    }
+
+    /// Whether the node has taken the event's request: it was up, and did not send the client elsewhere.
+    pub(super) const fn is_accepted(&self) -> bool {
+        self.is_handled && !self.has_redirected
     }
 
     pub(super) const fn is_late_request(&self) -> bool {
@@ -303,6 +310,12 @@ impl Event {
         matches!(self.input, Input::Fault(_)) || self.has_crash_inside
     }
 
+    /// Whether the event is a fault of this kind.
+    pub(super) fn is_action(&self, kind: ActionKind) -> bool {
+        self.input == Input::Fault(Some(kind))
+    }
+
+    /// Whether the event is a crash or a restart, or its node has crashed during its handler.
     pub(super) const fn is_crash(&self) -> bool {
         use ActionKind::{Crash, Restart};
         matches!(self.input, Input::Fault(Some(Crash | Restart))) || self.has_crash_inside
@@ -313,14 +326,19 @@ impl Event {
         !self.changes.is_empty() || self.is_milestone() || !self.writes.is_empty()
     }
 
+    /// Whether the event has no effect, and says nothing. It may still send messages.
     pub(super) const fn is_silent(&self) -> bool {
         !self.has_effect() && !self.has_notes && !self.has_printed
     }
 
     /// Whether it changes nothing but times, such as that of the last heartbeat.
     pub(super) fn is_routine(&self) -> bool {
-        let has_output = self.is_milestone() || self.has_notes || self.has_printed;
-        !has_output && self.writes.is_empty() && self.changes.iter().all(Change::is_time)
+        !self.has_output() && self.writes.is_empty() && self.changes.iter().all(Change::is_time)
+    }
+
+    /// Whether the event is a milestone, or has noted or printed something.
+    pub(super) const fn has_output(&self) -> bool {
+        self.is_milestone() || self.has_notes || self.has_printed
     }
 
     /// Whether it gave a client a result, or its node a new role or epoch.

@@ -9,11 +9,11 @@ use crate::view::events::marks::{Mark, MarkKind};
 use crate::view::events::row::{Row, RowKind};
 
 /// The largest number of moments to describe for a run that passed.
-const MOMENTS: usize = 22;
+const MAX_MOMENTS: usize = 22;
 /// The largest number of moments to describe before a failure.
-const LEADING: usize = 8;
+const MAX_MOMENTS_BEFORE_FAILURE: usize = 8;
 /// The longest message that a line quotes. Of longer ones, only the kind is named.
-const LABEL: usize = 64;
+const MAX_LABEL: usize = 64;
 
 /// The first main moments of a run, or the last ones before its failure.
 #[derive(Clone, Debug, Default)]
@@ -41,7 +41,8 @@ impl Highlights {
 
     /// Whether the row of an event is needed.
     pub fn wants(&self, number: u64, mark: &Mark) -> bool {
-        self.failed == Some(number) || is_told(mark) && self.failed.is_none_or(|last| number < last)
+        self.failed == Some(number)
+            || is_highlight(mark) && self.failed.is_none_or(|last| number < last)
     }
 
     /// Adds the next row.
@@ -49,10 +50,10 @@ impl Highlights {
         if !self.wants(row.number, &Mark::of(row)) {
             return;
         }
-        if self.failed.is_some() && self.lines.len() == LEADING {
+        if self.failed.is_some() && self.lines.len() == MAX_MOMENTS_BEFORE_FAILURE {
             self.lines.pop_front();
         }
-        if self.lines.len() < MOMENTS {
+        if self.lines.len() < MAX_MOMENTS {
             self.lines.push_back(match row.narration.first() {
                 Some(sentence) if self.sentences_name_faults => stamped(row, sentence),
                 _ => brief_line(row),
@@ -64,13 +65,16 @@ impl Highlights {
 
     /// The story.
     pub fn lines(&self) -> Vec<String> {
-        let more = || format!("  ... and {} more such moments", self.left_out);
-        self.lines.iter().cloned().chain((0 < self.left_out).then(more)).collect()
+        let mut lines = Vec::from(self.lines.clone());
+        if self.left_out > 0 {
+            lines.push(format!("  ... and {} more such moments", self.left_out));
+        }
+        lines
     }
 }
 
 /// Whether an event is a highlight: narration, faults, new leaders and panics.
-pub(super) fn is_told(mark: &Mark) -> bool {
+pub(super) fn is_highlight(mark: &Mark) -> bool {
     let is_fault = match mark.kind {
         MarkKind::Fault(word) => word.traits().is_told,
         MarkKind::Panic | MarkKind::GiveUp => true,
@@ -93,7 +97,7 @@ fn brief_line(row: &Row) -> String {
         (None, _) if is_fault => row.title_with_sides(),
         (None, Some(role)) => format!("{node}is now {role}"),
         (None, None) => match (&row.kind, &row.payload) {
-            (RowKind::Arrive { message, .. }, Some(label)) if label.len() <= LABEL => {
+            (RowKind::Arrive { message, .. }, Some(label)) if label.len() <= MAX_LABEL => {
                 format!("{} -> {node}{label}", message.from)
             }
             _ => format!("{node}{}", row.title),

@@ -1,25 +1,32 @@
-//! Tells the events that led to a failure.
+//! Makes the *trace* of a failure: the events that led to it, one row for each step. A [`Story`] holds it until it is printed.
 //!
-//! 1. `trace` records what each event changed.
-//! 2. `select` takes all events of a shrunk run. Of a long run, it takes those that `slice` finds by following the data back from the
-//!    failure. Of a missed goal, it takes the way into the stuck state (`way_in`) and one round of what repeats (`stall`).
+//! 1. `replay` repeats the run, and records each `event` with the `changes` that it made.
+//! 2. `select` takes all events of a shrunk run. Of a long run, it takes the `nearest` ones when `slice` follows the data back from
+//!    the failure. Of a missed goal, it takes the way into the stuck state (`way_in`) and one round of what repeats (`stall`).
+//!    Of Linux programs, it takes those that `traced` finds.
 //! 3. `scenes` describes these events, and `rounds` and `timers` decide which of them share a row.
-//! 4. `wording` makes an entry of each row, and `table` lays them out.
+//! 4. `wording` makes an `entry` of each row, and `table` lays them out.
 //! 5. For a missed goal, `stuck_state` prints the nodes whole, with the rows that last changed them.
 
 mod cells;
 mod changes;
+mod cited_data;
 mod contents;
 mod entry;
 mod event;
 mod heartbeats;
 mod highlights;
+mod kernel_writes;
+mod nearest;
 mod outline;
+mod path;
 mod relevance;
 mod replay;
 mod rounds;
+mod scalars;
 mod scenes;
 mod select;
+mod series;
 mod setting;
 mod slice;
 mod stall;
@@ -40,7 +47,7 @@ use orrery_sim::groups::Groups;
 use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
-use crate::run::verdict::finding::Fact;
+use crate::run::verdict::finding::{Fact, Finding};
 use crate::run::verdict::report::{Failure, Report};
 use crate::view::events::row::EffectKind::Answer;
 use crate::view::events::row::Row;
@@ -65,19 +72,23 @@ use wording::Writer;
 /// A trace keeps all events in memory. A longer run gets an [`Outline`].
 pub(crate) const LONGEST_TRACE: u64 = 100_000;
 
-/// States are compared in so many events at each end of a run, and of a shrunk one.
-const COMPARED: u64 = 2_000;
-const COMPARED_IF_SHRUNK: u64 = 10_000;
+/// States are compared in this many events at each end of a run, and of a shrunk one. A comparison costs as much as a state is large.
+const MAX_COMPARED: u64 = 2_000;
+const MAX_COMPARED_IF_SHRUNK: u64 = 10_000;
 
 /// What decides how a run is told.
 #[derive(Clone, Copy)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
-struct Kind {
-    /// Its plan lists its faults and requests, so each of them is there for a reason.
+struct RunKind {
+    /// The run's plan lists its faults and requests, so each of them is there for a reason.
     is_shrunk: bool,
+    /// An adversary has chosen each event, in a hunt or an exploration.
     is_episode: bool,
+    /// The run misses a goal, and violates no rule.
     is_stall: bool,
+    /// Clients make random requests.
     has_workload: bool,
+    /// The sentences of the scenario are shown.
     is_narrated: bool,
     /// A program on a simulated kernel also fails by an error, an exit or a refused call.
     has_kernel: bool,
@@ -133,8 +144,8 @@ impl Story {
     /// The texts of its rows and of its table of nodes, without what nodes have printed.
     pub(crate) fn own_texts_mut(&mut self) -> impl Iterator<Item = &mut String> {
         let cells = self.nodes.iter_mut().flat_map(|NodeFigure { sketch, .. }| {
-            let slots = sketch.strips.iter_mut().flat_map(|it| it.slots.iter_mut().flatten());
-            sketch.columns.iter_mut().map(|(_, cell)| cell).chain(slots.map(|it| &mut it.cell))
+            let slots = sketch.strips.iter_mut().flat_map(|strip| strip.slots.iter_mut().flatten());
+            sketch.columns.iter_mut().map(|(_, cell)| cell).chain(slots.map(|slot| &mut slot.cell))
         });
         let of_rows = self.entries.iter_mut().flat_map(Entry::own_texts_mut);
         of_rows.chain(cells.map(|cell| &mut cell.text)).chain(self.stuck_state.texts_mut())
@@ -154,23 +165,24 @@ impl Story {
             Ok::<_, CaseError>(runner)
         };
         let failure = report.violation.as_ref();
+        let finding = report.finding();
         let last = last_event(report);
-        let suspect = match report.finding() {
-            Some(finding) if extras == Extras::Doubt => Suspect::of_finding(&finding, last),
+        let suspect = match &finding {
+            Some(finding) if extras == Extras::Doubt => Suspect::of_finding(finding, last),
             _ => suspect::first(start()?, last),
         };
         let suspected = suspect.as_ref().map(|suspect| suspect.event);
         let lists_requests = case.clients.workload.is_none() || !case.plan.places.is_empty();
-        let kind = Kind {
+        let kind = RunKind {
             is_shrunk: case.is_episode() || case.swarm.is_none() && lists_requests,
             is_episode: case.is_episode(),
-            is_stall: failure.is_some_and(Failure::is_goal),
+            is_stall: finding.as_ref().is_some_and(Finding::is_goal),
             has_workload: case.clients.workload.is_some(),
             is_narrated: extras == Extras::Narration,
             has_kernel: definition.node_kind().has_kernel(),
             is_traced: definition.node_kind().has_printed_state(),
         };
-        let compared = if kind.is_shrunk { COMPARED_IF_SHRUNK } else { COMPARED };
+        let compared = if kind.is_shrunk { MAX_COMPARED_IF_SHRUNK } else { MAX_COMPARED };
         let mut runner = start()?;
         let mut trace = Trace::of(&mut runner, last, compared, kind.is_traced);
         let mut stuck_parts = vec![];
@@ -178,7 +190,7 @@ impl Story {
             trace.number_patterns();
             stuck_parts = StatePart::all(runner.world(), &trace);
         }
-        let slice = Slice::of(&trace, failure, evidence(&trace, failure, suspected));
+        let slice = Slice::of(&trace, finding.as_ref(), evidence(&trace, failure, suspected));
         let selection = Selection::new(&trace, &slice, kind, &stuck_parts);
         let relevance = Relevance::new(&trace, &slice);
 
@@ -199,10 +211,10 @@ impl Story {
         let named_columns = scenes::named_columns(&figure, &relevance);
         let mut story = Self::new(writer.entries(&scenes), trace.last(), figure);
         story.named_columns = named_columns;
-        let origins =
-            slice.evidence.iter().filter_map(|it| Some((*it, trace.event(*it).origin()?)));
-        story.origins = origins.collect();
-        story.left_out = selection.left_out(kind);
+        for cited in trace.events_of(&slice.evidence) {
+            story.origins.extend(cited.origin().map(|origin| (cited.number, origin)));
+        }
+        story.left_out = selection.left_out();
         let stuck_state_writer = StuckStateWriter {
             world: runner.world(),
             notation,
@@ -217,7 +229,7 @@ impl Story {
     /// The event in whose row a fact about `event` can be seen.
     pub(crate) fn row_of(&self, event: u64) -> Option<u64> {
         let event = self.origins.get(&event).copied().unwrap_or(event);
-        self.entries.iter().find(|it| it.events.contains(&event)).map(|entry| entry.events[0])
+        self.entries.iter().find(|entry| entry.events.contains(&event)).map(|entry| entry.events[0])
     }
 
     /// The number of events in its rows.
@@ -274,6 +286,6 @@ fn answers(row: &Row) -> Vec<String> {
 
 /// Whether a text has a time or a duration, such as `0.150000s` or `30ms`.
 pub(crate) fn mentions_time(text: &str) -> bool {
-    changes::words(text)
+    scalars::words(text)
         .any(|word| word.ends_with('s') && word.parse::<orrery_sim::Duration>().is_ok())
 }

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use super::highlights::is_told;
-use super::select::NEAREST;
+use super::highlights::is_highlight;
+use super::nearest::MAX_NEAREST;
 use super::{Entry, Story, consequences, last_event};
 use crate::run::verdict::report::{Failure, Report};
 use crate::view::events::marks::Mark;
@@ -26,10 +26,10 @@ impl Outline {
     }
 
     pub(crate) fn wants(&self, event: u64, mark: &Mark) -> bool {
-        event <= self.last && (is_told(mark) || self.cited.contains(&event))
+        event <= self.last && (is_highlight(mark) || self.cited.contains(&event))
     }
 
-    /// Adds the next row that it wants.
+    /// Adds the next row that the outline wants.
     pub(crate) fn add(&mut self, row: &Row) {
         let mut entry = Entry::of(row);
         for text in consequences(row) {
@@ -40,7 +40,7 @@ impl Outline {
         } else {
             self.recent.push_back(entry);
         }
-        if self.of_cited.len() + self.recent.len() > NEAREST {
+        if self.of_cited.len() + self.recent.len() > MAX_NEAREST {
             self.recent.pop_front();
         }
     }

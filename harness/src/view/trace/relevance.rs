@@ -4,8 +4,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::changes::{Change, ChangeKind, Scalars, words};
+use super::changes::{Change, ChangeKind};
 use super::replay::Trace;
+use super::scalars::{Scalars, words};
 use super::slice::Slice;
 
 /// How closely a change is tied to the failure, the closest first.

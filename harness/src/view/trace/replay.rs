@@ -11,15 +11,16 @@ use orrery_sim::plan::{ActionKind, MessageAddress};
 use orrery_sim::step::{self, Arrival, Outcome};
 use orrery_sim::{Digest, Node, NodeId, OperationId, Protocol, Value, World, WorldRef};
 
-use super::changes::{self, ChangeKind, add_scalars};
+use super::changes::{self, ChangeKind};
 use super::event::{Event, Input, Sent};
+use super::scalars::add_scalars;
 use crate::run::runner::Runner;
 use crate::support::panics;
 use crate::view::events::describe::Describer;
 use crate::view::events::messages::{Fate, MessageLog};
 
 /// Of a longer list or map, only the last elements are compared.
-const COMPARED_ELEMENTS: usize = 200;
+const MAX_COMPARED_ELEMENTS: usize = 200;
 
 /// The events of a run up to its failure.
 #[derive(Default)]
@@ -101,6 +102,28 @@ impl Trace {
         }
     }
 
+    /// The events before the one with this number.
+    pub(super) fn before(&self, number: u64) -> &[Event] {
+        &self.events[..number as usize - 1]
+    }
+
+    /// The event with this number, and those after it.
+    pub(super) fn since(&self, number: u64) -> &[Event] {
+        &self.events[number as usize - 1..]
+    }
+
+    /// The events with these numbers.
+    pub(super) fn events_of<'n>(&self, numbers: impl IntoIterator<Item = &'n u64>) -> Vec<&Event> {
+        numbers.into_iter().map(|number| self.event(*number)).collect()
+    }
+
+    /// The events that the node of `event` has handled before it, the latest first.
+    pub(super) fn earlier_at_node(&self, event: &Event) -> impl Iterator<Item = &Event> + use<'_> {
+        let number = event.number;
+        event.node.into_iter().flat_map(move |id| self.handled_before(id, number))
+    }
+
+    /// The events after the one with this number.
     pub(super) fn after(&self, number: u64) -> &[Event] {
         &self.events[number as usize..]
     }
@@ -132,8 +155,8 @@ impl Trace {
     pub(super) fn request_of_sync(&self, sync: &Event) -> Option<u64> {
         let previous = self.handled_before(sync.node?, sync.number).next()?.number;
         let is_notable = sync.has_new_role || sync.has_checkpoint();
-        (sync.input == Input::Sync && sync.cause == Some(previous) && !is_notable)
-            .then_some(previous)
+        let follows_its_request = sync.input == Input::Sync && sync.cause == Some(previous);
+        if follows_its_request && !is_notable { Some(previous) } else { None }
     }
 
     pub(super) fn message(&self, address: MessageAddress) -> Option<&Sent> {
@@ -312,11 +335,12 @@ fn numbered<K: Ord>(keys: impl Iterator<Item = K>) -> Vec<usize> {
 
 /// The state of a node. `None` if its `Serialize` panics.
 pub(super) fn fields_of(node: &AnyNode) -> Option<Value> {
-    let mut state = panics::catch(|| Value::brief(node, COMPARED_ELEMENTS)).ok()?;
+    let mut state = panics::catch(|| Value::brief(node, MAX_COMPARED_ELEMENTS)).ok()?;
     // The variables of a script for Maelstrom include those of its main loop, which only repeat the input.
     if let Value::Struct(_, variables) = &mut state {
-        let messages = variables.iter().map(|(_, value)| value).filter(|it| is_message(it));
-        let bodies: Vec<_> = messages.filter_map(|it| it.field("body")).cloned().collect();
+        let messages = variables.iter().map(|(_, value)| value).filter(|value| is_message(value));
+        let bodies: Vec<_> =
+            messages.filter_map(|message| message.field("body")).cloned().collect();
         variables.retain(|(_, value)| !is_message(value) && !bodies.contains(value));
     }
     Some(state)

@@ -9,7 +9,7 @@ use orrery_sim::{Sketch, Value, World};
 use super::event::Event;
 use super::relevance::{Relevance, Tie};
 use super::replay::{Trace, fields_of};
-use super::{Kind, Notation};
+use super::{Notation, RunKind};
 use crate::run::runner::Runner;
 use crate::view::events::describe::{Describer, row_in};
 use crate::view::events::row::Row;
@@ -19,9 +19,15 @@ use crate::view::figure::{Figure, declared, derived};
 pub(super) struct Scene<'a> {
     pub event: &'a Event,
     pub row: Row,
-    /// Its node before and after it, if a handler ran.
-    pub states: Option<[Rc<State>; 2]>,
+    /// `None` if no handler ran.
+    pub states: Option<States>,
     pub has_panicked: bool,
+}
+
+/// A node before and after an event.
+pub(super) struct States {
+    pub before: Rc<State>,
+    pub after: Rc<State>,
 }
 
 pub(super) struct State {
@@ -37,8 +43,9 @@ pub(super) fn of<'a>(
     shown: &BTreeSet<u64>,
     notation: Notation,
 ) -> Vec<Scene<'a>> {
-    let previous = |number: &u64| trace.handled_before(trace.event(*number).node?, *number).next();
-    let compared: BTreeSet<u64> = shown.iter().filter_map(previous).map(|it| it.number).collect();
+    let previous = |number: &u64| trace.earlier_at_node(trace.event(*number)).next();
+    let compared: BTreeSet<u64> =
+        shown.iter().filter_map(previous).map(|event| event.number).collect();
     let mut describer = Describer::of_notes(runner);
     let mut last_states = BTreeMap::new();
     let mut scenes = vec![];
@@ -53,7 +60,7 @@ pub(super) fn of<'a>(
         {
             let after = Rc::new(State { fields: fields_of(node), sketch: declared(node) });
             let before = last_states.insert(id, Rc::clone(&after));
-            states = Some([before.unwrap_or_else(|| Rc::clone(&after)), after]);
+            states = Some(States { before: before.unwrap_or_else(|| Rc::clone(&after)), after });
         }
         if is_shown {
             let row = row_in(world, told, &notation.words(world));
@@ -70,7 +77,7 @@ pub(super) fn figure(
     world: &World<AnyNode>,
     relevance: &Relevance<'_>,
     notation: Notation,
-    kind: Kind,
+    kind: RunKind,
 ) -> Figure {
     let mut figure = Figure::of(world, notation);
     let strips = figure.nodes.iter().flat_map(|node| &node.sketch.strips);
@@ -79,7 +86,8 @@ pub(super) fn figure(
         kind.is_stall || name == derived::STATE || relevance.of_column(name) != Tie::Bookkeeping
     };
     for node in &mut figure.nodes {
-        let Some(state) = world.last_state(node.id).filter(|it| declared(*it).is_none()) else {
+        let Some(state) = world.last_state(node.id).filter(|state| declared(*state).is_none())
+        else {
             continue;
         };
         let sketch = &mut Rc::make_mut(node).sketch;

@@ -1,48 +1,53 @@
-//! Selects the events of a story: all of a shrunk or short run, and those nearest to the failure of a long one.
+//! Selects the events that a trace shows. The cited events are always among them. The others depend on the run:
+//!
+//! | run | shown |
+//! |---|---|
+//! | of traced programs | what [`traced`] finds |
+//! | with enough sentences of its scenario | the narrated events and the crashes |
+//! | that misses its goal | the [way into](super::way_in) the stuck state, and one round of what repeats |
+//! | any other, if it is short | the *whole run*: all events, except routine that only repeats itself |
+//! | any other, if it is long | the faults, the [nearest](super::nearest) events, and what fits of the others |
+//!
+//! A *routine* event changes nothing but times. An *episode* is a run of a hunt or an exploration, in which an adversary chooses each
+//! event. These events are its *moves*. After them the faults end, and the run goes on fairly.
 
-use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_sim::NodeId;
 use orrery_sim::plan::ActionKind;
 use orrery_sim::text::plural;
 
 use super::event::{Event, Input};
+use super::nearest::{Costs, MAX_NEAREST};
 use super::replay::Trace;
-use super::slice::{Slice, of_cited_operations};
+use super::series::AllSeries;
+use super::slice::Slice;
 use super::stall::Stall;
 use super::stuck_state::StatePart;
 use super::value::Way;
 use super::way_in::WayIn;
-use super::{Kind, heartbeats, traced};
+use super::{RunKind, cited_data, heartbeats, kernel_writes, traced};
 
-/// A shrunk run is whole up to so many events that tell something, and any other run up to `SHORT`.
-const WHOLE: usize = 80;
-const SHORT: usize = 24;
-/// The most events of the way into a stuck state, if a shrunk run is too long to be whole. Another run has `NEAREST`.
+/// A run with at most this many events to show is short: it fits on a screen.
+const MAX_SHORT_RUN: usize = 24;
+/// A shrunk run is shown whole up to this many events, because the failure needs most of them.
+const MAX_WHOLE_SHRUNK_RUN: usize = 80;
+/// The most events of the way into a stuck state, if a shrunk run is too long to be whole.
 const MAX_WAY_IN: usize = 60;
-/// A longer shrunk run keeps the first and the last of more than so many events that are alike.
-const REPEATS: usize = 5;
-/// So many of the nearest events of a long run are shown, if each costs at most `MAX_COST`.
-pub(super) const NEAREST: usize = 14;
-const MAX_COST: u32 = 10;
-/// A long run shows further faults until it has so many.
-const FAULTS: usize = 8;
-/// The most narrated events of a story.
-const NARRATED: usize = 12;
-/// So many sentences explain a run without further events.
-const WHOLE_NARRATION: usize = 4;
+/// In a long run, a series with more events keeps only its first and its last.
+const MAX_UNFOLDED_SERIES: usize = 5;
+/// A long run that is not shrunk shows further faults until it has this many.
+const MAX_FAULTS: usize = 8;
+/// At most this many of the last narrated events are shown.
+const MAX_NARRATED: usize = 12;
+/// This many sentences of a scenario explain a run without further events.
+const MIN_SUFFICIENT_NARRATION: usize = 4;
 
-/// The shape, the node and the sender of events that are alike.
-type Group = (usize, Option<NodeId>, Option<NodeId>);
-
-const fn group(event: &Event) -> Group {
-    (event.shape, event.node, event.peer())
-}
-
-/// The events that a story shows.
+/// The events that a trace shows.
 pub(super) struct Selection<'a> {
     trace: &'a Trace,
+    slice: &'a Slice,
+    kind: RunKind,
+    series: AllSeries,
     pub shown: BTreeSet<u64>,
     /// The event with which the faults of an episode end.
     pub end_of_moves: Option<u64>,
@@ -51,117 +56,131 @@ pub(super) struct Selection<'a> {
     pub ways: Vec<Way>,
     /// The attempts that have no row, by the attempt of a traced program's request that stands for them.
     pub retries: BTreeMap<u64, Vec<u64>>,
-    groups: BTreeMap<Group, Vec<u64>>,
 }
 
 impl<'a> Selection<'a> {
-    pub(super) fn new(trace: &'a Trace, slice: &Slice, kind: Kind, stuck: &[StatePart]) -> Self {
+    /// `stuck_parts` are the parts of the last state, if the run misses its goal.
+    pub(super) fn new(
+        trace: &'a Trace,
+        slice: &'a Slice,
+        kind: RunKind,
+        stuck_parts: &[StatePart],
+    ) -> Self {
         let mut selection = Self {
             trace,
+            slice,
+            kind,
+            series: AllSeries::new(&trace.events),
             shown: slice.evidence.clone(),
             end_of_moves: if kind.is_episode { end_of_moves(trace) } else { None },
             stall: None,
             ways: vec![],
             retries: BTreeMap::new(),
-            groups: BTreeMap::new(),
         };
-        for event in &trace.events {
-            selection.groups.entry(group(event)).or_default().push(event.number);
-        }
-        let narrated = trace.events.iter().rev().filter(|it| kind.is_narrated && it.is_narrated);
-        selection.shown.extend(narrated.clone().take(NARRATED).map(|event| event.number));
+        let narrated = selection.last_narrated_events();
+        selection.shown.extend(&narrated);
         if kind.is_traced {
-            selection.add_faults(slice, kind, Event::is_fault);
-            selection.ways = Way::all(trace, &of_cited_operations(trace, &slice.evidence));
-            selection.shown.extend(traced::events(trace, &slice.evidence, &selection.ways));
-            selection.retries = traced::fold_retries(trace, &mut selection.shown, &slice.evidence);
-            traced::add_crashes(trace, &mut selection.shown);
-            traced::add_pauses(trace, &mut selection.shown);
-        } else if narrated.count() >= WHOLE_NARRATION {
-            selection.add_faults(slice, kind, Event::is_crash);
+            selection.add_traced_run();
+        } else if narrated.len() >= MIN_SUFFICIENT_NARRATION {
+            selection.add_faults(Event::is_crash);
         } else if kind.is_stall {
-            selection.add_stalled_run(slice, kind, stuck);
+            selection.add_stalled_run(stuck_parts);
         } else {
-            selection.add_run(slice, kind);
+            selection.add_run();
         }
         if kind.has_kernel {
-            traced::remove_idle_writebacks(trace, &mut selection.shown, &slice.evidence);
-            traced::add_writes(trace, &mut selection.shown, kind.is_traced, &selection.ways);
+            selection.add_disk_writes();
         }
-        selection.shown.extend(slice.evidence.iter().filter_map(|it| trace.event(*it).origin()));
-        for event in selection.shown.clone() {
-            selection.shown.extend(references(trace, trace.event(event)));
-        }
+        selection.add_references();
         selection
     }
 
-    fn add_run(&mut self, slice: &Slice, kind: Kind) {
-        self.shown.extend(self.end_of_moves);
-        let mut events = self.without_heartbeats(self.whole_run(kind), slice, kind);
-        let most = if kind.is_shrunk { WHOLE } else { SHORT };
-        if events.len() > most {
-            self.add_nearest(slice, &|_| true);
-            self.add_faults(slice, kind, |it| it.is_fault() || it.is_late_request());
-            fold(&mut events);
+    fn last_narrated_events(&self) -> Vec<u64> {
+        if !self.kind.is_narrated {
+            return vec![];
         }
-        if events.len() > most {
+        let narrated = self.trace.events.iter().rev().filter(|event| event.is_narrated);
+        narrated.take(MAX_NARRATED).map(|event| event.number).collect()
+    }
+
+    fn add_traced_run(&mut self) {
+        let trace = self.trace;
+        let evidence = &self.slice.evidence;
+        self.add_faults(Event::is_fault);
+        self.ways = Way::all(trace, &cited_data::events_of_operations(trace, evidence));
+        self.shown.extend(traced::events(trace, evidence, &self.ways));
+        self.retries = traced::fold_retries(trace, &mut self.shown, evidence);
+        traced::pair_crashes_and_restarts(trace, &mut self.shown);
+        traced::add_actions_after_pauses(trace, &mut self.shown);
+    }
+
+    /// Shows between which calls of a program each crash has come. A program has no state from which the slice could tell that.
+    fn add_disk_writes(&mut self) {
+        kernel_writes::remove_idle_writebacks(self.trace, &mut self.shown, &self.slice.evidence);
+        // The way of a value has the writes that matter.
+        if self.ways.is_empty() {
+            kernel_writes::add_writes_before_crashes(self.trace, &mut self.shown);
+        }
+        if !self.kind.is_traced {
+            kernel_writes::add_inputs_of_preempted_writes(self.trace, &mut self.shown);
+        }
+    }
+
+    /// Adds a run that violates a rule.
+    fn add_run(&mut self) {
+        self.shown.extend(self.end_of_moves);
+        let mut events = self.whole_run();
+        if events.len() > self.max_whole_run() {
+            self.add_nearest(|_| true);
+            self.add_faults(is_disturbance);
+            fold_long_series(&mut events);
+        }
+        if events.len() > self.max_whole_run() {
             // The failure needs each move of an episode, however many there are.
-            events.retain(|event| self.is_move(event, kind));
+            events.retain(|event| self.is_move(event));
         }
         self.shown.extend(events.iter().map(|event| event.number));
     }
 
     /// Adds the way into the stuck state, and one round of what repeats. Idle events give way first, and then routine changes.
-    fn add_stalled_run(&mut self, slice: &Slice, kind: Kind, stuck: &[StatePart]) {
-        let stall = Stall::of(self.trace, kind.has_workload);
+    fn add_stalled_run(&mut self, stuck_parts: &[StatePart]) {
+        let stall = Stall::of(self.trace, self.kind.has_workload);
         self.stall = Some(stall.clone());
-        let way_in = WayIn::new(self.trace, &stall, stuck);
+        let way_in = WayIn::new(self.trace, &stall, stuck_parts);
         self.shown.extend(self.end_of_moves);
         self.shown.extend(&stall.round);
 
-        let mut events = self.without_heartbeats(self.whole_run(kind), slice, kind);
+        let mut events = self.whole_run();
         // A timer that is not set again has the input and the output of all those before it.
-        events.extend(
-            self.events().iter().filter(|event| stall.lapsed_timers.contains(&event.number)),
-        );
+        events.extend(self.events().iter().filter(|event| self.is_lapsed_timer(event)));
         events.sort_by_key(|event| event.number);
         events.dedup_by_key(|event| event.number);
-        let is_needed = |event: &Event| event.is_fault() || self.is_move(event, kind);
-        if events.len() > SHORT {
-            events.retain(|event| is_needed(event) || !way_in.is_idle(event));
+        if events.len() > MAX_SHORT_RUN {
+            events.retain(|event| self.is_move(event) || !way_in.is_idle(event));
         }
         let whole_length = events.len();
         // Shrinking leaves the workload after the faults as it is, whether the stall needs it or not.
-        if events.iter().filter(|event| event.number > stall.last_fault).count() > SHORT {
+        if events.iter().filter(|event| event.number > stall.last_fault).count() > MAX_SHORT_RUN {
             events.retain(|event| !stall.served.contains(&event.number) || way_in.is_rare(event));
         }
-        let most = if kind.is_shrunk { WHOLE } else { SHORT };
-        if events.len() < whole_length || events.len() > most {
-            let max = if kind.is_shrunk { MAX_WAY_IN } else { NEAREST };
-            self.shown.extend(way_in.select(&events, kind.is_shrunk, max));
+        let is_too_long = events.len() > self.max_whole_run();
+        if is_too_long || events.len() < whole_length {
+            let max = if self.kind.is_shrunk { MAX_WAY_IN } else { MAX_NEAREST };
+            self.shown.extend(way_in.select(&events, self.kind.is_shrunk, max));
         } else {
-            self.shown.extend(way_in.last_writers().into_iter().take(most));
+            self.shown.extend(way_in.last_writers().into_iter().take(self.max_whole_run()));
         }
-        if events.len() > most {
-            self.add_faults(slice, kind, |it| it.is_fault() || it.is_late_request());
-            self.add_nearest(slice, &|event| slice.unanswered.contains(&event.number));
-            events.retain(|event| self.is_move(event, kind));
+        if is_too_long {
+            self.add_faults(is_disturbance);
+            let unanswered = &self.slice.unanswered;
+            self.add_nearest(|event| unanswered.contains(&event.number));
+            events.retain(|event| self.is_move(event));
         }
         self.shown.extend(events.iter().map(|event| event.number));
     }
 
-    /// `events` without the heartbeats that only keep their rhythm, if a shrunk run is long enough for these to hide the others.
-    fn without_heartbeats(
-        &self,
-        mut events: Vec<&'a Event>,
-        slice: &Slice,
-        kind: Kind,
-    ) -> Vec<&'a Event> {
-        if kind.is_shrunk && events.len() > SHORT && self.trace.uncompared.is_none() {
-            let regular = heartbeats::regular(self.trace, self.events(), &slice.evidence);
-            events.retain(|event| self.is_move(event, kind) || !regular.contains(&event.number));
-        }
-        events
+    const fn max_whole_run(&self) -> usize {
+        if self.kind.is_shrunk { MAX_WHOLE_SHRUNK_RUN } else { MAX_SHORT_RUN }
     }
 
     /// The event after which a stalled run only repeats itself.
@@ -169,8 +188,28 @@ impl<'a> Selection<'a> {
         Some(self.stall.as_ref()?.stuck_after.max(self.end_of_moves.unwrap_or(0)))
     }
 
-    fn is_move(&self, event: &Event, kind: Kind) -> bool {
-        kind.is_episode && self.end_of_moves.is_none_or(|end| event.number < end)
+    /// Whether the event belongs to what a stalled run repeats.
+    pub(super) fn is_after_stuck(&self, event: &Event) -> bool {
+        self.stuck_after().is_some_and(|stuck_after| event.number > stuck_after)
+    }
+
+    /// Whether the event is the end of a periodic timer in a stalled run.
+    pub(super) fn is_lapsed_timer(&self, event: &Event) -> bool {
+        self.stall.as_ref().is_some_and(|stall| stall.lapsed_timers.contains(&event.number))
+    }
+
+    fn is_move(&self, event: &Event) -> bool {
+        self.kind.is_episode && self.end_of_moves.is_none_or(|end| event.number < end)
+    }
+
+    /// Whether the event is an action with which an episode only orders its messages and syncs. A reader sees that order anyway.
+    const fn is_steering(&self, event: &Event) -> bool {
+        use ActionKind::{Crash, Disk, Pause, Restart, Resume, Wipe};
+        match event.input {
+            Input::Fault(None | Some(Crash | Disk | Pause | Restart | Resume | Wipe)) => false,
+            Input::Fault(_) => self.kind.is_episode,
+            _ => false,
+        }
     }
 
     /// The events up to the failure or the stuck state.
@@ -178,131 +217,130 @@ impl<'a> Selection<'a> {
         &self.trace.events[..self.stuck_after().unwrap_or(self.trace.last()) as usize]
     }
 
-    /// All events that tell something. A routine one is told again only after its node has got a new role or epoch, or a fault.
-    fn whole_run(&self, kind: Kind) -> Vec<&'a Event> {
-        let mut seen: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
-        let mut events = BTreeMap::new();
+    /// All events that say something new.
+    ///
+    /// If n2 gets the same heartbeat 40 times and sends the same reply, only the first is new. After n2 has got another role or epoch,
+    /// or a fault, the same heartbeat is new once more.
+    fn whole_run(&self) -> Vec<&'a Event> {
+        let mut exchanges_by_node: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+        let mut taken = BTreeSet::new();
         for event in self.events().iter().filter(|event| event.is_telling()) {
-            let seen = seen.entry(event.node).or_default();
+            let seen_exchanges = exchanges_by_node.entry(event.node).or_default();
             if event.is_fault() || event.has_new_role || event.epochs.is_some() {
-                seen.clear();
+                seen_exchanges.clear();
             }
-            let is_new = seen.insert((event.peer(), &event.exchange));
-            // A lease or a timeout counts from the last time that a node has noted.
-            let is_last = self.groups[&group(event)].last() == Some(&event.number);
-            let is_shown = match event.input {
-                _ if event.is_fault() => !is_steering(event, kind),
-                Input::GiveUp(_) => true,
-                _ if !event.is_routine() || event.is_late_request() => true,
-                _ if event.has_effect() && is_last => true,
-                Input::Message { .. } if self.is_move(event, kind) => true,
-                Input::Timer if self.is_move(event, kind) => {
-                    event.arrivals().any(|it| self.is_move(self.trace.event(it), kind))
-                }
-                Input::Request { attempt: 2.., .. } => {
-                    is_new && event.is_handled && !event.has_redirected
-                }
-                Input::Timer | Input::Message { .. } if kind.has_kernel => {
-                    is_new && event.has_payload()
-                }
-                _ => {
-                    is_new
-                        || event.is_reply && event.sender.is_some_and(|it| events.contains_key(&it))
-                }
+            let is_new = seen_exchanges.insert((event.peer(), &event.exchange));
+            let is_taken = if event.is_fault() {
+                !self.is_steering(event)
+            } else {
+                self.is_notable(event) || self.is_routine_worth_a_row(event, is_new, &taken)
             };
-            if is_shown {
-                events.insert(event.number, event);
+            if is_taken {
+                taken.insert(event.number);
             }
         }
-        events.into_values().collect()
+        let mut events: Vec<&Event> =
+            taken.iter().map(|number| self.trace.event(*number)).collect();
+        // Heartbeats that count are no routine, but they would hide the other events of a shrunk run.
+        if self.kind.is_shrunk && events.len() > MAX_SHORT_RUN && self.trace.uncompared.is_none() {
+            let regular = heartbeats::regular(self.trace, self.events(), &self.slice.evidence);
+            events.retain(|event| self.is_move(event) || !regular.contains(&event.number));
+        }
+        events
     }
 
-    /// Adds the faults that have touched the data of the cited events, and then the last ones.
-    fn add_faults(&mut self, slice: &Slice, kind: Kind, is_wanted: fn(&Event) -> bool) {
+    /// Whether the whole run has this event even if it has the same input and output as an earlier one.
+    fn is_notable(&self, event: &Event) -> bool {
+        let is_give_up = matches!(event.input, Input::GiveUp(_));
+        // A lease or a timeout counts from the last time that a node has noted.
+        let notes_last_time = event.has_effect() && self.series.is_last(event);
+        !event.is_routine() || is_give_up || event.is_late_request() || notes_last_time
+    }
+
+    /// Whether the whole run has this routine event. `is_new` says that its node has not had the same input and output before,
+    /// and `taken` are the earlier events of the whole run.
+    fn is_routine_worth_a_row(&self, event: &Event, is_new: bool, taken: &BTreeSet<u64>) -> bool {
+        match event.input {
+            // The adversary has chosen each delivery, and so each timer whose message it delivers.
+            Input::Message { .. } if self.is_move(event) => true,
+            Input::Timer if self.is_move(event) => {
+                event.arrivals().any(|arrival| self.is_move(self.trace.event(arrival)))
+            }
+            // A retry says something only where a node keeps it.
+            Input::Request { attempt: 2.., .. } => is_new && event.is_accepted(),
+            // Most events of a program only wake a thread or keep up a connection.
+            Input::Timer | Input::Message { .. } if self.kind.has_kernel => {
+                is_new && event.has_payload()
+            }
+            // A request with a row would look unanswered without its reply.
+            _ => {
+                is_new
+                    || event.is_reply && event.sender.is_some_and(|sender| taken.contains(&sender))
+            }
+        }
+    }
+
+    /// Adds the wanted faults that have touched the cited data, and then the last other ones.
+    fn add_faults(&mut self, is_wanted: fn(&Event) -> bool) {
         let mut faults = Vec::from_iter(self.events());
-        faults.retain(|it| is_wanted(it) && it.is_telling() && !is_steering(it, kind));
-        let mut chosen = slice.touching(self.trace, &faults);
-        let most = if kind.is_shrunk { SHORT } else { FAULTS };
+        faults.retain(|event| is_wanted(event) && event.is_telling() && !self.is_steering(event));
+        let mut chosen = cited_data::touching_faults(self.trace, &self.slice.evidence, &faults);
+        let max = if self.kind.is_shrunk { MAX_SHORT_RUN } else { MAX_FAULTS };
         for fault in faults.iter().rev() {
-            if chosen.len() < most {
+            if chosen.len() < max {
                 chosen.insert(fault.number);
             }
         }
         self.shown.extend(chosen);
     }
 
-    fn add_nearest(&mut self, slice: &Slice, is_wanted: &dyn Fn(&Event) -> bool) {
-        let mut costs = BTreeMap::new();
-        for event in self.events().iter().filter(|it| it.is_telling() && !it.is_fault()) {
-            if let Some(distance) = slice.distances.get(&event.number)
-                && !self.shown.contains(&event.number)
-                && is_wanted(event)
-            {
-                costs.insert(event.number, distance + self.routine_cost(slice, event, *distance));
-            }
-        }
-        for _ in 0..NEAREST {
-            let totals = costs.iter().map(|(number, cost)| {
-                (cost + self.repetition_cost(self.trace.event(*number)), Reverse(*number))
-            });
-            let Some((..=MAX_COST, Reverse(number))) = totals.min() else { break };
-            costs.remove(&number);
-            self.shown.insert(number);
+    fn add_nearest(&mut self, is_wanted: impl Fn(&Event) -> bool) {
+        let candidates = self.events().iter().filter(|event| is_wanted(event));
+        let costs = Costs { trace: self.trace, slice: self.slice, series: &self.series };
+        costs.add_nearest(candidates, &mut self.shown);
+    }
+
+    /// Adds the events that the shown rows refer to.
+    fn add_references(&mut self) {
+        let trace = self.trace;
+        // A fact about a sync stands in the row of the event whose effects that sync releases.
+        self.shown
+            .extend(self.slice.evidence.iter().filter_map(|cited| trace.event(*cited).origin()));
+        for number in self.shown.clone() {
+            self.shown.extend(references(trace, trace.event(number)));
         }
     }
 
-    /// What is added to the distance of an event that is frequent, changes nothing, or concerns another key.
-    fn routine_cost(&self, slice: &Slice, event: &Event, distance: u32) -> u32 {
-        if slice.unanswered.contains(&event.number) {
-            return 0;
-        }
-        let mut cost = self.groups[&group(event)].len().ilog2().min(distance).min(3);
-        if event.is_silent() {
-            // The arrivals of a timer's messages say as much as the timer.
-            let is_told = event.input == Input::Timer && event.arrivals().next().is_some();
-            cost += if is_told { 3 } else { 1 };
-        }
-        if matches!(event.input, Input::Sync | Input::Start)
-            && event.answers.is_empty()
-            && !event.has_printed
-        {
-            cost += 3;
-        }
-        let mut operations = event.operations().peekable();
-        if operations.peek().is_some() && operations.all(|it| slice.on_other_keys.contains(&it)) {
-            cost += 4;
-        }
-        cost
-    }
-
-    /// What is added for the events of the same shape that are shown already.
-    fn repetition_cost(&self, event: &Event) -> u32 {
-        let shown = self.shown.iter().map(|number| self.trace.event(*number));
-        let alike = shown.filter(|other| other.shape == event.shape);
-        alike.map(|other| if group(other) == group(event) { 2 } else { 1 }).sum()
-    }
-
-    /// How many events that are left out are like this one. Only the first row of a group counts them.
+    /// How many events of this event's series are left out. Only the first row of a series counts them.
     pub(super) fn repetitions(&self, event: &Event) -> usize {
-        let group = &self.groups[&group(event)];
-        if group.iter().find(|number| self.shown.contains(number)) != Some(&event.number) {
+        let series = self.series.of(event);
+        let first_shown = series.iter().find(|number| self.shown.contains(number));
+        if first_shown != Some(&event.number) {
             return 0;
         }
         let end = self.events().len() as u64;
-        group.iter().filter(|number| **number <= end && !self.shown.contains(number)).count()
+        series.iter().filter(|number| **number <= end && !self.shown.contains(number)).count()
     }
 
-    /// A sentence about the changes and faults that have no row.
-    pub(super) fn left_out(&self, kind: Kind) -> Option<String> {
-        let hidden = self.events().iter().filter(|it| !self.shown.contains(&it.number));
-        let losses = hidden.clone().map(|it| it.lost_datagrams).sum();
-        let hidden = hidden.filter(|it| it.is_telling() && !is_steering(it, kind));
-        let faults = hidden.clone().filter(|it| it.is_fault()).count();
-        let changes =
-            hidden.filter(|it| !it.is_fault() && it.has_effect() && !it.is_routine()).count();
+    /// A sentence about the changes and faults that have no row, such as "Left out: 2 faults, 31 state changes."
+    pub(super) fn left_out(&self) -> Option<String> {
+        let mut faults = 0;
+        let mut lost_datagrams = 0;
+        let mut changes = 0;
+        for event in self.events().iter().filter(|event| !self.shown.contains(&event.number)) {
+            lost_datagrams += event.lost_datagrams;
+            if !event.is_telling() || self.is_steering(event) {
+                continue;
+            }
+            if event.is_fault() {
+                faults += 1;
+            } else if event.has_effect() && !event.is_routine() {
+                changes += 1;
+            }
+        }
         let mut parts = vec![];
         for (count, noun) in
-            [(faults, "fault"), (losses, "lost datagram"), (changes, "state change")]
+            [(faults, "fault"), (lost_datagrams, "lost datagram"), (changes, "state change")]
         {
             if count > 0 {
                 parts.push(plural(count, noun));
@@ -315,18 +353,22 @@ impl<'a> Selection<'a> {
     }
 }
 
-/// Keeps the first and the last of many events that are alike.
-fn fold(events: &mut Vec<&Event>) {
-    let mut groups: BTreeMap<Group, Vec<u64>> = BTreeMap::new();
-    for event in &*events {
-        groups.entry(group(event)).or_default().push(event.number);
-    }
+/// Whether the event is a fault, or a request that a fault has held back.
+const fn is_disturbance(event: &Event) -> bool {
+    event.is_fault() || event.is_late_request()
+}
+
+/// Keeps only the first and the last event of each long series, such as those of a counter that goes from 1 to 40.
+fn fold_long_series(events: &mut Vec<&Event>) {
+    let series = AllSeries::new(events.iter().copied());
     events.retain(|event| {
-        let alike = &groups[&group(event)];
-        alike.len() <= REPEATS || [alike.first(), alike.last()].contains(&Some(&event.number))
+        series.of(event).len() <= MAX_UNFOLDED_SERIES
+            || series.is_first(event)
+            || series.is_last(event)
     });
 }
 
+/// The action that ends the moves of an episode. `Cut` loses the messages that were held back, and `Calm` lets them arrive.
 fn end_of_moves(trace: &Trace) -> Option<u64> {
     let is_end = |event: &&Event| {
         matches!(event.input, Input::Fault(_) | Input::Implied)
@@ -335,21 +377,12 @@ fn end_of_moves(trace: &Trace) -> Option<u64> {
     trace.events.iter().find(is_end).map(|event| event.number)
 }
 
-/// Whether it is an action with which an episode only orders its messages and syncs.
-const fn is_steering(event: &Event, kind: Kind) -> bool {
-    use ActionKind::{Crash, Disk, Pause, Restart, Resume, Wipe};
-    match event.input {
-        Input::Fault(None | Some(Crash | Disk | Pause | Restart | Resume | Wipe)) => false,
-        Input::Fault(_) => kind.is_episode,
-        _ => false,
-    }
-}
-
-/// The events without which a row cannot be understood: the checkpoint of a restart, the request of a sync, and the origin of a
-/// late or duplicated input.
+/// The events without which the row of `event` cannot be understood: the request of a sync, the checkpoint of a restart, and the
+/// origin of a late or duplicated input.
 fn references(trace: &Trace, event: &Event) -> Vec<u64> {
     let mut events = Vec::from_iter(trace.request_of_sync(event));
-    events.extend(event.checkpoint.filter(|it| trace.event(*it).input != Input::Start));
+    // The checkpoint with which a node first starts is its initial state.
+    events.extend(event.checkpoint.filter(|writer| trace.event(*writer).input != Input::Start));
     if event.has_effect() {
         events.extend(event.duplicate_of);
     }

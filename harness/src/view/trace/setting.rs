@@ -9,7 +9,7 @@ use crate::support::text::one_line;
 use crate::support::wrap::clipped;
 
 /// The most columns of a parameter with its value.
-const WIDTH: usize = 70;
+const MAX_WIDTH: usize = 70;
 
 /// The sentences before a story.
 pub(crate) fn setting(nodes: u32, parameters: &[String], is_episode: bool) -> String {
@@ -23,7 +23,9 @@ pub(crate) fn setting(nodes: u32, parameters: &[String], is_episode: bool) -> St
 /// The parameters of `case` that differ from the defaults, each as `name = value`. Programs see only their `config`.
 pub(crate) fn changed_parameters(definition: Option<&dyn Definition>, case: &Case) -> Vec<String> {
     // The parameters of a test are the sizes of its groups, which the story shows anyway.
-    let Some(definition) = definition.filter(|it| it.groups().is_empty()) else { return vec![] };
+    let Some(definition) = definition.filter(|definition| definition.groups().is_empty()) else {
+        return vec![];
+    };
     let Ok(given) = definition.with(&case.parameters) else { return vec![] };
     let values = given.parameters().unwrap_or_default();
     let mut changed = if given.node_kind().is_external() {
@@ -47,6 +49,6 @@ fn differences(path: &str, value: &Json, default: &Json) -> Vec<String> {
                 differences(&format!("{path}{dot}{key}"), value, &default[key])
             })
             .collect(),
-        _ => vec![one_line(&clipped(&format!("{path} = {value}"), WIDTH))],
+        _ => vec![one_line(&clipped(&format!("{path} = {value}"), MAX_WIDTH))],
     }
 }

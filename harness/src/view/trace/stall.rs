@@ -1,17 +1,30 @@
 //! Divides a run that misses its goal into the way into the stuck state, and what repeats from then on.
+//!
+//! The *calm* events are those after the last fault, without the requests that succeed. Each kind of calm event either goes on until the
+//! end, or passes. The run is stuck after the last change that passes:
+//!
+//! ```text
+//! #40  restart n2                      the last fault
+//! #44  n2 becomes a candidate          happens once, so the run is stuck after #44
+//! #51  n2 asks for votes, in vain      this and the next are one round of what repeats
+//! #52  n1 ignores that
+//! #60  n2 asks for votes, in vain      and so on until the end
+//! ```
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::event::{Event, Input};
 use super::replay::Trace;
 
-/// An event repeats if so many like it follow the faults, and one of them is in the second half of that time.
-const REPEATS: usize = 3;
-/// A round with more events has each kind of event for one node only.
-const ROUND: usize = 16;
+/// A shape repeats if this many calm events have it, and one of them is in the second half of the events after the faults.
+const MIN_REPEATS: usize = 3;
+/// A round with more events has each shape for one node only.
+const MAX_ROUND: usize = 16;
 
+/// The two parts of a run that misses its goal.
 #[derive(Clone)]
 pub(super) struct Stall {
+    /// The number of the last fault, or 0.
     pub last_fault: u64,
     /// The last fault, or the last kind of change that does not repeat.
     pub stuck_after: u64,
@@ -27,7 +40,8 @@ pub(super) struct Stall {
 
 impl Stall {
     pub(super) fn of(trace: &Trace, has_workload: bool) -> Self {
-        let last_fault = trace.events.iter().rfind(|it| it.is_fault()).map_or(0, |it| it.number);
+        let last_fault =
+            trace.events.iter().rfind(|event| event.is_fault()).map_or(0, |fault| fault.number);
         // Shrinking keeps the workload after the faults, whether the stall needs it or not.
         let served = if has_workload && last_fault > 0 {
             served(trace, last_fault)
@@ -37,21 +51,10 @@ impl Stall {
         let mut calm = Vec::from_iter(trace.after(last_fault));
         calm.retain(|event| event.is_telling() && !served.contains(&event.number));
 
-        let mut alike: BTreeMap<_, Vec<&Event>> = BTreeMap::new();
-        for event in &calm {
-            alike.entry(event.shape).or_default().push(event);
-        }
         let middle = last_fault.midpoint(trace.last());
-        let mut stuck_after = last_fault;
-        for events in alike.values() {
-            let last = events[events.len() - 1];
-            let repeats = events.len() >= REPEATS && last.number > middle;
-            let is_drawn = has_workload && last.request().is_some();
-            if last.has_effect() && !repeats && !is_drawn {
-                stuck_after = stuck_after.max(last.number);
-            }
-        }
-        stuck_after = stuck_after.max(last_passing_change(&calm, middle, has_workload));
+        let stuck_after = last_fault
+            .max(last_of_passing_shapes(&calm, middle, has_workload))
+            .max(last_of_passing_patterns(&calm, middle, has_workload));
         let round = one_round(&calm[calm.partition_point(|event| event.number <= stuck_after)..]);
         let has_service = served.last() > Some(&stuck_after);
         Self {
@@ -65,14 +68,32 @@ impl Stall {
     }
 }
 
+/// The last change with a shape that does not repeat, or 0. A random request may come at any time, and does not count.
+fn last_of_passing_shapes(calm: &[&Event], middle: u64, has_workload: bool) -> u64 {
+    let mut by_shape: BTreeMap<usize, Vec<&Event>> = BTreeMap::new();
+    for event in calm {
+        by_shape.entry(event.shape).or_default().push(event);
+    }
+    let mut last_passing = 0;
+    for events in by_shape.values() {
+        let last = events[events.len() - 1];
+        let repeats = events.len() >= MIN_REPEATS && last.number > middle;
+        let is_random_request = has_workload && last.request().is_some();
+        if last.has_effect() && !repeats && !is_random_request {
+            last_passing = last_passing.max(last.number);
+        }
+    }
+    last_passing
+}
+
 /// The last change or timer with a pattern that does not occur after the event `middle`, or 0.
 ///
 /// A job that goes from `Running` to `Failed` once has the shape of those that go to `Done` until the end, but it does not repeat.
-fn last_passing_change(calm: &[&Event], middle: u64, has_workload: bool) -> u64 {
+fn last_of_passing_patterns(calm: &[&Event], middle: u64, has_workload: bool) -> u64 {
     let mut last_of_pattern = BTreeMap::new();
     for event in calm {
-        let is_drawn = has_workload && event.request().is_some();
-        if event.input == Input::Timer || !event.is_routine() && !is_drawn {
+        let is_random_request = has_workload && event.request().is_some();
+        if event.input == Input::Timer || !event.is_routine() && !is_random_request {
             last_of_pattern.insert(event.pattern, event.number);
         }
     }
@@ -104,15 +125,15 @@ fn lapsed_timers(trace: &Trace) -> BTreeSet<u64> {
 /// The requests that begin after the event `start` and get a result, with their messages and syncs.
 fn served(trace: &Trace, start: u64) -> BTreeSet<u64> {
     let mut operations: BTreeSet<_> =
-        trace.after(start).iter().flat_map(|it| &it.results).collect();
+        trace.after(start).iter().flat_map(|event| &event.results).collect();
     for operation in trace.events[..start as usize].iter().filter_map(Event::request) {
         operations.remove(&operation);
     }
     let mut events = BTreeSet::new();
     for event in trace.after(start) {
         let origin = if event.input == Input::Sync { event.cause } else { event.sender };
-        if event.request().is_some_and(|it| operations.contains(&it))
-            || origin.is_some_and(|it| events.contains(&it))
+        if event.request().is_some_and(|operation| operations.contains(&operation))
+            || origin.is_some_and(|origin| events.contains(&origin))
         {
             events.insert(event.number);
         }
@@ -120,21 +141,27 @@ fn served(trace: &Trace, start: u64) -> BTreeSet<u64> {
     events
 }
 
+/// The first of the `events` with each shape on each link. If these are too many, one link stands for all.
 fn one_round(events: &[&Event]) -> Vec<u64> {
-    let of_each_link = first_of_each(events, |it| (it.node, it.peer()));
-    if of_each_link.len() <= ROUND { of_each_link } else { first_of_each(events, |_| ()) }
+    let of_each_link = first_of_each(events, |event| (event.shape, event.node, event.peer()));
+    if of_each_link.len() <= MAX_ROUND {
+        of_each_link
+    } else {
+        first_of_each(events, |event| event.shape)
+    }
 }
 
-/// The first event of each shape and place.
-fn first_of_each<P: Ord>(events: &[&Event], place: fn(&Event) -> P) -> Vec<u64> {
+/// The first event with each key.
+fn first_of_each<K: Ord>(events: &[&Event], key_of: fn(&Event) -> K) -> Vec<u64> {
     let mut seen = BTreeSet::new();
-    // One row says that clients are sent away, whatever they ask of whom.
-    let kind = |event: &Event| {
-        if event.has_redirected && event.is_silent() {
-            None
-        } else {
-            Some((event.shape, place(event)))
+    let mut firsts = vec![];
+    for event in events {
+        // One row says that clients are sent away, whatever they ask of whom.
+        let only_redirects = event.has_redirected && event.is_silent();
+        let key = if only_redirects { None } else { Some(key_of(event)) };
+        if seen.insert(key) {
+            firsts.push(event.number);
         }
-    };
-    events.iter().filter(|event| seen.insert(kind(event))).map(|event| event.number).collect()
+    }
+    firsts
 }

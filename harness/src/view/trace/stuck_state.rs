@@ -16,7 +16,7 @@ use orrery_sim::{NodeId, Value, World};
 use unicode_width::UnicodeWidthStr;
 
 use super::Notation;
-use super::changes::{self, Piece};
+use super::path::{Piece, WHOLE_STATE, pieces};
 use super::replay::{Trace, fields_of};
 use crate::support::text::one_line;
 use crate::support::wrap::{hanging, padded};
@@ -56,7 +56,7 @@ impl StatePart {
             if declared(node).is_some() {
                 continue;
             }
-            for piece in fields_of(node).iter().flat_map(changes::pieces) {
+            for piece in fields_of(node).iter().flat_map(pieces) {
                 parts.push(Self { node: id, writers: writers(trace, id, &piece), piece });
             }
         }
@@ -77,7 +77,9 @@ fn writers(trace: &Trace, id: NodeId, piece: &Piece) -> Vec<u64> {
     let last_unknown = trace.uncompared.map_or(0, |(_, last)| last);
     let mut writers = vec![];
     for event in trace.handled_before(id, trace.last() + 1) {
-        if event.number > last_unknown && event.changes.iter().any(|change| piece.has(change)) {
+        if event.number > last_unknown
+            && event.changes.iter().any(|change| piece.is_changed_at(&change.path))
+        {
             writers.push(event.number);
         }
     }
@@ -159,7 +161,7 @@ impl StuckStateWriter<'_> {
                 // A node without fields is a unit struct, which has nothing to print.
                 None if path.is_empty() && *value == Value::Null => {}
                 _ => {
-                    let path = if path.is_empty() { changes::WHOLE_STATE } else { path };
+                    let path = if path.is_empty() { WHOLE_STATE } else { path };
                     let history = self.history(part, &rows);
                     lines.push(Line { history, ..Line::new(path, &self.whole(value)) });
                 }

@@ -5,7 +5,7 @@ use crate::run::runner::Runner;
 use crate::run::verdict::finding::{Fact, Finding};
 
 /// A longer run has suspects that have nothing to do with its failure.
-const EVENTS_AT_MOST: u64 = 3_000;
+const MAX_EVENTS: u64 = 3_000;
 
 /// An event that an oracle doubts.
 pub(super) struct Suspect {
@@ -23,21 +23,21 @@ impl Suspect {
 
 /// The first suspect event up to `last`. `runner` is tracing, and has not begun.
 pub(super) fn first(mut runner: Runner, last: u64) -> Option<Suspect> {
-    let (is_episode, harmless) =
-        (runner.case().is_episode(), runner.case().checks.harmless_suspects());
+    let is_episode = runner.case().is_episode();
+    let harmless = runner.case().checks.harmless_suspects();
     // The fair end of an episode can be long, but its moves come first.
-    if EVENTS_AT_MOST < last && !is_episode {
+    if last > MAX_EVENTS && !is_episode {
         return None;
     }
     let mut oracles = Oracles::new(runner.world().node_count(), harmless);
-    while runner.world().events() < last.min(EVENTS_AT_MOST)
-        && runner.step()
-        && !runner.has_panicked()
+    while runner.world().events() < last.min(MAX_EVENTS) && runner.step() && !runner.has_panicked()
     {
         let alarm = oracles.observe(runner.world(), &mut |_, _, _| true);
         // A verdict that ends the run is its failure already.
         let is_told = |weight| weight == Weight::Verdict && runner.has_ended();
-        if let Some(alarm) = alarm.filter(|it| Weight::Hint < it.weight && !is_told(it.weight)) {
+        if let Some(alarm) =
+            alarm.filter(|alarm| alarm.weight > Weight::Hint && !is_told(alarm.weight))
+        {
             return Suspect::of_finding(&alarm.failure(runner.world()), runner.world().events());
         }
         if !is_episode {

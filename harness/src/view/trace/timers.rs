@@ -1,76 +1,112 @@
-//! Folds timers that reach nobody, such as the heartbeats of a node that is cut off, into one row.
+//! Folds timers of which nobody learns into one row.
+//!
+//! A candidate that is cut off times out again and again, and each of its messages is lost:
+//!
+//! ```text
+//! #31  n3 timer Election   term 2, send RequestVote [lost]
+//! #35  n3 timer Election   term 3, send RequestVote [lost]    become    #31  n3 timer Election, 3 times until 0.9s
+//! #38  n3 timer Election   term 4, send RequestVote [lost]                   term 1 -> 4, send RequestVote [none arrives]
+//! ```
+//!
+//! Such a timer is *unheard*. A *stretch* is a sequence of rows that are all unheard timers, of one node or of several. Within a
+//! stretch, the timers that repeat are folded. A timer that fires only once keeps its row, and divides the folds around it.
 
 use super::event::{Event, Input};
 use super::rounds::Round;
 use super::wording::Writer;
 
 /// Fewer rows are no harder to read than their summary.
-const FEWEST: usize = 3;
+const MIN_FOLDED_ROWS: usize = 3;
 
-/// The rounds, with one for each stretch of such timers.
+/// The `rounds`, with one round in place of each sequence of unheard timers that repeat.
 pub(super) fn fold<'a>(writer: &Writer<'_>, rounds: &[Round<'a>]) -> Vec<Round<'a>> {
-    let is_stuck = |round: &Round<'_>| {
-        writer.selection.stuck_after().is_some_and(|last| round.first().number > last)
-    };
-    let stretches = rounds.chunk_by(|one, next| {
-        is_unheard(writer, one) && is_unheard(writer, next) && is_stuck(one) == is_stuck(next)
-    });
     let mut folded = vec![];
-    for stretch in stretches {
-        let joins = |round: &Round<'_>| repeats(stretch, round.first());
-        let parts = stretch.chunk_by(|one, next| {
-            joins(one) && joins(next) && !follows_hidden_change(writer, next.first())
-        });
-        for part in parts {
-            if part.len() < FEWEST {
-                folded.extend_from_slice(part);
+    for stretch in rounds.chunk_by(|one, next| are_in_one_stretch(writer, one, next)) {
+        let can_share_row = |one: &Round<'_>, next: &Round<'_>| {
+            repeats_in(stretch, one.first())
+                && repeats_in(stretch, next.first())
+                && !follows_hidden_change(writer, next.first())
+        };
+        for timers in stretch.chunk_by(can_share_row) {
+            if timers.len() >= MIN_FOLDED_ROWS {
+                folded.push(merged(timers));
             } else {
-                folded.push(joined(part));
+                folded.extend_from_slice(timers);
             }
         }
     }
     folded
 }
 
-/// Whether the round is a timer of which no other node, client or fact learns.
-fn is_unheard(writer: &Writer<'_>, round: &Round<'_>) -> bool {
-    let is_quiet = |event: &Event| {
-        event.arrivals().next().is_none()
-            && event.answers.is_empty()
-            && !(event.has_new_role || event.has_notes || event.has_printed)
-            && !(event.is_fault() || event.has_checkpoint() || writer.is_cited(event))
-            && !writer
-                .selection
-                .stall
-                .as_ref()
-                .is_some_and(|it| it.lapsed_timers.contains(&event.number))
-            && !(writer.kind.is_narrated && event.is_narrated)
-    };
-    // A timer of a program only wakes a thread, whose calls matter.
-    round.first().input == Input::Timer && !writer.kind.has_kernel && round.events().all(is_quiet)
+/// Whether two neighbouring rows are both unheard timers. A stretch ends at the sentence "Then only events like these happen".
+fn are_in_one_stretch(writer: &Writer<'_>, one: &Round<'_>, next: &Round<'_>) -> bool {
+    let selection = writer.selection;
+    is_unheard_timer(writer, one)
+        && is_unheard_timer(writer, next)
+        && selection.is_after_stuck(one.first()) == selection.is_after_stuck(next.first())
 }
 
-/// Whether the stretch has another timer like this one. One that sends nothing, such as the end of a lease, must repeat at its node.
-fn repeats(stretch: &[Round<'_>], timer: &Event) -> bool {
+/// Whether the round is a timer, perhaps with its sync, of which no other node, no client and no fact learns.
+fn is_unheard_timer(writer: &Writer<'_>, round: &Round<'_>) -> bool {
+    // A timer of a program only wakes a thread, and a reader needs the calls that the thread then makes.
+    if writer.kind.has_kernel || round.first().input != Input::Timer {
+        return false;
+    }
+    round.events().all(|event| !reaches_somebody(event) && !needs_own_row(writer, event))
+}
+
+/// Whether one of the event's messages arrives, or the event answers a client.
+fn reaches_somebody(event: &Event) -> bool {
+    event.arrivals().next().is_some() || !event.answers.is_empty()
+}
+
+/// Whether the event has done something that a folded row does not show. That row has only the changed state and the lost messages.
+fn needs_own_row(writer: &Writer<'_>, event: &Event) -> bool {
+    let has_text = event.has_notes || event.has_printed;
+    let is_narrated = writer.kind.is_narrated && event.is_narrated;
+    let is_turning_point = event.has_new_role || event.is_fault() || event.has_checkpoint();
+    has_text
+        || is_narrated
+        || writer.selection.is_lapsed_timer(event)
+        || is_turning_point
+        || writer.is_cited(event)
+}
+
+/// Whether the stretch has another timer with the same [shape](super::event::Shape) as `timer`.
+///
+/// If n1, n2 and n3 each send one heartbeat in vain, these repeat each other. But if a lease ends once at each of them, and nothing is
+/// sent, then these are three facts. So a timer that sends nothing must repeat at its own node.
+fn repeats_in(stretch: &[Round<'_>], timer: &Event) -> bool {
+    let sends_messages = !timer.sent.is_empty();
     stretch.iter().map(Round::first).any(|other| {
-        other.number != timer.number
-            && other.shape == timer.shape
-            && (other.node == timer.node || !timer.sent.is_empty())
+        let is_alike = other.number != timer.number && other.shape == timer.shape;
+        is_alike && (sends_messages || other.node == timer.node)
     })
 }
 
-/// The row compares the first state with the last, so it would blame its timers for such a change.
+/// Whether another input has changed the timer's node since that node's last row, in an event that the trace leaves out.
+///
+/// A folded row compares the state before its first timer with the state after its last. If n1 ticks in #5 and #9, and a message
+/// without a row raises its term in #7, then one row for both ticks would say that they raised the term.
 fn follows_hidden_change(writer: &Writer<'_>, timer: &Event) -> bool {
-    let earlier =
-        timer.node.into_iter().flat_map(|id| writer.trace.handled_before(id, timer.number));
-    let mut hidden = earlier.take_while(|event| !writer.selection.shown.contains(&event.number));
-    hidden.any(|event| event.input != Input::Timer && !event.is_routine())
+    for earlier in writer.trace.earlier_at_node(timer) {
+        if writer.selection.shown.contains(&earlier.number) {
+            return false;
+        }
+        if earlier.input != Input::Timer && !earlier.is_routine() {
+            return true;
+        }
+    }
+    false
 }
 
-fn joined<'a>(rounds: &[Round<'a>]) -> Round<'a> {
-    let mut whole = Round { turns: vec![], request: None };
-    for scene in rounds.iter().flat_map(|round| round.turns.iter().flatten()) {
-        whole.add(scene);
+/// One round with the events of all `rounds`.
+fn merged<'a>(rounds: &[Round<'a>]) -> Round<'a> {
+    let mut merged = Round { turns: vec![], request: None };
+    for round in rounds {
+        for scene in round.turns.iter().flatten() {
+            merged.add(scene);
+        }
     }
-    whole
+    merged
 }

@@ -15,9 +15,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::changes::{Scalars, add_scalars};
 use super::event::Event;
 use super::replay::Trace;
+use super::scalars::{Scalars, add_scalars};
 use super::stall::Stall;
 use super::stuck_state::StatePart;
 
