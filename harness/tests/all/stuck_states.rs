@@ -235,8 +235,7 @@ fn the_stuck_state_is_whole_on_every_screen() {
         assert!(text.lines().all(|row| row.chars().count() <= columns), "{text}");
         let (_, state) = text.split_once("The stuck state").expect(&text);
         for task in 1..=TASKS {
-            let forms = [format!("tasks[{task}]"), format!("{{{task}="), format!(" {task}=")];
-            assert!(forms.iter().any(|form| state.contains(form)), "{task}\n{text}");
+            assert!(state.contains(&format!("[{task}]")), "{task}\n{text}");
         }
     }
 }

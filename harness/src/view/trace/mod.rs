@@ -221,9 +221,18 @@ impl Story {
             stuck_after: selection.stuck_after().unwrap_or(trace.last()),
             row_of: &|event| story.row_of(event),
         };
-        story.stuck_state = stuck_state_writer.describe(&stuck_parts);
-        story.nodes.retain(|node| !story.stuck_state.has(node.id));
+        let stuck_state = stuck_state_writer.describe(&stuck_parts);
+        story.set_stuck_state(stuck_state);
         Ok(story)
+    }
+
+    fn set_stuck_state(&mut self, stuck_state: StuckState) {
+        self.nodes.retain(|node| !stuck_state.has(node.id));
+        // A row that the state names must keep its number, so it is not merged into the row of its request.
+        for entry in self.entries.iter_mut().filter(|entry| stuck_state.cites(entry.events[0])) {
+            entry.request = None;
+        }
+        self.stuck_state = stuck_state;
     }
 
     /// The event in whose row a fact about `event` can be seen.

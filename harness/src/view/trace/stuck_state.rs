@@ -4,7 +4,7 @@
 //!
 //! ```text
 //! db  jobs[1]   (state=Running attempts=3)  #212
-//!     jobs[..]  {2: (state=Completed attempts=1), 3: (state=Completed attempts=1)}
+//!     jobs[..]  [2] = (state=Completed attempts=1), [3] = (state=Completed attempts=1)
 //!     outbox    {}                          #340
 //! ```
 //!
@@ -105,12 +105,14 @@ struct Line {
     path: String,
     value: String,
     /// The rows that last changed the value.
+    rows: Vec<u64>,
+    /// The words for these rows.
     history: String,
 }
 
 impl Line {
     fn new(path: &str, value: &str) -> Self {
-        Self { path: one_line(path), value: one_line(value), history: String::new() }
+        Self { path: one_line(path), value: one_line(value), rows: vec![], history: String::new() }
     }
 }
 
@@ -156,14 +158,15 @@ impl StuckStateWriter<'_> {
             let rows = self.rows_of_last_writers(part);
             match entry {
                 Some(entry) if rows.is_empty() => {
-                    other_entries.push((entry.key.clone(), value.clone()));
+                    let key = path[entry.map.len()..].trim_start_matches('.');
+                    other_entries.push(format!("{key} = {}", self.whole(value)));
                 }
-                // A node without fields is a unit struct, which has nothing to print.
+                // A state of `()` has nothing to print.
                 None if path.is_empty() && *value == Value::Null => {}
                 _ => {
                     let path = if path.is_empty() { WHOLE_STATE } else { path };
                     let history = self.history(part, &rows);
-                    lines.push(Line { history, ..Line::new(path, &self.whole(value)) });
+                    lines.push(Line { rows, history, ..Line::new(path, &self.whole(value)) });
                 }
             }
         }
@@ -171,7 +174,7 @@ impl StuckStateWriter<'_> {
             && !other_entries.is_empty()
         {
             let path = format!("{}[..]", entry.map);
-            lines.push(Line::new(&path, &self.whole(&Value::Map(other_entries))));
+            lines.push(Line::new(&path, &other_entries.join(", ")));
         }
         lines
     }
@@ -216,6 +219,11 @@ impl StuckState {
     /// Whether it has this node, which then needs no row in the table of nodes.
     pub(super) fn has(&self, id: NodeId) -> bool {
         self.nodes.iter().any(|node| node.id == id)
+    }
+
+    /// Whether a line names the row with this number.
+    pub(super) fn cites(&self, row: u64) -> bool {
+        self.nodes.iter().flat_map(|node| &node.lines).any(|line| line.rows.contains(&row))
     }
 
     pub(super) fn texts_mut(&mut self) -> impl Iterator<Item = &mut String> {

@@ -11,7 +11,7 @@
 //! Reserve job=1     holds[1] = Reserved              8 times      the last writer of an unusual part: no other hold has stayed so
 //! ```
 //!
-//! An event is *idle* if it changes nothing and recurs with the same input and output, as a poll does.
+//! An event is *idle* if it changes nothing and recurs with the same input and output, as a poll does, or if it only answers one of many requests.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -199,9 +199,28 @@ fn unusual_siblings<'a>(trace: &Trace, siblings: &'a [StatePart]) -> Vec<&'a Sta
 
 fn idle_events(trace: &Trace) -> BTreeSet<u64> {
     let mut repeats: BTreeMap<_, Vec<u64>> = BTreeMap::new();
-    for event in trace.events.iter().filter(|event| event.is_routine() && !event.is_fault()) {
-        let exchange = (event.node, event.peer(), &event.exchange, event.pattern);
-        repeats.entry(exchange).or_default().push(event.number);
+    for event in trace.events.iter().filter(|event| !event.is_fault()) {
+        // Each request has a new number, so those that only get an answer are compared by their patterns alone.
+        let exchange = if event.is_routine() {
+            Some(&event.exchange)
+        } else if only_answers_request(event) {
+            None
+        } else {
+            continue;
+        };
+        repeats
+            .entry((event.node, event.peer(), exchange, event.pattern))
+            .or_default()
+            .push(event.number);
     }
     repeats.into_values().filter(|events| events.len() >= MIN_IDLE_REPEATS).flatten().collect()
+}
+
+/// Whether a node answers a request at once, and does nothing else. A read is such an event, and so is a job that is submitted again.
+fn only_answers_request(event: &Event) -> bool {
+    let changes_node = !event.changes.is_empty()
+        || !event.writes.is_empty()
+        || event.has_new_role
+        || event.epochs.is_some();
+    event.request().is_some() && !event.answers.is_empty() && event.sent.is_empty() && !changes_node
 }

@@ -177,6 +177,9 @@ impl Writer<'_> {
                 parts.push_if_new(Part::new(&role));
             }
         }
+        if self.is_without_usual_effect(turn) {
+            parts.push(Part::new("changes nothing"));
+        }
         if !self.kind.is_traced {
             self.add_state(&mut parts, turn, input);
         }
@@ -197,6 +200,22 @@ impl Writer<'_> {
             parts.push(Part::new("sends nothing").optional_if(true));
         }
         parts.list
+    }
+
+    /// Whether a message of a stalled run changes nothing, although its kind changes its node at other times. That is often the
+    /// mistake, as when a `Cancel` comes before the `Reserve` that it should undo.
+    fn is_without_usual_effect(&self, turn: &Turn<'_>) -> bool {
+        let event = turn[0].event;
+        let (Some(node), Some(_)) = (event.node, event.peer()) else { return false };
+        let is_silent = event.is_handled && turn.iter().all(|scene| scene.event.is_silent());
+        // In a very long run, some changes are unknown.
+        let is_known = self.trace.uncompared.is_none() && !self.kind.has_kernel;
+        // An ignored request gets the words "sends nothing".
+        if !self.kind.is_stall || !is_silent || !is_known || ignores_request(turn) {
+            return false;
+        }
+        let mut inputs = self.trace.handled_before(node, self.trace.last() + 1);
+        inputs.any(|other| other.kind == event.kind && !other.changes.is_empty())
     }
 
     /// What the timers of one node have changed in all, and the kinds of message that they have sent in vain.
