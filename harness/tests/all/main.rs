@@ -45,6 +45,7 @@ mod test_reports;
 mod upgrades;
 mod useless_nodes;
 mod workloads;
+mod writebacks;
 
 /// A test's size: `quick` for `cargo test`, and `full` for `cargo thorough`.
 fn size<T>(quick: T, full: T) -> T {

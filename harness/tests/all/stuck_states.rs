@@ -18,6 +18,7 @@ const RETRY: Duration = secs(1);
 enum Mistake {
     RestartSetsNoTimer,
     IdleUserStopsTimer,
+    RestartedServerIgnoresRelease,
 }
 
 /// A user does each task under the lock of a server.
@@ -114,6 +115,8 @@ impl Node for User {
 /// The first task of the queue has the lock.
 #[derive(Clone, Default, Serialize)]
 struct Server {
+    #[serde(skip)]
+    ignores_release: bool,
     queue: VecDeque<u32>,
     served: Vec<u32>,
 }
@@ -142,7 +145,9 @@ impl Node for Server {
     type Protocol = Locks;
 
     fn on_start(start: Start<'_, Locks>, _: &mut Ctx<'_>) -> Self {
-        let mut server = Self::default();
+        let has_mistake = *start.config == Some(Mistake::RestartedServerIgnoresRelease);
+        let mut server =
+            Self { ignores_release: has_mistake && start.incarnation > 0, ..Self::default() };
         for record in start.journal.records() {
             server.apply(*record);
         }
@@ -162,7 +167,7 @@ impl Node for Server {
                 }
             }
             Message::Release(task) => {
-                if self.queue.front() == Some(&task) {
+                if self.queue.front() == Some(&task) && !self.ignores_release {
                     self.commit(Record(task, Phase::Done), ctx);
                 }
                 ctx.send(user, Message::Released(task));
@@ -244,4 +249,12 @@ fn the_stuck_state_is_whole_on_every_screen() {
 fn a_periodic_timer_that_ends_has_a_row() {
     let text = failure(Some(Mistake::IdleUserStopsTimer), false).unwrap().to_string();
     assert_eq!(text.matches("does not set the timer again").count(), 1, "{text}");
+}
+
+#[test]
+fn a_message_without_its_usual_effect_says_so() {
+    let text = failure(Some(Mistake::RestartedServerIgnoresRelease), false).unwrap().to_string();
+    let is_ignored_release =
+        |row: &str| row.contains("Release(16)") && row.contains("changes nothing");
+    assert!(text.lines().any(is_ignored_release), "{text}");
 }
