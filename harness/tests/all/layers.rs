@@ -17,7 +17,7 @@ const SIM: Layers = &[
     "world",
     "monitors",
     "testing",
-    "paths",
+    "paths internal",
 ];
 
 const HARNESS: Layers = &[

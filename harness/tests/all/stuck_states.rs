@@ -258,3 +258,11 @@ fn a_message_without_its_usual_effect_says_so() {
         |row: &str| row.contains("Release(16)") && row.contains("changes nothing");
     assert!(text.lines().any(is_ignored_release), "{text}");
 }
+
+#[test]
+fn the_head_of_a_blocked_queue_has_its_history() {
+    let text = failure(Some(Mistake::RestartedServerIgnoresRelease), false).unwrap().to_string();
+    for change in ["queue += [16]", "tasks[16] = Releasing", "tasks[16] = Done"] {
+        assert!(text.contains(change), "{change}\n{text}");
+    }
+}

@@ -4,7 +4,7 @@
 //!
 //! ```text
 //! db  jobs[1]   (state=Running attempts=3)  #212
-//!     jobs[..]  [2] = (state=Completed attempts=1), [3] = (state=Completed attempts=1)
+//!     jobs[..]  [2]=(state=Completed attempts=1), [3]=(state=Completed attempts=1)
 //!     outbox    {}                          #340
 //! ```
 //!
@@ -159,7 +159,7 @@ impl StuckStateWriter<'_> {
             match entry {
                 Some(entry) if rows.is_empty() => {
                     let key = path[entry.map.len()..].trim_start_matches('.');
-                    other_entries.push(format!("{key} = {}", self.whole(value)));
+                    other_entries.push(format!("{key}={}", self.whole(value)));
                 }
                 // A state of `()` has nothing to print.
                 None if path.is_empty() && *value == Value::Null => {}

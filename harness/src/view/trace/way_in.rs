@@ -13,8 +13,12 @@
 //!
 //! An event is *idle* if it changes nothing and recurs with the same input and output, as a poll does, or if it only answers one of many requests.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use orrery_sim::Value;
+
+use super::changes::ChangeKind;
 use super::event::Event;
 use super::replay::Trace;
 use super::scalars::{Scalars, add_scalars};
@@ -29,6 +33,10 @@ const MIN_IDLE_REPEATS: usize = 3;
 const MAX_ENTRY_WRITERS: usize = 10;
 /// The same for a field. It serves all requests in turn, so its older values are about other requests.
 const MAX_FIELD_WRITERS: usize = 3;
+/// The values of this many of the most repeated idle messages are followed.
+const MAX_REPEATED_MESSAGES: usize = 3;
+/// A value in more changes is a small number that stands for many things, and has no history of its own.
+const MAX_CHANGES_WITH_VALUE: usize = 16;
 /// The messages of a last writer are followed this far: to the request's arrival, and to that of the reply.
 const MAX_HOPS: usize = 2;
 
@@ -79,6 +87,7 @@ impl<'a> WayIn<'a> {
         max: usize,
     ) -> BTreeSet<u64> {
         let most_telling_first = [
+            self.histories_of_stuck_values(),
             self.last_writers(),
             self.stall.lapsed_timers.iter().copied().collect(),
             self.rare_events(candidates),
@@ -120,6 +129,70 @@ impl<'a> WayIn<'a> {
             events.extend(part.telling_writers(self.stall.stuck_after).iter().rev().take(max));
         }
         events
+    }
+
+    /// All changes with the values on which the run hangs: the head of each queue, and the data of the most repeated idle messages.
+    ///
+    /// Task 1 is served, and then a late request puts it into the queue again, where it blocks all others. That request has a common
+    /// pattern, and many writers of the queue follow it. Only its value tells it apart.
+    fn histories_of_stuck_values(&self) -> Vec<u64> {
+        let mut values: Vec<Scalars> =
+            self.parts.iter().filter_map(|part| self.head_of_queue(part)).collect();
+        values.extend(self.most_repeated_data());
+        let mut events = vec![];
+        for value in values.iter().filter(|value| !value.is_empty()) {
+            // The messages that an event sends do not count: each later request may repeat `Granted(1)`.
+            let changes_value = |event: &&Event| {
+                value.iter().all(|scalar| {
+                    event.changes.iter().any(|change| change.scalars.contains(scalar))
+                })
+            };
+            let with_value: Vec<&Event> = self.trace.events.iter().filter(changes_value).collect();
+            if with_value.len() <= MAX_CHANGES_WITH_VALUE {
+                events.extend(with_value.iter().map(|event| event.number));
+                events.extend(self.first_ignored_messages_with(value));
+            }
+        }
+        events
+    }
+
+    /// The first message of each pattern that has the value and changes nothing, such as a `Release(1)` that releases nothing.
+    fn first_ignored_messages_with(&self, value: &Scalars) -> Vec<u64> {
+        let mut first_of_pattern = BTreeMap::new();
+        for event in &self.trace.events {
+            let is_ignored = event.peer().is_some() && event.is_handled && event.is_routine();
+            if is_ignored && value.is_subset(&event.scalars) {
+                first_of_pattern.entry(event.pattern).or_insert(event.number);
+            }
+        }
+        first_of_pattern.into_values().collect()
+    }
+
+    /// The scalars of the first item of a list from which items have been removed. A list that only grows is a log, and holds up nothing.
+    fn head_of_queue(&self, part: &StatePart) -> Option<Scalars> {
+        let Value::List(items) = &part.piece.value else { return None };
+        let mut changes = part.writers.iter().flat_map(|writer| &self.trace.event(*writer).changes);
+        if !changes.any(|change| {
+            change.kind == ChangeKind::Removal && part.piece.is_changed_at(&change.path)
+        }) {
+            return None;
+        }
+        let mut head = Scalars::new();
+        add_scalars(items.first()?, &mut head);
+        Some(head)
+    }
+
+    /// The scalars that arrive most often in idle messages. A poll without data does not count.
+    fn most_repeated_data(&self) -> Vec<Scalars> {
+        let mut counts: BTreeMap<&Scalars, usize> = BTreeMap::new();
+        for event in self.trace.events_of(&self.idle) {
+            if event.peer().is_some() && !event.scalars.is_empty() {
+                *counts.entry(&event.scalars).or_default() += 1;
+            }
+        }
+        let mut by_count = Vec::from_iter(counts);
+        by_count.sort_by_key(|(_, count)| Reverse(*count));
+        by_count.into_iter().take(MAX_REPEATED_MESSAGES).map(|(data, _)| data.clone()).collect()
     }
 
     /// The writers of the entries whose keys stand in a message that changes nothing while the run is stuck.
