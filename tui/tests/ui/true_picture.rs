@@ -227,6 +227,7 @@ fn the_pictures_of_runs_with_faults_agree_with_their_events() {
         ("swim", &["faults.crash=n3@1s", "stop_at=4s"]),
         ("paxos/first-decree", &[]),
         ("raft/play", &[]),
+        ("raft/liar", &[]),
     ] {
         if let Err(defect) = check_run(&mut story(name, set), 8) {
             panic!("{name}, {defect}");
@@ -254,6 +255,17 @@ fn the_pictures_of_all_names_agree_with_their_events() {
         }
     }
     assert!(checked > 300 && defects.is_empty(), "{checked} names:\n{}", defects.join("\n"));
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn crowded_pictures_keep_each_sign_and_their_count_of_messages() {
+    // One has a message of a node to itself beside an arrival, and the other has a single line for its list.
+    for name in ["replication/abd-chaos", "replication/chain-chaos"] {
+        if let Err(defect) = check_run(&mut story(name, &[]), 3) {
+            panic!("{name}, {defect}");
+        }
+    }
 }
 
 /// Steps from event to event until the scene has an arrow for which `is_wanted` holds.

@@ -31,21 +31,24 @@ pub(super) fn draw(
     let scene = Scene::of(model, exchange);
     let height = height.min(pen.height());
     let broadcasts = most_important(scene.broadcasts(), height);
-    let mut messages = vec![];
-    let mut last_width = 0;
-    for (y, broadcast) in broadcasts.iter().enumerate() {
-        last_width = pen.line(0, y, &fitting_line(broadcast, theme, pen.width()));
-        messages.extend(
-            broadcast.iter().map(|arrow| DrawnMessage::in_row(arrow, pen, 0, y, last_width)),
-        );
-    }
-    if let Some(share) = labels::share_drawn(&scene, messages.len()) {
+    let share = labels::share_drawn(&scene, broadcasts.iter().map(Vec::len).sum());
+    // The count of messages has a line of its own if one is free, and otherwise the end of the last line.
+    let mut last_line_width = pen.width();
+    if let Some(share) = share {
         if broadcasts.len() < pen.height() {
-            pen.line(TIME, broadcasts.len(), &Line::of(Tone::Faint, share));
+            pen.put(TIME, broadcasts.len(), Tone::Faint, &share);
         } else if let Some(last_line) = broadcasts.len().checked_sub(1) {
-            let x = pen.width().saturating_sub(share.len()).max(last_width + 1);
-            pen.line(x, last_line, &Line::of(Tone::Faint, share));
+            last_line_width = pen.width().saturating_sub(share.len() + 1);
+            pen.put(last_line_width + 1, last_line, Tone::Faint, &share);
         }
+    }
+    let mut messages = vec![];
+    for (y, broadcast) in broadcasts.iter().enumerate() {
+        let room = if y + 1 == broadcasts.len() { last_line_width } else { pen.width() };
+        let line = fitting_line(broadcast, theme, room).clipped(room, theme.signs.ellipsis);
+        let width = pen.line(0, y, &line);
+        messages
+            .extend(broadcast.iter().map(|arrow| DrawnMessage::in_row(arrow, pen, 0, y, width)));
     }
     drawn::in_order(messages)
 }

@@ -8,7 +8,7 @@
 use orrery_harness::internal::{Fate, Message as LoggedMessage, Traffic};
 use orrery_harness::tell::UnitView;
 use orrery_harness::{MarkKind, NodeChange};
-use orrery_sim::plan::ActionKind;
+use orrery_sim::plan::{ActionKind, Behaviour};
 use orrery_sim::{NodeId, SimTime};
 
 use crate::ui::navigation::exchange::{Exchange, Message};
@@ -57,7 +57,7 @@ pub struct Arrow {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Meaning {
-    /// It asks for something, or the protocol says nothing about it.
+    /// It asks for something, or its meaning is not known.
     Request,
     /// It answers a request, and does not say no.
     Answer,
@@ -121,10 +121,18 @@ impl Meaning {
 }
 
 impl Arrow {
-    fn new(message: &Message, cursor: u64, deciding_events: &[u64]) -> Self {
+    fn new(model: &Model, message: &Message, deciding_events: &[u64]) -> Self {
+        let cursor = model.cursor();
         let logged = message.logged.clone();
         let fate = logged.fate_at(cursor).unwrap_or(Fate::InFlight);
-        let meaning = Meaning::new(message.is_answer, message.refusal);
+        // The protocol describes what a node meant to send. A liar's no may arrive as a yes.
+        let sender = model.session().view().nodes.get(logged.address.from.index());
+        let may_be_a_lie = sender.is_some_and(|sender| sender.behaviour != Behaviour::Honest);
+        let meaning = if may_be_a_lie {
+            Meaning::Request
+        } else {
+            Meaning::new(message.is_answer, message.refusal)
+        };
         let has_ended = logged.ended <= cursor;
         let label = if has_ended { message.label.clone() } else { logged.kind.into() };
         let is_deciding = fate == Fate::Handled && deciding_events.contains(&logged.ended);
@@ -162,7 +170,7 @@ impl Scene {
         let outcomes = unit.iter().flat_map(|unit| &unit.outcomes);
         let deciding_events: Vec<u64> =
             outcomes.map(|outcome| before_syncs(model, outcome.event)).collect();
-        let arrow = |message| Arrow::new(message, cursor, &deciding_events);
+        let arrow = |message| Arrow::new(model, message, &deciding_events);
         let mut scene = Self {
             title: title(unit),
             cursor,

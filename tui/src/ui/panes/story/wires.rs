@@ -84,8 +84,10 @@ pub(super) fn draw(
     let mut diagram = Diagram { theme, rows, axis: &axis, canvas: Canvas::default() };
     diagram.draw_lanes(model, pen);
     // What is drawn last is on top, so the line of a refusal keeps its colour where it meets another.
+    // Arrivals come first, because their cells are fixed, while other tips can give way.
     let mut arrows: Vec<&Arrow> = scene.arrows().collect();
-    arrows.sort_by_key(|arrow| std::cmp::Reverse(Priority::of(arrow)));
+    arrows
+        .sort_by_key(|arrow| (arrow.fate != Fate::Handled, std::cmp::Reverse(Priority::of(arrow))));
     let mut wires: Vec<Wire<'_>> =
         arrows.into_iter().filter_map(|arrow| diagram.add_line(arrow, &router)).collect();
     diagram.add_milestones(&scene);
@@ -208,7 +210,9 @@ impl Diagram<'_> {
         if arrow.fate == Fate::Handled {
             return tip;
         }
-        let mut cells = (tip.column..self.axis.columns.end).map(|column| Cell { column, ..tip });
+        let to_the_right = tip.column..self.axis.columns.end;
+        let to_the_left = (self.axis.columns.start..tip.column).rev();
+        let mut cells = to_the_right.chain(to_the_left).map(|column| Cell { column, ..tip });
         cells.find(|cell| !self.canvas.has_text(*cell)).unwrap_or(tip)
     }
 
