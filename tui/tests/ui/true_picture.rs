@@ -84,7 +84,7 @@ fn check_line(model: &Model, arrow: &Arrow, drawn: &DrawnMessage, buffer: &Buffe
     let looks_right = match (arrow.fate, arrow.meaning) {
         (Fate::Handled, Meaning::Refusal) => has("○", Tone::Bad),
         (Fate::Handled, Meaning::Answer) => has("●", Tone::Good),
-        (Fate::Handled, _) => has("●", Tone::Plain),
+        (Fate::Handled, _) => has("●", Tone::Message),
         _ => !["●", "○"].contains(&buffer[tip].symbol()),
     };
     require(looks_right, || format!("its tip at {tip} has another sign or colour"))?;
