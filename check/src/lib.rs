@@ -81,6 +81,16 @@
 #[doc = include_str!("../README.md")]
 pub struct Readme;
 
+// A module imports only those before it in this table, as `harness/tests/all/layers.rs` checks.
+//
+// | modules | what belongs there |
+// |---|---|
+// | `history`, `record`, `model`, `vocabulary`, `models` | histories, and the objects that they are checked against |
+// | `interval`, `formats` | what a diagram shows; the readers of files |
+// | `diagram`, `evidence`, `fact`, `clients`, `picture`, `html`, `finding` | the result of a check, and its pictures |
+// | `online`, `checker`, `shown`, `memory` | what the checkers share |
+// | `aggregates`, `causal`, `convergence`, `linearizability`, `sessions`, `transactions` | the checkers |
+// | `subject`, `file` | their list, and the check of a whole file |
 pub mod aggregates;
 pub mod causal;
 mod checker;

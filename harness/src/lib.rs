@@ -90,7 +90,17 @@
     reason = "a panic hook has no other way to speak to its thread"
 )]
 
-// ARCHITECTURE.md has the order of these modules, and `tests/all/layers.rs` checks it.
+// A folder imports only those above it in this table, as `tests/all/layers.rs` checks. `paths.rs` exports their modules under their
+// released names. A file of `compat` counts as part of the folder whose type it extends.
+//
+// | folder | what belongs there |
+// |---|---|
+// | `support` | text and files |
+// | `run` | one run. `run/mod.rs` orders its folders, which describe the run, draw its faults, check it and make it |
+// | `explore` | all orders of events from one state; the debugger uses it |
+// | `view` | a run for people. `view/mod.rs` orders its folders, among them `trace`, `report` and `story_view` |
+// | `find` | many runs, in this order: `counterexample`, `sweep`, `adversary` (episodes), `saved` (failures on changed code), `shrink`, `hunt` |
+// | `property` | property tests |
 mod compat;
 pub mod explore;
 mod find;

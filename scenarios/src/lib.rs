@@ -8,7 +8,15 @@
 #[doc = include_str!("../README.md")]
 pub struct Readme;
 
-// ARCHITECTURE.md has the order of these folders, and `harness/tests/all/layers.rs` checks it.
+// A folder imports only those above it in this table, as `harness/tests/all/layers.rs` checks.
+//
+// | folder | what belongs there |
+// |---|---|
+// | `support` | usual words, exact numbers, text files, and the places of Orrery's own files |
+// | `document` | a TOML document as a tree, its knobs, and errors with their places |
+// | `format` | the keys of each table, and how cases and plan files are read and written |
+// | `cases` | how a name, a file, a token or a lesson becomes a case: the catalogue, overrides and experiments |
+// | `tools` | what commands make of whole scenarios: the worlds of hunts, known answers, golden digests, new files and the schema |
 mod cases;
 mod document;
 mod format;

@@ -59,7 +59,20 @@
 #[doc = include_str!("../README.md")]
 pub struct Readme;
 
-// The folders, in the order of their imports, are listed in ARCHITECTURE.md.
+// A folder imports only those above it in this table, as `harness/tests/all/layers.rs` checks. `paths.rs` exports their modules side by side.
+//
+// | folder | what belongs there |
+// |---|---|
+// | `support` | ids, collections, texts (times, counts, lists), and the digest, size and tree of any value |
+// | `time` | simulated time, clocks, timers and the event queue |
+// | `randomness` | random streams, probabilities and distributions |
+// | `storage` | a node's journal, and what crashes and damage do to it |
+// | `network` | which links exist, and their properties |
+// | `faults` | faults as data: plans, their predicates, planted bugs, the counts of faults, and groups of nodes with their faults |
+// | `nodes` | `Node` and `Context`, clients, and the wrappers around nodes |
+// | `world` | the state of a run and the event loop, which executes all of the above |
+// | `monitors` | checks that watch a world, and the registration of a protocol with its units |
+// | `testing` | short forms for tests of protocols |
 mod faults;
 #[doc(hidden)]
 pub mod internal;

@@ -1,4 +1,6 @@
 //! Builds submissions. A build that can run a submission's own commands is always isolated.
+//!
+//! That also holds in a student's own folder, because a lecturer may open that folder to replay a run.
 
 mod commands;
 mod in_place;

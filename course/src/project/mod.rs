@@ -1,4 +1,6 @@
 //! A project is a submission to an assignment with its own `build` or `command`. It keeps all its files.
+//!
+//! Uploads lose the modes and the times of files, so this module derives both from the names and the contents.
 
 mod read;
 mod write;

@@ -5,6 +5,9 @@
 //! system calls. The [`driver`] connects either to the engine.
 //!
 //! Files are records in the journal, so they follow the disk's faults.
+//!
+//! Stored runs depend on each random draw of the kernel. So its rules have numbered revisions, and a run keeps the revision with
+//! which it was stored.
 #![doc(hidden)]
 #![expect(clippy::disallowed_macros, reason = "a running program is replayed, and never cloned")]
 

@@ -6,6 +6,9 @@
 //!
 //! A server reports its state after every event, because asking only for the debugger would change the schedule of its
 //! goroutines. The rules are monitors, so students need no Python.
+//!
+//! One Go program hosts the students' code for all labs. Its clients are Go code on a node of their own, which reports each
+//! operation for the history. The plan steers that node by requests, such as a reconfiguration, so the shrinker can remove them.
 
 mod kv;
 mod layout;

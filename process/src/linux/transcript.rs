@@ -2,6 +2,8 @@
 //!
 //! The turns of one start form a tree, and the state of a node is a place in it. So a copy of a node costs nothing, and neither does
 //! a run that is made again for its story, its recording or a step back.
+//!
+//! A traced run takes seconds. A repeated run therefore starts the program only if an input is new, or to confirm a failure.
 
 use std::iter::successors;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};

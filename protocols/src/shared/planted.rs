@@ -1,4 +1,7 @@
 //! How a planted bug is written.
+//!
+//! A bug is one statement after the correct code. Patches that a build script applies would leave the source cleaner, but they would
+//! cost build time, and give wrong line numbers.
 
 /// Runs a statement only if the run has this planted bug.
 ///

@@ -1,4 +1,6 @@
 //! A property test as a protocol of scenarios: its own scenario, and the failures that it has saved.
+//!
+//! The test's case is written as the text of a scenario, and read again. So options and tokens work on a test without code of their own.
 
 use orrery_harness::case::Administration;
 use orrery_harness::saved::SavedFailure;

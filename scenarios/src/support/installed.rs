@@ -1,4 +1,7 @@
 //! The files that a package installs beside the program: the site and the solutions.
+//!
+//! The site is not part of the program, so `cargo build` needs neither Node.js nor a WebAssembly target. Nor are the solutions, so the
+//! package for students has the same program, and only lacks that file.
 
 use std::path::{Path, PathBuf};
 use std::{env, fs};

@@ -1,4 +1,6 @@
 //! Named groups of nodes: their members, the names of these, and the faults that each group tolerates.
+//!
+//! Runs and files keep ids such as `n4`. A name such as `broker2` replaces the id only in texts for people, so no digest depends on it.
 
 use std::borrow::Cow;
 use std::sync::Arc;

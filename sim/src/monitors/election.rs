@@ -1,4 +1,7 @@
 //! The one rule for elections: at most one node ever has a role in an epoch (Raft, figure 3).
+//!
+//! Raft, programs, the Go lab and `one_per_epoch` all use this monitor, and only supply their own words. So they cannot disagree on
+//! what a violation is.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -1,4 +1,6 @@
 //! Checks that watch a run, and the registration that lists a protocol's checks.
+//!
+//! Only the harness calls them. They are in this crate because a protocol carries its own invariants, and depends on this crate alone.
 
 pub mod base;
 pub mod election;

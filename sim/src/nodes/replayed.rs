@@ -13,6 +13,9 @@
 //! goes on. When the clone is first used, it makes both calls again. The draw gives 170 ms from the
 //! record, and the effects are only compared, so no second `Pong` is sent. A node that draws from
 //! a generator of the operating system sets another timer, and is reported as not deterministic.
+//!
+//! Production libraries cannot be cloned, and the debugger must still step back in their runs. Only such a step costs time, in
+//! proportion to the length of the run.
 
 use std::fmt;
 use std::ops::Deref;

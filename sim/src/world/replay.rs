@@ -1,4 +1,7 @@
 //! A world that replays a real run. The nodes' logs decide every event, and the handlers compute the rest again.
+//!
+//! A real node runs the same handlers, with the same random draws as in a world. So its log needs only the order of its calls and
+//! the readings of its clocks, and the ordinary monitors, checkers and debugger apply to the replay.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;

@@ -4,6 +4,9 @@
 //! scenario to some of the limits, and the corners of a requirement combine the limits pair by pair.
 //!
 //! Marks depend on the generated text. A change of it needs a new `format` of assignments.
+//!
+//! Corners are generated because a written script covers only the mistake that its author has thought of. A corner is an ordinary
+//! scenario file, so students can read it, and tokens can name it.
 
 mod document;
 mod faults;

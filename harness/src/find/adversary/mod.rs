@@ -49,6 +49,9 @@
 //! **Before you add a move**, switch it off and on, and count the finds for the same events and
 //! many seeds. The moves overlap: without any single one, the real bugs are found nearly as often.
 //! So a move needs a bug that only it reaches.
+//!
+//! The adversary acts only by the actions of plans, so a failing episode becomes a scenario file. A decision names a message by its
+//! link, its kind, and the number of later messages of that kind. The ids of messages would shift when the shrinker removes anything.
 
 mod archive;
 mod arena;

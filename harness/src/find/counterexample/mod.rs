@@ -2,6 +2,8 @@
 //!
 //! Runs, sweeps, hunts, explorations, property tests, assignments and labs all print a [`Counterexample`]. They add only how they
 //! found it, and the next command.
+//!
+//! `tui/tests/counterexamples` tries each way to find a failure on nodes with bugs. A new way gets a row there.
 
 mod bands;
 mod print;

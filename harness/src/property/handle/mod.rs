@@ -1,4 +1,7 @@
 //! One run that a test drives step by step.
+//!
+//! The handle steers the ordinary runner, and keeps the test's actions as a plan. So an ordinary run can repeat them, for a
+//! counterexample, the debugger or a search.
 
 mod driver;
 mod end;

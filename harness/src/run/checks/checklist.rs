@@ -2,6 +2,9 @@
 //!
 //! A [`Checklist`] starts from what the user has named. Each item begins as not checked, and only the result of a check
 //! changes that. So a command that forgets a check, or has no way to make it, ends as unknown and never as a pass.
+//!
+//! A sweep, a hunt or an assignment enters the results of all its runs into one list. The two tests named `useless_nodes` try each
+//! kind of property with each command that gives a verdict. A new property or command gets a row there.
 
 use serde::{Deserialize, Serialize};
 

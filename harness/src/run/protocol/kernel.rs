@@ -1,4 +1,7 @@
 //! What the harness shares with nodes that run a program on a simulated kernel, such as those of `orrery-tokio`.
+//!
+//! That kernel reports each change of the disk as an event, which a predicate can match. So a crash right after such a change is an
+//! ordinary item of the plan.
 
 use orrery_sim::buggify::Site;
 

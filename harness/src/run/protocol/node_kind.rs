@@ -7,6 +7,8 @@
 //! | machines | is not made | is what they print | 100 | 2,000 of its events |
 //!
 //! The clone of a single Rust node may [replay its calls](orrery_sim::Node::copies_by_replay), which only that node knows.
+//!
+//! `tui/tests/nodes` tries each kind of node with each tool.
 
 use orrery_sim::Duration;
 use orrery_sim::groups::Groups;

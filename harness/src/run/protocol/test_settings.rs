@@ -1,4 +1,7 @@
 //! The settings of a property test that a `Case` cannot hold, and that every search must keep.
+//!
+//! A search that ignored a setting would give a false pass. So `harness/tests/all/settings` tries each method of a test's builder in
+//! a sweep, a hunt and an exploration, and fails for a method without a row.
 
 use std::ops::Range;
 use std::sync::Arc;

@@ -1,4 +1,6 @@
 //! A fault as a value. Views read it in place of the title of its row, and `words` has its sentence.
+//!
+//! So all views describe a fault alike, and none of them parses a sentence.
 
 use std::collections::BTreeSet;
 

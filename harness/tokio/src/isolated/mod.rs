@@ -2,6 +2,10 @@
 //!
 //! `parent` runs in the test, and `child` in the node's process, where the kernel is too. They exchange one request and one reply
 //! for each event, through pipes.
+//!
+//! In a shared process, statics and global pools would outlive a crash. The test starts its own program again as a template, and that
+//! template forks for each start. A seccomp filter guards each process. The crate's function `sweep` is a faster way for services
+//! without such state: it keeps all nodes in one process.
 
 pub(crate) mod async_main;
 mod child;

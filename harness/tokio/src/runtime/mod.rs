@@ -7,6 +7,9 @@
 //! Each start of a node has its own thread. Hash keys, `rand::rng()` and hyper's cached date belong to a thread, so on
 //! a shared one a node could not be replayed alone. The switch to that thread and back takes several times as long as a
 //! small event.
+//!
+//! The runtime is tokio's own, because an executor of ours would need a replaced tokio, and traits for I/O would need rewritten
+//! programs. Its next deadline becomes the one timer of the node.
 
 #[cfg(not(event_loop))]
 mod block_on;

@@ -1,6 +1,15 @@
 //! A person's own experiment: the name of a protocol or a short file, with options such as `--crash leader@2s`.
 //!
 //! Each module rewrites the document before it is read, so the reader knows only the full format.
+//!
+//! A protocol declares its usual setting, its *base*, so that `orrery run raft --crash` needs no file. A short file is filled from that
+//! base. A file with the key `format` is complete, and takes nothing from a base, so it keeps its run. Most protocols have their base
+//! only as such a complete file in `scenarios/bases`, which their name runs. Such a base fills no short file, because short files of
+//! earlier releases must not gain clients or parameters.
+//!
+//! A recording holds the rewritten document, so a correction in these modules changes no recording. A token holds only the options,
+//! and gets a note from `token/revisions.rs`. `tui/tests/released_commands.rs` compares randomly drawn commands with the results of
+//! each release, because chosen examples miss the unusual commands.
 
 mod base;
 pub(crate) mod corrected;

@@ -2,6 +2,8 @@
 //!
 //! Programs may match on all variants of [`Action`], so it cannot gain one. The types here can grow. A world converts each
 //! `Action` and [`Item`] when it receives them, and new kinds of faults are variants of [`EngineAction`].
+//!
+//! Each `match` on an `EngineAction` denies wildcard arms. So the linter lists the places that a new kind of fault needs.
 
 use crate::time::Duration;
 

@@ -65,6 +65,9 @@
 //! undecided condition does not match, and neither does its `not`. [`Predicate::decide`] tells it from a false one.
 //!
 //! `all` needs at least one live node, so that a cluster without live nodes reaches no goal.
+//!
+//! The language is part of the engine because the engine evaluates triggers within a step: a crash may fall inside the event that
+//! triggers it.
 
 mod condition;
 mod culprits;

@@ -2,6 +2,8 @@
 //!
 //! JSON has no ids, durations or numeric keys, and a [`Value`] has no floats. All of these arrive as texts, so a text counts as
 //! what it spells.
+//!
+//! A condition on such values is undecided, and not false. Otherwise an invariant could pass or fail without evidence.
 
 use std::cmp::Ordering;
 

@@ -1,4 +1,7 @@
 //! Nodes of several types that share one protocol.
+//!
+//! A `World` has only one type of node. So nodes of several kinds, such as brokers and consumers, are all a `Member`, whose
+//! configuration chooses what it wraps.
 
 use std::any::{Any, type_name};
 use std::marker::PhantomData;

@@ -4,6 +4,9 @@
 //! worlds. Compiling it again for each protocol would take minutes. [`AnyNode`] is a node whose handlers call those of
 //! a wrapped node of any protocol, so one compiled engine serves all protocols. Data, digests and random draws are the
 //! same as without it.
+//!
+//! A test of a single type of node can still use a typed `World`. That is faster, because it calls the handlers directly, and keeps
+//! the messages in its queue.
 
 mod data;
 mod effects;

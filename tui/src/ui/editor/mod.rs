@@ -1,4 +1,6 @@
 //! The editor of the first line, in which the user types an experiment with the flags of the command line.
+//!
+//! The editor has no parser of its own. It reaches the command line's parser, with its corrections, through the trait `Experiments`.
 
 pub(crate) mod experiments;
 mod pane;

@@ -15,6 +15,9 @@
 //! A stated time limit of a goal does not grow: `runner/repetition.rs` says how it is checked.
 //!
 //! The pilot has no seed of its own, so a run is still a function of its case.
+//!
+//! The pilot always has seed 0, so a run stays a function of its case, and sweeps, hunts and shrinking need not know of the pilot.
+//! Built-in scenarios and assignments keep the lengths that they state.
 
 pub(crate) mod scales;
 
