@@ -11,8 +11,6 @@ use orrery_check::{
     Budget, Entry, EntryKind, Finding, History, OperationId, Report, bag, counter, kv, register,
     semaphore, set,
 };
-use stateright::semantics::register::{Register, RegisterOp, RegisterRet};
-use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
 
 use crate::histories::{self, Random, Registers, Stores};
 use crate::{Row, Task};
@@ -43,10 +41,18 @@ pub(crate) fn rows() -> Vec<Row> {
         row("stream-10-open (bag)", "5 us an entry", stream_bag),
         row("stream-10-open (stack)", "5 us an entry", stream_stack),
         row("stream-10-open (mutex)", "5 us an entry", stream_mutex),
-        row("unique-register-30", "", || small_register(30)),
-        row("unique-register-30 (stateright)", "", || stateright(30)),
-        row("unique-register-100", "", || small_register(100)),
-        row("unique-register-100 (stateright)", "", || stateright(100)),
+        row("register-small", "", || SMALL.task()),
+        #[cfg(feature = "porcupine")]
+        row("register-small (porcupine)", "", || crate::porcupine::task(SMALL)),
+        row("register-medium", "", || MEDIUM.task()),
+        #[cfg(feature = "porcupine")]
+        row("register-medium (porcupine)", "", || crate::porcupine::task(MEDIUM)),
+        row("register-crowded-unique", "", || CROWDED_UNIQUE.task()),
+        #[cfg(feature = "porcupine")]
+        row("register-crowded-unique (porcupine)", "", || crate::porcupine::task(CROWDED_UNIQUE)),
+        row("register-crowded", "", || CROWDED.task()),
+        #[cfg(feature = "porcupine")]
+        row("register-crowded (porcupine)", "", || crate::porcupine::task(CROWDED)),
     ]
 }
 
@@ -443,31 +449,34 @@ fn stream_mutex() -> Result<Task, String> {
     Ok(followed(semaphore::Model::mutex(), entries)?.noting("10 clients want one lock"))
 }
 
-fn small_register(count: u64) -> Result<Task, String> {
-    let history = unique(23, count, 5);
-    Ok(Task::new(move || drop(judge(&history, &NIL))).noting("5 clients"))
+/// A correct history of a register whose clients are always busy. Orrery and Porcupine both get it.
+#[derive(Clone, Copy)]
+pub(crate) struct Workload {
+    operations: u64,
+    clients: u64,
+    /// The number of values among which writes and compare-and-swaps choose. `None` gives each write a value of its own.
+    values: Option<u64>,
 }
 
-fn stateright(count: u64) -> Result<Task, String> {
-    let entries = histories::register(23, count, 5, None);
-    let run = move || {
-        let mut tester = LinearizabilityTester::new(Register(None));
-        for entry in &entries {
-            let thread = entry.process.0;
-            let taken = match &entry.kind {
-                EntryKind::Invoke(register::Input::Write(value)) => {
-                    tester.on_invoke(thread, RegisterOp::Write(Some(*value))).map(drop)
-                }
-                EntryKind::Invoke(_) => tester.on_invoke(thread, RegisterOp::Read).map(drop),
-                EntryKind::Ok(register::Output::Value(value)) => {
-                    tester.on_return(thread, RegisterRet::ReadOk(*value)).map(drop)
-                }
-                EntryKind::Ok(_) => tester.on_return(thread, RegisterRet::WriteOk).map(drop),
-                EntryKind::Fail | EntryKind::Info => Ok(()),
-            };
-            taken.expect("a history");
+const SMALL: Workload = Workload { operations: 100, clients: 5, values: Some(5) };
+const MEDIUM: Workload = Workload { operations: 1_000, clients: 10, values: Some(5) };
+const CROWDED_UNIQUE: Workload = Workload { operations: 10_000, clients: 30, values: None };
+const CROWDED: Workload = Workload { operations: 10_000, clients: 30, values: Some(5) };
+
+impl Workload {
+    pub(crate) fn entries(self) -> Vec<Entry<register::Input<i64>, register::Output<i64>>> {
+        histories::register(23, self.operations, self.clients, self.values)
+    }
+
+    fn task(self) -> Result<Task, String> {
+        let history: Registers = History::from_entries(self.entries()).expect("a history");
+        let start = Instant::now();
+        if !linearizability::check(&history, &NIL, Budget::default()).holds() {
+            return Err(format!(
+                "no verdict within the default budget, after {:?}",
+                start.elapsed()
+            ));
         }
-        assert!(black_box(tester.is_consistent()));
-    };
-    Ok(Task::new(run).noting("5 clients"))
+        Ok(Task::new(move || _ = black_box(decide(&history, &NIL))))
+    }
 }

@@ -23,6 +23,8 @@
 
 mod histories;
 mod linear;
+#[cfg(feature = "porcupine")]
+mod porcupine;
 mod transactions;
 
 use std::process::{Command, Stdio};
