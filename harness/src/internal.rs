@@ -1,5 +1,6 @@
 //! What only Orrery's other crates need. Nothing here is promised: it can change or go in any release.
 
+pub use crate::find::hunt::coverage::is_still_growing;
 pub use crate::find::sweep::report::slowest_recovery;
 pub use crate::view::events::messages::{Fate, Message, MessageLog};
 pub use crate::view::events::words::faults::describe_network;

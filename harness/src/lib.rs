@@ -14,7 +14,7 @@
 //!     .faults(faults::all())
 //!     .always("one leader", |w| w.up().filter(|server| server.leads()).count() <= 1)
 //!     .sometimes("a leader", |w| w.up().any(Server::leads))
-//!     .run(0..100);
+//!     .check();
 //!
 //! /// A server leads if two of three voted for it. Each votes once.
 //! #[derive(Clone, Serialize)]

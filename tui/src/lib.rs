@@ -1,4 +1,4 @@
-//! Property tests for distributed protocols, with a debugger. [`sweep()`] runs your nodes under many seeds and random
+//! Property tests for distributed protocols, with a debugger. [`sweep()`] runs your nodes many times with random
 //! faults, and checks their properties. If a property is violated, the test panics with the smallest counterexample,
 //! and `ORRERY_TUI=1` opens that run in the debugger.
 //!
@@ -14,7 +14,7 @@
 //!     .faults(faults::all())
 //!     .always("one leader", |w| w.up().filter(|server| server.leads()).count() <= 1)
 //!     .sometimes("a leader", |w| w.up().any(Server::leads))
-//!     .run(0..100);
+//!     .check();
 //!
 //! /// A server leads if two of three voted for it. Each votes once.
 //! #[derive(Clone, Serialize)]

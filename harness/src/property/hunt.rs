@@ -7,6 +7,7 @@ use super::run::{Test, cargo_command, name_of};
 use super::settings::{Settings, hunt_events, variable};
 use super::{Adapter, adapter};
 use crate::compat::subject::Subject;
+use crate::find::hunt::coverage::is_still_growing;
 use crate::find::hunt::{Coverage, Found, Search, Survey, Violated};
 use crate::find::shrink::{Deadline, Stop};
 use crate::run::protocol::definition::Definition;
@@ -176,13 +177,13 @@ fn longer_limit(test: &Case, found: &Case) -> Option<String> {
 
 /// How far a search has reached that has found nothing.
 fn summary(coverage: &Coverage) -> String {
-    let steps = match coverage.new_steps() {
+    let mut steps = match coverage.new_steps() {
         0 => String::from("no step was new in the last quarter"),
-        new => format!(
-            "{} new in the last quarter, so a larger ORRERY_HUNT sees more",
-            counted(new as u64, "step")
-        ),
+        new => format!("{} new in the last quarter", counted(new as u64, "step")),
     };
+    if is_still_growing(coverage) {
+        steps.push_str(", so a larger ORRERY_HUNT sees more");
+    }
     format!(
         "no violation in {}; {steps}\n  {}",
         counted(coverage.events(), "event"),

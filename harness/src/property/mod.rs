@@ -84,7 +84,7 @@ pub mod prelude {
     pub use crate::run::protocol::upgrade::Versioned;
     pub use crate::run::spec::case::LogFields;
     pub use orrery_sim::Member;
-    pub use proptest::prelude::{Just, Strategy, any, prop_oneof};
+    pub use proptest::prelude::{Just, Strategy, any, prop_oneof, proptest};
 
     /// A variant is also exported as a type, where it would clash with a protocol's `enum Message`. This leaves only the value.
     #[allow(dead_code, hidden_glob_reexports, reason = "it exists to hide a name")]
@@ -110,6 +110,21 @@ pub const fn ppm(count: u64) -> u64 {
 pub type Viewer = Arc<dyn Fn(Box<dyn Session>) -> Result<(), String> + Send + Sync>;
 
 /// A property test of nodes of type `N`: their properties, and how to test them. Created by [`sweep`].
+///
+/// Most tests need only these methods, in this order:
+///
+/// | method | what it does |
+/// |---|---|
+/// | [`nodes`](Self::nodes) | sets the size of the cluster |
+/// | [`workload`](Self::workload) | adds clients that read and write a store |
+/// | [`clients`](Self::clients) | adds clients with any other operations |
+/// | [`faults`](Self::faults) | says which faults the protocol must tolerate |
+/// | [`always`](Self::always) | states an invariant |
+/// | [`linearizable`](Self::linearizable) | requires that the clients see a single object |
+/// | [`durable`](Self::durable) | requires that these fields survive a restart |
+/// | [`after_heal`](Self::after_heal) | requires that the nodes recover from the faults |
+/// | [`sometimes`](Self::sometimes) | requires that some run reaches a situation |
+/// | [`check`](Self::check) | searches for a violation, and panics with the smallest one |
 ///
 /// In the examples, `test` is `orrery::sweep::<Server>(config)`, with any other settings and properties. A `Server` replicates a
 /// number, and clients send it `Op::Read` or `Op::Write(u64)`.

@@ -1,5 +1,6 @@
 //! Scripts for a [`TestRun`](super::TestRun), as a proptest strategy.
 
+use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::fmt::Debug;
 
@@ -14,6 +15,27 @@ use orrery_sim::Duration;
 use orrery_sim::ledger::Family;
 
 use super::faults::{self, Faults};
+
+std::thread_local! {
+    /// The longest wait that the strategy of this thread's last script could draw. The script is a plain list, so it cannot carry that.
+    static LONGEST_ADVANCE: Cell<Option<Duration>> = const { Cell::new(None) };
+}
+
+/// A warning if the strategy of this thread's last script cannot wait until a `timer` of this length expires.
+///
+/// For example, sessions last 45 s, and the waits at most 2 s. Then hardly any script lets a session expire, and the test passes
+/// without having tried that.
+pub(super) fn warning_of_long_timer(timer: Duration) -> Option<String> {
+    let longest_advance = LONGEST_ADVANCE.get()?;
+    if timer <= longest_advance {
+        return None;
+    }
+    // The text has no drawn value, so that a test prints it only once.
+    Some(format!(
+        "warning: a step waits at most {longest_advance}, but the nodes set a longer timer.\n  \
+         Give `strategies::steps` a `.longest_advance` that outlasts it, or use `.check()`."
+    ))
+}
 
 /// A step of a script. Each calls the method of [`TestRun`](super::TestRun) with its name. Nodes are numbers, and `O` is the
 /// protocol's operation.
@@ -106,7 +128,8 @@ impl<O> Steps<O> {
         Self { most: steps, ..self }
     }
 
-    /// Sets the longest time of a [`Step::Advance`]. The default is two seconds. It should outlast the nodes' longest timeout.
+    /// Sets the longest time of a [`Step::Advance`]. The default is two seconds. It should outlast the nodes' longest timeout, and
+    /// the test prints a warning if it does not.
     pub fn longest_advance(self, time: Duration) -> Self {
         Self { longest_advance: time, ..self }
     }
@@ -159,6 +182,7 @@ impl<O: Clone + Debug + 'static> Strategy for Steps<O> {
         if self.nodes == 0 || self.entries.is_empty() {
             return Err("steps need at least one node that clients ask".into());
         }
+        LONGEST_ADVANCE.set(Some(self.longest_advance));
         let down_at_most = self.faults.model(self.nodes).down_at_most as usize;
         // proptest tries only once to remove each element of a list. An option gives it a second try.
         let steps = vec(option::weighted(0.99, self.step()), 0..=self.most);

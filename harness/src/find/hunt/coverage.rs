@@ -52,6 +52,14 @@ pub struct Unreached {
     pub probes: Vec<&'static str>,
 }
 
+/// Whether a search still finds new steps so quickly that a longer one is worth its time.
+///
+/// Nearly every search finds a few late steps, such as 4 of 300, so these are no signal. If it had not slowed down at all, its last
+/// quarter would have found a quarter of the steps. A tenth is the threshold.
+pub fn is_still_growing(coverage: &Coverage) -> bool {
+    coverage.new_steps() > 0 && coverage.new_steps() * 10 >= coverage.steps()
+}
+
 impl Coverage {
     /// The coverage of one campaign in the world of `spec`.
     pub(super) fn of(spec: &RunSpec, campaign: Campaign<'_>) -> Self {

@@ -5,7 +5,7 @@
 //! `docs/test/hunting.md` says what each is good for, and the modules of `adversary` how it works.
 
 mod budget;
-mod coverage;
+pub(crate) mod coverage;
 mod crowd;
 mod found;
 mod left_out;

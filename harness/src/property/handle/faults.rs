@@ -5,6 +5,8 @@ use orrery_sim::erased::AnyData;
 use orrery_sim::plan::{Action, Cut, EngineAction, MessageFilter, Target};
 
 use super::{NodeSelector, TestRun, or_panic};
+use crate::property::progress::tell_once;
+use crate::property::steps::warning_of_long_timer;
 use crate::property::strategies::Step;
 use crate::run::protocol::definition::{OperationOf, Testable};
 
@@ -121,6 +123,9 @@ impl<N: Testable> TestRun<N> {
                 Step::Pause(number) => self.act(Action::Pause(node(number))),
                 Step::Resume(number) => self.act(Action::Resume(node(number))),
             }
+        }
+        if let Some(warning) = warning_of_long_timer(self.driver.world().longest_timer()) {
+            tell_once(&self.case, &warning);
         }
     }
 

@@ -201,6 +201,32 @@ fn proptest_shrinks_a_stale_read_to_few_steps() {
 }
 
 #[test]
+#[ignore = "another test reads what it prints"]
+fn scripts_for_a_timer_of_45_seconds() {
+    for longest in [secs(2), secs(60)] {
+        let steps = strategies::steps(3, operations()).longest_advance(longest);
+        let apply = |steps| {
+            let mut run = test(Config { fallback: Some(secs(45)) }).start(1);
+            run.apply(steps);
+            // Only the warning matters here.
+            drop(run.try_check());
+            Ok(())
+        };
+        TestRunner::deterministic().run(&steps, apply).unwrap();
+    }
+}
+
+#[test]
+fn steps_that_are_shorter_than_a_timer_get_one_warning() {
+    let mut command = Command::new(std::env::current_exe().unwrap());
+    command.args(["handle::scripts_for_a_timer_of_45_seconds", "--exact", "--ignored"]);
+    let shown =
+        String::from_utf8(command.env("PROPTEST_CASES", "20").output().unwrap().stderr).unwrap();
+    assert_eq!(shown.matches("warning:").count(), 1, "{shown}");
+    assert!(shown.contains("a step waits at most 2s"), "{shown}");
+}
+
+#[test]
 fn steps_keep_to_their_faults() {
     let faults = faults::none().and(Crash).down_at_most(2);
     let steps = strategies::steps(5, operations()).faults(faults).clients_ask([2]);

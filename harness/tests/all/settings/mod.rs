@@ -81,7 +81,8 @@ fn each_method_has_its_row_here_and_in_the_manual() {
     let known = ROWS.iter().map(|row| row.method).chain(NO_SETTINGS).chain(ELSEWHERE);
     assert_eq!(names, known.chain(OF_ADAPTERS).chain(WITH_REASON).map(String::from).collect());
 
-    let manual = std::fs::read_to_string(harness.join("../docs/reference/property-tests.md")).unwrap();
+    let manual =
+        std::fs::read_to_string(harness.join("../docs/reference/property-tests.md")).unwrap();
     let section =
         manual.split("\n## ").find(|it| it.starts_with("Settings in each search")).unwrap();
     for row in ROWS.iter().filter(|row| row.method != "stormy_for") {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use orrery_harness::hunt::{Coverage, Method, Strategy, Suspect, Unreached, Unvisited};
+use orrery_harness::internal::is_still_growing;
 use orrery_harness::properties::{PropertyKind, PropertyResult};
 use orrery_harness::report::Failure;
 use orrery_harness::text::{one_line, shell_path};
@@ -266,13 +267,14 @@ fn nothing(
     let word = output.paint(Tone::Doubtful, "nothing found");
     output.line(format!("{word}  in {}", extent(coverage)))?;
     let steps = counted(coverage.steps() as u64, "different step");
-    output.line(match coverage.new_steps() {
-        0 => format!("  {steps}; none was new in the last quarter of the search"),
-        new => format!(
-            "  {steps}; {} first appeared in the last quarter, so a longer `--time` sees more",
-            grouped(new as u64)
-        ),
-    })?;
+    let mut growth = match coverage.new_steps() {
+        0 => String::from("none was new in the last quarter of the search"),
+        new => format!("{} first appeared in the last quarter", grouped(new as u64)),
+    };
+    if is_still_growing(coverage) {
+        growth.push_str(", so a longer `--time` sees more");
+    }
+    output.line(format!("  {steps}; {growth}"))?;
     output.line(format!("  {}", coverage.reach()))?;
     if coverage.has_timer_beyond_outages() {
         let label = output.paint(Tone::Doubtful, "no pause or partition outlasted that timer:");

@@ -51,7 +51,7 @@ fn under_faults(config: Config) -> PropertyTest<Isolated<Counter>> {
 
 #[test]
 fn each_request_counts_once() {
-    under_faults(Config { uses_http2: false, keeps_key: true }).run(0..20);
+    under_faults(Config { uses_http2: false, keeps_key: true }).check();
 }
 
 #[test]
