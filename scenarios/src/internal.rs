@@ -41,8 +41,3 @@ pub fn for_recording(scenario: Scenario, engine: &str, expanded: Option<&str>) -
         _ => scenario.with_origin(Origin::Stored),
     }
 }
-
-/// Whether the scenario is one of the built-in catalogue, with its text unchanged.
-pub fn is_built_in(scenario: &Scenario) -> bool {
-    crate::catalogue::is_builtin(scenario.name(), scenario.text())
-}

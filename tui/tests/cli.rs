@@ -14,14 +14,12 @@ fn json(arguments: &[&str]) -> serde_json::Value {
 fn the_main_command_tells_its_story_in_eighty_columns() {
     let text = printed(&orrery(&["run", "raft/leader-crash"]), 0);
     // The commands at the end begin with the path of the program.
-    let mut story = text.lines().take_while(|line| !line.starts_with("  step it:"));
-    assert!(text.lines().count() <= 35 && story.all(|line| line.len() <= 80), "{text}");
-    for part in ["crash", "leads", "Served?", "linearizable", "tui raft/leader-crash@42~"] {
+    let mut story = text.lines().take_while(|line| !line.starts_with("  again:"));
+    assert!(text.lines().count() <= 45 && story.all(|line| line.len() <= 80), "{text}");
+    for part in
+        ["crash", "leads", "Served?", "linearizable", "digest", "replay raft/leader-crash@42~"]
+    {
         assert!(text.contains(part), "no `{part}` in\n{text}");
-    }
-    let verbose = printed(&orrery(&["run", "raft/leader-crash", "--verbose"]), 0);
-    for part in ["held:", "crash 1/1/1", "digest", "replay raft/leader-crash@42~"] {
-        assert!(verbose.contains(part) && !text.contains(part), "`{part}` in\n{text}\n{verbose}");
     }
 }
 

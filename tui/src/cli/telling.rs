@@ -1,7 +1,7 @@
 //! Arranges the report of a run: its story, the answers, the verdict, and what to type next.
 //!
-//! A person's own experiment gets only these. A scenario with a script also shows its nodes and settings. `--verbose` adds each
-//! check, the faults and the digest, and so does a pipe, unless a built-in scenario has passed.
+//! A person's own experiment gets only these. A scenario with a script also shows its nodes and settings. `--verbose` and a pipe add
+//! each check, the faults and the digest.
 
 use std::io;
 
@@ -14,7 +14,6 @@ use orrery_harness::standing::{Obstacle, Stall};
 use orrery_harness::tell::{self, Narrative, Page};
 use orrery_harness::{Report, Verdict};
 use orrery_scenarios::Override;
-use orrery_scenarios::internal::is_built_in;
 
 use super::counterexample::{self, COMMAND_ROWS};
 use super::output::{Output, Tone};
@@ -201,14 +200,6 @@ impl Telling<'_> {
         }
     }
 
-    /// Whether the report lists each check, the faults and the digest. A pipe gets them, unless a built-in scenario has passed:
-    /// its reader wants the story, and the verdict has counted the checks.
-    fn has_bookkeeping(&self, output: &Output) -> bool {
-        let is_lesson =
-            is_built_in(&self.resolved.scenario) && self.report.verdict == Verdict::Pass;
-        output.screen().is_none() && (self.is_verbose || !is_lesson)
-    }
-
     /// Prints the report around `page`.
     fn with_page(
         &self,
@@ -252,7 +243,7 @@ impl Telling<'_> {
         }
         self.verdict(output)?;
         summary::unchecked(&unchecked(resolved, report), output)?;
-        if !self.has_bookkeeping(output) && report.verdict == Verdict::Pass {
+        if output.screen().is_some() && report.verdict == Verdict::Pass {
             summary::skipped(self.properties, output)?;
         }
         if !is_brief {
@@ -390,7 +381,8 @@ impl Telling<'_> {
     /// The checks, the settings with their effect, and how to reproduce the run.
     fn results(&self, output: &mut Output) -> io::Result<()> {
         let Self { resolved, report, run, .. } = self;
-        if self.has_bookkeeping(output) {
+        // On a screen, the answers and the verdict have the counts and the checks.
+        if output.screen().is_none() {
             summary::numbers(report, self.properties, resolved, output)?;
         } else {
             summary::measurements(report, self.properties, resolved, output)?;
@@ -398,7 +390,7 @@ impl Telling<'_> {
         self.settings(output)?;
         if resolved.is_real_time() {
             output.line(format!("  again:    {REAL_TIME}.\n            {TURNS}"))?;
-        } else if self.has_bookkeeping(output) {
+        } else if output.screen().is_none() {
             output.line(format!("  again:    {} replay {run}", environment::command()))?;
         }
         Ok(())
