@@ -118,7 +118,7 @@ impl<'p, 'a> Headliner<'p, 'a> {
 
     /// The lines that replace a fold when the user opens it.
     fn members_of_fold(&self, fold: &Line) -> Vec<Line> {
-        if rank(fold) == Rank::Fault {
+        if fold.rank == Rank::Fault {
             return self.run.fault_lines();
         }
         self.unit_indices(fold).flat_map(|index| self.lines_of_unit(&self.units[index])).collect()
@@ -131,7 +131,7 @@ impl<'p, 'a> Headliner<'p, 'a> {
     fn lines_of_unit(&self, unit: &Unit<'a>) -> Vec<Line> {
         let mut lines = self.run.steps(unit);
         let tells_outcome =
-            lines.last().is_some_and(|last| unit.is_success() || rank(last) == Rank::Fold);
+            lines.last().is_some_and(|last| unit.is_success() || last.rank == Rank::Fold);
         if !tells_outcome {
             lines.push(self.run.outcome_line(unit));
         }
@@ -144,7 +144,7 @@ impl<'p, 'a> Headliner<'p, 'a> {
         let mut headlines = Vec::from_iter(self.headline(line));
         if let Some(index) = self.unit_indices(line).next() {
             let is_first_step =
-                rank(line) == Rank::Step && report_event(line) == self.units[index].first().event;
+                line.rank == Rank::Step && line.event == self.units[index].first().event;
             if is_first_step {
                 headlines.extend(self.run.rounds(&self.views[index], index));
             }
@@ -178,19 +178,19 @@ impl<'p, 'a> Headliner<'p, 'a> {
     fn known_from(&self, line: &Line, event: u64, until: SimTime) -> u64 {
         let causality = &self.run.log.causality;
         let is_over = causality.time(event).is_none_or(|time| until <= time);
-        if is_over || rank(line) == Rank::Remark { event } else { causality.last_by(until) }
+        if is_over || line.rank == Rank::Remark { event } else { causality.last_by(until) }
     }
 
     /// Where a line is shown whose time begins at `from`.
     fn anchor(&self, line: &Line, from: SimTime) -> Anchor {
-        if rank(line) == Rank::Fault {
-            let event = self.last_fault_at(from).unwrap_or(report_event(line));
+        if line.rank == Rank::Fault {
+            let event = self.last_fault_at(from).unwrap_or(line.event);
             return Anchor { event, unit: None };
         }
         let Some(first_index) = self.unit_indices(line).next() else {
             return Anchor { event: line.shown_at, unit: None };
         };
-        let tells_outcome = rank(line) == Rank::Fold;
+        let tells_outcome = line.rank == Rank::Fold;
         if !tells_outcome {
             return Anchor { event: line.shown_at, unit: Some(first_index) };
         }
@@ -198,7 +198,7 @@ impl<'p, 'a> Headliner<'p, 'a> {
         if first.is_success() {
             return self.last_success(line);
         }
-        let event = self.failure_visible_at(first).max(report_event(line));
+        let event = self.failure_visible_at(first).max(line.event);
         Anchor { event, unit: Some(first_index) }
     }
 
@@ -220,7 +220,7 @@ impl<'p, 'a> Headliner<'p, 'a> {
             Some(Anchor { event: end.event, unit: Some(index) })
         });
         let last = ends.max_by_key(|anchor| (anchor.event, anchor.unit));
-        last.unwrap_or(Anchor { event: report_event(line), unit: None })
+        last.unwrap_or(Anchor { event: line.event, unit: None })
     }
 
     /// The event at which the picture shows why a unit has not succeeded.
@@ -276,19 +276,9 @@ impl<'p, 'a> Headliner<'p, 'a> {
 
 /// Whether a line stands for several units, or for faults at several times.
 fn is_fold(line: &Line) -> bool {
-    if rank(line) == Rank::Fault {
+    if line.rank == Rank::Fault {
         line.times.is_some_and(|[from, until]| from < until)
     } else {
         line.units.len() > 1
     }
-}
-
-/// The event by which the report sorts a line.
-const fn report_event(line: &Line) -> u64 {
-    line.event
-}
-
-/// Which kind of line this is: a fault, a step of a unit, the outcome of units, or a remark.
-const fn rank(line: &Line) -> Rank {
-    line.rank
 }
