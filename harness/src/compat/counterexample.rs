@@ -16,6 +16,7 @@ impl Counterexample {
     /// # Errors
     /// If the case cannot be run.
     #[doc(hidden)]
+    #[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
     pub fn around(
         subject: &dyn Subject,
         case: &Case,

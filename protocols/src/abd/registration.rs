@@ -111,7 +111,7 @@ impl Registration for Abd {
             match entry.note {
                 Note::Propagated { operation, .. } => _ = propagated.insert(operation),
                 Note::Completed { operation, is_write: false, .. } => {
-                    written_back += usize::from(propagated.contains(&operation))
+                    written_back += usize::from(propagated.contains(&operation));
                 }
                 _ => {}
             }

@@ -150,12 +150,11 @@ impl Deliveries {
         for (node, sequence) in &self.sequences {
             let common: Vec<&Id> =
                 sequence.iter().filter(|id| positions.contains_key(id)).collect();
-            if let Some(pair) =
+            if let Some([earlier, later]) =
                 common.windows(2).find(|pair| positions[pair[0]] > positions[pair[1]])
             {
                 results.add(format!(
-                    "the orders differ: {node} delivers {} before {}, and {reference} after it",
-                    pair[0], pair[1]
+                    "the orders differ: {node} delivers {earlier} before {later}, and {reference} after it"
                 ));
                 return;
             }

@@ -60,7 +60,7 @@ pub(crate) fn describe_outcome(
     }
     match last_chain {
         Some(chain) => {
-            results.add(format!("from head to tail, the last chain is {}", separated(chain, ", ")))
+            results.add(format!("from head to tail, the last chain is {}", separated(chain, ", ")));
         }
         None => results.add("the chain never changes"),
     }

@@ -133,7 +133,7 @@ impl Registration for Termination {
                 }
             }
             None if active.is_empty() => {
-                results.add("termination is not announced, although no running process is active")
+                results.add("termination is not announced, although no running process is active");
             }
             None => results.add("termination is not announced"),
         }

@@ -24,7 +24,7 @@ pub(super) fn describe(world: WorldRef<'_, Miner>, notes: &[NoteEntry<Ledger>]) 
             results.add(format!("{attacker} {outcome}"));
         }
         Strategy::Selfish => {
-            results.add(format!("{attacker} mines selfishly{}", attackers_blocks(world, notes)))
+            results.add(format!("{attacker} mines selfishly{}", attackers_blocks(world, notes)));
         }
     }
     describe_forks(world, notes, &mut results);

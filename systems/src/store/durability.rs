@@ -271,26 +271,21 @@ impl Registration for Durability {
     }
 
     fn describe_outcome(world: WorldRef<'_, Machine>, notes: &[NoteEntry<Self>]) -> Vec<String> {
-        match notes.first() {
-            Some(NoteEntry { time, note: Note::Lost(failures), .. }) => vec![format!(
+        if let Some(NoteEntry { time, note: Note::Lost(failures), .. }) = notes.first() {
+            return vec![format!(
                 "the last copy of the data is lost at {}, after {}",
                 seconds(*time),
                 of_count(*failures as usize, "disk [failure|failures]")
-            )],
-            _ => {
-                let master = world.up().find(|(_, machine)| machine.is_master);
-                let Some((_, master)) = master else {
-                    return vec![
-                        "the master is down, so nobody counts or repairs the copies".into(),
-                    ];
-                };
-                vec![format!(
-                    "the data survives {}; the master counts {} at the end",
-                    of_count(master.failures as usize, "disk [failure|failures]"),
-                    of_count(master.copies, "[copy|copies]")
-                )]
-            }
+            )];
         }
+        let Some((_, master)) = world.up().find(|(_, machine)| machine.is_master) else {
+            return vec!["the master is down, so nobody counts or repairs the copies".into()];
+        };
+        vec![format!(
+            "the data survives {}; the master counts {} at the end",
+            of_count(master.failures as usize, "disk [failure|failures]"),
+            of_count(master.copies, "[copy|copies]")
+        )]
     }
 }
 

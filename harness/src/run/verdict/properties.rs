@@ -59,6 +59,7 @@ pub enum PropertyStatus {
 /// The result of one invariant, goal or check of the history.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "each is a field of the JSON")]
 pub struct PropertyResult {
     /// The property's name.
     pub name: String,

@@ -9,8 +9,9 @@ use orrery_sim::{Bug, NodeId};
 use super::lines::{Line, Rank};
 use super::units::Moment;
 use super::{END_OF_RUN, Run};
+use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
-use crate::{Case, Definition, RunOptions};
+use crate::run::spec::case::{Case, RunOptions};
 
 /// A bug that is switched on in a run.
 pub(crate) struct PlantedBug {

@@ -9,7 +9,7 @@ use orrery_sim::units::{Need, Purpose, UnitStep};
 use super::lines::{Line, Rank};
 use super::log::Mark;
 use super::templates::sentence;
-use super::units::{Moment, Outcome, Unit, nodes_of};
+use super::units::{End, Moment, Outcome, Unit, nodes_of};
 use super::waits::Wait;
 use super::{END_OF_RUN, Run};
 use crate::view::events::words::{capitalised, grouped};
@@ -86,7 +86,7 @@ impl Run<'_> {
 
     /// The outcome of a unit, placed after all that has led to it.
     fn closing_line(&self, unit: &Unit<'_>) -> Line {
-        let last = unit.end.map_or(Moment::of(unit.last()), |end| end.moment());
+        let last = unit.end.map_or(Moment::of(unit.last()), End::moment);
         let since = self.stranding(unit).unwrap_or(last).max(Moment::of(unit.first()));
         let mut line = self.outcome_line(unit);
         line.event = since.event;

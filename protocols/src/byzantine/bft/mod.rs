@@ -257,7 +257,7 @@ impl Registration for Bft {
                 "no other view begins",
             ),
             Algorithm::Hotstuff => {
-                results.fill_if_any("view", "the leader rotates with each view, up to view <view>")
+                results.fill_if_any("view", "the leader rotates with each view, up to view <view>");
             }
         }
         results.finish()

@@ -165,7 +165,7 @@ impl Registration for ReplicaSet {
         });
         match elections.max() {
             Some((term, primary)) => {
-                results.add(format!("the last primary is {primary}, elected in term {term}"))
+                results.add(format!("the last primary is {primary}, elected in term {term}"));
             }
             None => results.add("no primary is elected"),
         }
