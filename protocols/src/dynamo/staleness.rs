@@ -8,6 +8,7 @@ use super::{Dynamo, Name, Note};
 
 /// The completed reads of a run.
 #[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
 pub struct StaleReads {
     /// The number of those that are stale.
     pub stale: usize,

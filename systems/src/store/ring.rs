@@ -37,7 +37,7 @@ impl Registration for Ring {
     }
 
     fn statistics(world: WorldRef<'_, Server>, notes: &[NoteEntry<Dynamo>]) -> Vec<Option<i64>> {
-        let StaleReads { stale, reads } = StaleReads::of(notes);
+        let StaleReads { stale, reads, .. } = StaleReads::of(notes);
         vec![ratio_down(stale, reads), super::succeeded(world)]
     }
 
