@@ -1,7 +1,8 @@
 //! The settings of a property test that a `Case` cannot hold, and that every search must keep.
 //!
-//! A search that ignored a setting would give a false pass. So `harness/tests/all/settings` tries each method of a test's builder in
-//! a sweep, a hunt and an exploration, and fails for a method without a row.
+//! A test can be searched in three ways: a sweep draws random faults, a hunt aims them, and an exploration tries every order of events.
+//! A search that ignored a setting would give a false pass. So `harness/tests/all/settings` has a table with a row for each method of a
+//! test's builder, tries that row in all three searches, and fails if a method has no row.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -12,10 +13,10 @@ use crate::run::histories::reads::Reads;
 use crate::run::protocol::pilot::Pilots;
 use crate::run::spec::settings::Stated;
 
-/// Makes the call of a node's handler with this name, so that one which does not return is reported.
+/// Takes a node, the name of a handler and the call of that handler. It makes the call, and reports the handler if it does not return.
 pub(crate) type WatchCall = Arc<dyn Fn(NodeId, &'static str, &mut dyn FnMut()) + Send + Sync>;
 
-/// What the author of a property test has fixed. Searches vary these things in a scenario.
+/// What the author of a property test has fixed. A scenario file has the default, which leaves each search free to vary these things.
 #[doc(hidden)]
 #[derive(Clone, Default)]
 #[non_exhaustive]
@@ -28,11 +29,14 @@ pub struct TestSettings {
     pub(crate) has_own_swarm: bool,
     /// How many nodes may be down at once, if the test states that.
     pub(crate) down_at_most: Option<u32>,
-    /// The times that the test states. `None` if it states its whole swarm, or if this is no test.
+    /// Which times the test states, such as the length of the run or the clients' timeouts. Orrery fits the other times to the nodes'
+    /// timers. `None` if it fits nothing, because the test states its whole swarm, or because this is no test.
     pub(crate) stated: Option<Stated>,
+    /// The results of the pilot runs, which measure the nodes' timers before a search. All runs of a sweep share them.
     pub(crate) pilots: Pilots,
+    /// Which operations only read. By default, their names decide that.
     pub(crate) reads: Reads,
-    /// Surrounds the calls of an exploration.
+    /// Surrounds each call of a handler in an exploration.
     pub(crate) watch_call: Option<WatchCall>,
 }
 
@@ -42,7 +46,7 @@ impl TestSettings {
         Self { never_retries: true, ..Self::default() }
     }
 
-    /// The times that a test states, if its hunts are [adaptive](crate::adaptive).
+    /// Which times the test states. `None` unless Orrery [fits the other times](crate::adaptive) to the nodes' timers.
     pub const fn stated(&self) -> Option<Stated> {
         self.stated
     }

@@ -24,7 +24,7 @@ pub(super) struct Backlog {
 }
 
 impl Backlog {
-    /// `None` if a message between each two nodes is always allowed, as it is for 1,414 nodes.
+    /// `None` if a message between each two nodes is always allowed, as it is for up to 1,414 nodes.
     pub(super) fn of(nodes: u32) -> Option<Self> {
         (pairs(nodes.into()) > ALWAYS_ALLOWED).then(|| Self {
             nodes: nodes.into(),
@@ -40,6 +40,7 @@ impl Backlog {
     pub(super) fn after_event(&mut self, world: &World<AnyNode>, budget: u64) -> Option<String> {
         let counters = world.counters();
         let sent = counters.total().sent.saturating_sub(counters.lost + counters.unlinked);
+        // The event can also be that of a client, which has no disk.
         let node = world.last().event.node().filter(|id| id.index() < world.node_count() as usize);
         let held =
             node.map_or(0, |id| self.count_waiting(id, world.waiting_for_disk(id).size_hint().0));

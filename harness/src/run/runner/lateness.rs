@@ -70,7 +70,7 @@ impl Lateness {
         }
     }
 
-    /// The facts about a `goal` that counts from the event and the time `start`. `culprits` are the nodes that keep it false,
+    /// The facts about a `goal` that counts from `start`. They give that start as a time, which the report replaces by its name. `culprits` are the nodes that keep it false,
     /// if they are known. Empty if nothing suggests that more time would help.
     pub(super) fn facts(
         &self,
@@ -80,27 +80,30 @@ impl Lateness {
         world: &World<AnyNode>,
     ) -> Vec<String> {
         let Some(limit) = goal.within else { return vec![] };
+        let (start_event, start_time) = start;
         let when = |time: SimTime| {
-            let millis = time.since(start.1).as_nanos().div_ceil(1_000_000);
-            format!("{} after {}", Duration::from_millis(millis), start.1)
+            let millis = time.since(start_time).as_nanos().div_ceil(1_000_000);
+            format!("{} after {}", Duration::from_millis(millis), start_time)
         };
         let waited = |Pending { node, name, due, .. }: &Pending| {
             format!("{node} waited for {name} until {}", when(*due))
         };
-        // Such a timer has outlasted the whole limit, or is due long after it.
-        let long_after = start.1.saturating_add(limit.checked_mul_ratio(5, 4).unwrap_or(limit));
+        // A long timer has outlasted the whole limit, or is due long after it: with a limit of 60 s, only after 75 s. A heartbeat that is
+        // due at 60.1 s is not long.
+        let long_after = start_time.saturating_add(limit.checked_mul_ratio(5, 4).unwrap_or(limit));
         let is_long = |timer: &Pending| {
             let is_of_culprit = culprits.is_empty() || culprits.contains(&timer.node);
             let was_pending = timer.set_by <= self.last_event_in_time;
-            is_of_culprit && (timer.set_by <= start.0 || (was_pending && timer.due > long_after))
+            is_of_culprit
+                && (timer.set_by <= start_event || (was_pending && timer.due > long_after))
         };
 
         let mut facts = vec![];
         if let Some(time) = self.came_true {
             facts.push(format!("it came true only {}", when(time)));
-            // A heartbeat that was due just after the limit explains nothing.
+            // A heartbeat that was due just after the limit explains nothing. So the timer must fire in the second half of the delay.
             let has_taken_long = |timer: &&Pending| {
-                let late = time.since(start.1).saturating_sub(limit);
+                let late = time.since(start_time).saturating_sub(limit);
                 time.since(timer.due).as_nanos() <= late.as_nanos() / 2
             };
             facts.extend(self.last_timer.as_ref().filter(has_taken_long).map(waited));

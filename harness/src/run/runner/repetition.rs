@@ -45,7 +45,8 @@ pub(super) struct Allowances {
 impl Allowances {
     /// `None` if `drawn` has no goals, or does not differ from `stated` in these ways.
     pub(super) fn of(stated: &RunSpec, drawn: &RunSpec) -> Option<Self> {
-        let has_stated_limits = stated.adaptation.is_some_and(|it| !it.leaves_limits);
+        // Limits that Orrery has chosen itself may grow freely, since nobody has asked for them.
+        let has_stated_limits = stated.adaptation.is_some_and(|times| !times.leaves_limits);
         let goals = stated.checks.goals.iter().zip(&drawn.checks.goals);
         let stated_limits: Vec<_> =
             goals
@@ -81,6 +82,7 @@ impl Runner {
         // An intervention must not change the events before it, so it has no say in the choice.
         let undisturbed =
             RunSpec { interventions: vec![], only_interventions: false, ..spec.clone() };
+        // The display of progress leaves this trial out.
         let attempt = gauge::hidden(|| {
             let mut trial = Self::attempt(definition, &undisturbed, options, Attempt::First)?;
             trial.run_to_end();
@@ -138,6 +140,7 @@ impl Runner {
         })
     }
 
+    /// A run in real time cannot be repeated, so its first attempt always counts.
     fn is_in_real_time(&self) -> bool {
         let hosting = self.definition.host().and_then(|host| host.hosting(self.case()).ok());
         hosting.is_some_and(|hosting| hosting.is_real_time)
@@ -148,10 +151,11 @@ impl Runner {
         let allowances = self.allowances.as_ref()?;
         let has_failed_by_goal = self.finding.as_ref().is_some_and(Finding::is_goal);
         let is_whole = self.finding.is_none() && !self.is_cut_short();
+        // Goals are excused if too few members are up for any progress. Other clients would not change that.
         if !(has_failed_by_goal || is_whole) || self.are_goals_excused() {
             return None;
         }
-        // A lasting goal can fail early. The others have had no time then.
+        // A goal that must stay true can fail early, and end the run. The other goals are then judged as if no time had passed.
         let end = if is_whole { self.spec.stop_at } else { SimTime::ZERO };
         let mut limits = None;
         let goals = self.goals.iter().zip(&self.spec.checks.goals);
@@ -165,7 +169,8 @@ impl Runner {
                 if follows_faults(goal) {
                     return Some(Attempt::Second(Limits::Stated));
                 }
-                // A goal that counts from the start has a limit that was stated for faults of the usual length.
+                // A goal that counts from the start has a limit that was stated for faults of the usual length. So the faults
+                // get that length again.
                 limits = Some(Limits::OfOwnScale);
             } else if is_missed && allowances.lacks_operation {
                 limits = limits.or(Some(Limits::Grown));

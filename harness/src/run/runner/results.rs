@@ -1,5 +1,7 @@
-//! What became of each property in a run: held, violated or not checked. A property has held only if the run could have
-//! violated it.
+//! Says what became of each property in a run: it has held, is violated, is undecided, or was not checked.
+//!
+//! A check that has met a state which it cannot judge is undecided. A check that has not seen the whole run, or a history without a read,
+//! was not checked. An invariant that has met nothing to judge, such as agreement without a decision, has held, with a remark that says so.
 
 use std::collections::BTreeMap;
 
@@ -35,6 +37,7 @@ impl Runner {
         for (index, name) in self.history_names().enumerate() {
             results.push(self.history_result(index, &name, judgements.get(index), early_end));
         }
+        // A checker program makes the last judgement, and may name the rules that it has checked.
         if matches!(judgements.last(), Some(Judgement::Holds)) {
             for rule in self.passed_rules() {
                 if results.iter().all(|result| result.name != rule) {
@@ -62,7 +65,8 @@ impl Runner {
         self.definition.host().map(Host::passed_rules).unwrap_or_default()
     }
 
-    /// The results of all properties but the goals, in a run that a search stops before its end.
+    /// The results of the invariants and the history, in a run that a search stops before its end. A consistent history is consistent
+    /// up to there, so its checks count. An invariant may wait for the end of the run, so it counts only if it accepts the present state.
     pub(crate) fn safety_results_so_far(&mut self) -> Vec<PropertyResult> {
         let has_history = self.history_names().next().is_some();
         let judgements = if has_history { self.judge_history_so_far() } else { vec![] };
@@ -142,8 +146,8 @@ impl Runner {
         let skipped = panics::catch(|| {
             let mut monitors = self.monitors.clone();
             let complaints = monitors.finish(world()).into_iter();
-            let undecided = complaints.map(|(index, _)| (index, early_end.into()));
-            undecided.chain(monitors.not_checked(world())).collect()
+            let unchecked = complaints.map(|(index, _)| (index, early_end.into()));
+            unchecked.chain(monitors.not_checked(world())).collect()
         });
         // A node that has panicked can leave a state on which a monitor panics too.
         let all = 0..self.monitors.names().len();
@@ -223,12 +227,14 @@ impl Runner {
     ) -> PropertyResult {
         let kind = PropertyKind::Goal;
         let name = &goal.name;
-        let failure = self.finding.as_ref().filter(|it| it.is_goal() && it.rule == *name);
+        let failure =
+            self.finding.as_ref().filter(|finding| finding.is_goal() && finding.rule == *name);
         if let Some(fact) = failure.and_then(|failure| failure.facts.first()) {
             return kind.violated(name, &fact.written);
         }
         let is_reached = state.reached_at().is_some();
-        // The rest of a run cannot undo a plain goal. About any other, an early end leaves no result.
+        // The rest of a run cannot undo a goal that must come true only once. A lasting goal must also stay true or recur, so an early end
+        // leaves it without a result.
         if is_reached && state.lasting.is_none() {
             return kind.held(name);
         }

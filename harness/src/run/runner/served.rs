@@ -1,5 +1,13 @@
-//! What the nodes have served. A history is consistent in all that they did not answer, so a sweep needs each kind of
-//! operation completed in some run, also late in it, and some answer after the faults.
+//! Says whether the nodes have served the clients. A store that answers nothing passes every check of consistency, so a sweep also
+//! requires each of these in at least one run:
+//!
+//! | result | the mistake that it catches |
+//! |---|---|
+//! | each kind of operation completes | `get` is never answered |
+//! | an operation completes after the faults, and so does a read | a restarted node never serves again |
+//! | each kind still completes in the last quarter of the run | the store stops after a hundred writes |
+//!
+//! A run that does not show one of them has the result "not checked". That is no failure, because faults can prevent service in one run.
 
 use std::collections::BTreeMap;
 
@@ -13,8 +21,8 @@ use crate::run::verdict::properties::{PropertyKind, PropertyResult};
 
 /// The writes that no state of a store forbids.
 const UNCONDITIONAL_WRITES: [&str; 2] = ["put", "write"];
-/// While other operations complete, fewer failed requests of one kind may be chance.
-const IN_A_ROW: usize = 3;
+/// While other operations complete, a kind counts as no longer served only after so many of its requests have failed in a row.
+const MIN_FAILURES_IN_A_ROW: usize = 3;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Outcome {
@@ -61,7 +69,7 @@ impl Runner {
     /// The results that say what was served. If a history is checked, one run may lack them, but not a whole sweep.
     pub(super) fn service_results(&self) -> Vec<PropertyResult> {
         let check = self.history_names().next();
-        // A plan can ask for an operation in order to see it refused.
+        // Nothing is required without a workload. The requests then come from a plan, which may ask for an operation to see it refused.
         let has_workload = self.spec.clients.workload.is_some();
         if check.is_none() && !has_workload {
             return vec![];
@@ -77,7 +85,7 @@ impl Runner {
             results = self.results_after_faults(&check, &requests, of_kinds.len());
             late = self.late_results(&requests, of_kinds.len());
         }
-        // The checker of a host's workload knows which of its operations may always fail.
+        // `judged` has only Orrery's own checks. A workload of Maelstrom has another checker, which knows what may always fail.
         let is_required = has_workload && self.spec.checks.judged().next().is_some();
         results.extend(of_kinds.into_iter().map(|result| PropertyResult { is_required, ..result }));
         results.extend(late);
@@ -138,21 +146,22 @@ impl Runner {
         if self.is_cut_short() { self.world.now() } else { self.spec.stop_at }
     }
 
-    /// The requests that the nodes could have served after the last fault.
+    /// The requests that the nodes could have served after the last fault. One that began earlier counts too, since its client retries.
     fn due<'a>(&self, requests: &'a [Request]) -> Vec<&'a Request> {
         let start = LastFault { event: 0, next_request: Some(SimTime::ZERO) };
         let healed = self.last_fault.unwrap_or(start);
         let Some(asked) = healed.next_request else { return vec![] };
-        // The end of the run cuts off the last requests.
+        // The end of the run cuts off the last requests, so an unanswered one counts only if the nodes have had enough time for it.
         let end = self.end_of_run();
         let enough = self.spec.clients.timeout.min(Duration::from_nanos(end.as_nanos() / 4));
-        let had_time = |it: &Request| end.since(it.time.max(asked)) >= enough;
-        let ending_later =
-            requests.iter().filter(|it| it.end.is_none_or(|end| end.number() > healed.event));
-        ending_later.filter(|it| it.is_answered() || had_time(it)).collect()
+        let had_time = |request: &Request| end.since(request.time.max(asked)) >= enough;
+        let ending_later = requests
+            .iter()
+            .filter(|request| request.end.is_none_or(|end| end.number() > healed.event));
+        ending_later.filter(|request| request.is_answered() || had_time(request)).collect()
     }
 
-    /// Each of these names a property of its own, so that a run which has only lost messages does not speak for a restart.
+    /// The end of a property's name. The names differ, so that service after lost messages does not count as service after a restart.
     fn after_worst_fault(&self) -> &'static str {
         if self.has_restarted() {
             "after a restart"
@@ -173,7 +182,8 @@ impl Runner {
             return None;
         }
         let first = requests.first()?.time;
-        let ends = requests.iter().map(|it| it.end.map_or(self.end_of_run(), EventTime::time));
+        let ends =
+            requests.iter().map(|request| request.end.map_or(self.end_of_run(), EventTime::time));
         let last = ends.max()?.min(self.spec.clients.until).max(first);
         Some(first.saturating_add(Duration::from_nanos(last.since(first).as_nanos() / 4 * 3)))
     }
@@ -181,15 +191,18 @@ impl Runner {
     /// Whether each kind of operation is still served in the last quarter. A kind has no result if the run does not show that.
     fn late_results(&self, requests: &[Request], kinds: usize) -> Vec<PropertyResult> {
         let Some(quarter) = self.last_quarter(requests) else { return vec![] };
-        let is_late = |it: &Request| it.end.is_none_or(|end| end.time() >= quarter);
-        let is_completed = |it: &Request| it.outcome == Outcome::Completed;
+        let is_late = |request: &Request| request.end.is_none_or(|end| end.time() >= quarter);
+        let is_completed = |request: &Request| request.outcome == Outcome::Completed;
         let due = self.due(requests);
-        let is_alive = due.iter().any(|it| is_late(it) && is_completed(it));
-        // The client of a dead server reports refusals too. No workload of Maelstrom runs out of anything.
-        let has_workload = self.definition.host().is_some_and(|host| host.workload().is_some());
-        let trusts_refusals = is_alive || (kinds == 1 && !has_workload);
-        let is_served = |it: &Request| {
-            is_completed(it) || (it.is_answered() && trusts_refusals && it.may_be_refused())
+        let is_alive = due.iter().any(|request| is_late(request) && is_completed(request));
+        // A refusal can be a right answer, as when all seats are sold. But the client of a dead server reports refusals too. So they count
+        // as service if something else completes late, or if there is no other kind that could. Maelstrom's workloads never run out of
+        // anything, so the second reason does not hold for them.
+        let is_maelstrom = self.definition.host().is_some_and(|host| host.workload().is_some());
+        let trusts_refusals = is_alive || (kinds == 1 && !is_maelstrom);
+        let is_served = |request: &Request| {
+            is_completed(request)
+                || (request.is_answered() && trusts_refusals && request.may_be_refused())
         };
         let mut by_kind: BTreeMap<&str, Vec<&Request>> = BTreeMap::new();
         for request in due {
@@ -200,10 +213,12 @@ impl Runner {
         let mut results = vec![];
         for (kind, asked) in by_kind {
             let name = format!("{} {when}", name_of(kind));
-            let failed = asked.iter().rev().take_while(|it| !is_served(it)).count();
-            let result = match asked.iter().filter(|it| is_late(it)).map(|it| is_served(it)).max() {
+            let failed = asked.iter().rev().take_while(|request| !is_served(request)).count();
+            let result = match any_of(
+                asked.iter().filter(|request| is_late(request)).map(|request| is_served(request)),
+            ) {
                 Some(true) => PropertyKind::Sometimes.held(&name),
-                Some(false) if !is_alive || failed >= IN_A_ROW => {
+                Some(false) if !is_alive || failed >= MIN_FAILURES_IN_A_ROW => {
                     let reason = "clients still asked for it in the last quarter, and it did not complete any more";
                     PropertyKind::Sometimes.not_checked(&name, &self.with_error(reason, kind))
                 }
@@ -214,7 +229,7 @@ impl Runner {
         results
     }
 
-    /// Whether the nodes have answered what clients asked after the last fault had healed. Empty if they asked nothing then.
+    /// Whether the nodes have served any due request after the last fault, and any read that began then. Empty if clients asked nothing.
     fn results_after_faults(
         &self,
         check: &str,
@@ -224,14 +239,15 @@ impl Runner {
         let Some(healed) = self.last_fault else { return vec![] };
         let due = self.due(requests);
         let later = || due.iter().copied();
-        // An operation such as `take` is rightly refused at last, unless another kind of operation undoes it.
-        let is_served = |it: &Request| {
-            it.outcome == Outcome::Completed || (it.outcome == Outcome::Refused && kinds == 1)
+        // If `take` is the only kind, it is rightly refused once all is taken. With a second kind such as `give`, one of them must complete.
+        let is_served = |request: &Request| {
+            request.outcome == Outcome::Completed
+                || (request.outcome == Outcome::Refused && kinds == 1)
         };
         let when = self.after_worst_fault();
-        let any_served = later().map(is_served).max();
-        let read_served =
-            later().filter(|it| it.is_read && it.event > healed.event).map(is_served).max();
+        let any_served = any_of(later().map(is_served));
+        let later_reads = later().filter(|request| request.is_read && request.event > healed.event);
+        let read_served = any_of(later_reads.map(is_served));
         let mut results = vec![];
         for (name, what, served) in [
             (format!("{check} {when}"), "operation", any_served),
@@ -251,6 +267,11 @@ impl Runner {
         }
         results
     }
+}
+
+/// Whether any of the `answers` is true. `None` if there are none.
+fn any_of(answers: impl Iterator<Item = bool>) -> Option<bool> {
+    answers.max()
 }
 
 /// A result for each kind of operation, with the counts of its outcomes.

@@ -1,6 +1,7 @@
-//! The expanded scenario in the header of a recording. With it, a replay does not depend on how a release reads options.
+//! Puts the *expanded* scenario into the header of a recording: a scenario file in which the base and all options are written out.
+//! With it, a replay does not depend on how a release reads options.
 //!
-//! The released [`Source`](super::Source) has no field for it, so it is added to the finished lines.
+//! The released [`Source`](super::Source) cannot gain a field without breaking programs, so the scenario is added to the finished lines.
 
 use orrery_sim::Digest;
 

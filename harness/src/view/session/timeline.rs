@@ -16,13 +16,14 @@ use crate::view::story_view::timeline::{Bar, Timeline, Track, TrackKind};
 impl Timeline {
     /// The timeline of the events made so far. Only a `walkthrough` knows decisions, epochs and service.
     pub fn of(session: &dyn Session, walkthrough: Option<&Walkthrough>) -> Self {
-        let made = session.marks().last().map_or(SimTime::ZERO, |mark| mark.time);
-        let decisions = walkthrough.and_then(|it| it.decisions.clone());
-        let mut tracks = vec![faults(session, made)];
-        tracks.push(decisions.unwrap_or_else(|| leaders(session, walkthrough, made)));
-        tracks.extend(walkthrough.and_then(|it| it.service.clone()));
-        let timeline = Self { end: made, horizon: None, tracks };
-        if session.is_complete() { timeline } else { timeline.up_to(made, made) }
+        let latest = session.marks().last().map_or(SimTime::ZERO, |mark| mark.time);
+        let decisions = walkthrough.and_then(|story| story.decisions.clone());
+        let mut tracks = vec![faults(session, latest)];
+        tracks.push(decisions.unwrap_or_else(|| leaders(session, walkthrough, latest)));
+        tracks.extend(walkthrough.and_then(|story| story.service.clone()));
+        let timeline = Self { end: latest, horizon: None, tracks };
+        // While the run is still being made, nothing is shown beyond its latest event.
+        if session.is_complete() { timeline } else { timeline.up_to(latest, latest) }
     }
 }
 
@@ -35,6 +36,7 @@ enum Affected {
     Clock(NodeId),
     Disk(NodeId, DiskFault),
     Network(Lasting),
+    /// Messages are held back until the user or the plan releases them.
     Held,
 }
 
@@ -100,13 +102,13 @@ fn faults(session: &dyn Session, end: SimTime) -> Track {
     for (event, mark) in (session.oldest() + 1..).zip(session.marks()) {
         let MarkKind::Fault(_) = mark.kind else { continue };
         let Some(fault) = session.fault(event) else { continue };
-        for (affected, place) in open.extract_if(.., |(affected, _)| affected.is_ended_by(&fault)) {
-            bars[place].0.until = mark.time;
-            bars[place].0.events.end = event;
+        for (affected, index) in open.extract_if(.., |(affected, _)| affected.is_ended_by(&fault)) {
+            bars[index].0.until = mark.time;
+            bars[index].0.events.end = event;
             // Four links that are cut at one moment are four faults, and only the last state of the network lasts.
-            if affected == Affected::Network(Lasting::Partition) && bars[place].0.from == mark.time
+            if affected == Affected::Network(Lasting::Partition) && bars[index].0.from == mark.time
             {
-                bars[place].0.tone = Tone::Faint;
+                bars[index].0.tone = Tone::Faint;
             }
         }
         if is_repair(&fault.kind) {
@@ -120,6 +122,7 @@ fn faults(session: &dyn Session, end: SimTime) -> Track {
         }
         bars.push((bar, fault));
     }
+    // The crashes of n1 and n2 share one bar if they begin and end together.
     bars.dedup_by(|(bar, fault), (earlier, merged)| {
         (bar.from, bar.until) == (earlier.from, earlier.until) && merged.absorb(fault)
     });
@@ -146,13 +149,13 @@ fn leaders(session: &dyn Session, walkthrough: Option<&Walkthrough>, end: SimTim
             kind => kind == MarkKind::Panic,
         };
         if (has_stopped || mark.has_new_role())
-            && let Some(place) = open.remove(&node)
+            && let Some(index) = open.remove(&node)
         {
-            bars[place].until = mark.time;
+            bars[index].until = mark.time;
         }
         if mark.has_begun_to_lead() && !has_stopped {
             let name = groups.name_of(node);
-            let (label, number) = match walkthrough.and_then(|it| it.epochs.get(&event)) {
+            let (label, number) = match walkthrough.and_then(|story| story.epochs.get(&event)) {
                 Some((word, number)) => (format!("{name}, {word} {number}"), *number),
                 None => (name, node.0.into()),
             };

@@ -9,9 +9,9 @@ use orrery_sim::erased::AnyNode;
 use orrery_sim::predicate::LEADER;
 use orrery_sim::{EventTime, Node, NodeId, Value, WorldRef};
 
-use super::decided::{Origin, Span};
 use super::fields::{self, Shown, quoted};
 use super::invariant::{Conflict, Invariant};
+use super::log_positions::{Origin, Span};
 use crate::run::protocol::roles::{PRIMARY, is_leading};
 use crate::run::spec::state_check::LogFields;
 use crate::support::log::Log;

@@ -25,13 +25,14 @@ mod election;
 mod fields;
 mod hashes;
 mod invariant;
+mod log_positions;
 mod members;
 mod monotonic;
 mod panel;
 mod printed;
 pub(crate) mod scoped;
 
-pub(crate) use decided::is_dummy;
+pub(crate) use log_positions::is_dummy;
 
 use std::sync::Arc;
 
@@ -49,10 +50,11 @@ use agreement::{Agreement, Decisions};
 use applied::EqualStates;
 use completeness::Completeness;
 pub(crate) use convergence::Convergence;
-use decided::{Decided, Origin, Slot};
+use decided::Decided;
 use durable::{Copies, Prints, Restarts};
 use election::OnePerEpoch;
 use invariant::Invariant;
+use log_positions::{Origin, Slot};
 pub(crate) use members::Cluster;
 use monotonic::Monotonic;
 pub(super) use panel::Joined;
