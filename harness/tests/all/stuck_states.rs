@@ -266,3 +266,46 @@ fn the_head_of_a_blocked_queue_has_its_history() {
         assert!(text.contains(change), "{change}\n{text}");
     }
 }
+
+/// A worker reports to the next node after each step of work, and begins another step when it gets a report.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+struct Worker {
+    next: NodeId,
+    steps: u32,
+}
+
+protocol!(Worker { Message = u32 });
+
+impl Node for Worker {
+    type Protocol = Self;
+
+    fn on_start(start: Start<'_, Self>, ctx: &mut Context<'_, Self>) -> Self {
+        ctx.set_timer((), ms(100));
+        Self { next: NodeId(3 - start.id.0), steps: 0 }
+    }
+
+    fn on_timer(&mut self, (): (), ctx: &mut Context<'_, Self>) {
+        self.steps += 1;
+        ctx.send(self.next, self.steps);
+    }
+
+    fn on_message(&mut self, _from: NodeId, step: u32, ctx: &mut Context<'_, Self>) {
+        // The mistake: the third report begins no step.
+        if step < 3 {
+            ctx.set_timer((), ms(100));
+        }
+    }
+}
+
+#[test]
+fn a_timer_that_waits_for_a_message_is_not_blamed() {
+    let (subject, case) = orrery_harness::sweep::<Worker>(())
+        .nodes(2)
+        .faults(faults::none())
+        .after_heal("ten steps", secs(5), |seen| seen.up().all(|worker| worker.steps >= 10))
+        .built();
+    let report = subject.run(&case, &RunOptions::default()).unwrap();
+    let text = Counterexample::of(&*subject, &case, &report).unwrap().to_string();
+    assert!(text.contains("The stuck state"), "{text}");
+    assert!(!text.contains("does not set the timer again"), "{text}");
+}

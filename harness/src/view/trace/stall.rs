@@ -13,6 +13,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use orrery_sim::plan::ActionKind;
+
 use super::event::{Event, Input};
 use super::replay::Trace;
 
@@ -101,23 +103,31 @@ fn last_of_passing_patterns(calm: &[&Event], middle: u64, has_workload: bool) ->
 }
 
 /// The events in which a periodic timer ends: it fires, and its node never sets it again.
-/// A timer counts as periodic if some node sets it at its start, or when it fires.
+///
+/// A timer counts as periodic if some node sets it when it fires. It also counts if nodes set it only at their start, because the
+/// mistake may be that it never sets itself. But a timer `Work` that is set at the start and at each message `Proceed` is not periodic:
+/// if it ends, then a message is missing, and the timer's handler is innocent.
 fn lapsed_timers(trace: &Trace) -> BTreeSet<u64> {
     let mut periodic_kinds = BTreeSet::new();
+    let mut set_at_start = BTreeSet::new();
+    let mut set_by_other_input = BTreeSet::new();
     let mut lapsed = BTreeMap::new();
     for event in &trace.events {
         if event.input == Input::Timer && event.is_handled {
             lapsed.insert((event.node, event.kind), event.number);
-            if event.timers.contains(&event.kind) {
-                periodic_kinds.insert(event.kind);
-            }
-        } else if event.input == Input::Start {
-            periodic_kinds.extend(&event.timers);
         }
         for kind in &event.timers {
             lapsed.remove(&(event.node, *kind));
+            if event.input == Input::Timer && event.kind == *kind {
+                periodic_kinds.insert(*kind);
+            } else if event.input == Input::Start {
+                set_at_start.insert(*kind);
+            } else if !event.is_action(ActionKind::Restart) {
+                set_by_other_input.insert(*kind);
+            }
         }
     }
+    periodic_kinds.extend(set_at_start.difference(&set_by_other_input));
     lapsed.retain(|(_, kind), _| periodic_kinds.contains(kind));
     lapsed.into_values().collect()
 }
