@@ -127,7 +127,7 @@ impl Registration for Abd {
             results.add("no operation is completed");
         } else {
             let messages = of_mean(counters.total().sent, counters.completed, "[message|messages]");
-            results.add(format!("a completed operation costs {messages}"));
+            results.add(format!("the nodes send {messages} for each completed operation"));
         }
         results.finish()
     }

@@ -43,6 +43,10 @@ pub(super) fn describe(world: WorldRef<'_, Process>, notes: &[NoteEntry<Detector
     }
     if results.is_positive("mistakes") {
         results.fill("a running process is suspected by mistake <mistakes> [time|times], for <mistake_duration> on average");
+        results.add(of_nodes(
+            &suspected_by_mistake(notes),
+            "[is|are] suspected and then trusted again",
+        ));
     } else if wronged.is_empty() {
         results.add("no suspicion turns out to be a mistake");
     }
@@ -65,4 +69,15 @@ fn lasting_suspicions(
         };
     }
     suspicions
+}
+
+/// The processes that somebody has suspected while they were running, and has heard from again.
+fn suspected_by_mistake(notes: &[NoteEntry<Detector>]) -> Vec<NodeId> {
+    let mut peers = BTreeSet::new();
+    for entry in notes {
+        if let Note::Trusts { peer, was_mistaken: true, .. } = entry.note {
+            peers.insert(peer);
+        }
+    }
+    peers.into_iter().collect()
 }

@@ -49,7 +49,7 @@ fn pre_vote(fact: &Fact<'_>) -> Option<Taken> {
 
 static CANDIDATE: UnitStep = UnitStep::new("candidate").opens().waits_for("votes");
 static ELECTED: UnitStep = UnitStep::new("elected")
-    .says("{who} wins term {key} with the votes of {nodes}")
+    .says("{who} [wins|win] term {key} with the votes of {nodes}")
     .succeeds("[is|are] won by {winners}");
 static DEPOSED: UnitStep = UnitStep::new("deposed")
     .says("{who} steps down: {message} carries term {text}")

@@ -288,12 +288,13 @@ impl Registration for MapReduce {
             }
         }
         if !lost.is_empty() {
-            results.add(format!("the master gives up on {}", listed(&lost)));
+            let workers = listed(&lost);
+            results.add(format!("the master gives up on {workers}, and assigns the work again"));
         }
         results.fill_or(
     "reruns",
     "<reruns> finished map [task loses its output and has|tasks lose their output and have] to run again",
-    "no finished task has to run again",
+    "no finished task loses its output",
 );
         results.fill_if_any("backup_tasks", "<backup_tasks> [backup copy of a running task is|backup copies of running tasks are] started");
         results.finish()

@@ -246,7 +246,7 @@ fn reruns(run: &Run) -> Vec<String> {
     let job =
         if notes(run, "Finished").is_empty() { "is not finished" } else { "is finished after" };
     let reruns = match notes(run, "Rerun").len() {
-        0 => "no finished task has to run again".into(),
+        0 => "no finished task loses its output".into(),
         count => counted(count, "finished map task"),
     };
     vec![job.into(), reruns]
