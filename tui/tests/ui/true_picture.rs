@@ -345,3 +345,40 @@ fn an_epidemic_counts_its_losses() {
         assert_eq!(legend.contains(" lost"), has_losses, "{shown}");
     }
 }
+
+/// The line of the timeline with this name, on a wide screen.
+fn timeline_row(model: &mut Model, name: &str) -> String {
+    let shown = screen(model, WIDE);
+    shown.lines().find(|line| line.starts_with(&format!(" {name} "))).expect(&shown).into()
+}
+
+#[test]
+fn the_success_that_ends_a_gap_is_drawn() {
+    let model = &mut story("2pc", &["faults.crash=n2@voted..+1s", "stop_at=4s"]);
+    let row = timeline_row(model, "served");
+    assert!(row.contains("✗▄") && !row.contains("✗·"), "{row}");
+}
+
+#[test]
+fn an_outcome_shows_where_the_next_bar_begins() {
+    let model = &mut story("gossip", &["stop_at=7s"]);
+    let timeline = model.timeline();
+    let track = timeline.tracks.iter().find(|track| track.kind == TrackKind::Decisions).unwrap();
+    let successes = track.bars.iter().filter(|bar| bar.words().1 == BarTone::Good).count();
+    let shown = screen(model, SMALL);
+    let rows = shown.lines().skip_while(|line| !line.starts_with(" updates"));
+    assert_eq!(rows.map(|row| row.matches('✓').count()).sum::<usize>(), successes, "{shown}");
+}
+
+#[test]
+fn a_lie_is_drawn_as_what_arrives() {
+    let model = &mut story("raft/liar", &[]);
+    model.go(model.last());
+    let scene = Scene::shown(model);
+    let votes = scene.arrows().filter(|arrow| arrow.logged.address.from.0 == 3);
+    let meanings: Vec<Meaning> = votes.map(|arrow| arrow.meaning).collect();
+    assert!(
+        !meanings.is_empty() && meanings.iter().all(|meaning| *meaning == Meaning::Answer),
+        "{meanings:?}"
+    );
+}

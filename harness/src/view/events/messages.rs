@@ -165,6 +165,8 @@ pub struct MessageLog {
     under_way: BTreeMap<MessageAddress, usize>,
     /// For each node, the messages that wait for its disk. They leave in this order, and no new message passes them.
     outboxes: BTreeMap<NodeId, VecDeque<Unsent>>,
+    /// The message that a Byzantine node has forged last. It has the topic of the lie, and not that of the truth.
+    forged: Option<MessageAddress>,
     /// The directed links that are cut now, sorted.
     cut_links: Vec<(NodeId, NodeId)>,
 }
@@ -230,8 +232,12 @@ impl MessageLog {
                 self.outboxes.entry(node).or_default().push_back(unsent);
             }
             Outcome::Withheld { .. } => drop(self.next_unsent(node)),
+            Outcome::Forged { message: address, .. } => self.forged = Some(*address),
             Outcome::Sent { message: address, kind, payload, passage } => {
                 let Unsent { made, topic } = match self.next_unsent(node) {
+                    Some(truth) if self.forged == Some(*address) => {
+                        Unsent { made: truth.made, topic: topic_of(payload) }
+                    }
                     Some(unsent) => unsent,
                     None => Unsent { made: event, topic: topic_of(payload) },
                 };

@@ -61,6 +61,10 @@ impl Offer<'_> {
         }
     }
 
+    fn is_under_way(&self) -> bool {
+        matches!(self, Self::Message(message) if message.fate == Fate::InFlight)
+    }
+
     /// Whether the user can make this offer happen next.
     pub(in crate::ui) const fn is_pending(&self) -> bool {
         match self {
@@ -159,9 +163,14 @@ impl Model {
         self.drawing.selection = selection;
     }
 
-    /// Selects the next offer. If nothing is selected, that is the first one.
+    /// Selects the next offer. If nothing is selected, that is the first message under way, because the user can still lose or delay
+    /// it. Without such a message, it is the first offer.
     pub(super) fn select_next(&mut self) {
-        let all = self.offers().iter().map(Offer::selection).collect();
+        let offers = self.offers();
+        let mut all: Vec<Selection> = offers.iter().map(Offer::selection).collect();
+        if self.selection().is_none() && !self.is_time_stopped() {
+            all.rotate_left(offers.iter().position(Offer::is_under_way).unwrap_or(0));
+        }
         self.select_following(all);
     }
 

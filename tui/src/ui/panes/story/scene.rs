@@ -2,13 +2,13 @@
 //!
 //! A *scene* is the exchange of messages at the cursor. An *arrow* is one of its messages. A *milestone* is something
 //! else that happens at a node meanwhile: a timeout, a request, a crash, or the outcome of the unit (the transaction,
-//! ballot or election that the headline is about). The slanted lines, the column of words and the list all draw a
-//! scene, and decide nothing about the run themselves.
+//! ballot or election that the headline is about). The picture has three forms for different amounts of room: slanted
+//! lines, a column of words, and a list. All three draw a scene, and decide nothing about the run themselves.
 
 use orrery_harness::internal::{Fate, Message as LoggedMessage, Traffic};
 use orrery_harness::tell::UnitView;
 use orrery_harness::{MarkKind, NodeChange};
-use orrery_sim::plan::{ActionKind, Behaviour};
+use orrery_sim::plan::ActionKind;
 use orrery_sim::{NodeId, SimTime};
 
 use crate::ui::navigation::exchange::{Exchange, Message};
@@ -33,7 +33,7 @@ pub struct Scene {
     pub(super) planned_milestones: Vec<Milestone>,
     /// The node with which most arrows begin or end, such as the coordinator.
     pub(super) hub: Option<NodeId>,
-    /// How many messages of the run a picture with all arrows still leaves out.
+    /// How many other messages the run has sent meanwhile. They have no arrow, however much room there is.
     pub other_messages: usize,
 }
 
@@ -45,7 +45,7 @@ pub struct Arrow {
     pub logged: LoggedMessage,
     /// Its fate at the cursor.
     pub fate: Fate,
-    /// The protocol's label, such as `Vote no, tx1`. Until the message has arrived, this is only its kind.
+    /// The protocol's label, such as `Vote no, tx1`. While the message is under way, this is only its kind.
     pub label: String,
     /// What it means to its receiver.
     pub meaning: Meaning,
@@ -121,18 +121,10 @@ impl Meaning {
 }
 
 impl Arrow {
-    fn new(model: &Model, message: &Message, deciding_events: &[u64]) -> Self {
-        let cursor = model.cursor();
+    fn new(message: &Message, cursor: u64, deciding_events: &[u64]) -> Self {
         let logged = message.logged.clone();
         let fate = logged.fate_at(cursor).unwrap_or(Fate::InFlight);
-        // The protocol describes what a node meant to send. A liar's no may arrive as a yes.
-        let sender = model.session().view().nodes.get(logged.address.from.index());
-        let may_be_a_lie = sender.is_some_and(|sender| sender.behaviour != Behaviour::Honest);
-        let meaning = if may_be_a_lie {
-            Meaning::Request
-        } else {
-            Meaning::new(message.is_answer, message.refusal)
-        };
+        let meaning = Meaning::new(message.is_answer, message.refusal);
         let has_ended = logged.ended <= cursor;
         let label = if has_ended { message.label.clone() } else { logged.kind.into() };
         let is_deciding = fate == Fate::Handled && deciding_events.contains(&logged.ended);
@@ -170,7 +162,7 @@ impl Scene {
         let outcomes = unit.iter().flat_map(|unit| &unit.outcomes);
         let deciding_events: Vec<u64> =
             outcomes.map(|outcome| before_syncs(model, outcome.event)).collect();
-        let arrow = |message| Arrow::new(model, message, &deciding_events);
+        let arrow = |message| Arrow::new(message, cursor, &deciding_events);
         let mut scene = Self {
             title: title(unit),
             cursor,

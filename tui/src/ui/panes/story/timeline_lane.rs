@@ -66,6 +66,11 @@ pub(super) fn draw(
     for (index, placed) in bars.iter().enumerate() {
         painter.draw_bar(index, placed);
     }
+    if kind == TrackKind::Service {
+        painter.uncover_successes(&bars);
+    } else {
+        painter.uncover_outcomes(&bars);
+    }
     let mut visible: Vec<usize> =
         (0..bars.len()).filter(|index| painter.is_visible(*index)).collect();
 
@@ -139,6 +144,37 @@ impl Painter<'_, '_> {
             if let Some(&Content::Body(below)) = self.contents.get(columns.end) {
                 self.pen.put(columns.end, 0, Tone::Faint, self.theme.signs.ellipsis);
                 self.contents[columns.end] = Content::Edge(below);
+            }
+        }
+    }
+
+    /// Shows each success that shares a column with a gap. Two long waits with a success between them would otherwise look like one.
+    /// A gap keeps its last visible column, so that it does not vanish between two successes.
+    fn uncover_successes(&mut self, bars: &[PlacedBar<'_>]) {
+        for (index, PlacedBar { bar, columns }) in bars.iter().enumerate() {
+            if bar.tone != BarTone::Good {
+                continue;
+            }
+            for column in [columns.start, columns.end - 1] {
+                let above = self.contents[column];
+                if self.contents.iter().filter(|content| **content == above).count() > 1 {
+                    self.pen.replace(column, 0, self.body_style(bar), self.body_sign(bar));
+                    self.contents[column] = Content::Body(index);
+                }
+            }
+        }
+    }
+
+    /// Shows each outcome in whose column the next bar begins. The earlier bar would otherwise look unfinished.
+    fn uncover_outcomes(&mut self, bars: &[PlacedBar<'_>]) {
+        for (index, PlacedBar { bar, columns }) in bars.iter().enumerate() {
+            let Some((_, tone)) = bar.outcome else { continue };
+            let column = columns.end - 1;
+            let Content::Edge(above) = self.contents[column] else { continue };
+            let next = &bars[above].columns;
+            if next.start == column && next.len() > 1 {
+                self.pen.replace(column, 0, self.colour(tone), self.outcome_sign(tone));
+                self.contents[column] = Content::Edge(index);
             }
         }
     }
