@@ -27,7 +27,7 @@ jobs:
           python-version: "3.12"
       - name: Install the Rust of rust-toolchain.toml
         run: rustup toolchain install
-      - run: cargo run -- run raft/leader-crash
+      - run: cargo run -- run raft --crash leader
       - run: cargo test --workspace
       # The image has a JDK and Node.js.
       - if: runner.os == 'macOS'
