@@ -1,6 +1,7 @@
 //! Turns a run that did not pass into a sentence, a short story and a token.
 //!
 //! A verdict needs only the sentence. The story comes after all verdicts, so its time costs no requirement its points.
+#![expect(clippy::disallowed_types, reason = "shrinking has a limit of real time")]
 
 use std::time::Duration;
 

@@ -8,7 +8,7 @@ use crate::support::{line, python, shell, start};
 const LIMIT: Duration = Duration::from_millis(300);
 
 fn receive(process: &mut Process, stopwatch: &Stopwatch) -> Result<String, Silence> {
-    let end = Instant::now() + Duration::from_secs(600);
+    let end = Instant::now() + Duration::from_mins(10);
     Allowance::new(LIMIT, Some(end), Some(stopwatch)).receive(process)
 }
 

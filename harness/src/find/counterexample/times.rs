@@ -98,7 +98,16 @@ mod tests {
     #[test]
     fn a_time_close_to_that_of_a_fact_keeps_its_digits() {
         let texts = ["until = 2.201874s", "sent = 1.500100s", "sent = 1.500200s"];
-        let times = Times::new(&["it does not hold, at 2.201875s".into()], &texts);
+        let sentence = String::from("it does not hold, at 2.201875s");
+        let fact = Fact {
+            written: sentence.clone(),
+            text: sentence,
+            events: vec![],
+            is_quotation: false,
+            is_narration: false,
+            after_time: None,
+        };
+        let times = Times::new(&[fact], &texts);
         let short = texts.map(|text| times.shorten(text));
         assert_eq!(short, ["until = 2.201874s", "sent = 1.500s", "sent = 1.500s"]);
     }

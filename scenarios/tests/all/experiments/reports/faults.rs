@@ -121,6 +121,13 @@ const OF_NODES: [(&str, &str, &str); 11] = [
     ("<any> [resumes|resume]", "resume", ""),
 ];
 
+/// By how many percent a factor exceeds 1: 10 for `1.1`, and -50 for `0.5`.
+fn percent_above_one(factor: &str) -> Option<i64> {
+    let (whole, fraction) = factor.split_once('.').unwrap_or((factor, ""));
+    let hundredths: i64 = format!("{whole}{fraction:0<2.2}").parse().ok()?;
+    Some(hundredths - 100)
+}
+
 /// Checks a line about faults, and takes them from `untold`.
 pub(super) fn check(run: &Run, line: &Line, untold: &mut Vec<&Fault>) -> Checked {
     if let Some(list) = line.text.strip_prefix("Faults: ") {
@@ -131,9 +138,7 @@ pub(super) fn check(run: &Run, line: &Line, untold: &mut Vec<&Fault>) -> Checked
         let Some(holes) = fit(pattern, &line.text) else { continue };
         let last = holes[holes.len() - 1];
         let amount = match amount {
-            "x" => {
-                format!("{:.0}", (last.parse::<f64>().map_err(|_| "not understood")? - 1.0) * 100.0)
-            }
+            "x" => percent_above_one(last).ok_or("not understood")?.to_string(),
             _ => amount.replace('$', last),
         };
         let is_it = |it: &Fault| is_now(it) && it.what == what && it.amount == amount;
