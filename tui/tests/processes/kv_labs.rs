@@ -194,7 +194,7 @@ fn a_lab_must_apply_both_of_two_equal_puts() {
     let folder = Folder::new("kv-puts", FIXTURE);
     let test = "export XDG_STATE_HOME=$PWD/state; cd kvsrv; orrery test --seeds 1";
     // This server then takes only an equal Put for a retry.
-    folder.run(r#"sed -i.old 's/isKnown &&/false \&\& isKnown \&\&/' toy/server.go"#, 0, &[]);
+    folder.run(r"sed -i.old 's/isKnown &&/false \&\& isKnown \&\&/' toy/server.go", 0, &[]);
     folder.run(test, 1, &["a write is missing that equals the one before it", "Put"]);
     folder.run("sed -i.old 's/action.Text != old.Put/true/' toy/server.go", 0, &[]);
     folder.run(test, 0, &[]);

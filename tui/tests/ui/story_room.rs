@@ -73,7 +73,7 @@ fn a_larger_terminal_never_shows_fewer_columns() {
             shown.clear();
             for size in SIZES {
                 let larger = shown_headings(model, size);
-                let lost = Vec::from_iter(shown.difference(&larger));
+                let lost: Vec<_> = shown.difference(&larger).collect();
                 assert!(lost.is_empty(), "{name}, {presses}: {lost:?}\n{}", screen(model, size));
                 shown = larger;
             }

@@ -10,7 +10,7 @@ use super::selection::OfferedMessage;
 
 /// What the page shows.
 pub(in crate::ui) enum Reading {
-    Message(MessageDetails),
+    Message(Box<MessageDetails>),
     Node(NodeId),
 }
 
@@ -44,14 +44,15 @@ impl Model {
         self.session_mut().use_labels(false);
         let value = self.content_of(message);
         self.session_mut().use_labels(had_labels);
-        self.open_reading(Reading::Message(MessageDetails {
+        let details = MessageDetails {
             address: message.address,
             label,
             value,
             sent_at: drawn.map(|drawn| drawn.sent_at),
             fate: message.fate,
             handling,
-        }));
+        };
+        self.open_reading(Reading::Message(Box::new(details)));
     }
 
     fn open_reading(&mut self, reading: Reading) {
