@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use orrery_harness::properties::Checklist;
+use orrery_harness::properties::{Checklist, PropertyKind, PropertyStatus};
 use orrery_harness::report::FailureKind;
 use orrery_harness::sweep::{PlannedFault, run_with_faults};
 use orrery_harness::{Case, CaseError, Report, RunOptions, Runner, Verdict};
@@ -29,6 +29,8 @@ pub(super) struct Trial<'a> {
     checklist: Checklist,
     pub mishap: Option<Mishap>,
     nodes: u32,
+    /// Whether its clients have made requests, of which none has completed.
+    is_unserved: bool,
     /// The digests of all runs.
     digests: Vec<String>,
     faults: Vec<PlannedFault>,
@@ -53,6 +55,7 @@ impl<'a> Trial<'a> {
             digests: vec![report.digest.clone()],
             mishap: mishap(&case, &report),
             nodes: case.nodes,
+            is_unserved: is_unserved(&checklist),
             report,
             checklist,
             faults,
@@ -81,6 +84,11 @@ impl<'a> Trial<'a> {
         self.passes() || self.fails()
     }
 
+    /// Whether it shows how the node behaves at its size. An unserved run passes only by the evidence of other runs.
+    fn has_verdict_on_its_size(&self) -> bool {
+        self.fails() || (self.passes() && !self.is_unserved)
+    }
+
     pub(super) fn passes(&self) -> bool {
         self.checklist.verdict() == Verdict::Pass
     }
@@ -103,6 +111,12 @@ impl<'a> Trial<'a> {
     pub(super) fn ends_test(&self) -> bool {
         self.mishap.is_some_and(|mishap| mishap != Mishap::NoStart)
     }
+}
+
+/// Whether the checklist of a single run has requests, and no kind of request has ever completed.
+fn is_unserved(checklist: &Checklist) -> bool {
+    let requests = || checklist.results().filter(|result| result.kind == PropertyKind::Operation);
+    requests().next().is_some() && requests().all(|result| result.status != PropertyStatus::Held)
 }
 
 fn run_once(bench: &Bench<'_>, case: &Case) -> Result<Run, CaseError> {
@@ -192,6 +206,8 @@ pub(super) fn run<'a>(
 }
 
 /// Judges the runs of each scenario as a sweep does: a property must have held in some run, and not in each. All corners are one sweep.
+///
+/// So a corner with one node passes although it has no second log to compare. But a calm corner must serve a request itself.
 fn share_evidence(bench: &Bench<'_>, trials: &mut [Trial<'_>]) {
     let sweep_of = |trial: &Trial<'_>| {
         if trial.is_corner(bench) { None } else { Some(trial.report.scenario.clone()) }
@@ -202,6 +218,9 @@ fn share_evidence(bench: &Bench<'_>, trials: &mut [Trial<'_>]) {
         sweep.record_run(trial.checklist.results());
     }
     for trial in trials.iter_mut().filter(|trial| trial.may_pass()) {
+        if trial.is_unserved && trial.is_calm_corner(bench) {
+            continue;
+        }
         let sweep = &sweeps[&sweep_of(trial)];
         trial.checklist.record_run(sweep.results());
     }
@@ -234,7 +253,7 @@ pub(super) fn add_calm_corners<'a>(
     let before = trials.len();
     for (size, scenario) in calm {
         let is_of_size = |trial: &&Trial<'_>| trial.is_corner(bench) && trial.nodes == *size;
-        if trials.iter().filter(is_of_size).any(Trial::has_verdict) {
+        if trials.iter().filter(is_of_size).any(Trial::has_verdict_on_its_size) {
             continue;
         }
         let scenarios = std::slice::from_ref(scenario);
