@@ -75,7 +75,7 @@ fn tab_completes_names_flags_roles_nodes_and_moments() {
 fn a_refused_line_stays_with_its_error_and_its_correction() {
     let corrected = "Tab corrects it to: raft --duration 1s --nodes 3";
     assert_has(&screen(RAFT, "r--node 3<Enter>"), &["--node 3▏", "unexpected argument", corrected]);
-    assert_has(&first_line(RAFT, "r--node 3<Enter><Tab><Enter>"), &["nodes=3"]);
+    assert_has(&first_line(RAFT, "r--node 3<Enter><Tab><Enter>"), &["--nodes 3"]);
     for (keys, problem) in [
         ("--crash foo@500ms", "`foo` is not a node"),
         ("--loss 1% --loss 2%", "both hold for the whole run"),

@@ -46,9 +46,11 @@ fn a_hidden_run_stays_hidden() {
     let mut terminal = Terminal::open(&arguments);
     wait_for_first_line(&mut terminal, &["hidden"]);
     terminal.press("r--nodes 3\r");
-    wait_for_first_line(&mut terminal, &["nodes=3", "hidden"]);
+    wait_for_first_line(&mut terminal, &["--nodes 3", "hidden"]);
     let screen = terminal.screen.screen().contents();
-    let events = screen.split(' ').find_map(|word| word.strip_suffix('+')?.split_once('/'));
+    let events = screen
+        .split(' ')
+        .find_map(|word| word.strip_prefix('#')?.strip_suffix('+')?.split_once('/'));
     assert!(events.is_some_and(|(cursor, made)| cursor == made), "{screen}");
     terminal.press("\u{3}");
     assert_eq!(terminal.closed(), 0);

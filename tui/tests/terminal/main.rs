@@ -269,7 +269,7 @@ fn a_run_that_was_changed_is_written_and_made_again_from_its_token() {
     terminal.press("i");
     terminal.wait_for("crash n");
     terminal.press("\r");
-    terminal.wait_for("event 701/");
+    terminal.wait_for("#701/");
     terminal.press("w");
     terminal.wait_for("written to");
     terminal.press("q");

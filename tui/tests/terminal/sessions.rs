@@ -124,7 +124,8 @@ fn quitting_free_play_saves_it_and_says_how_to_return() {
     terminal.press("\r");
     terminal.wait_for("n2 crashes");
     terminal.press("\t");
-    terminal.wait_for("paxos/play@7 nodes=5 +2 │ event 7");
+    terminal.wait_for("paxos/play --seed 7 --nodes 5");
+    terminal.wait_for("+2 changes  #7 0s");
     terminal.press("q");
     assert_eq!(terminal.closed(), 0);
 }

@@ -168,5 +168,5 @@ fn the_sentence_beside_a_violation_is_whole() {
     let model = &mut opened("raft/figure-8", &[], &["R1"]);
     make_all(model);
     keys(model, "G");
-    assert_shows(model, &["! Leader Completeness", "voters (5.4.1)", "n5  leader"]);
+    assert_shows(model, &["! Leader Completeness", "earlier (5.4.1)", "n5  leader"]);
 }

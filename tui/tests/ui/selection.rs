@@ -205,7 +205,8 @@ fn a_message_stays_in_the_picture_when_it_is_lost_or_delayed() {
         for (verb, fate) in [("x", "(lost)"), ("d", "(under way)")] {
             for downs in 1..=3 {
                 let model = &mut experiment(name);
-                keys(model, "<Enter><Enter>");
+                // Up selects the last node, after which the list begins again.
+                keys(model, "<Enter><Enter><Up>");
                 keys(model, &"<Down>".repeat(downs));
                 let way: String = selected_line(model).chars().take(14).collect();
                 assert!(way.contains('→'), "{name} {downs}:\n{}", screen(model, SMALL));
@@ -255,7 +256,7 @@ fn a_selected_node_is_crashed_restarted_and_cut_off_with_one_key_each() {
 fn a_click_selects_a_node_and_the_picture_shows_it() {
     for size in [SMALL, LARGE] {
         let model = &mut election();
-        let row = line_with(&screen(model, size), &[" n2  follower"]);
+        let row = line_with(&screen(model, size), &[" n2 ", "follower"]);
         click(model, 8, row);
         let buffer = draw(model, size);
         let cells = (0..size.0).map(|x| &buffer[(x, row as u16)]);

@@ -146,7 +146,10 @@ fn check_bars(model: &Model, buffer: &Buffer) -> Checked {
     for unit in model.walkthrough().map_or(&[][..], |walkthrough| walkthrough.units()) {
         let times = unit.outcomes.iter().filter_map(|outcome| model.mark(outcome.event));
         let Some(end) = times.map(|mark| mark.time).max() else { continue };
-        let mut own_bars = track.bars.iter().filter(|bar| bar.label == unit.name).peekable();
+        // Units can share a name: n8 may be suspected several times.
+        let start = unit.steps.first().and_then(|step| model.mark(*step)).map(|mark| mark.time);
+        let is_own = |bar: &&Bar| bar.label == unit.name && Some(bar.from) == start;
+        let mut own_bars = track.bars.iter().filter(is_own).peekable();
         let is_true = own_bars.peek().is_none() || own_bars.any(|bar| bar.until >= end);
         require(is_true, || format!("the bar of {} ends before its outcome", unit.name))?;
     }

@@ -117,7 +117,7 @@ fn debugger_words(model: &Model, theme: &Theme, width: usize) -> Line {
 fn position(model: &Model, theme: &Theme, wording: Wording) -> Line {
     let session = model.session();
     let bar = format!(" {} ", theme.signs.bar);
-    let word = if wording == Wording::Shortest { "" } else { "event " };
+    let word = if wording == Wording::Shortest { "#" } else { "event " };
     let more = if session.is_complete() { "" } else { "+" };
     let all = if model.is_free_play() { String::new() } else { format!("/{}{more}", model.last()) };
     let time = session.view().time;

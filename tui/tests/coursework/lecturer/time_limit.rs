@@ -42,7 +42,8 @@ fn a_slow_test_gives_no_mark_and_a_later_grading_resumes() {
     );
     class.write("mini/tests/check.py", checker);
     class.shell(
-        r#"sed -i.old "s/^set = \[/&'checker=python3 check.py', /" mini/assignment.toml
+        r#"{ echo 'checker = "python3 check.py"'; cat mini/tests/echo.toml; } >mini/tests/checked.toml
+        sed -i.old "s#'tests/echo.toml'#'tests/checked.toml'#" mini/assignment.toml
         touch busy; chmod a+x ."#,
     );
     class.submit("ada", "pass");
