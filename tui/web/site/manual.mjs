@@ -116,13 +116,14 @@ function fragment(command) {
   const args = (command.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ""));
   const option = /** @type {const} */ ({ type: "string", multiple: true });
   const options = { seed: option, set: option, bug: option, from: option, to: option, hide: option, keys: option };
-  const flags = { nodes: option, duration: option, partition: option };
+  const flags = { nodes: option, duration: option, partition: option, crash: option };
   const { positionals, values } = parseArgs({ args, options: { ...options, ...flags }, allowPositionals: true });
   const set = [
     ...(values.set ?? []),
     ...(values.nodes ?? []).map((value) => `nodes=${value}`),
     ...(values.duration ?? []).map((value) => `duration=${value}`),
     ...(values.partition ?? []).map((value) => `faults.partition=${value}`),
+    ...(values.crash ?? []).map((value) => `faults.crash=${value}`),
   ];
   const fields = { run: positionals, seed: values.seed, set, bug: values.bug, at: values.to ?? ["end"] };
   return Object.entries(fields)
