@@ -1,8 +1,15 @@
-import json, socket, sys, time
-def ask(text):
+import json
+import socket
+import sys
+import time
+
+
+def ask(text: str) -> str:
     with socket.create_connection(("bank", 9)) as s:
         s.send(text.encode())
         return s.recv(999).decode()
+
+
 if sys.argv[1] == "bank":
     server, book = socket.create_server(("", 9)), []
     while True:
