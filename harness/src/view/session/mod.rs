@@ -128,12 +128,12 @@ pub trait Session {
         &[]
     }
 
-    /// The kind of each of a node's [timers](NodeView::timers), by which an intervention fires it. Empty if they are unknown.
+    /// The kind of each of a node's [timers](crate::view::events::snapshot::NodeView::timers), by which an intervention fires it. Empty if they are unknown.
     fn timer_kinds(&self, _node: NodeId) -> &[&'static str] {
         &[]
     }
 
-    /// The event that has set each of a node's [timers](NodeView::timers). Empty if they are unknown.
+    /// The event that has set each of a node's [timers](crate::view::events::snapshot::NodeView::timers). Empty if they are unknown.
     #[doc(hidden)]
     fn timer_causes(&self, _node: NodeId) -> &[u64] {
         &[]

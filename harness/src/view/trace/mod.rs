@@ -1,4 +1,4 @@
-//! Makes the *trace* of a failure: the events that led to it, one row for each step. A [`Story`] holds it until it is printed.
+//! Makes the *trace* of a failure: the events that led to it, one row for each step. A `Story` holds it until it is printed.
 //!
 //! 1. `replay` repeats the run, and records each `event` with the `changes` that it made.
 //! 2. `select` takes all events of a shrunk run. Of a long run, it takes the `nearest` ones when `slice` follows the data back from
