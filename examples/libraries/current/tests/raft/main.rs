@@ -1,7 +1,7 @@
 //! Hunts in tikv's `raft`, with changes of members, snapshots, transfers and reads by read index.
 //!
-//! The first two tests avoid the library's bugs, and pass. Each of the others omits a precaution or adds a feature, and
-//! requires Orrery to find what then goes wrong. `plain` shows the bugs without Orrery.
+//! A test whose name begins with `finds_` omits a precaution or adds a feature, and requires Orrery to find what then goes
+//! wrong. The other tests avoid the library's bugs, and pass. `plain` shows the bugs without Orrery.
 
 mod clients;
 mod members;
@@ -61,12 +61,30 @@ fn finds_that_a_request_for_a_snapshot_blocks_the_cluster() {
 }
 
 #[test]
+fn finds_that_a_late_snapshot_removes_an_acknowledged_entry() {
+    let variant = Variant::without(Precaution::DropOldSnapshots);
+    assert_finds(with_requests_for_snapshots(variant), "is out of range");
+}
+
+#[test]
+fn requests_for_snapshots_are_safe_if_old_snapshots_are_dropped() {
+    with_requests_for_snapshots(Variant::default()).hunt(1_000_000);
+}
+
+#[test]
 fn finds_that_batch_append_acknowledges_missing_entries() {
     assert_finds(safety(Variant::with(Feature::BatchAppend)), "is out of range");
 }
 
 fn with_two_nodes(test: Test) -> Test {
     test.nodes(2).faults(faults::all().down_at_most(1))
+}
+
+fn with_requests_for_snapshots(variant: Variant) -> Test {
+    // A hunt passes only if it has checked each property, so the members must change in some run.
+    let requests = [Operation::RequestSnapshot, Operation::AddVoter(NodeId(1))];
+    let test = safety(variant.requests(requests));
+    test.nodes(2).faults(faults::none().and(Message)).faults_for(ms(700))
 }
 
 #[track_caller]

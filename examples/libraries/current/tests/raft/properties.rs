@@ -82,7 +82,7 @@ fn operations() -> impl Strategy<Value = Operation> {
     ]
 }
 
-/// `RequestSnapshot` is left out because of two bugs.
+/// `RequestSnapshot` is left out because of a bug that blocks the cluster.
 fn usual_requests() -> [Operation; 8] {
     let node = NodeId(1);
     [

@@ -66,6 +66,8 @@ pub enum Precaution {
     StepDown,
     /// A node drops a forwarded read that it has seen before.
     DropRepeatedReads,
+    /// A node that has requested a snapshot drops one that is older than its request.
+    DropOldSnapshots,
     /// A node begins no election until its log is durable.
     SyncBeforeCampaign,
     /// A leader sends nothing until its term is durable.

@@ -72,6 +72,13 @@ impl Server {
         false
     }
 
+    /// Whether the snapshot in `message` lacks entries that this node had when it requested one.
+    fn is_old_snapshot(&self, message: &Message) -> bool {
+        let index = message.get_snapshot().get_metadata().index;
+        let is_old = index < self.library.raft.pending_request_snapshot;
+        is_old && self.settings.takes(Precaution::DropOldSnapshots)
+    }
+
     /// Confirms a snapshot to its sender. The library sends no `MsgSnapStatus` to other nodes, so the type is free for this.
     fn confirm_snapshot(&mut self, message: &Message, ctx: &mut Context<'_, Tikv>) {
         let confirmation = Message {
@@ -163,6 +170,7 @@ impl Node for Server {
         match message.get_msg_type() {
             MessageType::MsgReadIndex if self.is_repeated_read(&message) => return,
             MessageType::MsgTimeoutNow if !self.may_campaign() => return,
+            MessageType::MsgSnapshot if self.is_old_snapshot(&message) => return,
             MessageType::MsgSnapshot => self.confirm_snapshot(&message, ctx),
             MessageType::MsgSnapStatus => {
                 if self.sent_snapshots.get(&message.from) == Some(&message.index) {
