@@ -193,6 +193,17 @@ fn a_search_says_how_far_it_has_reached() {
     assert!(kind == "partition" && length < secs(10), "{length}");
 }
 
+/// These hunts are short. A longer one also cuts links for some time, which is a partition.
+#[test]
+fn the_loss_of_held_messages_counts_as_no_partition() {
+    let lossy = || faults::none().and(Message);
+    for faults in [lossy(), lossy().and(Crash)] {
+        let coverage = sweep::<Pair>(Watch::Timer(secs(15))).faults(faults).hunt(5_000);
+        assert!(coverage.untried_faults().contains(&"partition"), "{}", coverage.reach());
+        assert!(!coverage.has_timer_beyond_outages());
+    }
+}
+
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_check_requires_what_must_sometimes_be_true() {

@@ -63,7 +63,12 @@ pub(in crate::find) struct Reach {
 impl Reach {
     fn add(&mut self, runner: &Runner) {
         for kind in Outage::ALL {
-            self.add_outage(kind, runner.longest_outage(kind));
+            let length = runner.longest_outage(kind);
+            // An episode loses its held messages by cutting all links for an instant, also in a test that allows no partition.
+            if kind == Outage::Partition && length == Some(Duration::ZERO) {
+                continue;
+            }
+            self.add_outage(kind, length);
         }
         let world = runner.world();
         self.longest_timer = self.longest_timer.max(world.longest_timer());
