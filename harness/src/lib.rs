@@ -1,7 +1,8 @@
 //! Property tests for distributed protocols. [`sweep()`] runs your nodes under many seeds and random faults, and
 //! checks their properties. If a property is violated, the test panics with the smallest counterexample.
 //!
-//! ```
+// Unoptimised, the million events of `.check()` take most of a minute. The thorough tests run this test in the crate `orrery`.
+//! ```no_run
 //! use std::collections::BTreeSet;
 //!
 //! use orrery_harness::prelude::*;
