@@ -3,8 +3,9 @@
 //! Above such a fenced block is a comment `<!-- orrery ARGUMENTS -->`, which may end with `| 3..10` to select lines.
 //! If an image follows the comment, its file is the output.
 //! Below `<!-- rule FILE FUNCTION.. -->` are functions of `protocols/src`, without their planted bugs.
-//! `UPDATE_DOCS=1 cargo thorough --test tui docs::` updates the blocks and the pictures.
+//! `UPDATE_DOCS=1 cargo thorough --test tui docs::` updates the blocks, the pictures and their links to the lab.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use orrery_scenarios::{Catalogue, Token};
@@ -212,6 +213,51 @@ fn the_pictures_are_current_small_and_used() {
         let file = entry.unwrap().path().canonicalize().unwrap();
         assert!(used.contains(&file), "no page makes {}: delete it", file.display());
     }
+}
+
+/// The part of the lab's address after `#` that opens the run of a picture at its last event.
+fn link_of_picture(command: &str) -> String {
+    let words = shlex::split(command).expect(command);
+    // The first three words are `orrery export FORMAT`.
+    let mut words = words.iter().map(String::as_str).skip(3);
+    let mut program = crate::support::program();
+    program.arg("link");
+    let mut last_event = "end";
+    while let Some(word) = words.next() {
+        match word {
+            "--to" => last_event = words.next().expect(command),
+            // These options change the picture, and not its run.
+            "--from" | "--hide" | "--keys" => _ = words.next(),
+            _ => _ = program.arg(word),
+        }
+    }
+    let output = program.args(["--at", last_event]).output().unwrap();
+    assert!(output.status.success(), "{command}: {}", String::from_utf8_lossy(&output.stderr));
+    let address = String::from_utf8(output.stdout).unwrap();
+    let (_site, fragment) = address.trim_end().split_once('#').expect(command);
+    fragment.to_string()
+}
+
+/// The site makes each picture a link to its run. It reads these links from a file, because it is built without the program.
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn the_links_of_pictures_are_current() {
+    let mut links = BTreeMap::new();
+    for (mark, _) in pages().iter().flat_map(|page| pictures(page)) {
+        let command = mark.trim_start_matches("<!-- ").trim_end_matches(" -->");
+        links.insert(command.to_string(), link_of_picture(command));
+    }
+    let current = serde_json::to_string_pretty(&links).unwrap() + "\n";
+    let path = root().join("tui/web/site/picture-links.json");
+    if must_update() {
+        return std::fs::write(&path, &current).unwrap();
+    }
+    let stored = std::fs::read_to_string(&path).unwrap();
+    let differs = stored.lines().zip(current.lines()).find(|(old, new)| old != new);
+    assert!(
+        stored == current,
+        "picture-links.json is stale: UPDATE_DOCS=1 cargo thorough --test tui docs::\n{differs:#?}"
+    );
 }
 
 /// The text with the fingerprints of today in its tokens of the catalogue.

@@ -13,14 +13,15 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, posix } from "node:path";
-import { parseArgs } from "node:util";
 import { CRATES, PAGE_OF_SOURCE } from "./api.mjs";
 
 const CONTENTS = "docs/README.md";
+/** For the command of each picture, the part of the lab's address after `#`. A test in `tui/tests/docs.rs` writes this file. */
+const PICTURE_LINKS = "tui/web/site/picture-links.json";
 /** Code, which has no links, or else a link with its text, its path and its anchor. */
 const LINK = /```[\s\S]*?```|`[^`\n]*`|\[((?:[^\]`]|`[^`]*`)*)\]\((?!\w+:)([^)#\s]+)(#[^)\s]*)?\)/g;
-/** A picture that the program made: the arguments after the format, and the image. */
-const PICTURE = /^<!-- orrery export \w+ (.+) -->\n(!\[.*\))$/gm;
+/** A picture that the program made: its command, and the image. */
+const PICTURE = /^<!-- (orrery export .+) -->\n(!\[.*\))$/gm;
 /** The text of a page that has moved, with its new path and anchor. */
 const MOVED = /^This page is now [^(]*\(([^)#]+)\.md(#[^)]*)?\)/;
 const SETTINGS = `
@@ -48,6 +49,8 @@ export function writeManual(root, out) {
     mkdirSync(dirname(join(book, "src", path)), { recursive: true });
     writeFileSync(join(book, "src", path), text);
   };
+  /** @type {Record<string, string | undefined>} */
+  const fragments = JSON.parse(readFileSync(join(root, PICTURE_LINKS), "utf8"));
   const pages = new Set(["README.md", CONTENTS]);
   // The set grows while it is read.
   for (const page of pages) {
@@ -72,7 +75,9 @@ export function writeManual(root, out) {
     });
     const lab = `${site}index.html`;
     const linked = text.replace(PICTURE, (_, command, image) => {
-      const address = `<${lab}#${fragment(command)}>`;
+      const fragment = fragments[command];
+      if (!fragment) throw new Error(`${PICTURE_LINKS} is stale: UPDATE_DOCS=1 cargo thorough --test tui docs::`);
+      const address = `<${lab}#${fragment}>`;
       return `[${image}](${address})\\\n[Open this run in the lab](${address})`;
     });
     const crates = [...CRATES].map(([name, path]) => `[\`${name}\`](${site}api/${path})`);
@@ -106,29 +111,6 @@ function redirects(root) {
     if (moved) lines.push(`"/docs/${name.slice(0, -".md".length)}.html" = "${moved[1]}.html${moved[2] ?? ""}"`);
   }
   return `\n${lines.join("\n")}\n`;
-}
-
-/**
- * The part of the lab's address that opens the run of a picture at its last event.
- * @param {string} command a scenario with options of `orrery export`
- */
-function fragment(command) {
-  const args = (command.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ""));
-  const option = /** @type {const} */ ({ type: "string", multiple: true });
-  const options = { seed: option, set: option, bug: option, from: option, to: option, hide: option, keys: option };
-  const flags = { nodes: option, duration: option, partition: option, crash: option };
-  const { positionals, values } = parseArgs({ args, options: { ...options, ...flags }, allowPositionals: true });
-  const set = [
-    ...(values.set ?? []),
-    ...(values.nodes ?? []).map((value) => `nodes=${value}`),
-    ...(values.duration ?? []).map((value) => `duration=${value}`),
-    ...(values.partition ?? []).map((value) => `faults.partition=${value}`),
-    ...(values.crash ?? []).map((value) => `faults.crash=${value}`),
-  ];
-  const fields = { run: positionals, seed: values.seed, set, bug: values.bug, at: values.to ?? ["end"] };
-  return Object.entries(fields)
-    .flatMap(([key, texts = []]) => texts.map((text) => `${key}=${encodeURIComponent(text)}`))
-    .join("&");
 }
 
 /**

@@ -319,6 +319,26 @@ test("a diagram of the manual opens its run", async (t) => {
   await page.waitForURL((address) => address.hash === hash);
 });
 
+function digestOfProgram(token) {
+  try {
+    return JSON.parse(orrery("run", token, "--json")).digest;
+  } catch (failure) {
+    // The run of a planted bug exits with 1, and still prints its result.
+    return JSON.parse(failure.stdout).digest;
+  }
+}
+
+test("the link of each picture opens the run that the program makes", async (t) => {
+  const links = JSON.parse(readFileSync(join(root, "tui/web/site/picture-links.json"), "utf8"));
+  const page = await visit(t, "", STILL);
+  for (const fragment of Object.values(links)) {
+    const token = decodeURIComponent(fragment.split("&")[0].slice("run=".length));
+    const expected = digestOfProgram(token);
+    await page.goto(`${site}#${fragment}`);
+    await page.locator(`#verdict[data-digest="${expected}"]`).waitFor();
+  }
+});
+
 test("an old link repeats its run after the scenario's defaults have changed", async (t) => {
   const page = await visit(t, "#run=peers/swarm@5~83d9d2e6&at=1");
   assert.equal(await digest(page), "95910fb37b52e5f15d8322333b9f211c");
