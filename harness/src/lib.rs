@@ -1,87 +1,11 @@
 //! Property tests for distributed protocols. [`sweep()`] runs your nodes under many seeds and random faults, and
 //! checks their properties. If a property is violated, the test panics with the smallest counterexample.
 //!
-// Unoptimised, the million events of `.check()` take most of a minute. The thorough tests run this test in the crate `orrery`.
-//! ```no_run
-//! use std::collections::BTreeSet;
+//! The front page of the crate `orrery` shows a whole test with its node. That crate also has the debugger. If you do not
+//! need the debugger, write `orrery_harness` in place of `orrery` in that test.
 //!
-//! use orrery_harness::prelude::*;
-//! use orrery_harness::sim::{Context, Node, NodeId, OperationId, Protocol, Start};
-//! use serde::Serialize;
-//!
-//! orrery_harness::sweep::<Server>(())
-//!     .nodes(3)
-//!     .clients(1, Just(()))
-//!     .faults(faults::all())
-//!     .always("one leader", |w| w.up().filter(|server| server.leads()).count() <= 1)
-//!     .sometimes("a leader", |w| w.up().any(Server::leads))
-//!     .check();
-//!
-//! /// A server leads if two of three voted for it. Each votes once.
-//! #[derive(Clone, Serialize)]
-//! struct Server {
-//!     vote: Option<NodeId>,
-//!     voters: BTreeSet<NodeId>,
-//! }
-//!
-//! impl Server {
-//!     fn leads(&self) -> bool {
-//!         2 <= self.voters.len()
-//!     }
-//! }
-//!
-//! #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-//! enum Message {
-//!     Ask,
-//!     Vote,
-//! }
-//!
-//! #[derive(Clone, Debug, PartialEq, Eq)]
-//! struct Election;
-//!
-//! impl Protocol for Election {
-//!     type Config = ();
-//!     type Message = Message;
-//!     type Timer = ();
-//!     type Record = NodeId; // The vote, on disk.
-//!     type Note = ();
-//!     type Operation = (); // A client asks a server to become the leader.
-//!     type Output = ();
-//! }
-//!
-//! impl Node for Server {
-//!     type Protocol = Election;
-//!
-//!     fn on_start(start: Start<'_, Election>, _ctx: &mut Context<'_, Election>) -> Self {
-//!         Self { vote: start.journal.records().next().copied(), voters: BTreeSet::new() }
-//!     }
-//!
-//!     fn on_operation(&mut self, id: OperationId, (): (), ctx: &mut Context<'_, Election>) {
-//!         for server in NodeId::all(ctx.node_count()) {
-//!             ctx.send(server, Message::Ask);
-//!         }
-//!         ctx.complete(id, ());
-//!     }
-//!
-//!     fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Context<'_, Election>) {
-//!         match message {
-//!             Message::Ask if self.vote.is_none() => {
-//!                 self.vote = Some(from);
-//!                 ctx.append(from);
-//!                 ctx.sync(); // What follows waits for the disk.
-//!                 ctx.send(from, Message::Vote);
-//!             }
-//!             Message::Ask => {}
-//!             Message::Vote => drop(self.voters.insert(from)),
-//!         }
-//!     }
-//!
-//!     fn on_timer(&mut self, (): (), _ctx: &mut Context<'_, Election>) {}
-//! }
-//! ```
-//!
-//! [`property`] has all properties, faults and environments. The other modules run, judge, shrink, record and replay any
-//! [`Node`](orrery_sim::Node).
+//! [`property`] begins with a short example, and has all properties, faults and environments.
+//! The other modules run, judge, shrink, record and replay any [`Node`](orrery_sim::Node).
 
 #![forbid(unsafe_code)]
 // The lint does not accept an `expect` at a narrower place. `support/panics.rs`, `run/runner/gauge.rs` and
