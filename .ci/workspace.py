@@ -10,8 +10,6 @@ from typing import Any, NamedTuple
 ROOT = Path(__file__).resolve().parent.parent
 # The workspaces that have published crates.
 WORKSPACES = [ROOT, ROOT / "harness/tokio"]
-# These crates promise no interface.
-INTERNAL_CRATES = ["orrery-kernel", "orrery-linux"]
 
 
 class Crate(NamedTuple):
