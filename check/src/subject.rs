@@ -4,10 +4,6 @@ use crate::{aggregates, causal, convergence, linearizability, sessions, transact
 
 pub use crate::checker::{Checker, Judge, Options, Start};
 
-/// The former name of [`Checker`].
-#[deprecated(since = "0.1.1", note = "use `Checker`")]
-pub type Subject = Checker;
-
 /// Returns every checker, grouped by family.
 pub fn subjects() -> impl Iterator<Item = &'static Checker> {
     let families: [&'static [Checker]; 6] = [

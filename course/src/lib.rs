@@ -44,9 +44,7 @@ pub use calibrate::{
     Calibration, Rejection, calibrate, calibrate_with_problems, calibrate_with_shown_runs,
 };
 pub use error::Error;
-pub use evaluate::{
-    Observer, Options, evaluate, evaluate_in_detail, evaluate_with_remarks, untested_timeouts,
-};
+pub use evaluate::{Observer, Options, evaluate, evaluate_in_detail, untested_timeouts};
 pub use language::Language;
 pub use mutants::{Fate, Measurement, Mutant, Sample, measure};
 pub use refresh::FileChange;

@@ -5,4 +5,8 @@ pub use crate::find::sweep::report::slowest_recovery;
 pub use crate::view::events::messages::{Fate, Message, MessageLog};
 pub use crate::view::events::words::faults::describe_network;
 pub use crate::view::recording::expanded::{expanded_scenario, with_expanded_scenario};
+pub use crate::view::report::{Explained, Narrative, Page, Tone, labelled};
 pub use crate::view::story_view::traffic::Traffic;
+pub use crate::view::story_view::{
+    Headline, Reception, Spread, UnitOutcome, UnitView, Walkthrough, WalkthroughBuilder,
+};

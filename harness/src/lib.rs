@@ -15,8 +15,8 @@
     reason = "a panic hook has no other way to speak to its thread"
 )]
 
-// A folder imports only those above it in this table, as `tests/all/layers.rs` checks. `paths.rs` exports their modules under their
-// released names. A file of `compat` counts as part of the folder whose type it extends.
+// A folder imports only those above it in this table, as `tests/all/layers.rs` checks. `paths.rs` exports their modules side by side.
+// A file of `compat` counts as part of the folder whose type it extends.
 //
 // | folder | what belongs there |
 // |---|---|
@@ -62,7 +62,7 @@ pub use report::{Report, Verdict};
 pub use runner::Runner;
 pub use session::{Session, WorldView};
 pub use subject::{CaseError, Registry, RunOptions, Subject};
-pub use support::atomic_file::{write_atomically, write_atomically as write_whole};
+pub use support::atomic_file::write_atomically;
 #[doc(hidden)]
 pub use support::content::digest_of_bytes;
 #[doc(hidden)]

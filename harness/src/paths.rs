@@ -1,4 +1,4 @@
-//! The public paths of the modules. They are released, so they stay when a file moves to another folder.
+//! The public paths of the modules, side by side at the root of the crate.
 //!
 //! Most are an alias of one module. The others put together what lies in several layers, such as a type and the function that
 //! converts its released form.
@@ -19,7 +19,7 @@ pub use crate::view::events::{fault, words};
 #[doc(hidden)]
 pub use crate::view::report::progress;
 pub use crate::view::report::standing;
-pub use crate::view::session::{play, scan, scan as lookout, why};
+pub use crate::view::session::{play, scan, why};
 #[doc(hidden)]
 pub use crate::view::story_view::timeline;
 pub use crate::view::{figure, live, recording, trace as story};
@@ -55,7 +55,7 @@ pub mod properties {
 /// The interface through which the debugger, exporters and the catalogue see a run of any protocol: a cursor over its
 /// events, and a view of the world at the cursor.
 pub mod session {
-    pub use crate::view::events::row::{ArrivalFate, EffectKind, Row, RowKind, SentRow};
+    pub use crate::view::events::row::{EffectKind, Row, RowKind, SentRow};
     pub use crate::view::events::snapshot::{
         FlightView, NodeView, OperationView, SHOWN, WorldView,
     };
@@ -68,8 +68,6 @@ pub mod session {
 /// of its clients, and nodes. Then its distributions and numbers become simpler. A smaller run is kept only if it fails with the same
 /// [`Fingerprint`](shrink::Fingerprint).
 pub mod shrink {
-    #[expect(deprecated, reason = "programs written for release 0.1.0 call it")]
-    pub use crate::compat::shrink::last_events;
     #[doc(hidden)]
     pub use crate::compat::shrink::shrink_with;
     pub use crate::compat::shrink::{draws, last_figure, shrink, shrink_until, story};
@@ -78,7 +76,7 @@ pub mod shrink {
 
 /// A registered protocol without its types, for scenario files, the command line and the debugger.
 pub mod subject {
-    pub use crate::compat::subject::{Registry, Subject, Summarised};
+    pub use crate::compat::subject::{Registry, Subject};
     pub use crate::registered::registered;
     pub use crate::run::spec::case::{CaseError, RunOptions};
     pub use crate::view::session::Illustration;
@@ -90,14 +88,4 @@ pub mod subject {
 pub mod swarm {
     pub use crate::compat::run::{draw, node_count};
     pub use crate::run::faults::swarm::*;
-}
-
-/// The released name of the report and the story view.
-#[doc(hidden)]
-pub mod tell {
-    pub use crate::view::report::{Explained, Narrative, Page, Tone, labelled};
-    #[doc(hidden)]
-    pub use crate::view::story_view::{
-        Headline, Reception, Spread, UnitOutcome, UnitView, Walkthrough, WalkthroughBuilder,
-    };
 }

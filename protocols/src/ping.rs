@@ -18,11 +18,10 @@ use strum::VariantNames;
 
 use orrery_sim::client::Generator;
 use orrery_sim::figure::{Combine, Tone};
-use orrery_sim::internal::{Results, of_count};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{
     Bug, Context, Difficulty, Duration, Labelled, Monitor, Node, NodeId, OperationId, Protocol,
-    Registration, Sketch, Start, Step, Violation, Vocabulary, WorldRef,
+    Registration, Results, Sketch, Start, Step, Violation, Vocabulary, WorldRef, of_count,
 };
 
 use crate::figure::listed;

@@ -105,8 +105,8 @@ pub use measure::Kind;
 pub use monitor::{
     Changes, Conformance, Monitor, Monitors, NodeSummary, Panel, Summarize, Violation,
 };
-#[expect(deprecated, reason = "names of release 0.1.0")]
-pub use monitor::{Glance, GlanceAt, Signs};
+pub use monitors::results::Results;
+pub use monitors::words::of_count;
 pub use network::{Geography, Links, Topology};
 pub use node::{Node, Protocol, Start};
 pub use predicate::Predicate;

@@ -116,7 +116,7 @@
 
 mod arguments;
 
-// The hidden modules are the inside of the program. They are public because they were released, and for the tests.
+// The hidden modules are the inside of the program. They are public for the tests and for the lab in a browser.
 #[cfg(feature = "cli")]
 #[doc(hidden)]
 pub mod cli;

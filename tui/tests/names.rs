@@ -85,9 +85,3 @@ fn flapping_alone_does_not_keep_an_endless_run_going() {
         assert!((51..60).contains(&events(later, "1000h")), "{later}");
     }
 }
-
-/// It is a re-export, which `.ci/compatible` does not follow.
-#[test]
-fn the_released_function_for_thousands_keeps_its_path() {
-    assert_eq!(orrery::ui::text::grouped(12_345), "12,345");
-}

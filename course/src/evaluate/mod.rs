@@ -123,21 +123,7 @@ pub fn evaluate(
     evaluate_until(registry, assignment, built, options, None, &[], &()).map(Results::from)
 }
 
-/// Like [`evaluate()`], and also returns a remark for each kind of suspect step that its hunts have seen.
-///
-/// # Errors
-/// Returns the same errors as [`evaluate()`].
-pub fn evaluate_with_remarks(
-    registry: &Registry,
-    assignment: &Assignment,
-    built: &Built,
-    options: &Options<'_>,
-) -> Result<(Results, Vec<Remark>), Error> {
-    let detailed = evaluate_in_detail(registry, assignment, built, options, &())?;
-    Ok((detailed.results, detailed.remarks))
-}
-
-/// Like [`evaluate_with_remarks`], and also returns the counterexamples.
+/// Like [`evaluate()`], and also returns the counterexamples, and a remark for each kind of suspect step that its hunts have seen.
 ///
 /// # Errors
 /// Returns the same errors as [`evaluate()`].

@@ -104,19 +104,6 @@ pub fn last_figure(subject: &dyn Subject, case: &Case) -> Result<Vec<String>, Ca
     Ok(lines.first().map(|_| String::new()).into_iter().chain(indented).collect())
 }
 
-/// The name of [`story`] in release 0.1.0.
-///
-/// # Errors
-/// If the case cannot be run.
-#[deprecated(note = "use `story`")]
-pub fn last_events(
-    subject: &dyn Subject,
-    case: &Case,
-    report: &Report,
-) -> Result<Vec<String>, CaseError> {
-    story(subject, case, report)
-}
-
 impl Fingerprint {
     /// The fingerprint of a failure.
     pub fn of(failure: &Failure) -> Self {

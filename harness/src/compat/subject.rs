@@ -3,7 +3,6 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use serde::Serialize;
 use serde_json::Value as Json;
 
 use orrery_check::record::Record;
@@ -248,33 +247,6 @@ pub trait Subject: Send + Sync {
         Ok(Illustration { header, figure: Figure::default(), curves: vec![] })
     }
 
-    /// [`run_with_properties`](Self::run_with_properties) and [`illustrate`](Self::illustrate). The limit has no effect.
-    #[doc(hidden)]
-    fn run_illustrated(
-        &self,
-        case: &Case,
-        _limit: u64,
-        wants: &dyn Fn(u64, &Mark) -> bool,
-        hear: &mut dyn FnMut(Row),
-    ) -> Result<(Report, Vec<PropertyResult>, Illustration), CaseError> {
-        let (report, properties) = self.run_with_properties(case, &RunOptions::default())?;
-        Ok((report, properties, self.illustrate(case, wants, hear)?))
-    }
-
-    /// Like [`run_illustrated`](Self::run_illustrated), with the progress of the run.
-    #[doc(hidden)]
-    fn run_summarised(
-        &self,
-        case: &Case,
-        limit: u64,
-        wants: &dyn Fn(u64, &Mark) -> bool,
-        hear: &mut dyn FnMut(Row),
-    ) -> Result<Summarised, CaseError> {
-        let (report, properties, illustration) = self.run_illustrated(case, limit, wants, hear)?;
-        let (.., progress) = self.run_with_progress(case, &RunOptions::default())?;
-        Ok(Summarised { report, properties, illustration, progress })
-    }
-
     /// Like [`run_with_properties`](Self::run_with_properties), with what a report tells about the run, if that is known.
     /// With `has_curves`, its figure has curves.
     #[doc(hidden)]
@@ -319,28 +291,6 @@ pub trait Subject: Send + Sync {
     }
 }
 
-/// A run with its last figure and its progress.
-#[doc(hidden)]
-#[non_exhaustive]
-pub struct Summarised {
-    pub report: Report,
-    pub properties: Vec<PropertyResult>,
-    pub illustration: Illustration,
-    pub progress: Option<Progress>,
-}
-
-/// A choice of release 0.1.0. All variants select the same search.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Strategy {
-    /// The same as `Priorities(3)`.
-    Guided,
-    /// The same as `Priorities(3)`.
-    Random,
-    /// The number has no effect.
-    Priorities(u32),
-}
-
 /// The options of a search.
 #[derive(Clone, Copy)]
 pub struct HuntOptions<'a> {
@@ -348,8 +298,6 @@ pub struct HuntOptions<'a> {
     pub seed: u64,
     /// The search ends with the run that reaches this number of events.
     pub events: u64,
-    /// Has no effect.
-    pub strategy: Strategy,
     /// Called now and then with the number of events so far, and with [`Hunt::states`].
     pub progress: &'a dyn Fn(u64, usize),
 }

@@ -72,8 +72,6 @@ pub use orrery_explore::{Explorer, Model, Order, Progress, Report, models};
 
 pub use action::{Action, Event};
 
-/// The name of [`Event`] in release 0.1.0. A type alias would not let programs import the variants.
-pub use action::Event as Deed;
 pub use bounds::SearchBounds;
 pub use case::{
     Counterexample, Exploration, ExploreOptions, Finding, Found, explore, explore_properties,

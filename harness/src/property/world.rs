@@ -209,12 +209,6 @@ impl<N: Testable> PropertyTest<N> {
         self
     }
 
-    /// The name of [`faults_for`](Self::faults_for) in release 0.1.0.
-    #[deprecated(note = "use `faults_for`")]
-    pub const fn stormy_for(self, duration: Duration) -> Self {
-        self.faults_for(duration)
-    }
-
     /// Adds up to this many faults that wait for a moment instead of a time: a node writes a record, changes its role,
     /// sends a message, and so on. They are of the kinds that [`faults`](Self::faults) allows. 50 suit five seconds.
     pub const fn aimed(mut self, faults: u32) -> Self {

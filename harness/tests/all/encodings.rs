@@ -1,31 +1,11 @@
-//! What `.ci/compatible` cannot check: aliases that lead into another crate, and the data that released types encode.
-
-use std::any::TypeId;
+//! The data that `Checks`, `Failure` and `Row` encode in their texts.
 
 use orrery_harness::case::{Checks, Lasting};
+use orrery_harness::registered;
 use orrery_harness::report::{Failure, FailureKind};
 use orrery_harness::session::EffectKind;
-use orrery_harness::{explore, lookout, marks, prelude, registered, scan, session};
-use orrery_sim::erased::{AnyNode, AnyProtocol};
-use orrery_sim::{ledger, plan, step, world};
 
 use crate::support::{Registered, case};
-
-fn is_same<Old: ?Sized + 'static, New: ?Sized + 'static>() -> bool {
-    TypeId::of::<Old>() == TypeId::of::<New>()
-}
-
-#[test]
-fn old_names_mean_the_renamed_types() {
-    assert!(is_same::<session::ArrivalFate, step::Arrival>());
-    assert!(is_same::<marks::NodeChange, plan::NodeChange>());
-    assert!(is_same::<prelude::faults::Group, ledger::Group>());
-    assert!(is_same::<step::Deed, step::ActionOutcome>());
-    assert!(is_same::<explore::Deed<AnyProtocol>, explore::Event<AnyProtocol>>());
-    assert!(is_same::<world::Apart<AnyNode>, world::WorldParts<AnyNode>>());
-    assert!(is_same::<world::Asker, world::ClientState>());
-    assert!(is_same::<dyn lookout::Lookout, dyn scan::Scanner>());
-}
 
 #[test]
 fn checks_read_back_after_every_sequence_of_four_changes() {
@@ -56,7 +36,7 @@ fn checks_read_back_after_every_sequence_of_four_changes() {
 }
 
 #[test]
-fn the_kind_of_a_failure_reads_back_from_its_released_text() {
+fn the_kind_of_a_failure_reads_back_from_its_text() {
     use FailureKind::{Goal, History, Invariant, Linearizability, Panic, Purity, Undecided};
     for (kind, rule, found_by) in [
         (Invariant, "purity", "purity"),

@@ -5,17 +5,15 @@ use std::ops::ControlFlow;
 
 use crate::support::{Registered, case, swarm};
 use orrery_harness::case::Checks;
-use orrery_harness::hunt::{
-    Coverage, Found, Hunt, HuntOptions, Method, Search, Strategy, Violated,
-};
+use orrery_harness::hunt::{Coverage, Found, Hunt, HuntOptions, Method, Search, Violated};
 use orrery_harness::sweep::Shard;
 use orrery_harness::{Case, RunOptions, Verdict, registered};
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::Action;
 use orrery_sim::{Duration, Order};
 
-fn hunted(case: &Case, strategy: Strategy) -> Hunt {
-    let options = HuntOptions { seed: 7, events: 20_000, strategy, progress: &|_, _| {} };
+fn hunted(case: &Case) -> Hunt {
+    let options = HuntOptions { seed: 7, events: 20_000, progress: &|_, _| {} };
     registered::<Registered>().hunt(case, &options).unwrap()
 }
 
@@ -65,23 +63,18 @@ fn each_method_alone_keeps_to_its_events() {
 
 #[test]
 fn what_it_finds_is_a_run_like_any_other() {
-    let (case, report) =
-        hunted(&stale(), Strategy::Guided).found.expect("stale reads are everywhere");
+    let (case, report) = hunted(&stale()).found.expect("stale reads are everywhere");
     let again = registered::<Registered>().run(&case, &RunOptions::default()).unwrap();
     assert_eq!((&again.digest, again.verdict), (&report.digest, Verdict::Fail));
 }
 
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
-fn all_strategies_make_the_same_search_and_spend_no_more_than_they_may() {
+fn a_hunt_spends_no_more_than_it_may() {
     let right = steady();
-    let hunt = hunted(&right, Strategy::Priorities(3));
+    let hunt = hunted(&right);
     assert!(hunt.found.is_none() && 2 < hunt.runs, "{hunt:?}");
     assert!((20_000..25_000).contains(&hunt.events), "{}", hunt.events);
-    for alias in [Strategy::Guided, Strategy::Random] {
-        let same = hunted(&right, alias);
-        assert_eq!((same.runs, same.events), (hunt.runs, hunt.events));
-    }
 }
 
 #[test]
@@ -176,7 +169,7 @@ fn a_search_past_its_failures_is_the_same_on_any_number_of_threads() {
 
 #[test]
 fn a_run_that_violates_an_ignored_rule_does_not_pass() {
-    let (mut case, mut report) = hunted(&stale(), Strategy::Guided).found.unwrap();
+    let (mut case, mut report) = hunted(&stale()).found.unwrap();
     while report.verdict == Verdict::Fail {
         let mut rules = case.checks.ignored();
         let rule = report.violation.unwrap().rule;

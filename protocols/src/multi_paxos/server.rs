@@ -620,11 +620,6 @@ impl Server {
         &self.replica
     }
 
-    /// It as a leader.
-    pub const fn current_role(&self) -> &Role {
-        &self.role
-    }
-
     /// Its state as a leader, if it is one.
     pub const fn leadership(&self) -> Option<&Leadership> {
         match &self.role {

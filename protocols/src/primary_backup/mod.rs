@@ -293,14 +293,6 @@ impl Party {
             Self::ViewService(_) | Self::Client(_) => None,
         }
     }
-
-    /// The node as the view service, if it is that.
-    pub const fn view_service(&self) -> Option<&ViewService> {
-        match self {
-            Self::ViewService(service) => Some(service),
-            Self::Server(_) | Self::Client(_) => None,
-        }
-    }
 }
 
 impl Node for Party {

@@ -206,11 +206,6 @@ impl Server {
         self.last_applied
     }
 
-    /// What it is.
-    pub const fn current_role(&self) -> &Role {
-        &self.role
-    }
-
     /// The state that results from the committed entries.
     pub const fn state_machine(&self) -> &Store {
         &self.state_machine

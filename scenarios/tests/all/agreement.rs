@@ -3,7 +3,7 @@
 //! By default each protocol has its smallest scenario and one bug. With `ORRERY_ALL=1` it has all of them.
 
 use orrery_harness::explore::{ExploreOptions, Faults, explore_properties};
-use orrery_harness::hunt::{HuntOptions, Strategy};
+use orrery_harness::hunt::HuntOptions;
 use orrery_harness::properties::PropertyStatus;
 use orrery_harness::report::Failure;
 use orrery_harness::sweep::{SweepOptions, sweep};
@@ -53,12 +53,7 @@ impl Trial<'_> {
     }
 
     fn hunt(&mut self, of_run: Verdict) {
-        let options = HuntOptions {
-            seed: 1,
-            events: 1_000,
-            strategy: Strategy::Random,
-            progress: &|_, _| {},
-        };
+        let options = HuntOptions { seed: 1, events: 1_000, progress: &|_, _| {} };
         let Some((found, report)) = self.subject.hunt(&self.case, &options).unwrap().found else {
             return self
                 .require(of_run != Verdict::Fail, "the run fails, and a hunt finds nothing");

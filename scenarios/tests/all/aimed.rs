@@ -1,6 +1,6 @@
 //! Moments, the faults that swarms aim at them, and the scenarios that are about one seed.
 
-use orrery_harness::hunt::{HuntOptions, Strategy};
+use orrery_harness::hunt::HuntOptions;
 use orrery_harness::shrink::{ShrinkOptions, shrink};
 use orrery_harness::{Case, Verdict};
 use orrery_scenarios::{Scenario, Token, registry, write_case};
@@ -126,8 +126,7 @@ fn a_scenario_that_says_that_it_is_about_one_seed_keeps_its_tokens() {
 #[test]
 fn a_hunt_keeps_to_the_fault_model() {
     let case = case_with("election/bully-chaos", Some(1), &[], &[]);
-    let options =
-        HuntOptions { seed: 1, events: 20_000, strategy: Strategy::Guided, progress: &|_, _| {} };
+    let options = HuntOptions { seed: 1, events: 20_000, progress: &|_, _| {} };
     let hunt = registry().get(&case.protocol).unwrap().hunt(&case, &options).unwrap();
     assert_eq!(hunt.found.map(|(_, report)| report.violation), None);
 }

@@ -1,6 +1,6 @@
 //! Goals that must stay true or recur, and the facts of missed goals.
 
-use orrery_harness::hunt::{HuntOptions, Strategy};
+use orrery_harness::hunt::HuntOptions;
 use orrery_harness::shrink::{ShrinkOptions, shrink};
 use orrery_harness::{Case, Verdict};
 use orrery_scenarios::{Catalogue, registry, write_case};
@@ -111,12 +111,7 @@ fn a_hunt_demands_it_only_after_the_faults() {
     let hunt = |within: &str| {
         let goal =
             format!(r#"when = "complete", after = "quiet", within = "{within}", recurs = true"#);
-        let options = HuntOptions {
-            seed: 1,
-            events: 60_000,
-            strategy: Strategy::Guided,
-            progress: &|_, _| {},
-        };
+        let options = HuntOptions { seed: 1, events: 60_000, progress: &|_, _| {} };
         registry().get("raft").unwrap().hunt(&case(swarm, &goal).unwrap(), &options).unwrap().found
     };
     assert!(hunt("3s").is_none());
@@ -129,8 +124,7 @@ fn a_hunt_demands_it_only_after_the_faults() {
 fn a_hunt_accepts_a_goal_that_stays_true_while_all_nodes_are_idle() {
     let scenario = Catalogue::builtin().load("two-phase-commit/chaos").unwrap();
     let case = scenario.case(&registry(), None, &[], &[]).unwrap();
-    let options =
-        HuntOptions { seed: 1, events: 20_000, strategy: Strategy::Guided, progress: &|_, _| {} };
+    let options = HuntOptions { seed: 1, events: 20_000, progress: &|_, _| {} };
     assert!(registry().get(&case.protocol).unwrap().hunt(&case, &options).unwrap().found.is_none());
 }
 

@@ -90,10 +90,6 @@ impl Sentence {
 pub enum Importance {
     /// It is one.
     Always,
-    /// The same as `Detail`.
-    PerNode,
-    /// The same as `Detail`.
-    Once,
     /// It is none.
     Detail,
 }

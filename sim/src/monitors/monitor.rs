@@ -56,13 +56,6 @@ pub trait Monitor<N: Node>: MonitorState<N> + Send {
     /// The changes that this monitor depends on. If the protocol provides a [`Summarize`], the monitor is called only
     /// after events that caused one of them.
     fn depends_on(&self) -> Changes {
-        #[expect(deprecated, reason = "programs written for release 0.1.0 define it")]
-        self.goes_by()
-    }
-
-    /// The name of [`depends_on`](Self::depends_on) in release 0.1.0.
-    #[deprecated(note = "define `depends_on`")]
-    fn goes_by(&self) -> Changes {
         Changes::ALL
     }
 
@@ -196,18 +189,6 @@ pub type NodeSummary = [u64; 5];
 pub type Summarize<N> =
     fn(&N, JournalRef<'_, <<N as Node>::Protocol as Protocol>::Record>) -> Option<NodeSummary>;
 
-/// The name of [`NodeSummary`] in release 0.1.0.
-#[deprecated(note = "use `NodeSummary`")]
-pub type Glance = NodeSummary;
-
-/// The name of [`Summarize`] in release 0.1.0.
-#[deprecated(note = "use `Summarize`")]
-pub type GlanceAt<N> = Summarize<N>;
-
-/// The name of [`Changes`] in release 0.1.0.
-#[deprecated(note = "use `Changes`")]
-pub type Signs = Changes;
-
 /// A set of changes: those that a monitor depends on, or those that an event caused.
 ///
 /// ```
@@ -230,9 +211,6 @@ impl Changes {
     pub const DISK: Self = Self(1 << 6);
     /// The node's restart count changed.
     pub const RESTARTS: Self = Self(1 << 7);
-    /// The name of [`RESTARTS`](Self::RESTARTS) in release 0.1.0.
-    #[deprecated(note = "use `RESTARTS`")]
-    pub const LIFE: Self = Self::RESTARTS;
 
     /// The number at `place` of the summary changed. Panics if `place` is not below 5.
     pub const fn number(place: usize) -> Self {
@@ -296,17 +274,6 @@ pub trait Panel<N: Node = AnyNode>: Send {
     ) -> Vec<(usize, Violation)>;
     /// Like [`Panel::after`], but may skip the monitors that depend on none of the changes in `new`.
     fn after_changes(
-        &mut self,
-        new: Changes,
-        step: &Step<N::Protocol>,
-        world: WorldRef<'_, N>,
-    ) -> Vec<(usize, Violation)> {
-        #[expect(deprecated, reason = "programs written for release 0.1.0 define it")]
-        self.after_signs(new, step, world)
-    }
-    /// The name of [`after_changes`](Self::after_changes) in release 0.1.0.
-    #[deprecated(note = "define `after_changes`")]
-    fn after_signs(
         &mut self,
         _new: Changes,
         step: &Step<N::Protocol>,

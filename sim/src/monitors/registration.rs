@@ -70,11 +70,7 @@ pub trait Registration: Send + Sync + 'static {
 
     /// Computes a summary of a node, so that monitors are called only after events that concern them. Without it, they
     /// are called after every event. All monitors of the protocol must keep the promise described at [`Summarize`].
-    #[expect(deprecated, reason = "programs written for release 0.1.0 define it")]
-    const SUMMARIZE: Option<Summarize<Self::Node>> = Self::GLANCE;
-    /// The name of [`SUMMARIZE`](Self::SUMMARIZE) in release 0.1.0.
-    #[deprecated(note = "define `SUMMARIZE`")]
-    const GLANCE: Option<Summarize<Self::Node>> = None;
+    const SUMMARIZE: Option<Summarize<Self::Node>> = None;
 
     /// Further parameters that say what the disks hold at the start, each with its description. A scenario sets one to a list
     /// of texts, one for each node from `n1` on.

@@ -5,7 +5,7 @@ use std::ops::Range;
 use crate::faults::plan::{Action, Item};
 use crate::randomness::random::splitmix64;
 
-use super::{crash, cut, heal, item, pause, restart, resume};
+use super::item;
 
 /// A small random number generator for plans (`SplitMix64`; Steele, Lea and Flood 2014). It does not affect the draws
 /// of a world.
@@ -67,13 +67,4 @@ impl Chaos {
 /// The two items that begin and end a fault.
 pub fn spell<O>(when: Range<u64>, begin: Action<O>, end: Action<O>) -> [Item<O>; 2] {
     [item(when.start, begin), item(when.end, end)]
-}
-
-/// Pauses the node (0), partitions it from all others (1), or crashes it (any other number).
-pub fn pause_cut_or_crash<O>(die: u64, victim: u32, when: Range<u64>) -> [Item<O>; 2] {
-    match die {
-        0 => spell(when, pause(victim), resume(victim)),
-        1 => spell(when, cut(&[victim]), heal()),
-        _ => spell(when, crash(victim), restart(victim)),
-    }
 }

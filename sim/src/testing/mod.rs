@@ -17,7 +17,7 @@
 mod chaos;
 mod run;
 
-pub use chaos::{Chaos, Dice, pause_cut_or_crash, spell};
+pub use chaos::{Chaos, Dice, spell};
 pub use run::{Run, caught};
 
 use crate::faults::bug::{Bug, Bugs};

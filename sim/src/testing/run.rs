@@ -8,7 +8,6 @@ use crate::monitors::monitor::{Monitor, Violation};
 use crate::monitors::registration::{NoteEntry, ProtocolOf, Registration};
 use crate::nodes::client::HistoryKind;
 use crate::nodes::node::Protocol;
-use crate::support::digest::Digest;
 use crate::support::id::{ClientId, NodeId};
 use crate::time::SimTime;
 use crate::world::{Setup, World};
@@ -85,26 +84,6 @@ impl<R: Registration> Run<R> {
         self.finish(millis);
         assert_eq!(self.violation, None, "{:?}", self.violation);
         self
-    }
-
-    /// Like [`Run::safely_until`], but calls every handler twice to check that it is pure. Returns the digest of the
-    /// run.
-    pub fn purely_until(&mut self, millis: u64) -> Digest {
-        self.world.check_purity();
-        self.safely_until(millis);
-        assert_eq!(self.world.impurity(), None);
-        self.world.digest()
-    }
-
-    /// Runs until `end`, and checks that a copy made at `middle` continues exactly as the original does. Returns the
-    /// copy.
-    pub fn copied_until(&mut self, middle: u64, end: u64) -> World<R::Node> {
-        self.safely_until(middle);
-        let mut copy = self.world.clone();
-        self.safely_until(end);
-        while copy.step(at(end)).expect(BOUNDED).is_some() {}
-        assert_eq!(copy.digest(), self.world.digest());
-        copy
     }
 
     /// The name of the violated rule.

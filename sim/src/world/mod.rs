@@ -70,7 +70,7 @@ use crate::world::step::Step;
 pub use disks::DiskCondition;
 pub use handlers::{CallWatcher, Handling};
 #[doc(hidden)]
-pub use parts::{ClientState, ClientState as Asker, Unsettled, WorldParts, WorldParts as Apart};
+pub use parts::{ClientState, Unsettled, WorldParts};
 pub use purity::Impurity;
 pub use setup::{DamageBudget, Disk, Setup, SetupError};
 #[doc(hidden)]

@@ -84,14 +84,6 @@ impl<N: Node> World<N> {
 }
 
 impl<N: Node + Clone> World<N> {
-    /// The earlier name of [`split`](Self::split).
-    ///
-    /// # Errors
-    /// As there.
-    pub fn apart(&self) -> Result<WorldParts<N>, Unsettled> {
-        self.split()
-    }
-
     /// Copies the world and splits the copy.
     ///
     /// # Errors

@@ -170,8 +170,6 @@ pub struct ActionOutcome {
     pub changed: bool,
 }
 
-pub use ActionOutcome as Deed;
-
 impl ActionOutcome {
     /// The kind of its action. `None` for an upgrade or a rollback, and if it only tells a node that a connection was made or broken.
     pub fn kind(&self) -> Option<ActionKind> {

@@ -202,15 +202,6 @@ impl<N: Node> World<N> {
         messages.collect()
     }
 
-    /// Whether only arrivals and actions take messages out of transit, and messages of one instant arrive in the order
-    /// of their sending.
-    #[doc(hidden)]
-    pub fn is_transit_a_queue(&self) -> bool {
-        self.tie == crate::time::tie::TiePolicy::Fifo
-            && self.connections.is_empty()
-            && self.replay_log.is_none()
-    }
-
     /// The order of simultaneous events; `None` if the world replays a real run.
     #[doc(hidden)]
     pub fn tie_policy(&self) -> Option<crate::time::tie::TiePolicy> {

@@ -147,16 +147,6 @@ pub(super) fn resolve(cli: &Cli, which: &Which) -> Result<Resolved, CliError> {
     if let Some(plan) = plans::load(cli, &which.what)? {
         return plans::resolve(cli, plan, which);
     }
-    // Scripts give the file of `explore --out` to `--plan`, because releases up to 0.1.4 wrote a plan there.
-    if let Some(file) = &which.plan
-        && let Ok(scenario) = load_for(cli, file, &[])
-        && scenario.saved_failure().is_some()
-    {
-        Output::aside(&format!(
-            "note: {file} is a saved failure, so it runs with its own settings"
-        ));
-        return complete(cli, scenario, None, vec![], vec![]);
-    }
     if !is_token(&which.what) {
         let (name, seed) = name_and_seed(&which.what);
         let mut overrides = which.shorthands.and(&which.set);

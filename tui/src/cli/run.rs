@@ -6,12 +6,11 @@ use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use orrery_check::formats;
-use orrery_harness::internal::with_expanded_scenario;
+use orrery_harness::internal::{Explained, Narrative, with_expanded_scenario};
 use orrery_harness::progress::Progress;
 use orrery_harness::properties::PropertyResult;
 use orrery_harness::recording::{self, Recorder};
 use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
-use orrery_harness::tell::{Explained, Narrative};
 use orrery_harness::text::shell_path;
 use orrery_harness::{Report, RunOptions, Verdict};
 use serde::Serialize;

@@ -6,12 +6,12 @@
 use std::io;
 
 use orrery_harness::counterexample::Counterexample;
+use orrery_harness::internal::{self, Narrative, Page};
 use orrery_harness::progress::{Answer, Question};
 use orrery_harness::properties::PropertyResult;
 use orrery_harness::report::{Failure, FailureKind};
 use orrery_harness::session::Header;
 use orrery_harness::standing::{Obstacle, Stall};
-use orrery_harness::tell::{self, Narrative, Page};
 use orrery_harness::{Report, Verdict};
 use orrery_scenarios::Override;
 
@@ -77,7 +77,7 @@ fn constant_network(resolved: &Resolved) -> Option<String> {
         return None;
     }
     let latency = is_chosen("latency").then_some(&links.default.latency);
-    orrery_harness::internal::describe_network(latency, links.default.loss)
+    internal::describe_network(latency, links.default.loss)
 }
 
 /// What the run has not checked, including the faults that did nothing.
@@ -224,7 +224,7 @@ impl Telling<'_> {
         if let Some(page) = page.filter(|page| !page.story.is_empty()) {
             output.line("")?;
             for (tone, row) in &page.story {
-                output.line(if *tone == tell::Tone::Fault {
+                output.line(if *tone == internal::Tone::Fault {
                     output.paint(Tone::Fault, row)
                 } else {
                     row.clone()

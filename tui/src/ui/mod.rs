@@ -20,7 +20,7 @@ mod terminal;
 
 pub use self::{navigation::place, render::theme, state::keep};
 
-// These paths are public because they were released, and for the tests.
+// These paths are public for the tests and for the lab in a browser.
 #[doc(hidden)]
 pub use self::{
     analysis::{difference, endings, exploration},

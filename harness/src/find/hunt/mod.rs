@@ -24,7 +24,7 @@ use std::ops::ControlFlow;
 use crate::run::protocol::definition::Definition;
 use crate::run::spec::case::{Case, CaseError};
 
-pub use crate::compat::subject::{Hunt, HuntOptions, Strategy};
+pub use crate::compat::subject::{Hunt, HuntOptions};
 pub use crate::run::checks::oracles::Oracle;
 pub use coverage::{Coverage, Unreached};
 pub use found::{Finding, Found};

@@ -147,12 +147,6 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
     }
     /// As [`Registration::SUMMARIZE`].
     fn summarize(&self) -> Option<Summarize<N>> {
-        #[expect(deprecated, reason = "programs written for release 0.1.0 define it")]
-        self.glance()
-    }
-    /// The name of [`summarize`](Self::summarize) in release 0.1.0.
-    #[deprecated(note = "define `summarize`")]
-    fn glance(&self) -> Option<Summarize<N>> {
         None
     }
     /// As [`Registration::statistics`].

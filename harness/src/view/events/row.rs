@@ -79,9 +79,6 @@ pub enum RowKind {
     Panic,
 }
 
-/// The name of [`Arrival`] in release 0.1.0. A type alias would not let programs import the variants.
-pub use orrery_sim::step::Arrival as ArrivalFate;
-
 /// A sent message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SentRow {

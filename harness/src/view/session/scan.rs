@@ -29,8 +29,6 @@ pub trait Scanner {
     fn words(&self) -> &Words;
 }
 
-pub use Scanner as Lookout;
-
 /// The names that occur in a run, as suggestions for predicates and operations.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Words {

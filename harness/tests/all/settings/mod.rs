@@ -85,7 +85,7 @@ fn each_method_has_its_row_here_and_in_the_manual() {
         std::fs::read_to_string(harness.join("../docs/reference/property-tests.md")).unwrap();
     let section =
         manual.split("\n## ").find(|it| it.starts_with("Settings in each search")).unwrap();
-    for row in ROWS.iter().filter(|row| row.method != "stormy_for") {
+    for row in ROWS {
         assert!(section.contains(&format!("`.{}`", row.method)), "{}", row.method);
     }
 }

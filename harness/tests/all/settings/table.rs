@@ -37,7 +37,6 @@ pub(super) struct Row {
     pub uses: [Use; 3],
 }
 
-#[expect(deprecated, reason = "each method has its row")]
 pub(super) const ROWS: &[Row] = &[
     Row {
         method: "nodes",
@@ -117,12 +116,6 @@ pub(super) const ROWS: &[Row] = &[
         method: "faults_for",
         test: short_run,
         set: |test| test.faults_for(secs(2)),
-        uses: [Effect, Effect, Named("`.faults_for`")],
-    },
-    Row {
-        method: "stormy_for",
-        test: short_run,
-        set: |test| test.stormy_for(secs(2)),
         uses: [Effect, Effect, Named("`.faults_for`")],
     },
     Row {

@@ -65,7 +65,6 @@ thread_local! {
     /// `None` unless the thread is sealed.
     static CLOCKS: Cell<Option<Clocks>> = const { Cell::new(None) };
     static ENTROPY: Cell<u64> = const { Cell::new(0) };
-    static WAS_REFUSED: Cell<bool> = const { Cell::new(false) };
 }
 
 /// Seals this thread. Hash keys and generators that it has already seeded stay as they are.
@@ -82,11 +81,6 @@ pub fn set_clocks(clocks: Clocks) {
 /// Gives this thread the machine back.
 pub fn leave() {
     CLOCKS.set(None);
-}
-
-/// Whether this thread was refused a socket or the lookup of a name since the last call.
-pub fn take_refusal() -> bool {
-    WAS_REFUSED.take()
 }
 
 /// The next word of this thread's entropy, by Steele, Lea and Flood's `SplitMix64`.

@@ -22,7 +22,7 @@ mod parity;
 #[cfg(sealed)]
 mod processes;
 #[cfg(all(sealed, tokio_unstable))]
-mod released;
+mod real_files;
 #[cfg(tokio_unstable)]
 mod sockets;
 #[cfg_attr(not(tokio_unstable), allow(unused, reason = "most of it serves the tests of `sweep`"))]

@@ -1,20 +1,11 @@
-//! Programs that were written for the release 4f7eff06 keep working.
+//! A node of `sweep` reads the real files of the machine.
 
-use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::path::PathBuf;
 
 use orrery_tokio::orrery::sim::testing::{crash, item, restart};
 use orrery_tokio::prelude::*;
-use orrery_tokio::{Process, fs, net};
 
 use crate::support::{Folder, assert_has};
-
-const fn has_auto_traits<T: Send + Sync + Unpin + UnwindSafe + RefUnwindSafe>() {}
-
-const _: () = {
-    has_auto_traits::<(fs::File, fs::Metadata, fs::OpenOptions, fs::ReadDir, Process<Reader>)>();
-    has_auto_traits::<(net::TcpListener, net::UdpSocket, net::tcp::OwnedWriteHalf)>();
-};
 
 /// Reads real files, and writes the file of its configuration into a real folder.
 struct Reader;
@@ -48,7 +39,7 @@ impl App for Reader {
 
 #[test]
 fn a_node_reads_real_files_and_changes_none() {
-    let folder = Folder::new("released");
+    let folder = Folder::new("real-files");
     std::fs::write(folder.0.join("real"), "old").unwrap();
     let writing = |name| {
         let test =

@@ -61,12 +61,6 @@ pub fn summarize(process: &Server, journal: JournalRef<'_, Record>) -> Option<No
     ])
 }
 
-/// The name of [`summarize`] in release 0.1.0.
-#[deprecated(note = "use `summarize`")]
-pub fn glance(process: &Server, journal: JournalRef<'_, Record>) -> Option<NodeSummary> {
-    summarize(process, journal)
-}
-
 /// The places of [`summarize`].
 mod sign {
     use orrery_sim::Changes;

@@ -65,12 +65,6 @@ pub fn summarize(server: &Server, _: JournalRef<'_, Record>) -> Option<NodeSumma
     ])
 }
 
-/// The name of [`summarize`] in release 0.1.0.
-#[deprecated(note = "use `summarize`")]
-pub fn glance(server: &Server, journal: JournalRef<'_, Record>) -> Option<NodeSummary> {
-    summarize(server, journal)
-}
-
 /// The places of [`summarize`].
 mod sign {
     use orrery_sim::Changes;

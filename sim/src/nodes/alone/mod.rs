@@ -113,10 +113,6 @@ pub struct LoneNode<N: Node> {
     pub(crate) clock: StoppedClock,
 }
 
-/// A node with its disk and its armed timers.
-#[deprecated(since = "0.1.1", note = "use `LoneNode`")]
-pub type Site<N> = LoneNode<N>;
-
 impl<N: Node> LoneNode<N> {
     /// A node that has never started.
     pub fn new(id: NodeId, config: <N::Protocol as Protocol>::Config) -> Self {

@@ -136,21 +136,6 @@ impl<N: Node> World<N> {
         Some(ActionOutcome { pairs, detail, ..outcome("disturb", node) })
     }
 
-    /// The messages that the newest disturbance affects: `Learn from n2`.
-    #[doc(hidden)]
-    pub fn last_disturbed(&self) -> Option<String> {
-        let Filter { from, to, kind, from_role, to_role } = &self.disturbances.last()?.filter;
-        let mut words = vec![kind.clone().unwrap_or_else(|| String::from("all messages"))];
-        for (word, node, role) in [("from", from, from_role), ("to", to, to_role)] {
-            if node.is_some() || role.is_some() {
-                words.push(word.into());
-                words.extend(role.clone());
-                words.extend(node.map(|node| node.to_string()));
-            }
-        }
-        Some(words.join(" "))
-    }
-
     /// Resolves the targets of a filter. Returns `None` if no node has one of the roles.
     pub(in crate::world) fn filter(&self, filter: &MessageFilter) -> Option<Filter> {
         let side = |target: &Option<Target>| match target {

@@ -76,15 +76,6 @@ pub(in crate::cli) struct Hunt {
     /// Make one part of the hunt, such as 1/4. `auto` reads the part from the environment, as for a sweep
     #[arg(long, value_name = "I/N|auto")]
     pub shard: Option<ShardChoice>,
-    /// Has no effect
-    #[arg(long, hide = true, value_name = "DEPTH", default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=100))]
-    pub priorities: u32,
-    /// Has no effect
-    #[arg(long, hide = true)]
-    pub guided: bool,
-    /// Has no effect
-    #[arg(long, hide = true)]
-    pub random: bool,
     /// The scenario file for the failing run [default: named after the protocol, in this folder]
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,

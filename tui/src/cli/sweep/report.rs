@@ -4,14 +4,13 @@ use std::io;
 
 use orrery_harness::Verdict;
 use orrery_harness::counterexample::Counterexample;
-use orrery_harness::internal::slowest_recovery;
+use orrery_harness::internal::{labelled, slowest_recovery};
 use orrery_harness::progress::Answer;
 use orrery_harness::properties::{PropertyKind, PropertyStatus};
 use orrery_harness::sweep::{
     AnswerOfRuns, FailedSeed, FailureGroup, ProgressOfRuns, PropertyOfRuns, SweepHeader,
     SweepReport, SweepResults,
 };
-use orrery_harness::tell::labelled;
 use orrery_scenarios::significant;
 use orrery_sim::text::in_seconds;
 

@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
+use orrery_harness::internal::{self, Headline};
 use orrery_harness::report::{Failure, FailureKind};
 use orrery_harness::session::{Row, RowKind};
 use orrery_harness::standing::Standing;
-use orrery_harness::tell::{self, Headline};
 use orrery_harness::words::{self, from_until, seconds};
 use orrery_harness::{Mark, MarkKind};
 use orrery_sim::SimTime;
@@ -171,7 +171,7 @@ impl Model {
             when: from_until([from, until].map(seconds)),
             text: headline.text.clone(),
             cause: headline.cause.clone(),
-            is_fault: headline.tone == tell::Tone::Fault,
+            is_fault: headline.tone == internal::Tone::Fault,
         }
     }
 

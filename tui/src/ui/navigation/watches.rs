@@ -233,15 +233,6 @@ impl Model {
         Ok(())
     }
 
-    /// Goes to the next place where `motif` is complete, as soon as it is found.
-    ///
-    /// # Errors
-    /// If predicates cannot read the events of this run.
-    pub fn go_where(&mut self, motif: Motif) -> Result<(), SessionError> {
-        self.go_to_match(Watch::new(self.session(), motif)?);
-        Ok(())
-    }
-
     /// Goes to the next match of `watch`, as soon as it is found.
     pub(in crate::ui) fn go_to_match(&mut self, watch: Watch) {
         self.search = None;

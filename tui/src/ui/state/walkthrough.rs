@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use orrery_harness::tell::{Headline, Walkthrough, WalkthroughBuilder};
+use orrery_harness::internal::{Headline, Walkthrough, WalkthroughBuilder};
 use orrery_harness::timeline::{Timeline, TrackKind};
 use orrery_sim::SimTime;
 

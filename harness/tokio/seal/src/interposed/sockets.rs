@@ -8,14 +8,12 @@ use libc::*;
 
 use super::convert::*;
 use super::descriptors::is_guarded;
+use crate::CLOCKS;
 use crate::system::{SYSTEM, System};
-use crate::{CLOCKS, WAS_REFUSED};
 
 /// A sealed thread without a system has no network.
 fn is_refused() -> bool {
-    let is_refused = CLOCKS.get().is_some() && SYSTEM.get().is_none();
-    WAS_REFUSED.set(WAS_REFUSED.get() || is_refused);
-    is_refused
+    CLOCKS.get().is_some() && SYSTEM.get().is_none()
 }
 
 /// # Safety

@@ -18,9 +18,9 @@ mod steps;
 mod story;
 mod units;
 
+use orrery_harness::internal::{Page, Tone};
 use orrery_harness::progress::{Answer, Answers, Question};
 use orrery_harness::standing::Standing;
-use orrery_harness::tell::{Page, Tone};
 use orrery_harness::{Case, RunOptions, Verdict};
 use orrery_scenarios::registry;
 use proptest::prelude::*;

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use orrery_harness::tell::UnitView;
+use orrery_harness::internal::UnitView;
 use orrery_harness::{MarkKind, why};
 use orrery_sim::units::Purpose;
 

@@ -5,7 +5,7 @@
 
 use orrery_harness::MarkKind;
 use orrery_harness::fault::FaultKind;
-use orrery_harness::tell::UnitView;
+use orrery_harness::internal::UnitView;
 use orrery_sim::plan::MessageAddress;
 
 use crate::ui::state::model::Model;

@@ -18,8 +18,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use orrery_harness::MarkKind;
-use orrery_harness::internal::Message as LoggedMessage;
-use orrery_harness::tell::UnitView;
+use orrery_harness::internal::{Message as LoggedMessage, UnitView};
 use orrery_sim::units::Purpose;
 
 use crate::ui::state::model::Model;

@@ -1,6 +1,6 @@
 //! The number of nodes that have an update, by round.
 
-use orrery_harness::tell::Spread;
+use orrery_harness::internal::Spread;
 use orrery_harness::words::grouped;
 
 use crate::ui::panes::words;

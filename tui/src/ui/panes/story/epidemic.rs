@@ -5,9 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use orrery_harness::internal::Traffic;
+use orrery_harness::internal::{Reception, Spread, Traffic, UnitView};
 use orrery_harness::standing::{Obstacle, lasting_faults};
-use orrery_harness::tell::{Reception, Spread, UnitView};
 use orrery_harness::words::grouped;
 use orrery_sim::NodeId;
 

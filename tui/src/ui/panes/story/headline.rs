@@ -9,9 +9,9 @@
 //! has a *label* in its first columns, as in a printed report.
 
 use orrery_harness::Verdict;
+use orrery_harness::internal::Explained;
 use orrery_harness::progress::Answer;
 use orrery_harness::standing::lasting_faults;
-use orrery_harness::tell::Explained;
 use orrery_scenarios::lesson::paragraphs;
 
 use super::{labels, safety};

@@ -5,8 +5,7 @@
 //! ballot or election that the headline is about). The picture has three forms for different amounts of room: slanted
 //! lines, a column of words, and a list. All three draw a scene, and decide nothing about the run themselves.
 
-use orrery_harness::internal::{Fate, Message as LoggedMessage, Traffic};
-use orrery_harness::tell::UnitView;
+use orrery_harness::internal::{Fate, Message as LoggedMessage, Traffic, UnitView};
 use orrery_harness::{MarkKind, NodeChange};
 use orrery_sim::plan::ActionKind;
 use orrery_sim::{NodeId, SimTime};
