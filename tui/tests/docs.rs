@@ -372,10 +372,8 @@ fn every_path_in_backticks_exists() {
 fn the_index_lists_every_page() {
     let docs = root().join("docs");
     let listed = links(&docs.join("README.md"));
-    // Released links lead to these files, which only say where their page is now.
-    let has_moved = |page: &PathBuf| prose(page)[0].starts_with("This page is now");
     let index = docs.join("README.md");
-    for page in pages_in(&docs).iter().filter(|page| **page != index && !has_moved(page)) {
+    for page in pages_in(&docs).iter().filter(|page| **page != index) {
         let is_listed = listed.iter().any(|(file, _)| file == page);
         assert!(is_listed, "docs/README.md does not list {}", page.display());
     }

@@ -1,16 +1,7 @@
 // Makes the manual a book with search. `docs/README.md` gives its chapters, and files that they link to come along.
 
 import { execFileSync } from "node:child_process";
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, posix } from "node:path";
 import { CRATES, PAGE_OF_SOURCE } from "./api.mjs";
@@ -22,8 +13,6 @@ const PICTURE_LINKS = "tui/web/site/picture-links.json";
 const LINK = /```[\s\S]*?```|`[^`\n]*`|\[((?:[^\]`]|`[^`]*`)*)\]\((?!\w+:)([^)#\s]+)(#[^)\s]*)?\)/g;
 /** A picture that the program made: its command, and the image. */
 const PICTURE = /^<!-- (orrery export .+) -->\n(!\[.*\))$/gm;
-/** The text of a page that has moved, with its new path and anchor. */
-const MOVED = /^This page is now [^(]*\(([^)#]+)\.md(#[^)]*)?\)/;
 const SETTINGS = `
 [book]
 title = "Orrery"
@@ -86,7 +75,7 @@ export function writeManual(root, out) {
     write(published(page), isFrontPage ? linked.replace("\n\n", `\n\n${links}\n\n`) : linked);
   }
   write("SUMMARY.md", summary(root, pages));
-  writeFileSync(join(book, "book.toml"), SETTINGS + redirects(root));
+  writeFileSync(join(book, "book.toml"), SETTINGS);
   execFileSync("mdbook", ["build", book, "--dest-dir", out], { stdio: "inherit" });
   rmSync(book, { recursive: true });
 }
@@ -97,20 +86,6 @@ export function writeManual(root, out) {
  */
 function published(path) {
   return path.replace(/(^|\/)\.ci\//, "$1ci/");
-}
-
-/**
- * The settings that lead from the address of each moved page to its new place.
- * @param {string} root
- */
-function redirects(root) {
-  const lines = ["[output.html.redirect]"];
-  for (const name of readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" }).sort()) {
-    if (!name.endsWith(".md")) continue;
-    const moved = MOVED.exec(readFileSync(join(root, "docs", name), "utf8"));
-    if (moved) lines.push(`"/docs/${name.slice(0, -".md".length)}.html" = "${moved[1]}.html${moved[2] ?? ""}"`);
-  }
-  return `\n${lines.join("\n")}\n`;
 }
 
 /**

@@ -112,7 +112,7 @@ impl Alarm {
                 "if the protocol intends this, the test's author can declare `{kind}` harmless"
             ),
         ];
-        let finding = Finding::new(FailureKind::Invariant, rule, "docs/test/suspects.md", facts);
+        let finding = Finding::new(FailureKind::Invariant, rule, "docs/test/hunting.md", facts);
         finding.at(world.events(), world.now().as_nanos())
     }
 }
