@@ -2,9 +2,11 @@
 
 pub use crate::find::hunt::coverage::is_still_growing;
 pub use crate::find::sweep::report::slowest_recovery;
+pub use crate::run::runner::drawn::drawn_case;
+pub use crate::run::spec::case::DrawnSwarm;
+pub use crate::run::verdict::migrate::current_rule_name;
 pub use crate::view::events::messages::{Fate, Message, MessageLog};
 pub use crate::view::events::words::faults::describe_network;
-pub use crate::view::recording::expanded::{expanded_scenario, with_expanded_scenario};
 pub use crate::view::report::{Explained, Narrative, Page, Tone, labelled};
 pub use crate::view::story_view::traffic::Traffic;
 pub use crate::view::story_view::{

@@ -103,8 +103,10 @@ fn main() -> Result<(), Box<dyn Error>> {
     }
     fs::write(copy.to.join("shared/mod.rs"), shared)?;
     let mut modules = String::from("use crate::switch;\nmod shared;\npub use shared::*;\n");
-    for module in MUTATED.iter().chain(&["compat"]) {
-        copy.copy(module, MUTATED.contains(module))?;
+    copy.copy("migrate.rs", false)?;
+    writeln!(modules, "pub mod migrate;")?;
+    for module in MUTATED {
+        copy.copy(module, true)?;
         writeln!(modules, "pub mod {module};")?;
     }
     fs::write(copy.to.join("modules.rs"), modules)?;

@@ -101,22 +101,17 @@ fn a_sweep_is_the_same_whatever_the_number_of_jobs() {
 }
 
 #[test]
-fn a_token_of_a_corrected_protocol_runs_its_seed_on_todays_code() {
+fn an_older_token_runs_its_seed_on_todays_code() {
     let noted = orrery(&["replay", "raft/figure-8@8+bug=R1~a54ee2e6"]);
     let text = err(&noted);
     assert_eq!(noted.status.code(), Some(1), "{text}");
-    assert!(text.contains("corrected") && text.contains("raft/figure-8@8+bug=R1~"), "{text}");
+    assert!(
+        text.contains("older than Orrery 0.2.0") && text.contains("raft/figure-8@8+bug=R1~"),
+        "{text}"
+    );
     let today = text.split_whitespace().find(|word| word.contains('~')).unwrap();
     let again = orrery(&["replay", today]);
     assert_eq!((again.status.code(), err(&again)), (Some(1), String::new()));
-
-    // Two builds wrote this token, before and after a correction.
-    let doubtful = orrery(&["replay", "dynamo/zombie@1~ebef12e6"]);
-    assert!(
-        doubtful.status.success() && err(&doubtful).contains("tombstone"),
-        "{}",
-        err(&doubtful)
-    );
 }
 
 #[test]

@@ -260,13 +260,17 @@ fn the_links_of_pictures_are_current() {
     );
 }
 
-/// The text with the fingerprints of today in its tokens of the catalogue.
+/// The text with the fingerprints of today in its tokens of built-in scenarios and names.
 fn with_current_tokens(text: &str, catalogue: &Catalogue) -> String {
-    let is_end = |letter: char| letter.is_whitespace() || letter == '`';
+    let is_end = |letter: char| letter.is_whitespace() || "`'\"&()".contains(letter);
     let current = |word: &str| {
-        let token: Token = word.parse().ok()?;
-        let scenario = catalogue.get(&token.scenario)?;
-        Some(Token::of(&scenario, token.seed, &token.overrides, &token.bugs).to_string())
+        // In a link, the token follows `#run=`.
+        let (link, token) =
+            word.split_at(word.find("#run=").map_or(0, |start| start + "#run=".len()));
+        let token: Token = token.parse().ok()?;
+        let scenario =
+            catalogue.get(&token.scenario).or_else(|| catalogue.base(&token.scenario))?;
+        Some(format!("{link}{}", Token::of(&scenario, token.seed, &token.overrides, &token.bugs)))
     };
     let piece = |piece: &str| {
         let word = piece.trim_end_matches(is_end);
@@ -275,20 +279,26 @@ fn with_current_tokens(text: &str, catalogue: &Catalogue) -> String {
     text.split_inclusive(is_end).map(piece).collect()
 }
 
-/// `orrery bugs --verify` checks that these runs still catch their bugs.
+/// So none of them gets the note about an older token. `orrery bugs --verify` checks that the runs of planted bugs still catch them.
 #[test]
-fn the_tokens_of_planted_bugs_are_of_the_current_revisions() {
-    let path = root().join("tui/bug-tokens.txt");
-    let text = std::fs::read_to_string(&path).unwrap();
-    let current = with_current_tokens(&text, &Catalogue::builtin());
-    if must_update() {
-        return std::fs::write(&path, &current).unwrap();
+fn the_tokens_in_the_manual_and_of_planted_bugs_are_todays() {
+    let catalogue = Catalogue::builtin();
+
+    for path in pages().into_iter().chain([root().join("tui/bug-tokens.txt")]) {
+        let text = std::fs::read_to_string(&path).unwrap();
+        let current = with_current_tokens(&text, &catalogue);
+        if must_update() && current != text {
+            std::fs::write(&path, &current).unwrap();
+            continue;
+        }
+        let differs = text.lines().zip(current.lines()).find(|(old, new)| old != new);
+        assert_eq!(
+            differs,
+            None,
+            "{} is stale: UPDATE_DOCS=1 cargo test --workspace --test tui docs::",
+            path.display()
+        );
     }
-    let differs = text.lines().zip(current.lines()).find(|(old, new)| old != new);
-    assert_eq!(
-        differs, None,
-        "bug-tokens.txt is stale: UPDATE_DOCS=1 cargo test --workspace --test tui docs::"
-    );
 }
 
 /// The lines of a page that are outside of its fenced blocks.

@@ -408,23 +408,6 @@ fn an_empty_fault_in_a_file_is_no_fault() {
 }
 
 #[test]
-fn only_the_token_of_a_corrected_form_gets_a_note() {
-    let folder = scratch("corrected-forms");
-    let token = |second_pause: &str| {
-        format!(
-            "raft@1+duration=1s+faults.pause=n2%40100ms..800ms+faults.pause={second_pause}~68fee2e7"
-        )
-    };
-    let overlapping = folder.typed(&format!("run {} --json", token("n2%40200ms..300ms")));
-    assert!(has(&err(&overlapping), "no longer ends another one that it overlaps"));
-    // This is the digest that release 0.1.7 gave.
-    assert!(out(&overlapping).contains("a9e5499510d63463278294020fa451dd"));
-
-    let apart = folder.typed(&format!("run {}", token("n3%40200ms..300ms")));
-    assert!(apart.status.success() && err(&apart).is_empty(), "{}", err(&apart));
-}
-
-#[test]
 fn a_note_names_both_algorithms_of_a_name() {
     let folder = scratch("two-algorithms");
     let note = err(&folder.typed("run mutex --nodes 4"));

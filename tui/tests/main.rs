@@ -16,7 +16,6 @@ mod processes;
 mod python;
 mod questions;
 mod released;
-mod released_commands;
 mod support;
 mod sweeps;
 mod ui;

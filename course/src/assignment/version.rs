@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_scenarios::Token;
 use toml::{Table, Value};
 
 use super::{Assignment, HIDDEN, Spec, TESTS};
@@ -73,10 +72,9 @@ impl Assignment {
         of_texts(&parts)
     }
 
-    /// The token adds the name and the revision of the engine to the text.
     fn scenario_fingerprint(&self, name: &str) -> String {
         let Ok(scenario) = self.scenario(name) else { return name.into() };
-        of_texts(&[Token::of(&scenario, 0, &[], &[]).to_string(), scenario.text().into()])
+        of_texts(&[name.into(), scenario.text().into()])
     }
 
     /// The public and hidden scenarios of all requirements.

@@ -30,7 +30,7 @@
 //! | the texts of a `Failure` | its kind, and the events, quotations and calls in its facts |
 //! | the texts of a `Row` | the kinds of its effects, and the details of its fault |
 //! | `PredicateError::help` | the name that was meant |
-//! | Maelstrom's operations, and the messages of `commit` | an unknown node, and an incarnation |
+//! | Maelstrom's operations | an unknown node |
 
 pub(crate) mod case;
 mod checks;
@@ -39,9 +39,7 @@ pub(crate) mod effect;
 pub(crate) mod fact;
 pub(crate) mod failure;
 pub(crate) mod history;
-pub(crate) mod recordings;
 mod row;
-pub(crate) mod rules;
 pub(crate) mod run;
 pub(crate) mod shrink;
 pub(crate) mod subject;

@@ -23,7 +23,7 @@ const SIM: Layers = &[
 const HARNESS: Layers = &[
     "support workloads",
     "run::notation compat::effect",
-    "run::verdict compat::fact compat::failure compat::rules",
+    "run::verdict compat::fact compat::failure",
     "run::histories",
     "run::spec compat::case compat::checks",
     "run::protocol",
@@ -39,7 +39,7 @@ const HARNESS: Layers = &[
     "view::story_view",
     "view::session",
     "view::live",
-    "view::recording compat::recordings",
+    "view::recording",
     "find::digests",
     "find::witness",
     "compat::subject",

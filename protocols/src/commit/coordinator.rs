@@ -16,7 +16,7 @@ use super::bugs::{
 use super::context::{Ctx, Write};
 use super::message::{State, Vote};
 use super::work::{Work, Worked};
-use super::{Branch, Commit, Form, Message, Note, Outcome, Record, Timer};
+use super::{Commit, Form, Message, Note, Outcome, Record, Timer};
 
 /// A transaction that the coordinator has not forgotten.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -131,8 +131,9 @@ impl Coordinator {
             parts.entry(to).or_default().push(posting);
         }
         for (to, postings) in &parts {
-            let branch = Branch { tx, operation: id, postings: postings.clone() };
-            ctx.send(*to, Work { branch, incarnation: self.restarts_of(*to) }.into_message());
+            let restarts = self.restarts_of(*to);
+            let work = Work { tx, operation: id, postings: postings.clone(), restarts };
+            ctx.send(*to, Message::Work(work));
         }
         ctx.set_timer(Timer::Work(tx), ctx.settings.work_timeout);
         let phase = Phase::Working { worked: BTreeSet::new() };
@@ -153,19 +154,20 @@ impl Coordinator {
         for (tx, Open { operation, parts, phase, .. }) in &mut self.open {
             if let (Phase::Working { worked }, Some(postings)) = (phase, parts.get(&from)) {
                 worked.remove(&from);
-                let branch = Branch { tx: *tx, operation: *operation, postings: postings.clone() };
-                ctx.send(from, Work { branch, incarnation: restarts }.into_message());
+                let postings = postings.clone();
+                let work = Work { tx: *tx, operation: *operation, postings, restarts };
+                ctx.send(from, Message::Work(work));
             }
         }
     }
 
     /// A participant has its locks. When all have, the commit protocol begins.
     pub(super) fn worked(&mut self, from: NodeId, reply: Worked, ctx: &mut Ctx<'_, '_>) {
-        let Worked { tx, read, incarnation, is_refused } = reply;
+        let Worked { tx, read, restarts, is_refused } = reply;
         if is_refused {
-            return self.restarted(from, incarnation, ctx);
+            return self.restarted(from, restarts, ctx);
         }
-        if incarnation != self.restarts_of(from) {
+        if restarts != self.restarts_of(from) {
             return; // These locks were lost in a crash.
         }
         let Some(open) = self.open.get_mut(&tx) else { return };

@@ -146,17 +146,12 @@ fn acceptances(accepted: &BTreeMap<NodeId, (Ballot, bool)>) -> String {
 impl Facts for Message {
     fn facts(&self) -> String {
         match self {
-            Self::Work { tx, operation, postings } => {
-                let work = Work::from_message(*tx, *operation, postings);
-                format!("{}, {tx}", changes(&work.branch.postings))
+            Self::Work(Work { tx, postings, .. }) => format!("{}, {tx}", changes(postings)),
+            Self::Worked(Worked { tx, is_refused: true, restarts, .. }) => {
+                format!("refused after restart {restarts}, {tx}")
             }
-            Self::Worked { tx, read } => match Worked::from_message(*tx, read) {
-                Worked { is_refused: true, incarnation, .. } => {
-                    format!("refused after restart {incarnation}, {tx}")
-                }
-                Worked { read, .. } if read.is_empty() => tx.to_string(),
-                Worked { read, .. } => format!("read {}, {tx}", readings(&read)),
-            },
+            Self::Worked(Worked { tx, read, .. }) if read.is_empty() => tx.to_string(),
+            Self::Worked(Worked { tx, read, .. }) => format!("read {}, {tx}", readings(read)),
             Self::Cancel { tx }
             | Self::Initiate { tx, .. }
             | Self::Prepare { tx, .. }

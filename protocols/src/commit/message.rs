@@ -8,6 +8,7 @@ use orrery_sim::{NodeId, OperationId};
 
 use crate::bank::{Posting, TxId};
 
+use super::work::{Work, Worked};
 use super::{Ballot, Outcome};
 
 /// The vote of a participant.
@@ -51,27 +52,11 @@ impl State {
 /// The messages, in this order: the work before any commit, which papers do not count; the commit of a run without
 /// faults; messages after faults; Paxos Commit.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]
-// `compat` implements `Serialize`, with the help of the derived function.
-#[serde(remote = "Self")]
 pub enum Message {
-    /// To a participant: lock these accounts for the transaction.
-    Work {
-        /// The transaction.
-        tx: TxId,
-        /// The client's operation.
-        operation: OperationId,
-        /// The participant's part. If it has restarted, the last posting encodes its restart count, which exports,
-        /// predicates and the debugger show as the field `restarts`.
-        postings: Vec<Posting>,
-    },
-    /// To the coordinator: the locks are held.
-    Worked {
-        /// The transaction.
-        tx: TxId,
-        /// What was read, and the restart count as in `Work`. It also encodes `is_refused`: the work was for an earlier
-        /// incarnation.
-        read: Vec<Posting>,
-    },
+    /// To a participant: lock accounts for a transaction.
+    Work(Work),
+    /// To the coordinator: the locks are held, or the work is refused.
+    Worked(Worked),
     /// To a participant, before it is asked for its vote: cancel the work.
     Cancel {
         /// The transaction.

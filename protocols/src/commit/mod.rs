@@ -82,7 +82,7 @@ mod statistics;
 mod three_phase;
 mod topology;
 mod units;
-pub(crate) mod work;
+mod work;
 
 use std::collections::BTreeMap;
 
@@ -100,6 +100,7 @@ pub use participant::{Branch, Finished, Participant, Prepared};
 pub use paxos_commit::{Acceptor, Ballot, Leader};
 pub use registration::Parameters;
 pub use site::Site;
+pub use work::{Work, Worked};
 
 /// The protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]

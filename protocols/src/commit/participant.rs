@@ -177,11 +177,12 @@ impl Participant {
 
     /// Locks the accounts, now or when they are available. Refuses work that an earlier incarnation may have done.
     pub(super) fn work(&mut self, work: Work, ctx: &mut Ctx<'_, '_>) {
-        let branch = work.branch;
-        let (tx, incarnation) = (branch.tx, self.incarnation());
-        if work.incarnation != incarnation {
-            let refusal = Worked { tx, read: vec![], incarnation, is_refused: true };
-            return ctx.send(tx.coordinator, refusal.into_message());
+        let tx = work.tx;
+        let branch = Branch { tx, operation: work.operation, postings: work.postings };
+        let restarts = self.incarnation();
+        if work.restarts != restarts {
+            let refusal = Worked { tx, read: vec![], restarts, is_refused: true };
+            return ctx.send(tx.coordinator, Message::Worked(refusal));
         }
         let is_old = self.finished.get(&tx).is_some_and(|finished| {
             finished.operation.is_none_or(|operation| operation == branch.operation)
@@ -219,8 +220,8 @@ impl Participant {
                 }
             );
             self.active.insert(tx, branch);
-            let reply = Worked { tx, read, incarnation: self.incarnation(), is_refused: false };
-            ctx.send(tx.coordinator, reply.into_message());
+            let reply = Worked { tx, read, restarts: self.incarnation(), is_refused: false };
+            ctx.send(tx.coordinator, Message::Worked(reply));
         }
     }
 

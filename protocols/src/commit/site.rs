@@ -13,7 +13,6 @@ use super::message::{State, Vote};
 use super::participant::Participant;
 use super::paxos_commit::{Acceptor, Leader};
 use super::registration::VOTES_NO;
-use super::work::{Work, Worked};
 use super::{Commit, Form, Message, Outcome, Settings, Timer};
 
 /// A node, which may have several roles at once: coordinator, participant and acceptor.
@@ -163,9 +162,7 @@ impl Site {
         };
         let ctx = &mut Ctx { settings, log, inner };
         match *message {
-            Message::Worked { tx, ref read } => {
-                coordinator.worked(from, Worked::from_message(tx, read), ctx);
-            }
+            Message::Worked(ref reply) => coordinator.worked(from, reply.clone(), ctx),
             Message::Vote { tx, ref vote } => coordinator.vote(from, tx, vote.clone(), ctx),
             Message::PreCommitAck { tx } => coordinator.pre_commit_ack(from, tx, ctx),
             Message::Ack { tx } => coordinator.ack(from, tx, ctx),
@@ -195,9 +192,7 @@ impl Site {
         let Self { settings, log, participant: Some(participant), .. } = self else { return };
         let ctx = &mut Ctx { settings, log, inner };
         match *message {
-            Message::Work { tx, operation, ref postings } => {
-                participant.work(Work::from_message(tx, operation, postings), ctx);
-            }
+            Message::Work(ref work) => participant.work(work.clone(), ctx),
             Message::Cancel { tx } => participant.drop_work(tx, ctx),
             // A participant initiates a commit by being the first to vote (Gray & Lamport 2006, §3.1 and §4.2).
             Message::Initiate { tx, ref peers } | Message::Prepare { tx, ref peers } => {

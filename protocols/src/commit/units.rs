@@ -6,7 +6,7 @@ use orrery_sim::units::{Fact, Key, Moment, Purpose, Taken, Topic, UnitKind, Unit
 use crate::shared::bank::TxId;
 
 use super::coordinator::Phase;
-use super::work::Worked;
+use super::work::{Work, Worked};
 use super::{Ballot, Message, Note, Outcome, Record, Site, State, Vote};
 
 pub(super) const UNITS: &[UnitKind] =
@@ -83,7 +83,7 @@ fn transaction(fact: &Fact<'_>) -> Option<Taken> {
     }
     if let Some(message) = fact.sent() {
         return match message {
-            Message::Work { tx, .. } => Some(BEGUN.of(key(*tx))),
+            Message::Work(Work { tx, .. }) => Some(BEGUN.of(key(*tx))),
             Message::Cancel { tx } => Some(CANCELLED.of(key(*tx))),
             Message::PreCommit { tx } => Some(PRECOMMIT.of(key(*tx))),
             Message::Inquiry { tx, .. } | Message::DecisionRequest { tx, .. } => {
@@ -136,8 +136,8 @@ fn waits(node: &AnyNode) -> Vec<Taken> {
 
 pub(super) fn topic(fact: &Fact<'_>) -> Option<Topic> {
     let message: &Message = fact.sent()?;
-    let (Message::Work { tx, .. }
-    | Message::Worked { tx, .. }
+    let (Message::Work(Work { tx, .. })
+    | Message::Worked(Worked { tx, .. })
     | Message::Cancel { tx }
     | Message::Initiate { tx, .. }
     | Message::Finished { tx, .. }
@@ -171,10 +171,8 @@ pub(super) fn topic(fact: &Fact<'_>) -> Option<Topic> {
         {
             topic.refused("voted no")
         }
-        Message::Worked { tx, read } if Worked::from_message(*tx, read).is_refused => {
-            topic.refused("had restarted")
-        }
-        Message::Worked { .. }
+        Message::Worked(Worked { is_refused: true, .. }) => topic.refused("had restarted"),
+        Message::Worked(_)
         | Message::Vote { .. }
         | Message::PreCommitAck { .. }
         | Message::Ack { .. }

@@ -5,25 +5,34 @@
 //! participant refuses work for another count, and reports its own. The coordinator then sends the work again, unless
 //! it has begun the commit.
 
+use serde::Serialize;
+
+use orrery_sim::OperationId;
+
 use crate::bank::{Posting, TxId};
 
-use super::Branch;
-
-/// To a participant: lock the accounts of this branch.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Work {
-    pub(crate) branch: Branch,
+/// To a participant: lock these accounts for the transaction.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Work {
+    /// The transaction.
+    pub tx: TxId,
+    /// The client's operation.
+    pub operation: OperationId,
+    /// The participant's part.
+    pub postings: Vec<Posting>,
     /// The participant's restart count, as far as the coordinator knows.
-    pub(crate) incarnation: u32,
+    pub restarts: u32,
 }
 
 /// To the coordinator: the locks are held, or the work is refused.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Worked {
-    pub(crate) tx: TxId,
-    pub(crate) read: Vec<Posting>,
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Worked {
+    /// The transaction.
+    pub tx: TxId,
+    /// What was read.
+    pub read: Vec<Posting>,
     /// The participant's restart count.
-    pub(crate) incarnation: u32,
+    pub restarts: u32,
     /// Whether the work was for an earlier incarnation.
-    pub(crate) is_refused: bool,
+    pub is_refused: bool,
 }

@@ -168,4 +168,4 @@ pub use snapshot::{Receiving, Sending, Snapshot};
 pub use transfer::Transfer;
 
 #[doc(hidden)]
-pub use crate::compat::sessions::WithSessions;
+pub use crate::migrate::WithSessions;

@@ -124,6 +124,12 @@ impl Catalogue {
         Scenario::from_text(name, text).ok()
     }
 
+    /// Whether `scenario` comes from this catalogue, and not from a file.
+    pub(crate) fn provides(&self, scenario: &Scenario) -> bool {
+        let own = self.get(scenario.name()).or_else(|| self.base(scenario.name()));
+        own.is_some_and(|own| own.text() == scenario.text())
+    }
+
     /// The scenario of that name, the one in the file at that path, or the base of a protocol such as `raft`.
     ///
     /// # Errors

@@ -9,6 +9,7 @@ mod kernel;
 pub mod lesson;
 mod notes;
 pub(crate) mod overrides;
+pub(crate) mod recording;
 pub(crate) mod scenario;
 pub(crate) mod settings;
 pub(crate) mod token;

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use orrery_harness::Case;
+use orrery_harness::recording::RecordedSwarm;
 use orrery_harness::saved::SavedFailure;
 use orrery_harness::subject::{Registry, Subject};
 use serde_json::Value as Json;
@@ -17,7 +18,6 @@ use crate::knobs::Knobs;
 use crate::overrides::{Override, check_bugs};
 use crate::plan_file::PlanFile;
 use crate::property_test;
-use crate::read::settings::{NUMBERS, SETTINGS};
 use crate::read::{self, Header};
 use crate::text::plain as plain_text;
 use crate::token::Token;
@@ -36,6 +36,8 @@ pub struct Scenario {
     origin: Origin,
     /// The [expanded document](Expansion::document) that a recording holds. It replaces the text and the overrides.
     expanded: Option<Arc<str>>,
+    /// What the swarm of that recording has drawn.
+    recorded_swarm: Option<Arc<RecordedSwarm>>,
 }
 
 /// Where the overrides of a run come from.
@@ -99,6 +101,7 @@ impl Scenario {
                 is_as_released: false,
                 origin: Origin::Typed,
                 expanded: None,
+                recorded_swarm: None,
             });
         }
         // The file must be corrected anyway, so all other errors are reported too.
@@ -129,8 +132,8 @@ impl Scenario {
         Self { origin, ..self }
     }
 
-    pub(crate) fn with_expanded(self, document: &str) -> Self {
-        Self { expanded: Some(document.into()), ..self }
+    pub(crate) fn with_expanded(self, document: &str, swarm: Option<RecordedSwarm>) -> Self {
+        Self { expanded: Some(document.into()), recorded_swarm: swarm.map(Arc::new), ..self }
     }
 
     pub(crate) const fn is_as_released(&self) -> bool {
@@ -226,21 +229,6 @@ impl Scenario {
         &self.header
     }
 
-    /// The text without the lines of `settings = ..` and `numbers = ..`, which change no run.
-    pub(crate) fn text_of_runs(&self) -> String {
-        let mut text = self.text.to_string();
-        let entries = self.document.as_table().into_iter().flat_map(|table| table.0.iter().rev());
-        for entry in entries.filter(|entry| [SETTINGS, NUMBERS].contains(&entry.key.as_str())) {
-            let (start, end) = (entry.key_place.span.start, entry.value.place.span.end);
-            // Other tables can stand between those of `[[settings]]`, so that form stays.
-            if start == 0 || text[..start].ends_with('\n') {
-                let end = text[end..].find('\n').map_or(text.len(), |rest| end + rest + 1);
-                text.replace_range(start..end, "");
-            }
-        }
-        text
-    }
-
     /// The default seed.
     pub const fn default_seed(&self) -> u64 {
         self.header.seed
@@ -324,6 +312,9 @@ impl Scenario {
         case.seed = seed.unwrap_or(case.seed);
         let more = bugs.iter().filter(|bug| !case.bugs.contains(bug)).cloned().collect::<Vec<_>>();
         case.bugs.extend(more);
+        if let Some(swarm) = &self.recorded_swarm {
+            case = super::recording::with_recorded_swarm(case, swarm, registry)?;
+        }
         case.token = Token::of(self, case.seed, overrides, bugs).to_string();
         // This makes a case for each offered value. For the built-in scenarios, a test does it once.
         if overrides.is_empty() && plan_file.is_none() && !is_builtin(&self.name, &self.text) {

@@ -44,12 +44,6 @@ pub(crate) fn plain(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// The file contents whose [plain](plain) text is `text`: the text itself, and the variants that Windows editors save.
-pub(crate) fn saved(text: &str) -> [Cow<'_, str>; 3] {
-    let windows = text.replace('\n', "\r\n");
-    [Cow::Borrowed(text), Cow::Owned(format!("\u{feff}{windows}")), Cow::Owned(windows)]
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -72,7 +66,7 @@ mod tests {
 
     #[test]
     fn line_ends_and_marks_are_no_part_of_a_text() {
-        assert!(saved(TEXT).iter().all(|saved| plain(saved) == TEXT));
+        assert_eq!(plain("\u{feff}a\r\nb"), "a\nb");
         assert_eq!(plain("a\r\rb"), "a\n\nb");
     }
 }

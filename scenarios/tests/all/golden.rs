@@ -48,21 +48,24 @@ pub(crate) fn events_of(golden: &Golden) -> u64 {
     golden.result.split(' ').nth(2).unwrap().parse().unwrap()
 }
 
-/// The lines of `current` whose token named another run in `committed`.
-fn silently_changed<'a>(current: &'a str, committed: &str) -> Vec<&'a str> {
-    let token = |line: &str| {
-        let words: Vec<&str> = line.rsplitn(6, ' ').collect();
-        (words.len() == 6).then(|| [words[0], words[4], words[5]].join(" "))
-    };
-    let known: BTreeMap<_, _> = committed.lines().map(|line| (token(line), line)).collect();
-    current.lines().filter(|line| known.get(&token(line)).is_some_and(|old| old != line)).collect()
+/// The lines of `current` whose scenario has another line in `committed`.
+fn changed_runs<'a>(current: &'a str, committed: &str) -> Vec<&'a str> {
+    let name = |line: &str| line.rsplitn(6, ' ').last().map(String::from);
+    let known: BTreeMap<_, _> = committed.lines().map(|line| (name(line), line)).collect();
+    current.lines().filter(|line| known.get(&name(line)).is_some_and(|old| old != line)).collect()
+}
+
+/// Whether the tokens of the previous release get a note in this one.
+fn tokens_name_this_release() -> bool {
+    let releases = include_str!("../../src/cases/token/releases.rs");
+    releases.contains(concat!("(\"", env!("CARGO_PKG_VERSION"), "\","))
 }
 
 #[test]
-fn a_new_digest_needs_a_new_token() {
-    let committed = "a 1 d1 10 pass 111112e6\nb 1 d2 10 pass 222222e6\nc 1 d3 10 pass 333332e6";
-    let current = "a 1 d1 10 pass 111112e6\nb 1 d4 10 pass 222222e6\nc 1 d5 10 pass 333332e7";
-    assert_eq!(silently_changed(current, committed), ["b 1 d4 10 pass 222222e6"]);
+fn a_changed_line_is_a_changed_run_and_a_new_scenario_is_none() {
+    let committed = "a 1 d1 10 pass 11111300\nb 1 d2 10 pass 22222300";
+    let current = "a 1 d1 10 pass 11111300\nb 1 d4 10 pass 22222300\nc 1 d5 10 pass 33333300";
+    assert_eq!(changed_runs(current, committed), ["b 1 d4 10 pass 22222300"]);
 }
 
 #[test]
@@ -101,11 +104,11 @@ fn the_shortest_run_of_each_protocol_comes_to_its_golden_digest() {
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn every_scenario_comes_to_its_golden_digest() {
     let current = current();
-    let silent = silently_changed(&current, &std::fs::read_to_string(file()).unwrap_or_default());
+    let changed = changed_runs(&current, &std::fs::read_to_string(file()).unwrap_or_default());
     assert!(
-        silent.is_empty(),
-        "old tokens would repeat another run. If that is on purpose, add a revision of the protocol to \
-         scenarios/src/cases/token/revisions.rs: {silent:#?}"
+        changed.is_empty() || tokens_name_this_release(),
+        "older tokens would give another run without a note. If the change is on purpose, add this release to \
+         scenarios/src/cases/token/releases.rs: {changed:#?}"
     );
     #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
     if std::env::var_os("UPDATE_GOLDEN").is_some() {

@@ -2,9 +2,11 @@
 
 use std::path::Path;
 
-use orrery_harness::recording::{Event, Line, Part, Reader, RecordingEnd, engine, is_same_event};
+use orrery_harness::recording::{
+    Comparison, Difference, Likeness, OtherValue, Reader, RecordingEnd, Source, engine,
+};
 use orrery_scenarios::{Revised, Token};
-use serde_json::{Map, Value as Json};
+use serde_json::{Map, Value as Json, json};
 
 use super::args::{Replay, Run, Which};
 use super::output::{Output, Tone};
@@ -58,147 +60,84 @@ fn debug(_: &Cli, _: &Replay, _: &mut Output) -> Result<Exit, CliError> {
     )))
 }
 
-/// The first difference between two runs.
-struct Difference {
-    /// The event; `None` if only the reports differ.
-    event: Option<u64>,
-    recorded: Json,
-    now: Json,
-}
-
 fn recording(cli: &Cli, arguments: &Replay, output: &mut Output) -> Result<Exit, CliError> {
     let path = &arguments.what;
-    let mut reader = Reader::open(Path::new(path))?;
+    let reader = Reader::open(Path::new(path))?;
     let resolved = recorded(cli, path, reader.header())?.announced();
-    let lines = resolved.subject.record(&resolved.case, &resolved.source())?;
-    let difference = compare(&mut reader, lines)?;
-    let is_same = difference.is_none();
-    let revised = reader
-        .header()
-        .token
-        .parse::<Token>()
-        .ok()
-        .and_then(|token| token.revised(&resolved.scenario));
+    let lines = resolved.subject.record(&resolved.case, &Source::default())?;
+    let (likeness, reader) = Comparison::new(reader, lines).finish()?;
+    let end = reader.end().expect("a comparison reads the whole recording");
+    let made_by = &reader.header().engine;
+    let token = reader.header().token.parse::<Token>().ok();
+    let revised = token.and_then(|token| token.revised(&resolved.scenario));
+    let (tone, word) = match likeness {
+        Likeness::Same => (Tone::Good, "the same"),
+        Likeness::SameEvents(_) => (Tone::Good, "the same events"),
+        Likeness::Different(_) => (Tone::Bad, "different"),
+    };
     if arguments.json {
-        output.json(&as_json(&reader, difference.as_ref(), revised))?;
+        output.json(&as_json(&likeness, end, made_by, revised))?;
     } else if arguments.quiet {
-        output.line(if is_same { "the same" } else { "different" })?;
-    } else if let Some(difference) = &difference {
-        tell(&reader, difference, output)?;
-        if let Some(Revised { protocol, changes, .. }) = revised {
-            output.line(format!(
-                "  the recording may be older than these corrections of `{protocol}`:"
-            ))?;
-            changes.iter().try_for_each(|change| output.line(format!("    - {change}")))?;
+        output.line(word)?;
+    } else {
+        let word = output.paint(tone, word);
+        let RecordingEnd { end: events, digest, verdict, .. } = end;
+        match &likeness {
+            Likeness::Same if reader.header().is_of_this_release() => {
+                output
+                    .line(format!("{word}: {events} events, digest {digest}, verdict {verdict}"))?;
+            }
+            Likeness::Same => output.line(format!("{word}: {events} events, verdict {verdict}"))?,
+            Likeness::SameEvents(other) => {
+                output.line(format!("{word}: {events} events, verdict {verdict}"))?;
+                tell_other_value(other, output)?;
+            }
+            Likeness::Different(difference) => tell_difference(&word, difference, output)?,
         }
-    } else if let Some(end) = reader.end() {
-        let (events, digest, verdict) = (end.end, &end.digest, &end.verdict);
-        let word = output.paint(Tone::Good, "the same");
-        output.line(format!("{word}: {events} events, digest {digest}, verdict {verdict}"))?;
+        if !reader.header().is_of_this_release() {
+            output.line(format!("  it was recorded by orrery {made_by}; this is {}", engine()))?;
+        }
     }
+    let is_same = !matches!(likeness, Likeness::Different(_));
     Ok(if is_same { Exit::AsExpected } else { Exit::NotAsExpected })
 }
 
-/// Makes the run again and compares it with its recording, line by line, up to the first difference. The recording is
-/// always read to its end, because a damaged one proves nothing.
-fn compare(
-    reader: &mut Reader,
-    lines: impl Iterator<Item = Line>,
-) -> Result<Option<Difference>, CliError> {
-    let mut found = None;
-    for line in lines.filter(|line| !matches!(line.part, Part::Header | Part::View)) {
-        let event = reader.next_event()?;
-        found = difference(&line, event.as_ref(), reader.end());
-        if found.is_some() {
-            break;
-        }
-    }
-    while reader.next_event()?.is_some() {}
-    Ok(found)
-}
-
-/// How a line of the run differs from what its recording has there.
-fn difference(
-    line: &Line,
-    event: Option<&Event>,
-    end: Option<&RecordingEnd>,
-) -> Option<Difference> {
-    let recorded = event.map_or(Json::Null, |event| fields(&event.text));
-    let came_to =
-        |digest: &str, verdict: &str| serde_json::json!({ "digest": digest, "verdict": verdict });
-    let found = match (&line.part, event) {
-        (Part::Header | Part::View, _) => return None,
-        (Part::Event(_), Some(event)) if event.text == line.text => return None,
-        (Part::Event(number), _) => {
-            Difference { event: Some(*number), recorded, now: fields(&line.text) }
-        }
-        (Part::End(report), Some(_)) => {
-            Difference { event: Some(report.events + 1), recorded, now: Json::Null }
-        }
-        (Part::End(report), None) => {
-            let now = came_to(&report.digest, report.verdict.word());
-            let recorded = end.map_or(Json::Null, |end| came_to(&end.digest, &end.verdict));
-            Difference { event: None, recorded, now }
-        }
-    };
-    let is_same = is_same_event(&found.recorded, &found.now)
-        || is_same_event(
-            &without_zero_fractions(&found.recorded),
-            &without_zero_fractions(&found.now),
-        );
-    if is_same { None } else { Some(found) }
-}
-
-/// Earlier releases recorded the number 2.0 in the state of a program as "2".
-fn without_zero_fractions(line: &Json) -> Json {
-    fn shorten(json: &mut Json) {
-        match json {
-            Json::Array(items) => items.iter_mut().for_each(shorten),
-            Json::Object(fields) => fields.values_mut().for_each(shorten),
-            Json::String(text) if text.parse::<f64>().is_ok() => {
-                *text = text.trim_end_matches(".0").into();
-            }
-            _ => {}
-        }
-    }
-    let mut line = line.clone();
-    if let Some(nodes) = line.pointer_mut("/change/nodes") {
-        shorten(nodes);
-    }
-    line
-}
-
-/// What a line says about the run. The wording of its narration may differ between releases.
-fn fields(line: &str) -> Json {
-    let mut fields = serde_json::from_str(line).unwrap_or_else(|_| Json::String(line.to_string()));
-    if let Some(object) = fields.as_object_mut() {
-        object.shift_remove("told");
-    }
-    fields
-}
-
-fn as_json(reader: &Reader, difference: Option<&Difference>, revised: Option<Revised>) -> Json {
-    let header = reader.header();
-    let engines = serde_json::json!({ "recorded": header.engine, "now": engine() });
-    match (difference, reader.end()) {
-        (Some(Difference { event, recorded, now }), _) => serde_json::json!({
+fn as_json(
+    likeness: &Likeness,
+    end: &RecordingEnd,
+    made_by: &str,
+    revised: Option<Revised>,
+) -> Json {
+    let engines = json!({ "recorded": made_by, "now": engine() });
+    if let Likeness::Different(Difference { event, recorded, now }) = likeness {
+        return json!({
             "same": false, "event": event, "recorded": recorded, "now": now, "engine": engines,
             "corrections": revised.map(|revised| revised.changes).unwrap_or_default(),
-        }),
-        (None, end) => serde_json::json!({
-            "same": true,
-            "events": end.map(|end| end.end),
-            "digest": end.map(|end| &end.digest),
-            "verdict": end.map(|end| &end.verdict),
-            "engine": engines,
-        }),
+        });
     }
+    let mut json = json!({
+        "same": true, "events": end.end, "digest": end.digest, "verdict": end.verdict, "engine": engines,
+    });
+    if let Likeness::SameEvents(other) = likeness {
+        json["other_value"] = json!(other);
+    }
+    json
 }
 
-/// Prints the parts of the first different event that differ.
-fn tell(reader: &Reader, difference: &Difference, output: &mut Output) -> Result<(), CliError> {
+fn tell_other_value(other: &OtherValue, output: &mut Output) -> Result<(), CliError> {
+    output.line(format!("  the first other value is at event {}: {}", other.event, other.place))?;
+    output.line(format!("    recorded: {}", other.recorded))?;
+    output.line(format!("    now:      {}", other.now))?;
+    Ok(())
+}
+
+/// Prints the fields in which the first different event, or else the result, differs.
+fn tell_difference(
+    word: &str,
+    difference: &Difference,
+    output: &mut Output,
+) -> Result<(), CliError> {
     let Difference { event, recorded, now } = difference;
-    let word = output.paint(Tone::Bad, "different");
     match event {
         Some(event) => output.line(format!("{word}: first at event {event}"))?,
         None => {
@@ -219,10 +158,6 @@ fn tell(reader: &Reader, difference: &Difference, output: &mut Output) -> Result
         output.line(format!("  {key}"))?;
         output.line(format!("    recorded: {}", text(old.get(key))))?;
         output.line(format!("    now:      {}", text(new.get(key))))?;
-    }
-    let (made_by, this) = (&reader.header().engine, engine());
-    if *made_by != this {
-        output.line(format!("  it was recorded by orrery {made_by}; this is {this}"))?;
     }
     Ok(())
 }

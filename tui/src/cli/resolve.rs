@@ -4,12 +4,11 @@ use std::path::Path;
 use std::sync::Arc;
 
 use orrery_harness::host::Hosting;
-use orrery_harness::internal::expanded_scenario;
-use orrery_harness::recording::{self, Reader, RecordedSession, RecordingHeader, Source};
+use orrery_harness::recording::{self, RecordedSession, RecordingHeader, Source};
 use orrery_harness::text::shell_path;
 use orrery_harness::{Case, Registry, Subject};
-use orrery_scenarios::internal::{Expansion, expand, for_recording};
-use orrery_scenarios::{Override, PlanFile, Scenario, Token};
+use orrery_scenarios::internal::{Expansion, expand, recorded_scenario, recorded_swarm};
+use orrery_scenarios::{Fitted, Override, PlanFile, Scenario, Token};
 use serde_json::Value as Json;
 
 use super::args::Which;
@@ -66,12 +65,17 @@ impl Resolved {
     }
 
     /// The origin of the run, for a recording.
-    pub(super) fn source(&self) -> Source {
+    pub(super) fn source(&self, cli: &Cli) -> Source {
+        // A run in real time is never replayed.
+        let swarm =
+            if self.is_real_time() { None } else { recorded_swarm(&self.case, &cli.registry) };
         let plan = self.scenario.plan_file();
         Source {
             text: Some(self.scenario.text().to_string()),
             plan: plan.map(|plan| (plan.name().to_string(), plan.text().to_string())),
             overrides: self.overrides.iter().map(ToString::to_string).collect(),
+            expanded: Some(self.expanded.clone()),
+            swarm,
         }
     }
 
@@ -163,9 +167,7 @@ pub(super) fn resolve(cli: &Cli, which: &Which) -> Result<Resolved, CliError> {
     let resolved = complete(cli, scenario, Some(which.seed.unwrap_or(seed)), overrides, bugs)?;
     if let Some(revised) = token.revised(&resolved.scenario) {
         let today = resolved.token(resolved.case.seed);
-        Output::aside(&format!(
-            "note: {revised}\nThis is its run on today's code, which has the token {today}"
-        ));
+        Output::aside(&format!("note: {revised}. Today's token is {today}"));
     }
     Ok(resolved)
 }
@@ -263,26 +265,16 @@ pub(super) fn recorded(
             shell_path(path)
         )));
     };
-    let (scenario, mut overrides) = recorded_scenario(path, header, text)?;
+    let (scenario, mut overrides) =
+        (recorded_scenario(header, text)?, recorded_overrides(path, header)?);
     overrides.extend(Override::of_stored_kernel(&header.protocol, &header.parameters));
     complete(cli, scenario, Some(header.seed), overrides, header.bugs.clone())
 }
 
-fn recorded_scenario(
-    path: &str,
-    header: &RecordingHeader,
-    text: &str,
-) -> Result<(Scenario, Vec<Override>), CliError> {
-    let reader = Reader::open(Path::new(path))?;
-    let scenario = Scenario::from_text(&header.scenario, text)?;
-    let mut scenario = for_recording(scenario, &header.engine, expanded_scenario(&reader));
-    if let Some((name, text)) = &header.plan {
-        scenario = scenario.with_plan(PlanFile::from_text(name, text)?);
-    }
+fn recorded_overrides(path: &str, header: &RecordingHeader) -> Result<Vec<Override>, CliError> {
     let read =
         |text: &String| text.parse().map_err(|error| CliError::Input(format!("{path}: {error}")));
-    let overrides: Result<Vec<Override>, CliError> = header.overrides.iter().map(read).collect();
-    Ok((scenario, overrides?))
+    header.overrides.iter().map(read).collect()
 }
 
 /// Opens a recording, with the protocol's labels and figure if its run can be reproduced.
@@ -292,18 +284,22 @@ pub(super) fn open_recording(cli: &Cli, path: &str) -> Result<RecordedSession, C
     // Looking at a file must never start a program that the file names.
     let simulated = cli.registry.all().filter(|subject| !subject.runs_programs());
     let registry = simulated.cloned().fold(Registry::default(), Registry::with);
-    let twin = header.text.as_ref().and_then(|text| {
-        let (scenario, overrides) = recorded_scenario(path, header, text).ok()?;
+    let fitted = header.text.as_ref().and_then(|text| {
+        let scenario = recorded_scenario(header, text).ok()?;
+        let overrides = recorded_overrides(path, header).ok()?;
         let case = scenario.case(&registry, Some(header.seed), &overrides, &header.bugs).ok()?;
-        let fitted = scenario.fit(registry.get(&case.protocol)?, case).ok()?;
-        fitted.subject.begin(&fitted.case).ok()
+        scenario.fit(registry.get(&case.protocol)?, case).ok()
     });
+    if let Some(Fitted { subject, case, .. }) = fitted
+        && let Ok(twin) = subject.begin(&case)
+    {
+        return Ok(session.illustrated_by(twin, || subject.record(&case, &Source::default()).ok()));
+    }
     #[cfg(feature = "real")]
-    let twin = twin.or_else(|| super::real::cluster::twin(&registry, Path::new(path)));
-    Ok(match twin {
-        Some(twin) => session.illustrated_by(twin),
-        None => session,
-    })
+    if let Some((twin, recorder)) = super::real::cluster::twin(&registry, Path::new(path)) {
+        return Ok(session.illustrated_by(twin, || Some(Box::new(recorder))));
+    }
+    Ok(session)
 }
 
 /// The message about a protocol that this program does not have.

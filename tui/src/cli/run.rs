@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use orrery_check::formats;
-use orrery_harness::internal::{Explained, Narrative, with_expanded_scenario};
+use orrery_harness::internal::{Explained, Narrative};
 use orrery_harness::progress::Progress;
 use orrery_harness::properties::PropertyResult;
 use orrery_harness::recording::{self, Recorder};
@@ -98,7 +98,7 @@ pub(super) fn execute(
     let tell = || gauge::shown(is_silent, || resolved.subject.run_told(&resolved.case, has_figure));
     let mut narrative = None;
     let (report, properties) = match &recording {
-        Some(path) => gauge::shown(is_silent, || record(resolved, path))?,
+        Some(path) => gauge::shown(is_silent, || record(cli, resolved, path))?,
         // Telling would slow down a run in real time.
         None if is_told && !real_time => {
             let (report, properties, told) = tell()?;
@@ -156,7 +156,7 @@ pub(super) fn execute(
     if let Some(path) = later {
         // The run is kept even if nobody reads the output.
         let _ = output.flush();
-        record(resolved, &path)?;
+        record(cli, resolved, &path)?;
     }
     printed.map(|()| Exit::of(report.verdict, report.as_expected))
 }
@@ -181,16 +181,20 @@ fn check_faults(resolved: &Resolved, verdict: Verdict) -> Result<(), CliError> {
 }
 
 /// Makes the run and writes its recording.
-fn record(resolved: &Resolved, path: &Path) -> Result<(Report, Vec<PropertyResult>), CliError> {
-    let (Resolved { subject, case, .. }, source) = (resolved, resolved.source());
+fn record(
+    cli: &Cli,
+    resolved: &Resolved,
+    path: &Path,
+) -> Result<(Report, Vec<PropertyResult>), CliError> {
+    let (Resolved { subject, case, .. }, source) = (resolved, resolved.source(cli));
     // Only the subject knows the verdict of a saved failure.
     let (Some(definition), None) = (subject.definition(), &resolved.fit) else {
         let lines = subject.record(case, &source)?;
-        recording::write(path, with_expanded_scenario(lines, &resolved.expanded))?;
+        recording::write(path, lines)?;
         return Ok(subject.run_with_properties(case, &RunOptions::default())?);
     };
     let mut recorder = Recorder::new(&*definition, case, &source)?;
-    let report = recording::write(path, with_expanded_scenario(&mut recorder, &resolved.expanded))?;
+    let report = recording::write(path, &mut recorder)?;
     Ok((report, recorder.properties().to_vec()))
 }
 

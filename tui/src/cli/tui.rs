@@ -55,7 +55,7 @@ pub(super) fn tui(cli: &Cli, arguments: &Tui, output: &mut Output) -> Result<Exi
         };
         let resolved = resolve(cli, &which)?.announced();
         if resolved.is_real_time() {
-            let lines = resolved.subject.record(&resolved.case, &resolved.source())?;
+            let lines = resolved.subject.record(&resolved.case, &resolved.source(cli))?;
             let path = new_recording(&resolved.case)?;
             recording::write(&path, lines)?;
             Output::aside(&format!("recorded in {}", path.display()));

@@ -146,3 +146,13 @@ fn ctrl_c_ends_a_debugger_that_is_stuck() {
     terminal.press("\u{3}");
     assert_eq!(terminal.closed(), 130);
 }
+
+#[test]
+fn a_session_that_an_earlier_release_has_saved_is_found() {
+    let stored = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/0.1.8");
+    let mut terminal =
+        shell(&format!(r#"cd '{stored}' && cp -R state "$XDG_STATE_HOME" && "$0" tui short.toml"#));
+    terminal.wait_for("as you left it");
+    terminal.press("q");
+    assert_eq!(terminal.closed(), 0);
+}

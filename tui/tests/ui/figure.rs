@@ -122,7 +122,7 @@ fn a_recording_borrows_the_figure_only_from_the_same_run() {
     .unwrap();
     for (bugs, is_same) in [(&[][..], true), (&["R1"], false)] {
         let twin = session("raft/figure-8", 8, bugs);
-        let recorded = RecordedSession::begin(&path).unwrap().illustrated_by(twin);
+        let recorded = RecordedSession::begin(&path).unwrap().illustrated_by(twin, || None);
         let mut model = Model::new(Box::new(recorded), Settings::default());
         make_all(&mut model);
         model.go(107);

@@ -5,12 +5,12 @@ use orrery_sim::plan::Trigger;
 use super::follow::Attempt;
 use super::record::SavedFailure;
 use super::{Fit, service};
-use crate::compat::rules::is_same_rule;
 use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
 use crate::run::spec::case::{CaseError, RunOptions};
 use crate::run::spec::{CheckSpec, RunSpec};
 use crate::run::verdict::finding::Finding;
+use crate::run::verdict::node_protocol::is_same_rule;
 use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
 use crate::run::verdict::report::{FailureKind, Report, Verdict};
 

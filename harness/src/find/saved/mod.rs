@@ -10,6 +10,7 @@
 mod evidence;
 mod follow;
 mod guide;
+mod migrate;
 mod network;
 mod record;
 mod search;

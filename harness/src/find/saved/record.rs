@@ -8,13 +8,14 @@ use orrery_sim::step::{Arrival, Event, Outcome, Passage};
 use orrery_sim::{Digest, Duration, NodeId, Protocol, SimTime};
 use serde::{Deserialize, Serialize};
 
+use super::migrate;
 use super::service::{self, Request};
-use crate::compat::rules::is_same_rule;
 use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
 use crate::run::spec::case::{CaseError, Goal, RunOptions};
 use crate::run::spec::{PlanItem, RunSpec};
 use crate::run::verdict::finding::Finding;
+use crate::run::verdict::node_protocol::is_same_rule;
 use crate::run::verdict::properties::PropertyStatus;
 use crate::run::verdict::report::FailureKind;
 
@@ -29,9 +30,12 @@ const CONTENT: usize = 100;
 pub struct SavedFailure {
     /// Absent in version 1, which also lacks the other optional keys except `test`.
     version: Option<u32>,
+    #[serde(deserialize_with = "migrate::rule")]
     pub(super) found_by: String,
+    #[serde(deserialize_with = "migrate::rule")]
     pub(crate) rule: String,
     /// The name of the check that has the rule. Absent for a panic, and for a rule of a checker program.
+    #[serde(default, deserialize_with = "migrate::optional_rule")]
     pub(super) property: Option<String>,
     /// The kinds of operation that succeeded.
     pub(super) succeeded: Option<Vec<String>>,

@@ -6,6 +6,7 @@ mod faults;
 mod follow;
 mod groups;
 mod merge;
+mod migrate;
 mod outcome;
 mod planned;
 mod progress;
@@ -22,7 +23,6 @@ use std::sync::{Mutex, PoisonError};
 
 use crate::compat::subject::Subject;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
-use crate::run::verdict::properties::PropertyKind;
 
 use crate::view::report::progress::Answer;
 use progress::Writer;
@@ -137,12 +137,8 @@ impl<'a> Sweep<'a> {
         self.header.digest = default_run.map_err(|error| ProgressError(error.0))?.digest;
         self.header.what = what;
         self.header.text = text;
-        // Release 0.1.3 did not record whether the new version has run, and a pass needs that.
         let has_upgrades = self.case.new_version().is_some();
-        let is_outdated = |run: &Run| {
-            let mut results = run.properties.iter().flatten();
-            has_upgrades && !results.any(|result| result.kind == PropertyKind::NewVersion)
-        };
+        let is_outdated = |run: &Run| has_upgrades && !migrate::tells_of_new_version(run);
         let (header, totals) = (&self.header, &mut self.totals);
         let file =
             Writer::open(path, header, self.program.as_deref(), &is_outdated, &mut |outcome| {

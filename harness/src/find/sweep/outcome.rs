@@ -11,7 +11,7 @@ use crate::run::spec::case::Case;
 use crate::run::verdict::report::{Failure, FailureKind, Report, Verdict};
 use crate::view::recording::RUNS_VERSION;
 
-use super::Shard;
+use super::{Shard, migrate};
 
 /// The version of the format of progress files. A reader accepts only its own.
 pub(super) const FORMAT: u32 = 1;
@@ -29,7 +29,7 @@ pub struct SweepHeader {
     pub scenario: String,
     /// The scenario with its changes, as on a command line: `raft/chaos --bug R1 --set servers=7`.
     pub what: String,
-    /// Identifies the text of the scenario and of its plan file.
+    /// Identifies the scenario and its plan file, without their prose.
     pub text: String,
     /// The digest of the run with the scenario's own seed. Different builds of the same version of the engine rarely
     /// agree on it.
@@ -136,9 +136,9 @@ impl SweepHeader {
         if self.what != other.what {
             return Some(format!("is a sweep of `{}`, not of `{}`", self.what, other.what));
         }
-        if self.text != other.text {
+        if self.text != other.text && migrate::can_compare_texts(self, other) {
             return Some(format!(
-                "is a sweep of `{}` with another text of the scenario or another revision of its protocol",
+                "is a sweep of `{}` with another text of the scenario",
                 self.what
             ));
         }
@@ -148,7 +148,12 @@ impl SweepHeader {
                 self.what, self.digest, other.digest
             ));
         }
-        let of_one_text = Self { seeds: other.seeds, shard: other.shard, ..self.clone() };
+        let of_one_text = Self {
+            text: other.text.clone(),
+            seeds: other.seeds,
+            shard: other.shard,
+            ..self.clone()
+        };
         (of_one_text != *other)
             .then(|| String::from("was made by another build: its runs are judged by other rules"))
     }

@@ -129,6 +129,7 @@ impl Reader {
             return if is_last { Ok(None) } else { Err(self.damaged(place)) };
         };
         let mut run: Run = serde_json::from_str(&text).map_err(|_| self.damaged(place))?;
+        super::migrate::run(&mut run);
         let seed = self.header.shard.seed(&self.header.range(), self.runs);
         if run.outcome.seed != seed || !run.outcome.fits(&self.header) {
             return Err(self.damaged(place));

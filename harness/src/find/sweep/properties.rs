@@ -3,7 +3,6 @@
 use serde::{Deserialize, Serialize};
 
 use super::Outcome;
-use crate::compat::rules::is_same_rule;
 use crate::run::verdict::properties::{PropertyResult, PropertyStatus, Recovery};
 use crate::view::report::progress::{Answers, Status};
 
@@ -96,7 +95,7 @@ impl PropertyTotals {
         let outcome = run.outcome;
         for result in &self.last {
             let is_same = |sum: &&mut PropertyOfRuns| {
-                sum.result.kind == result.kind && is_same_rule(&sum.result.name, &result.name)
+                sum.result.kind == result.kind && sum.result.name == result.name
             };
             match self.sums.iter_mut().find(is_same) {
                 Some(sum) => sum.add(result),

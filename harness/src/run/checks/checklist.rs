@@ -8,8 +8,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::compat::rules::is_same_rule;
 use crate::run::spec::RunSpec;
+use crate::run::verdict::node_protocol::is_same_rule;
 use crate::run::verdict::properties::{
     NEW_VERSION_RUNS, PropertyKind, PropertyResult, PropertyStatus, Recovery, history_name,
 };

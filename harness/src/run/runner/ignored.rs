@@ -3,8 +3,8 @@
 use orrery_sim::Violation;
 
 use super::Runner;
-use crate::compat::rules::{NODE_PROTOCOL, is_same_rule};
 use crate::run::histories::history::Judgement;
+use crate::run::verdict::node_protocol::{NODE_PROTOCOL, is_same_rule};
 
 /// An ignored rule that a run has violated.
 #[derive(Clone, PartialEq, Eq)]

@@ -8,6 +8,7 @@ pub(crate) mod adaptation;
 mod assertions;
 mod backlog;
 mod conclude;
+pub(crate) mod drawn;
 #[doc(hidden)]
 pub mod gauge;
 mod goals;
@@ -55,6 +56,7 @@ use crate::run::verdict::report::{self, Report, Verdict};
 use crate::support::panics;
 
 use backlog::Backlog;
+use drawn::Drawn;
 use gauge::Position;
 use goals::GoalState;
 pub(crate) use ignored::Ignored;
@@ -165,13 +167,9 @@ impl Runner {
         options: RunOptions,
         attempt: Attempt,
     ) -> Result<Self, CaseError> {
-        let definition = definition.with(&stated.parameters).map_err(|error| {
-            CaseError(format!("the parameters of `{}`: {error}", definition.name()))
-        })?;
-        let (spec, adaptation) = adaptation::adapted(&*definition, stated, attempt.limits());
-        let pilot = adaptation.as_ref().map(|adaptation| &*adaptation.pilot);
         // The engine draws no faults. They become items of the plan here, so that they can be shown, saved and shrunk.
-        let (definition, spec) = setup::draw_spec(definition, spec, pilot, attempt)?;
+        let Drawn { definition, spec, swarm } = drawn::draw(definition, stated, attempt)?;
+        let (definition, spec) = setup::complete_plan(definition, spec)?;
         let allowances =
             if attempt == Attempt::First { Allowances::of(stated, &spec) } else { None };
         let released = Released::default();
@@ -195,7 +193,7 @@ impl Runner {
             upgrades: new_version.is_some().then(|| Box::new(Upgrades::new(spec.nodes))),
             new_version,
             goals,
-            time_after_goals: adaptation.and_then(|adaptation| adaptation.time_after_goals),
+            time_after_goals: swarm.time_after_goals,
             allowances: allowances.map(Arc::new),
             sometimes: sometimes.collect(),
             monitors: setup::monitors(&*definition, &spec)?,

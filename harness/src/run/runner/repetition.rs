@@ -76,22 +76,31 @@ impl Runner {
         options: RunOptions,
     ) -> Result<Self, CaseError> {
         let first = Self::attempt(definition, spec, options, Attempt::First)?;
-        if first.allowances.is_none() || first.is_in_real_time() {
-            return Ok(first);
+        match first.choose_attempt(definition, spec, options)? {
+            Attempt::First => Ok(first),
+            second @ Attempt::Second(_) => Self::attempt(definition, spec, options, second),
+        }
+    }
+
+    /// The attempt at `spec` that counts. This runner is the first attempt, before its first event.
+    pub(super) fn choose_attempt(
+        &self,
+        definition: &dyn Definition,
+        spec: &RunSpec,
+        options: RunOptions,
+    ) -> Result<Attempt, CaseError> {
+        if self.allowances.is_none() || self.is_in_real_time() {
+            return Ok(Attempt::First);
         }
         // An intervention must not change the events before it, so it has no say in the choice.
         let undisturbed =
             RunSpec { interventions: vec![], only_interventions: false, ..spec.clone() };
         // The display of progress leaves this trial out.
-        let attempt = gauge::hidden(|| {
+        gauge::hidden(|| {
             let mut trial = Self::attempt(definition, &undisturbed, options, Attempt::First)?;
             trial.run_to_end();
             trial.attempt_that_counts(definition, &undisturbed, options)
-        })?;
-        if attempt == Attempt::First {
-            return Ok(first);
-        }
-        Self::attempt(definition, spec, options, attempt)
+        })
     }
 
     /// The run of `spec` at its end, before it is concluded. Unlike [`of`](Self::of), it makes most runs only once.

@@ -10,13 +10,13 @@ use orrery_sim::{Bugs, Conformance, Duration, NodeId, Panel, Setup, World};
 
 use super::released::Released;
 use super::repetition::{Attempt, lacks_operation};
-use crate::compat::rules::is_same_rule;
 use crate::run::faults::swarm::{self, Limits, Names, Traffic};
 use crate::run::protocol::definition::Definition;
 use crate::run::protocol::pilot::Pilot;
 use crate::run::spec::case::{CaseError, RunOptions};
 use crate::run::spec::never::Never;
 use crate::run::spec::{PlanItem, RunSpec};
+use crate::run::verdict::node_protocol::is_same_rule;
 
 /// The world of a case whose swarm is drawn, before its first event.
 pub(super) fn world(
@@ -142,6 +142,14 @@ pub(super) fn draw_spec(
     if settings.never_retries {
         spec.clients.timeout = spec.clients.patience;
     }
+    Ok((definition, spec))
+}
+
+/// Adds to a drawn case what the host of its programs needs, such as final reads, and then the interventions.
+pub(super) fn complete_plan(
+    mut definition: Arc<dyn Definition>,
+    mut spec: RunSpec,
+) -> Result<(Arc<dyn Definition>, RunSpec), CaseError> {
     if let Some(host) = definition.host() {
         definition = spec.edit_as_case(|case| host.prepare(case)).map_err(CaseError)?;
     }

@@ -226,6 +226,15 @@ pub struct Swarm {
     /// The smallest number of nodes. The number is drawn between this and the case's own. Always the case's own if
     /// absent.
     pub nodes_at_least: Option<u32>,
+    /// Present if the case already has all that this swarm draws, as the case of a recording does. Nothing is drawn then.
+    pub drawn: Option<DrawnSwarm>,
+}
+
+/// What a swarm has decided, apart from the fields of its case.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct DrawnSwarm {
+    /// The run ends so long after its faults have ended and its goals are reached.
+    pub time_after_goals: Option<Duration>,
 }
 
 impl Swarm {
@@ -279,6 +288,7 @@ impl Swarm {
             drift_ppb: 0,
             workload: false,
             nodes_at_least: None,
+            drawn: None,
         }
     }
 }

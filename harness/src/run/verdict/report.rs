@@ -15,7 +15,7 @@ pub use crate::compat::fact::{is_output, place_of_call, verbatim};
 pub(crate) use crate::compat::failure::LINEARIZABILITY;
 pub use crate::compat::failure::{GOAL_NOT_REACHED, HISTORY, PURITY, statement};
 #[doc(hidden)]
-pub use crate::compat::rules::is_same_rule;
+pub use crate::run::verdict::node_protocol::is_same_rule;
 
 /// The verdict of a run. Unknown never counts as pass.
 #[derive(

@@ -1,8 +1,7 @@
 //! The text by which a recording describes an event.
 //!
-//! `orrery replay` compares it with what earlier releases wrote, so **it must never change**, not even to correct a slip. That also holds
-//! for what it quotes: the `detail` of an action, and the effects as `Words::VALUES` writes them. A stored recording has each kind of action.
-//! What people read is in `words`.
+//! The reader of recordings takes some details from this text (`compat/row.rs`), and must go on understanding the text of earlier
+//! releases. A stored recording has each kind of action. What people read is in `words`.
 
 use orrery_sim::plan::ActionKind;
 use orrery_sim::step::{ActionOutcome, Arrival, Event};

@@ -108,6 +108,16 @@ pub(super) enum StateChange {
     Patch(Vec<Patch>),
 }
 
+impl StateChange {
+    pub(super) fn apply(&self, state: &mut Value) -> Result<(), String> {
+        match self {
+            Self::Whole(tree) => *state = tree.0.clone(),
+            Self::Patch(patches) => patches.iter().try_for_each(|patch| patch.apply(state))?,
+        }
+        Ok(())
+    }
+}
+
 /// The changes among the messages in flight.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct FlightsChange {
@@ -297,12 +307,8 @@ impl Rebuilt {
         if let Some(role) = &change.role {
             node.role.clone_from(role);
         }
-        match &change.state {
-            None => {}
-            Some(StateChange::Whole(tree)) => node.state = tree.0.clone(),
-            Some(StateChange::Patch(patches)) => {
-                patches.iter().try_for_each(|patch| patch.apply(&mut node.state))?;
-            }
+        if let Some(state) = &change.state {
+            state.apply(&mut node.state)?;
         }
         if let Some(timers) = &change.timers {
             let due = |due: &Option<u64>| due.map(SimTime::from_nanos);

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Display;
+use std::ops::Range;
 use std::str::FromStr;
 
 use serde::de::{self, IgnoredAny};
@@ -10,7 +11,7 @@ use serde_json::Value as Json;
 
 use orrery_sim::groups::Groups;
 use orrery_sim::plan::MessageAddress;
-use orrery_sim::{ClientId, NodeId, SimTime};
+use orrery_sim::{ClientId, Duration, NodeId, SimTime};
 
 use crate::run::verdict::report::{Measured, Report, Verdict};
 use crate::view::events::marks::{FaultWord, Mark, MarkKind};
@@ -59,18 +60,32 @@ pub struct RecordingHeader {
     /// The interventions of people, each in a few words.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub interventions: Vec<String>,
+    /// The groups of the nodes.
+    #[serde(default, skip_serializing_if = "Groups::is_empty")]
+    pub groups: Groups,
+    /// The scenario with its base and its overrides written out. So a replay does not depend on how a release reads options.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expanded: Option<String>,
+    /// What the swarm has drawn. So a replay does not depend on how a release draws faults.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub swarm: Option<RecordedSwarm>,
 }
 
-/// The first line, with what the released [`RecordingHeader`] has no field for.
-#[derive(Serialize, Deserialize)]
-pub(super) struct FirstLine {
-    #[serde(flatten)]
-    pub(super) header: RecordingHeader,
-    #[serde(default, skip_serializing_if = "Groups::is_empty")]
-    pub(super) groups: Groups,
-    /// The scenario after its overrides, its base and its short faults have been expanded.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) expanded: Option<String>,
+/// All that the swarm of a run has drawn, in a form that can be run again.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RecordedSwarm {
+    /// A scenario without a swarm, which has the drawn faults as its plan. It also has the drawn sizes, clocks and times.
+    pub scenario: String,
+    /// When the faults begin, counted from the start of the run.
+    pub from: Duration,
+    /// When they end.
+    pub until: Duration,
+    /// The places of the plan's items that are subject to `down_at_most`.
+    pub limited_items: Range<usize>,
+    /// These items take no further node down while so many are down.
+    pub down_at_most: u32,
+    /// The run ends so long after its goals are reached.
+    pub time_after_goals: Option<Duration>,
 }
 
 /// What the seed decided before the first event, and what the scenario itself planned, in words.
@@ -87,6 +102,11 @@ pub struct Drawn {
 }
 
 impl RecordingHeader {
+    /// Whether this release has written the file.
+    pub fn is_of_this_release(&self) -> bool {
+        self.engine == super::engine()
+    }
+
     /// As a session has it.
     pub fn header(&self) -> Header {
         Header {
@@ -159,7 +179,7 @@ pub(super) struct EventLine<C> {
 /// [`RowKind`] in the file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-enum KindLine {
+pub(super) enum KindLine {
     Start,
     Arrive { message: Text<MessageAddress>, sent_at: u64, fate: Arrival, is_copy: bool },
     Timer,

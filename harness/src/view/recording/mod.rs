@@ -6,8 +6,8 @@
 //! `docs/reference/recordings.md` has every key.
 
 mod change;
+mod compare;
 mod error;
-pub(crate) mod expanded;
 mod file;
 mod follow;
 mod lines;
@@ -17,12 +17,12 @@ mod recorder;
 mod session;
 mod track;
 mod tree;
+mod values;
 
-#[doc(hidden)]
-pub use crate::compat::recordings::is_same_event;
+pub use compare::{Comparison, Difference, Likeness, OtherValue};
 pub use error::RecordingError;
 pub use file::{is_recording, write};
-pub use lines::{Drawn, RecordingEnd, RecordingHeader};
+pub use lines::{Drawn, RecordedSwarm, RecordingEnd, RecordingHeader};
 pub use read::{Event, Reader};
 pub use recorder::{Line, Part, Recorder, Retained};
 pub use session::RecordedSession;
@@ -39,9 +39,13 @@ pub struct Source {
     pub plan: Option<(String, String)>,
     /// The overrides, each as `key=value`.
     pub overrides: Vec<String>,
+    /// The scenario with its base and its overrides written out.
+    pub expanded: Option<String>,
+    /// What the swarm has drawn, if the case has one.
+    pub swarm: Option<RecordedSwarm>,
 }
 
-/// The last release in which the engine changed runs. Tokens and sweep files stay valid as long as it stays.
+/// The last release in which the engine changed runs. Sweep files stay valid as long as it stays.
 pub const RUNS_VERSION: &str = "0.1.0";
 
 /// The version of this release and of its random streams, as in the header of a recording.

@@ -9,7 +9,6 @@ use serde::de::DeserializeOwned;
 use zstd::stream::read::Decoder;
 
 use orrery_sim::Digest;
-use orrery_sim::groups::Groups;
 
 use crate::run::verdict::report::Report;
 use crate::view::events::marks::Mark;
@@ -17,7 +16,7 @@ use crate::view::events::row::Row;
 
 use super::RecordingError;
 use super::file::{check_start, mark, mark_says, other_format};
-use super::lines::{EventLine, FirstLine, MarkLine, RecordingEnd, RecordingHeader};
+use super::lines::{EventLine, MarkLine, RecordingEnd, RecordingHeader};
 
 /// The first characters of a line with an event, and of one with a complete world.
 pub(super) const EVENT_START: &str = r#"{"n":"#;
@@ -54,8 +53,6 @@ pub struct Reader {
     checksum: Digest,
     events: u64,
     header: RecordingHeader,
-    pub(super) groups: Groups,
-    pub(super) expanded: Option<String>,
     end: Option<RecordingEnd>,
 }
 
@@ -74,8 +71,8 @@ impl Reader {
         let broken = Broken { path: &shown, is_marked, start: 0, events: 0 };
         let (text, end) = decoded.map_err(|cut| broken.frame(&cut))?;
         let line = text.lines().next().unwrap_or_default();
-        let FirstLine { header, groups, expanded } = match serde_json::from_str::<FirstLine>(line) {
-            Ok(first) if first.header.orrery_recording == super::FORMAT => first,
+        let header = match serde_json::from_str::<RecordingHeader>(line) {
+            Ok(header) if header.orrery_recording == super::FORMAT => header,
             Ok(_) | Err(_) => return Err(other_format(&shown, line)),
         };
         let mut checksum = Digest::default();
@@ -93,8 +90,6 @@ impl Reader {
             checksum,
             events: 0,
             header,
-            groups,
-            expanded,
             end: None,
         })
     }

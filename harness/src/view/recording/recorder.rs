@@ -16,7 +16,7 @@ use crate::run::verdict::report::Report;
 use crate::view::events::describe::{Describer, intervention};
 use crate::view::events::row::RowKind;
 
-use super::lines::{Drawn, EventLine, FirstLine, RecordingEnd, RecordingHeader, ViewLine, json};
+use super::lines::{Drawn, EventLine, RecordingEnd, RecordingHeader, ViewLine, json};
 use super::track::Tracker;
 use super::{FORMAT, Source, engine};
 
@@ -151,9 +151,11 @@ impl Recorder {
             text: self.source.text.clone(),
             plan: self.source.plan.clone(),
             interventions: case.interventions.iter().map(intervention).collect(),
+            groups: self.runner.world().groups().clone(),
+            expanded: self.source.expanded.take(),
+            swarm: self.source.swarm.take(),
         };
-        let groups = self.runner.world().groups().clone();
-        self.line(Part::Header, json(&FirstLine { header, groups, expanded: None }))
+        self.line(Part::Header, json(&header))
     }
 
     fn view(&mut self) -> Line {

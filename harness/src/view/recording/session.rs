@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use serde::de::IgnoredAny;
@@ -21,7 +21,7 @@ use crate::view::session::{Header, Session, SessionError};
 use super::change::{Change, Rebuilt};
 use super::lines::EventLine;
 use super::read::{EVENT_START, Reader, Timed, VIEW_START};
-use super::{RecordingError, RecordingHeader};
+use super::{Comparison, Likeness, Line, RecordingError, RecordingHeader};
 
 /// The largest number of blocks whose rows are kept.
 const BLOCKS_MOST: usize = 16;
@@ -30,7 +30,6 @@ const BLOCKS_MOST: usize = 16;
 pub struct RecordedSession {
     recorded: RecordingHeader,
     header: Header,
-    groups: Groups,
     note: String,
     marks: Sequence<Mark>,
     report: Report,
@@ -41,6 +40,10 @@ pub struct RecordedSession {
     current: Rebuilt,
     /// The same run, made again for its labels, figure and curves.
     twin: Option<Box<dyn Session>>,
+    /// Compares the twin's run with the file while the file is read, if the file is of another release.
+    comparison: Option<Comparison>,
+    /// Whether the twin has the recorded events, but other values. It then gives only the figure and the curves.
+    has_other_values: bool,
     has_labels: bool,
 }
 
@@ -83,7 +86,6 @@ impl RecordedSession {
         };
         let mut session = Self {
             header: recorded.header(),
-            groups: reader.groups.clone(),
             current: Rebuilt::blank(recorded.nodes),
             report: unfinished(&recorded, &Sequence::new()),
             recorded,
@@ -92,6 +94,8 @@ impl RecordedSession {
             is_complete: false,
             problem: None,
             twin: None,
+            comparison: None,
+            has_other_values: false,
             has_labels: false,
             blocks: RefCell::new(Blocks { reader, changes: None, rows: VecDeque::new() }),
         };
@@ -117,10 +121,21 @@ impl RecordedSession {
         self
     }
 
-    /// A file has only whole values. This adds the labels, figure and curves of `twin`, a new session on the same case. It
-    /// is made while the file is read, and used only if it ends with the recorded digest.
+    /// A file has only whole values. This adds the labels, figure and curves of `twin`, a new session on the same case. The
+    /// twin is made while the file is read, and used only if it is the [same run](Comparison).
+    ///
+    /// Within one release, the digest shows that. For a file of another release, `record_twin` must record the twin's case.
     #[must_use]
-    pub fn illustrated_by(mut self, mut twin: Box<dyn Session>) -> Self {
+    pub fn illustrated_by(
+        mut self,
+        mut twin: Box<dyn Session>,
+        record_twin: impl FnOnce() -> Option<Box<dyn Iterator<Item = Line>>>,
+    ) -> Self {
+        if !self.recorded.is_of_this_release() {
+            let path = PathBuf::from(self.blocks.get_mut().reader.path());
+            let both = Reader::open(&path).ok().zip(record_twin());
+            self.comparison = both.map(|(reader, lines)| Comparison::new(reader, lines));
+        }
         twin.use_labels(true);
         twin.advance(self.events());
         self.twin = Some(twin);
@@ -133,8 +148,44 @@ impl RecordedSession {
     fn verify_twin(&mut self) {
         let Some(mut twin) = self.twin.take() else { return };
         twin.advance(1);
-        let is_same = twin.is_complete() && twin.report().digest == self.report.digest;
-        self.twin = (is_same && twin.seek(self.cursor()).is_ok()).then_some(twin);
+        let is_same = if self.recorded.is_of_this_release() {
+            twin.report().digest == self.report.digest
+        } else {
+            self.finish_comparison()
+        };
+        if is_same && twin.is_complete() && twin.seek(self.cursor()).is_ok() {
+            self.twin = Some(twin);
+        }
+    }
+
+    /// Returns whether the twin has the events of the file.
+    fn finish_comparison(&mut self) -> bool {
+        let Some(Ok((likeness, _))) = self.comparison.take().map(Comparison::finish) else {
+            return false;
+        };
+        match likeness {
+            Likeness::Same => true,
+            Likeness::SameEvents(other) => {
+                self.has_other_values = true;
+                self.note = format!(
+                    "{}; its figures come from today's code, which has other values from event {} on",
+                    self.note, other.event
+                );
+                true
+            }
+            Likeness::Different(_) => {
+                self.note = format!(
+                    "{}; today's code makes another run, so the protocol's figures are missing",
+                    self.note
+                );
+                false
+            }
+        }
+    }
+
+    /// The twin, if events and states are shown with its labels. They must never replace a recorded value by another.
+    fn twin_for_labels(&self) -> Option<&dyn Session> {
+        self.twin().filter(|_| self.has_labels && !self.has_other_values)
     }
 
     fn twin(&self) -> Option<&dyn Session> {
@@ -264,7 +315,7 @@ fn unfinished(header: &RecordingHeader, marks: &Sequence<Mark>) -> Report {
 
 impl Session for RecordedSession {
     fn groups(&self) -> Groups {
-        self.groups.clone()
+        self.recorded.groups.clone()
     }
 
     fn header(&self) -> &Header {
@@ -279,7 +330,7 @@ impl Session for RecordedSession {
         if !(1..=self.events()).contains(&event) {
             return None;
         }
-        if let Some(twin) = self.twin().filter(|_| self.has_labels) {
+        if let Some(twin) = self.twin_for_labels() {
             return twin.row(event);
         }
         let row = self.blocks.borrow_mut().row(event).ok()??;
@@ -308,12 +359,14 @@ impl Session for RecordedSession {
     }
 
     fn view(&self) -> &WorldView {
-        self.twin().filter(|_| self.has_labels).map_or(&self.current.view, Session::view)
+        self.twin_for_labels().map_or(&self.current.view, Session::view)
     }
 
     fn figure(&self) -> Figure {
-        self.twin()
-            .map_or_else(|| Figure::of_view(self.view()).with_names(&self.groups), Session::figure)
+        self.twin().map_or_else(
+            || Figure::of_view(self.view()).with_names(&self.recorded.groups),
+            Session::figure,
+        )
     }
 
     fn remarks(&self) -> &[String] {
@@ -367,6 +420,8 @@ impl Session for RecordedSession {
             if let Some(twin) = &mut self.twin {
                 twin.advance(1);
             }
+            // A damaged file ends this session too, and the twin of such a file is not used.
+            self.comparison.take_if(|comparison| comparison.advance().is_err());
         }
         true
     }

@@ -19,6 +19,7 @@ use crate::conformance::{
 };
 
 use super::coordinator::Phase;
+use super::work::{Work, Worked};
 use super::{Coordinator, Message, Outcome, Participant, Site, State, Timer};
 
 type Turn<'a> = conformance::Turn<'a, Site>;
@@ -132,8 +133,8 @@ const fn subject(turn: &Turn<'_>) -> Option<TxId> {
     match turn.input {
         Input::Message(
             _,
-            Message::Work { tx, .. }
-            | Message::Worked { tx, .. }
+            Message::Work(Work { tx, .. })
+            | Message::Worked(Worked { tx, .. })
             | Message::Cancel { tx }
             | Message::Initiate { tx, .. }
             | Message::Finished { tx, .. }

@@ -1,6 +1,5 @@
 //! A participant's work, vote and outcome.
 
-use crate::commit::work::Work;
 use crate::commit::{Form, Message, Note, Outcome, Participant, Timer, Vote};
 use crate::conformance::{Check, implies, require};
 
@@ -23,16 +22,12 @@ pub(super) fn work(turn: &Turn<'_>) -> Check {
         Some((_, Message::Cancel { .. })) => {
             require(!has_work(new, tx), "cancelled work is dropped")
         }
-        Some((_, Message::Work { operation, postings, .. }))
-            if Work::from_message(tx, *operation, postings).incarnation != old.incarnation() =>
-        {
-            require(
-                has_work(old, tx) == has_work(new, tx)
-                    && turn.sends(|it| matches!(it, Message::Worked { .. })),
-                "a participant refuses work that was sent to an earlier incarnation",
-            )
-        }
-        Some((_, Message::Work { .. })) => require(
+        Some((_, Message::Work(work))) if work.restarts != old.incarnation() => require(
+            has_work(old, tx) == has_work(new, tx)
+                && turn.sends(|it| matches!(it, Message::Worked(_))),
+            "a participant refuses work that was sent to an earlier incarnation",
+        ),
+        Some((_, Message::Work(_))) => require(
             turn.sets(&Timer::Idle(tx))
                 != (has_work(old, tx) || old.remembers(tx) || old.dropped.contains_key(&tx)),
             "a participant does the work of a transaction once",

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use orrery_sim::{ClientId, Context, OperationId, Protocol};
 
-use crate::compat::sessions::{expired_pieces, serialize_expired};
+use crate::migrate::{expired_pieces, serialize_expired};
 
 use super::{Command, Operation, Output, Request};
 

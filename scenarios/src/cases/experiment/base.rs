@@ -1,15 +1,14 @@
 //! Fills in what a file without `format` leaves out.
 
 use orrery_harness::Subject;
+use orrery_sim::Duration;
 use orrery_sim::base::Base;
 use orrery_sim::ledger::Family;
-use orrery_sim::{Digest, Duration};
 use serde_json::json;
 
 use super::fault_model::usual_swarm;
-use super::{FaultKind, RANDOM_FAULTS, names, short};
+use super::{FaultKind, RANDOM_FAULTS, short};
 use crate::catalogue::Catalogue;
-use crate::compare;
 use crate::error::Problems;
 use crate::overrides::Override;
 use crate::read::boolean;
@@ -25,14 +24,8 @@ link = { latency = { uniform = "8ms..14ms" } }
 /// Every base has time to recover from a fault at this time. A later fault makes the run as much longer.
 const LAST_FAULT: Duration = Duration::from_secs(6);
 /// The keys that a file takes from its base.
-pub(super) const INHERITED: [&str; 9] =
+const INHERITED: [&str; 9] =
     ["nodes", "stop_at", "parameters", "link", "disk", "clients", "swarm", "liveness", "check"];
-
-/// The digests of the bases and their scenarios with random faults, as tokens meant them before they covered them. Never add one.
-const RELEASED: &[&str] = &[
-    "173b819d", "ce468719", "697cfe6d", "a0102451", "c9558964", "5d947dc9", "06378605", "2a13b43e",
-    "763ba3f9", "7df283a7", "3188f425", "37159966", "a3996d55",
-];
 
 /// A file with `format` says everything itself, so its run never depends on a base.
 pub(crate) fn starts_from_base(document: &Tree) -> bool {
@@ -171,23 +164,6 @@ fn is_three_phase(document: &Tree) -> bool {
     document.at("parameters.variant").and_then(Tree::as_text) == Some("three-phase")
 }
 
-pub(crate) fn has_random_three_phase(document: &Tree) -> bool {
-    starts_from_base(document) && is_random(document) && is_three_phase(document)
-}
-
-/// What `document` takes from a built-in base, if that is not as it was first released. A token's fingerprint covers it.
-pub(crate) fn changed_base(document: &Tree) -> Option<String> {
-    if !starts_from_base(document) {
-        return None;
-    }
-    let (protocol, base) = names::builtin_base(compare::protocol_of(document).0?)?;
-    let chaos = if is_random(document) { chaos_scenario(document, protocol) } else { None };
-    let setting = chaos.map_or_else(|| base.scenario.into(), |it| crate::token::released_text(&it));
-    let text = format!("{setting}\0{}\0{}", base.target, base.at_work.unwrap_or_default());
-    let digest = format!("{:.8}", Digest::of(&text).ok()?);
-    (!RELEASED.contains(&digest.as_str())).then_some(digest)
-}
-
 fn parse(name: &str, text: &str) -> Tree {
     parse_other_file(name, text, &mut Problems::default())
 }
@@ -305,27 +281,5 @@ fn check_history(document: &mut Tree, subject: Option<&dyn Subject>) {
         && document.at("check.history").is_none()
     {
         document.set("check.history.linearizable", document.made(&json!(model)));
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// Otherwise the tokens of the last release would be refused.
-    #[test]
-    fn tokens_cover_no_base_that_is_as_released() {
-        let names = ["raft", "paxos", "multi-paxos", "gossip", "swim", "2pc", "two-phase-commit"];
-        let changed = |text: String| changed_base(&parse("test", &text));
-        let texts = names.iter().flat_map(|name| {
-            [false, true].map(|it| format!("protocol = '{name}'\nrandom_faults = {it}"))
-        });
-        assert_eq!(texts.filter_map(changed).collect::<Vec<_>>(), [""; 0]);
-        assert!(
-            changed(
-                "protocol = '3pc'\nrandom_faults = true\nparameters.variant = 'three-phase'".into()
-            )
-            .is_some()
-        );
     }
 }

@@ -8,11 +8,9 @@
 //! earlier releases must not gain clients or parameters.
 //!
 //! A recording holds the rewritten document, so a correction in these modules changes no recording. A token holds only the options,
-//! and gets a note from `token/revisions.rs`. `tui/tests/released_commands.rs` compares randomly drawn commands with the results of
-//! each release, because chosen examples miss the unusual commands.
+//! and means what they mean today.
 
 mod base;
-pub(crate) mod corrected;
 mod fault;
 pub(crate) mod fault_model;
 mod file;
@@ -32,7 +30,7 @@ use crate::error::Problems;
 use crate::scenario::Origin;
 use crate::tree::Tree;
 
-pub(crate) use base::{changed_base, has_random_three_phase, inherit_before, starts_from_base};
+pub(crate) use base::{inherit_before, starts_from_base};
 pub(crate) use fault::{Kind as FaultKind, first_time};
 pub(crate) use names::{protocol_named, variant_named};
 

@@ -14,7 +14,7 @@ use crate::topics::{Entry, Kind, members_of};
 use crate::usual::{normal, synonym};
 use crate::write::quoted;
 
-/// A name that runs a base, its protocol and its title. Tokens depend on all three.
+/// A name that runs a base, its protocol and its title.
 type BaseName = (&'static str, &'static str, &'static str);
 
 /// The bases with a title, or with another name than that of their protocol.

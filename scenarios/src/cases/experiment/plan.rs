@@ -96,7 +96,7 @@ fn text_at(document: &Tree, key: &str, problems: &mut Problems) -> Option<String
 }
 
 /// Restarts take their crashes in the order of time. One that names its nodes goes before one that takes all the rest.
-pub(super) fn order_of_restart(fault: &Fault) -> Option<(u64, bool)> {
+fn order_of_restart(fault: &Fault) -> Option<(u64, bool)> {
     if fault.kind != Kind::Restart || fault.when.until.is_some() {
         return None;
     }

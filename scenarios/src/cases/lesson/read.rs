@@ -1,5 +1,6 @@
 //! The file of a lesson.
 
+use orrery_harness::internal::current_rule_name;
 use std::sync::Arc;
 
 use orrery_harness::report::Verdict;
@@ -269,7 +270,11 @@ fn task(tree: &Tree, problems: &mut Problems) -> Option<Task> {
     let aim = Aim {
         when: fields.get("when").and_then(|tree| predicate(tree, problems)),
         verdict: fields.get("verdict").and_then(|tree| verdict(tree, problems)),
-        broken: fields.get("broken").and_then(|tree| text(tree, problems)).map(String::from),
+        broken: fields
+            .get("broken")
+            .and_then(|tree| text(tree, problems))
+            .map(current_rule_name)
+            .map(String::from),
         place: tree.place.clone(),
     };
     if aim.when.is_none() && aim.verdict.is_none() && aim.broken.is_none() && problems.is_empty() {

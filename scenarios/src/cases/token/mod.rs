@@ -1,41 +1,35 @@
 //! Tokens: one word that repeats a run, such as `raft/figure-8@42+bug=R1+servers=7~3f2a91bc`.
 
-mod defaults;
-mod revisions;
+mod migrate;
+mod releases;
 
 use std::fmt;
 use std::str::FromStr;
 
-use orrery_harness::recording::RUNS_VERSION;
 use orrery_harness::text::{shell_path, shell_word};
 use orrery_sim::Digest;
-use orrery_sim::random::RNG_VERSION;
 
 use crate::catalogue::Catalogue;
+use crate::compare::COMPARE;
 use crate::error::ScenarioErrors;
-use crate::experiment::{changed_base, has_random_three_phase};
 use crate::overrides::Override;
 use crate::plan_file::PlanFile;
 use crate::read::ONE_SEED;
+use crate::read::settings::{NUMBERS, SETTINGS};
 use crate::scenario::{Origin, Scenario};
-use crate::text::saved;
-
-use revisions::Scope;
+use crate::tree::{Tree, Value};
+use crate::write;
 
 /// The key under which a token names bugs.
 const BUG: &str = "bug";
 /// The key under which a token names a plan file.
 const PLAN: &str = "plan";
-/// The number of hexadecimal digits for the scenario's text. The other three of eight are for the engine and
-/// the revision of the protocol.
-const TEXT_DIGITS: usize = 5;
+/// The number of hexadecimal digits for the scenario. The other three of eight are for the release.
+const SCENARIO_DIGITS: usize = 5;
 /// The number of digits of the fingerprint.
 const DIGITS: usize = 8;
-/// The number of values of the last three digits.
-const CODES: usize = 1 << 12;
-/// The edits of built-in scenarios since their release: `SCENARIO | RELEASED TEXT | CORRECTED TEXT`, with `\n` for a line break.
-/// They are undone from the top, so an edit of a corrected text goes above the line of that correction.
-const CORRECTIONS: &str = include_str!("corrections.txt");
+/// The keys that tell people about a run, and change no run.
+const PROSE: [&str; 6] = ["title", "about", "notes", SETTINGS, NUMBERS, ONE_SEED];
 
 /// A token that reproduces a run. It prints without characters that a shell would interpret.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,8 +44,7 @@ pub struct Token {
     pub bugs: Vec<String>,
     /// The path of the plan file, relative to the current folder.
     pub plan: Option<String>,
-    /// Eight hexadecimal digits that identify the texts of the scenario and of its plan file, the version of the
-    /// engine and the revision of the protocol.
+    /// Eight hexadecimal digits that identify the scenario with its plan file, and the last release that has changed runs.
     pub fingerprint: String,
 }
 
@@ -71,7 +64,7 @@ pub enum TokenError {
     /// The scenario of the token cannot be loaded.
     #[error(transparent)]
     Scenario(#[from] ScenarioErrors),
-    /// The scenario or the engine has changed since the run.
+    /// The scenario has changed since the run, or a later release has made the token.
     #[error(
         "the token was made {by}, so the run may differ; \
          to run it anyway: orrery run {command}"
@@ -84,34 +77,25 @@ pub enum TokenError {
     },
 }
 
-/// How a protocol has changed since a token was made.
+/// The releases that have changed runs since a token was made.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Revised {
-    /// The name of the protocol.
-    pub protocol: String,
-    /// What it does since each change, oldest first.
+    /// The name of the token's scenario.
+    pub scenario: String,
+    /// The first of these releases.
+    pub release: &'static str,
+    /// What each of them has changed, oldest first.
     pub changes: Vec<&'static str>,
-    /// Whether the protocol itself is known to have changed. Otherwise the change concerns only a few runs of any protocol,
-    /// or the token is one of version 0.1.0, which does not say which build made it.
-    pub is_of_protocol: bool,
 }
 
 impl fmt::Display for Revised {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let protocol = &self.protocol;
-        if self.is_of_protocol {
-            write!(
-                f,
-                "`{protocol}` was corrected after this token was made, so its seed can give another run now:"
-            )?;
-        } else {
-            write!(
-                f,
-                "this token may be older than these corrections, and then its seed can give another run of `{protocol}` now:"
-            )?;
-        }
-        self.changes.iter().try_for_each(|change| write!(f, "\n  - {change}"))
+        write!(
+            f,
+            "this token is older than Orrery {}, so its seed can give another run of `{}` now. The changelog says what has changed",
+            self.release, self.scenario
+        )
     }
 }
 
@@ -127,78 +111,72 @@ impl Token {
             overrides: overrides.to_vec(),
             bugs: bugs.to_vec(),
             plan: scenario.plan_file().map(|file| file.name().to_string()),
-            fingerprint: fingerprint(scenario, overrides),
+            fingerprint: format!("{}{:03x}", scenario_digits(scenario), releases::CODE),
         }
     }
 
-    /// The run that the token identifies, if its scenario and the engine have not changed. A token of an earlier
-    /// revision of the protocol gives the same seed on today's code, so ask [`revised`](Self::revised) too.
+    /// The run that the token names on today's code. A token of an earlier release may have given another run, so ask
+    /// [`revised`](Self::revised) too.
     ///
     /// # Errors
-    /// Returns an error if the scenario cannot be loaded, or if it or the engine has changed.
+    /// Returns an error if the scenario cannot be loaded, if its user has changed it, or if a later release has made the token.
     pub fn resolve(&self, catalogue: &Catalogue) -> Result<Resolved, TokenError> {
         let mut scenario = catalogue.load(&self.scenario)?.with_origin(Origin::Stored);
         if let Some(path) = &self.plan {
             scenario = scenario.with_plan(PlanFile::load(path)?);
         }
-        let document = scenario.document_with(&self.overrides);
-        let text = released_text(&scenario) + &changed_base(&document).unwrap_or_default();
-        let mut versions = vec![(text.clone(), vec![]), defaults::released(scenario.name(), text)];
-        if has_random_three_phase(&document) {
-            // In release 0.1.6 it had the random faults of two-phase commit, which the digits did not cover.
-            versions.push((released_text(&scenario), vec![]));
+        let mismatch = |by| TokenError::Mismatch { by, command: self.arguments() };
+        if self.code() > releases::CODE {
+            return Err(mismatch("by a later release of Orrery"));
         }
-        let version =
-            versions.into_iter().find(|(text, _)| is_text_of(self.text_digits(), text, &scenario));
-        let latest = revisions::counted(&document).len();
-        let is_engine_same = self.revision().is_some_and(|revision| revision <= latest);
-        let by = match (version, is_engine_same, &self.plan) {
-            (Some((_, mut overrides)), true, _) => {
-                overrides.extend_from_slice(&self.overrides);
-                return Ok((scenario, self.seed, overrides, self.bugs.clone()));
-            }
-            (Some(_), false, _) => "by another version of the engine",
-            (None, true, None) if scenario.starts_from_base() => {
-                "with another text of the scenario or of its protocol's base"
-            }
-            (None, true, None) => "with another text of the scenario",
-            (None, true, Some(_)) => "with another text of the scenario or of its plan file",
-            (None, false, None) => {
-                "with another text of the scenario and another version of the engine"
-            }
-            (None, false, Some(_)) => {
-                "with another text of the scenario or of its plan file and another version of the engine"
-            }
-        };
-        Err(TokenError::Mismatch { by, command: self.arguments() })
+        if !self.is_of(&scenario, catalogue) {
+            return Err(mismatch(match self.plan {
+                None => "with another text of the scenario",
+                Some(_) => "with another text of the scenario or of its plan file",
+            }));
+        }
+        let mut overrides = migrate::earlier_defaults(self);
+        overrides.extend_from_slice(&self.overrides);
+        Ok((scenario, self.seed, overrides, self.bugs.clone()))
     }
 
-    /// What has changed for the runs of its scenario since the token was made. `None` if nothing has.
+    /// Whether it was made for `scenario`, as far as the scenario's user is concerned.
+    fn is_of(&self, scenario: &Scenario, catalogue: &Catalogue) -> bool {
+        if self.code() < migrate::OLDEST_CODE {
+            return false;
+        }
+        // A release may edit the scenarios that come with it, and an older token then means today's text.
+        if self.code() < releases::CODE && catalogue.provides(scenario) {
+            return true;
+        }
+        if self.code() < releases::FIRST_CODE {
+            return migrate::is_of_file(self.scenario_digits(), scenario);
+        }
+        self.scenario_digits() == scenario_digits(scenario)
+    }
+
+    /// The releases that have changed runs since the token was made. `None` if there are none.
     pub fn revised(&self, scenario: &Scenario) -> Option<Revised> {
-        let (revision, document) = (self.revision()?, scenario.document_with(&self.overrides));
-        let counted = revisions::counted(&document);
-        let later = counted.get(revision..)?;
-        let doubtful = if revision == 0 { revisions::uncounted(&document) } else { vec![] };
-        let changes: Vec<_> = doubtful.iter().chain(later).map(|change| change.what).collect();
-        let is_of_protocol = later.iter().any(|change| matches!(change.scope, Scope::Protocols(_)));
-        let protocol = scenario.protocol_with(&self.overrides);
-        (!changes.is_empty()).then_some(Revised { protocol, changes, is_of_protocol })
+        let later = releases::after(self.code());
+        let (release, _) = later.first()?;
+        let changes = later.iter().map(|(_, change)| *change).collect();
+        Some(Revised { scenario: scenario.name().into(), release, changes })
     }
 
-    /// The token of the same scenario and seed in revision 0 of the protocol. It is the same in every release.
-    #[must_use]
-    pub fn unrevised(&self) -> Self {
-        Self { fingerprint: self.text_digits().to_string() + &code_digits(0), ..self.clone() }
+    /// Whether this stored token, which may be of an earlier release, names the run that has the token `today` now.
+    pub fn names_run_of(&self, today: &Self, catalogue: &Catalogue) -> bool {
+        self == today || (self.arguments() == today.arguments() && self.resolve(catalogue).is_ok())
     }
 
-    fn text_digits(&self) -> &str {
-        self.fingerprint.get(..TEXT_DIGITS).unwrap_or_default()
+    /// The digits of the fingerprint that identify the scenario and its plan file. They do not name a release.
+    pub fn scenario_digits(&self) -> &str {
+        self.fingerprint.get(..SCENARIO_DIGITS).unwrap_or_default()
     }
 
-    /// The revision that the token names. It is meaningless if another engine made the token.
-    fn revision(&self) -> Option<usize> {
-        let code = usize::from_str_radix(self.fingerprint.get(TEXT_DIGITS..DIGITS)?, 16).ok()?;
-        Some((CODES + code - engine_code()) % CODES)
+    /// The number of its release. It is 0 if the fingerprint has none.
+    fn code(&self) -> usize {
+        let digits = self.fingerprint.get(SCENARIO_DIGITS..DIGITS).unwrap_or_default();
+        usize::from_str_radix(digits, 16).unwrap_or_default()
     }
 
     /// The arguments of `orrery run` for the same run, regardless of changes.
@@ -220,66 +198,35 @@ impl Token {
     }
 }
 
-/// The digits of the scenario's text, its base and its plan file, then those of the engine and the protocol.
-fn fingerprint(scenario: &Scenario, overrides: &[Override]) -> String {
-    let document = scenario.document_with(overrides);
-    let text = released_text(scenario) + &changed_base(&document).unwrap_or_default();
-    text_digits(&text, scenario.plan_file().map(PlanFile::text))
-        + &code_digits(revisions::counted(&document).len())
+/// Hashes what a scenario and its plan file state. Their prose, comments and layout do not count.
+fn scenario_digits(scenario: &Scenario) -> String {
+    let mut parts = vec![write::document(&without_prose(scenario.document()))];
+    if let Some(saved) = scenario.saved_failure() {
+        parts.push(serde_json::json!(saved).to_string());
+    }
+    if let Some(file) = scenario.plan_file() {
+        parts.push(format!("{} {}", file.replaces, file.items.to_json()));
+    }
+    text_digits(&parts.join("\0"))
 }
 
-/// The text without the [`CORRECTIONS`], so that tokens and links stay valid. A correction that can change a run needs a
-/// revision too.
-pub(crate) fn released_text(scenario: &Scenario) -> String {
-    let mut text = scenario.text_of_runs();
-    let corrections = CORRECTIONS.lines().filter_map(|line| {
-        line.strip_prefix(scenario.name())?.strip_prefix(" | ")?.split_once(" | ")
-    });
-    for (released, corrected) in corrections {
-        if let Some((before, after)) = text.rsplit_once(&corrected.replace("\\n", "\n")) {
-            text = [before, &released.replace("\\n", "\n"), after].concat();
+fn without_prose(document: &Tree) -> Tree {
+    let mut document = document.clone();
+    for key in PROSE {
+        document.remove(key);
+    }
+    if let Some(Value::List(entries)) = document.at_mut(COMPARE).map(|tree| &mut tree.value) {
+        for entry in entries {
+            *entry = without_prose(entry);
         }
     }
-    text
+    document
 }
 
-/// The line `one_seed = true` changes no run, so a scenario that gains it keeps its tokens.
-fn text_digits(scenario: &str, plan: Option<&str>) -> String {
-    let is_of_runs = |line: &&str| line.trim_end().strip_prefix(ONE_SEED) != Some(" = true");
-    let scenario: &str = &scenario.split_inclusive('\n').filter(is_of_runs).collect::<String>();
-    match plan {
-        None => digits(scenario, TEXT_DIGITS),
-        // A scenario's text contains no null byte, so the two parts remain distinguishable.
-        Some(plan) => digits(&format!("{scenario}\0{plan}"), TEXT_DIGITS),
-    }
-}
-
-fn engine_code() -> usize {
-    let digits = digits(&format!("{RUNS_VERSION}/{RNG_VERSION}"), DIGITS - TEXT_DIGITS);
-    usize::from_str_radix(&digits, 16).expect("a digest is hexadecimal")
-}
-
-/// The last three digits: the code of the engine plus the revision of the protocol.
-fn code_digits(revision: usize) -> String {
-    format!("{:03x}", (engine_code() + revision) % CODES)
-}
-
-fn digits(text: &str, count: usize) -> String {
+fn text_digits(text: &str) -> String {
     let mut digits = Digest::of(text).expect("a text has a digest").to_string();
-    digits.truncate(count);
+    digits.truncate(SCENARIO_DIGITS);
     digits
-}
-
-/// Whether `digits` identify `text` and the scenario's plan file. Tokens of version 0.1 identify the bytes of a file, including
-/// its line endings.
-fn is_text_of(digits: &str, text: &str, scenario: &Scenario) -> bool {
-    let texts = saved(text);
-    match scenario.plan_file().map(|file| saved(file.text())) {
-        None => texts.iter().any(|text| text_digits(text, None) == digits),
-        Some(plans) => texts
-            .iter()
-            .any(|text| plans.iter().any(|plan| text_digits(text, Some(plan)) == digits)),
-    }
 }
 
 /// Whether a character is written as it is in a token.
@@ -408,74 +355,63 @@ mod tests {
         assert!(problem("raft/a b@1~3f2a91bc").contains("hexadecimal digits"));
     }
 
-    #[test]
-    fn a_token_holds_however_the_file_is_saved() {
-        let windows = TEXT.replace('\n', "\r\n");
-        let token_of = |text: &str| {
-            let scenario = Scenario::from_text("a", text).unwrap();
-            Token::of(&scenario, 1, &[], &[])
-        };
-        assert_eq!(token_of(TEXT), token_of(&windows));
-        // The fingerprint that version 0.1 wrote for the Windows file.
-        let older =
-            Token { fingerprint: text_digits(&windows, None) + &code_digits(0), ..token_of(TEXT) };
-        assert_ne!(older, token_of(TEXT));
-        assert!(older.resolve(&Catalogue::builtin().with("a", TEXT)).is_ok());
+    fn token_of(text: &str) -> Token {
+        Token::of(&Scenario::from_text("a", text).unwrap(), 1, &[], &[])
     }
 
     #[test]
-    fn a_released_token_of_an_unchanged_protocol_holds() {
-        let token: Token = "ping/lossy@0+bug=H1~f3a862e6".parse().unwrap();
-        let (scenario, seed, overrides, bugs) = token.resolve(&Catalogue::builtin()).unwrap();
-        assert_eq!(Token::of(&scenario, seed, &overrides, &bugs), token);
-        assert_eq!(token.revised(&scenario), None);
+    fn prose_comments_and_layout_do_not_touch_a_token() {
+        for text in [
+            TEXT.replace('\n', "\r\n"),
+            TEXT.replace("\"t\"", "\"Another title\""),
+            TEXT.replace("nodes = 2", "# Two suffice.\nnodes=2"),
+            format!("{TEXT}about = 'Watch n1.'\none_seed = true\n"),
+            format!("{TEXT}[[notes]]\nwhen = 'deliver'\nsay = 'It arrives.'\n"),
+        ] {
+            assert_eq!(token_of(&text), token_of(TEXT), "{text}");
+        }
+        assert_ne!(token_of(&TEXT.replace("nodes = 2", "nodes = 3")), token_of(TEXT));
     }
 
     #[test]
-    fn a_token_of_a_corrected_protocol_says_what_changed() {
+    fn an_older_token_of_a_built_in_scenario_runs_with_a_note() {
         let catalogue = Catalogue::builtin();
-        let released: Token = "raft/figure-8@8+bug=R1~a54ee2e6".parse().unwrap();
-        let (scenario, seed, overrides, bugs) = released.resolve(&catalogue).unwrap();
-        let revised = released.revised(&scenario).unwrap();
-        assert!(revised.is_of_protocol && revised.to_string().contains("learner"), "{revised}");
-        let today = Token::of(&scenario, seed, &overrides, &bugs);
-        assert_eq!((today.revised(&scenario), today.unrevised()), (None, released));
-        // A later release has a revision that this one does not know.
-        let latest = today.revision().unwrap();
-        let later = Token {
-            fingerprint: today.text_digits().to_string() + &code_digits(latest + 1),
-            ..today
-        };
-        assert!(later.resolve(&catalogue).is_err());
+        for text in
+            ["ping/lossy@0+bug=H1~f3a862e6", "raft/figure-8@8+bug=R1~a54ee2e6", "2pc@1~df84d2e8"]
+        {
+            let older: Token = text.parse().unwrap();
+            let (scenario, seed, overrides, bugs) = older.resolve(&catalogue).unwrap();
+            assert_eq!(older.revised(&scenario).unwrap().release, "0.2.0");
+            let today = Token::of(&scenario, seed, &overrides, &bugs);
+            assert_eq!(today.revised(&scenario), None);
+            assert!(older.names_run_of(&today, &catalogue));
+            assert!(!older.names_run_of(&Token { seed: 99, ..today }, &catalogue));
+        }
     }
 
     #[test]
-    fn the_revision_is_that_of_the_run_with_its_overrides() {
+    fn an_older_token_of_a_file_needs_its_text_however_that_is_saved() {
         let scenario = Scenario::from_text("a", TEXT).unwrap();
-        let revision =
-            |set: &str| Token::of(&scenario, 1, &[set.parse().unwrap()], &[]).revision().unwrap();
-        assert_eq!(revision("swarm.crashes=2"), 0);
-        assert!(0 < revision("protocol=raft") && 0 < revision("swarm.errors=2"));
+        let is_of = |text: &str| {
+            let older = Token { fingerprint: text_digits(text) + "2e6", ..token_of(TEXT) };
+            older.is_of(&scenario, &Catalogue::builtin())
+        };
+        assert!(is_of(TEXT) && is_of(&TEXT.replace('\n', "\r\n")));
+        assert!(!is_of(&TEXT.replace("nodes = 2", "nodes = 3")));
     }
 
     #[test]
-    fn a_changed_text_or_engine_is_told_and_never_replayed() {
+    fn a_changed_text_or_a_later_release_is_told_and_never_replayed() {
         let catalogue = Catalogue::builtin().with("lab/a", TEXT);
         let scenario = catalogue.load("lab/a").unwrap();
         let token = Token::of(&scenario, 7, &[], &["R1".into()]);
         assert!(token.resolve(&catalogue).is_ok());
-        let mut changed = token.clone();
-        changed
-            .fingerprint
-            .replace_range(0..1, if token.fingerprint.starts_with('0') { "1" } else { "0" });
-        let message = changed.resolve(&catalogue).unwrap_err().to_string();
+        let edited = Catalogue::builtin().with("lab/a", TEXT.replace("1s", "2s"));
+        let message = token.resolve(&edited).unwrap_err().to_string();
         assert!(message.contains("another text of the scenario"), "{message}");
         assert!(message.ends_with("orrery run lab/a --seed 7 --bug R1"), "{message}");
-        let mut changed = token.clone();
-        changed
-            .fingerprint
-            .replace_range(7..8, if token.fingerprint.ends_with('0') { "1" } else { "0" });
-        let message = changed.resolve(&catalogue).unwrap_err().to_string();
-        assert!(message.contains("another version of the engine"), "{message}");
+        let fingerprint = format!("{}{:03x}", token.scenario_digits(), releases::CODE + 1);
+        let message = Token { fingerprint, ..token }.resolve(&catalogue).unwrap_err().to_string();
+        assert!(message.contains("a later release"), "{message}");
     }
 }

@@ -5,6 +5,7 @@ use serde_json::Value as Json;
 use orrery_harness::case::{Case, Checks, Goal, HistoryCheck, Lasting, Narration, Swarm};
 use orrery_harness::history::{self, MODELS};
 use orrery_harness::hunt::Oracle;
+use orrery_harness::internal::current_rule_name;
 use orrery_harness::report::{Verdict, is_same_rule};
 use orrery_harness::subject::Subject;
 use orrery_harness::sweep::Column;
@@ -203,7 +204,7 @@ pub(super) fn names(
 ) -> Vec<String> {
     let mut names = Vec::new();
     for tree in list(tree, key, problems) {
-        let Some(name) = text(tree, problems) else { continue };
+        let Some(name) = text(tree, problems).map(current_rule_name) else { continue };
         if let Some(known) = known
             && !known.iter().any(|it| is_same_rule(it, name))
         {
@@ -371,5 +372,10 @@ pub(super) fn notes(
 fn add_ignored(tree: Option<&Tree>, checks: &mut Checks, problems: &mut Problems) {
     let Some(tree) = tree else { return };
     let rules = list(tree, "`ignore`", problems).iter();
-    checks.set_ignored(rules.filter_map(|rule| text(rule, problems)).map(Into::into).collect());
+    checks.set_ignored(
+        rules
+            .filter_map(|rule| text(rule, problems))
+            .map(|rule| current_rule_name(rule).into())
+            .collect(),
+    );
 }

@@ -72,7 +72,7 @@ impl<'a> Progress<'a> {
                 .ok()
                 .filter(|file| file.orrery_hunt == FORMAT);
             let saved = saved.ok_or_else(|| refuse("is not the progress file of a hunt"))?;
-            if saved.hunt != file.hunt {
+            if !is_same_hunt(cli, &saved.hunt, &file.hunt) {
                 return Err(refuse(
                     "belongs to a hunt with other scenarios, settings, seed or shard",
                 ));
@@ -126,4 +126,14 @@ impl<'a> Progress<'a> {
         })
         .map_err(|error| CliError::Input(format!("cannot write {}: {error}", path.display())))
     }
+}
+
+/// Whether two descriptions mean the same hunt. The tokens in the `saved` one may be of an earlier release.
+fn is_same_hunt(cli: &Cli, saved: &[String], today: &[String]) -> bool {
+    let is_same = |(saved, today): (&String, &String)| match (saved.parse::<Token>(), today.parse())
+    {
+        (Ok(saved), Ok(today)) => saved.names_run_of(&today, &cli.catalogue),
+        _ => saved == today,
+    };
+    saved.len() == today.len() && saved.iter().zip(today).all(is_same)
 }

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use orrery_harness::live::LiveSession;
+use orrery_harness::recording::{Recorder, Source};
 use orrery_harness::{Case, Definition, Registry, Session, write_atomically};
 use orrery_real::Service;
 use orrery_scenarios::{Override, Scenario};
@@ -124,14 +125,18 @@ impl Cluster {
 }
 
 /// The run of the cluster in whose folder a recording lies, for its labels and figure.
-pub(in crate::cli) fn twin(registry: &Registry, recording: &Path) -> Option<Box<dyn Session>> {
+pub(in crate::cli) fn twin(
+    registry: &Registry,
+    recording: &Path,
+) -> Option<(Box<dyn Session>, Recorder)> {
     let folder = recording.parent()?;
     let description = Description::read(folder).ok()?;
     let (scenario, overrides) = description.parse().ok()?;
     let case = scenario.case(registry, None, &overrides, &description.bugs).ok()?;
     let definition = registry.get(&case.protocol)?.definition()?;
     let runner = orrery_real::merge(&*definition, &case, folder).ok()?.runner;
-    Some(Box::new(LiveSession::of(definition, &runner.case().clone(), runner)))
+    let recorder = Recorder::of(runner.clone(), &Source::default());
+    Some((Box::new(LiveSession::of(definition, &runner.case().clone(), runner)), recorder))
 }
 
 impl Description {

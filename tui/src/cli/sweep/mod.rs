@@ -186,7 +186,11 @@ fn resumed<'a>(
 ) -> Result<engine::Sweep<'a>, CliError> {
     let token = Token::of(&resolved.scenario, 0, &resolved.overrides, &resolved.bugs);
     let program = fingerprint::of(cli, &*resolved.subject, [resolved.case.clone()])?;
-    let sweep = sweep.of_program(program).kept_in(path, token.without_seed(), token.fingerprint)?;
+    let sweep = sweep.of_program(program).kept_in(
+        path,
+        token.without_seed(),
+        token.scenario_digits().into(),
+    )?;
     if sweep.has_runs_of_unknown_program() {
         fingerprint::note_unknown(path);
     }

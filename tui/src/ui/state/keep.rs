@@ -144,7 +144,8 @@ impl Model {
         let token = self.session().header().token.clone();
         let Some(text) = keeper.read(&token) else { return };
         let left = serde_json::from_str::<Left>(&text).ok();
-        let is_of_run = |left: &Left| unrevised(&left.token) == unrevised(&token);
+        let is_of_run =
+            |left: &Left| without_fingerprint(&left.token) == without_fingerprint(&token);
         let Some(mut left) = left.filter(|left| left.format == FORMAT && is_of_run(left)) else {
             return;
         };
@@ -221,8 +222,7 @@ fn made_to(branch: &mut Branch, event: u64) {
     branch.index.extend(&*branch.session);
 }
 
-/// The token in revision 0 of its protocol. A saved session outlives a correction of the protocol.
-pub(crate) fn unrevised(token: &str) -> String {
-    let parsed = token.parse::<orrery_scenarios::Token>();
-    parsed.map_or_else(|_| token.into(), |token| token.unrevised().to_string())
+/// What a token says about its run. The keeper has compared the fingerprints, which differ between releases.
+fn without_fingerprint(token: &str) -> &str {
+    token.rsplit_once('~').map_or(token, |(run, _)| run)
 }
