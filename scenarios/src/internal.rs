@@ -6,8 +6,8 @@ use crate::error::ScenarioErrors;
 use crate::overrides::Override;
 use crate::scenario::{Origin, Scenario};
 
+pub use crate::cases::assignment::for_assignment;
 pub use crate::cases::recording::{recorded_scenario, recorded_swarm};
-pub use crate::experiment::fault_model::random_faults_of_sweep;
 pub use crate::scenario::Expansion;
 
 /// Like [`Scenario::case`], with the notes and the expanded document.

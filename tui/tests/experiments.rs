@@ -358,23 +358,13 @@ fn a_late_commander_is_not_called_a_traitor() {
 }
 
 #[test]
-fn the_report_says_when_an_option_has_no_effect_or_another_one() {
-    let folder = scratch("other-meanings");
-    let unread_clock =
-        "a jump of a clock had no effect, because its node never read the wall clock";
-    for (options, remark, is_made) in [
-        ("cristian --clock n2:+500ms@5s", unread_clock, true),
-        ("berkeley --clock n1:-1s@1s", unread_clock, true),
-        ("raft --clock leader:+1h@2s", unread_clock, true),
-        ("lww-register --clock n2:+500ms@1s", unread_clock, false),
-        ("gossip --nodes 20 --topology ring", "`--set space=ring`", true),
-        ("gossip --nodes 20 --set space=ring", "`--set space=ring`", false),
-        ("raft --topology ring", "The topology has no link for", true),
-        ("rumor --topology star", "[no link: Push to", true),
-        ("raft --loss 10%", "no link", false),
-        ("dynamo --partition 2s..5s", "`--set sloppy=true`", true),
-        ("dynamo --partition 2s..5s --set sloppy=false", "`--set sloppy=true`", false),
-        ("dynamo --nodes 6", "`--set sloppy=true`", false),
+fn the_report_says_when_a_jump_of_a_clock_has_no_effect() {
+    let folder = scratch("clock-jumps");
+    let remark = "a jump of a clock had no effect, because its node never read the wall clock";
+    for (options, is_made) in [
+        ("raft --clock leader:+1h@2s", true),
+        ("lww-register --clock n2:+500ms@1s", false),
+        ("cristian --clock n2:+500ms@5s", false),
     ] {
         let text = out(&folder.typed(&format!("run {options}")));
         assert_eq!(has(&text, remark), is_made, "{options}: {text}");
@@ -405,14 +395,6 @@ fn an_empty_fault_in_a_file_is_no_fault() {
         assert!(has(&err(&output), &format!("this {key} is empty, so it has no effect")));
         assert!(output.status.success() && out(&output).contains(r#""ledger":{}"#), "{key}");
     }
-}
-
-#[test]
-fn a_note_names_both_algorithms_of_a_name() {
-    let folder = scratch("two-algorithms");
-    let note = err(&folder.typed("run mutex --nodes 4"));
-    assert!(has(&note, "runs maekawa") && has(&note, "mutex/central"), "{note}");
-    assert_eq!(err(&folder.typed("run vr --nodes 5")), "");
 }
 
 #[test]

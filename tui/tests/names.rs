@@ -1,4 +1,4 @@
-//! Topics and plan files in place of a scenario's name.
+//! Names, topics and plan files in place of a scenario's name.
 
 use serde_json::Value as Json;
 
@@ -84,4 +84,61 @@ fn flapping_alone_does_not_keep_an_endless_run_going() {
     for later in [r#"{ behind = 50, crash = "n1" }"#, r#"{ at = "50s", crash = "n1" }"#] {
         assert!((51..60).contains(&events(later, "1000h")), "{later}");
     }
+}
+
+/// Gives `name` to each command that takes a run. All must mean its base, and none may have a note about it.
+fn assert_means_its_base(folder: &Folder, name: &str, base: &str) {
+    for command in
+        ["run", "run --duration 2s", "run --random-faults", "sweep --seeds 0..1 --jobs 1"]
+    {
+        assert_eq!(
+            report(folder, &format!("{command} {name}"))["scenario"],
+            base,
+            "{command} {name}"
+        );
+    }
+    folder.write("short.toml", &format!("protocol = '{name}'\n"));
+    assert_eq!(
+        report(folder, "run short.toml")["digest"],
+        report(folder, &format!("run {name}"))["digest"]
+    );
+    // `export screen` draws what `tui` opens, and `link` names what `web` opens.
+    for (command, wanted) in [("export screen", base), ("link", &format!("#run={base}@"))] {
+        let output = folder.typed(&format!("{command} {name}"));
+        assert!(
+            out(&output).contains(wanted),
+            "{command} {name}: {}{}",
+            out(&output),
+            err(&output)
+        );
+    }
+    for command in
+        ["compare --vary seed=1,2", "hunt --events 2000 --jobs 1", "explore --states 200"]
+    {
+        let output = folder.typed(&format!("{command} {name}"));
+        let (is_accepted, notes) = (matches!(output.status.code(), Some(0 | 3)), err(&output));
+        assert!(
+            is_accepted && !notes.contains("introductory"),
+            "{command} {name}: {}{notes}",
+            out(&output)
+        );
+    }
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn every_name_means_its_base_in_every_command() {
+    let folder = &scratch("all-names");
+    let catalogue = orrery_scenarios::Catalogue::builtin();
+    for name in catalogue.base_names() {
+        assert_means_its_base(folder, name, name);
+    }
+    assert_means_its_base(folder, "mutex", "maekawa");
+}
+
+#[test]
+fn a_name_keeps_its_algorithm_without_options() {
+    let folder = &scratch("one-name");
+    assert_eq!(report(folder, "run mutex")["scenario"], "maekawa");
+    assert_eq!(err(&folder.typed("run dynamo --quiet")), "");
 }

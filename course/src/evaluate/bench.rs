@@ -7,6 +7,7 @@ use std::path::Path;
 use orrery_harness::{Case, Registry, Subject};
 use orrery_process::internal::{time_checkers, time_nodes};
 use orrery_process::{Pool, traces};
+use orrery_scenarios::internal::for_assignment;
 use orrery_scenarios::{Override, Scenario, Token};
 
 use super::shared_runs::SharedRuns;
@@ -48,7 +49,8 @@ impl Recipe<'_> {
     }
 
     pub(super) fn token(&self) -> String {
-        Token::of(self.scenario, self.seed, &self.overrides, &[]).to_string()
+        Token::of(self.scenario, self.seed, &for_assignment(self.scenario, &self.overrides), &[])
+            .to_string()
     }
 }
 
@@ -198,6 +200,7 @@ impl<'a> Bench<'a> {
 
     pub(super) fn case(&self, recipe: &Recipe<'_>) -> Result<Case, Error> {
         let overrides = [&recipe.overrides, self.options.overrides].concat();
+        let overrides = for_assignment(recipe.scenario, &overrides);
         let mut case = recipe.scenario.case(&self.registry, Some(recipe.seed), &overrides, &[])?;
         case.token = recipe.token();
         // Traced programs repeat only their failures anyway.

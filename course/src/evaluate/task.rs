@@ -1,6 +1,7 @@
 //! Judges a run that a student submits. The student chooses the seed and the interventions, and nothing else.
 
 use orrery_harness::{Case, RunOptions, Verdict, shrink};
+use orrery_scenarios::internal::for_assignment;
 use orrery_scenarios::lesson::{Attempt, Conditions};
 use orrery_scenarios::{PlanFile, Scenario, Token};
 
@@ -77,7 +78,8 @@ fn answer(
         })?;
         scenario = scenario.with_plan(PlanFile::from_text(&path, &text)?);
     }
-    Ok(scenario.case(&bench.registry, seed, &requirement.set, &[])?)
+    let overrides = for_assignment(&scenario, &requirement.set);
+    Ok(scenario.case(&bench.registry, seed, &overrides, &[])?)
 }
 
 fn token(text: &str, requirement: &Requirement) -> Result<Token, String> {

@@ -37,6 +37,7 @@ impl From<Checks> for CheckSpec {
         Self {
             linearizable: checks.linearizable,
             at_once: checks.at_once,
+            is_model_guessed: checks.is_model_guessed,
             history: checks.history,
             goals: checks.goals,
             sometimes: checks.sometimes,
@@ -53,6 +54,7 @@ impl From<CheckSpec> for Checks {
             always: encode(&spec),
             linearizable: spec.linearizable,
             at_once: spec.at_once,
+            is_model_guessed: spec.is_model_guessed,
             history: spec.history,
             goals: spec.goals,
             sometimes: spec.sometimes,

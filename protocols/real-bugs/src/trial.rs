@@ -122,6 +122,15 @@ impl Trial<'_> {
         }
     }
 
+    /// The setting that selects the algorithm of the bug's first script, such as `variant=linear`. A hunt keeps to one algorithm.
+    fn algorithm(&self) -> Result<Option<String>> {
+        let Some(script) = self.bug.scripts.first() else { return Ok(None) };
+        let script: toml::Table = fs::read_to_string(root().join(SCRIPTS).join(script))?.parse()?;
+        let setting =
+            |key: &str| Some(format!("{key}={}", script.get("parameters")?.get(key)?.as_str()?));
+        Ok(["variant", "algorithm", "kind"].into_iter().find_map(setting))
+    }
+
     /// Checks that the edits restore the bug: each script fails with the switch on, by a check that hunts have, and passes with
     /// it off.
     pub(crate) fn check_scripts(&self, root: &Path) -> Result<()> {
@@ -203,6 +212,8 @@ impl Trial<'_> {
         let events = options.events.to_string();
         let seed = seed.to_string();
         let mut arguments = [vec!["hunt"], self.ground(&self.bug.protocol)].concat();
+        let algorithm = self.algorithm()?;
+        arguments.extend(algorithm.iter().flat_map(|setting| ["--set", setting.as_str()]));
         arguments.extend(["--jobs", "1", "--out", self.found_file()]);
         arguments.extend(match (self.checks, &options.time) {
             (Checks::All, Some(time)) => ["--time", time, "--all-suspects"],

@@ -1,10 +1,10 @@
-//! Which scenarios have an [adaptive swarm](orrery_harness::adaptive), and what they leave to it.
+//! What a scenario leaves to its [swarm](orrery_harness::adaptive): the kinds of faults, and their times.
 
 use orrery_harness::adaptive::{Stated, long_timeout};
 use orrery_harness::{Case, Subject, words};
 use orrery_sim::ledger::{Drawn, Family};
 use orrery_sim::{Duration, SimTime};
-use serde_json::json;
+use serde_json::{Value as Json, json};
 
 use crate::catalogue::is_builtin;
 use crate::overrides::Override;
@@ -18,9 +18,9 @@ const LENGTH_KEYS: [&str; 4] = ["stop_at", "swarm.until", "clients.until", "live
 const FAULT_TIME: Duration = Duration::from_secs(5);
 const FAULT_TIME_OF_MACHINES: Duration = Duration::from_secs(12);
 
-/// Whether a file has format 2, whose swarm is adaptive in every run.
-fn has_format_2(document: &Tree) -> bool {
-    document.at("format").is_some_and(|tree| matches!(tree.value, Value::Integer(2)))
+/// Whether the swarm states `adaptive = false`, so that nothing in its faults depends on the nodes.
+fn is_fixed(document: &Tree) -> bool {
+    document.at("swarm.adaptive").is_some_and(|tree| matches!(tree.value, Value::Boolean(false)))
 }
 
 fn stated_in(document: &Tree) -> Stated {
@@ -36,7 +36,7 @@ fn stated_in(document: &Tree) -> Stated {
 }
 
 /// Whether the swarm of a file names no kind of fault.
-fn names_no_fault(swarm: &Tree) -> bool {
+pub(super) fn names_no_fault(swarm: &Tree) -> bool {
     let of_families = Family::ALL.into_iter().filter_map(|family| match family.traits().drawn {
         Drawn::Count { key, .. } | Drawn::Share { key, .. } => Some(key),
         Drawn::Otherwise => None,
@@ -45,42 +45,59 @@ fn names_no_fault(swarm: &Tree) -> bool {
     keys.all(|key| swarm.at(key).is_none())
 }
 
-/// Fills in what a file of format 2 with a swarm may leave out: the kinds of faults, and the length of the run.
+/// Fills in what a file with a swarm may leave out: the kinds of faults, and the length of the run.
 pub(crate) fn complete(document: &mut Tree, subject: Option<&dyn Subject>) {
     let Some(swarm) = document.at("swarm").filter(|it| it.as_table().is_some()) else { return };
-    if !has_format_2(document) {
-        return;
-    }
     let is_machine = subject.is_some_and(Subject::traces_programs);
     let has_length = stated_in(document).length || document.at("plan").is_some();
     let mut defaults = vec![];
     if names_no_fault(swarm) {
-        defaults.extend([
-            ("swarm.crashes", json!(6)),
-            ("swarm.pauses", json!(4)),
-            ("swarm.partitions", json!(4)),
-            ("swarm.clogs", json!(2)),
-            ("swarm.loss", json!("10%")),
-            ("swarm.duplicate", json!("10%")),
-            ("swarm.delay", json!("20ms")),
-            // The user has not named these faults, and one node has no link to cut.
-            ("check.harmless", json!(Family::ALL.map(Family::name)[..])),
-        ]);
+        let runs_programs = subject.is_some_and(Subject::runs_programs);
+        let faults = if runs_programs { faults_of_programs() } else { faults_of_any_model() };
+        defaults.extend(faults.into_iter().map(|(key, most)| (format!("swarm.{key}"), most)));
+        // The user has not named these faults, and one node has no link to cut.
+        defaults.push(("check.harmless".into(), json!(Family::ALL.map(Family::name)[..])));
     }
     if !has_length {
         let (until, end_of_goals) = usual_length(document, is_machine);
         let reading = subject.and_then(|subject| time_for_final_reads(document, subject));
         let stop_at = end_of_goals.saturating_add(reading.unwrap_or_default());
         let text = |time: SimTime| json!(time.since(SimTime::ZERO).to_string());
-        defaults.extend([("swarm.until", text(until)), ("stop_at", text(stop_at))]);
+        defaults.extend([("swarm.until".into(), text(until)), ("stop_at".into(), text(stop_at))]);
     }
     for (key, value) in defaults {
         let table = key.split_once('.').and_then(|(table, _)| document.at(table));
         // The reader reports a value that should be a table.
-        if document.at(key).is_none() && table.is_none_or(|it| it.as_table().is_some()) {
-            document.set(key, document.made(&value));
+        if document.at(&key).is_none() && table.is_none_or(|it| it.as_table().is_some()) {
+            document.set(&key, document.made(&value));
         }
     }
+}
+
+/// The keys of a swarm for a program. A program states no fault model, so it gets what every distributed system must expect.
+fn faults_of_programs() -> Vec<(&'static str, Json)> {
+    vec![
+        ("crashes", json!(6)),
+        ("pauses", json!(4)),
+        ("partitions", json!(4)),
+        ("clogs", json!(2)),
+        ("loss", json!("10%")),
+        ("duplicate", json!("10%")),
+        ("delay", json!("20ms")),
+    ]
+}
+
+/// The keys of a swarm with every kind of fault. A swarm draws only those that the protocol's fault model has.
+fn faults_of_any_model() -> Vec<(&'static str, Json)> {
+    let mut faults = vec![("delay", json!("20ms")), ("drift", json!("10%"))];
+    for family in Family::ALL {
+        match family.traits().drawn {
+            Drawn::Count { key, usual } if usual > 0 => faults.push((key, json!(usual))),
+            Drawn::Share { key, usual } => faults.push((key, json!(format!("{usual}%")))),
+            Drawn::Count { .. } | Drawn::Otherwise => {}
+        }
+    }
+    faults
 }
 
 /// The time that the protocol needs after its clients stop. `None` if it runs no programs, or if its parameters are wrong.
@@ -109,31 +126,23 @@ fn usual_length(document: &Tree, is_machine: bool) -> (SimTime, SimTime) {
     (until, until.saturating_add(rest))
 }
 
-/// Makes the swarm of `case` adaptive, if its file or its nodes ask for that. `document` has only what the user has written.
-pub(crate) fn apply(
-    case: &mut Case,
-    document: &Tree,
-    subject: Option<&dyn Subject>,
-    origin: Origin,
-) {
-    let has_adaptive_nodes = || subject.is_some_and(|it| it.node_kind(case).has_adaptive_swarms());
-    if case.swarm.is_some() && (has_format_2(document) || has_adaptive_nodes()) {
-        let mut stated = stated_in(document);
-        // Release 0.1.7 treated all limits as its own choice.
-        stated.leaves_limits |= origin == Origin::RecordingOf017;
-        case.make_adaptive(stated);
+/// Lets the swarm of `case` adapt all that its user has not `written`. `ready` is the whole document, with its base.
+pub(crate) fn apply(case: &mut Case, written: &Tree, ready: &Tree, origin: Origin) {
+    if is_fixed(ready) || origin.had_fixed_swarm(ready) {
+        return;
     }
+    let mut stated = stated_in(written);
+    // Release 0.1.7 treated all limits as its own choice.
+    stated.leaves_limits |= origin == Origin::RecordingOf017;
+    case.make_adaptive(stated);
 }
 
 impl Scenario {
-    /// Makes the swarm of `case` adaptive for a hunt.
-    pub(crate) fn adapt_for_hunt(
-        &self,
-        case: &mut Case,
-        overrides: &[Override],
-        subject: &dyn Subject,
-    ) {
-        if let Some(stated) = self.stated(case, overrides, subject) {
+    /// Makes the swarm of `case` adaptive, if this is the scenario of a property test. The test's own hunt does the same.
+    pub(crate) fn adapt_for_hunt(&self, case: &mut Case, subject: &dyn Subject) {
+        if let Some(test) = case_of(subject).filter(|_| self.name() == subject.name())
+            && let Some(stated) = stated_for_test(case, &test, subject)
+        {
             case.make_adaptive(stated);
         }
     }

@@ -1,10 +1,12 @@
 //! How a name, a file, a token or a lesson becomes a case, with the options of a command.
 
 pub(crate) mod adaptive;
+pub(crate) mod assignment;
 pub(crate) mod catalogue;
 pub(crate) mod compare;
 pub(crate) mod experiment;
 pub(crate) mod groups;
+mod history;
 mod kernel;
 pub mod lesson;
 mod notes;

@@ -8,7 +8,7 @@ use orrery_harness::saved::SavedFailure;
 use orrery_harness::subject::{Registry, Subject};
 use serde_json::Value as Json;
 
-use crate::catalogue::{Catalogue, is_builtin};
+use crate::catalogue::is_builtin;
 use crate::command;
 use crate::compare;
 use crate::error::{Place, Problem, Problems, ScenarioErrors};
@@ -51,6 +51,8 @@ pub(crate) enum Origin {
     RecordingOf016,
     /// A recording of release 0.1.7 holds them. The limits of its goals grow with the outages, so that it keeps its run.
     RecordingOf017,
+    /// A recording of another release before 0.2.0 holds them.
+    OtherRecordingOf01,
 }
 
 /// A case, with what its scenario and its overrides were expanded to.
@@ -304,7 +306,10 @@ impl Scenario {
         let Some((mut case, ready)) = case.zip(ready) else {
             return Err(problems.into_errors(&self.name, &self.text));
         };
-        crate::adaptive::apply(&mut case, &document, subject, self.origin);
+        if case.swarm.is_some() {
+            let written = self.document_for(overrides, subject);
+            crate::adaptive::apply(&mut case, &written, &ready, self.origin);
+        }
         case.scenario.clone_from(&self.name);
         if document.at("title").is_none() {
             case.title.clone_from(&self.name);
@@ -344,6 +349,13 @@ impl Scenario {
             }
         }
         experiment::complete(&mut ready, subject, self.origin, problems);
+        // A saved failure is about its own rule.
+        if let Some(subject) = subject
+            && self.saved.is_none()
+            && !self.origin.is_recording_of_0_1()
+        {
+            super::history::add_usual_check(&mut ready, subject);
+        }
         Some(ready)
     }
 
@@ -359,6 +371,7 @@ impl Scenario {
         let subject = if self.saved_failure().is_some_and(SavedFailure::is_of_test) {
             property_test::owner(&document, self.title(), registry, problems)
         } else {
+            self.fill_from_named_base(&mut document, overrides, registry);
             rename_protocol(&mut document, registry);
             subject(&plain(&document), registry, problems)
         };
@@ -448,12 +461,6 @@ fn subject<'r>(
     problems.push(match name {
         "linux" => {
             problem.help("it needs Linux on x86-64, and a build of Orrery with the feature `linux`")
-        }
-        _ if let Some(base) = Catalogue::builtin().base(name).filter(Scenario::is_whole_base) => {
-            problem.help(format!(
-                "it is a setting of the protocol `{}`: `orrery new scenario {name}` writes its file",
-                base.protocol()
-            ))
         }
         _ => problem.suggest(name, &known, "protocols"),
     });

@@ -9,7 +9,6 @@ use orrery_harness::text::shell_path;
 use orrery_harness::{Case, Registry, Subject};
 use orrery_scenarios::internal::{Expansion, expand, recorded_scenario, recorded_swarm};
 use orrery_scenarios::{Fitted, Override, PlanFile, Scenario, Token};
-use serde_json::Value as Json;
 
 use super::args::Which;
 use super::output::Output;
@@ -118,8 +117,7 @@ pub(super) fn is_query(cli: &Cli, text: &str) -> bool {
 
 /// Whether a text is the name of a protocol or a topic, and of no scenario or file.
 pub(super) fn is_protocol_or_topic(cli: &Cli, text: &str) -> bool {
-    is_query(cli, text)
-        && (cli.catalogue.base(text).is_some() || cli.catalogue.introduction(text).is_some())
+    base_named(cli, text).is_some() || introduction_to_topic(cli, text).is_some()
 }
 
 /// Splits `raft/election@2`, as screens name a run.
@@ -172,65 +170,41 @@ pub(super) fn resolve(cli: &Cli, which: &Which) -> Result<Resolved, CliError> {
     Ok(resolved)
 }
 
-/// The scenario that a name means with these overrides, which it adapts to that scenario. It says if the name stands for another.
+/// The scenario that `name` means. It adds the usual victim to `overrides` if they need one.
 pub(super) fn load(
     cli: &Cli,
     name: &str,
     overrides: &mut Vec<Override>,
 ) -> Result<Scenario, CliError> {
-    let scenario = load_for(cli, name, overrides)?;
-    if let Some(other) = stand_in(cli, name, overrides) {
-        let is_random = overrides.iter().any(Override::asks_for_random_faults);
-        if is_random && cli.catalogue.chaos(name) == Some(other) {
-            Output::aside(&format!("note: `{name}` has its random faults in {other}"));
-            overrides.retain(|change| !change.asks_for_random_faults());
-        } else {
-            Output::aside(&format!("note: `{name}` runs its introductory scenario, {other}"));
-        }
-    } else if let Some(introduction) = stand_in(cli, name, &[])
-        && let Ok(introduction) = cli.catalogue.load(introduction)
-        && let Some(difference) = other_algorithm(cli, &scenario, &introduction)
-    {
+    let scenario = scenario_named(cli, name)?;
+    if let Some(introduction) = introduction_to_topic(cli, name) {
         Output::aside(&format!(
-            "note: with options, `{name}` runs {} ({}). Without them it runs {}, which has {difference}",
-            scenario.name(),
-            scenario.title(),
-            introduction.name()
+            "note: the topic `{name}` runs its introductory scenario, {introduction}"
         ));
     }
     overrides.extend(scenario.usual_victim(overrides));
     Ok(scenario)
 }
 
-/// The parameter by which `other` chooses another algorithm than `scenario`, such as `algorithm = "central"`.
-fn other_algorithm(cli: &Cli, scenario: &Scenario, other: &Scenario) -> Option<String> {
-    let parameters = |it: &Scenario| Some(it.case(&cli.registry, None, &[], &[]).ok()?.parameters);
-    let own = parameters(scenario)?;
-    let others = parameters(other)?;
-    // A word chooses among variants. A number or a time, such as "50ms", only tunes one.
-    let is_word =
-        |value: &Json| value.as_str().is_some_and(|it| it.starts_with(char::is_alphabetic));
-    let is_other_word = |(key, value): &(&String, &Json)| {
-        is_word(value) && is_word(&own[key]) && own[key] != **value
-    };
-    let (key, value) = others.as_object()?.iter().find(is_other_word)?;
-    Some(format!("`{key} = {value}`"))
+/// The scenario that a word means in every command: a built-in scenario, a file, the base of a name, or the introduction to a topic.
+pub(super) fn scenario_named(cli: &Cli, name: &str) -> Result<Scenario, CliError> {
+    let name = introduction_to_topic(cli, name).unwrap_or(name);
+    // A file's name may look like an option. With its folder, its tokens can be pasted.
+    if name.starts_with('-') {
+        return Ok(cli.catalogue.load(&format!("./{name}"))?);
+    }
+    Ok(cli.catalogue.load(name)?)
 }
 
-/// The scenario that a name means with these overrides. If a file's name looks like an option, its folder is added, so that
-/// tokens can be pasted.
-pub(super) fn load_for(
-    cli: &Cli,
-    name: &str,
-    overrides: &[Override],
-) -> Result<Scenario, CliError> {
-    let name = stand_in(cli, name, overrides).unwrap_or(name);
-    let is_option = name.starts_with('-');
-    Ok(if is_option { cli.catalogue.load(&format!("./{name}")) } else { cli.catalogue.load(name) }?)
+/// The base of `name`, if that is the name of a protocol or an algorithm, and of no scenario or file.
+pub(super) fn base_named(cli: &Cli, name: &str) -> Option<Scenario> {
+    if is_query(cli, name) { cli.catalogue.base(name) } else { None }
 }
 
-fn stand_in<'c>(cli: &'c Cli, name: &str, overrides: &[Override]) -> Option<&'c str> {
-    if is_query(cli, name) { cli.catalogue.stand_in(name, overrides) } else { None }
+/// The first scenario of a topic such as `clocks`, which has no base.
+pub(super) fn introduction_to_topic<'c>(cli: &'c Cli, word: &str) -> Option<&'c str> {
+    let is_topic = is_query(cli, word) && cli.catalogue.base(word).is_none();
+    if is_topic { cli.catalogue.introduction(word) } else { None }
 }
 
 /// The scenario with the plan file that `which` names, if it names one.

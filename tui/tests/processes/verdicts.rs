@@ -158,3 +158,30 @@ check = { goals = [{ name = "the read", when = 'complete read where CONDITION' }
         folder.run("orrery run read.toml", code, &["the read"]);
     }
 }
+
+/// A store that keeps its values, and answers each read with `READ`.
+const STORE: &str = "from orrery import Node, run
+class Store(Node):
+    values = {}
+    def on_request(self, request):
+        if request.type == 'put':
+            self.values[request['key']] = request['value']
+            return self.reply(request, {'type': 'put_ok'})
+        self.reply(request, {'type': 'get_ok', 'value': READ})
+run(Store)
+";
+
+#[test]
+fn the_history_of_a_store_is_checked_without_a_line_for_it() {
+    let folder = Folder::python("usual-history");
+    folder.write("right.py", &STORE.replace("READ", "self.values.get(request['key'])"));
+    folder.write("wrong.py", &STORE.replace("READ", "'garbage'"));
+    let scenario = "protocol = 'process'\nnodes = 1\nstop_at = '500ms'
+        clients = { count = 1, think = '50ms', mix = { put = 1, get = 1 } }";
+    folder.write("s.toml", scenario);
+    folder.run("orrery run s.toml --command 'python3 right.py'", 0, &["linearizable"]);
+    let wrong = "orrery run s.toml --command 'python3 wrong.py'";
+    folder.run(wrong, 3, &["may promise less", "check.history"]);
+    folder.run(&format!("{wrong} --set check.history.linearizable=kv"), 1, &["Linearizability"]);
+    folder.run(&format!("{wrong} --set 'check.history={{}}'"), 0, &[]);
+}

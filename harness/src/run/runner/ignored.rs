@@ -12,18 +12,26 @@ pub(crate) struct Ignored {
     pub rule: String,
     /// The name of the check that has the rule.
     pub property: String,
+    /// Whether the rule is only a guess at what the nodes promise.
+    is_guess: bool,
 }
 
 impl Ignored {
     /// Why the run cannot pass.
     pub(crate) fn reason(&self) -> String {
-        reason(&self.rule)
+        reason(&self.rule, self.is_guess)
     }
 }
 
 /// Why a run that has violated this ignored rule cannot pass.
-fn reason(rule: &str) -> String {
-    format!("`{rule}` is violated, and ignored")
+fn reason(rule: &str, is_guess: bool) -> String {
+    if !is_guess {
+        return format!("`{rule}` is violated, and ignored");
+    }
+    String::from(
+        "the history is not linearizable, but the nodes may promise less: state their promise, as in \
+        `check.history = { linearizable = \"kv\" }`, or write `check.history = {}` for no check",
+    )
 }
 
 impl Runner {
@@ -37,7 +45,8 @@ impl Runner {
         if !self.spec.checks.ignores(rule) {
             return false;
         }
-        let ignored = Ignored { rule: rule.into(), property: property.into() };
+        let is_guess = self.spec.checks.is_guess(rule);
+        let ignored = Ignored { rule: rule.into(), property: property.into(), is_guess };
         if !self.ignored.contains(&ignored) {
             self.ignored.push(ignored);
         }
@@ -89,7 +98,8 @@ impl Runner {
         let Judgement::Violated(failure) = judgement else { return };
         let property = self.history_names().nth(index).unwrap_or_default();
         if self.ignore(&failure.rule, &property) {
-            *judgement = Judgement::Unknown(reason(&failure.rule));
+            *judgement =
+                Judgement::Unknown(reason(&failure.rule, self.spec.checks.is_guess(&failure.rule)));
         }
     }
 }

@@ -119,6 +119,8 @@ pub struct Checks {
     /// Whether a run ends at the event that makes its history non-linearizable. Otherwise the history is checked at the
     /// end of the run.
     pub at_once: bool,
+    /// Whether the nodes may promise less than `linearizable`, so that a violation makes the verdict unknown.
+    pub is_model_guessed: bool,
     /// Another consistency that the clients' history must have.
     pub history: Option<HistoryCheck>,
     /// What must happen in every run.

@@ -21,7 +21,7 @@ use crate::run::spec::never::Never;
 use crate::run::spec::settings::Administration;
 use crate::run::spec::settings::NewVersion;
 use crate::run::spec::settings::Stated;
-use crate::run::verdict::report::Verdict;
+use crate::run::verdict::report::{LINEARIZABILITY, Verdict};
 
 /// The name of the moment before which clients generate no operations.
 const WORKLOAD: &str = "start-workload";
@@ -82,6 +82,7 @@ impl PlanSpec {
 
 /// The properties that are checked.
 #[derive(Clone, Debug, Default, PartialEq)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a key of its own in a scenario")]
 pub(crate) struct CheckSpec {
     /// The names of the protocol's invariants to check. `None` for all.
     pub invariants: Option<Vec<String>>,
@@ -101,6 +102,7 @@ pub(crate) struct CheckSpec {
     pub administration: Administration,
     pub linearizable: Option<String>,
     pub at_once: bool,
+    pub is_model_guessed: bool,
     pub history: Option<HistoryCheck>,
     pub goals: Vec<Goal>,
     pub sometimes: Vec<String>,
@@ -115,7 +117,12 @@ impl CheckSpec {
     }
 
     pub(crate) fn ignores(&self, rule: &str) -> bool {
-        self.ignored.iter().any(|ignored| ignored == rule)
+        self.is_guess(rule) || self.ignored.iter().any(|ignored| ignored == rule)
+    }
+
+    /// Whether the rule is only a guess at what the nodes promise.
+    pub(crate) fn is_guess(&self, rule: &str) -> bool {
+        self.is_model_guessed && rule == LINEARIZABILITY
     }
 
     /// How the goal with this name must last, if it must.

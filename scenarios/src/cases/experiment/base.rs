@@ -6,14 +6,13 @@ use orrery_sim::base::Base;
 use orrery_sim::ledger::Family;
 use serde_json::json;
 
-use super::fault_model::usual_swarm;
 use super::{FaultKind, RANDOM_FAULTS, short};
 use crate::catalogue::Catalogue;
 use crate::error::Problems;
 use crate::overrides::Override;
 use crate::read::boolean;
 use crate::scenario::{Scenario, plain};
-use crate::tree::{Table, Tree, Value, parse_other_file};
+use crate::tree::{Tree, Value, parse_other_file};
 
 /// The setting of a protocol without a base.
 const PLAIN: &str = r#"
@@ -24,8 +23,11 @@ link = { latency = { uniform = "8ms..14ms" } }
 /// Every base has time to recover from a fault at this time. A later fault makes the run as much longer.
 const LAST_FAULT: Duration = Duration::from_secs(6);
 /// The keys that a file takes from its base.
-const INHERITED: [&str; 9] =
+pub(super) const INHERITED: [&str; 9] =
     ["nodes", "stop_at", "parameters", "link", "disk", "clients", "swarm", "liveness", "check"];
+
+/// Further keys that change the conditions of a run.
+pub(super) const WORLD: [&str; 5] = ["plan", "links", "geography", "topology", "clocks"];
 
 /// A file with `format` says everything itself, so its run never depends on a base.
 pub(crate) fn starts_from_base(document: &Tree) -> bool {
@@ -67,7 +69,7 @@ pub(crate) fn inherit_before(
     }
 }
 
-fn is_random(document: &Tree) -> bool {
+pub(super) fn is_random(document: &Tree) -> bool {
     document.at(RANDOM_FAULTS).is_some_and(|it| matches!(it.value, Value::Boolean(true)))
 }
 
@@ -109,27 +111,14 @@ pub(super) fn inherit(
             Some(end) => short::fit_swarm(&mut base, end),
             None => extend(&mut base, last_fault),
         }
-        merge(document, &base);
-        check_history(document, subject);
+        merge(document, &base, &INHERITED);
     }
-    let is_short = starts_from_base(document);
-    let is_typed_empty =
-        |swarm: &Tree| is_short && swarm.place.is_argument() && has_only_times(swarm);
-    if is_random && document.at("swarm").is_none_or(is_typed_empty) {
-        merge(document, &document.made(&json!({ "swarm": usual_swarm() })));
-    } else if let Some(swarm) = document.at("swarm").filter(|it| is_typed_empty(it)) {
-        let help = "add `--random-faults`, or a kind of fault such as `--set swarm.crashes=3`";
-        let problem = swarm.problem("this swarm has no faults").help(help);
-        problems.tolerate(problem, "it has no effect");
+    if is_random && document.at("swarm").is_none() {
+        document.set("swarm", document.made(&json!({})));
     }
 }
 
-fn has_only_times(swarm: &Tree) -> bool {
-    let keys = swarm.as_table().map(Table::keys).unwrap_or_default();
-    !keys.is_empty() && keys.iter().all(|key| ["from", "until", "outage"].contains(key))
-}
-
-/// Gives a file without clients `count` of the base's clients, and checks their history.
+/// Gives a file without clients `count` of the base's clients.
 pub(super) fn add_clients(document: &mut Tree, count: Tree, subject: Option<&dyn Subject>) {
     let mut base = usual(subject);
     leave_out_conflicts(&mut base, &plain(document), subject);
@@ -137,7 +126,6 @@ pub(super) fn add_clients(document: &mut Tree, count: Tree, subject: Option<&dyn
         document.set("clients", clients);
     }
     document.set("clients.count", count);
-    check_history(document, subject);
 }
 
 /// The document of the protocol's base.
@@ -164,7 +152,7 @@ fn is_three_phase(document: &Tree) -> bool {
     document.at("parameters.variant").and_then(Tree::as_text) == Some("three-phase")
 }
 
-fn parse(name: &str, text: &str) -> Tree {
+pub(super) fn parse(name: &str, text: &str) -> Tree {
     parse_other_file(name, text, &mut Problems::default())
 }
 
@@ -174,13 +162,7 @@ fn random(document: &Tree, subject: &dyn Subject) -> Option<Tree> {
     let mut base = chaos(document, subject)?;
     let end = |tree: &Tree| tree.at("stop_at").and_then(Tree::as_duration);
     let settings = INHERITED.into_iter().filter(|key| !["nodes", "stop_at", "check"].contains(key));
-    let mut keys = (settings.chain(FaultKind::all().map(FaultKind::word))).chain([
-        "plan",
-        "links",
-        "geography",
-        "topology",
-        "clocks",
-    ]);
+    let mut keys = (settings.chain(FaultKind::all().map(FaultKind::word))).chain(WORLD);
     let is_changed = keys.any(|key| document.at(key).is_some_and(|own| differs(own, base.at(key))))
         || end(document).is_some_and(|own| Some(own) < end(&base));
     // The deadlines of its goals fit only its own links, clients and timeouts.
@@ -200,7 +182,11 @@ fn random(document: &Tree, subject: &dyn Subject) -> Option<Tree> {
         base.remove("check.sometimes");
         base.set("check.harmless", base.made(&json!(Family::ALL.map(Family::name)[..])));
     }
-    // `check_history` adds it if there are requests.
+    // Its times fit the usual timeouts, which are parameters.
+    if document.at("parameters").is_some_and(|own| differs(own, base.at("parameters"))) {
+        base.remove("swarm.adaptive");
+    }
+    // The usual check is added later, if there are requests.
     base.remove("check.history");
     Some(base)
 }
@@ -217,7 +203,7 @@ fn differs(own: &Tree, usual: Option<&Tree>) -> bool {
 }
 
 /// Removes the keys of `base` that the file replaces by other keys.
-fn leave_out_conflicts(base: &mut Tree, document: &Tree, subject: Option<&dyn Subject>) {
+pub(super) fn leave_out_conflicts(base: &mut Tree, document: &Tree, subject: Option<&dyn Subject>) {
     for (own, replaced) in [("geography", "link.latency"), ("clients.rate", "clients.think")] {
         if document.at(own).is_some() {
             base.remove(replaced);
@@ -241,11 +227,11 @@ fn leave_out_conflicts(base: &mut Tree, document: &Tree, subject: Option<&dyn Su
     }
 }
 
-fn has_requests(document: &Tree) -> bool {
+pub(super) fn has_requests(document: &Tree) -> bool {
     document.items("plan").iter().any(|item| item.at("request").is_some())
 }
 
-fn extend(base: &mut Tree, last_fault: Duration) {
+pub(super) fn extend(base: &mut Tree, last_fault: Duration) {
     let more = last_fault.as_nanos().saturating_sub(LAST_FAULT.as_nanos());
     for key in ["stop_at", "clients.until"] {
         if let Some(time) = base.at(key).and_then(Tree::as_duration) {
@@ -255,8 +241,9 @@ fn extend(base: &mut Tree, last_fault: Duration) {
     }
 }
 
-fn merge(document: &mut Tree, base: &Tree) {
-    for key in INHERITED {
+/// Adds each of these `keys` of `base` that `document` lacks, and within their tables each key that it lacks there.
+pub(super) fn merge(document: &mut Tree, base: &Tree, keys: &[&str]) {
+    for &key in keys {
         let Some(usual) = base.at(key) else { continue };
         match (document.at_mut(key).map(|own| &mut own.value), usual.as_table()) {
             (None, _) => document.set(key, usual.clone()),
@@ -269,17 +256,5 @@ fn merge(document: &mut Tree, base: &Tree) {
             }
             (Some(_), _) => {}
         }
-    }
-}
-
-/// Adds the check of the history, if clients make requests.
-fn check_history(document: &mut Tree, subject: Option<&dyn Subject>) {
-    let has_workload = document.at("clients.mix").is_some()
-        && document.at("clients.count").and_then(Tree::as_count) != Some(0);
-    if let Some(model) = base_of(subject).and_then(|base| base.history)
-        && (has_workload || has_requests(document))
-        && document.at("check.history").is_none()
-    {
-        document.set("check.history.linearizable", document.made(&json!(model)));
     }
 }

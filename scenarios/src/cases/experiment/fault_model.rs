@@ -1,14 +1,12 @@
 //! Relates the options of an experiment to the fault model that its protocol has registered.
 
-use orrery_harness::{Case, Definition, Registry, RunOptions, Runner};
+use orrery_harness::{Case, Definition, RunOptions, Runner};
 use orrery_sim::NodeId;
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::Action;
 use orrery_sim::registration::FaultModel;
 use orrery_sim::step::Event;
-use serde_json::{Value as Json, json};
 
-use super::RANDOM_FAULTS;
 use super::fault::{self, Fault, Kind};
 use super::names::builtin_registry;
 use super::plan::{clock_change, nodes_and_change};
@@ -18,45 +16,18 @@ use crate::error::Problems;
 use crate::overrides::Override;
 use crate::scenario::Scenario;
 
-/// The swarm that `--random-faults` gives a scenario without one. It draws only what the fault model allows.
-pub(super) fn usual_swarm() -> Json {
-    json!({ "crashes": 6, "partitions": 4, "loss": "10%", "duplicate": "10%" })
-}
-
-/// The families of the [`usual_swarm`], without its duplicates. These alone hardly disturb a run.
-const USUAL_FAMILIES: [Family; 3] = [Family::Crash, Family::Partition, Family::Loss];
-
 /// The fault model of the protocol of `case`, for its parameters and its size.
 fn model_of(case: &Case, definition: &dyn Definition) -> Option<FaultModel> {
     Some(definition.with(&case.parameters).ok()?.fault_model(case.nodes))
 }
 
-/// Whether a swarm can draw faults of this family.
-fn allows(model: &FaultModel, family: Family) -> bool {
-    model.families.contains(&family) && (model.down_at_most > 0 || !family.traits().takes_node_away)
-}
-
-/// The overrides that give a base random faults within its fault model. Empty if that model allows no crash, pause,
-/// partition, loss or delay.
-pub fn random_faults_of_sweep(base: &Scenario, registry: &Registry) -> Vec<Override> {
-    let set = |key: &str, value: &str| Override { key: key.into(), value: value.into() };
-    let mut overrides = vec![set(RANDOM_FAULTS, "true")];
-    let case = base.case(registry, None, &[], &[]).ok();
-    let model =
-        case.and_then(|case| model_of(&case, &*registry.get(&case.protocol)?.definition()?));
-    // Without a model, the sweep itself reports what is wrong.
-    let Some(model) = model else { return overrides };
-    if USUAL_FAMILIES.into_iter().any(|family| allows(&model, family)) {
-        return overrides;
-    }
-    // Many textbook algorithms, such as those for mutual exclusion, assume that nothing fails. They only tolerate delays.
-    if allows(&model, Family::Pause) {
-        overrides.push(set("swarm.pauses", "4"));
-    }
-    if allows(&model, Family::Delay) {
-        overrides.push(set("swarm.delay", "20ms"));
-    }
-    if overrides.len() == 1 { vec![] } else { overrides }
+/// Whether the fault model of `case` has no fault of nodes or links that a swarm could draw.
+pub(super) fn tolerates_no_faults(case: &Case, definition: &dyn Definition) -> bool {
+    let usual = [Family::Crash, Family::Pause, Family::Partition, Family::Loss, Family::Delay];
+    model_of(case, definition).is_some_and(|model| {
+        let can_occur = |family: Family| model.down_at_most > 0 || !family.traits().takes_node_away;
+        !usual.into_iter().any(|family| model.families.contains(&family) && can_occur(family))
+    })
 }
 
 impl Scenario {

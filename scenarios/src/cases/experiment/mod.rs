@@ -3,9 +3,8 @@
 //! Each module rewrites the document before it is read, so the reader knows only the full format.
 //!
 //! A protocol declares its usual setting, its *base*, so that `orrery run raft --crash` needs no file. A short file is filled from that
-//! base. A file with the key `format` is complete, and takes nothing from a base, so it keeps its run. Most protocols have their base
-//! only as such a complete file in `scenarios/bases`, which their name runs. Such a base fills no short file, because short files of
-//! earlier releases must not gain clients or parameters.
+//! base. A file with the key `format` is complete, and takes nothing from a base. A base stands in its protocol's registration
+//! (`base.rs`), or is a file in `scenarios/bases` (`named_base.rs`).
 //!
 //! A recording holds the rewritten document, so a correction in these modules changes no recording. A token holds only the options,
 //! and means what they mean today.
@@ -16,6 +15,7 @@ pub(crate) mod fault_model;
 mod file;
 mod moments;
 mod named;
+mod named_base;
 mod names;
 mod plan;
 mod remarks;
@@ -32,6 +32,7 @@ use crate::tree::Tree;
 
 pub(crate) use base::{inherit_before, starts_from_base};
 pub(crate) use fault::{Kind as FaultKind, first_time};
+pub(crate) use named_base::{ALGORITHM_KEYS, history_of_base};
 pub(crate) use names::{protocol_named, variant_named};
 
 /// The key that asks for the protocol's usual random faults.

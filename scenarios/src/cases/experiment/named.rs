@@ -1,6 +1,4 @@
 //! The bases that are whole scenarios, in the folder `bases`. A protocol can have several, such as `pbft` and `hotstuff`.
-//!
-//! Short files do not start from them, because released ones must keep their runs.
 
 use orrery_sim::NodeId;
 
@@ -52,6 +50,10 @@ impl Named {
         protocol_in(self.text).unwrap_or_default()
     }
 
+    pub(super) fn document(self) -> Tree {
+        super::base::parse("the protocol's base", self.text)
+    }
+
     pub(super) fn scenario(self) -> Option<Scenario> {
         Scenario::from_text(self.name, self.text).ok()
     }
@@ -79,7 +81,6 @@ impl Scenario {
     }
 
     /// The override that gives a built-in scenario the victim of its protocol's base, if a fault among `overrides` names no node.
-    /// Without it such a fault hits `n1`, as it does in earlier tokens.
     #[doc(hidden)]
     pub fn usual_victim(&self, overrides: &[Override]) -> Option<Override> {
         if overrides.iter().all(|change| change.fault().is_none()) {

@@ -8,7 +8,6 @@ use orrery_sim::base::Base;
 use super::base::base_of;
 use super::named::Named;
 use crate::catalogue::Catalogue;
-use crate::overrides::Override;
 use crate::scenario::Scenario;
 use crate::topics::{Entry, Kind, members_of};
 use crate::usual::{normal, synonym};
@@ -103,21 +102,6 @@ impl Catalogue {
         let named = Named::find(word)?;
         let is_builtin = self.of_protocol(named.protocol()).next().is_some();
         (is_builtin && !is_own).then_some(named)
-    }
-
-    /// The built-in scenario that the name of a protocol or a topic stands for with these overrides, unless it stands for a base.
-    ///
-    /// A name that has an introduction runs that, until an option such as `--crash` asks for an experiment.
-    #[doc(hidden)]
-    pub fn stand_in(&self, word: &str, overrides: &[Override]) -> Option<&str> {
-        let Some(named) = self.named(word) else {
-            return if self.base(word).is_some() { None } else { self.introduction(word) };
-        };
-        if overrides.iter().any(Override::asks_for_random_faults) {
-            return named.chaos;
-        }
-        let is_experiment = overrides.iter().any(|change| change.option().is_some());
-        if is_experiment { None } else { self.introduction(word) }
     }
 
     /// The name of the first story about a protocol, a family or a topic.

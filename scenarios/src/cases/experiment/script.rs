@@ -65,7 +65,7 @@ impl Scenario {
         notes.iter().filter_map(|note| note.at("when")?.as_text()).any(|it| it.contains("$nodes"))
     }
 
-    fn has_other_conditions(&self, overrides: &[Override]) -> bool {
+    pub(super) fn has_other_conditions(&self, overrides: &[Override]) -> bool {
         overrides.iter().any(|change| {
             let is_short =
                 short::path_of(&change.key).is_some() && !change.sets_knob_of(self.document());

@@ -28,10 +28,10 @@ pub fn recorded_scenario(header: &RecordingHeader, text: &str) -> Result<Scenari
     if let Some((name, text)) = &header.plan {
         scenario = scenario.with_plan(PlanFile::from_text(name, text)?);
     }
-    Ok(match &header.expanded {
-        Some(expanded) => scenario.with_expanded(expanded, header.swarm.clone()),
-        None => migrate::as_read_by(&header.engine, scenario),
-    })
+    if let Some(expanded) = &header.expanded {
+        scenario = scenario.with_expanded(expanded, header.swarm.clone());
+    }
+    Ok(migrate::as_read_by(&header.engine, scenario))
 }
 
 /// What the swarm of `case` draws, for the header of its recording.

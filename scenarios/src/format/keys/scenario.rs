@@ -20,7 +20,7 @@ pub(crate) const WITHOUT_BUGS: &str = "without_bugs";
 
 tables! {
     SCENARIO("What happens to a distributed system, and what is judged. Any string may mention a variable of `knobs`: \"$outage * 2\".") = keys! {
-        "format": json!({ "enum": [1, 2], "description": "The version of this format. In 2, `swarm` follows the timeouts of the nodes. Without it, the file starts from the base of its protocol." }),
+        "format": json!({ "enum": [1, 2], "description": "The version of this format; 1 and 2 mean the same. Without it, the file starts from the base of its protocol." }),
         "title": text("What happens, in one line."),
         "about": text("What to watch for."),
         "protocol": protocol(),
@@ -147,6 +147,7 @@ tables! {
         "from": described("duration", "When faults begin."),
         "until": described("duration", "When everything heals: the item `quiet`."),
         "outage": either("How long a single fault lasts at most, or a range from the shortest to the longest.", &[reference("duration"), reference("range")]),
+        "adaptive": flag("With `false`, no fault depends on the timeouts or the requests of the nodes. It is true by default."),
         "moments": list(reference("predicate"), "The events that targeted faults wait for; the protocol's and derived ones by default."),
         "rollbacks": json!({ "type": "boolean", "description": "Whether nodes are also rolled back from `new_version`; true by default." }),
         "swizzles": whole("The largest number of swizzles. A swizzle clogs the links of some nodes one by one, and frees them in another order."),
@@ -203,6 +204,7 @@ tables! {
     };
     HISTORY("The consistency that the clients' history must have.") = keys! {
         "linearizable": json!({ "enum": [], "description": "Linearizable against this model." }),
+        "guessed": flag("Whether the nodes may promise less than `linearizable`. A violation then makes the verdict unknown."),
         "at_once": flag("Whether a run ends at the event that violates linearizability. Otherwise the history is checked at the end."),
         "model": json!({ "enum": history::all_models().collect::<Vec<_>>(), "description": "The model for a consistency other than linearizability." }),
         "consistency": text("The consistency, as `orrery check --model list` names it; the model's first by default."),

@@ -226,6 +226,8 @@ fn history_checks(
     let Some(mut fields) = Fields::of(tree, "`history`", problems) else { return };
     let linearizable = fields.get("linearizable");
     let at_once = fields.get("at_once");
+    checks.is_model_guessed =
+        fields.get("guessed").and_then(|tree| boolean(tree, problems)) == Some(true);
     let (model, consistency) = (fields.get("model"), fields.get("consistency"));
     fields.finish(&keys::HISTORY.names, problems);
     checks.linearizable = linearizable.and_then(|tree| linearizable_model(tree, subject, problems));

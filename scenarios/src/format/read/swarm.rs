@@ -81,6 +81,9 @@ pub(super) fn swarm(
     if let Some(tree) = fields.get("nodes") {
         swarm.nodes_at_least = least_nodes(tree, nodes, problems);
     }
+    if let Some(tree) = fields.get("adaptive") {
+        boolean(tree, problems);
+    }
     fields.get(super::upgrade::ROLLBACKS);
     check_aimed(&mut fields, problems);
     fields.finish(&keys::SWARM.names, problems);

@@ -333,11 +333,13 @@ fn checks(case: &Case) -> String {
     let mut history = Vec::new();
     history.extend(checks.linearizable.iter().map(|model| ("linearizable", quoted(model))));
     history.extend(checks.at_once.then(|| ("at_once", String::from("true"))));
+    history.extend(checks.is_model_guessed.then(|| ("guessed", String::from("true"))));
     if let Some(HistoryCheck { model, consistency }) = &checks.history {
         history.push(("model", quoted(model)));
         history.extend(consistency.iter().map(|asked| ("consistency", quoted(asked))));
     }
-    if !history.is_empty() {
+    // Without the line, the file would get the usual check.
+    if !history.is_empty() || case.clients.count > 0 {
         lines.push(CHECK.line("history", keys::HISTORY.write(&history)));
     }
     let goals: Vec<String> = checks.goals.iter().map(|each| goal(each, checks)).collect();

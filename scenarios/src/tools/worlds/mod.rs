@@ -1,6 +1,7 @@
 //! The worlds of a hunt: scenarios, and the values that are drawn in them.
 
 mod changes;
+mod name;
 mod survey;
 
 use std::collections::BTreeMap;
@@ -13,6 +14,7 @@ use orrery_sim::plan::Action;
 use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
 
 use self::changes::Changes;
+use self::name::Algorithm;
 use crate::catalogue::Catalogue;
 use crate::compare::COMPARE;
 use crate::error::ScenarioErrors;
@@ -59,6 +61,9 @@ struct Declared {
 /// Sets of overrides, of which a world takes at most one.
 type Alternatives = Vec<Vec<Override>>;
 
+/// A scenario, the overrides that select one of its runs, and the case of that run.
+type Entry = (Scenario, Vec<Override>, Case);
+
 /// The worlds in which a [`Search`](orrery_harness::hunt::Search) looks for a failure.
 pub struct Worlds {
     registry: Registry,
@@ -73,6 +78,8 @@ pub struct Worlds {
     removals_need: Vec<String>,
     /// The goals that need every node to be a member. A world whose nodes are drawn lacks them.
     goals_of_members: Vec<String>,
+    /// What no world may change.
+    algorithm: Algorithm,
     /// What all worlds take.
     varied: Vec<Alternatives>,
     overrides: Vec<Override>,
@@ -95,6 +102,7 @@ impl Worlds {
             changes: Changes::default(),
             removals_need: vec![],
             goals_of_members: vec![],
+            algorithm: Algorithm::default(),
             varied: vec![],
             overrides: overrides.to_vec(),
             bugs: bugs.to_vec(),
@@ -123,14 +131,17 @@ impl Worlds {
         overrides: &[Override],
         bugs: &[String],
     ) -> Result<Option<Self>, ScenarioErrors> {
-        let mut entries: Vec<_> =
-            all.iter().flat_map(|scenario| passing(scenario, protocol, registry)).collect();
-        let has_swarm = entries.iter().any(|(_, _, case)| case.swarm.is_some());
-        entries.retain(
-            |(_, _, case)| {
-                if has_swarm { case.swarm.is_some() } else { case.nodes <= NODES_AT_MOST }
-            },
-        );
+        let entries = candidates(protocol, all, &Algorithm::default(), registry);
+        Self::of_entries(protocol, entries, registry, overrides, bugs)
+    }
+
+    fn of_entries(
+        protocol: &str,
+        entries: Vec<Entry>,
+        registry: &Registry,
+        overrides: &[Override],
+        bugs: &[String],
+    ) -> Result<Option<Self>, ScenarioErrors> {
         let (mut scenarios, mut administered, mut refusal) = (vec![], vec![], None);
         for (scenario, entry, _) in entries {
             match scenario.case(registry, None, &[&entry[..], overrides].concat(), bugs) {
@@ -173,6 +184,7 @@ impl Worlds {
                 .map(|(scenario, entry)| self.case(scenario, &[&entry[..], &value].concat()));
             cases.reduce(Result::or).transpose()?;
         }
+        self.algorithm.release(key);
         self.varied.push(values.iter().map(set).collect());
         Ok(self)
     }
@@ -195,20 +207,20 @@ impl Worlds {
     pub fn draw(&self, seed: u64) -> Result<Case, ScenarioErrors> {
         let draw = &mut stream(seed);
         let (scenario, entry) = &self.scenarios[self.draw_place(draw)];
-        let (mut case, drawn) = self.draw_in(scenario, entry, draw)?;
+        let mut case = self.draw_in(scenario, entry, draw)?;
         if let Some(subject) = self.registry.get(&case.protocol) {
-            scenario.adapt_for_hunt(&mut case, &[&drawn[..], &self.overrides].concat(), &**subject);
+            scenario.adapt_for_hunt(&mut case, &**subject);
         }
         Ok(case)
     }
 
-    /// A world of this scenario, with the values that were drawn for it.
+    /// A world of this scenario.
     fn draw_in(
         &self,
         scenario: &Scenario,
         entry: &[Override],
         draw: &mut Draw<'_>,
-    ) -> Result<(Case, Vec<Override>), ScenarioErrors> {
+    ) -> Result<Case, ScenarioErrors> {
         let plain = self.case(scenario, entry)?;
         let changes = self.draw_changes(&plain, draw);
         for _ in 0..ATTEMPTS {
@@ -217,10 +229,10 @@ impl Worlds {
                 if !changes.is_empty() {
                     case.checks.goals.clear();
                 }
-                return Ok((case, drawn));
+                return Ok(case);
             }
         }
-        Ok((plain, entry.to_vec()))
+        Ok(plain)
     }
 
     /// Draws the place of a scenario.
@@ -256,7 +268,7 @@ impl Worlds {
         let mut case = self.case(scenario, drawn).ok()?;
         // Links between single nodes give these nodes their parts in the scenario.
         let keeps_links = plain.links.overrides.is_empty() || case.nodes >= plain.nodes;
-        if !keeps_links || !self.can_start(&case) {
+        if !keeps_links || !self.algorithm.is_that_of(&case) || !self.can_start(&case) {
             return None;
         }
         if self.can_be_disrupted(&case) {
@@ -322,12 +334,26 @@ fn pick<'a, T>(choices: &'a [T], draw: &mut Draw<'_>) -> &'a T {
     &choices[draw.below(choices.len() as u64) as usize]
 }
 
-/// The entries of a scenario that run `protocol` and must pass with every seed.
-fn passing(
-    scenario: &Scenario,
+/// The entries of `all` scenarios that run this algorithm and have a swarm. Without any, its other small ones.
+fn candidates(
     protocol: &str,
+    all: &[Scenario],
+    algorithm: &Algorithm,
     registry: &Registry,
-) -> Vec<(Scenario, Vec<Override>, Case)> {
+) -> Vec<Entry> {
+    let mut entries: Vec<Entry> =
+        all.iter().flat_map(|scenario| passing(scenario, protocol, registry)).collect();
+    entries.retain(|(_, _, case)| algorithm.is_that_of(case));
+    if entries.iter().any(|(_, _, case)| case.swarm.is_some()) {
+        entries.retain(|(_, _, case)| case.swarm.is_some());
+    } else {
+        entries.retain(|(_, _, case)| case.nodes <= NODES_AT_MOST);
+    }
+    entries
+}
+
+/// The entries of a scenario that run `protocol` and must pass with every seed.
+fn passing(scenario: &Scenario, protocol: &str, registry: &Registry) -> Vec<Entry> {
     let select = |value| vec![Override { key: COMPARE.into(), value }];
     let mut entries: Alternatives = scenario.compared().into_iter().map(select).collect();
     if entries.is_empty() {

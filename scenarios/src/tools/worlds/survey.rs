@@ -7,6 +7,7 @@ use orrery_harness::hunt::Survey;
 use orrery_harness::swarm::node_count;
 
 use super::{NODES, Worlds, stream};
+use crate::compare::COMPARE;
 
 /// The most worlds that are built in the search for one visit.
 const TRIES: usize = 8;
@@ -35,7 +36,7 @@ impl Worlds {
     /// The name of a scenario, with its compared entry.
     fn name(&self, place: usize) -> String {
         let (scenario, entry) = &self.scenarios[place];
-        match entry.first() {
+        match entry.iter().find(|change| change.key == COMPARE) {
             Some(entry) => format!("{} ({})", scenario.name(), entry.value),
             None => scenario.name().into(),
         }

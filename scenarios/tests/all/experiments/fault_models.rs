@@ -1,7 +1,6 @@
 //! A correct protocol passes under every fault that its registered fault model allows.
 
 use orrery_harness::{Case, Verdict};
-use orrery_scenarios::internal::random_faults_of_sweep;
 use orrery_scenarios::{Catalogue, registry};
 
 use super::overrides;
@@ -93,7 +92,7 @@ fn a_failure_outside_the_model_is_blamed_on_its_option() {
 #[test]
 fn the_sweep_of_a_name_draws_the_faults_of_its_model() {
     for name in ["ping", "flp", "quorum-wait"] {
-        let set = random_faults_of_sweep(&load(name), &registry());
+        let set = overrides(&["random_faults=true"]);
         let faults_of = |seed| {
             let report = run(&load(name).case(&registry(), Some(seed), &set, &[]).unwrap());
             assert_eq!(report.verdict, Verdict::Pass, "{name} {seed}");
@@ -101,5 +100,9 @@ fn the_sweep_of_a_name_draws_the_faults_of_its_model() {
         };
         assert!((0..10).map(faults_of).sum::<u64>() > 0, "{name}");
     }
-    assert!(random_faults_of_sweep(&load("durability"), &registry()).is_empty());
+    let set = overrides(&["random_faults=true"]);
+    let case = load("durability").case(&registry(), None, &set, &[]).unwrap();
+    let remarks =
+        load("durability").unchecked(&case, &set, &**registry().get("durability").unwrap(), false);
+    assert!(remarks[0].starts_with("random faults, because"), "{remarks:?}");
 }

@@ -4,8 +4,10 @@ mod drawn;
 mod expanded;
 mod fault_models;
 mod moments;
+mod names;
 mod other_units;
 mod reports;
+mod swarms;
 mod typed;
 
 use std::path::Path;
@@ -113,22 +115,16 @@ fn random_faults_are_those_of_the_chaos_scenario() {
 }
 
 #[test]
-fn a_short_file_checks_the_history_and_a_released_one_says_that_it_does_not() {
+fn every_format_checks_the_history_unless_it_says_otherwise() {
     let short = "protocol = 'raft'\nduration = '4s'\npartition = 'leader@1s'\nclients = { count = 4, mix = { put = 1, get = 9 } }\n";
     let verdict = |text: &str| run(&case_of(text).unwrap()).verdict;
     assert_eq!(verdict(short), Verdict::Pass);
     assert_eq!(verdict(&format!("{short}bugs = ['R18']")), Verdict::Fail);
 
-    let remarks = |text: &str| {
-        let scenario = Scenario::from_text("x.toml", text).unwrap();
-        scenario.unchecked(&case_of(text).unwrap(), &[], &**registry().get("raft").unwrap(), false)
-    };
     let whole = format!("format = 1\nnodes = 3\n{short}");
-    let line = remarks(&whole)[0].lines().last().unwrap().to_string();
-    assert_eq!(case_of(&whole).unwrap().checks.linearizable, None);
-    let mended = format!("{line}\n{whole}");
-    assert!(case_of(&mended).unwrap().checks.linearizable.is_some());
-    assert!(remarks(&mended).is_empty() && remarks(short).is_empty());
+    assert_eq!(case_of(&whole).unwrap().checks.linearizable.as_deref(), Some("kv"));
+    let unwanted = format!("check.history = {{}}\n{whole}");
+    assert_eq!(case_of(&unwanted).unwrap().checks.linearizable, None);
 }
 
 #[test]

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use orrery_harness::{Case, RunOptions, Runner, Verdict};
-use orrery_scenarios::internal::random_faults_of_sweep;
 use orrery_scenarios::{Catalogue, Override, Token, registry};
 use orrery_sim::step::Event;
 use proptest::prelude::*;
@@ -277,10 +276,7 @@ fn sorted_options_give_one_token() {
 fn the_sweep_of_every_name_passes() {
     let catalogue = Catalogue::builtin();
     for name in catalogue.base_names() {
-        let (scenario, set) = match catalogue.chaos(name) {
-            Some(chaos) if !load(name).starts_from_base() => (load(chaos), vec![]),
-            _ => (load(name), random_faults_of_sweep(&load(name), &registry())),
-        };
+        let (scenario, set) = (load(name), overrides(&["random_faults=true"]));
         // Three-phase commit once failed with these.
         for seed in [53, 72] {
             let case = scenario.case(&registry(), Some(seed), &set, &[]).unwrap();

@@ -15,7 +15,7 @@ use serde::Serialize;
 use super::args::{Compare, Which};
 use super::output::Output;
 use super::plot::Plot;
-use super::resolve::{Resolved, is_token, load_for, resolve};
+use super::resolve::{Resolved, is_token, resolve, scenario_named};
 use super::{Cli, CliError, Exit, environment, sweep as sweep_command};
 
 /// The number of failures to describe for each entry.
@@ -161,7 +161,7 @@ fn contestants(cli: &Cli, arguments: &Compare) -> Result<Vec<(String, Resolved)>
         }
         // A plan file belongs to one entry of its scenario.
         let is_plan = super::plans::load(cli, what)?.is_some();
-        let scenario = if is_plan { None } else { Some(load_for(cli, what, &given)?) };
+        let scenario = if is_plan { None } else { Some(scenario_named(cli, what)?) };
         let compared =
             scenario.as_ref().map(orrery_scenarios::Scenario::compared).unwrap_or_default();
         let choices: Vec<Option<Override>> = if !arguments.protocols.is_empty() {

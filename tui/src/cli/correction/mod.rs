@@ -9,7 +9,7 @@ use orrery_scenarios::{Override, ScenarioError, ScenarioErrors};
 
 use super::args::{MAELSTROM, Shorthands};
 use super::output::{Output, wrap};
-use super::resolve::{is_recording, load_for};
+use super::resolve::{is_recording, scenario_named};
 use super::{Cli, CliError};
 use aliases::{ADDING, ADVICE, COUNTS, OPTIONS, lists, look_up};
 use typed::{Flag, Typed, option};
@@ -209,7 +209,7 @@ impl<'a> Correction<'a> {
 
     /// The errors of the scenario with these settings, if there is a scenario. No program is started for this.
     fn errors(&self, set: &[Override], bugs: &[String]) -> Option<Vec<ScenarioError>> {
-        let scenario = load_for(self.cli, self.name()?, set);
+        let scenario = scenario_named(self.cli, self.name()?);
         match scenario.and_then(|it| Ok(it.case(&self.cli.registry, None, set, bugs)?)) {
             Err(CliError::Scenario(errors)) => Some(errors.errors().to_vec()),
             _ => Some(vec![]),

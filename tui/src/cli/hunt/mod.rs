@@ -14,12 +14,12 @@ use orrery_harness::never::Never;
 use orrery_harness::saved::Fit;
 use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
 use orrery_harness::{Case, CaseError, Subject};
-use orrery_scenarios::{Scenario, Worlds, did_you_mean};
+use orrery_scenarios::{Worlds, did_you_mean};
 
-use super::args::{Hunt, Which};
+use super::args::Hunt;
 use super::counterexample::{self, COMMAND_ROWS};
 use super::output::{Output, bar};
-use super::resolve::{is_query, resolve};
+use super::resolve::{base_named, is_query, resolve};
 use super::{Cli, CliError, Exit, sweep};
 use crate::ui::text::grouped;
 
@@ -162,40 +162,18 @@ fn listed_suspects<'a>(
     coverage.suspects().filter(|it| arguments.all_suspects || !it.is_common())
 }
 
-/// The name of a variant, such as `pbft`, stands for its own random faults. The protocol's scenarios have other variants too.
-fn of_variant(cli: &Cli, mut which: Which) -> Which {
-    let is_variant = is_query(cli, &which.what)
-        && cli.registry.get(&which.what.to_lowercase()).is_none()
-        && cli.catalogue.base(&which.what).is_some_and(|base| base.is_whole_base());
-    if is_variant && let Some(chaos) = cli.catalogue.chaos(&which.what) {
-        which.what = chaos.into();
-    }
-    which
-}
-
 fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
-    let which = &of_variant(cli, arguments.which.clone());
-    let is_scenario =
-        cli.catalogue.get(&which.what).is_some() || std::path::Path::new(&which.what).is_file();
-    let name = cli
-        .catalogue
-        .base(&which.what)
-        .filter(Scenario::starts_from_base)
-        .map_or_else(|| which.what.to_lowercase(), |base| base.protocol().into());
-    let protocol = if is_scenario { None } else { cli.registry.get(&name) };
-    let mut ground = if let Some(subject) = protocol {
-        let (name, set) = (subject.name(), which.shorthands.and(&which.set));
+    let which = &arguments.which;
+    let mut ground = if let Some(base) = base_named(cli, &which.what) {
         if which.plan.is_some() {
             return Err(CliError::Input(format!(
-                "`--plan` needs a scenario, and `{name}` is a protocol"
+                "`--plan` needs a scenario, and `{}` is a protocol",
+                which.what
             )));
         }
-        let worlds = Worlds::of_protocol(name, &cli.catalogue, &cli.registry, &set, &which.bugs)?;
-        let worlds = worlds.ok_or_else(|| {
-            CliError::Input(format!(
-                "no scenario says what `{name}` needs and promises: name one, as in `orrery hunt mine.toml`"
-            ))
-        })?;
+        let set = which.shorthands.and(&which.set);
+        let worlds = Worlds::of_name(&base, &cli.catalogue, &cli.registry, &set, &which.bugs)?;
+        let subject = cli.registry.get(base.protocol()).expect("its worlds have this protocol");
         Ground {
             subject: Arc::clone(subject),
             worlds,
@@ -205,7 +183,7 @@ fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
             question: None,
         }
     } else {
-        if !is_scenario {
+        if is_query(cli, &which.what) {
             refuse_unknown_name(cli, &which.what)?;
         }
         let resolved = resolve(cli, which)?.repeatable()?.announced();
@@ -242,7 +220,12 @@ fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
 
 /// Refuses a word that is no path, token or topic. For a topic, `resolve` suggests scenarios.
 fn refuse_unknown_name(cli: &Cli, what: &str) -> Result<(), CliError> {
-    let names: Vec<&str> = cli.registry.all().map(|subject| subject.name()).collect();
+    if cli.registry.get(what).is_some() {
+        return Err(CliError::Input(format!(
+            "no scenario says what `{what}` needs and promises: name one, as in `orrery hunt mine.toml`"
+        )));
+    }
+    let names = cli.catalogue.base_names();
     let is_topic = || {
         !names.iter().any(|name| name.starts_with(what))
             && !orrery_scenarios::topics::Index::of(&cli.catalogue).search(what).is_empty()

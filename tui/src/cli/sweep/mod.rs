@@ -11,13 +11,12 @@ use indicatif::ProgressBar;
 use orrery_harness::counterexample::Counterexample;
 use orrery_harness::sweep::{self as engine, ProgressError, Shard, SweepOptions, SweepResults};
 use orrery_harness::{Case, RunOptions, Verdict};
-use orrery_scenarios::internal::random_faults_of_sweep;
 use orrery_scenarios::{Override, Scenario, Token};
 
 use super::args::{ShardChoice, Sweep, Which};
 use super::output::{Output, bar};
 use super::plot::Plot;
-use super::resolve::{Resolved, is_protocol_or_topic, is_token, resolve};
+use super::resolve::{Resolved, introduction_to_topic, is_protocol_or_topic, is_token, resolve};
 use super::{Cli, CliError, Exit, environment, fingerprint};
 use crate::ui::text::grouped;
 
@@ -115,26 +114,16 @@ fn with_faults(cli: &Cli, mut which: Which) -> Which {
     if !is_protocol_or_topic(cli, &which.what) || which.set.iter().any(is_own_fault) {
         return which;
     }
-    let base = cli.catalogue.base(&which.what);
-    let has_own_swarm = base.as_ref().is_some_and(Scenario::starts_from_base);
-    match cli.catalogue.chaos(&which.what) {
-        Some(chaos) if !has_own_swarm => {
-            Output::aside(&format!("note: `{}` has its random faults in {chaos}", which.what));
-            which.what = chaos.into();
-        }
-        None if let Some(base) = base.filter(Scenario::is_whole_base)
-            && !which.set.iter().any(Override::changes_swarm) =>
-        {
-            let faults = random_faults_of_sweep(&base, &cli.registry);
-            if faults.is_empty() {
-                Output::aside(&format!(
-                    "note: the fault model of `{}` allows no crash, pause, partition, loss or delay, so this sweep adds no faults",
-                    which.what
-                ));
-            }
-            which.set.extend(faults);
-        }
-        _ => which.shorthands.conditions.random_faults = true,
+    if introduction_to_topic(cli, &which.what).is_some()
+        && let Some(chaos) = cli.catalogue.chaos(&which.what)
+    {
+        Output::aside(&format!(
+            "note: the topic `{}` has its random faults in {chaos}",
+            which.what
+        ));
+        which.what = chaos.into();
+    } else {
+        which.shorthands.conditions.random_faults = true;
     }
     which
 }

@@ -76,7 +76,9 @@ impl Faults<'_> {
         let disk = |fault| (Action::Disk { node: node.clone(), fault }, End::On(mend));
         Some(match family {
             Family::Crash => {
-                (Action::Crash { node, after_effects: None }, End::On(Action::Restart))
+                let may_restart = self.model.families.contains(&Family::Restart);
+                let end = if may_restart { End::On(Action::Restart) } else { End::AtOnce };
+                (Action::Crash { node, after_effects: None }, end)
             }
             Family::Amnesia => (Action::Wipe(node), End::On(Action::Restart)),
             Family::Pause => (Action::Pause(node), End::On(Action::Resume)),
