@@ -263,7 +263,7 @@ fn register(
 ) -> Understood<words::Register, register::Model<Token>> {
     let failed_cas = failed_cas(options, if has_cas { &[FAILED_CAS] } else { &[] })?;
     let initial = Token(options.initial.clone().unwrap_or_default());
-    let words = words::Register { begins_with_value: !initial.0.is_nil(), has_cas, failed_cas };
+    let words = words::Register { has_cas, failed_cas };
     Ok((words, register::Model { initial: Some(initial) }))
 }
 
@@ -297,11 +297,9 @@ fn multi_register(
         None | Some(Value::Nil) => (BTreeMap::new(), None),
         Some(value) => (BTreeMap::new(), Some(value.into())),
     };
-    let begins_with_values = rest.is_some() || !initial.is_empty();
-    let words = words::MultiRegister { begins_with_values };
     // `Nil` is an ordinary value: a write may write it too.
     let rest = rest.or(Some(Token(Value::Nil)));
-    Ok((words, multi_register::Model { initial, rest }))
+    Ok((words::MultiRegister, multi_register::Model { initial, rest }))
 }
 
 fn set(options: &Options) -> Understood<words::Set, set::Model<Token>> {

@@ -161,9 +161,6 @@ impl FailedCas {
 /// The vocabulary of a register with read, write and, if allowed, compare-and-swap. `Nil` is an
 /// ordinary value here, so a comparison can expect it.
 pub(super) struct Register {
-    /// Whether the register has an initial value. If so, a read that returned `Nil` does not report
-    /// the value.
-    pub(super) begins_with_value: bool,
     pub(super) has_cas: bool,
     pub(super) failed_cas: FailedCas,
 }
@@ -188,9 +185,6 @@ impl Vocabulary for Register {
 
     fn output(&self, input: &Self::Input, record: &Record) -> Result<Answer<Self>, String> {
         Ok(match input {
-            register::Input::Read if record.value.is_nil() && self.begins_with_value => {
-                Answer::Failed
-            }
             register::Input::Read => {
                 Answer::Is(register::Output::Value(Some((&record.value).into())))
             }
@@ -290,11 +284,7 @@ impl Vocabulary for Store {
 }
 
 /// The vocabulary of several registers: `txn` with a list such as `[[read x nil] [write y 2]]`.
-pub(super) struct MultiRegister {
-    /// Whether registers have initial values. If so, a read that returned `Nil` does not report the
-    /// value.
-    pub(super) begins_with_values: bool,
-}
+pub(super) struct MultiRegister;
 
 impl MultiRegister {
     fn accesses(value: &Value) -> Result<&[Value], String> {
@@ -336,8 +326,7 @@ impl Vocabulary for MultiRegister {
             Access::Write(..) => None,
             Access::Read(_) => {
                 let value = answer.list().and_then(|one| one.get(2)).cloned().unwrap_or_default();
-                let is_untold = value.is_nil() && self.begins_with_values;
-                Some((!is_untold).then_some(Some(Token(value))))
+                Some(Some(Some(Token(value))))
             }
         };
         let found = input.iter().zip(answered).filter_map(found).collect();
@@ -408,7 +397,8 @@ impl Vocabulary for Counter {
     fn output(&self, input: &counter::Input, record: &Record) -> Result<Answer<Self>, String> {
         Ok(match (input, &record.value) {
             (counter::Input::Add(_), _) => Answer::Is(counter::Output::Done),
-            (counter::Input::Read, Value::Nil) => Answer::Failed,
+            // A store has no value for a counter to which nothing was added.
+            (counter::Input::Read, Value::Nil) => Answer::Is(counter::Output::Value(0)),
             (counter::Input::Read, value) => {
                 let sum = value.int().ok_or_else(|| {
                     format!("the response of `read` is a whole number, not `{value}`")

@@ -212,8 +212,24 @@ fn registers_that_are_touched_together_are_judged_together() {
         1 ok txn [[\"read\", \"x\", 1], [\"read\", \"y\", null]]
         0 ok txn [[\"write\", \"x\", 1], [\"write\", \"y\", 1]]";
     assert_eq!(holds("multi-register", Value::Nil, text), [false, false]);
-    // If registers have an initial value, a read of nil says nothing.
-    assert_eq!(holds("multi-register", Value::Int(0), text), [true, true]);
+    assert_eq!(holds("multi-register", Value::Int(0), text), [false, false]);
+}
+
+#[test]
+fn a_read_of_nothing_is_checked_like_any_other_read() {
+    let is_linearizable = |model, initial, text: &str| {
+        let options = Options { initial, ..Options::default() };
+        let report = judge(model, &options, text).unwrap();
+        assert!(report.holds() || report.is_violated(), "{report}");
+        report.holds()
+    };
+    let read = "0 invoke read null\n0 ok read null\n";
+    for (model, update) in [("register", "write"), ("cas-register", "write"), ("counter", "add")] {
+        let update = format!("0 invoke {update} 1\n0 ok {update} 1\n");
+        assert!(is_linearizable(model, None, &format!("{read}{update}")), "{model}");
+        assert!(!is_linearizable(model, Some(Value::Int(5)), &format!("{read}{update}")));
+        assert!(!is_linearizable(model, Some(Value::Int(0)), &format!("{update}{read}")));
+    }
 }
 
 #[test]
