@@ -40,7 +40,8 @@ use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::registration::{FaultModel, Membership, NoteEntry, Statistic, Workload};
 use orrery_sim::{
-    Bug, Context, Difficulty, Monitor, NodeId, OperationId, Registration, Vocabulary, WorldRef,
+    Bug, Context, Difficulty, Monitor, NodeId, OperationId, Registration, Topology, Vocabulary,
+    WorldRef,
 };
 
 use crate::chain::message::{Message, Query};
@@ -273,6 +274,10 @@ impl Registration for Craq {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         chain::set_up(parameters, nodes, true)
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(_parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Station>>> {

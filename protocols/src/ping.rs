@@ -21,7 +21,8 @@ use orrery_sim::figure::{Combine, Tone};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{
     Bug, Context, Difficulty, Duration, Labelled, Monitor, Node, NodeId, OperationId, Protocol,
-    Registration, Results, Sketch, Start, Step, Violation, Vocabulary, WorldRef, of_count,
+    Registration, Results, Sketch, Start, Step, Topology, Violation, Vocabulary, WorldRef,
+    of_count,
 };
 
 use crate::figure::listed;
@@ -317,6 +318,10 @@ impl Registration for Ping {
             return Err(String::from("`resend` is 0s: it needs a positive time, such as `100ms`"));
         }
         Ok(vec![parameters.clone(); nodes as usize])
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(_parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Peer>>> {

@@ -17,7 +17,8 @@ pub(crate) use orrery_sim::figure::{Cell, Combine, Slot, Stage, Tone};
 pub(crate) use orrery_sim::registration::{NoteEntry, Statistic};
 pub(crate) use orrery_sim::{
     Bug, Context, Duration, DurationRange, Labelled, Law, LocalTime, Millionths, Monitor, Node,
-    NodeId, Probability, Protocol, Registration, Sketch, Start, Step, Vocabulary, WorldRef,
+    NodeId, Probability, Protocol, Registration, Sketch, Start, Step, Topology, Vocabulary,
+    WorldRef,
 };
 
 pub(crate) use crate::backoff::Backoff;

@@ -9,7 +9,7 @@ use orrery_sim::client::{Generator, HistoryKind};
 use orrery_sim::internal::{Results, of_count, of_mean};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
-use orrery_sim::{Bug, Monitor, NodeId, Registration, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
 use crate::kit::check_positive;
 use crate::kv::{self, Operation};
@@ -89,6 +89,10 @@ impl Registration for Abd {
         }
         check_positive(&[("resend", resend)], "100ms")?;
         Ok(vec![Settings { writer, replicas, resend }; nodes as usize])
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {

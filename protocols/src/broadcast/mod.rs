@@ -32,7 +32,7 @@ use strum::VariantNames;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
-use orrery_sim::{Bug, Duration, Monitor, Protocol, Registration, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Duration, Monitor, Protocol, Registration, Topology, Vocabulary, WorldRef};
 
 use self::bugs::{C19, C35, C36, C37, C38, C39, C40, C41};
 use self::messages::{Id, Message, Note, Operation, Transmit};
@@ -164,6 +164,10 @@ impl Registration for Broadcast {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         Ok(vec![parameters.clone(); nodes as usize])
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {

@@ -8,7 +8,7 @@ use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Membership, NoteEntry, Statistic, Workload};
-use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
 use crate::kit::check_positive;
 use crate::kv::{self, Operation};
@@ -204,6 +204,10 @@ impl Registration for Chain {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         set_up(parameters, nodes, false)
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(_parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Station>>> {

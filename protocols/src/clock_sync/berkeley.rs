@@ -21,7 +21,7 @@ impl Host {
     }
 
     pub(super) fn collect(&mut self, from: NodeId, mut reading: Estimate, ctx: &mut Ctx<'_>) {
-        reading.bound += self.parameters.drift_during(self.hardware(ctx.now()) - self.began);
+        reading.bound += self.parameters.drift_during(ctx.now().as_nanos() - self.since);
         self.readings.entry(from).or_insert(reading);
         if self.readings.len() == ctx.node_count() as usize {
             ctx.cancel_timer(Timer::Average);
@@ -47,6 +47,6 @@ impl Host {
             let by = correction - reading.correction;
             ctx.send(node, Message::Adjust { round: self.round, by, bound: reading.bound });
         }
-        self.adjust(Estimate { correction, bound: 0, since: self.began }, ctx);
+        self.adjust(Estimate { correction, bound: 0, since: self.since }, ctx);
     }
 }

@@ -11,7 +11,7 @@ pub(super) struct Estimate {
     pub correction: i64,
     /// The largest possible distance from the reference, without drift.
     pub bound: i64,
-    /// The hardware time at which the measurement began. Drift counts from here.
+    /// When the measurement began, by the monotonic clock. Drift counts from here.
     pub since: i64,
 }
 
@@ -33,7 +33,9 @@ impl Clock {
 
     /// The time that applications see.
     pub(super) fn read(&self, hardware: i64) -> i64 {
-        self.target(hardware) + (self.ahead - (hardware - self.adjusted_at) / 2).max(0)
+        // A hardware clock that has jumped back is before the last adjustment.
+        let elapsed = (hardware - self.adjusted_at).max(0);
+        self.target(hardware) + (self.ahead - elapsed / 2).max(0)
     }
 
     pub(super) fn adjust(&mut self, estimate: Estimate, hardware: i64) {

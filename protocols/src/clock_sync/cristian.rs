@@ -2,22 +2,19 @@
 
 use crate::planted::bug;
 
+use super::Ctx;
 use super::bugs::IGNORES_ROUND_TRIP;
 use super::clock::{Estimate, nanos};
-use super::{Ctx, Parameters};
+use super::host::Host;
 
-/// Estimates a remote clock that showed `remote` between the local times `sent` and `now`. The reply took between
-/// `min_delay` and the round trip minus `min_delay`. The middle of this interval has the smallest worst error.
-pub(super) fn read(
-    sent: i64,
-    remote: i64,
-    now: i64,
-    parameters: &Parameters,
-    ctx: &Ctx<'_>,
-) -> Estimate {
-    let half_trip = (now - sent) / 2;
-    let mut remote_now = remote + half_trip;
-    bug!(ctx, IGNORES_ROUND_TRIP, remote_now = remote);
-    let bound = (half_trip - nanos(parameters.min_delay)).max(0);
-    Estimate { correction: remote_now - now, bound, since: sent }
+impl Host {
+    /// Estimates a remote clock that showed `remote` between the beginning of the round and the hardware time `now`. The reply
+    /// took between `min_delay` and the round trip minus `min_delay`. The middle of this interval has the smallest worst error.
+    pub(super) fn read_remote_clock(&self, remote: i64, now: i64, ctx: &Ctx<'_>) -> Estimate {
+        let half_trip = (ctx.now().as_nanos() - self.since) / 2;
+        let mut remote_now = remote + half_trip;
+        bug!(ctx, IGNORES_ROUND_TRIP, remote_now = remote);
+        let bound = (half_trip - nanos(self.parameters.min_delay)).max(0);
+        Estimate { correction: remote_now - now, bound, since: self.since }
+    }
 }

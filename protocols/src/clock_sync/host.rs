@@ -6,14 +6,17 @@ use serde::Serialize;
 use strum::VariantNames;
 
 use orrery_sim::figure::{Cell, Combine};
-use orrery_sim::{Duration, Labelled, LocalTime, Node, NodeId, Sketch, Start};
+use orrery_sim::{Duration, Labelled, Node, NodeId, Sketch, Start, WallTime};
 
 use crate::planted::bug;
 
 use super::bugs::SETS_CLOCK_BACK;
 use super::clock::{Clock, Estimate, shown};
 use super::ntp::Filter;
-use super::{Algorithm, ClockSync, Ctx, FIRST, Parameters, cristian};
+use super::{Algorithm, ClockSync, Ctx, FIRST, Parameters};
+
+/// A hardware clock shows at most 18 years, so that no sum of a few readings overflows.
+const LARGEST_READING: i64 = 1 << 59;
 
 /// - `Reply`: the times at which the request arrived and the reply left.
 /// - `Adjust`: from the Berkeley master.
@@ -50,10 +53,15 @@ pub struct Host {
     id: NodeId,
     /// The random part of the hardware clock's offset. No algorithm reads it.
     offset: i64,
+    /// The `offset` that the scenario gives this node's monotonic clock. The hardware clock has it too.
+    #[serde(skip)]
+    stated_offset: i64,
     pub(super) clock: Clock,
     pub(super) round: u64,
     /// The hardware time at which this node began the round.
     pub(super) began: i64,
+    /// The same moment by the monotonic clock, which never jumps.
+    pub(super) since: i64,
     /// The round of the last adjustment; 0 before the first.
     pub(super) adjusted: u64,
     /// The clocks that were read in this round, relative to the hardware clock.
@@ -62,12 +70,16 @@ pub struct Host {
 }
 
 impl Host {
-    pub(super) const fn hardware(&self, now: LocalTime) -> i64 {
-        now.as_nanos() + self.offset
+    /// The clock that the algorithms correct. It follows the wall clock, also in its jumps.
+    pub(super) fn hardware(&self, wall: WallTime) -> i64 {
+        let reading =
+            wall.as_nanos().saturating_add(self.stated_offset).saturating_add(self.offset);
+        reading.clamp(-LARGEST_READING, LARGEST_READING)
     }
 
     fn begin(&mut self, round: u64, ctx: &mut Ctx<'_>) {
-        (self.round, self.began) = (round, self.hardware(ctx.now()));
+        (self.round, self.began) = (round, self.hardware(ctx.wall_clock()));
+        self.since = ctx.now().as_nanos();
         match self.parameters.algorithm {
             Algorithm::Cristian | Algorithm::Ntp => ctx.send(FIRST, Message::Request { round }),
             Algorithm::Berkeley if self.id == FIRST => self.poll(ctx),
@@ -78,7 +90,7 @@ impl Host {
 
     pub(super) fn adjust(&mut self, estimate: Estimate, ctx: &mut Ctx<'_>) {
         let by = estimate.correction - self.clock.estimate.correction;
-        self.clock.adjust(estimate, self.hardware(ctx.now()));
+        self.clock.adjust(estimate, self.hardware(ctx.wall_clock()));
         bug!(ctx, SETS_CLOCK_BACK, self.clock.ahead = 0);
         self.adjusted = self.round;
         let [amount, bound] =
@@ -100,11 +112,13 @@ impl Node for Host {
         }
         Self {
             offset: (ctx.below(parameters.spread.as_nanos() / 1_000 + 1) * 1_000).cast_signed(),
+            stated_offset: ctx.now().as_nanos(),
             parameters,
             id: start.id,
             clock: Clock::default(),
             round: 0,
             began: 0,
+            since: 0,
             adjusted: 0,
             readings: BTreeMap::new(),
             filter: Filter::default(),
@@ -116,7 +130,7 @@ impl Node for Host {
         | Message::Reply { round, .. }
         | Message::Adjust { round, .. }
         | Message::Reading { round, .. }) = message;
-        let (algorithm, now) = (self.parameters.algorithm, self.hardware(ctx.now()));
+        let (algorithm, now) = (self.parameters.algorithm, self.hardware(ctx.wall_clock()));
         if !algorithm.has_server() && self.round < round {
             self.begin(round, ctx);
         }
@@ -128,8 +142,10 @@ impl Node for Host {
             _ if round != self.round || round == self.adjusted => ctx.probe("stale-message"),
             Message::Reply { receive, transmit, .. } => {
                 let estimate = match algorithm {
-                    Algorithm::Ntp => self.filter.add([self.began, receive, transmit, now], ctx),
-                    _ => cristian::read(self.began, transmit, now, &self.parameters, ctx),
+                    Algorithm::Ntp => {
+                        self.filter.add([self.began, receive, transmit, now], self.since, ctx)
+                    }
+                    _ => self.read_remote_clock(transmit, now, ctx),
                 };
                 match algorithm {
                     Algorithm::Berkeley => self.collect(from, estimate, ctx),
@@ -138,7 +154,7 @@ impl Node for Host {
             }
             Message::Adjust { by, bound, .. } => {
                 let correction = self.clock.estimate.correction + by;
-                self.adjust(Estimate { correction, bound, since: self.began }, ctx);
+                self.adjust(Estimate { correction, bound, since: self.since }, ctx);
             }
             Message::Reading { clock, .. } => self.compare(from, clock, ctx),
         }
@@ -151,7 +167,7 @@ impl Node for Host {
                 ctx.set_timer(Timer::Round, self.parameters.period);
             }
             Timer::Answer { to, round, receive } => {
-                let transmit = self.clock.target(self.hardware(ctx.now()));
+                let transmit = self.clock.target(self.hardware(ctx.wall_clock()));
                 ctx.send(to, Message::Reply { round, receive, transmit });
             }
             Timer::Average => self.average(ctx),

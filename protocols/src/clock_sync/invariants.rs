@@ -7,7 +7,7 @@ use serde::Serialize;
 use orrery_sim::{Monitor, NodeId, WorldRef};
 
 use super::FIRST;
-use super::clock::{Clock, shown};
+use super::clock::{Clock, nanos, shown};
 use super::host::{Host, Note};
 use crate::kit::{Facts, Invariant, require};
 
@@ -48,20 +48,45 @@ pub(super) fn monitors() -> Vec<Box<dyn Monitor<Host>>> {
 
 /// The true distance of two clocks, and the bound that their nodes claim. `None` unless the algorithm compares them: a
 /// client with its server, or any two nodes if there is none. A client claims a bound once it has adjusted its clock, and
-/// other nodes if they adjusted in the same round.
+/// other nodes if they adjusted in the same round. A jump of a clock voids the bounds that were measured before it.
 pub(super) fn distance(one: NodeId, other: NodeId, world: World<'_>) -> Option<(i64, Option<i64>)> {
     let (a, b) = (world.node(one)?, world.node(other)?);
     let has_server = a.parameters.algorithm.has_server();
     if one == other || has_server && other != FIRST {
         return None;
     }
-    let is_promised = 0 < a.adjusted && (has_server || a.adjusted == b.adjusted);
+    let is_promised = 0 < a.adjusted
+        && (has_server || a.adjusted == b.adjusted)
+        && !has_clock_stepped(
+            &[one, other, FIRST],
+            age(one, a, world).max(age(other, b, world)),
+            world,
+        );
     let [a, b] = [(one, a), (other, b)].map(|(id, host)| {
-        let (now, estimate) = (host.hardware(world.clock(id)), host.clock.estimate);
-        let age = if host.adjusted == 0 { 0 } else { now - estimate.since };
-        (host.clock.target(now), estimate.bound + host.parameters.drift_during(age))
+        let time = host.clock.target(host.hardware(world.wall_clock(id)));
+        let drift = host.parameters.drift_during(age(id, host, world));
+        (time, host.clock.estimate.bound + drift)
     });
     Some(((a.0 - b.0).abs(), is_promised.then_some(a.1 + b.1)))
+}
+
+/// The time since a node began the measurement that it relies on.
+fn age(id: NodeId, host: &Host, world: World<'_>) -> i64 {
+    if host.adjusted == 0 {
+        return 0;
+    }
+    world.clock(id).as_nanos() - host.clock.estimate.since
+}
+
+/// Whether the clock of one of `nodes` has jumped since the beginning of the round of a measurement with this age.
+fn has_clock_stepped(nodes: &[NodeId], age: i64, world: World<'_>) -> bool {
+    let Some(step) = nodes.iter().filter_map(|id| world.last_clock_step(*id)).max() else {
+        return false;
+    };
+    let parameters = world.config(FIRST);
+    // Another node may have begun the round up to a period earlier, and `age` is by a clock that drifts.
+    let longest = (age + parameters.drift_during(age)).saturating_add(nanos(parameters.period));
+    nanos(world.now().since(step)) <= longest
 }
 
 fn claims_bound(node: NodeId, world: World<'_>) -> bool {
@@ -84,7 +109,7 @@ fn error_bound(node: NodeId, world: World<'_>) -> Facts {
 
 fn monotonic(clocks: &mut Clocks, node: NodeId, _: &Note, world: World<'_>) -> Facts {
     let Some(host) = world.node(node) else { return vec![] };
-    let now = host.hardware(world.clock(node));
+    let now = host.hardware(world.wall_clock(node));
     let before = clocks.insert(node, host.clock).unwrap_or_default().read(now);
     let after = host.clock.read(now);
     if before <= after {

@@ -23,7 +23,7 @@ impl Host {
     /// its own of 0, the node moves by their mean.
     pub(super) fn compare(&mut self, from: NodeId, clock: i64, ctx: &mut Ctx<'_>) {
         let (least, most) = (nanos(self.parameters.min_delay), nanos(self.parameters.max_delay));
-        let correction = clock + least.midpoint(most) - self.hardware(ctx.now());
+        let correction = clock + least.midpoint(most) - self.hardware(ctx.wall_clock());
         self.readings.entry(from).or_insert(Estimate { correction, ..Estimate::default() });
         if self.readings.len() < ctx.node_count() as usize {
             return;
@@ -34,7 +34,7 @@ impl Host {
         let uncertainty = most - least;
         let bound = (uncertainty - uncertainty / i64::from(ctx.node_count())) / 2;
         self.adjust(
-            Estimate { correction: mean(&differences), bound, since: self.began - most },
+            Estimate { correction: mean(&differences), bound, since: self.since - most },
             ctx,
         );
     }

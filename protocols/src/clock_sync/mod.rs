@@ -1,7 +1,7 @@
 //! Synchronisation of physical clocks: Cristian's algorithm, NTP, Berkeley and Lundelius-Lynch.
 //!
-//! **System model:** hardware clocks drift by at most `max_drift_ppm`. A message takes at least `min_delay`. Only
-//! Lundelius-Lynch needs `max_delay`. Messages may be lost and duplicated. A node that crashes stays down.
+//! **System model:** hardware clocks drift by at most `max_drift_ppm`, and may jump. A message takes at least `min_delay`.
+//! Only Lundelius-Lynch needs `max_delay`. Messages may be lost and duplicated. A node that crashes stays down.
 //!
 //! Each algorithm yields a correction of the hardware clock, and a bound on the distance to a reference: the clock of `n1`,
 //! or the average of all clocks for Lundelius-Lynch. The monitors compare this bound with the true distance.
@@ -22,7 +22,7 @@ use strum::VariantNames;
 
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
-use orrery_sim::{Bug, Duration, Monitor, Protocol, Registration, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Duration, Monitor, Protocol, Registration, Topology, Vocabulary, WorldRef};
 
 use self::bugs::{C42, C43, C44, C45, C46};
 use self::host::{Host, Message, Note, Timer};
@@ -161,6 +161,13 @@ impl Registration for ClockSync {
         Err(problem.into())
     }
 
+    fn needed_topology(parameters: &Parameters) -> Option<Topology> {
+        Some(match parameters.algorithm {
+            Algorithm::Cristian | Algorithm::Ntp | Algorithm::Berkeley => Topology::Star,
+            Algorithm::LundeliusLynch => Topology::Clique,
+        })
+    }
+
     fn monitors(_parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Host>>> {
         invariants::monitors()
     }
@@ -187,7 +194,8 @@ impl Registration for ClockSync {
     }
 
     fn fault_model(parameters: &Parameters, nodes: u32) -> FaultModel {
-        let mut families = vec![Family::Clock, Family::Loss, Family::Burst, Family::Partition];
+        let mut families =
+            vec![Family::Clock, Family::ClockJump, Family::Loss, Family::Burst, Family::Partition];
         if parameters.algorithm != Algorithm::LundeliusLynch {
             families.extend([
                 Family::Pause,

@@ -11,7 +11,10 @@ pub(super) const BASE: Base = {
     base.topic = units::topic;
     base.needs = Some("A transaction needs its coordinator and each of its banks");
     base.target = "coordinator";
-    base.at_work = Some("note Counted");
+    // The first vote arrives somewhere. In linear commit and in Paxos Commit, it goes to another node than the coordinator,
+    // inside another message.
+    base.at_work =
+        Some(r#"deliver where name = "Vote" or name = "Abort" or from.role = "uncertain""#);
     base.aliases = &[("leader", "coordinator"), ("bank", "participant")];
     base
 };

@@ -11,7 +11,9 @@ use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, of_mean};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
-use orrery_sim::{Bug, Conformance, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef};
+use orrery_sim::{
+    Bug, Conformance, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef,
+};
 
 use crate::bank::{self, Operation};
 use crate::kit::check_nodes;
@@ -252,6 +254,18 @@ impl Registration for Commit {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         Ok(vec![parameters.settings(nodes)?; nodes as usize])
+    }
+
+    /// In plain two-phase commit, participants talk only to their coordinator.
+    fn needed_topology(parameters: &Parameters) -> Option<Topology> {
+        let is_centralised = matches!(
+            parameters.variant,
+            Form::TwoPhase | Form::PresumedAbort | Form::PresumedCommit
+        );
+        if is_centralised && parameters.coordinators == 1 && !parameters.cooperative {
+            return Some(Topology::Star);
+        }
+        Some(Topology::Clique)
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Site>>> {

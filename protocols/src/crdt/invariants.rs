@@ -7,7 +7,7 @@ use serde::Serialize;
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
-use crate::undisturbed::{Timeliness, require_elapsed, require_repaired};
+use crate::undisturbed::{Timeliness, require_clique, require_elapsed, require_repaired};
 
 use super::dot::{Dot, ReplicaId, Versions};
 use super::fingerprint::Fingerprint;
@@ -201,6 +201,7 @@ impl Convergence {
         if known.all(|other| Some(other) == first) {
             return Ok(());
         }
+        require_clique(world)?;
         self.timeliness.require(world)
     }
 }

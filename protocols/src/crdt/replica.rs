@@ -6,6 +6,7 @@ use orrery_sim::{
     Context, Duration, DurationRange, Labelled, Node, NodeId, OperationId, Sketch, Start,
 };
 
+use crate::neighbours;
 use crate::planted::bug;
 
 use super::bugs::{ADDS_COUNTS, OWN_WRITE_WINS_TIE, REMOVES_UNSEEN, REUSES_REPLICA_ID};
@@ -197,16 +198,15 @@ impl Replica {
             Exchange::Op => {
                 let op = Op { dot, update, known: before };
                 self.deliver(op.clone());
-                ctx.broadcast(&Message::Ops { ops: vec![op] });
+                neighbours::send_to_all(&Message::Ops { ops: vec![op] }, ctx);
             }
         }
         ctx.complete(id, Output::Done);
     }
 
-    /// Sends a random other replica what it may lack.
+    /// Sends a random neighbour what it may lack.
     fn gossip(&mut self, ctx: &mut Context<'_, Crdt>) {
-        let drawn = ctx.below(u64::from(ctx.node_count()) - 1) as u32 + 1;
-        let partner = NodeId(if drawn < ctx.id().0 { drawn } else { drawn + 1 });
+        let partner = neighbours::random(ctx);
         match self.settings.exchange {
             Exchange::State => self.send_state(partner, ctx),
             Exchange::Delta => self.send_delta(partner, ctx),

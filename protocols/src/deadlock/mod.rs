@@ -17,8 +17,8 @@ use strum::VariantNames;
 use orrery_sim::internal::{Results, of_nodes, seconds};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Duration, DurationRange, Monitor, NodeId, Protocol, Registration, Step, Vocabulary,
-    WorldRef,
+    Bug, Duration, DurationRange, Monitor, NodeId, Protocol, Registration, Step, Topology,
+    Vocabulary, WorldRef,
 };
 
 use crate::kit::{
@@ -106,6 +106,15 @@ impl Registration for Deadlock {
             }
         }
         Ok(vec![parameters.clone(); nodes as usize])
+    }
+
+    /// A random wait is for neighbours, but a script may name any process.
+    fn needed_topology(parameters: &Parameters) -> Option<Topology> {
+        let is_scripted = parameters.cycle || !parameters.script.is_empty();
+        if !is_scripted {
+            return None;
+        }
+        Some(if parameters.script.is_empty() { Topology::Ring } else { Topology::Clique })
     }
 
     fn monitors(_parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {

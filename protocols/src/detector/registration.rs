@@ -6,7 +6,7 @@ use strum::VariantNames;
 
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
-use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
 use super::message::Message;
 use super::process::{Detector, Kind, Law, Note, Process, Settings, Timer};
@@ -132,6 +132,10 @@ impl Registration for Detector {
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         parameters.check()?;
         Ok(vec![parameters.settings(); nodes as usize])
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {

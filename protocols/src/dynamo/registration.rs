@@ -11,7 +11,7 @@ use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, counted, of_count, of_nodes};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
-use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
 use crate::kit::check_positive;
 
@@ -174,6 +174,10 @@ impl Registration for Dynamo {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         Ok(vec![parameters.settings(nodes)?; nodes as usize])
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {

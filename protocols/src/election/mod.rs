@@ -23,7 +23,7 @@ use orrery_sim::base::Base;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef,
+    Bug, Context, Duration, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary, WorldRef,
 };
 
 use crate::kit::{check_durations, check_nodes, count, only_delays, sent, time};
@@ -143,6 +143,13 @@ impl Registration for Election {
             ));
         }
         Ok(vec![parameters.clone(); nodes as usize])
+    }
+
+    fn needed_topology(parameters: &Parameters) -> Option<Topology> {
+        match parameters.algorithm {
+            Algorithm::ChangRoberts | Algorithm::HirschbergSinclair => Some(Topology::Ring),
+            Algorithm::Bully => Some(Topology::Clique),
+        }
     }
 
     fn monitors(parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {

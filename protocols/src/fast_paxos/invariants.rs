@@ -348,8 +348,8 @@ impl Monitor<Process> for RoundsKept {
             return Ok(());
         }
         let facts = vec![
-            format!("{id} had {disk:?} on its disk"),
-            format!("it is in {rnd:?} at {}", step.when()),
+            format!("{id} had {} on its disk", crate::figure::or(disk, "no round")),
+            format!("it is in {} at {}", crate::figure::or(rnd, "no round"), step.when()),
         ];
         Err(violation(facts, id))
     }

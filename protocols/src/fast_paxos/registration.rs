@@ -10,7 +10,7 @@ use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, rough};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{
-    Bug, Duration, DurationRange, Monitor, NodeId, Registration, Vocabulary, WorldRef,
+    Bug, Duration, DurationRange, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef,
 };
 
 use super::message::Message;
@@ -130,6 +130,10 @@ impl Registration for FastPaxos {
         }
         let Parameters { coordinator, timeout, recovery, .. } = *parameters;
         Ok(vec![Settings { sizes, coordinator, timeout, recovery }; n])
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {

@@ -78,7 +78,9 @@ impl Facts for Note {
     fn facts(&self) -> String {
         match self {
             Self::Postponed { process, by } => format!("{process} by {by}"),
-            Self::Released { steps } | Self::Lost { steps } => format!("after step {steps}"),
+            Self::Released { steps } | Self::Lost { steps } | Self::Halted { steps } => {
+                format!("after step {steps}")
+            }
             Self::Decided { value } => value.to_string(),
         }
     }

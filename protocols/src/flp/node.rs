@@ -8,7 +8,7 @@ use orrery_sim::internal::{Results, nodes_by, of_nodes};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, EventTime, Labelled, Monitor, Node, NodeId, Protocol, Registration, Sketch,
-    Start, Step, Violation, Vocabulary, WorldRef,
+    Start, Step, Topology, Violation, Vocabulary, WorldRef,
 };
 
 use super::configuration::Configuration;
@@ -87,6 +87,11 @@ pub enum Note {
     Decided {
         /// For what.
         value: u8,
+    },
+    /// A process did not send what its earlier steps imply, so the scheduler starts no further step.
+    Halted {
+        /// After how many steps.
+        steps: u64,
     },
 }
 
@@ -347,6 +352,10 @@ impl Registration for Flp {
         Ok(vec![parameters.clone(); nodes as usize])
     }
 
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
+    }
+
     fn monitors(parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Member>>> {
         let consensus = Consensus { inputs: parameters.inputs, first: None };
         vec![Box::new(Bivalent::default()), Box::new(Fair), Box::new(consensus)]
@@ -355,7 +364,7 @@ impl Registration for Flp {
     fn statistics(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
         let Some(Member::Scheduler(scheduler)) = world.node(SCHEDULER) else { return vec![] };
         let ended = notes.iter().find_map(|entry| match entry.note {
-            Note::Released { steps } | Note::Lost { steps } => Some(steps),
+            Note::Released { steps } | Note::Lost { steps } | Note::Halted { steps } => Some(steps),
             Note::Postponed { .. } | Note::Decided { .. } => None,
         });
         let open = ended.unwrap_or(scheduler.steps);
@@ -371,6 +380,9 @@ impl Registration for Flp {
             match entry.note {
                 Note::Released { .. } => results.add("then it schedules fairly"),
                 Note::Lost { .. } => results.add("then it finds no way to prevent a decision"),
+                Note::Halted { .. } => results.add(
+                    "then it halts, because a fault has made its knowledge of the processes wrong",
+                ),
                 Note::Decided { value } => decisions.push((entry.node, value)),
                 Note::Postponed { .. } => {}
             }

@@ -62,15 +62,19 @@ impl Scheduler {
         ctx: &mut Context<'_, Flp>,
     ) {
         let Some(event) = self.current.take() else { return };
+        let mut process = self.configuration.processes[event.process.index()].clone();
+        if process.take_step(event.from, event.content) != sends {
+            // A restart or a duplicate has made the scheduler's copy of the processes wrong, so it can plan no further step.
+            self.is_adversary = false;
+            return ctx.note(Note::Halted { steps: self.steps });
+        }
         self.steps += 1;
         let configuration = &mut self.configuration;
         let received = configuration.buffer.iter().find(|it| Event::receipt(it) == event);
         let waited = received.map_or(0, |envelope| self.steps - envelope.since);
         self.longest_wait = self.longest_wait.max(waited);
         configuration.remove(&event);
-        let process = &mut configuration.processes[event.process.index()];
-        let expected = process.take_step(event.from, event.content);
-        assert_eq!(expected, sends, "processes are deterministic");
+        configuration.processes[event.process.index()] = process;
         let since = self.steps;
         let envelope = |(to, content)| Envelope { to, from: event.process, content, since };
         configuration.buffer.extend(sends.into_iter().map(envelope));

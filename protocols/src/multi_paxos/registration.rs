@@ -12,7 +12,7 @@ use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Membership, NoteEntry, Statistic, Workload};
 use orrery_sim::{
-    Bug, Conformance, Duration, DurationRange, Monitor, NodeId, Registration, Summarize,
+    Bug, Conformance, Duration, DurationRange, Monitor, NodeId, Registration, Summarize, Topology,
     Vocabulary, WorldRef,
 };
 
@@ -206,6 +206,10 @@ impl Registration for MultiPaxos {
         parameters.check(nodes)?;
         let settings = parameters.settings(nodes);
         Ok(NodeId::all(nodes).map(|_| settings.clone()).collect())
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {

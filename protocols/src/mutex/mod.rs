@@ -23,8 +23,8 @@ use strum::VariantNames;
 
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Duration, DurationRange, Monitor, NodeId, Protocol, Registration, Vocabulary,
-    WorldRef,
+    Bug, Context, Duration, DurationRange, Monitor, NodeId, Protocol, Registration, Topology,
+    Vocabulary, WorldRef,
 };
 
 use crate::kit::{check_durations, check_nodes, count, only_delays, time};
@@ -193,6 +193,17 @@ impl Registration for Mutex {
             return Err("n1 is the central server and makes no requests: use at least 2 nodes, and `requesters` from n2 on".into());
         }
         Ok(vec![parameters.clone(); nodes as usize])
+    }
+
+    fn needed_topology(parameters: &Parameters) -> Option<Topology> {
+        Some(match parameters.algorithm {
+            Algorithm::Central => Topology::Star,
+            Algorithm::Raymond => Topology::Tree { arity: 2 },
+            Algorithm::Lamport
+            | Algorithm::RicartAgrawala
+            | Algorithm::Maekawa
+            | Algorithm::SuzukiKasami => Topology::Clique,
+        })
     }
 
     fn monitors(parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {

@@ -12,7 +12,8 @@ use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{
-    Bug, Conformance, Duration, DurationRange, Monitor, NodeId, Registration, Vocabulary, WorldRef,
+    Bug, Conformance, Duration, DurationRange, Monitor, NodeId, Registration, Topology, Vocabulary,
+    WorldRef,
 };
 
 use crate::quorum::majority;
@@ -197,6 +198,10 @@ impl Registration for Paxos {
             remembers: parameters.remembers,
         };
         Ok(NodeId::all(nodes).map(settings).collect())
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {

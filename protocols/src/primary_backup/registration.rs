@@ -7,7 +7,7 @@ use strum::VariantNames;
 use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, of_nodes, seconds};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
-use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
 use crate::chain;
 use crate::engine::Times;
@@ -133,6 +133,10 @@ impl Registration for PrimaryBackup {
         };
         let ids = NodeId::all(nodes);
         Ok(ids.map(|id| Config { kind: kind(id), settings: settings.clone() }).collect())
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(_parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Party>>> {

@@ -10,7 +10,7 @@ use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Membership, NoteEntry, Statistic, Workload};
 use orrery_sim::{
-    Bug, Conformance, Duration, DurationRange, Monitor, NodeId, Registration, Summarize,
+    Bug, Conformance, Duration, DurationRange, Monitor, NodeId, Registration, Summarize, Topology,
     Vocabulary, WorldRef,
 };
 
@@ -285,6 +285,10 @@ impl Registration for Raft {
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         parameters.check(nodes)?;
         NodeId::all(nodes).map(|id| parameters.config(id, nodes)).collect()
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(_parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {

@@ -8,7 +8,7 @@ use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, of_count};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
-use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
 use crate::assertion::journal_assertions;
 use crate::bank::{self, Operation};
@@ -95,6 +95,10 @@ impl Registration for Saga {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         Ok(vec![parameters.settings(nodes)?; nodes as usize])
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Site>>> {

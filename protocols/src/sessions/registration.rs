@@ -6,7 +6,9 @@ use strum::VariantNames;
 
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
-use orrery_sim::{Bug, Duration, Law, Monitor, NodeId, Registration, Vocabulary, WorldRef};
+use orrery_sim::{
+    Bug, Duration, Law, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef,
+};
 
 use super::process::{Note, Process, Sessions, Settings, Timer};
 use super::{bugs, invariants};
@@ -108,6 +110,10 @@ impl Registration for Sessions {
             retry: parameters.retry,
         };
         Ok(vec![settings; nodes as usize])
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(_parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {

@@ -8,6 +8,7 @@ pub mod conformance;
 pub mod figure;
 pub mod kit;
 pub mod kv;
+pub(crate) mod neighbours;
 pub(crate) mod number;
 pub(crate) mod permutation;
 pub(crate) mod planted;

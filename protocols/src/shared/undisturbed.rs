@@ -10,11 +10,16 @@ use orrery_sim::plan::ActionKind::{
     Calm, ClockRate, Heal, Moment, Release, Request, Restart, Resume,
 };
 use orrery_sim::step::Event;
-use orrery_sim::{Duration, Node, NodeId, Protocol, SimTime, Step, WorldRef};
+use orrery_sim::{Duration, Node, NodeId, Protocol, SimTime, Step, Topology, WorldRef};
 
 /// Extends a bound to allow for clocks that are up to a tenth slow, and for message delays.
 pub(crate) fn by_any_clock(bound: Duration) -> Duration {
     bound + bound.checked_mul_ratio(1, 4).unwrap_or(bound)
+}
+
+/// The time limits of gossip assume that any two sites can talk. On a ring, an update needs n/2 steps instead of log n.
+pub(crate) fn require_clique<N: Node>(world: WorldRef<'_, N>) -> Result<(), String> {
+    require(world.topology() == Topology::Clique, "no time limit is known for this topology")
 }
 
 /// The first node that is not up and running, and its state.

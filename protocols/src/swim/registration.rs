@@ -7,7 +7,9 @@ use strum::VariantNames;
 use orrery_sim::base::Base;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
-use orrery_sim::{Bug, Conformance, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef};
+use orrery_sim::{
+    Bug, Conformance, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef,
+};
 
 use super::member::{Member, Note, Settings, Swim, Targets, Timer};
 use super::message::Message;
@@ -144,6 +146,10 @@ impl Registration for Swim {
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         parameters.check()?;
         Ok(vec![parameters.settings(); nodes as usize])
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Member>>> {

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use orrery_sim::internal::{Results, of_nodes, seconds};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Duration, DurationRange, Monitor, NodeId, Protocol, Registration, Step,
+    Bug, Context, Duration, DurationRange, Monitor, NodeId, Protocol, Registration, Step, Topology,
     Vocabulary, WorldRef,
 };
 
@@ -96,6 +96,13 @@ impl Registration for Termination {
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         check_durations(&[("think", parameters.think.max)])?;
         Ok(vec![parameters.clone(); nodes as usize])
+    }
+
+    fn needed_topology(parameters: &Parameters) -> Option<Topology> {
+        match parameters.algorithm {
+            Algorithm::DijkstraScholten => None,
+            Algorithm::Safra => Some(Topology::Ring),
+        }
     }
 
     fn monitors(_parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {

@@ -18,7 +18,7 @@ use strum::VariantNames;
 use orrery_sim::base::Base;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Statistic};
-use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary};
+use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary};
 
 use crate::kit::{check_durations, check_nodes, require};
 
@@ -89,6 +89,10 @@ impl Registration for TwoPhaseCommit {
         let mut config = parameters.clone();
         config.vote_no.append(&mut config.votes_no);
         Ok(vec![config; nodes as usize])
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(_parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Site>>> {

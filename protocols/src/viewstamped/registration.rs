@@ -10,7 +10,7 @@ use orrery_sim::internal::Results;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{
-    Bug, Duration, DurationRange, Monitor, NodeId, Registration, Vocabulary, WorldRef,
+    Bug, Duration, DurationRange, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef,
 };
 
 use crate::kit::check_positive;
@@ -124,6 +124,10 @@ impl Registration for Vr {
             crash_vectors: parameters.crash_vectors,
         };
         Ok(vec![settings; nodes as usize])
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(_parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Replica>>> {

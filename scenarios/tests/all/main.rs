@@ -20,6 +20,7 @@ mod lessons;
 mod members;
 mod monitors;
 mod offered;
+mod options;
 mod protocols;
 mod rare;
 mod real_bugs;

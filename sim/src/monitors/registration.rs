@@ -15,6 +15,7 @@ use crate::faults::vocabulary::Vocabulary;
 use crate::monitors::base::{Base, Wait};
 use crate::monitors::monitor::{Conformance, Monitor, Summarize};
 use crate::monitors::world_ref::WorldRef;
+use crate::network::Topology;
 use crate::nodes::added::Added;
 use crate::nodes::client::Generator;
 use crate::nodes::node::{Node, Protocol};
@@ -136,6 +137,12 @@ pub trait Registration: Send + Sync + 'static {
         parameters: &Self::Parameters,
         nodes: u32,
     ) -> Result<Vec<<ProtocolOf<Self> as Protocol>::Config>, String>;
+
+    /// The links over which the nodes send. A run whose topology lacks one of them is refused. With `None`, any topology is
+    /// accepted, as suits nodes that send only to their [neighbours](crate::Context::neighbours).
+    fn needed_topology(_parameters: &Self::Parameters) -> Option<Topology> {
+        None
+    }
 
     /// The monitors, which check the protocol's invariants after every event.
     fn monitors(_parameters: &Self::Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Self::Node>>> {

@@ -4,12 +4,13 @@ use std::collections::BTreeMap;
 
 use crate::faults::groups::Groups;
 use crate::faults::ledger::{Counters, Ledger, WriteCount};
+use crate::network::Topology;
 use crate::network::link::LinkUsage;
 use crate::nodes::borrowed::{Form, HistoryRef, JournalRef, either};
 use crate::nodes::erased::AnyNode;
 use crate::nodes::node::{Node, Protocol};
 use crate::support::id::NodeId;
-use crate::time::{EventTime, LocalTime, SimTime};
+use crate::time::{EventTime, LocalTime, SimTime, WallTime};
 use crate::world::World;
 
 /// A world between two events, as the monitors of nodes of type `N` see it. The world itself need not know this type:
@@ -226,6 +227,23 @@ impl<'a, N: Node> WorldRef<'a, N> {
     /// The reading of a node's clock.
     pub fn clock(self, id: NodeId) -> LocalTime {
         either!(self.world, world => world.clock(id))
+    }
+
+    /// The reading of a node's wall clock.
+    pub fn wall_clock(self, id: NodeId) -> WallTime {
+        either!(self.world, world => world.wall_clock(id))
+    }
+
+    /// When a node's wall clock last jumped or was corrected.
+    #[doc(hidden)]
+    pub fn last_clock_step(self, id: NodeId) -> Option<SimTime> {
+        either!(self.world, world => world.last_clock_step(id))
+    }
+
+    /// Which links the run has.
+    #[doc(hidden)]
+    pub const fn topology(self) -> Topology {
+        either!(self.world, world => world.topology())
     }
 
     /// The time of the next event, if there is one.

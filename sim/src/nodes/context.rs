@@ -304,6 +304,12 @@ impl<P: Protocol> Context<'_, P> {
         self.topology.neighbours(self.id, self.node_count)
     }
 
+    /// Which links the run has.
+    #[doc(hidden)]
+    pub const fn topology(&self) -> Topology {
+        self.topology
+    }
+
     /// The reading of this node's own clock. It is monotonic and has an offset and a rate of its own.
     pub fn now(&self) -> LocalTime {
         if let Some(choices) = self.choices {

@@ -22,6 +22,8 @@ pub(crate) struct WallClockState {
     since: SimTime,
     /// The reading at the last change.
     then: Reading,
+    /// The time of the last jump.
+    jumped_at: Option<SimTime>,
 }
 
 /// A reading of a wall clock in billionths of a nanosecond, so that changes of rate cause no rounding.
@@ -45,6 +47,7 @@ impl WallClockState {
             ppb,
             since: SimTime::ZERO,
             then: Reading { shown, age: 0, has_jumped: false, is_counted: false },
+            jumped_at: None,
         }
     }
 
@@ -84,6 +87,13 @@ impl WallClockState {
         let every = self.running_law()?.every.as_nanos();
         let number = now.as_nanos().checked_div(every)? + 1;
         number.checked_mul(every).map(SimTime::from_nanos)
+    }
+
+    /// The time of the last jump or correction up to `now`.
+    pub(crate) fn last_step(&self, now: SimTime) -> Option<SimTime> {
+        let corrected = self.law.correction.and_then(|law| correction(law, now));
+        let corrected_at = corrected.filter(|(number, _, _)| *number > 0).map(|(_, time, _)| time);
+        self.jumped_at.max(corrected_at)
     }
 
     /// The error of correction `number`, in nanoseconds.
@@ -136,6 +146,7 @@ impl WallClockState {
         self.anchor(now, randomness);
         self.then.shown = self.then.shown.saturating_add(i128::from(by) * BILLION);
         (self.then.has_jumped, self.then.is_counted) = (true, false);
+        self.jumped_at = Some(now);
     }
 
     /// Changes the rate.

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use crate::faults::bug::Bugs;
 use crate::faults::ledger::{Counters, Ledger, Probes, WriteCount};
 use crate::faults::plan::MessageAddress;
+use crate::network::Topology;
 use crate::network::link::LinkUsage;
 use crate::nodes::client::HistoryEntry;
 use crate::nodes::context::Effect;
@@ -133,6 +134,11 @@ impl<N: Node> World<N> {
         self.wall_clocks[id.index()].read(self.now, &self.randomness)
     }
 
+    /// When a node's wall clock last jumped or was corrected.
+    pub(crate) fn last_clock_step(&self, id: NodeId) -> Option<SimTime> {
+        self.wall_clocks[id.index()].last_step(self.now)
+    }
+
     /// The interval in which true time lies according to a node's wall clock, if its error bound holds.
     pub fn wall_interval(&self, id: NodeId) -> Interval {
         self.wall_clocks[id.index()].interval(self.now, &self.randomness)
@@ -238,6 +244,11 @@ impl<N: Node> World<N> {
     /// The usage of each link to which a bandwidth has applied, by sender and receiver.
     pub(crate) fn link_usage(&self) -> BTreeMap<(NodeId, NodeId), LinkUsage> {
         self.network.usage(self.now)
+    }
+
+    /// Which links the run has.
+    pub(crate) const fn topology(&self) -> Topology {
+        self.network.topology()
     }
 
     /// The nodes that a node has links with, in order.

@@ -142,6 +142,10 @@ impl Registration for Voting {
         Ok(shared(parameters, nodes))
     }
 
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Star)
+    }
+
     fn monitors(_: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Host>>> {
         vec![
             Invariant::always("Quorum of Hosts", "Anderson 2004", quorum_of_hosts),

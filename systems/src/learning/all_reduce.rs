@@ -109,6 +109,10 @@ impl Registration for AllReduce {
         Ok(shared(parameters, nodes))
     }
 
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Ring)
+    }
+
     fn monitors(_: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Worker>>> {
         vec![
             Invariant::when_applicable(

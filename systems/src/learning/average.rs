@@ -257,6 +257,10 @@ impl Registration for FederatedAveraging {
         Ok(owned.map(|local| Arc::new(Config { local, ..server.clone() })).collect())
     }
 
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Star)
+    }
+
     fn monitors(parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Learner>>> {
         if !parameters.federated {
             return vec![];

@@ -83,6 +83,10 @@ impl Registration for Ledger {
         Ok(shared(parameters, nodes))
     }
 
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
+    }
+
     fn monitors(_: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Miner>>> {
         invariants::all()
     }

@@ -14,7 +14,9 @@ use orrery_protocols::kit::only_delays;
 use orrery_sim::internal::{Results, number};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
-use orrery_sim::{Bug, Millionths, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
+use orrery_sim::{
+    Bug, Millionths, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary, WorldRef,
+};
 
 use crate::numbers::{BILLION, check_range, decimal, ratio};
 
@@ -100,6 +102,10 @@ impl Registration for Placement {
         Ok(vec![*parameters; nodes as usize])
     }
 
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
+    }
+
     fn monitors(parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Host>>> {
         invariants::of(parameters.scheme)
     }
@@ -137,9 +143,10 @@ fn measure(world: WorldRef<'_, Host>) -> Option<[Option<i64>; 4]> {
         .filter(|controller| controller.epoch == 2 && controller.open.is_empty())?;
     let hosts = NodeId::all(world.node_count()).skip(1).map(|id| Some(world.node(id)?.received));
     let received: Vec<[u64; 2]> = hosts.collect::<Option<_>>()?;
-    let (servers, keys) = (world.node_count() - 2, parameters.keys.into());
+    let (servers, keys) = (world.node_count() - 2, u64::from(parameters.keys));
     let shares: Vec<u64> = received.iter().take(servers as usize).map(|counts| counts[0]).collect();
-    let peak = ratio(shares.iter().max()? * u64::from(servers), keys);
+    // After the loss of a disk, keys are sent again, so the shares can add up to more than `keys`.
+    let peak = ratio(shares.iter().max()? * u64::from(servers), shares.iter().sum::<u64>());
     let sum = |power| shares.iter().map(|share| u128::from(*share).pow(power)).sum::<u128>();
     let (square, scale) = (sum(1).pow(2), u128::from(BILLION));
     let variance = ((u128::from(servers) * sum(2) - square) * scale).checked_div(square)?;

@@ -57,7 +57,9 @@ use strum::VariantNames;
 
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
-use orrery_sim::{Bug, Context, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
+use orrery_sim::{
+    Bug, Context, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary, WorldRef,
+};
 
 use compose::{Config, Kind};
 use node::Member;
@@ -111,6 +113,10 @@ impl Registration for Service {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         compose::configs(&parameters.parts, nodes)
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Member>>> {

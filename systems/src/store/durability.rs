@@ -17,7 +17,7 @@ use orrery_sim::internal::{of_count, seconds};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Duration, Law, Millionths, Monitor, Node, NodeId, Probability, Protocol,
-    Registration, Sketch, Start, Step, Vocabulary, WorldRef,
+    Registration, Sketch, Start, Step, Topology, Vocabulary, WorldRef,
 };
 
 use super::bugs::{COUNTS_UNFINISHED_COPY, Y48};
@@ -246,6 +246,10 @@ impl Registration for Durability {
         }
         parameters.check_length(nodes - 1, life.into())?;
         Ok(vec![*parameters; nodes as usize])
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(_: &Parameters, _: u32) -> Vec<Box<dyn Monitor<Machine>>> {

@@ -16,8 +16,8 @@ use orrery_sim::figure::{Cell, Combine, Tone};
 use orrery_sim::internal::{Results, counted, of_count};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Monitor, Node, NodeId, Protocol, Registration, Sketch, Start, Step, Vocabulary,
-    WorldRef,
+    Bug, Context, Monitor, Node, NodeId, Protocol, Registration, Sketch, Start, Step, Topology,
+    Vocabulary, WorldRef,
 };
 
 use super::bugs::{FIRST_ANSWER_WINS, Y47};
@@ -211,6 +211,10 @@ impl Registration for QuorumAge {
         check_range("age", parameters.age, 1..=10_000)?;
         check_range("rounds", parameters.rounds, 1..=10_000_000)?;
         Ok(vec![*parameters; nodes as usize])
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(_: &Parameters, _: u32) -> Vec<Box<dyn Monitor<Replica>>> {

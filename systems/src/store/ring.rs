@@ -6,7 +6,7 @@ use orrery_protocols::dynamo::{Dynamo, Operation, Parameters, Server, Settings};
 use orrery_protocols::internal::StaleReads;
 use orrery_sim::client::Generator;
 use orrery_sim::registration::{NoteEntry, Statistic, Workload};
-use orrery_sim::{Bug, Monitor, Registration, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Monitor, Registration, Topology, Vocabulary, WorldRef};
 
 use crate::numbers::{decimal, ratio_down};
 
@@ -30,6 +30,10 @@ impl Registration for Ring {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         Dynamo::set_up(parameters, nodes)
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {

@@ -208,3 +208,28 @@ run(type('Quiet', (Node,), {}))
     folder.write("import.toml", &format!("{scenario}\ncommand = ['python3', 'node.py']"));
     folder.run("orrery run import.toml", 0, &[]);
 }
+
+#[test]
+fn a_text_may_be_a_version_but_a_float_may_not() {
+    let rows = [
+        ("never_decreases = 'text'", 3, "cannot be compared"),
+        ("never_decreases = 'rises'", 0, "pass"),
+        ("never_decreases = 'falls'", 1, "lowered"),
+    ];
+    let start = "self.text = '3.11'; self.rises = 3.11; self.falls = 2.5";
+    python("versions", start, "self.text = '3.9'; self.rises = 3.9; self.falls = 2.25", &rows);
+}
+
+#[test]
+fn a_field_that_never_appears_decides_nothing() {
+    let rows = [
+        ("never = 'any(not tpyo > 0)'", 3, "no field `tpyo`"),
+        ("never = 'count(tpyo > 0) = 0'", 3, "no field `tpyo`"),
+        ("never = 'any(not late > 0)'", 1, "fail"),
+        ("never = 'any(tpyo > 0 or x = 1)'", 1, "fail"),
+        ("goals = [{ name = 'g', when = 'not n1.tpyo > 0' }]", 3, "no field `tpyo`"),
+        ("goals = [{ name = 'g', when = 'n1.tpyo > 0' }]", 3, "no field `tpyo`"),
+        ("goals = [{ name = 'g', when = 'n1.late > 0' }]", 0, "pass"),
+    ];
+    python("absent-fields", "self.x = 1", "self.late = 1", &rows);
+}

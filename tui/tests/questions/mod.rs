@@ -103,6 +103,25 @@ fn a_typing_error_gives_neither_a_pass_nor_a_no() {
 }
 
 #[test]
+fn a_typing_error_under_not_is_neither_a_violation_nor_a_goal_nor_a_trigger() {
+    let folder = scratch("negated");
+    let never = "check.never = ['WHEN']";
+    let goal = "check.goals = [{ name = 'g', when = 'WHEN' }]";
+    let trigger = "plan = [{ when = 'WHEN', crash = 'n1' }]";
+    for (line, correct_code) in [(never, 1), (goal, 0), (trigger, 0)] {
+        for (when, code, part) in [
+            ("become leader where not node.trm > 9", 2, "no field `trm`"),
+            ("send AppendEntries where not trm > 9", 3, "no field `trm`"),
+            ("send AppendEntries where not term > 9", correct_code, "Safe?"),
+        ] {
+            let line = line.replace("WHEN", when);
+            folder.write("s.toml", &format!("protocol = 'raft'\nduration = '2s'\n{line}"));
+            folder.tells("run s.toml", code, part);
+        }
+    }
+}
+
+#[test]
 fn a_given_vote_is_not_given_again() {
     let folder = scratch("given-votes");
     let scenario = "raft/small --set terms=[1,2,2]";

@@ -32,6 +32,7 @@ use crate::run::protocol::host::Host;
 #[doc(hidden)]
 pub use crate::run::protocol::info::ProtocolInfo;
 pub use crate::run::protocol::node_kind::NodeKind;
+use crate::run::protocol::optional;
 use crate::run::protocol::pilot::Pilots;
 pub use crate::run::protocol::test_settings::TestSettings;
 use crate::run::spec::case::Case;
@@ -350,16 +351,30 @@ pub(crate) fn definition_with<R: Registration>(
     Arc::new(DefinitionOf::<R>(parameters, models, codec, Given::default(), Added::default()))
 }
 
-impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
-    fn with(&self, parameters: &Json) -> Result<Arc<dyn Definition<R::Node>>, String> {
-        let mut parameters = parameters.clone();
+impl<R: Registration> DefinitionOf<R> {
+    fn with_parameters(&self, mut parameters: Json) -> Result<Self, String> {
         let given = Given::take::<R>(&mut parameters)?;
         let added = added::take::<R>(&mut parameters)?;
         let read = serde_json::from_value(parameters).map_err(|error| error.to_string())?;
-        Ok(Arc::new(Self(read, self.1.clone(), self.2, given, added)))
+        Ok(Self(read, self.1.clone(), self.2, given, added))
+    }
+}
+
+impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
+    fn with(&self, parameters: &Json) -> Result<Arc<dyn Definition<R::Node>>, String> {
+        // A parameter that accepts any text keeps a word such as "none", so the plain reading comes first.
+        let definition = self.with_parameters(parameters.clone()).or_else(|_| {
+            let mut parameters = parameters.clone();
+            optional::read_nulls(&mut parameters, &self.parameters_schema());
+            self.with_parameters(parameters)
+        })?;
+        Ok(Arc::new(definition))
     }
     fn parameters(&self) -> Result<Json, String> {
-        let own = serde_json::to_value(&self.0).map_err(|error| error.to_string())?;
+        let written = |parameters| serde_json::to_value(parameters).map_err(|it| it.to_string());
+        let defaults = R::Parameters::default();
+        let mut own = written(&self.0)?;
+        optional::mark_nulls(&mut own, &written(&defaults)?);
         Ok(added::add_to(&self.4, self.3.add_to(own)))
     }
     fn parameters_schema(&self) -> Json {
@@ -376,7 +391,7 @@ impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
         R::BUGS
     }
     fn info(&self) -> ProtocolInfo {
-        ProtocolInfo::of::<R>()
+        ProtocolInfo::of::<R>(&self.0)
     }
     fn set_up(&self, nodes: u32) -> Result<Vec<ConfigOf<R::Node>>, String> {
         self.3.records::<R>(&self.0, nodes)?;

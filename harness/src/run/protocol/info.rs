@@ -3,11 +3,11 @@
 use orrery_sim::base::Base;
 use orrery_sim::buggify::Site;
 use orrery_sim::registration::{Registration, Statistic};
-use orrery_sim::{Node, Vocabulary};
+use orrery_sim::{Node, Topology, Vocabulary};
 
 use crate::run::protocol::definition::Definition;
 
-/// What a protocol declares for all its parameters. Each field is the constant of [`Registration`] with the same name.
+/// What a protocol declares. Each field is the item of [`Registration`] with the same name.
 #[derive(Clone, Copy, Default)]
 #[non_exhaustive]
 pub struct ProtocolInfo {
@@ -19,10 +19,11 @@ pub struct ProtocolInfo {
     pub(super) administrative: &'static [&'static str],
     pub(super) statistics: &'static [Statistic],
     pub(super) part_statistics: &'static [Statistic],
+    pub(crate) needed_topology: Option<Topology>,
 }
 
 impl ProtocolInfo {
-    pub(super) fn of<R: Registration>() -> Self {
+    pub(super) fn of<R: Registration>(parameters: &R::Parameters) -> Self {
         Self {
             vocabulary: R::VOCABULARY.map(|declared| Vocabulary {
                 administrative: R::ADMINISTRATIVE,
@@ -36,6 +37,7 @@ impl ProtocolInfo {
             administrative: R::ADMINISTRATIVE,
             statistics: R::STATISTICS,
             part_statistics: R::PART_STATISTICS,
+            needed_topology: R::needed_topology(parameters),
         }
     }
 
@@ -50,6 +52,7 @@ impl ProtocolInfo {
             administrative: definition.administrative(),
             statistics: definition.statistics(),
             part_statistics: definition.part_statistics(),
+            needed_topology: definition.info().needed_topology,
         }
     }
 }

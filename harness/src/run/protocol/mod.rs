@@ -8,6 +8,7 @@ pub mod host;
 pub(crate) mod info;
 pub mod kernel;
 pub(crate) mod node_kind;
+mod optional;
 pub(crate) mod pilot;
 pub(crate) mod roles;
 pub(crate) mod test_settings;

@@ -214,6 +214,9 @@ impl Runner {
             let name = item.name.as_deref().unwrap_or(item.action.word());
             self.incomplete.push(format!("the plan's item `{name}` never happened: {why}"));
         }
+        if let Some(absence) = self.trigger_fields.absence() {
+            self.incomplete.push(format!("a `when` of the plan cannot be decided: {absence}"));
+        }
         // A test declares no kinds of message, so only a run can show that its scenario has misspelt one.
         if self.definition.test_case().is_some() && self.spec.swarm.is_none() {
             self.incomplete.extend(self.misspelt_kind());

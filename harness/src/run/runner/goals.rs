@@ -14,6 +14,7 @@ use orrery_sim::{Duration, EventTime, Labelled, Predicate, SimTime, World};
 
 use super::Runner;
 use super::lateness::Lateness;
+use crate::run::checks::never::sightings::Sightings;
 use crate::run::checks::state_checks::Convergence;
 use crate::run::checks::{statistics, stuck};
 use crate::run::notation::words::Words;
@@ -46,7 +47,9 @@ pub(super) struct GoalState {
     /// Whether a goal that must recur has happened more than once.
     has_recurred: bool,
     /// The first comparison that could not be made. The goal may have been reached there, so it cannot fail.
-    pub undecided: Option<String>,
+    undecided: Option<String>,
+    /// The fields of its predicate that the run has yet to show.
+    fields: Sightings,
     /// The longest time between two occurrences of a goal that must recur.
     longest_gap: Duration,
     /// Whether it is a goal of convergence whose nodes have been equal since the last fault. They must stay so, or become so again.
@@ -85,6 +88,7 @@ impl GoalState {
             lasting: spec.checks.lasting(&goal.name),
             has_recurred: false,
             undecided: None,
+            fields: Sightings::of(&goal.when),
             longest_gap: Duration::ZERO,
             is_still_equal: false,
             overtime: None,
@@ -95,13 +99,18 @@ impl GoalState {
         self.reached.or(self.true_at_start)
     }
 
+    /// Why it cannot be missed: a comparison could not be made, or a field has never appeared.
+    pub(super) fn why_undecided(&self) -> Option<&str> {
+        self.undecided.as_deref().or_else(|| self.fields.absence())
+    }
+
     pub(super) fn must_yet_recur(&self) -> bool {
         self.lasting == Some(Lasting::Recurs) && !self.has_recurred
     }
 
     /// Whether it fails a run that has ended at `end` without another failure.
     pub(super) fn is_missed(&self, goal: &Goal, end: SimTime) -> bool {
-        self.undecided.is_none()
+        self.why_undecided().is_none()
             && (self.reached_at().is_none() || self.missed_deadline(goal, end).is_some())
     }
 
@@ -162,6 +171,9 @@ impl GoalState {
         fact: Option<&EventFacts<'_>>,
         world: &World<AnyNode>,
     ) -> bool {
+        if self.fields.has_negated_absence() {
+            return false;
+        }
         when.evaluate(fact, world).unwrap_or_else(|reason| {
             self.undecided.get_or_insert_with(|| reason.to_string());
             false
@@ -235,7 +247,7 @@ impl GoalState {
 
     /// Why a lasting goal has failed, if nothing happens before `now`.
     pub(super) fn missed_deadline(&self, goal: &Goal, now: SimTime) -> Option<String> {
-        if self.undecided.is_some() {
+        if self.why_undecided().is_some() {
             return None;
         }
         let since = self.since?;
@@ -258,8 +270,8 @@ impl GoalState {
 
     /// The sentence about a goal that was not reached in a run that ends at `stop_at`.
     pub(super) fn why_not_reached(&self, goal: &Goal, stop_at: SimTime) -> String {
-        if let Some(reason) = &self.undecided {
-            return reason.clone();
+        if let Some(reason) = self.why_undecided() {
+            return reason.into();
         }
         let verb = if goal.when.is_some() { "happen" } else { "come true" };
         let what = format!("{} did not {verb}", quoted(goal));
@@ -283,6 +295,11 @@ impl GoalState {
 impl Runner {
     /// Starts the goals that have waited for the last event, and updates those that count.
     pub(super) fn update_goals(&mut self) {
+        for goal in &mut self.goals {
+            if goal.reached.is_none() || goal.lasting.is_some() {
+                goal.fields.observe(&self.world);
+            }
+        }
         if !self.spec.checks.converging.is_empty() {
             self.restart_convergence_at_fault();
         }
@@ -439,7 +456,7 @@ impl Runner {
         }
         let mut goals = self.goals.iter().zip(&self.spec.checks.goals);
         if let Some((state, goal)) =
-            goals.find(|(state, _)| state.reached_at().is_none() && state.undecided.is_none())
+            goals.find(|(state, _)| state.reached_at().is_none() && state.why_undecided().is_none())
         {
             let reason = state.why_not_reached(goal, self.spec.stop_at);
             let missed = self.missed_goal(&goal.name, reason);

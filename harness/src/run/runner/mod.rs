@@ -41,6 +41,7 @@ use crate::run::checks::administration::Kinds;
 use crate::run::checks::at_once::{CheckLinearizable, OnlineLinearizability};
 use crate::run::checks::checklist::Checklist;
 use crate::run::checks::linearizability;
+use crate::run::checks::never::sightings::Sightings;
 use crate::run::checks::oracles::Oracles;
 use crate::run::checks::state_checks::Cluster;
 use crate::run::checks::{never, state_checks, statistics};
@@ -114,6 +115,8 @@ pub struct Runner {
     conformance: Option<OptionalCheck<Box<dyn Conformance>>>,
     oracles: Option<OptionalCheck<Box<Oracles>>>,
     goals: Vec<GoalState>,
+    /// The fields whose absence could fire a trigger of the plan.
+    trigger_fields: Sightings,
     /// An adaptive run ends so long after its goals are reached.
     time_after_goals: Option<Duration>,
     /// `None` if the run counts, whatever becomes of its goals.
@@ -154,7 +157,7 @@ pub struct Runner {
 
 orrery_sim::clone_by_fields! {
     Runner: definition new_version spec released administrative world hosted is_driven monitors stretch membership conformance oracles
-    goals time_after_goals allowances sometimes upgrades online check_linearizable notes last_note last_fault
+    goals trigger_fields time_after_goals allowances sometimes upgrades online check_linearizable notes last_note last_fault
     transitions outages backlog finding violated ignored disabled_assertions incomplete has_ended has_panicked
     properties checklist
 }
@@ -188,11 +191,13 @@ impl Runner {
         });
         let new_version = upgrade::set_up(&*definition, &spec, &mut world)?;
         state_checks::validate_goals(&spec, &world)?;
+        never::validate_goals_and_triggers(&*definition, stated, &world)?;
         let mut runner = Self {
             administrative: Kinds::of(&*definition, &spec)?,
             upgrades: new_version.is_some().then(|| Box::new(Upgrades::new(spec.nodes))),
             new_version,
             goals,
+            trigger_fields: Sightings::of(never::triggers(stated)).only_negated(),
             time_after_goals: swarm.time_after_goals,
             allowances: allowances.map(Arc::new),
             sometimes: sometimes.collect(),

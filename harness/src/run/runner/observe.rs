@@ -67,6 +67,7 @@ impl Runner {
         }
 
         // These cannot fail a run. They collect the evidence that it has tested what the user has named.
+        self.trigger_fields.observe(&self.world);
         for property in self.sometimes.iter_mut().filter(|property| !property.was_true) {
             property.was_true = property.watch.sees((&self.world).into(), SimTime::ZERO);
         }

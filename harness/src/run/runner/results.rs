@@ -238,7 +238,7 @@ impl Runner {
         if is_reached && state.lasting.is_none() {
             return kind.held(name);
         }
-        if let Some(reason) = &state.undecided {
+        if let Some(reason) = state.why_undecided() {
             return kind.undecided(name, reason);
         }
         if let Some(early_end) = early_end {

@@ -6,7 +6,7 @@ use orrery_sim::client::ClientSetup;
 use orrery_sim::erased::{AnyData, AnyNode, AnyProtocol};
 use orrery_sim::plan::EngineItem;
 use orrery_sim::predicate::{EventKind, Predicate};
-use orrery_sim::{Bugs, Conformance, Duration, NodeId, Panel, Setup, World};
+use orrery_sim::{Bugs, Conformance, Duration, NodeId, Panel, Setup, Topology, World};
 
 use super::released::Released;
 use super::repetition::{Attempt, lacks_operation};
@@ -167,6 +167,7 @@ fn set_up(
     spec: &RunSpec,
 ) -> Result<(Setup<AnyProtocol>, Vec<EngineItem<AnyData>>), CaseError> {
     let configs = definition.set_up(spec.nodes).map_err(CaseError)?;
+    check_topology(definition, spec)?;
     let name = definition.name();
     let all = definition.bugs();
     let find = |id: &String| {
@@ -189,6 +190,34 @@ fn set_up(
     let items = items.collect::<Result<_, _>>()?;
     setup.clients = clients(definition, spec)?;
     Ok((setup, items))
+}
+
+/// Refuses a topology that lacks a link over which the protocol sends.
+fn check_topology(definition: &dyn Definition, spec: &RunSpec) -> Result<(), CaseError> {
+    let topology = spec.links.topology;
+    if topology == Topology::Clique {
+        return Ok(());
+    }
+    let Some(needed) = definition.info().needed_topology else { return Ok(()) };
+    for from in NodeId::all(spec.nodes) {
+        let mut receivers = needed.neighbours(from, spec.nodes);
+        let Some(to) = receivers.find(|to| !topology.links(from, *to, spec.nodes)) else {
+            continue;
+        };
+        let written = match needed {
+            Topology::Clique => String::from("\"clique\""),
+            Topology::Ring => String::from("\"ring\""),
+            Topology::Star => String::from("\"star\""),
+            Topology::Tree { arity } => format!("{{ tree = {arity} }}"),
+            Topology::Grid { width } => format!("{{ grid = {width} }}"),
+        };
+        return Err(CaseError(format!(
+            "the topology has no link between {from} and {to}, but `{}` with these parameters needs all links of \
+             `topology = {written}`. Choose that one, or leave the topology out. `--cut` closes single links",
+            definition.name()
+        )));
+    }
+    Ok(())
 }
 
 pub(super) fn typed_item(

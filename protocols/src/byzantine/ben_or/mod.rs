@@ -11,7 +11,7 @@ use strum::VariantNames;
 
 use orrery_sim::internal::{Results, nodes_by, of_count, of_nodes};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
-use orrery_sim::{Bug, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary, WorldRef};
 
 use self::process::{Message, Note, Process};
 use crate::byzantine::bugs::{C50, C51};
@@ -144,6 +144,10 @@ impl Registration for BenOr {
             to_decide,
         };
         Ok(NodeId::all(nodes).map(config).collect())
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(_parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {

@@ -28,7 +28,9 @@ use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::internal::Results;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
-use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
+use orrery_sim::{
+    Bug, Duration, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary, WorldRef,
+};
 
 use self::messages::{KINDS, Message, Note, Operation, Timeout};
 use self::replica::Replica;
@@ -199,6 +201,10 @@ impl Registration for Bft {
             is_traitor: traitors.contains(&id),
         };
         Ok(NodeId::all(nodes).map(config).collect())
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Replica>>> {

@@ -14,7 +14,9 @@ use strum::VariantNames;
 use orrery_sim::internal::{counted, nodes_by, of_count, of_nodes};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
-use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
+use orrery_sim::{
+    Bug, Duration, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary, WorldRef,
+};
 
 use self::general::{General, Message, Note, Operation, Order, Round};
 use crate::byzantine::bugs::{C47, C48, C49};
@@ -227,6 +229,10 @@ impl Registration for Generals {
             ]);
         };
         Err(problem.into())
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(_parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<General>>> {

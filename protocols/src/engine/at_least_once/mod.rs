@@ -24,7 +24,7 @@ use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Difficulty, Duration, Labelled, Monitor, Node, NodeId, Protocol, Registration,
-    Sketch, Start, Step, Violation, Vocabulary, WorldRef,
+    Sketch, Start, Step, Topology, Violation, Vocabulary, WorldRef,
 };
 
 use crate::planted::bug;
@@ -466,6 +466,10 @@ impl Registration for AtLeastOnce {
             return Err(String::from("`resend` is 0s: it needs a positive time, such as `100ms`"));
         }
         Ok(vec![parameters.clone(); nodes as usize])
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Party>>> {

@@ -24,7 +24,7 @@ use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Difficulty, Duration, EventTime, Labelled, Monitor, Node, NodeId, Protocol,
-    Registration, Sketch, Start, Step, Violation, Vocabulary, WallTime, WorldRef,
+    Registration, Sketch, Start, Step, Topology, Violation, Vocabulary, WallTime, WorldRef,
 };
 
 use crate::planted::bug;
@@ -268,6 +268,10 @@ impl Registration for CommitWait {
             return Err(String::from("there is only one server: use 2 or more"));
         }
         Ok(vec![parameters.clone(); nodes as usize])
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Ring)
     }
 
     fn monitors(_parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {

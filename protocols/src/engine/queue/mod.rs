@@ -25,7 +25,7 @@ use orrery_sim::internal::Results;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Difficulty, Duration, Labelled, Law, LocalTime, Monitor, Node, NodeId,
-    Probability, Protocol, Registration, Sketch, Start, Vocabulary, WorldRef,
+    Probability, Protocol, Registration, Sketch, Start, Topology, Vocabulary, WorldRef,
 };
 
 use crate::planted::bug;
@@ -514,6 +514,10 @@ impl Registration for Queue {
         let mut configs = vec![Config::Dispatcher(settings)];
         configs.resize(nodes as usize, Config::Server { service });
         Ok(configs)
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Star)
     }
 
     fn monitors(_parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Station>>> {

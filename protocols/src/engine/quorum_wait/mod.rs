@@ -25,7 +25,7 @@ use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Difficulty, Labelled, LocalTime, Monitor, Node, NodeId, Protocol, Registration,
-    Sketch, Start, Step, Violation, Vocabulary, WorldRef,
+    Sketch, Start, Step, Topology, Violation, Vocabulary, WorldRef,
 };
 
 use crate::planted::bug;
@@ -336,6 +336,10 @@ impl Registration for QuorumWait {
             return Err(String::from("`rounds` is 0: write at least 1"));
         }
         Ok(vec![parameters.clone(); nodes as usize])
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Star)
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Member>>> {

@@ -21,7 +21,7 @@ use orrery_sim::internal::{counted, of_count, of_mean};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Difficulty, Labelled, Monitor, Node, NodeId, Probability, Protocol, Registration,
-    Sketch, Start, Step, Violation, Vocabulary, WorldRef,
+    Sketch, Start, Step, Topology, Violation, Vocabulary, WorldRef,
 };
 
 use crate::planted::bug;
@@ -308,6 +308,10 @@ impl Registration for RetryLayers {
             below: (id.0 < nodes).then_some(NodeId(id.0 + 1)),
         };
         Ok(NodeId::all(nodes).map(config).collect())
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Tree { arity: 1 })
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Layer>>> {

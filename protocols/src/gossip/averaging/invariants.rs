@@ -5,12 +5,24 @@ use serde::Serialize;
 use orrery_sim::step::Event;
 use orrery_sim::{Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
-use crate::undisturbed::{require, require_all_working};
+use crate::undisturbed::{require, require_all_working, require_clique};
 
 use super::message::Mass;
 use super::parameters::{Method, Settings};
 use super::registration::Averaging;
 use super::site::{ONE, Site};
+
+/// A fixed-point number as a decimal. Ten places show a difference of a single unit.
+fn amount(units: impl Into<u128>) -> String {
+    let (units, one) = (units.into(), u128::from(ONE));
+    let places = units % one * 10_000_000_000 / one;
+    let text = format!("{}.{places:010}", units / one);
+    text.trim_end_matches('0').trim_end_matches('.').into()
+}
+
+fn mass(mass: Mass) -> String {
+    format!("{} with the weight {}", amount(mass.sum), amount(mass.weight))
+}
 
 /// Mass Conservation: the masses of all sites and those in flight add up exactly to the initial sum.
 #[derive(Clone, Debug, Serialize)]
@@ -38,8 +50,8 @@ impl MassConservation {
             return Ok(());
         }
         let facts = vec![
-            format!("{id} began with {} and the weight {ONE}", site.initial),
-            format!("it has {:?}, got {came:?} and sent {went:?}", site.mass),
+            format!("{id} began with {} and the weight 1", amount(site.initial)),
+            format!("it has {}, got {} and sent {}", mass(site.mass), mass(came), mass(went)),
         ];
         Err(violation(facts, vec![id]))
     }
@@ -68,7 +80,8 @@ impl Monitor<Site> for MassConservation {
             return Self::books(id, site);
         }
         if site.mass.weight != ONE {
-            let fact = format!("{id} began with the weight {ONE}, and has {}", site.mass.weight);
+            let fact =
+                format!("{id} began with the weight 1, and has {}", amount(site.mass.weight));
             return Err(violation(vec![fact], vec![id]));
         }
         let (had, was_open) =
@@ -85,8 +98,12 @@ impl Monitor<Site> for MassConservation {
             return Ok(());
         }
         let facts = vec![
-            format!("all sites together began with {}", self.initial),
-            format!("no exchange was under way at {}, and they had {}", step.when(), self.now),
+            format!("all sites together began with {}", amount(self.initial)),
+            format!(
+                "no exchange was under way at {}, and they had {}",
+                step.when(),
+                amount(self.now)
+            ),
         ];
         Err(violation(facts, vec![id]))
     }
@@ -108,8 +125,12 @@ impl Monitor<Site> for MassConservation {
                 continue;
             }
             let facts = vec![
-                format!("all sites together began with the {part} {initial}"),
-                format!("they have {now} at {}, which no share in flight explains", world.now()),
+                format!("all sites together began with the {part} {}", amount(initial)),
+                format!(
+                    "they have {} at {}, which no share in flight explains",
+                    amount(now),
+                    world.now()
+                ),
             ];
             return Err(violation(facts, vec![]));
         }
@@ -142,6 +163,7 @@ impl Agreement {
     /// Whether the check at the end applies, or why it does not.
     fn require_due(&self, world: WorldRef<'_, Site>) -> Result<(), String> {
         require_all_working(world)?;
+        require_clique(world)?;
         require(world.clogged_pairs().is_empty(), "a link is clogged at the end")?;
         // The variance at least halves in each cycle. This allows far more time than it takes to get from n times the
         // mean to a thousandth, which leaves time for refusals.
@@ -195,8 +217,8 @@ impl Monitor<Site> for Agreement {
                 rule: "Agreement",
                 source: SOURCE,
                 facts: vec![
-                    format!("the mean is {mean}, in units of 2^-32"),
-                    format!("{id} estimates {estimate} at {}", world.now()),
+                    format!("the mean is {}", amount(mean)),
+                    format!("{id} estimates {} at {}", amount(estimate), world.now()),
                 ],
                 nodes: vec![id],
             });

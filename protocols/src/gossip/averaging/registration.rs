@@ -4,12 +4,14 @@ use strum::VariantNames;
 
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
-use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
+use orrery_sim::{
+    Bug, Duration, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary, WorldRef,
+};
 
 use super::bugs::BUGS;
 use super::invariants::{Agreement, MassConservation};
 use super::message::{Message, Timer};
-use super::parameters::{Parameters, Settings};
+use super::parameters::{Method, Order, Parameters, Settings};
 use super::site::{ONE, Site};
 
 /// The protocol and its registration.
@@ -68,6 +70,13 @@ impl Registration for Averaging {
         }
         let Parameters { method, order, values, cycle, cycles } = parameters.clone();
         Ok(vec![Settings { method, order, values, cycle, cycles }; nodes as usize])
+    }
+
+    /// Matchings pair any two sites. Otherwise a site picks one of its neighbours.
+    fn needed_topology(parameters: &Parameters) -> Option<Topology> {
+        let has_matchings =
+            parameters.method == Method::Pairwise && parameters.order == Order::Matching;
+        has_matchings.then_some(Topology::Clique)
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Site>>> {

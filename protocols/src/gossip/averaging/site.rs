@@ -4,6 +4,7 @@ use serde::Serialize;
 
 use orrery_sim::{Context, Duration, Labelled, Law, LocalTime, Node, NodeId, Sketch, Start};
 
+use crate::neighbours;
 use crate::permutation::{mix, permuted, restored};
 use crate::planted::bug;
 
@@ -134,12 +135,6 @@ impl Site {
         }
     }
 
-    /// A partner, each other site with the same probability.
-    fn partner(ctx: &mut Context<'_, Averaging>) -> NodeId {
-        let drawn = ctx.below(u64::from(ctx.node_count()) - 1) as u32 + 1;
-        NodeId(if drawn < ctx.id().0 { drawn } else { drawn + 1 })
-    }
-
     /// Push-sum (Kempe, algorithm 1): half of sum and weight goes to a random site. The remainder stays.
     fn push(&mut self, ctx: &mut Context<'_, Averaging>) {
         let share = Mass { sum: self.mass.sum / 2, weight: self.mass.weight / 2 };
@@ -147,7 +142,7 @@ impl Site {
         self.mass.weight -= share.weight;
         self.sent.sum += share.sum;
         self.sent.weight += share.weight;
-        let partner = Self::partner(ctx);
+        let partner = neighbours::random(ctx);
         ctx.send(partner, Message::Share { mass: share });
     }
 
@@ -182,7 +177,7 @@ impl Site {
         }
         self.exchanges += 1;
         self.open = Some(self.exchanges);
-        let partner = partner.unwrap_or_else(|| Self::partner(ctx));
+        let partner = partner.unwrap_or_else(|| neighbours::random(ctx));
         ctx.send(partner, Message::Request { number: self.exchanges, value: self.mass.sum });
     }
 

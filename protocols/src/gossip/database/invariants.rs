@@ -13,7 +13,7 @@ use orrery_sim::{
 use crate::assertion::differs;
 use crate::kit::FirstEvents;
 use crate::kv::Operation;
-use crate::undisturbed::{Timeliness, require_elapsed, require_repaired};
+use crate::undisturbed::{Timeliness, require_clique, require_elapsed, require_repaired};
 
 use super::entry::{Entry, Item, Timestamp};
 use super::message::Note;
@@ -255,6 +255,7 @@ impl Convergence {
         if world.up().all(|(id, _)| values(world, id) == first) {
             return Ok(());
         }
+        require_clique(world)?;
         self.timeliness.require(world)
     }
 }

@@ -49,7 +49,7 @@ pub struct Parameters {
     pub rumor_cycle: Duration,
     /// A site stops spreading a rumor after this many consecutive contacts that already knew it.
     pub k: u32,
-    /// How often a site compares its database with another's. The default is 1s. In Rust, `None` is never.
+    /// How often a site compares its database with another's. The default is 1s, and `none` is never.
     pub anti_entropy: Option<Duration>,
     /// Which site a comparison updates: the chosen one (`push`), the initiator (`pull`), or both.
     pub mode: Mode,

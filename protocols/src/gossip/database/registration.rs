@@ -97,9 +97,7 @@ impl Registration for Database {
             return Err(String::from("there is one node: `nodes` must be at least 2"));
         }
         if parameters.anti_entropy == Some(Duration::ZERO) {
-            return Err(String::from(
-                "`anti_entropy` is 0s: it needs a positive time, or is absent",
-            ));
+            return Err(String::from("`anti_entropy` is 0s: write a positive time, or `none`"));
         }
         check_positive(&[("rumor_cycle", parameters.rumor_cycle)], "100ms")?;
         if parameters.k == 0 {

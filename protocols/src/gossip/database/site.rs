@@ -10,6 +10,7 @@ use orrery_sim::{
 };
 
 use crate::kv::{Operation, Output};
+use crate::neighbours;
 use crate::planted::bug;
 
 use super::bugs::NO_DORMANT_CERTIFICATES;
@@ -193,10 +194,11 @@ impl Site {
         match how {
             Distribution::None => {}
             Distribution::Mail => {
-                let others = u64::from(ctx.node_count()) - 1;
-                self.letters += others;
-                self.entries_sent += others;
-                ctx.broadcast(&Message::Mail { key: key.to_string(), entry: entry.clone() });
+                let receivers = neighbours::count(ctx);
+                self.letters += receivers;
+                self.entries_sent += receivers;
+                let mail = Message::Mail { key: key.to_string(), entry: entry.clone() };
+                neighbours::send_to_all(&mail, ctx);
             }
             Distribution::Rumor => {
                 if self.hot.is_empty() {

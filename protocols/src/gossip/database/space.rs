@@ -7,6 +7,8 @@ use serde::{Deserialize, Serialize};
 
 use orrery_sim::{Context, NodeId};
 
+use crate::neighbours;
+
 use super::registration::Database;
 
 /// The weight of a partner at distance 1.
@@ -50,17 +52,15 @@ impl Space {
         (UNIT / power.max(1)).max(1)
     }
 
-    /// A partner.
+    /// A partner among the neighbours.
     pub fn partner(self, exponent: u32, ctx: &mut Context<'_, Database>) -> NodeId {
-        let (me, nodes) = (ctx.id(), ctx.node_count());
         if self == Self::Uniform {
-            let drawn = ctx.below(u64::from(nodes) - 1) as u32 + 1;
-            return NodeId(if drawn < me.0 { drawn } else { drawn + 1 });
+            return neighbours::random(ctx);
         }
         self.partner_except(&BTreeSet::new(), exponent, ctx)
     }
 
-    /// So many different partners. There must be as many other sites.
+    /// So many different partners, or all neighbours if there are fewer.
     pub(super) fn partners(
         self,
         count: u32,
@@ -68,7 +68,7 @@ impl Space {
         ctx: &mut Context<'_, Database>,
     ) -> BTreeSet<NodeId> {
         let mut partners = BTreeSet::from([self.partner(exponent, ctx)]);
-        for _ in 1..count {
+        for _ in 1..neighbours::count(ctx).min(count.into()) {
             let next = self.partner_except(&partners, exponent, ctx);
             partners.insert(next);
         }
@@ -90,7 +90,7 @@ impl Space {
                 Self::weight(self.distance(me, other, nodes), exponent)
             }
         };
-        let total = ctx.others().map(weight).sum();
+        let total = ctx.neighbours().map(weight).sum();
         let mut rest = ctx.below(total);
         let is_it = |other: &NodeId| {
             let weight = weight(*other);
@@ -98,6 +98,6 @@ impl Space {
             rest = rest.saturating_sub(weight);
             is_it
         };
-        ctx.others().find(is_it).expect("what is drawn is below the sum of all weights")
+        ctx.neighbours().find(is_it).expect("what is drawn is below the sum of all weights")
     }
 }

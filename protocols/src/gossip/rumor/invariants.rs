@@ -5,7 +5,7 @@ use serde::Serialize;
 use orrery_sim::step::Event;
 use orrery_sim::{EventTime, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
-use crate::undisturbed::{require, require_repaired};
+use crate::undisturbed::{require, require_clique, require_repaired};
 
 use super::message::Note;
 use super::parameters::{Counting, Removal, Settings};
@@ -201,6 +201,9 @@ impl EverybodyLearns {
         require(removal == Removal::Never, "sites lose interest, so the update may miss some")?;
         require(connection_limit.is_none(), "no time limit is known with a `connection_limit`")?;
         require_repaired(world)?;
+        if world.up().any(|(_, site)| site.learned.is_none()) {
+            require_clique(world)?;
+        }
         let bound = Self::bound(world.node_count());
         let due = self.disturbed.as_nanos().div_ceil(cycle.as_nanos()).saturating_add(bound);
         if due <= cycles.min(world.now().as_nanos() / cycle.as_nanos()) {

@@ -4,6 +4,7 @@ use std::mem;
 
 use orrery_sim::{Context, NodeId};
 
+use crate::neighbours;
 use crate::planted::bug;
 
 use super::bugs::{COUNTER_NOT_RESET, PARTNERS_IN_TURN};
@@ -24,12 +25,14 @@ impl Site {
         }
     }
 
-    /// A partner, each other site with the same probability.
+    /// A partner, each neighbour with the same probability.
     fn partner(&self, ctx: &mut Context<'_, Rumor>) -> NodeId {
-        let (own, others) = (u64::from(ctx.id().0), u64::from(ctx.node_count()) - 1);
-        let nth_other = |n: u64| NodeId(((own + n) % (others + 1)) as u32 + 1);
-        bug!(ctx, PARTNERS_IN_TURN, return nth_other(self.contacts % others));
-        nth_other(ctx.below(others))
+        let count = neighbours::count(ctx);
+        // The count begins at the site itself, so that no two sites take their partners in the same order.
+        let first = u64::from(ctx.id().0) - 1;
+        bug!(ctx, PARTNERS_IN_TURN, return neighbours::nth((first + self.contacts) % count, ctx));
+        let drawn = ctx.below(count);
+        neighbours::nth((first + drawn) % count, ctx)
     }
 
     /// An infective site sends the update to each site that asks.

@@ -28,12 +28,6 @@ pub enum Relation {
 impl Relation {
     /// The relation of two values. Null is least.
     pub fn of(one: &Value, other: &Value) -> Option<Self> {
-        // Not in predicates, which compare a column such as `0.50` with a literal such as `0.6`.
-        if let (Value::Text(one), Value::Text(other)) = (one, other)
-            && differ_as_versions(one, other)
-        {
-            return None;
-        }
         relation(Datum::of_value(one), Datum::of_value(other))
     }
 
@@ -134,20 +128,6 @@ fn order_of_texts(one: &str, other: &str) -> Option<Ordering> {
         return Some(one.cmp(other));
     }
     None
-}
-
-/// Whether two texts such as `3.9` and `3.10` have one order as amounts, and another as versions. A float has no zero at the end
-/// of its fraction, so two floats are always amounts.
-fn differ_as_versions(one: &str, other: &str) -> bool {
-    let version = |text: &str| -> Option<(u64, u64)> {
-        let (major, minor) = text.split_once('.')?;
-        // The `05` of `1.05` is no number.
-        Digits::parse(minor)?;
-        Some((major.parse().ok()?, minor.parse().ok()?))
-    };
-    let Some((left, right)) = version(one).zip(version(other)) else { return false };
-    (one.ends_with('0') || other.ends_with('0'))
-        && order_of_texts(one, other) != Some(left.cmp(&right))
 }
 
 /// At least one of the two is a tree.

@@ -242,6 +242,10 @@ impl Registration for MapReduce {
         Ok(shared(parameters, nodes))
     }
 
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
+    }
+
     fn monitors(_: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Machine>>> {
         let source = "Dean and Ghemawat 2004, 3.3";
         vec![

@@ -105,6 +105,10 @@ impl Registration for WorkQueue {
         Ok(shared(parameters, nodes))
     }
 
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
+    }
+
     fn monitors(_: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Member>>> {
         vec![
             Invariant::always("Effect Once", "Kleppmann 2017, chapter 8", effect_once),

@@ -215,6 +215,10 @@ impl Kademlia {
 
     /// Makes `contact` the most recently seen of its bucket. If there is no room, it returns the least recently seen.
     fn insert(&mut self, contact: Contact) -> Option<NodeId> {
+        // No bucket covers the distance 0. The first node is its own entry, so it asks itself after it has lost its disk.
+        if contact.id == self.me.id {
+            return None;
+        }
         self.contacts.retain(|known| *known != contact);
         let bucket =
             self.bucket(self.bucket_of(&contact)).map(|known| known.node).collect::<Vec<_>>();
@@ -250,7 +254,7 @@ impl Kademlia {
     /// Pings the named nodes that belong in an empty bucket. A look-up asks them only if they are among the k closest.
     fn fill_empty_buckets(&mut self, named: &[Contact], ctx: &mut Ctx<'_>) {
         for contact in named {
-            if *contact != self.me && self.bucket(self.bucket_of(contact)).next().is_none() {
+            if contact.id != self.me.id && self.bucket(self.bucket_of(contact)).next().is_none() {
                 self.ping(contact.node, None, ctx);
             }
         }

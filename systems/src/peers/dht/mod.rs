@@ -21,7 +21,9 @@ use orrery_protocols::kit::{check_durations, only_delays};
 use orrery_sim::base::Base;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
-use orrery_sim::{Bug, Context, Duration, Monitor, Protocol, Registration, Vocabulary, WorldRef};
+use orrery_sim::{
+    Bug, Context, Duration, Monitor, Protocol, Registration, Topology, Vocabulary, WorldRef,
+};
 
 use crate::numbers::check_range;
 use crate::prelude::TIMER;
@@ -195,6 +197,10 @@ impl Registration for Dht {
             ));
         }
         Ok(vec![*parameters; nodes as usize])
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Peer>>> {

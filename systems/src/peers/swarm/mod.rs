@@ -17,7 +17,9 @@ use orrery_protocols::kit::{Invariant, only_delays, require, time};
 use orrery_sim::internal::{Results, of_count, of_nodes, seconds};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
-use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
+use orrery_sim::{
+    Bug, Duration, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary, WorldRef,
+};
 
 use crate::numbers::{BILLION, check_range, decimal_in, ratio};
 use crate::prelude::TIMER;
@@ -169,6 +171,10 @@ impl Registration for Swarm {
         // `peers/swarm` has four free riders, and must also run with fewer peers.
         check_range("free_riders", parameters.free_riders, 0..=(nodes - 1).max(4))?;
         Ok(plan::of(*parameters, nodes).into_iter().map(|uploads| (*parameters, uploads)).collect())
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Peer>>> {

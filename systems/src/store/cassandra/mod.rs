@@ -147,6 +147,10 @@ impl Registration for Cassandra {
         Ok(vec![*parameters; nodes as usize])
     }
 
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
+    }
+
     fn monitors(parameters: &Parameters, _: u32) -> Vec<Box<dyn Monitor<Server>>> {
         invariants::all(parameters)
     }

@@ -29,7 +29,7 @@ use orrery_sim::internal::Results;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{
-    Bug, Context, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef,
+    Bug, Context, Duration, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary, WorldRef,
 };
 
 use super::{SUCCEEDED, bugs, check_periods, crash_recovery, kinds, succeeded};
@@ -180,6 +180,10 @@ impl Registration for Records {
             return Err(format!("a region has too few servers for `copies`: use {needed} nodes"));
         }
         Ok(vec![Parameters { nodes, ..*parameters }; nodes as usize])
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(parameters: &Parameters, _: u32) -> Vec<Box<dyn Monitor<Server>>> {

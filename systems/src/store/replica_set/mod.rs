@@ -14,7 +14,7 @@ use orrery_protocols::kv::{self, Command, Operation, Output, service};
 use orrery_sim::client::{Generator, HistoryKind};
 use orrery_sim::internal::Results;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
-use orrery_sim::{Bug, Duration, Monitor, Protocol, Registration, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Duration, Monitor, Protocol, Registration, Topology, Vocabulary, WorldRef};
 
 use super::oplog::invariants::{self, Replica};
 use super::oplog::{self, Host, Message, Record, Timer};
@@ -138,6 +138,10 @@ impl Registration for ReplicaSet {
             return Err("a secondary cannot answer a linearizable read: set `read_concern` to `local` or `majority`".into());
         }
         Ok(vec![parameters.clone(); nodes as usize])
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(_: &Parameters, _: u32) -> Vec<Box<dyn Monitor<Member>>> {

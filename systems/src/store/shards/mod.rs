@@ -29,7 +29,8 @@ use orrery_sim::ledger::Family;
 use orrery_sim::random::Draw;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{
-    Bug, Context, Duration, Monitor, NodeId, Protocol, Registration, Sequence, Vocabulary, WorldRef,
+    Bug, Context, Duration, Monitor, NodeId, Protocol, Registration, Sequence, Topology,
+    Vocabulary, WorldRef,
 };
 
 use super::oplog::{self, Host, invariants};
@@ -161,6 +162,10 @@ impl Registration for Shards {
             return Err(format!("`nodes` is {nodes}: write a multiple of `replicas`, {replicas}"));
         }
         Ok(vec![Parameters { groups: nodes / replicas, ..parameters.clone() }; nodes as usize])
+    }
+
+    fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
+        Some(Topology::Clique)
     }
 
     fn monitors(_: &Parameters, _: u32) -> Vec<Box<dyn Monitor<Server>>> {

@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use orrery_sim::erased::AnyNode;
 use orrery_sim::predicate::{
-    Comparison, EventKind, EventPattern, Expr, Literal, Path, Root, Step, column_name,
+    Comparison, EventKind, EventPattern, Expr, Fold, Literal, Path, Root, Step, column_name,
     nearest_names,
 };
 use orrery_sim::suggest::closest;
@@ -12,7 +12,7 @@ use orrery_sim::world::facts;
 use orrery_sim::{Node, Predicate, SimTime, Value, World};
 
 use super::problem::{Problem, near};
-use super::{compared_texts, expressions, paths};
+use super::{compared_texts, expressions, parts, path_of, paths};
 use crate::support::panics;
 
 const STATE: &str = "the nodes' state";
@@ -26,6 +26,8 @@ pub(crate) struct Field {
     text: Option<String>,
     /// Whether it is a bare word after a comparison, and so may be a text without quotes.
     may_be_text: bool,
+    /// Whether its absence can make the predicate true, as in `not term > 1` and in `count(term > 1) = 0`.
+    pub(super) is_negated: bool,
 }
 
 /// What values have shown about a field. A later variant outweighs an earlier one.
@@ -60,13 +62,20 @@ impl Field {
             }
         }
         uses.retain(|(path, _)| !is_built_in(path, predicate));
+        let negated = negated_paths(predicate);
         let field = |(path, text): (&Path, Option<&str>)| Self {
             event: if path.root == Root::Payload { predicate.event.clone() } else { None },
             steps: path.steps.clone(),
             text: text.map(String::from),
             may_be_text: may_be_text(path, predicate),
+            is_negated: negated.contains(&path),
         };
         uses.into_iter().map(field).collect()
+    }
+
+    /// Whether the evidence is about the field itself, and not about a text that is compared with it.
+    pub(super) const fn is_name(&self) -> bool {
+        self.text.is_none()
     }
 
     /// What the last event and its node show, beyond what is `known`.
@@ -158,7 +167,7 @@ impl Field {
         let state = Value::of_declared_fields(node, &|_| true);
         let columns = columns(node).unwrap_or_default();
         let known = columns.iter().map(|(column, _)| column.as_str()).chain(names(&state));
-        name.len() > 3
+        name.len() > 2
             && closest(name, known).is_some_and(|near| {
                 near.get(..1) == name.get(..1) && !near.starts_with(name) && !name.starts_with(near)
             })
@@ -218,6 +227,17 @@ impl Field {
         }
         self.text.as_ref().map_or(Evidence::Found, |text| as_variant(&owner, value, text))
     }
+}
+
+/// The paths below a `not` or a `count`.
+fn negated_paths(predicate: &Predicate) -> Vec<&Path> {
+    let mut negated = vec![];
+    for expr in expressions(predicate) {
+        if let Expr::Not(inner) | Expr::Fold(Fold::Count, inner) = expr {
+            negated.extend(parts(inner).into_iter().filter_map(path_of));
+        }
+    }
+    negated
 }
 
 fn may_be_text(path: &Path, predicate: &Predicate) -> bool {

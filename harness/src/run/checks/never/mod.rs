@@ -8,10 +8,12 @@ pub(crate) mod given;
 mod monitor;
 mod names;
 pub(crate) mod problem;
+pub(crate) mod sightings;
 mod symmetry;
 pub(crate) mod values;
 
 use orrery_sim::erased::AnyNode;
+use orrery_sim::plan::Trigger;
 use orrery_sim::predicate::{Comparison, Expr, Literal, Members, Path};
 use orrery_sim::{Monitor, Panel, Predicate, World};
 
@@ -20,6 +22,7 @@ use crate::run::protocol::definition::Definition;
 use crate::run::spec::RunSpec;
 use crate::run::spec::case::CaseError;
 
+use fields::Field;
 pub(crate) use given::words_in;
 use monitor::NeverMonitor;
 pub(crate) use monitor::why_unexplorable;
@@ -41,9 +44,7 @@ pub(crate) fn add(
         if definition.vocabulary().is_none() {
             monitor.watch_names();
         }
-        // A program or a new version may show a field only later.
-        if definition.node_kind().has_typed_state()
-            && spec.new_version.is_none()
+        if has_fixed_fields(definition, spec)
             && let Some(started) = fields::started(monitor.fields(), world)
         {
             fields::validate(monitor.fields(), &started).map_err(error)?;
@@ -56,9 +57,51 @@ pub(crate) fn add(
     Ok(if monitors.is_empty() { others } else { Box::new(Joined::new(others, monitors)) })
 }
 
+/// Refuses a goal or a trigger of `spec` that reads a field which the nodes cannot have. `world` has had no event.
+pub(crate) fn validate_goals_and_triggers(
+    definition: &dyn Definition,
+    spec: &RunSpec,
+    world: &World<AnyNode>,
+) -> Result<(), CaseError> {
+    if !has_fixed_fields(definition, spec) {
+        return Ok(());
+    }
+    let goals = spec.checks.goals.iter().filter_map(|goal| goal.when.as_ref());
+    let mut started = None;
+    for predicate in goals.chain(triggers(spec)) {
+        let fields = Field::all(predicate);
+        if started.is_none() {
+            started = fields::started(&fields, world);
+        }
+        if let Some(started) = &started {
+            let error = |problem| CaseError(format!("{problem} (in `{predicate}`)"));
+            fields::validate(&fields, started).map_err(error)?;
+        }
+    }
+    Ok(())
+}
+
+/// The predicates at which items of the plan happen.
+pub(crate) fn triggers(spec: &RunSpec) -> impl Iterator<Item = &Predicate> {
+    spec.plan.items.iter().filter_map(|item| match &item.trigger {
+        Trigger::When(predicate) => Some(predicate),
+        Trigger::At(_) | Trigger::After { .. } | Trigger::Behind(_) => None,
+    })
+}
+
+/// Whether the nodes show all their fields from the start. A program or a new version may show a field only later.
+fn has_fixed_fields(definition: &dyn Definition, spec: &RunSpec) -> bool {
+    definition.node_kind().has_typed_state() && spec.new_version.is_none()
+}
+
 /// The condition of a predicate with all its parts.
 pub(crate) fn expressions(predicate: &Predicate) -> Vec<&Expr> {
-    let mut all: Vec<&Expr> = predicate.condition.iter().collect();
+    predicate.condition.as_ref().map(parts).unwrap_or_default()
+}
+
+/// An expression with all its parts.
+fn parts(whole: &Expr) -> Vec<&Expr> {
+    let mut all = vec![whole];
     let mut next = 0;
     while let Some(&expr) = all.get(next) {
         match expr {
@@ -77,10 +120,14 @@ pub(crate) fn expressions(predicate: &Predicate) -> Vec<&Expr> {
 }
 
 pub(crate) fn paths(predicate: &Predicate) -> impl Iterator<Item = &Path> {
-    expressions(predicate).into_iter().filter_map(|expr| match expr {
+    expressions(predicate).into_iter().filter_map(path_of)
+}
+
+const fn path_of(expr: &Expr) -> Option<&Path> {
+    match expr {
         Expr::Path(path) | Expr::Len(path) | Expr::In(_, Members::Of(path)) => Some(path),
         _ => None,
-    })
+    }
 }
 
 /// Each path that is compared with a constant text, with the comparison and the text.

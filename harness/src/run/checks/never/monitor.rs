@@ -162,6 +162,22 @@ impl NeverMonitor {
         }
     }
 
+    /// What seems mistyped so far, and may be the only reason for a match. `not trm > 1` is true of every node.
+    fn negated_slip(&self) -> Option<String> {
+        for (field, known) in self.rule.fields.iter().zip(&self.evidence) {
+            // A text that is only similar to the variants so far may name a later one.
+            let counts = field.is_name() || matches!(known, Evidence::Wrong(_));
+            if let Some(problem) = known.problem().filter(|_| field.is_negated && counts) {
+                return Some(problem.text.clone());
+            }
+        }
+        let mut parts = self.rule.motif.steps().iter().flat_map(expressions);
+        if parts.any(|expr| matches!(expr, Expr::Not(_))) {
+            return self.unseen.iter().find_map(Unseen::why_not_checked);
+        }
+        None
+    }
+
     fn violation(&self, world: &World<AnyNode>) -> Violation {
         let steps = self.rule.motif.steps();
         let mut facts = vec![];
@@ -192,10 +208,6 @@ impl NeverMonitor {
                 facts.push(fact);
             }
         }
-        // Under `not`, what is mistyped is true.
-        if steps.iter().flat_map(expressions).any(|expr| matches!(expr, Expr::Not(_))) {
-            facts.extend(self.slip().map(|slip| format!("so far, {slip}")));
-        }
         Violation { rule: self.rule.name, source: "check.never", facts, nodes }
     }
 }
@@ -221,7 +233,11 @@ impl Monitor<AnyNode> for NeverMonitor {
         if !self.has_occurred {
             self.advance(world);
         }
-        if self.has_occurred { Err(self.violation(world)) } else { Ok(()) }
+        // A match that rests on an absent field becomes a violation when that field appears.
+        if self.has_occurred && self.negated_slip().is_none() {
+            return Err(self.violation(world));
+        }
+        Ok(())
     }
 
     fn why_not_checked(&self, _world: WorldRef<'_, AnyNode>) -> Option<String> {
@@ -234,6 +250,11 @@ impl Monitor<AnyNode> for NeverMonitor {
     fn caveat(&self) -> Option<Caveat> {
         if let Some(reason) = &self.undecided {
             return Some(Caveat::Undecided(reason.clone()));
+        }
+        if self.has_occurred
+            && let Some(slip) = self.negated_slip()
+        {
+            return Some(Caveat::Undecided(slip));
         }
         let caveats = self.unseen.iter().filter_map(Unseen::caveat);
         match caveats.min_by_key(|caveat| matches!(caveat, Caveat::Vacuous(_)))? {

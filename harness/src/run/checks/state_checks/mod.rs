@@ -31,6 +31,7 @@ mod monotonic;
 mod panel;
 mod printed;
 pub(crate) mod scoped;
+mod versions;
 
 pub(crate) use log_positions::is_dummy;
 

@@ -10,8 +10,10 @@ use orrery_sim::{EventTime, Node, NodeId, Value, WorldRef};
 
 use super::fields::{self, Shown, quoted};
 use super::invariant::{Conflict, Invariant};
+use super::versions;
 
 #[derive(Clone, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(super) struct Monotonic {
     field: &'static str,
     is_elementwise: bool,
@@ -19,6 +21,8 @@ pub(super) struct Monotonic {
     /// The value of each node, and the event that set it.
     last: BTreeMap<NodeId, (Value, EventTime)>,
     has_increased: bool,
+    /// Whether the field has turned out to have floats, and so no versions.
+    has_floats: bool,
     /// Why some change could not be judged.
     unordered: Option<String>,
     unreadable: Option<String>,
@@ -43,7 +47,16 @@ impl Monotonic {
             if *before == value {
                 return Ok(());
             }
-            match relation(before, &value, self.is_elementwise) {
+            let mut change = relation(before, &value, self.is_elementwise);
+            if !self.has_floats
+                && let Some(text) = versions::ambiguous_text(before, &value, self.is_elementwise)
+            {
+                self.has_floats = versions::is_float(text, node);
+                if !self.has_floats {
+                    change = None;
+                }
+            }
+            match change {
                 Some(Relation::Ordered(Ordering::Equal)) => {}
                 Some(Relation::Ordered(Ordering::Less)) => self.has_increased = true,
                 // A field of a variant ends with that variant.
@@ -186,16 +199,6 @@ mod tests {
             for other in ballots {
                 assert_eq!(order_of(&one, &other), Some(Relation::Ordered(one.cmp(&other))));
             }
-        }
-    }
-
-    #[test]
-    fn a_text_that_may_be_a_version_has_an_order_only_if_both_readings_agree() {
-        for (one, other) in [("3.9", "3.10"), ("1.20", "1.3"), ("1.10", "1.1")] {
-            assert_eq!(order_of(&one, &other), None);
-        }
-        for (one, other) in [("3.10", "3.11"), ("3.10", "4.1"), ("1.05", "1.50"), ("2.25", "2.5")] {
-            assert_eq!(order_of(&one, &other), Some(Relation::Ordered(Ordering::Less)));
         }
     }
 
