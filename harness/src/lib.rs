@@ -55,7 +55,7 @@ pub use paths::*;
 
 pub use case::Case;
 pub use definition::{Definition, Testable};
-pub use marks::{FaultWord, Mark, MarkKind, NodeChange};
+pub use marks::{FaultWord, Mark, MarkKind};
 pub use property::{prelude, sweep, sweep_groups};
 pub use registered::{defined, registered, registered_with, servable, servable_as};
 pub use report::{Report, Verdict};

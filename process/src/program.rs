@@ -175,9 +175,6 @@ pub(crate) struct Program {
     verified: Mutex<BTreeSet<u128>>,
 }
 
-// The released `Pool` is unwind safe. An embedded program changes only behind its locks.
-impl std::panic::RefUnwindSafe for Program {}
-
 impl Program {
     pub(crate) fn new(command: Command, mode: Mode) -> Self {
         Self {

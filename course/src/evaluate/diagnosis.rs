@@ -90,7 +90,7 @@ impl Diagnosis {
         let verdict = named.violation.as_ref().map_or(&[][..], report::Failure::plain_facts);
         let central = if self.is_goal { FACTS_OF_GOAL } else { 1 };
         let facts = self.around(verdict, central);
-        Ok(Counterexample::around(bench.subject(case), case, report, &self.events(), facts)?)
+        Ok(Counterexample::around(bench.subject(case), case, report, &self.events(), &facts)?)
     }
 
     /// The facts of the `verdict`, with the findings before and after them. So many of those facts are `central`.

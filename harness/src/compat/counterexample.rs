@@ -16,13 +16,12 @@ impl Counterexample {
     /// # Errors
     /// If the case cannot be run.
     #[doc(hidden)]
-    #[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
     pub fn around(
         subject: &dyn Subject,
         case: &Case,
         report: &Report,
         events: &[EventTime],
-        facts: Vec<String>,
+        facts: &[String],
     ) -> Result<Self, CaseError> {
         let mut citing = report.clone();
         if let Some(last) = events.iter().max() {

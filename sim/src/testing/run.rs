@@ -79,13 +79,6 @@ impl<R: Registration> Run<R> {
         self
     }
 
-    /// Like [`Run::finish`], but panics if there is a violation.
-    pub fn safely_until(&mut self, millis: u64) -> &mut Self {
-        self.finish(millis);
-        assert_eq!(self.violation, None, "{:?}", self.violation);
-        self
-    }
-
     /// The name of the violated rule.
     pub fn broken(&self) -> Option<&'static str> {
         self.violation.as_ref().map(|violation| violation.rule)

@@ -6,8 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use orrery_check::picture::Band;
 use orrery_harness::marks::leads;
 use orrery_harness::session::{Row, RowKind};
-use orrery_harness::{FaultWord, Mark, MarkKind, NodeChange};
+use orrery_harness::{FaultWord, Mark, MarkKind};
 use orrery_sim::NodeId;
+use orrery_sim::plan::NodeChange;
 
 /// Time spans in a run, found while its rows are read.
 #[derive(Default)]

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
+use orrery_harness::FaultWord;
 use orrery_harness::session::{OperationView, RowKind, Session, SessionError};
-use orrery_harness::{FaultWord, NodeChange};
+use orrery_sim::plan::NodeChange;
 use orrery_sim::{NodeId, SimTime};
 
 /// The state of a node during a span.

@@ -2,9 +2,10 @@
 
 use orrery::harness::figure::NodeFigure;
 use orrery::harness::marks::leads;
-use orrery::harness::{Mark, MarkKind, NodeChange};
+use orrery::harness::{Mark, MarkKind};
 use orrery::sim::Vocabulary;
 use orrery::sim::figure::{Cell, Tone};
+use orrery::sim::plan::NodeChange;
 
 const SERIES: [&str; 6] = ["s0", "s1", "s2", "s3", "s4", "s5"];
 

@@ -558,8 +558,7 @@ impl<N: Testable> Definition for AnyDefinition<N> {
         Ok(self.erase(self.0.set_up_upgraded(nodes)?))
     }
     fn node_kind(&self) -> NodeKind {
-        // A definition that was written for release 0.1.5 may define `groups` alone.
-        self.0.node_kind().with_groups(self.0.groups())
+        self.0.node_kind()
     }
     fn resize_group(&self, parameters: &mut Json, group: &str, count: u32) {
         self.0.resize_group(parameters, group, count);

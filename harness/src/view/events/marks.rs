@@ -2,13 +2,11 @@
 
 use std::num::NonZeroU64;
 
-use orrery_sim::plan::{ActionKind, Traits};
+use orrery_sim::plan::{ActionKind, NodeChange, Traits};
 use orrery_sim::{NodeId, SimTime};
 
 use crate::view::events::row::{Row, RowKind};
 use orrery_sim::step::Arrival;
-
-pub use orrery_sim::plan::NodeChange;
 
 /// One event in 32 bytes. Its text is in its [`Row`], which is created on demand.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

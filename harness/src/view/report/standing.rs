@@ -15,11 +15,9 @@ use crate::run::verdict::report::{Failure, Report, Verdict};
 use crate::view::events::network::Cuts;
 use crate::view::events::snapshot;
 use crate::view::events::snapshot::{NodeView, WorldView};
+use crate::view::events::words::listed;
 use crate::view::report::progress::{self, Answer, Progress, Waiting};
 use crate::view::report::safety::Safety;
-
-#[doc(hidden)]
-pub use crate::view::events::words::listed;
 
 /// Whether a run is safe, and whether it makes progress.
 #[derive(Clone, Debug, PartialEq, Eq)]

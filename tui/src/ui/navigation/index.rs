@@ -4,8 +4,8 @@ use std::ops::RangeInclusive;
 
 use orrery_harness::marks::News;
 use orrery_harness::session::Session;
-use orrery_harness::{Mark, MarkKind, NodeChange};
-use orrery_sim::plan::{ActionKind, Version};
+use orrery_harness::{Mark, MarkKind};
+use orrery_sim::plan::{ActionKind, NodeChange, Version};
 use orrery_sim::step::Arrival;
 use orrery_sim::{NodeId, Sequence, SimTime};
 

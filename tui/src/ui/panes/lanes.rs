@@ -1,9 +1,9 @@
 //! The lanes of the diagram: their columns, and the symbols of one line.
 
-use orrery_harness::marks::{FaultWord, NodeChange};
+use orrery_harness::marks::FaultWord;
 use orrery_harness::session::{Row, RowKind};
 use orrery_sim::NodeId;
-use orrery_sim::plan::ActionKind;
+use orrery_sim::plan::{ActionKind, NodeChange};
 use orrery_sim::step::Arrival;
 
 use crate::ui::navigation::index::{Index, Lane};

@@ -5,8 +5,9 @@ use ratatui::layout::Rect;
 
 use orrery_harness::figure::chart::{columns, range};
 use orrery_harness::inevitable::Inevitability;
-use orrery_harness::{Mark, MarkKind, NodeChange};
+use orrery_harness::{Mark, MarkKind};
 use orrery_sim::SimTime;
+use orrery_sim::plan::NodeChange;
 
 use crate::ui::render::text::{Pen, clip};
 use crate::ui::render::theme::{Theme, Tone};

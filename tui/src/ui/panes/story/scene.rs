@@ -5,9 +5,9 @@
 //! ballot or election that the headline is about). The picture has three forms for different amounts of room: slanted
 //! lines, a column of words, and a list. All three draw a scene, and decide nothing about the run themselves.
 
+use orrery_harness::MarkKind;
 use orrery_harness::internal::{Fate, Message as LoggedMessage, Traffic, UnitView};
-use orrery_harness::{MarkKind, NodeChange};
-use orrery_sim::plan::ActionKind;
+use orrery_sim::plan::{ActionKind, NodeChange};
 use orrery_sim::{NodeId, SimTime};
 
 use crate::ui::navigation::exchange::{Exchange, Message};
