@@ -8,6 +8,7 @@ mod editor;
 mod experiments;
 mod export;
 mod exported;
+mod manual_0_1_8;
 mod names;
 mod nodes;
 mod pasted;

@@ -184,6 +184,11 @@ impl<R: Registration> CommandLine for R {
     }
 }
 
+/// The commands and options of the program `orrery`. Tests parse a command line with it, without executing that command.
+pub fn grammar() -> clap::Command {
+    help::command(true)
+}
+
 impl Default for Cli {
     fn default() -> Self {
         Self::new()
