@@ -68,12 +68,19 @@ class Streams:
         if self.which(descriptor) not in (STDOUT, STDERR):
             _set_blocking(descriptor, blocking)
 
-    def open(self, file: Any, mode: str = "r", *args: Any, **kwargs: Any) -> Any:
+    def open(self, file: Any, mode: str = "r", buffering: int = -1, *args: Any, **kwargs: Any) -> Any:
         stream = self.which(file) if isinstance(file, int) else file
-        if stream not in (STDIN, STDOUT, "/dev/stdin", "/dev/stdout"):
-            return _open(file, mode, *args, **kwargs)
-        binary: Any = Input() if stream in (STDIN, "/dev/stdin") else Output()
-        return binary if "b" in mode else io.TextIOWrapper(binary, encoding="utf-8", line_buffering=True)
+        binary: Any
+        if stream in (STDIN, "/dev/stdin"):
+            binary = Input()
+        elif stream not in (STDOUT, "/dev/stdout"):
+            return _open(file, mode, buffering, *args, **kwargs)
+        elif buffering == 0:
+            binary = Output()
+        else:
+            # Standard output is a pipe, so a line stays in the buffer until the program flushes it.
+            binary = io.BufferedWriter(Output(), buffering if buffering > 1 else io.DEFAULT_BUFFER_SIZE)
+        return binary if "b" in mode else io.TextIOWrapper(binary, encoding="utf-8", line_buffering=buffering == 1)
 
     def ready(self, readers: list[Any], writers: list[Any]) -> tuple[list[Any], list[Any], list[Any]]:
         """Returns what `select` returns without waiting."""
@@ -127,8 +134,8 @@ class Input(io.BufferedIOBase):
         return data
 
 
-class Output(io.BufferedIOBase):
-    """`sys.stdout.buffer`."""
+class Output(io.RawIOBase):
+    """Standard output, below its buffers."""
 
     name = "<stdout>"
 
@@ -227,6 +234,9 @@ def install(on_output: Callable[[bytes], None]) -> None:
     streams.on_output = on_output
 
     stdin, stdout = streams.open(STDIN), streams.open(STDOUT, "w")
+    if getattr(sys.stdout, "write_through", False):
+        # Python was started with `-u`, or with PYTHONUNBUFFERED.
+        stdout = io.TextIOWrapper(streams.open(STDOUT, "wb", 0), encoding="utf-8", write_through=True)
     patch(sys, stdin=stdin, __stdin__=stdin, stdout=stdout, __stdout__=stdout)
     patch(os, read=streams.read, write=streams.write, set_blocking=streams.set_blocking)
     patch(builtins, open=streams.open)

@@ -85,6 +85,8 @@ class Turns {
   /** The lines that the program gets when it waits. @type {string[]} */
   due = [];
   partialLine = Buffer.alloc(0);
+  /** Further answers to `init` from the first turn. Orrery would take one for the end of that turn, so it gets them in the next. */
+  furtherAnswers = "";
   /** The timer that Orrery has. @type {{ name: string, deadline: number } | undefined} */
   timer;
 
@@ -101,11 +103,14 @@ class Turns {
     for (let end = rest.indexOf("\n"); end >= 0; end = rest.indexOf("\n")) {
       const line = rest.subarray(0, end + 1);
       rest = rest.subarray(end + 1);
-      const { dest, body } = this.held ? parse(line) : {};
-      if (this.held && body && (body.type === "init_ok" || dest === this.init.src)) {
+      const { dest, body } = this.held || this.isFirstTurn ? parse(line) : {};
+      const isAnswer = body && (body.type === "init_ok" || dest === this.init.src);
+      if (isAnswer && this.held) {
         this.initReply = { type: body.type, in_reply_to: body.in_reply_to };
         this.due.push(...this.held);
         this.held = null;
+      } else if (isAnswer) {
+        this.furtherAnswers += line.toString();
       } else {
         write(1, line);
       }
@@ -143,6 +148,8 @@ class Turns {
     if (this.isFirstTurn) {
       send(this.init.src, { ...this.initReply, turns: 1, features: ["batch"], starting });
     } else {
+      text += this.furtherAnswers;
+      this.furtherAnswers = "";
       send("orrery", { type: "turn_ok", starting });
     }
     this.timer = timer;

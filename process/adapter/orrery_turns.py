@@ -30,6 +30,8 @@ from orrery_threads import SECOND, is_program, patch, scheduler
 EPOCH = 1_704_067_200 * SECOND
 PRELOADED = ("concurrent.futures.thread", "copy", "dataclasses", "logging", "pathlib", "pprint", "secrets")
 FEATURES = ("reuse", "show", "batch")
+# The host reports a line of this length as too long, so its end need not be awaited.
+LONGEST_LINE = 16 << 20
 MAX_VALUES, MAX_ITEMS, MAX_DEPTH, MAX_TEXT = 5000, 200, 8, 200
 
 _real_time = SimpleNamespace(**vars(time))
@@ -199,7 +201,8 @@ class Turns:
         self.first_turn = True
         self.initialized = False
         self.held_requests = bytearray()
-        self.partial_line = b""
+        self.partial_line = bytearray()
+        self.further_answers = b""
 
     def begin(self) -> None:
         """Forks a child for each `init`, and returns in the child. The parent only waits."""
@@ -235,36 +238,45 @@ class Turns:
         self.unread += _encode({**init, "body": body})
 
     def on_output(self, data: bytes) -> None:
-        """Passes on what the program writes, except for its answer to `init`."""
-        data, self.partial_line = self.partial_line + data, b""
-        while not self.initialized and b"\n" in data:
-            line, _, data = data.partition(b"\n")
-            with suppress(ValueError, LookupError, TypeError, RecursionError):
-                message = json.loads(line)
-                body = dict(message["body"])
-                is_answer = self.first_turn and message.get("dest") == self.init["src"]
-                self.initialized = is_answer or body.get("type") == "init_ok"
-            if self.initialized:
-                # The host checks these keys, as it does in real time.
-                self.init_reply = {key: body[key] for key in self.init_reply if key in body}
-                self.unread += self.held_requests
-            else:
-                self.to_host.write(line + b"\n")
-        if not self.initialized and len(data) < 1 << 16:
-            self.partial_line = data
-        else:
-            self.to_host.write(data)
+        """Passes on the lines that the program has written. The rest of a line may follow in a later turn."""
+        self.partial_line += data
+        if b"\n" in data:
+            *lines, self.partial_line = self.partial_line.split(b"\n")
+            for line in lines:
+                self._on_line(bytes(line) + b"\n")
+        if len(self.partial_line) > LONGEST_LINE:
+            self.to_host.write(self.partial_line)
+            self.partial_line.clear()
         self.to_host.flush()
 
+    def _on_line(self, line: bytes) -> None:
+        answer = self._answer_to_init(line) if self.first_turn or not self.initialized else None
+        if answer is None:
+            self.to_host.write(line)
+        elif self.initialized:
+            # The host would take a second answer for the end of the first turn. It judges that line in the next one.
+            self.further_answers += line
+        else:
+            # The host checks these keys, as it does in real time.
+            self.init_reply = {key: answer[key] for key in self.init_reply if key in answer}
+            self.initialized = True
+            self.unread += self.held_requests
+
+    def _answer_to_init(self, line: bytes) -> dict[str, Any] | None:
+        """Returns the body of the line if it answers `init`."""
+        with suppress(ValueError, LookupError, TypeError, RecursionError):
+            message = json.loads(line)
+            body = dict(message["body"])
+            if body.get("type") == "init_ok" or (self.first_turn and message.get("dest") == self.init["src"]):
+                return body
+        return None
+
     def on_idle(self) -> None:
-        """Ends the turn, and waits for the next event."""
-        unread = len(self.unread)
-        for stream in (sys.stdout, sys.stderr, sys.__stdout__, sys.__stderr__):
+        """Ends the turn, and waits for the next event. What the program has not flushed stays in its buffer, as in real time."""
+        for stream in (sys.stderr, sys.__stderr__):
             with suppress(AttributeError, OSError, ValueError):
                 if stream:
                     stream.flush()
-        if len(self.unread) > unread:
-            return  # The flush has released the held requests.
         try:
             self._end_turn()
             self._deliver(self._receive())
@@ -275,8 +287,6 @@ class Turns:
         self.to_host.write(_encode({"src": self.init["dest"], "dest": dest, "body": body}))
 
     def _end_turn(self) -> None:
-        self.to_host.write(self.partial_line)
-        self.partial_line = b""
         previous, self.timer = self.timer, scheduler.next_timer()
         if previous and (not self.timer or self.timer[0] != previous[0]):
             self._send(type="cancel_timer", name=previous[0])
@@ -287,6 +297,8 @@ class Turns:
             self.first_turn = False
             self._send(self.init["src"], **self.init_reply, turns=1, features=FEATURES, **status)
         else:
+            self.to_host.write(self.further_answers)
+            self.further_answers = b""
             self._send("orrery", type="turn_ok", **status)
 
     def _receive(self) -> dict[str, Any]:

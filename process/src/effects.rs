@@ -57,7 +57,10 @@ impl ProcessNode {
             // Maelstrom reads nothing more from a node that has used an unknown name.
             let is_known =
                 [&line.src, &line.dest].iter().all(|name| self.run.names.find(name).is_some());
-            if self.program().command.is_lenient && self.stage == Stage::Ready && is_known {
+            // A second `init_ok` can come before the node is ready.
+            let is_second_init_ok = self.stage != Stage::Init && line.body.kind == "init_ok";
+            let is_ignorable = self.stage == Stage::Ready || is_second_init_ok;
+            if self.program().command.is_lenient && is_ignorable && is_known {
                 let _ = writeln!(self.printed, "ignored: the node {}: {line}", breach.what);
             } else {
                 let cause = Cause::Line(Box::new(line.clone()));
@@ -161,8 +164,10 @@ impl ProcessNode {
                 self.stage = Stage::Ready;
                 Ok(())
             }
+            (Stage::Greeted, INIT) | (Stage::Initialized | Stage::Ready, _) => {
+                Err(answered_twice())
+            }
             (Stage::Greeted, _) => Err(wrong(format!("{GREETING} as `in_reply_to`"))),
-            (Stage::Initialized | Stage::Ready, _) => Err(answered_twice()),
         }
     }
 
