@@ -210,7 +210,7 @@ impl Checker {
     fn ask(&self, question: &str) -> Result<Answer, String> {
         let mut process = self
             .program
-            .process(None)
+            .process(0)
             .map_err(|error| format!("{} ({})", error.what, error.facts[0]))?;
         let limit = self.program.command.start_limit();
         process.send(question);
@@ -225,7 +225,7 @@ impl Checker {
         let answer = serde_json::from_str(&line).map_err(|error| {
             format!("wrote `{}`, which is not a verdict: {error}", shortened(&line))
         })?;
-        self.program.release(process);
+        self.program.release(process, 0);
         Ok(answer)
     }
 }

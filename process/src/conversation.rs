@@ -1,7 +1,7 @@
 //! All turns that one node has taken in a run and in its branches.
 //!
 //! The turns form a forest, with a root for each `init`. A node's state is a position in it, so a copy of a node costs
-//! nothing, and a turn that was taken before needs no process. For a new turn, the one process of the node is brought
+//! nothing, and a turn that was taken before needs no process. For a new turn, the node's process is brought
 //! to the position before it: from where it is, from a save, or from `init`.
 //!
 //! `Replayed` would need a process for each copy, and the explorer keeps thousands of copies. What else programs need
@@ -34,6 +34,8 @@ struct Turn {
     before: Option<Position>,
     /// The `init` that it descends from.
     root: Position,
+    /// How often the node had restarted before that `init`.
+    restarts: u32,
     input: String,
     stamp: Stamp,
     output: Arc<Output>,
@@ -71,6 +73,8 @@ pub(crate) struct Conversation {
     newest: BTreeMap<Position, Position>,
     shown: BTreeMap<Position, Result<Option<Raw>, Breach>>,
     process: Option<Process>,
+    /// The restart count that the process serves.
+    restarts: u32,
     /// It takes the place of the process if the program is embedded.
     instance: Option<TakeTurn>,
     /// The state of the process.
@@ -90,22 +94,25 @@ impl Conversation {
             newest,
             shown,
             process: None,
+            restarts: 0,
             instance: None,
             at: None,
             is_served: false,
         }
     }
 
-    /// The turn that answers `input` in the state `before`. Without a state, the input is `init`.
+    /// The turn that answers `input` in the state `before`. Without a state, the input is the `init` after so many `restarts`.
     pub(crate) fn call(
         &mut self,
         before: Option<Position>,
+        restarts: u32,
         input: &str,
         stamp: Stamp,
     ) -> (Position, Arc<Output>) {
         let position = Position(self.turns.len());
+        let start = before.is_none().then_some(restarts);
         if self.is_served {
-            return (position, Arc::new(self.exchange(input, before.is_none(), position)));
+            return (position, Arc::new(self.exchange(input, start, position)));
         }
         let (root, mut digest, mut bytes) = before.map_or((position, Digest::default(), 0), |at| {
             let turn = &self.turns[at.0];
@@ -117,7 +124,7 @@ impl Conversation {
             return (known, Arc::clone(&self.turns[known.0].output));
         }
         let mut output = match before.map_or(Ok(()), |before| self.seek(before)) {
-            Ok(()) => self.exchange(input, before.is_none(), position),
+            Ok(()) => self.exchange(input, start, position),
             Err(breach) => Output::of_breach(breach),
         };
         bytes += output.size();
@@ -141,6 +148,7 @@ impl Conversation {
         self.turns.push(Turn {
             before,
             root,
+            restarts,
             input,
             stamp,
             output,
@@ -241,7 +249,7 @@ impl Conversation {
     /// Takes a turn that has no effects, and after which the process is in the state `at`.
     fn ask(&mut self, at: Position, body: &str) -> Result<TurnEnd, Breach> {
         let input = wire::input(ORRERY, &self.name, Some(self.turns[at.0].stamp), 0, body);
-        let Output { lines, stderr, breach } = self.exchange(&input, false, at);
+        let Output { lines, stderr, breach } = self.exchange(&input, None, at);
         if let Some(breach) = breach {
             let printed = stderr.lines().next_back().unwrap_or_default();
             return Err(breach.quoting("it printed", printed).quoting("it was asked", input));
@@ -274,15 +282,19 @@ impl Conversation {
 
     /// Takes a turn again. The process must be in the state before it.
     fn repeat(&mut self, position: Position) -> Result<(), Breach> {
-        let Turn { input, before, .. } = &self.turns[position.0];
-        let again = self.exchange(&input.clone(), before.is_none(), position);
+        let Turn { input, before, restarts, .. } = &self.turns[position.0];
+        let start = before.is_none().then_some(*restarts);
+        let again = self.exchange(&input.clone(), start, position);
         self.turns[position.0]
             .compare(&again, &self.program)
             .inspect_err(|_| (self.process, self.at) = (None, None))
     }
 
     /// Lets the process take a turn, which leads to the state `after`. A process that breaks the protocol is ended.
-    fn exchange(&mut self, input: &str, is_init: bool, after: Position) -> Output {
+    ///
+    /// If the input is `init`, `start` has its restart count.
+    fn exchange(&mut self, input: &str, start: Option<u32>, after: Position) -> Output {
+        let is_init = start.is_some();
         if let Mode::Broken(output) = &self.program.mode {
             return output.clone();
         }
@@ -297,12 +309,9 @@ impl Conversation {
             }
             return output;
         }
-        let mut process = match self.process.take() {
-            Some(process) if !is_init => process,
-            used => match self.program.process(used) {
-                Ok(process) => process,
-                Err(breach) => return Output::of_breach(breach),
-            },
+        let mut process = match self.process_for(start) {
+            Ok(process) => process,
+            Err(breach) => return Output::of_breach(breach),
         };
         let output = self.program.command.turn(&mut process, input, is_init);
         if output.breach.is_none() {
@@ -310,12 +319,26 @@ impl Conversation {
         }
         output
     }
+
+    /// Takes the process for the next turn. An `init` with another restart count needs [another one](Program::process).
+    fn process_for(&mut self, start: Option<u32>) -> Result<Process, Breach> {
+        if let Some(mut process) = self.process.take() {
+            let Some(restarts) = start else { return Ok(process) };
+            if restarts == self.restarts && self.program.has("reuse") {
+                process.reset();
+                return Ok(process);
+            }
+            self.program.release(process, self.restarts);
+        }
+        self.restarts = start.unwrap_or(self.restarts);
+        self.program.process(self.restarts)
+    }
 }
 
 impl Drop for Conversation {
     fn drop(&mut self) {
         if let Some(process) = self.process.take() {
-            self.program.release(process);
+            self.program.release(process, self.restarts);
         }
     }
 }

@@ -220,7 +220,8 @@ impl ProcessNode {
         }
         let stamp = self.stamp(ctx);
         self.input = wire::input(src, &self.name, Some(stamp), self.line_id(), body);
-        let (position, output) = self.conversation().call(self.position, &self.input, stamp);
+        let (position, output) =
+            self.conversation().call(self.position, self.turns.0, &self.input, stamp);
         // After a breach the process is gone, and the node shows the state before the turn.
         if output.breach.is_none() {
             self.position = Some(position);
@@ -232,7 +233,7 @@ impl ProcessNode {
     pub(crate) fn aside(&self, body: &str) -> Arc<Output> {
         let stamp = self.position.map(|at| self.conversation().stamp(at)).unwrap_or_default();
         let input = wire::input(SETUP, &self.name, Some(stamp), 0, body);
-        self.conversation().call(self.position, &input, stamp).1
+        self.conversation().call(self.position, self.turns.0, &input, stamp).1
     }
 
     /// Leaves a line for the process. As in Maelstrom, only services reach a node while it starts.

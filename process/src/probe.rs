@@ -37,7 +37,7 @@ pub(crate) fn program(command: Command, node: NodeId, names: &Names, config: &Js
     }
     let program = Program::new(command, answer.mode);
     if let Some(process) = answer.reusable {
-        program.release(process);
+        program.release(process, 0);
     }
     program
 }

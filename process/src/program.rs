@@ -15,6 +15,8 @@ use crate::wire::{Line, Output};
 
 /// The most digests of verified turns that are remembered.
 const VERIFIED: usize = 10_000;
+/// Processes are kept for a node's first start and for its first three restarts. Few runs have more, and each kept process takes memory.
+const KEPT_STARTS: usize = 4;
 
 /// How a program is started and read.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -170,7 +172,8 @@ pub(crate) struct Program {
     pub embedded: Option<Arc<dyn Embedded>>,
     /// The digest of an embedded program's module.
     pub module: Option<u128>,
-    idle: Mutex<Vec<Process>>,
+    /// The processes that wait for `init`, by the restart count of the nodes that they have served.
+    idle: Mutex<[Vec<Process>; KEPT_STARTS]>,
     /// The digests of sequences of turns that came out the same twice.
     verified: Mutex<BTreeSet<u128>>,
 }
@@ -195,18 +198,23 @@ impl Program {
         matches!(&self.mode, Mode::Turns(features) if features.iter().any(|offered| offered == feature))
     }
 
-    /// A process that waits for `init`: the `used` one if that is possible.
-    pub(crate) fn process(&self, used: Option<Process>) -> Result<Process, Breach> {
-        let used = used.filter(|_| self.has("reuse")).or_else(|| lock(&self.idle).pop());
-        let Some(mut process) = used else { return self.command.start() };
+    /// A process that waits for the `init` of a node that has restarted so often.
+    ///
+    /// A crash loses all memory, but `init` does not clear global variables. Starting a process for each crash would be slow. So a
+    /// process serves only one restart count: one that has run a first start, and may hold its data, never runs a restart.
+    pub(crate) fn process(&self, restarts: u32) -> Result<Process, Breach> {
+        let idle = lock(&self.idle).get_mut(restarts as usize).and_then(Vec::pop);
+        let Some(mut process) = idle else { return self.command.start() };
         process.reset();
         Ok(process)
     }
 
-    /// Keeps a process for another run, or ends it.
-    pub(crate) fn release(&self, process: Process) {
-        if self.has("reuse") {
-            lock(&self.idle).push(process);
+    /// Keeps a process for another node with this restart count, or ends it.
+    pub(crate) fn release(&self, process: Process, restarts: u32) {
+        if self.has("reuse")
+            && let Some(idle) = lock(&self.idle).get_mut(restarts as usize)
+        {
+            idle.push(process);
         }
     }
 
