@@ -74,7 +74,7 @@ impl Shared {
         let requests = listed.iter().flat_map(|request| crate::clients::request(None, request));
         Ok(Judges {
             test: parameters.test(case.nodes, case.clients.count)?,
-            entries: None,
+            entries: phases::entries_of(case),
             checker,
             groups_with_own_leader: crate::monitors::groups_with_own_leader(case),
             replies: parameters.replies.clone().unwrap_or_default(),
@@ -221,6 +221,10 @@ impl Host for Processes {
     fn final_requests(&self, case: &Case) -> Vec<serde_json::Value> {
         let test = self.run_of(case).ok().and_then(|run| run.judges.test);
         test.map(|test| test.final_requests()).unwrap_or_default()
+    }
+
+    fn time_for_final_reads(&self) -> Duration {
+        phases::time_for_final_reads(self.parameters.test(1, 1).ok().flatten().as_ref())
     }
 
     fn prepare(&self, case: &mut Case) -> Result<Arc<dyn Definition>, String> {
@@ -423,7 +427,8 @@ fn unfinished_start(world: WorldRef<'_, Member>) -> Option<Failure> {
     })?;
     let greeting = node.greeting().filter(|_| node.stage == Stage::Greeted && !node.is_starting);
     let kind = greeting.as_ref().and_then(|body| body["type"].as_str()).unwrap_or("init");
-    let breach = Breach::new(format!("has still not answered `{kind}`"), format!("`{kind}_ok`"));
+    let expected = format!("`{kind}_ok` with a line break, and standard output flushed");
+    let breach = Breach::new(format!("has still not answered `{kind}`"), expected);
     let mut violation = violation(node.id, world.now(), breach, "");
     if node.program().command.library().is_some() {
         violation.rule = failure::VALID_REPLIES;

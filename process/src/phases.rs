@@ -19,6 +19,8 @@ use crate::parameters::Parameters;
 const STREAM: u32 = 0;
 /// The most faults of one nemesis.
 const FAULTS: u32 = 10_000;
+/// All rounds of a workload's final reads fit into this time.
+const READING_TIME: Duration = Duration::from_secs(4);
 
 /// Writes into `case` what the parameters stand for, and removes that from them.
 pub(crate) fn write_into(
@@ -26,6 +28,7 @@ pub(crate) fn write_into(
     parameters: &mut Parameters,
     judges: &Judges,
 ) -> Result<(), String> {
+    stop_clients_before_end(case, time_for_final_reads(judges.test.as_ref()));
     for nemesis in parameters.nemeses()? {
         let victims = nemesis.victims(case.nodes, &parameters.node_groups())?;
         nemesis.plan(case, &victims, parameters.interval());
@@ -178,7 +181,6 @@ impl Distribution {
 }
 
 /// The numbers of the nodes that clients ask, in order and once each. `None` stands for all nodes.
-#[cfg(all(feature = "linux", not(target_family = "wasm")))]
 pub(crate) fn entries_of(case: &Case) -> Option<Vec<u32>> {
     let mut numbers: Vec<u32> = case.clients.entries.as_ref()?.iter().map(|node| node.0).collect();
     numbers.sort_unstable();
@@ -186,12 +188,21 @@ pub(crate) fn entries_of(case: &Case) -> Option<Vec<u32>> {
     if numbers.is_empty() { None } else { Some(numbers) }
 }
 
+/// The time from the last request to the end of the final reads. It is zero for a workload that has none.
+pub(crate) fn time_for_final_reads(test: Option<&Test>) -> Duration {
+    match test {
+        Some(test) if !test.final_requests().is_empty() => {
+            Duration::from_nanos(test.settle).saturating_add(READING_TIME)
+        }
+        _ => Duration::ZERO,
+    }
+}
+
 /// Gives clients without an `until` one that leaves the time `ending` for the final reads. A read is final only `settle` after the last update,
 /// so clients that never stop would allow none.
 ///
 /// In a run of 32 s with a `settle` of 10 s, they stop at 18 s. If faults occur after that, the run is too short and they go on.
-#[cfg(all(feature = "linux", not(target_family = "wasm")))]
-pub(crate) fn stop_clients_before_end(case: &mut Case, ending: Duration) {
+fn stop_clients_before_end(case: &mut Case, ending: Duration) {
     let has_endless_clients = case.clients.workload.is_some() && case.clients.until == SimTime::MAX;
     if !has_endless_clients || ending == Duration::ZERO {
         return;

@@ -5,6 +5,7 @@ mod corners;
 mod edition;
 mod handed_out;
 mod hidden;
+mod migrate;
 mod requirement;
 mod reruns;
 mod rules;

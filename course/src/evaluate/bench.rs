@@ -120,9 +120,7 @@ impl<'a> Bench<'a> {
         }
         let mut recipes = Vec::new();
         for Recipe { scenario, seed, overrides: of_rerun } in self.seeded(requirement, scenarios) {
-            // A newer kernel has faults that the author has never tried on a correct solution.
-            let mut overrides = Vec::from_iter(scenario.kernel_if_unnamed());
-            overrides.extend(scenario.isolation_if_unnamed());
+            let mut overrides = Vec::from_iter(scenario.isolation_if_unnamed());
             overrides.extend_from_slice(&requirement.set);
             overrides.extend(of_rerun);
             let recipe = Recipe { scenario, seed, overrides };

@@ -3,7 +3,7 @@
 use orrery_sim::groups::Groups;
 use orrery_sim::{NodeId, Position};
 
-use crate::{Clocks, Kernel, Recovered, Revision};
+use crate::{Clocks, Kernel, Recovered};
 
 /// What a node starts with, apart from its configuration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,9 +17,6 @@ pub struct Boot {
     pub recovered: Recovered,
     /// The last position of the engine's journal.
     pub written: Position,
-    pub revision: Revision,
-    /// See [`Rules`](crate::driver::Rules).
-    pub fault_revision: Revision,
 }
 
 impl Boot {
@@ -34,13 +31,15 @@ impl Boot {
 pub struct Options {
     pub hosts: &'static [(&'static str, NodeId)],
     pub uses_tcp: bool,
-    /// Whether streams time out as on Linux.
+    /// Whether streams time out and disks fail as on Linux.
     pub is_like_linux: bool,
     pub handles_disk_errors: bool,
     /// Whether a thread can wait while the node goes on.
     pub has_threads: bool,
     /// Whether a read of TCP may return only a part of what has arrived.
     pub has_short_reads: bool,
+    /// Whether the front end is the tracer. It applies the umask of each process, and has its own limit for the size of a file.
+    pub is_traced: bool,
 }
 
 impl Options {
@@ -52,6 +51,7 @@ impl Options {
             handles_disk_errors: false,
             has_threads: true,
             has_short_reads,
+            is_traced: true,
         }
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::io;
 
 use crate::range_locks::Owner;
-use crate::{Cause, Errno, Kernel, Revision, wakeups};
+use crate::{Cause, Errno, Kernel, wakeups};
 
 pub type Fd = i32;
 
@@ -102,9 +102,7 @@ impl Kernel {
             self.report_if_gone(file.entry);
         }
         self.pollables.remove(fd);
-        if self.revision >= Revision::TRACER {
-            self.remove_from_epolls(fd);
-        }
+        self.remove_from_epolls(fd);
         if let Some(socket) = self.sockets.remove(fd) {
             self.close_socket(socket);
         }

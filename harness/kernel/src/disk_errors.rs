@@ -8,7 +8,7 @@ use orrery_sim::Position;
 use crate::disk::Synced;
 use crate::sectors::PAGE;
 use crate::wire::{Item, Record};
-use crate::{Effect, Entry, Errno, Fd, Kernel, Revision};
+use crate::{Effect, Entry, Errno, Fd, Kernel};
 
 #[derive(Default)]
 pub(crate) struct DiskErrors {
@@ -39,7 +39,7 @@ impl Kernel {
             self.writeback.note_change(self.now);
             return self.disk.synced(through, Ok(()));
         }
-        let has_failed = result.is_err() && self.revision >= Revision::PROCESSES;
+        let has_failed = result.is_err() && self.is_like_linux;
         let errors = &mut self.disk_errors;
         while let Some((position, entry)) =
             errors.open_syncs.pop_front_if(|(position, _)| *position <= through)

@@ -6,10 +6,9 @@ use std::path::Path;
 
 use crate::mounts::Mount;
 use crate::sectors::SECTOR;
-use crate::space::MOST_STORED;
 use crate::tree::{Entry, FILE_MODE, Found, ROOT};
 use crate::wire::{Bytes, Inode, Item, Record};
-use crate::{Cause, Effect, Errno, Fd, Kernel, Revision, wakeups};
+use crate::{Cause, Effect, Errno, Fd, Kernel, wakeups};
 
 /// The permissions that the usual umask leaves to a new file or folder.
 const PERMITTED: u32 = 0o7755;
@@ -81,13 +80,13 @@ pub struct OpenFile {
 
 impl Kernel {
     pub(crate) fn change(&mut self, record: Record) {
-        if self.revision >= Revision::PROCESSES
-            && Mount::of_record(&record, self.revision).is_durable()
+        if self.options.has_threads
+            && Mount::of_record(&record).is_durable()
             && self.rarity.count(&record, &self.tree)
         {
             self.outbox.push(Effect::RareChange);
         }
-        if !record.is_sync() && Mount::of_record(&record, self.revision).is_durable() {
+        if !record.is_sync() && Mount::of_record(&record).is_durable() {
             self.writeback.note_change(self.now);
         }
         if !self.watching.hears_changes() {
@@ -110,7 +109,7 @@ impl Kernel {
 
     /// The mode of a new file or folder. A traced process has applied its own umask.
     pub(crate) fn permitted(&self, mode: u32) -> u32 {
-        mode & if self.revision >= Revision::TRACER { 0o7777 } else { PERMITTED }
+        mode & if self.options.is_traced { 0o7777 } else { PERMITTED }
     }
 
     /// How a record refers to `entry`, which was found at `path`.
@@ -178,11 +177,9 @@ impl Kernel {
 
     pub fn set_mode(&mut self, found: Found, mode: u32) -> io::Result<()> {
         let entry = found.existing()?;
-        let mut mode = mode & 0o7777;
-        if self.revision >= Revision::SERVERS {
-            // A socket or a named pipe keeps its type.
-            mode |= self.tree.mode(entry) & !0o7777;
-        }
+        // A socket or a named pipe keeps its type.
+        let kind = self.tree.mode(entry) & !0o7777;
+        let mode = kind | mode & 0o7777;
         if mode != self.tree.mode(entry) {
             let file = self.inode(entry, found.path)?;
             self.change(Record::Create { file: Item::Mode { file, mode } });
@@ -279,13 +276,8 @@ impl Kernel {
         let file = self.writable(fd, Errno::BadDescriptor)?;
         let end = range.end.min(self.length(fd)?) as usize;
         let start = range.start as usize;
-        let mut parts = vec![];
-        if self.revision >= Revision::TRACER || end as u64 > MOST_STORED {
-            let stored = self.tree.content(self.files.get(fd)?.entry).parts(start, end);
-            parts.extend(stored.map(|(offset, part)| (offset, part.len())));
-        } else if start < end {
-            parts.push((start, end - start));
-        }
+        let stored = self.tree.content(self.files.get(fd)?.entry).parts(start, end);
+        let parts: Vec<_> = stored.map(|(offset, part)| (offset, part.len())).collect();
         for (offset, count) in parts {
             let bytes = Bytes(vec![0; count]).into();
             self.change(Record::Write { file: file.clone(), offset: offset as u64, bytes });
@@ -313,18 +305,22 @@ impl Kernel {
             return Ok(());
         }
         self.flush(fd)?;
-        if self.options.has_threads {
-            self.begin_sync();
-            return Ok(());
-        }
-        self.outbox.push(Effect::BlockingSync(self.disk.written));
-        self.is_blocked = true;
+        self.wait_for_disk();
         Ok(())
     }
 
-    /// The same for the pages with these bytes. Earlier revisions sync the whole file.
+    fn wait_for_disk(&mut self) {
+        if self.options.has_threads {
+            self.begin_sync();
+        } else {
+            self.outbox.push(Effect::BlockingSync(self.disk.written));
+            self.is_blocked = true;
+        }
+    }
+
+    /// The same for the pages with these bytes. The [simpler disk](crate::recovery) syncs the whole file.
     pub fn sync_range(&mut self, fd: Fd, range: Range<u64>) -> io::Result<()> {
-        if self.revision < Revision::SERVERS {
+        if !self.is_like_linux {
             return self.sync(fd);
         }
         if range.is_empty() || !self.is_on_disk(fd)? {
@@ -339,12 +335,12 @@ impl Kernel {
             length: range.end - range.start,
         });
         self.disk_errors.open_syncs.push_back((self.disk.written, entry));
-        self.begin_sync();
+        self.wait_for_disk();
         Ok(())
     }
 
     fn is_on_disk(&mut self, fd: Fd) -> io::Result<bool> {
-        Ok(Mount::of_path(&self.files.get(fd)?.path, self.revision).is_durable())
+        Ok(Mount::of_path(&self.files.get(fd)?.path).is_durable())
     }
 
     /// Begins a sync of each file and folder that has a name.

@@ -28,7 +28,7 @@ pub fn packet(packet: &Packet, decode: fn(u16, &[u8]) -> Option<String>) -> Stri
         Packet::Close { flow, .. } => format!("Close :{}", flow.port),
         Packet::Reset { flow } => match flow {
             Scope::Stream(flow) => format!("Reset :{}", flow.port),
-            Scope::Process | Scope::Start(_) => String::from("Close all: the process has ended"),
+            Scope::Start(_) => String::from("Close all: the process has ended"),
             Scope::Interrupted => String::from("Reset interrupted streams"),
             Scope::Port { closed, .. } => format!("Port unreachable :{closed}"),
         },

@@ -5,9 +5,6 @@
 //! system calls. The [`driver`] connects either to the engine.
 //!
 //! Files are records in the journal, so they follow the disk's faults.
-//!
-//! Stored runs depend on each random draw of the kernel. So its rules have numbered revisions, and a run keeps the revision with
-//! which it was stored.
 #![doc(hidden)]
 #![expect(clippy::disallowed_macros, reason = "a running program is replayed, and never cloned")]
 
@@ -36,7 +33,6 @@ mod rarity;
 mod ready;
 pub mod real;
 mod recovery;
-mod revision;
 pub mod scheduler;
 mod sectors;
 mod snapshot;
@@ -74,7 +70,6 @@ pub use front_end::{claim_thread, mix, random, take_log};
 pub use hosts::{Hosts, ip};
 pub use ready::Ready;
 pub use recovery::Recovered;
-pub use revision::Revision;
 pub use sockets::{EPHEMERAL, Setting, State};
 pub use streams::Receipt;
 pub use time::{Clocks, WallJump, draw_delay, earlier, one_in};
@@ -130,7 +125,6 @@ pub struct Kernel {
     options: Options,
     /// See [`Options::is_like_linux`].
     pub is_like_linux: bool,
-    pub revision: Revision,
     /// The process that makes the present call.
     pub process: i32,
     /// The monotonic clock.
@@ -172,15 +166,12 @@ pub struct Kernel {
 impl Kernel {
     fn new(boot: Boot, options: Options) -> Self {
         let streams = Streams::new(&boot, options);
-        let Boot { id, node_count, groups, incarnation, recovered, written, revision, .. } = boot;
-        // The first revision has other rules for crashes.
-        let writes_back = boot.fault_revision >= Revision::FAULTS && revision > Revision::FIRST;
+        let Boot { id, node_count, groups, incarnation, recovered, written, .. } = boot;
         let now = boot.clocks.monotonic;
         Self {
             hosts: Hosts { own: id, count: node_count, names: options.hosts, groups },
             options,
             is_like_linux: options.is_like_linux,
-            revision,
             process: 0,
             now: Duration::ZERO,
             wall: Duration::ZERO,
@@ -201,7 +192,7 @@ impl Kernel {
             disk: Disk::new(recovered.entries, written),
             disk_errors: disk_errors::DiskErrors::new(options.handles_disk_errors),
             watching: inotify::Watching::default(),
-            writeback: writeback::Writeback::new(writes_back, recovered.has_cache, now),
+            writeback: writeback::Writeback::new(options.is_like_linux, recovered.has_cache, now),
             rarity: rarity::Rarity::default(),
             begun_sync: None,
             is_blocked: false,
@@ -266,7 +257,6 @@ impl Kernel {
             Packet::Connect { flow } => {
                 self.offer(peer, flow, [(own, flow.port).into(), there(flow.client_port)]);
             }
-            Packet::Reset { flow: Scope::Process } => self.streams.killed(peer),
             Packet::Reset { flow: Scope::Start(number) } => self.streams.ended(peer, number),
             Packet::Reset { flow: Scope::Interrupted } => self.streams.interrupted(peer),
             Packet::Reset { flow: Scope::Port { closed, sender } } => {
@@ -300,7 +290,7 @@ impl Kernel {
         }
     }
 
-    /// Like [`loop_back`](Self::loop_back), for the packets at the end of the outbox. The seeds of `orrery-tokio` depend on this order.
+    /// Like [`loop_back`](Self::loop_back), for the packets at the end of the outbox.
     pub fn loop_back_last(&mut self) {
         let local = self.hosts.own;
         let is_local = |effect: &mut Effect| matches!(effect, Effect::Send(to, _) if *to == local);

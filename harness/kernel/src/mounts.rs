@@ -2,8 +2,8 @@
 
 use std::io;
 
+use crate::Errno;
 use crate::wire::Record;
-use crate::{Errno, Kernel, Revision};
 
 #[derive(Debug, PartialEq, Eq)]
 pub struct Mount {
@@ -68,11 +68,8 @@ impl Mount {
         MOUNTS.iter().filter(|mount| !mount.path.is_empty())
     }
 
-    /// The mount of an absolute path without `..` and symbolic links. Earlier revisions have only the disk.
-    pub fn of_path(path: &str, revision: Revision) -> &'static Self {
-        if revision < Revision::SERVERS {
-            return &DISK;
-        }
+    /// The mount of an absolute path without `..` and symbolic links.
+    pub fn of_path(path: &str) -> &'static Self {
         let is_inside = |rest: &str| rest.is_empty() || rest.starts_with('/');
         Self::visible()
             .rfind(|mount| path.strip_prefix(mount.path).is_some_and(is_inside))
@@ -80,8 +77,8 @@ impl Mount {
     }
 
     /// A file never leaves its mount, so any path that it once had will do.
-    pub(crate) fn of_record(record: &Record, revision: Revision) -> &'static Self {
-        Self::of_path(record.path().unwrap_or("/"), revision)
+    pub(crate) fn of_record(record: &Record) -> &'static Self {
+        Self::of_path(record.path().unwrap_or("/"))
     }
 
     pub fn of_device(device: u64) -> &'static Self {
@@ -99,21 +96,15 @@ impl Mount {
     }
 }
 
-impl Kernel {
-    pub fn mount_of(&self, path: &str) -> &'static Mount {
-        Mount::of_path(path, self.revision)
-    }
+/// A link or a rename needs both names on one mount.
+pub fn check_same_mount(from: &str, to: &str) -> io::Result<()> {
+    if Mount::of_path(from) == Mount::of_path(to) { Ok(()) } else { Errno::CrossDevice.fail() }
+}
 
-    /// A link or a rename needs both names on one mount.
-    pub fn check_same_mount(&self, from: &str, to: &str) -> io::Result<()> {
-        if self.mount_of(from) == self.mount_of(to) { Ok(()) } else { Errno::CrossDevice.fail() }
+/// A mount point can be neither removed nor renamed.
+pub(crate) fn check_no_mount_point(path: &str) -> io::Result<()> {
+    if Mount::of_path(path).path == path {
+        return Errno::Busy.fail();
     }
-
-    /// A mount point can be neither removed nor renamed.
-    pub(crate) fn check_no_mount_point(&self, path: &str) -> io::Result<()> {
-        if self.revision >= Revision::SERVERS && self.mount_of(path).path == path {
-            return Errno::Busy.fail();
-        }
-        Ok(())
-    }
+    Ok(())
 }

@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::time::Duration;
 
-use crate::{Revision, draw_delay, one_in, random};
+use crate::{draw_delay, one_in, random};
 
 /// Each start switches threads at one in so many points. Some races need many switches, and others a long run of one thread.
 const SWITCHES: [u64; 3] = [2, 8, 32];
@@ -45,7 +45,6 @@ pub struct Preemption {
     switches: Option<u64>,
     /// How many points the node has passed since all its threads last waited of their own accord.
     points: u64,
-    pub revision: Revision,
     /// Whether this event may have a long preemption, and how many this start has had.
     pub may_last_long: bool,
     long_ones: u32,
@@ -53,13 +52,7 @@ pub struct Preemption {
 
 impl Preemption {
     pub const fn new() -> Self {
-        Self {
-            switches: None,
-            points: 0,
-            revision: Revision::FIRST,
-            may_last_long: false,
-            long_ones: 0,
-        }
+        Self { switches: None, points: 0, may_last_long: false, long_ones: 0 }
     }
 
     pub const fn note_rest(&mut self) {

@@ -1,5 +1,4 @@
-//! What a starting node finds on its disk, in revision 0 of the kernel. Stored seeds and failures depend on each draw here.
-//! Later revisions have [other rules](crate::crash).
+//! What a starting node finds on a disk that is simpler than [that of Linux](crate::crash): a torn write keeps a prefix of its bytes.
 //!
 //! The engine has decided which unsynced records survive the crash, and which are torn or missing. But its sync covers all
 //! records, and that of a file covers only this file. So more of a file's unsynced changes may be lost here. So may
@@ -11,7 +10,6 @@ use orrery_sim::JournalRef;
 use orrery_sim::journal::Damage;
 
 use crate::label;
-use crate::sectors;
 use crate::tree::{Move, Tree};
 use crate::wire::{Bytes, Item, Record};
 
@@ -29,10 +27,9 @@ pub struct Recovered {
     pub has_cache: bool,
 }
 
-/// Writes are torn `by_sectors`, or else after any byte. `below` draws a random number below its argument.
+/// `below` draws a random number below its argument.
 pub(crate) fn recover(
     journal: JournalRef<'_, Record>,
-    by_sectors: bool,
     below: &mut dyn FnMut(u64) -> u64,
 ) -> Recovered {
     let damage = journal.entries().map(Result::err);
@@ -49,25 +46,12 @@ pub(crate) fn recover(
         let dropped = places.iter().filter(|place| lost.contains(place));
         losses += &loss(dropped.map(|place| records[*place].0), "file");
     }
-    let mut remains = BTreeMap::new();
-    if by_sectors && journal.is_damaged() {
-        let unsynced = unsynced.values().flatten().copied().collect();
-        remains = sectors::remains(&records, &unsynced, &lost, below);
-    }
     let mut entries = vec![];
     let mut tree = Tree::default();
     // All changes of names, and the places of those among them that no sync has covered.
     let mut moves: Vec<(Move, &Record)> = vec![];
     let mut loose: Vec<usize> = vec![];
-    for (place, record) in
-        records.into_iter().enumerate().filter(|(place, _)| !lost.contains(place))
-    {
-        if let Some(parts) = remains.get(&place) {
-            for part in parts {
-                tree.apply(part);
-            }
-            continue;
-        }
+    for (_, record) in records.into_iter().enumerate().filter(|(place, _)| !lost.contains(place)) {
         match record {
             (Record::Entry(bytes), _) => entries.push(bytes.0.clone()),
             (Record::Flush { file }, _) if file.number.is_none() => {
@@ -101,7 +85,7 @@ pub(crate) fn recover(
     losses += &loss(lost.iter().map(|place| moves[*place].1), "folder");
     let kept =
         moves.into_iter().enumerate().filter(|(place, _)| lost.binary_search(place).is_err());
-    let mut image = std::mem::take(&mut tree).image(kept.map(|(_, (change, _))| change), false);
+    let mut image = std::mem::take(&mut tree).image(kept.map(|(_, (change, _))| change));
     for record in &image {
         tree.apply(record);
     }
@@ -109,19 +93,10 @@ pub(crate) fn recover(
     Recovered { entries, tree, image: Some(image), losses, has_cache: false }
 }
 
-/// A line that names the first of the lost records, or nothing if there are none. `unsynced` is "file" or "folder".
+/// A line that names the lost records, or nothing if there are none. `unsynced` is "file" or "folder".
 fn loss<'a>(records: impl Iterator<Item = &'a Record>, unsynced: &str) -> String {
-    let Some(records) = listed(records) else { return String::new() };
-    format!("orrery: lost in the crash, because the {unsynced} was not synced: {records}\n")
-}
-
-/// Names the first record, and counts the others.
-pub(crate) fn listed<'a>(mut records: impl Iterator<Item = &'a Record>) -> Option<String> {
-    let first = label::record(records.next()?);
-    Some(match records.count() {
-        0 => first,
-        count => format!("{first}, and {count} more"),
-    })
+    let Some(changes) = label::changes(records) else { return String::new() };
+    format!("orrery: lost in the crash, because the {unsynced} was not synced: {changes}\n")
 }
 
 /// Half of the time none of these places, and else those from a random one on.

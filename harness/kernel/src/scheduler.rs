@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::{Cause, Domain, Fd, Kernel, Revision, State, earlier, random, wakeups};
+use crate::{Cause, Domain, Fd, Kernel, State, earlier, random, wakeups};
 
 struct Thread {
     id: i32,
@@ -166,10 +166,10 @@ impl Kernel {
                 String::from("a pipe or a local stream")
             }
             (Ok(_), Ok(peer)) => match self.hosts.node_at(peer.ip().to_canonical()) {
-                Ok(node) if self.revision >= Revision::FAULTS => {
+                Ok(node) => {
                     format!("its stream with {node}:{}", peer.port())
                 }
-                _ => format!("its stream with {peer}"),
+                Err(_) => format!("its stream with {peer}"),
             },
             (Ok(_), Err(_)) => String::from("its peer to accept"),
         }

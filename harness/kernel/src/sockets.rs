@@ -14,7 +14,7 @@ use crate::datagrams::{Mailbox, is_group};
 use crate::streams::Key;
 use crate::unix::EndId;
 use crate::wire::Flow;
-use crate::{Errno, Fd, Kernel, Ready, Revision, Waiter, Waiters, front_end, ip};
+use crate::{Errno, Fd, Kernel, Ready, Waiter, Waiters, front_end, ip};
 
 /// The ports that the node chooses by itself (RFC 6335).
 pub const EPHEMERAL: RangeInclusive<u16> = 49152..=65535;
@@ -172,7 +172,7 @@ impl Kernel {
         let is_udp = socket.is_udp();
         let is_only_v6 = socket.has(Setting::OnlyV6);
         let is_shared = shares(socket);
-        let is_reused = self.revision >= Revision::TRACER && reuses(socket);
+        let is_reused = reuses(socket);
         let conflicts = |other: &mut Socket| {
             let is_allowed = matches!(other.state, State::Stream(_))
                 || is_shared && shares(other)
@@ -235,10 +235,7 @@ impl Kernel {
         let socket = self.bound(fd)?;
         let local = socket.local;
         // Of the sockets that reuse an address, only one may listen.
-        if matches!(socket.state, State::Fresh)
-            && socket.has(Setting::ReuseAddress)
-            && self.revision >= Revision::TRACER
-        {
+        if matches!(socket.state, State::Fresh) && socket.has(Setting::ReuseAddress) {
             self.check_unused(fd, local)?;
         }
         match &mut self.sockets.get(fd)?.state {
@@ -263,9 +260,7 @@ impl Kernel {
         let (fd, [local, peer]) = (self.socket(false, is_v6), self.streams.get(key).ends);
         let socket = self.sockets.get(fd)?;
         (socket.state, socket.local, socket.settings) = (State::Stream(key), local, settings);
-        if self.revision >= Revision::TRACER {
-            socket.other_options = other_options;
-        }
+        socket.other_options = other_options;
         let peer = socket.shown(peer);
         self.streams.hand_over(key);
         self.apply_timeouts(fd);
@@ -358,7 +353,7 @@ impl Kernel {
         self.close(listener);
         for end in [near, far] {
             if let State::Stream(key) = self.sockets.get(end)?.state {
-                self.streams.get(key).is_pipe = self.revision >= Revision::PROCESSES;
+                self.streams.get(key).make_pipe();
             }
         }
         Ok([near, far])
@@ -427,7 +422,7 @@ impl Kernel {
             State::Stream(key) => {
                 let stream = self.streams.get(*key);
                 let mut ready = stream.readiness(waiter);
-                if self.revision >= Revision::TRACER && stream.is_shut_down() {
+                if stream.is_shut_down() {
                     ready |= Ready::WRITE_CLOSED;
                 }
                 return Ok(ready);
@@ -438,10 +433,8 @@ impl Kernel {
             }
             State::Datagrams(mailbox) => mailbox.readiness(),
             State::Unix(id) => return Ok(self.ends.readiness(*id, waiter)),
-            State::Fresh if socket.is_shut_down || self.revision >= Revision::TRACER => {
-                Ready::WRITABLE | Ready::WRITE_CLOSED
-            }
-            _ => Ready::EMPTY,
+            State::Fresh => Ready::WRITABLE | Ready::WRITE_CLOSED,
+            State::Listening(_) => Ready::EMPTY,
         };
         socket.waiters.add(waiter);
         Ok(ready)
@@ -509,7 +502,7 @@ impl Kernel {
             return Ok(());
         }
         // This wakes a reader even if the call then fails (`inet_shutdown` in `net/ipv4/af_inet.c` of Linux).
-        if self.revision >= Revision::TRACER && socket.is_udp() && how != Shutdown::Write {
+        if socket.is_udp() && how != Shutdown::Write {
             socket.is_shut_down = true;
             socket.waiters.wake();
         }
@@ -536,7 +529,7 @@ impl Kernel {
 
     /// Lets keepalive find the streams to `peer` that are lost.
     pub(crate) fn probe(&mut self, peer: NodeId) {
-        if self.streams.retransmits() {
+        if self.is_like_linux {
             return;
         }
         for socket in self.sockets.all() {

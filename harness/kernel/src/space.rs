@@ -5,26 +5,19 @@ use std::io;
 
 use crate::mounts::Mount;
 use crate::sectors::PAGE;
-use crate::{Entry, Errno, Kernel, Revision};
+use crate::{Entry, Errno, Kernel};
 
 /// The length of the longest file of ext4.
 const LONGEST: u64 = (1 << 44) - PAGE;
 /// The most bytes that a file stores, unless the front end has its own limit. Files are kept in memory.
-pub(crate) const MOST_STORED: u64 = 1 << 30;
+const MOST_STORED: u64 = 1 << 30;
 
 impl Kernel {
     /// Checks that a file may reach this length, with so many more bytes of data.
     pub(crate) fn check_size(&self, entry: Entry, length: u64, more: u64) -> io::Result<()> {
-        let fits = match self.revision {
-            _ if length <= MOST_STORED => true,
-            _ if length > LONGEST => false,
-            Revision::FIRST | Revision::PROCESSES => {
-                self.tree.content(entry).stored() + more <= MOST_STORED
-            }
-            // Its recordings have this error.
-            Revision::TRACER => false,
-            _ => true,
-        };
+        let has_room =
+            || self.options.is_traced || self.tree.content(entry).stored() + more <= MOST_STORED;
+        let fits = length <= MOST_STORED || length <= LONGEST && has_room();
         if fits { Ok(()) } else { Errno::FileTooLarge.fail() }
     }
 
@@ -39,7 +32,7 @@ impl Kernel {
     pub fn usage_of(&self, mount: &Mount) -> (u64, u64) {
         let mut entries = BTreeSet::new();
         for ((folder, _), entry) in &self.tree.names {
-            if self.tree.path_of(*folder).is_ok_and(|path| self.mount_of(&path) == mount) {
+            if self.tree.path_of(*folder).is_ok_and(|path| Mount::of_path(&path) == mount) {
                 entries.insert(*entry);
             }
         }

@@ -7,8 +7,7 @@ use std::time::Duration;
 
 use crate::Errno;
 use crate::content::{self, Content};
-use crate::space::MOST_STORED;
-use crate::wire::{Bytes, Inode, Item, Record};
+use crate::wire::{Inode, Item, Record};
 
 /// The most bytes in a name and in a path, as on Linux.
 pub(crate) const LONGEST_NAME: usize = 255;
@@ -331,7 +330,7 @@ impl Tree {
     }
 
     /// Records that build the tree in which only these changes of names have happened, with everything synced.
-    pub(crate) fn image(self, moves: impl Iterator<Item = Move>, keeps_holes: bool) -> Vec<Record> {
+    pub(crate) fn image(self, moves: impl Iterator<Item = Move>) -> Vec<Record> {
         let mut tree = Self { names: BTreeMap::new(), folders: BTreeMap::new(), ..self };
         moves.for_each(|change| tree.rename(&change));
         let (mut records, mut seen) = (vec![], BTreeSet::new());
@@ -347,11 +346,7 @@ impl Tree {
                     }
                     Entry::File(number) | Entry::Link(number) => {
                         let at = |time| Inode { number: Some(number), path: path.clone(), time };
-                        records.extend(tree.image_of_file(
-                            entry,
-                            tree.times[&number].map(at),
-                            keeps_holes,
-                        ));
+                        records.extend(tree.image_of_file(entry, tree.times[&number].map(at)));
                     }
                 }
             }
@@ -365,12 +360,7 @@ impl Tree {
         records
     }
 
-    fn image_of_file(
-        &self,
-        entry: Entry,
-        [created, file]: [Inode; 2],
-        keeps_holes: bool,
-    ) -> Vec<Record> {
+    fn image_of_file(&self, entry: Entry, [created, file]: [Inode; 2]) -> Vec<Record> {
         if let Entry::Link(_) = entry {
             return vec![Record::Create {
                 file: Item::Link { file, target: self.target(entry).into() },
@@ -383,13 +373,8 @@ impl Tree {
             bytes,
         };
         let mut records = vec![Record::Create { file: Item::File(created) }];
-        if keeps_holes || content.len() as u64 > MOST_STORED {
-            records.push(Record::Resize { file: file.clone(), length: content.len() as u64 });
-            records
-                .extend(content.blocks.iter().map(|(offset, block)| write(*offset, block.clone())));
-        } else {
-            records.push(write(0, Bytes(content.to_vec()).into()));
-        }
+        records.push(Record::Resize { file: file.clone(), length: content.len() as u64 });
+        records.extend(content.blocks.iter().map(|(offset, block)| write(*offset, block.clone())));
         records.push(Record::Flush { file: file.clone() });
         records.extend(
             self.modes.get(&entry).map(|&mode| Record::Create { file: Item::Mode { file, mode } }),

@@ -92,13 +92,11 @@ impl Packet {
 /// What is gone at the sender of a reset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum Scope {
-    /// The process, with all its sockets.
-    Process,
     /// The streams from before the connection between the two nodes broke.
     Interrupted,
     /// The UDP socket to which the port `sender` has sent a datagram.
     Port { closed: u16, sender: u16 },
-    /// The processes of the start with this restart count. It replaces [`Self::Process`] from revision 4 on.
+    /// The processes of the start with this restart count.
     Start(u32),
     #[serde(untagged)]
     Stream(Flow),

@@ -13,7 +13,7 @@ use std::time::Duration;
 use crate::files::OpenFile;
 use crate::mounts::Mount;
 use crate::wire::Record;
-use crate::{Entry, Kernel, Revision};
+use crate::{Entry, Kernel};
 
 const PERIOD: Duration = Duration::from_secs(5);
 pub(crate) const EXPIRY: Duration = Duration::from_secs(30);
@@ -51,7 +51,7 @@ impl Writeback {
 impl Kernel {
     /// The program has truncated this file to nothing.
     pub fn note_emptied(&mut self, entry: Entry) {
-        if self.revision >= Revision::REWRITES {
+        if self.writeback.is_on {
             self.writeback.emptied.insert(entry);
         }
     }
@@ -60,7 +60,7 @@ impl Kernel {
     pub(crate) fn write_back_if_rewritten(&mut self, file: &OpenFile) {
         if self.writeback.emptied.remove(&file.entry)
             && !self.tree.content(file.entry).is_empty()
-            && Mount::of_path(&file.path, self.revision).is_durable()
+            && Mount::of_path(&file.path).is_durable()
             && let Ok(file) = self.inode(file.entry, file.path.clone())
         {
             self.record(Record::Close { file });

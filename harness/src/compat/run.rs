@@ -1,14 +1,13 @@
 //! The public functions of `run` that take a released [`Case`]. Each converts it, and calls the core.
 
 use orrery_sim::groups::Groups;
-use serde_json::Value as Json;
 
 use crate::run::checks::administration::left_out;
 use crate::run::checks::checklist::Checklist;
 use crate::run::faults::adaptive::LongTimeout;
 use crate::run::faults::swarm::{self, Limits, Names};
 use crate::run::protocol::definition::Definition;
-use crate::run::protocol::kernel::{POWER_FAILURE, REVISION_PARAMETER};
+use crate::run::protocol::kernel::POWER_FAILURE;
 use crate::run::runner::adaptation;
 use crate::run::spec::RunSpec;
 use crate::run::spec::case::{Case, CaseError};
@@ -56,9 +55,4 @@ impl Checklist {
     pub fn of_case(case: &Case) -> Self {
         Self::of_spec(&case.into())
     }
-}
-
-/// The revision of the kernel's rules that `case` names.
-pub(crate) fn revision_of(case: &Case) -> Option<u32> {
-    case.parameters.get(REVISION_PARAMETER).and_then(Json::as_u64)?.try_into().ok()
 }

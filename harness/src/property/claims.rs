@@ -27,7 +27,6 @@ use crate::run::histories::reads::Reads;
 use crate::run::protocol::definition::{
     self, ConfigOf, Definition, NodeKind, OperationOf, Testable, Watch,
 };
-use crate::run::protocol::kernel;
 use crate::run::protocol::test_settings::TestSettings;
 use crate::run::spec::case::Case;
 use crate::run::spec::settings::Stated;
@@ -143,9 +142,6 @@ pub(super) const fn any_workload() -> Workload {
 impl<N: Testable> Definition<N> for Arc<Claims<N>> {
     fn with(&self, parameters: &Json) -> Result<Arc<dyn Definition<N>>, String> {
         let mut parameters = parameters.as_object().cloned().unwrap_or_default();
-        if self.kind.has_kernel() {
-            parameters.remove(kernel::REVISION_PARAMETER);
-        }
         let mut claims = Self::clone(self);
         if let Some(draw_config) = &self.draw_config
             && let Some(seed) = parameters.remove(CONFIG_SEED)
@@ -275,9 +271,6 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
 
     fn prepare(&self, case: &Case, world: &mut World<AnyNode>) {
         world.limit_pauses();
-        if let Some(revision) = crate::compat::run::revision_of(case) {
-            world.limit_kernels(revision);
-        }
         if let Some(watchdog) = &self.watchdog {
             world.watch_calls(watchdog.watcher(case.seed));
         }

@@ -16,7 +16,6 @@ use crate::compat::subject::Subject;
 use crate::find::counterexample::Counterexample;
 use crate::find::saved::{Fit, Replay, SavedFailure, TestSettings};
 use crate::find::shrink::Deadline;
-use crate::run::protocol::kernel;
 use crate::run::spec::RunSpec;
 use crate::run::spec::case::{Case, CaseError, Checks, RunOptions};
 use crate::run::verdict::report::Report;
@@ -70,7 +69,7 @@ impl Test<'_> {
             within: case.checks.goals.first().and_then(|goal| goal.within),
             message: Some(message.into()),
             command: Some(command.into()),
-            kernel_revision: if has_kernel(self.subject) { Some(kernel::REVISION) } else { None },
+            kernel_revision: None,
         });
         let text = (store.write)(&written, &saved);
         let path = folder.join(format!("{:.8}{}.toml", saved.digest, self.suffix_of(case)));
@@ -196,8 +195,10 @@ impl SavedFailure {
         test: &Case,
         mut case: Case,
     ) -> Result<Case, CaseError> {
-        let settings =
-            self.test.as_ref().filter(|it| it.conditions == conditions(subject, test, &self.rule));
+        let settings = self
+            .test
+            .as_ref()
+            .filter(|it| has_conditions(subject, test, &self.rule, &it.conditions));
         let other = || {
             CaseError("the test has other nodes, clients, links, faults or time limits now".into())
         };
@@ -224,12 +225,18 @@ impl SavedFailure {
         if settings.workload {
             case.clients.workload = test.clients.workload;
         }
-        let revision = settings.kernel_revision.unwrap_or(0);
-        if has_kernel(subject) && revision < kernel::REVISION {
-            case.parameters[kernel::REVISION_PARAMETER] = revision.into();
-        }
         Ok(Case { scenario: test.scenario, bugs: test.bugs, checks, ..case })
     }
+}
+
+/// Whether some run of the test has the conditions with this digest.
+///
+/// A test can draw conditions. For example, a failure was saved when all connections broke after a second. If the test now draws
+/// between a second and 15 minutes, that failure still refutes it.
+fn has_conditions(subject: &dyn Subject, test: &Case, rule: &str, digest: &str) -> bool {
+    const TRIED_SEEDS: u64 = 64;
+    let mut seeds = std::iter::once(test.seed).chain(0..TRIED_SEEDS);
+    seeds.any(|seed| conditions(subject, &Case { seed, ..test.clone() }, rule) == digest)
 }
 
 /// A digest of the conditions under which the test claims `rule`. A run under other conditions refutes nothing.
@@ -255,10 +262,6 @@ fn conditions(subject: &dyn Subject, test: &Case, rule: &str) -> String {
         }
     }
     format!("{:.8}", digest.to_string())
-}
-
-fn has_kernel(subject: &dyn Subject) -> bool {
-    subject.definition().is_some_and(|definition| definition.node_kind().has_kernel())
 }
 
 fn saved_in(path: &Path) -> String {

@@ -20,10 +20,10 @@ pub trait App: Sized + 'static {
     /// Further host names of nodes, as in `&[("db.internal", NodeId(1))]`. The names `n1`, `n2` and so on always exist.
     const HOSTS: &'static [(&'static str, NodeId)] = &[];
 
-    /// The real files and directories that `std::fs` and `tokio::fs` may read, where the node's disk has nothing at that path. By
-    /// default these are all. `&["tests/certificates"]` hides the others, such as data that a real run has left. The system's
-    /// directories, such as `/etc`, need no entry. A node that tries to change a visible real file fails the run.
-    const REAL_FILES: &'static [&'static str] = &["/"];
+    /// The real files and directories that `std::fs` and `tokio::fs` may read where the node's disk has nothing at that path, as in
+    /// `&["tests/certificates"]`. The system's directories, such as `/etc`, need no entry. All others are hidden, because data that a
+    /// real run has left could make up for a lost write. A node that tries to change a visible real file fails the run.
+    const REAL_FILES: &'static [&'static str] = &[];
 
     /// Resets what a library keeps for the whole process, such as [SQLite's random generator](crate::reset_sqlite). It is called
     /// before each event. Nodes that have such a function take turns, so their tests use one core. Only [`sweep`](crate::sweep) needs it.
@@ -35,22 +35,23 @@ pub trait App: Sized + 'static {
 
     /// Whether a failed sync returns its error. By default the node stops, because it cannot know what is on its disk.
     ///
-    /// With `sweep_processes`, a write can then find the disk full too. A failed sync drops its pages: they can still be read, but no
-    /// later sync makes them durable unless they are written again. With [`sweep`](crate::sweep), a failed sync of `std::fs` or
+    /// A failed sync drops its pages: they can still be read, but no later sync makes them durable unless they are written again.
+    /// With `sweep_processes`, a write can find the disk full too. With [`sweep`](crate::sweep), a failed sync of `std::fs` or
     /// `tokio::fs` always stops the node.
     const HANDLES_DISK_ERRORS: bool = false;
 
     /// What survives a power failure without a sync. Choose [`FileSystem::Ext4`] for a store that does not sync its folders, to see its
-    /// other bugs. Only `sweep_processes` has this choice.
+    /// other bugs. It needs [`LIKE_LINUX`](Self::LIKE_LINUX).
     const FILE_SYSTEM: FileSystem = FileSystem::Posix;
 
-    /// Whether disks and connections fail as on Linux. With `sweep_processes` they always do. For [`sweep`](crate::sweep) it is off by
-    /// default, because it gives each seed another run.
+    /// Whether disks and connections fail as on Linux. With `sweep_processes` they always do. With `false`, [`sweep`](crate::sweep)
+    /// has a simpler machine, which hides a missing checksum and a half-open stream:
     ///
-    /// - A crash keeps or loses each 512-byte sector of an unsynced write, in place of a prefix of its bytes.
-    /// - In most runs, connections outlast every partition. Keepalive and `TCP_USER_TIMEOUT` end them.
-    /// - Rare calls that are not simulated fail the run with their name, in place of returning an error.
-    const LIKE_LINUX: bool = false;
+    /// - A torn write keeps a prefix of its bytes, in place of any of its 512-byte sectors. A sync after a failed one saves the data.
+    /// - Connections break after a second without contact. On Linux they outlast a partition, unless keepalive or `TCP_USER_TIMEOUT`
+    ///   ends them.
+    /// - Rare calls that are not simulated return an error, in place of failing the run with their name.
+    const LIKE_LINUX: bool = true;
 
     /// How often tasks may be polled in one event. A node that needs more has a task that never waits, and fails the run.
     /// Only [`sweep`](crate::sweep) has this limit.

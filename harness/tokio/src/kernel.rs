@@ -5,6 +5,7 @@
 
 use std::collections::VecDeque;
 use std::future::poll_fn;
+use std::path::absolute;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -72,11 +73,23 @@ pub(crate) fn install<A: App>(boot: Boot) {
         handles_disk_errors: A::HANDLES_DISK_ERRORS,
         has_threads: has_own_process(),
         has_short_reads: true,
+        is_traced: false,
     });
-    for path in SYSTEM_FOLDERS.iter().chain(A::REAL_FILES).flat_map(std::path::absolute) {
+    show_real_files(&mut kernel, A::REAL_FILES);
+    KERNEL.try_with(|slot| *slot = Some(kernel));
+}
+
+fn show_real_files(kernel: &mut Kernel, listed: &[&str]) {
+    for path in SYSTEM_FOLDERS.iter().chain(listed).flat_map(absolute) {
         kernel.real.show(&path);
     }
-    KERNEL.try_with(|slot| *slot = Some(kernel));
+    // A container often has the package in `/usr/src`. Its files are not those of the system.
+    if let Ok(package) = absolute(".")
+        && SYSTEM_FOLDERS.iter().any(|folder| package.starts_with(folder))
+        && !listed.iter().flat_map(absolute).any(|path| package.starts_with(path))
+    {
+        kernel.real.hide(&package);
+    }
 }
 
 /// Makes a system call for a task. `call` must not run code of the program, which could make another one.

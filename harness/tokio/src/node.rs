@@ -9,7 +9,7 @@ use orrery::sim::journal::{Damaged, DiskError};
 use orrery::sim::{Context, Labelled, Node, NodeId, OperationId, Position, Start};
 use orrery_kernel::driver::{self, Driver, Rules};
 use orrery_kernel::wire::{Packet, Wake, Wire};
-use orrery_kernel::{Input, Revision, crash, label};
+use orrery_kernel::{Input, crash, label};
 use serde::{Serialize, Serializer};
 
 use crate::runner::{Failure, Placement, Runner, Turn};
@@ -74,21 +74,13 @@ impl<A: App, P: Placement<A>> Node for Process<A, P> {
 
     fn on_start(start: Start<'_, WireOf<A>>, ctx: &mut Ctx<'_, A>) -> Self {
         check_seal();
-        // Revision 0 knows only the rules of POSIX.
-        let is_revised = P::REVISION > Revision::FIRST
-            && (ctx.has_kernel_revision(1) || A::FILE_SYSTEM != FileSystem::Posix);
         let rules = Rules {
             file_system: match A::FILE_SYSTEM {
                 FileSystem::Posix => crash::FileSystem::Posix,
                 FileSystem::Ext4 => crash::FileSystem::Ext4,
             },
-            revision: if is_revised { P::REVISION } else { Revision::FIRST },
-            fault_revision: if ctx.has_kernel_revision(Revision::FAULTS.0) {
-                Revision::FAULTS
-            } else {
-                Revision::FIRST
-            },
             is_like_linux: P::IS_LIKE_LINUX,
+            has_threads: P::HAS_THREADS,
             handles_disk_errors: A::HANDLES_DISK_ERRORS,
         };
         let (driver, boot) = Driver::start(&start, rules, ctx);

@@ -5,7 +5,7 @@ use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::time::Duration;
 
 use orrery::harness::property::kernel::NodeFailure;
-use orrery_kernel::{Boot, Clocks, Effect, Input, Revision};
+use orrery_kernel::{Boot, Clocks, Effect, Input};
 
 use crate::App;
 
@@ -13,8 +13,8 @@ use crate::App;
 pub(crate) trait Placement<A: App>: 'static {
     /// See [`App::LIKE_LINUX`].
     const IS_LIKE_LINUX: bool;
-    /// The rules of the kernel, unless a saved failure has earlier ones.
-    const REVISION: Revision = Revision::FIRST;
+    /// Whether a node can have several threads.
+    const HAS_THREADS: bool;
 
     /// Starts a node. Its `main` begins in the first turn.
     fn start(boot: Boot, config: &A::Config) -> Result<Box<dyn Runner>, String>;

@@ -4,7 +4,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, LazyLock};
 use std::thread::{Builder, JoinHandle};
 
-use orrery_kernel::{Boot, Clocks, Input, Revision};
+use orrery_kernel::{Boot, Clocks, Input};
 
 use crate::tracer::Tracer;
 use crate::tracer::real::{self, Layout, Processor, Watchdog};
@@ -15,17 +15,15 @@ use crate::{Cause, End, Spec, Turn};
 /// # Errors
 /// A sentence that says why not.
 pub fn check_system() -> Result<(), String> {
-    available_layout(Layout::Placed).map(drop)
+    available_layout().map(drop)
 }
 
-/// The preferred layout, or the other one if only that works here.
-fn available_layout(preferred: Layout) -> Result<Layout, String> {
-    static PLACED: LazyLock<Result<Layout, String>> = LazyLock::new(|| try_layout(Layout::Placed));
-    static NATIVE: LazyLock<Result<Layout, String>> = LazyLock::new(|| try_layout(Layout::Native));
-    if (preferred == Layout::Native || PLACED.is_err()) && NATIVE.is_ok() {
-        return Ok(Layout::Native);
-    }
-    PLACED.clone()
+/// The tracer places the memory of programs, unless only Linux's own fixed addresses work here.
+fn available_layout() -> Result<Layout, String> {
+    static LAYOUT: LazyLock<Result<Layout, String>> = LazyLock::new(|| {
+        try_layout(Layout::Placed).or_else(|error| try_layout(Layout::Native).map_err(|_| error))
+    });
+    LAYOUT.clone()
 }
 
 fn try_layout(layout: Layout) -> Result<Layout, String> {
@@ -63,10 +61,7 @@ impl Machine {
     /// # Errors
     /// If programs cannot be traced here.
     pub fn start(boot: Boot, spec: Spec) -> Result<Self, String> {
-        // A failure that was saved with Linux's own addresses may depend on them.
-        let preferred =
-            if boot.revision >= Revision::SERVERS { Layout::Placed } else { Layout::Native };
-        let layout = available_layout(preferred)?;
+        let layout = available_layout()?;
         let (requests, inbox) = channel();
         let (outbox, turns) = channel();
         let watchdog = Arc::new(Watchdog::default());

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_harness::report::{Failure, FailureKind};
-use orrery_kernel::Revision;
 use orrery_linux::{Declined, Risk};
 use orrery_sim::erased::AnyNode;
 use orrery_sim::{NodeId, World, WorldRef};
@@ -48,7 +47,7 @@ impl Run {
             return Some(reason);
         }
         let does_not_work = failure.is_goal() || failure.rule == PROGRAMS_DO_NOT_FAIL;
-        let reads_output = self.revision >= Revision::SERVERS && !self.is_grading;
+        let reads_output = !self.is_grading;
         let output_of = |node| {
             let node = WorldRef::from(world).known::<LinuxNode>().last_state(node);
             node.map(LinuxNode::last_output).unwrap_or_default().concat()

@@ -107,7 +107,7 @@ impl Definition<LinuxNode> for Machines {
 
     /// The faults of a swarm depend on the kind of the links.
     fn draw(&self, case: &mut Case) {
-        connect(&mut case.links, self.parameters.revision());
+        connect(&mut case.links);
     }
 
     fn linearizable(

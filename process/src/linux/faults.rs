@@ -1,7 +1,6 @@
 //! The random faults that machines get.
 
 use orrery_harness::definition::NodeKind;
-use orrery_kernel::Revision;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::FaultModel;
 use schemars::JsonSchema;
@@ -21,16 +20,9 @@ pub(super) enum CrashKind {
 impl Parameters {
     pub(super) fn node_kind(&self) -> NodeKind {
         let kind = NodeKind::machines().with_groups(self.common.node_groups());
-        if self.revision() < Revision::SERVERS {
-            return kind;
-        }
         let has_leader =
             self.roles.iter().flatten().any(|(role, _)| role.eq_ignore_ascii_case("leader"));
-        let kind = kind.with_few_runs(has_leader, self.may_crash_all());
-        if self.revision() < Revision::FAULTS {
-            return kind;
-        }
-        kind.with_adaptive_swarms().with_writeback()
+        kind.with_few_runs(has_leader, self.may_crash_all()).with_adaptive_swarms()
     }
 
     /// Whether the scenario leaves open how many machines may be down.

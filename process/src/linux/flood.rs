@@ -6,7 +6,7 @@ use std::time::Duration;
 use orrery_harness::report::verbatim;
 use orrery_harness::{Report, Verdict};
 use orrery_kernel::wire::Packet;
-use orrery_kernel::{Effect, Input, Revision};
+use orrery_kernel::{Effect, Input};
 use orrery_sim::erased::AnyNode;
 use orrery_sim::{NodeId, World};
 
@@ -35,8 +35,7 @@ pub(super) struct Allowance {
 impl Allowance {
     /// Counts the messages of a turn. Returns the halt of a machine that has sent too many.
     pub(super) fn spend(&mut self, run: &Run, taken: &Taken) -> Option<Halt> {
-        // The author of an earlier assignment has never tried this budget on a correct solution.
-        if !run.is_grading || run.message_budget.is_some() || run.revision < Revision::SERVERS {
+        if !run.is_grading || run.message_budget.is_some() {
             return None;
         }
         let rate = HIGHEST_RATE.min(RATE * run.specs.len() as u32);

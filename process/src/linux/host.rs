@@ -10,7 +10,7 @@ use orrery_harness::motif::Motif;
 use orrery_harness::never::Never;
 use orrery_harness::report::{Failure, FailureKind};
 use orrery_harness::{Case, Definition, Report};
-use orrery_kernel::{Revision, crash};
+use orrery_kernel::crash;
 use orrery_linux::Spec;
 use orrery_maelstrom::Extent;
 use orrery_sim::borrowed::HistoryRef;
@@ -37,10 +37,6 @@ use crate::{AT_LIMIT, fingerprint, lock, phases};
 
 /// The kernel times out each stream by itself, and an idle one outlasts any partition.
 const CONNECTION_TIMEOUT: Duration = Duration::from_secs(365 * 24 * 3600);
-/// Before revision 4, all streams between two machines end together.
-const EARLIER_TIMEOUT: Duration = Duration::from_secs(15 * 60);
-/// All rounds of a workload's final reads fit into this time.
-const READING_TIME: Duration = Duration::from_secs(4);
 /// A verdict has at most so many denials, and as many hints of each other sort.
 const HINTS: usize = 3;
 
@@ -53,7 +49,6 @@ pub(super) struct Run {
     pub prepared: Arc<Prepared>,
     pub crash_kind: Option<CrashKind>,
     pub file_system: crash::FileSystem,
-    pub revision: Revision,
     pub roles: Vec<(&'static str, Regex)>,
     pub fields: Vec<(&'static str, Regex)>,
     pub judges: Judges,
@@ -64,25 +59,15 @@ pub(super) struct Run {
 }
 
 /// Makes all links connections, because TCP needs them. Datagrams are still lost and reordered.
-pub(super) fn connect(links: &mut Links, revision: Revision) {
-    let timeout = if revision >= Revision::FAULTS { CONNECTION_TIMEOUT } else { EARLIER_TIMEOUT };
+pub(super) fn connect(links: &mut Links) {
     for link in links.overrides.values_mut().chain([&mut links.default]) {
         if !matches!(link.order, Order::Connection(_)) {
-            link.order = Order::Connection(timeout);
+            link.order = Order::Connection(CONNECTION_TIMEOUT);
         }
     }
 }
 
 impl Machines {
-    /// The numbers of the nodes that get a workload's final reads. `None` stands for all nodes.
-    fn entries_for_final_reads(&self, case: &Case) -> Option<Vec<u32>> {
-        if self.parameters.revision() >= Revision::REWRITES {
-            phases::entries_of(case)
-        } else {
-            None
-        }
-    }
-
     fn run_of(&self, case: &Case) -> Result<Run, String> {
         let Self { shared, parameters, .. } = self;
         orrery_linux::check_system()?;
@@ -93,8 +78,7 @@ impl Machines {
             ));
         }
         let transcripts = shared.linux.transcripts.of_seed(case.seed);
-        let mut judges = shared.judges(&parameters.common, case)?;
-        judges.entries = self.entries_for_final_reads(case);
+        let judges = shared.judges(&parameters.common, case)?;
         Ok(Run {
             specs,
             supervisors: NodeId::all(case.nodes).map(|id| parameters.supervisor_of(id)).collect(),
@@ -104,7 +88,6 @@ impl Machines {
                 Some(FileSystem::Posix) => crash::FileSystem::Posix,
                 Some(FileSystem::Ext4) | None => crash::FileSystem::Ext4,
             },
-            revision: parameters.revision(),
             roles: parameters.role_patterns()?,
             fields: super::fields::patterns(&parameters.fields)?,
             judges,
@@ -168,14 +151,11 @@ impl Host for Machines {
         if run.crash_kind == Some(CrashKind::Term) {
             supervisor::terminate_in_place_of_crashes(case);
         }
-        phases::stop_clients_before_end(case, self.time_for_final_reads());
         let planned = case.plan.items.len();
         phases::write_into(case, &mut parameters.common, &run.judges)?;
-        if run.revision >= Revision::SERVERS {
-            phases::repeat_final_reads(case, planned);
-        }
+        phases::repeat_final_reads(case, planned);
         require(case, PROGRAMS_DO_NOT_FAIL);
-        connect(&mut case.links, run.revision);
+        connect(&mut case.links);
         case.set_initial_parameters(parameters.to_json()?);
         let shared = Arc::clone(&self.shared);
         Ok(erased(Arc::new(Self { shared, parameters, run: Some(Arc::new(run)) })))
@@ -185,9 +165,7 @@ impl Host for Machines {
         if self.parameters.common.bound_clients.unwrap_or(self.test().is_some()) {
             world.bind_clients();
         }
-        if self.parameters.revision() >= Revision::SERVERS {
-            world.wake_kernels_at_jumps();
-        }
+        world.wake_kernels_at_jumps();
         Tape::default()
     }
 
@@ -301,23 +279,8 @@ impl Host for Machines {
         test.ok().flatten().map(|test| test.final_requests()).unwrap_or_default()
     }
 
-    fn final_readers(&self, case: &Case) -> Vec<NodeId> {
-        match self.entries_for_final_reads(case) {
-            Some(numbers) => numbers.into_iter().map(NodeId).collect(),
-            None => NodeId::all(case.nodes).collect(),
-        }
-    }
-
     fn time_for_final_reads(&self) -> Duration {
-        match self.parameters.common.test(1, 1) {
-            Ok(Some(test))
-                if self.parameters.revision() >= Revision::REWRITES
-                    && !test.final_requests().is_empty() =>
-            {
-                Duration::from_nanos(test.settle).saturating_add(READING_TIME)
-            }
-            _ => Duration::ZERO,
-        }
+        phases::time_for_final_reads(self.parameters.common.test(1, 1).ok().flatten().as_ref())
     }
 
     fn observe(&self, world: &World<AnyNode>, observed: &mut Observed) {
@@ -385,8 +348,7 @@ impl Host for Machines {
             _ => {}
         }
         // A missed goal has such facts already.
-        if failure.kind() == FailureKind::History && self.parameters.revision() >= Revision::FAULTS
-        {
+        if failure.kind() == FailureKind::History {
             failure.facts.extend(hints(world, LinuxNode::hangs));
         }
         // A denial can keep a program from working, but hardly explains a wrong result.

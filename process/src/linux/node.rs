@@ -7,7 +7,7 @@ use orrery_harness::report::verbatim;
 use orrery_harness::session::Row;
 use orrery_kernel::driver::{self, Driver, Rules};
 use orrery_kernel::wire::{Packet, Record, Wake};
-use orrery_kernel::{Effect, Input, Recovered, Revision};
+use orrery_kernel::{Effect, Input, Recovered};
 use orrery_linux::{Risk, Source, Turn};
 use orrery_maelstrom::numbers;
 use orrery_sim::election::ReportedRoles;
@@ -129,7 +129,7 @@ impl LinuxNode {
             Effect::Append(record) => Some(record),
             _ => None,
         });
-        Recovered::after_shutdown(records, self.run.revision)
+        Recovered::after_shutdown(records)
     }
 
     /// What was denied since the start, the latest first.
@@ -265,9 +265,7 @@ impl LinuxNode {
             let epoch =
                 groups.iter().skip(1).flatten().find_map(|group| group.as_str().parse().ok());
             self.roles.report(role, epoch);
-            // In earlier recordings, a role without a number has the epoch 0.
-            let is_kept = self.run.revision >= Revision::SERVERS;
-            self.epoch = epoch.unwrap_or(if is_kept { self.epoch } else { 0 });
+            self.epoch = epoch.unwrap_or(self.epoch);
         }
     }
 
@@ -326,8 +324,7 @@ impl Node for LinuxNode {
 
     fn on_start(start: Start<'_, Sockets>, ctx: &mut Ctx<'_>) -> Self {
         let run = &start.config.run;
-        let (mut driver, mut boot) =
-            Driver::start(&start, Rules::traced(run.file_system, run.revision), ctx);
+        let (mut driver, mut boot) = Driver::start(&start, Rules::traced(run.file_system), ctx);
         if let Some(kind) = run.crash_kind {
             driver.set_machine_survives(kind != CrashKind::Power);
         }

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
-use orrery_kernel::Revision;
 use orrery_sim::groups::Groups;
 use orrery_sim::{Duration, NodeId};
 use regex_lite::Regex;
@@ -115,8 +114,9 @@ pub(super) struct Parameters {
     pub message_budget: Option<u64>,
     /// Whether each run is repeated and compared, or none. If absent, failures and the first seed of a sweep are.
     pub verify: Option<bool>,
-    /// The revision of the simulated kernel's rules; the latest if absent. Recordings and saved failures keep theirs.
-    pub kernel_revision: Option<u32>,
+    /// It has no effect, because there is one kernel. Files of earlier releases have it.
+    #[serde(skip_serializing)]
+    kernel_revision: Option<u32>,
 }
 
 #[derive(Clone, Copy, Debug, Serialize, Deserialize, JsonSchema)]
@@ -174,20 +174,9 @@ impl Parameters {
                 "`{host}` cannot stand in `hosts`: write a name such as `db1`, or an address such as `10.0.0.1`"
             ));
         }
-        if !(Revision::TRACER..=Revision::LATEST).contains(&parameters.revision()) {
-            return Err(format!(
-                "this release has `kernel_revision` {} to {}: write one of these, or use the release that wrote the file",
-                Revision::TRACER.0,
-                Revision::LATEST.0
-            ));
-        }
         parameters.role_patterns()?;
         super::fields::patterns(&parameters.fields)?;
         Ok(parameters)
-    }
-
-    pub(super) fn revision(&self) -> Revision {
-        self.kernel_revision.map_or(Revision::LATEST, Revision)
     }
 
     pub(super) fn to_json(&self) -> Result<Json, String> {
@@ -199,7 +188,6 @@ impl Parameters {
                 all[key] = common[key].clone();
             }
         }
-        all["kernel_revision"] = self.revision().0.into();
         Ok(all)
     }
 

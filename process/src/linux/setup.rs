@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, OnceLock};
 
 use orrery_harness::definition::erased;
-use orrery_kernel::{Recovered, Revision};
+use orrery_kernel::Recovered;
 use orrery_linux::Spec;
 use orrery_sim::erased::AnyNode;
 use orrery_sim::{Duration, Law, NodeId, Setup, SimTime, WallClock, World, WorldRef};
@@ -41,7 +41,6 @@ type Outcome = Arc<OnceLock<Result<Arc<Prepared>, String>>>;
 #[derive(PartialEq)]
 struct Key {
     specs: Vec<Spec>,
-    revision: Revision,
     limit: Duration,
 }
 
@@ -73,7 +72,7 @@ impl Machines {
         }
         run.execution = Mutex::new(Execution::new(Arc::default(), self.shared.end.get().copied()));
         let limit = self.parameters.setup_limit.unwrap_or(LIMIT);
-        let key = Key { specs: run.specs.clone(), revision: run.revision, limit };
+        let key = Key { specs: run.specs.clone(), limit };
         let outcome = self.shared.linux.setups.outcome(key);
         outcome.get_or_init(|| self.run_setup(&Arc::new(run), limit)).clone()
     }
@@ -117,7 +116,7 @@ impl Machines {
         }));
         let mut setup = Setup::new(0, definition.set_up(run.specs.len() as u32)?);
         setup.links.default.latency = Law::Constant(LATENCY);
-        connect(&mut setup.links, run.revision);
+        connect(&mut setup.links);
         // No run finds a file or a timestamp from its future.
         let early = WallClock { offset: -limit.as_nanos().cast_signed(), ..WallClock::default() };
         setup.wall_clocks = vec![early; run.specs.len()];

@@ -92,9 +92,7 @@ fn of_folder(
         software.add(setup, &folder)?;
     }
     spec.software = software.paths();
-    if parameters.revision() >= orrery_kernel::Revision::SERVERS {
-        spec.software.extend(software.conda_data());
-    }
+    spec.software.extend(software.conda_data());
     // Orrery's own program may embed tests and solutions.
     let unreadable = parameters.common.unreadable.iter().flatten().cloned();
     spec.hidden = unreadable.chain(std::env::current_exe()).flat_map(fs::canonicalize).collect();

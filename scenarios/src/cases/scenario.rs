@@ -6,7 +6,6 @@ use orrery_harness::Case;
 use orrery_harness::recording::RecordedSwarm;
 use orrery_harness::saved::SavedFailure;
 use orrery_harness::subject::{Registry, Subject};
-use serde_json::Value as Json;
 
 use crate::catalogue::is_builtin;
 use crate::command;
@@ -231,6 +230,12 @@ impl Scenario {
         &self.header
     }
 
+    /// Whether a recording holds it.
+    pub(crate) const fn is_of_recording(&self) -> bool {
+        self.expanded.is_some()
+            || matches!(self.origin, Origin::RecordingOf016 | Origin::RecordingOf017)
+    }
+
     /// The default seed.
     pub const fn default_seed(&self) -> u64 {
         self.header.seed
@@ -281,9 +286,7 @@ impl Scenario {
         let ready = if let Some(expanded) = &self.expanded {
             // What today's code thinks of the overrides does not matter.
             problems = Problems::default();
-            let mut ready = parse_other_file("the recording", expanded, &mut problems);
-            super::kernel::copy_revision(&document, &mut ready);
-            Some(ready)
+            Some(parse_other_file("the recording", expanded, &mut problems))
         } else {
             self.completed(&document, subject, &mut problems)
         };
@@ -326,7 +329,9 @@ impl Scenario {
             self.check_settings(registry, &case, &mut problems);
         }
         if problems.is_empty() {
-            Ok(Expansion { case, notes: problems.notes(&self.name, &self.text), ready })
+            let mut notes = problems.notes(&self.name, &self.text);
+            notes.extend(self.note_on_kernel(overrides).map(String::from));
+            Ok(Expansion { case, notes, ready })
         } else {
             Err(problems.into_errors(&self.name, &self.text))
         }
@@ -380,12 +385,6 @@ impl Scenario {
             crate::folders::resolve(&mut document, &self.name, self.saved.is_some());
             command::move_to_parameters(&mut document, &self.name, overrides, &known);
         }
-        if self.saved.is_some()
-            && document.at("parameters.kernel_revision").is_none()
-            && let Some(kernel) = Override::of_stored_kernel(self.protocol(), &Json::Null)
-        {
-            kernel.apply(&mut document, subject, problems);
-        }
         let size = document.at("nodes").and_then(Tree::as_text).and_then(sole_knob);
         let size = size.map(|knob| format!("knobs.{knob}"));
         self.check_clients(overrides, problems);
@@ -395,7 +394,10 @@ impl Scenario {
         for change in overrides {
             change.apply(&mut document, subject, problems);
         }
-        super::kernel::add_usual_sync(&mut document, subject, problems);
+        // A saved failure states its whole disk.
+        if self.saved.is_none() {
+            super::machines::add_usual_sync(&mut document, subject, problems);
+        }
         // With `nodes = "$servers"`, all that counts the servers must follow an override of `nodes`.
         if let Some(knob) = size
             && let Some(nodes) = document.at("nodes").filter(|it| it.as_count().is_some())

@@ -17,7 +17,6 @@ type Receipt = [u64; 4];
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Machines {
     pub full_disks: Vec<NodeId>,
-    pub kernel_revision: Option<u32>,
     pub notices_jumps: bool,
     /// See [`Context::use_receipts`].
     pub has_receipts: bool,
@@ -70,12 +69,6 @@ impl<P: Protocol> Context<'_, P> {
     /// Whether this node's disk is full. A protocol learns this from a sync.
     pub fn is_disk_full(&self) -> bool {
         answer(self.tape, || self.shared.machines.full_disks.contains(&self.id).into()) != 0
-    }
-
-    /// Whether a simulated kernel may follow the rules of this revision. See [`World::limit_kernels`](crate::World::limit_kernels).
-    pub fn has_kernel_revision(&self, revision: u32) -> bool {
-        let limit = self.shared.machines.kernel_revision;
-        answer(self.tape, || limit.is_none_or(|limit| revision <= limit).into()) != 0
     }
 
     /// Switches receipts on for the run. Connections then belong to machines, and outlive a crash with a

@@ -39,12 +39,6 @@ impl<N: Node> World<N> {
         self.is_instrumented = true;
     }
 
-    /// Lets simulated kernels follow the rules of an earlier revision, so that a run from that time repeats.
-    #[doc(hidden)]
-    pub const fn limit_kernels(&mut self, revision: u32) {
-        self.shared.machines.kernel_revision = Some(revision);
-    }
-
     /// Runs `call`, which calls this handler, through the watcher if there is one.
     fn watched<T>(
         &mut self,

@@ -239,9 +239,8 @@ pub(super) fn recorded(
             shell_path(path)
         )));
     };
-    let (scenario, mut overrides) =
-        (recorded_scenario(header, text)?, recorded_overrides(path, header)?);
-    overrides.extend(Override::of_stored_kernel(&header.protocol, &header.parameters));
+    let scenario = recorded_scenario(header, text)?;
+    let overrides = recorded_overrides(path, header)?;
     complete(cli, scenario, Some(header.seed), overrides, header.bugs.clone())
 }
 

@@ -7,7 +7,7 @@ const ASSIGNMENT: &str = "format = 1\ntitle = 'T'\nidea = 'I'\nhours = 1
     scenarios = ['tests/s.toml']\nseeds = 1";
 
 /// The folder `task` has an assignment with this scenario, and the node of the table of tools as its reference.
-fn write_task(folder: &Folder, scenario: &str) {
+pub(super) fn write_task(folder: &Folder, scenario: &str) {
     let reference = "cp \"$ROOT\"/tui/tests/nodes/fixtures/node.py task/solutions/reference.py";
     folder.run(&format!("mkdir -p task/tests task/solutions && {reference}"), 0, &[]);
     folder.write("task/assignment.toml", ASSIGNMENT);
@@ -95,7 +95,6 @@ for line in sys.stdin:
 #[test]
 #[ignore = "needs tracing"]
 fn a_submission_plants_no_code_in_the_client() {
-    // Without `kernel_revision`, this is an assignment of release 0.1.5.
     let scenario = r#"protocol = 'linux'
         nodes = 1
         client = 'export IS_CLIENT=1; python3 -c "import json" && python3 client.py'

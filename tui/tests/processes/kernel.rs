@@ -1,7 +1,10 @@
-//! The rules of the simulated kernel that need the engine, and their revisions.
+//! The rules of the simulated kernel that need the engine, and files that name an earlier kernel.
 
+use super::judging::write_task;
 use super::linux::write_scenario;
 use super::support::Folder;
+
+const NOTE: &str = "`kernel_revision` has no effect";
 
 fn folder(name: &str) -> Folder {
     Folder::new(&format!("kernel-{name}"), "tui/tests/processes/kernel")
@@ -9,21 +12,74 @@ fn folder(name: &str) -> Folder {
 
 #[test]
 #[ignore = "needs tracing"]
-fn files_of_an_earlier_release_keep_their_rules() {
+fn recordings_of_earlier_kernels_open_without_a_note() {
     let folder = folder("released");
     folder.run(r#"cp "$ROOT"/tui/tests/released/linux-* ."#, 0, &[]);
-    folder.run("orrery replay linux-roles.orrery", 0, &["the same"]);
-    folder.run("orrery replay linux-power.orrery", 0, &["the same"]);
-    // It rewrites a file under revision 4, which its scenario does not name.
-    folder.run("orrery replay revision-4.orrery", 0, &["the same"]);
-    folder.run("orrery run linux-devices.toml --record r.orrery", 1, &["Programs Do Not Fail"]);
-    folder.run("orrery replay r.orrery", 0, &["the same", "verdict fail"]);
-    folder.run("orrery run linux-devices.toml --set kernel_revision=3 --set stop_at=1s", 0, &[]);
-    folder.run(
-        "orrery run linux-devices.toml --set kernel_revision=99",
-        2,
-        &["`kernel_revision` 2 to"],
-    );
+    for name in ["linux-roles", "linux-power", "revision-4"] {
+        let text = folder.run(&format!("orrery export jsonl {name}.orrery"), 0, &["start"]);
+        // Today's kernel may give another run.
+        let replayed = folder.run(&format!("orrery replay {name}.orrery || [ $? = 1 ]"), 0, &[]);
+        assert!(!format!("{text}{replayed}").contains(NOTE), "{text}{replayed}");
+    }
+    // It has saved a fault of its kernel, in which `/dev/shm` was on the disk.
+    folder.run("orrery run linux-devices.toml --set stop_at=1s", 0, &[]);
+}
+
+/// Release 0.1.8 has saved these, under the `kernel_revision` in their names.
+#[test]
+#[ignore = "needs tracing"]
+fn failures_of_earlier_kernels_still_fail_by_their_rule() {
+    let folder = Folder::new("kernel-saved", "tui/tests/processes/classics/machines");
+    folder.run(r#"cp "$ROOT"/tui/tests/processes/kernel/saved/* ."#, 0, &[]);
+    for (name, rule) in [
+        ("ack_before_sync-2", "linearizability"),
+        ("ack_before_sync-3", "linearizability"),
+        ("ack_before_sync-4", "linearizability"),
+        ("retry_without_key-3", "times > 1"),
+    ] {
+        let text = folder.run(&format!("orrery run {name}.toml"), 1, &[rule]);
+        assert!(!text.contains(NOTE), "{text}");
+    }
+}
+
+#[test]
+#[ignore = "needs tracing"]
+fn a_named_kernel_changes_no_run_and_gets_one_note() {
+    let folder = folder("named");
+    let run = |options: &str, notes: usize| {
+        let line = format!("orrery run s.toml {options} --json >report.json");
+        assert_eq!(folder.run(&line, 1, &[]).matches(NOTE).count(), notes, "{line}");
+        let report: serde_json::Value = serde_json::from_str(&folder.read("report.json")).unwrap();
+        report["digest"].as_str().unwrap().to_owned()
+    };
+    let command = "echo text >file; sync; false";
+    write_scenario(&folder, command, "");
+    let digest = run("", 0);
+    assert_eq!(run("--set kernel_revision=2", 1), digest);
+    write_scenario(&folder, command, "parameters.kernel_revision = 3");
+    assert_eq!(run("", 1), digest);
+    assert_eq!(run("--set kernel_revision=99", 1), digest);
+
+    folder.run("orrery shrink s.toml --max-runs 2 --out saved.toml", 0, &[]);
+    assert!(!folder.read("saved.toml").contains("kernel_revision ="));
+}
+
+#[test]
+#[ignore = "needs tracing"]
+fn an_assignment_is_graded_on_the_kernel_of_a_run() {
+    let folder = folder("graded");
+    // Earlier kernels had `/dev/shm` on the disk.
+    let scenario = r#"protocol = 'linux'
+        nodes = 1
+        check.goals = [{ name = 'two devices', when = 'note print where text = "True"' }]"#;
+    let node = "import os\nprint(os.stat('.').st_dev != os.stat('/dev/shm').st_dev)";
+    for (student, line, notes) in [("ada", "", 0), ("bob", "parameters.kernel_revision = 2", 1)] {
+        write_task(&folder, &format!("{scenario}\n{line}"));
+        folder.run(&format!("orrery assignment start ./task --out {student}"), 0, &[]);
+        folder.write(&format!("{student}/node.py"), node);
+        let text = folder.run(&format!("cd {student} && orrery test"), 0, &["1 of 1 points"]);
+        assert_eq!(text.matches(NOTE).count(), notes, "{text}");
+    }
 }
 
 #[test]
@@ -100,7 +156,6 @@ fn a_sync_takes_time_unless_the_scenario_says_otherwise() {
     write_scenario(&folder, command, "check.always = ['Programs Do Not Fail']");
     folder.run("orrery run s.toml", 0, &[]);
     folder.run("orrery run s.toml --set disk.torn=10%", 0, &[]);
-    folder.run("orrery run s.toml --set kernel_revision=3", 1, &[]);
     folder.run("orrery shrink s.toml --set disk.sync=0s --max-runs 3 --out fast.toml", 0, &[]);
     folder.run("orrery run fast.toml", 1, &[]);
 }
@@ -124,7 +179,6 @@ fn ext4_writes_a_rewritten_file_when_it_is_closed() {
         (": >file; echo two >>file", 7, "", false),
         ("rm file; echo two >file", 7, "", false),
         ("echo two >file", 7, "--set file_system=posix", false),
-        ("echo two >file", 7, "--set kernel_revision=4", false),
     ] {
         let command = format!(
             "[ -e ran ] && exec grep -q two file; echo one >file; : >ran; sync; sleep 1; {rewrite}; sleep 99"
@@ -176,7 +230,6 @@ fn a_workload_without_stated_times_has_final_reads() {
         );
         folder.run(sweep, 0, &[]);
     }
-    folder.run(&format!("{sweep} --set kernel_revision=4"), 3, &["answered no final read"]);
 
     folder.write("store.py", &folder.read("store.py").replace("os.fsync(file.fileno())", ""));
     let sweep = "orrery sweep s.toml --seeds 0..10 --set crash_kind=power --stop-at-failure";
@@ -192,7 +245,6 @@ fn final_reads_go_to_the_nodes_that_clients_ask() {
         write_store(&folder, workload, "until = '5s', entries = ['n3']", rest);
         folder.run("orrery run s.toml", 0, &[]);
     }
-    folder.run("orrery run s.toml --set kernel_revision=4", 1, &["the final read of n1 lacks"]);
 
     // Each of the entries must still have all numbers, and must answer.
     write_store(&folder, "g-set", "until = '5s', entries = ['n3', 'n1']", rest);

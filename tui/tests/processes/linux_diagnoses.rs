@@ -66,16 +66,11 @@ fn a_stated_budget_counts_messages_and_no_polls() {
 
 #[test]
 #[ignore = "needs tracing"]
-fn the_default_budget_ends_a_storm_but_spares_earlier_assignments() {
+fn the_default_budget_ends_a_storm() {
     let burst = "for n in range(11000 if is_first else 0): link.sendto(b'TRY %d' % n, peer)";
-    for (name, revision, part) in [
-        ("storm", "parameters.kernel_revision = 3", "n1 sent a message like `TRY 0` to n2"),
-        ("earlier", "", "10 of 10 points"),
-    ] {
-        let folder = folder(name, &format!("{revision}\nlink.loss = '100%'\n{READY}"));
-        folder.write("ada/node.py", &format!("{UDP}\n{burst}\nprint('ready')\ntime.sleep(9)"));
-        test(&folder, &[part]);
-    }
+    let folder = folder("storm", &format!("link.loss = '100%'\n{READY}"));
+    folder.write("ada/node.py", &format!("{UDP}\n{burst}\nprint('ready')\ntime.sleep(9)"));
+    test(&folder, &["n1 sent a message like `TRY 0` to n2"]);
 }
 
 #[test]

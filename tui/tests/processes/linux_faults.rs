@@ -35,7 +35,7 @@ fn all_machines_lose_power_unless_the_scenario_has_a_limit() {
     let shrink = format!("orrery shrink '{}' --max-runs 5 --out lost.toml", token(&text));
     folder.run(&format!("{shrink} && cat lost.toml"), 0, &[r#"crash_kind = "power""#]);
     folder.run("orrery run lost.toml", 1, &[]);
-    for limit in ["down_at_most=1", "swarm.crashes=1", "kernel_revision=2"] {
+    for limit in ["down_at_most=1", "swarm.crashes=1"] {
         folder.run(&format!("{sweep} --set {limit}"), 0, &[]);
     }
 }

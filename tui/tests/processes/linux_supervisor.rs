@@ -120,8 +120,6 @@ fn a_termination_knows_a_shell_by_its_executable() {
         write_script(interpreter, "");
         folder.run(run, 0, &["n1 gets SIGTERM"]);
     }
-    write_script("/bin/sh", "");
-    folder.run(&format!("{run} --set kernel_revision=4"), 1, &["work was lost"]);
 
     // A shell that traps the signal must pass it on by itself.
     write_script("/bin/sh", "trap : TERM");

@@ -49,20 +49,18 @@ fn only_a_stream_with_something_to_send_times_out_in_a_long_cut() {
     }
 }
 
-/// The options are the idle time, the interval and the user's timeout, in seconds. The silences of revision 5 are those of Linux.
+/// The options are the idle time, the interval and the user's timeout, in seconds. The silences are those of Linux.
 #[test]
 #[ignore = "needs tracing"]
 fn keepalive_ends_at_the_first_probe_after_the_timeout_of_the_user() {
     let folder = folder("keepalive");
-    for (revision, options, silence) in [
-        (5, "5/1/8", 8),
-        (5, "10/2/10", 12),
-        (5, "2/10/3", 12),
-        (5, "3/2/6", 7),
+    for (options, silence) in [
+        ("5/1/8", 8),
+        ("10/2/10", 12),
+        ("2/10/3", 12),
+        ("3/2/6", 7),
         // Without a timeout, nine probes are sent.
-        (5, "2/1/0", 11),
-        (4, "5/1/8", 13),
-        (4, "2/10/3", 5),
+        ("2/1/0", 11),
     ] {
         let when =
             format!(r#"note print on n2 where text = "read ETIMEDOUT" and time >= {silence}s"#);
@@ -74,7 +72,6 @@ fn keepalive_ends_at_the_first_probe_after_the_timeout_of_the_user() {
                 protocol = "linux"
                 nodes = 2
                 commands = ["./peer - listen accept", "./peer 240.0.0.1 @0.5 connect keepalive={options} read"]
-                parameters.kernel_revision = {revision}
                 stop_at = "{}s"
                 plan = [{{ at = "1s", cut = {{ isolate = "n1" }} }}]
                 check.goals = [{{ name = "the outcome", when = '{when}' }}]"#,

@@ -87,6 +87,7 @@ impl Marks<'_> {
                 continue;
             };
             notes.extend(unit.assignment.note_on_edition());
+            notes.extend(unit.assignment.note_on_kernel());
             notes.extend(standings.notes.iter().map(|note| format!("{name}: {note}")));
             notes.extend(unit.assignment.why_no_solutions().map(|why| {
                 format!("{name}: copies of the reference are not found, because {why}")

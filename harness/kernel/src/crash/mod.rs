@@ -1,4 +1,4 @@
-//! What a file system has on its disk after a crash, from revision 1 of the kernel on.
+//! What a file system has on its disk after a crash.
 //!
 //! The engine has decided which records since its last sync survive, and which are torn or missing. But its sync covers all
 //! records, and that of a file covers only this file. So more may be lost here.
@@ -17,12 +17,12 @@ use std::collections::BTreeMap;
 use orrery_sim::JournalRef;
 use orrery_sim::journal::Damage;
 
+use crate::label;
 use crate::mounts::Mount;
-use crate::recovery::{Recovered, listed};
+use crate::recovery::Recovered;
 use crate::tree::Tree;
 use crate::wire::{Bytes, Item, Record};
 use crate::writeback::{EXPIRY, PERIODS_TO_EXPIRY};
-use crate::{Revision, label};
 use contents::Contents;
 use names::Names;
 
@@ -48,7 +48,6 @@ struct Change<'a> {
 /// One failure of the machine.
 struct Crash<'a> {
     file_system: FileSystem,
-    revision: Revision,
     /// Whether the disk was writing sectors in any order. Otherwise each file keeps its changes up to some point.
     is_unordered: bool,
     /// Draws a random number below its argument.
@@ -68,22 +67,12 @@ impl Crash<'_> {
         why: &str,
         records: impl IntoIterator<Item = &'a Record>,
     ) {
-        if self.revision >= Revision::FAULTS {
-            // One line has all files that share a reason.
-            let start = format!("orrery: {what} in the crash, because {why}: ");
-            let Some(changes) = label::changes(records.into_iter()) else { return };
-            match self.losses.iter_mut().find(|line| line.starts_with(&start)) {
-                Some(line) => line.insert_str(line.len() - 1, &format!("; {changes}")),
-                None => self.losses.push(format!("{start}{changes}\n")),
-            }
-        } else if let Some(records) = listed(records.into_iter()) {
-            let rules = if self.revision >= Revision::TRACER {
-                String::new()
-            } else {
-                format!("under `FILE_SYSTEM = {:?}`, ", self.file_system)
-            };
-            self.losses
-                .push(format!("orrery: {rules}{what} in the crash, because {why}: {records}\n"));
+        // One line has all files that share a reason.
+        let start = format!("orrery: {what} in the crash, because {why}: ");
+        let Some(changes) = label::changes(records.into_iter()) else { return };
+        match self.losses.iter_mut().find(|line| line.starts_with(&start)) {
+            Some(line) => line.insert_str(line.len() - 1, &format!("; {changes}")),
+            None => self.losses.push(format!("{start}{changes}\n")),
         }
     }
 }
@@ -124,11 +113,10 @@ fn failed_syncs(changes: &[Change<'_>]) -> BTreeMap<usize, bool> {
 pub fn recover(
     journal: JournalRef<'_, Record>,
     file_system: FileSystem,
-    revision: Revision,
     below: &mut dyn FnMut(u64) -> u64,
 ) -> Recovered {
     let is_damaged = journal.is_damaged();
-    let crash = Crash { file_system, revision, is_unordered: is_damaged, below, losses: vec![] };
+    let crash = Crash { file_system, is_unordered: is_damaged, below, losses: vec![] };
     recover_changes(
         &changes(journal, file_system),
         journal.kept_unsynced_writes() && !is_damaged,
@@ -147,13 +135,7 @@ pub fn recover_undamaged(
         .enumerate()
         .map(|(place, record)| Change { place, record, damage: None })
         .collect();
-    let crash = Crash {
-        file_system,
-        revision: Revision::LATEST,
-        is_unordered: false,
-        below,
-        losses: vec![],
-    };
+    let crash = Crash { file_system, is_unordered: false, below, losses: vec![] };
     recover_changes(&changes, false, crash)
 }
 
@@ -173,8 +155,7 @@ fn recover_changes(changes: &[Change<'_>], is_cached: bool, mut crash: Crash<'_>
         return Recovered { entries, tree, image: None, losses: String::new(), has_cache: true };
     }
 
-    let is_on_disk =
-        |change: &Change<'_>| Mount::of_record(change.record, crash.revision).is_durable();
+    let is_on_disk = |change: &Change<'_>| Mount::of_record(change.record).is_durable();
     let (on_disk, in_memory): (Vec<_>, Vec<_>) = changes.iter().copied().partition(is_on_disk);
     let (names, mut files) = follow(&on_disk, crash.file_system, &mut tree);
     let is_certain = !crash.is_unordered
@@ -194,8 +175,7 @@ fn recover_changes(changes: &[Change<'_>], is_cached: bool, mut crash: Crash<'_>
     if is_certain {
         return Recovered { entries, tree, image: None, losses, has_cache: false };
     }
-    let mut image =
-        std::mem::take(&mut tree).image(moves.into_iter(), crash.revision >= Revision::TRACER);
+    let mut image = std::mem::take(&mut tree).image(moves.into_iter());
     for record in &image {
         tree.apply(record);
     }

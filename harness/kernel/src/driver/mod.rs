@@ -17,7 +17,7 @@ use orrery_sim::{
 use crate::crash::{self, FileSystem};
 use crate::mounts::Mount;
 use crate::wire::{Packet, Record, Scope, Wake};
-use crate::{Boot, Clocks, Effect, Input, Receipt, Revision, earlier, recovery};
+use crate::{Boot, Clocks, Effect, Input, Receipt, earlier, recovery};
 use probes::{
     DISK_CHANGE, LONG_PREEMPTION, RARE_DISK_CHANGE, SYNCED_CRASH, UNSYNCED_KILL,
     UNSYNCED_POWER_FAILURE,
@@ -39,30 +39,22 @@ impl<P: Protocol<Message = Packet, Timer = Wake, Record = Record>> Carrier for P
 #[derive(Clone, Copy, Debug)]
 pub struct Rules {
     pub file_system: FileSystem,
-    pub revision: Revision,
-    /// The revision of the rules for TCP and writeback. The nodes of `orrery-tokio` get the latest without those in between.
-    pub fault_revision: Revision,
     pub is_like_linux: bool,
+    /// Only a node with threads is preempted, and goes on during a sync. So only its crashes can be aimed between two calls.
+    pub has_threads: bool,
     pub handles_disk_errors: bool,
 }
 
 impl Rules {
-    pub const fn traced(file_system: FileSystem, revision: Revision) -> Self {
-        Self {
-            file_system,
-            revision,
-            fault_revision: revision,
-            is_like_linux: true,
-            handles_disk_errors: false,
-        }
+    pub const fn traced(file_system: FileSystem) -> Self {
+        Self { file_system, is_like_linux: true, has_threads: true, handles_disk_errors: false }
     }
 }
 
 /// One start of a node, up to its crash.
 #[derive(Clone, Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Driver {
-    handles_disk_errors: bool,
+    rules: Rules,
     /// When the node's timer is due.
     deadline: Option<LocalTime>,
     /// When the program's earliest timer is due.
@@ -71,9 +63,7 @@ pub struct Driver {
     machine_survives: bool,
     /// Whether its files are in the page cache. The program's journal bypasses that.
     has_cache: bool,
-    revision: Revision,
     incarnation: u32,
-    has_receipts: bool,
     /// The peers whose processes may be gone, and whether the kernel believes that their machines answer.
     killed: BTreeMap<NodeId, bool>,
     /// What the kernel was last told.
@@ -105,20 +95,14 @@ impl Driver {
         ctx: &mut Context<'_, P>,
     ) -> (Self, Boot) {
         let Start { id, incarnation, journal, .. } = *start;
-        let revision = rules.revision;
         let seed = ctx.below(u64::MAX);
         let below = &mut |bound| ctx.below(bound);
-        let recovered = if revision >= Revision::PROCESSES {
-            crash::recover(journal, rules.file_system, revision, below)
+        let recovered = if rules.is_like_linux {
+            crash::recover(journal, rules.file_system, below)
         } else {
-            recovery::recover(journal, rules.is_like_linux, below)
+            recovery::recover(journal, below)
         };
-        let has_receipts = rules.fault_revision >= Revision::FAULTS;
-        let mut killed = BTreeMap::new();
-        if has_receipts {
-            ctx.use_receipts();
-            killed.extend(NodeId::all(ctx.node_count()).map(|peer| (peer, false)));
-        }
+        ctx.use_receipts();
         let boot = Boot {
             id,
             node_count: ctx.node_count(),
@@ -128,19 +112,15 @@ impl Driver {
             clocks: clocks(ctx),
             recovered,
             written: journal.written(),
-            revision,
-            fault_revision: rules.fault_revision,
         };
         let driver = Self {
-            handles_disk_errors: rules.handles_disk_errors,
+            rules,
             deadline: None,
             program_deadline: None,
             machine_survives: ctx.below(2) == 0,
             has_cache: journal.as_written().any(is_of_file),
-            revision,
             incarnation,
-            has_receipts,
-            killed,
+            killed: NodeId::all(ctx.node_count()).map(|peer| (peer, false)).collect(),
             is_disk_full: false,
             unsynced: None,
             blocked: None,
@@ -160,9 +140,7 @@ impl Driver {
         input: Input,
         ctx: &mut Context<'_, impl Carrier>,
     ) -> Option<Vec<Input>> {
-        while self.has_receipts
-            && let Some((peer, words)) = ctx.take_receipt()
-        {
+        while let Some((peer, words)) = ctx.take_receipt() {
             self.inputs.push(Input::Receipt(peer, Receipt::from_words(words)));
         }
         if let Input::Packet(peer, Packet::Reset { flow: Scope::Start(_) }) = input {
@@ -173,7 +151,7 @@ impl Driver {
         if self.is_blocked() {
             return None;
         }
-        if self.revision >= Revision::PROCESSES {
+        if self.rules.has_threads {
             self.pass_on_faults(ctx);
         }
         Some(std::mem::take(&mut self.inputs))
@@ -252,7 +230,7 @@ impl Driver {
 
     /// Tells the kernel of the faults that show in its calls.
     fn pass_on_faults(&mut self, ctx: &mut Context<'_, impl Carrier>) {
-        if self.handles_disk_errors && ctx.is_disk_full() != self.is_disk_full {
+        if self.rules.handles_disk_errors && ctx.is_disk_full() != self.is_disk_full {
             self.is_disk_full = !self.is_disk_full;
             self.inputs.push(Input::DiskFull(self.is_disk_full));
         }
@@ -267,9 +245,9 @@ impl Driver {
             Effect::Append(record) => {
                 self.has_cache |= is_of_file(&record);
                 let is_sync = record.is_sync();
-                let is_on_disk = Mount::of_record(&record, self.revision).is_durable();
+                let is_on_disk = Mount::of_record(&record).is_durable();
                 let position = ctx.append(record);
-                if self.revision >= Revision::PROCESSES && is_on_disk && !is_sync {
+                if self.rules.has_threads && is_on_disk && !is_sync {
                     self.unsynced = Some(position);
                     ctx.probe(DISK_CHANGE);
                 }
@@ -323,9 +301,12 @@ impl Driver {
         error: DiskError,
         ctx: &mut Context<'_, impl Carrier>,
     ) -> Option<Input> {
-        if self.revision == Revision::FIRST {
+        // A blocking sync has returned already, so the program cannot get its error.
+        let must_stop = self.is_blocked() || !self.rules.handles_disk_errors;
+        if !self.rules.is_like_linux || self.is_blocked() {
+            // The kernel does not record this failure, so the page cache would count as synced.
             self.has_cache = false;
-            if !self.handles_disk_errors || self.is_blocked() {
+            if must_stop {
                 self.stop(ctx);
                 return None;
             }
@@ -334,7 +315,7 @@ impl Driver {
     }
 
     pub fn crash_message(&self) -> Option<Packet> {
-        let flow = if self.has_receipts { Scope::Start(self.incarnation) } else { Scope::Process };
+        let flow = Scope::Start(self.incarnation);
         self.machine_survives.then_some(Packet::Reset { flow })
     }
 
@@ -344,7 +325,7 @@ impl Driver {
 
     pub fn crash_probe(&self) -> Option<&'static str> {
         match self.unsynced {
-            _ if self.revision == Revision::FIRST => None,
+            _ if !self.rules.has_threads => None,
             None => Some(SYNCED_CRASH),
             Some(_) if self.keeps_unsynced_writes() => Some(UNSYNCED_KILL),
             Some(_) => Some(UNSYNCED_POWER_FAILURE),

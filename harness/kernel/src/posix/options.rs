@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use libc::{IPPROTO_IP, IPPROTO_IPV6, IPPROTO_TCP, IPPROTO_UDP, SOL_SOCKET};
 
-use crate::{Errno, Fd, Kernel, Revision, Setting, State};
+use crate::{Errno, Fd, Kernel, Setting, State};
 
 /// Linux counts the timeouts of sockets in ticks of its scheduler. Debian's kernel has 250 in a second.
 const TICK: Duration = Duration::from_millis(4);
@@ -94,9 +94,7 @@ pub fn set(kernel: &mut Kernel, fd: Fd, option: (i32, i32), value: &[u8]) -> Res
                 (number != Some(0) && value.ends_with(&[0; 4])).into(),
             );
         }
-        (SOL_SOCKET, libc::SO_RCVTIMEO | libc::SO_SNDTIMEO)
-            if kernel.revision >= Revision::SERVERS =>
-        {
+        (SOL_SOCKET, libc::SO_RCVTIMEO | libc::SO_SNDTIMEO) => {
             let micros = u64::from_ne_bytes(*value.last_chunk().ok_or(Errno::Invalid)?);
             if micros >= 1_000_000 {
                 return Err(Error::from_raw_os_error(libc::EDOM));
@@ -122,9 +120,6 @@ pub fn timeout(kernel: &mut Kernel, fd: Fd, name: i32) -> Option<Duration> {
         seconds.saturating_add(Duration::from_micros(u64::from_ne_bytes(*value.last_chunk()?)));
     if timeout.is_zero() {
         return None;
-    }
-    if kernel.revision < Revision::SERVERS {
-        return Some(timeout);
     }
     let nanos = timeout.as_nanos().next_multiple_of(TICK.as_nanos());
     Some(Duration::from_nanos_u128(nanos.min(Duration::MAX.as_nanos())))

@@ -4,7 +4,7 @@ use std::io::{Error, Result, SeekFrom};
 use std::ops::Range;
 
 use crate::range_locks::RangeLock;
-use crate::{Errno, Fd, Kernel, Lock, Revision};
+use crate::{Errno, Fd, Kernel, Lock};
 
 /// The type, the start and the length of a `flock`.
 pub type Flock = (i32, i64, i64);
@@ -93,13 +93,13 @@ pub fn allocate(kernel: &mut Kernel, fd: Fd, mode: i32, range: Range<u64>) -> Re
     if mode & libc::FALLOC_FL_KEEP_SIZE == 0 { kernel.allocate(fd, end) } else { Ok(()) }
 }
 
-/// Where `lseek` leads. Earlier revisions report only the hole at the end, as a file system may.
+/// Where `lseek` leads.
 pub fn seek_target(kernel: &mut Kernel, fd: Fd, by: i64, from: i32) -> Result<SeekFrom> {
     match from {
         libc::SEEK_DATA | libc::SEEK_HOLE if by.cast_unsigned() >= kernel.length(fd)? => {
             Err(Error::from_raw_os_error(libc::ENXIO))
         }
-        libc::SEEK_DATA | libc::SEEK_HOLE if kernel.revision >= Revision::SERVERS => {
+        libc::SEEK_DATA | libc::SEEK_HOLE => {
             let content = kernel.tree.content(kernel.files.get(fd)?.entry);
             let start = by.cast_unsigned() as usize;
             let offset = if from == libc::SEEK_HOLE {
@@ -109,8 +109,7 @@ pub fn seek_target(kernel: &mut Kernel, fd: Fd, by: i64, from: i32) -> Result<Se
             };
             Ok(SeekFrom::Start(offset as u64))
         }
-        libc::SEEK_SET | libc::SEEK_DATA => Ok(SeekFrom::Start(by.cast_unsigned())),
-        libc::SEEK_HOLE => Ok(SeekFrom::Start(kernel.length(fd)?)),
+        libc::SEEK_SET => Ok(SeekFrom::Start(by.cast_unsigned())),
         libc::SEEK_CUR => Ok(SeekFrom::Current(by)),
         libc::SEEK_END => Ok(SeekFrom::End(by)),
         _ => Errno::Invalid.fail(),

@@ -100,7 +100,7 @@ impl Kernel {
         located.existing()?;
         self.isolation.check_removal(&located.path)?;
         if is_folder {
-            self.check_no_mount_point(&located.path)?;
+            crate::mounts::check_no_mount_point(&located.path)?;
         }
         if self.has_children(located) {
             return if is_folder { Errno::NotEmpty.fail() } else { Errno::IsFolder.fail() };
@@ -115,9 +115,9 @@ impl Kernel {
         let is_folder = from.existing()?.is_folder();
         self.isolation.check_removal(&from.path)?;
         self.isolation.check_removal(&to.path)?;
-        self.check_no_mount_point(&from.path)?;
-        self.check_no_mount_point(&to.path)?;
-        self.check_same_mount(&from.path, &to.path)?;
+        crate::mounts::check_no_mount_point(&from.path)?;
+        crate::mounts::check_no_mount_point(&to.path)?;
+        crate::mounts::check_same_mount(&from.path, &to.path)?;
         if from.path != to.path && self.has_children(to) {
             return if is_folder { Errno::NotEmpty.fail() } else { Errno::IsFolder.fail() };
         }

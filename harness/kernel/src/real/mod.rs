@@ -9,6 +9,7 @@ mod lower;
 use std::collections::BTreeSet;
 use std::io;
 
+use crate::mounts::Mount;
 use crate::tree::{LONGEST_NAME, MOST_LINKS};
 use crate::{Entry, Errno, Fd, Kernel, ROOT, Status};
 
@@ -185,7 +186,7 @@ impl Kernel {
                 status
             }
         };
-        Ok(Status { device: self.mount_of(&located.path).device(), ..status })
+        Ok(Status { device: Mount::of_path(&located.path).device(), ..status })
     }
 
     /// What is in a folder, by name.

@@ -16,15 +16,15 @@ use std::time::Duration;
 use orrery_sim::NodeId;
 
 use crate::wire::{Bytes, Flow, Packet, Scope};
-use crate::{Boot, Effect, Errno, Options, Ready, Revision, Waiter, Waiters, one_in};
+use crate::{Boot, Effect, Errno, Options, Ready, Waiter, Waiters, one_in};
 use pipe::Pipe;
 pub use receipts::Receipt;
 use segments::LOOPBACK_SEGMENT;
 
-/// How many bytes a writer may be ahead of the reader.
-const WINDOW: u64 = 64 << 10;
-/// The same for traced programs. Linux lets its buffers grow to megabytes (tcp(7), `tcp_wmem`).
-const TRACED_WINDOW: u64 = 2 << 20;
+/// How many bytes a writer may be ahead of the reader. Linux lets its buffers grow to megabytes (tcp(7), `tcp_wmem`).
+const WINDOW: u64 = 2 << 20;
+/// The same for a pipe (pipe(7)).
+const PIPE_WINDOW: u64 = 64 << 10;
 /// How long Linux tries to reach a peer by default.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(127);
 /// How long a write to a peer that cannot be reached takes to fail.
@@ -42,13 +42,11 @@ pub(crate) type Key = (NodeId, Flow);
 pub(crate) struct Streams {
     own: NodeId,
     now: Duration,
-    revision: Revision,
     has_short_reads: bool,
-    pub(crate) has_receipts: bool,
-    /// Whether the streams are [watched](timeouts).
+    /// Whether the streams are [watched](timeouts). A lost stream then goes on sending, and learns of its loss from the peer's reset or
+    /// from a timeout.
     times_out: bool,
     unsent_receipts: BTreeMap<Key, Receipt>,
-    window: u64,
     open: BTreeMap<Key, Stream>,
     /// When streams will fail, and how.
     doomed: BTreeMap<Key, (Duration, Errno)>,
@@ -80,14 +78,13 @@ enum Phase {
     Failed,
 }
 
-#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(crate) struct Stream {
     /// The addresses of this end and of the other.
     pub(crate) ends: [SocketAddr; 2],
     /// The error that the program has not been told yet.
     pub(crate) error: Option<Errno>,
     /// Whether it stands for a pipe or a pair of Unix sockets, whose bytes are not split into packets.
-    pub(crate) is_pipe: bool,
+    is_pipe: bool,
     phase: Phase,
     window: u64,
     incoming: Pipe,
@@ -98,8 +95,6 @@ pub(crate) struct Stream {
     acknowledged: u64,
     /// When the last packet arrived.
     heard: Duration,
-    /// Whether it has written since then.
-    is_unanswered: bool,
     receipts: receipts::Receipts,
     reads: bool,
     writes: bool,
@@ -107,24 +102,28 @@ pub(crate) struct Stream {
 }
 
 impl Stream {
-    fn new(phase: Phase, ends: [SocketAddr; 2], now: Duration, window: u64) -> Self {
+    fn new(phase: Phase, ends: [SocketAddr; 2], now: Duration) -> Self {
         Self {
             ends,
             error: None,
             is_pipe: false,
             phase,
-            window,
+            window: WINDOW,
             incoming: Pipe::default(),
             known: 0,
             written: 0,
             acknowledged: 0,
             heard: now,
-            is_unanswered: false,
             receipts: receipts::Receipts::default(),
             reads: true,
             writes: true,
             waiters: Waiters::default(),
         }
+    }
+
+    pub(crate) const fn make_pipe(&mut self) {
+        self.is_pipe = true;
+        self.window = PIPE_WINDOW;
     }
 
     const fn is_established(&self) -> bool {
@@ -189,12 +188,9 @@ impl Streams {
         Self {
             own: boot.id,
             now: Duration::ZERO,
-            revision: boot.revision,
             has_short_reads: options.has_short_reads,
-            has_receipts: boot.fault_revision >= Revision::FAULTS,
             times_out: options.is_like_linux,
             unsent_receipts: BTreeMap::new(),
-            window: if boot.revision >= Revision::TRACER { TRACED_WINDOW } else { WINDOW },
             open: BTreeMap::new(),
             doomed: BTreeMap::new(),
             watched: BTreeMap::new(),
@@ -205,14 +201,9 @@ impl Streams {
     }
 
     fn insert(&mut self, key: Key, phase: Phase, ends: [SocketAddr; 2]) {
-        let mut stream = Stream::new(phase, ends, self.now, self.window);
-        stream.receipts.are_used = self.has_receipts && key.0 != self.own;
+        let mut stream = Stream::new(phase, ends, self.now);
+        stream.receipts.are_used = key.0 != self.own;
         self.open.insert(key, stream);
-    }
-
-    /// Whether a lost stream goes on sending, and learns of its loss from the peer's reset or from a timeout.
-    pub(crate) const fn retransmits(&self) -> bool {
-        self.has_receipts && self.times_out
     }
 
     pub(crate) fn get(&mut self, key: Key) -> &mut Stream {
@@ -248,57 +239,19 @@ impl Streams {
     }
 
     pub(crate) fn connected(&mut self, node: NodeId, outbox: &mut Vec<Effect>) {
-        let has_receipts = self.has_receipts;
         let peer = self.peer(node);
         peer.is_killed = false;
-        // With receipts, the connection outlives the peer's processes.
-        let was_kept = std::mem::replace(&mut peer.is_connected, true) && has_receipts;
+        // The connection outlives the peer's processes.
+        let was_kept = std::mem::replace(&mut peer.is_connected, true);
         if peer.had_stream && !was_kept {
             outbox.push(Effect::Send(node, Packet::Reset { flow: Scope::Interrupted }));
         }
-        if has_receipts {
-            return self.retry(node, outbox);
-        }
-        for key in self.keys(node, Phase::Unsent) {
-            self.doomed.remove(&key);
-            self.connect(key, outbox);
-        }
+        self.retry(node, outbox);
     }
 
     pub(crate) fn disconnected(&mut self, peer: NodeId, outbox: &mut Vec<Effect>) {
         self.peer(peer).is_connected = false;
-        if self.has_receipts {
-            self.lose_silently(peer, outbox);
-        } else {
-            self.lose(peer);
-        }
-    }
-
-    /// [`ended`](Self::ended), for the revisions without receipts.
-    pub(crate) fn killed(&mut self, peer: NodeId) {
-        self.peer(peer).is_killed = true;
-        let open = self.keys(peer, Phase::Open);
-        self.lose(peer);
-        for key in open {
-            let stream = self.get(key);
-            if stream.phase == Phase::Lost {
-                stream.incoming.end_here();
-                stream.waiters.wake();
-            }
-        }
-    }
-
-    fn lose(&mut self, peer: NodeId) {
-        for (_, stream) in self.open.iter_mut().filter(|(key, _)| key.0 == peer) {
-            match stream.phase {
-                // The peer may have taken the last bytes, or not. A writer without room keeps asking for it.
-                Phase::Open if 0 < stream.room() && (!stream.is_unanswered || one_in(2)) => {
-                    stream.phase = Phase::Lost;
-                }
-                Phase::Open | Phase::Connecting => stream.fail(Errno::Reset),
-                Phase::Unsent | Phase::Lost | Phase::Failed => {}
-            }
-        }
+        self.lose_silently(peer, outbox);
     }
 
     /// The peer has survived an interruption, and has given up the streams from before it.
@@ -327,8 +280,7 @@ impl Streams {
             Phase::Unsent | Phase::Connecting | Phase::Open => true,
         };
         let Some(stream) = self.open.get_mut(&key).filter(is_live) else {
-            let is_accept = matches!(packet, Packet::Accept { .. });
-            if matches!(packet, Packet::Data { .. }) || is_accept && self.has_receipts {
+            if matches!(packet, Packet::Data { .. } | Packet::Accept { .. }) {
                 outbox.push(reset(key));
             }
             return;
@@ -351,14 +303,15 @@ impl Streams {
             Packet::Window { offset, .. } => stream.acknowledged = stream.acknowledged.max(offset),
             Packet::Accept { .. } | Packet::Connect { .. } | Packet::Datagram { .. } => {}
         }
-        (stream.phase, stream.heard, stream.is_unanswered) = (Phase::Open, self.now, false);
+        stream.phase = Phase::Open;
+        stream.heard = self.now;
         stream.waiters.wake();
         self.acknowledge(key, false);
     }
 
     /// Whether the peer offers this stream for the first time. It resets one that was lost meanwhile.
     pub(crate) fn is_new(&mut self, key: Key, outbox: &mut Vec<Effect>) -> bool {
-        if self.has_receipts && self.open.get(&key).is_some_and(|it| it.phase == Phase::Lost) {
+        if self.open.get(&key).is_some_and(|it| it.phase == Phase::Lost) {
             outbox.push(reset(key));
         }
         self.offered.insert(key)
@@ -412,7 +365,6 @@ impl Streams {
         outbox: &mut Vec<Effect>,
     ) -> io::Result<(Vec<u8>, SocketAddr)> {
         let may_be_short = self.has_short_reads && !peeks;
-        let may_split = self.revision >= Revision::SERVERS && !peeks;
         let stream = self.get(key);
         let unread = stream.incoming.unread().len();
         if unread == 0 && !stream.incoming.is_complete() {
@@ -426,7 +378,7 @@ impl Streams {
             count = 1 + crate::random() as usize % count;
             // To the program, the rest arrives now.
             stream.waiters.wake();
-        } else if may_split && !stream.is_pipe && count > LOOPBACK_SEGMENT.max(stream.known) {
+        } else if !peeks && !stream.is_pipe && count > LOOPBACK_SEGMENT.max(stream.known) {
             // Within a machine, no packets travel that could be split.
             count = segments::draw_first_part(count, LOOPBACK_SEGMENT).max(stream.known);
             stream.waiters.wake();
@@ -464,10 +416,10 @@ impl Streams {
             room => &more[..room.min(more.len())],
         };
         let offset = stream.written;
-        (stream.written, stream.is_unanswered) = (offset + more.len() as u64, true);
+        stream.written += more.len() as u64;
         let is_lost = stream.phase == Phase::Lost;
         match outbox.last_mut() {
-            _ if is_lost && !self.retransmits() => self.send_in_vain(key),
+            _ if is_lost && !self.times_out => self.send_in_vain(key),
             Some(Effect::Send(to, Packet::Data { flow, bytes, .. })) if (*to, *flow) == key => {
                 bytes.0.extend_from_slice(more);
             }
@@ -484,7 +436,7 @@ impl Streams {
         if let Some(watch) = self.watched.get_mut(&key) {
             watch.note_write(self.now);
         }
-        if self.has_receipts && self.peer(key.0).is_killed && self.get(key).is_unacknowledged() {
+        if self.peer(key.0).is_killed && self.get(key).is_unacknowledged() {
             self.doom(key, ROUND_TRIP, Errno::Reset);
         }
     }
@@ -513,13 +465,11 @@ impl Streams {
             Phase::Connecting | Phase::Open => {
                 outbox.push(Effect::Send(peer, Packet::Close { flow, offset }));
             }
-            Phase::Lost if self.retransmits() => self.retransmit(key, outbox),
+            Phase::Lost if self.times_out => self.retransmit(key, outbox),
             Phase::Lost => self.send_in_vain(key),
             Phase::Unsent | Phase::Failed => {}
         }
-        if self.has_receipts {
-            self.note_write(key);
-        }
+        self.note_write(key);
     }
 
     /// Closes a stream. If the program has left bytes unread, that resets it, as on Linux.

@@ -56,7 +56,7 @@ impl Receipt {
 /// What the receipts of a stream have said.
 #[derive(Default)]
 pub(super) struct Receipts {
-    /// Whether the stream has any. Those within a machine do not, nor do those of earlier revisions.
+    /// Whether the stream has any. Those within a machine do not.
     pub are_used: bool,
     /// Whether the stream waits for `accept`.
     pub is_queued: bool,
@@ -80,7 +80,7 @@ impl Stream {
 }
 
 /// An empty segment, which a peer answers with its window or with a reset.
-pub(super) const fn probe((peer, flow): Key, stream: &Stream) -> Effect {
+const fn probe((peer, flow): Key, stream: &Stream) -> Effect {
     Effect::Send(peer, Packet::Data { flow, offset: stream.written, bytes: Bytes(vec![]) })
 }
 

@@ -1,7 +1,7 @@
 //! Where long messages split. A packet for each segment would cost too many events, so the seed chooses among their borders.
 
 use crate::wire::{Bytes, Packet};
-use crate::{Effect, Kernel, Revision, one_in, random};
+use crate::{Effect, Kernel, one_in, random};
 
 /// The bytes in a segment of TCP with timestamps, on Ethernet and on the loopback interface.
 const SEGMENT: usize = 1448;
@@ -18,9 +18,7 @@ impl Kernel {
     pub fn take_effects(&mut self) -> Vec<Effect> {
         let mut effects = self.streams.take_receipts();
         for mut effect in std::mem::take(&mut self.outbox) {
-            while self.revision >= Revision::SERVERS
-                && let Some(rest) = split(&mut effect)
-            {
+            while let Some(rest) = split(&mut effect) {
                 effects.push(std::mem::replace(&mut effect, rest));
             }
             effects.push(effect);

@@ -4,8 +4,8 @@
 
 use std::time::Duration;
 
-use super::{CONNECT_TIMEOUT, Key, Phase, Stream, Streams, receipts};
-use crate::{Effect, Errno, Fd, Kernel, Revision, Setting, State, earlier};
+use super::{CONNECT_TIMEOUT, Key, Phase, Stream, Streams};
+use crate::{Effect, Errno, Fd, Kernel, Setting, State, earlier};
 
 /// Linux gives up after retransmitting for so long (`tcp_retries2` in `Documentation/networking/ip-sysctl.rst`).
 const RETRANSMISSIONS: Duration = Duration::from_millis(924_600);
@@ -16,7 +16,7 @@ pub(super) struct Watch {
     keepalive: Option<[Duration; 2]>,
     /// `TCP_USER_TIMEOUT`.
     user_timeout: Option<Duration>,
-    /// Since when a write waits for its acknowledgement. Without receipts, any packet counts as one.
+    /// Since when a write waits for its acknowledgement.
     written: Option<Duration>,
     pub last_write: Duration,
     /// When the stream fails, unless its probe is answered.
@@ -48,12 +48,10 @@ impl Watch {
 
     /// When the next probe is due, and how long its answer may take.
     fn next_probe(&self, stream: &Stream) -> Option<(Duration, Duration)> {
-        let timeout = match (stream.receipts.are_used, stream.is_unacknowledged()) {
-            (false, _) => self.user_timeout,
-            (true, false) => None,
-            (true, true) => Some(self.user_timeout.unwrap_or(RETRANSMISSIONS)),
-        };
-        if let (Some(written), Some(timeout)) = (self.written, timeout) {
+        if let Some(written) = self.written
+            && stream.is_unacknowledged()
+        {
+            let timeout = self.user_timeout.unwrap_or(RETRANSMISSIONS);
             // Most writes are acknowledged soon, and need no probe.
             return Some((written + timeout / 4, timeout * 3 / 4));
         }
@@ -68,7 +66,6 @@ impl Watch {
                 Some(stream.heard + self.user_timeout.unwrap_or(CONNECT_TIMEOUT))
             }
             Phase::Failed => None,
-            Phase::Lost if !stream.receipts.are_used => None,
             Phase::Open | Phase::Lost => self.gives_up.or_else(|| Some(self.next_probe(stream)?.0)),
         }
     }
@@ -99,10 +96,8 @@ impl Streams {
         let mut failed = vec![];
         self.watched.retain(|key, watch| {
             let Some(stream) = self.open.get_mut(key) else { return false };
-            let Some(deadline) = watch.deadline(stream) else {
-                // These timeouts can begin later, with a write.
-                return watch.user_timeout.is_some() || stream.receipts.are_used;
-            };
+            // A timeout can begin later, with a write.
+            let Some(deadline) = watch.deadline(stream) else { return true };
             if deadline > self.now {
                 return true;
             }
@@ -119,11 +114,7 @@ impl Streams {
             true
         });
         for key in probed {
-            if self.has_receipts {
-                self.retransmit(key, outbox);
-            } else {
-                outbox.push(receipts::probe(key, self.get(key)));
-            }
+            self.retransmit(key, outbox);
         }
         for key in failed {
             self.acknowledge(key, true);
@@ -148,11 +139,7 @@ impl Kernel {
             if let (Some([idle, probing]), Some(timeout)) =
                 (&mut watch.keepalive, watch.user_timeout)
             {
-                *probing = if self.revision >= Revision::REWRITES {
-                    probing_time(*idle, interval, timeout)
-                } else {
-                    timeout
-                };
+                *probing = probing_time(*idle, interval, timeout);
             }
         }
     }

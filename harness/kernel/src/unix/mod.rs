@@ -9,7 +9,7 @@ use std::net::Shutdown;
 
 use crate::sockets::BACKLOG;
 use crate::streams::ATOMIC_WRITE;
-use crate::{Errno, Fd, Kernel, Ready, Revision, State, Waiter, Waiters};
+use crate::{Errno, Fd, Kernel, Ready, State, Waiter, Waiters};
 
 /// How many unread bytes an end holds, by the defaults of Linux.
 const PIPE_CAPACITY: usize = 64 << 10;
@@ -325,7 +325,7 @@ impl Kernel {
     pub fn unix_socket(&mut self, kind: i32) -> io::Result<Fd> {
         let id = if kind == Kind::Stream as i32 {
             self.ends.add(Kind::Stream)
-        } else if kind == Kind::Packets as i32 && self.revision >= Revision::TRACER {
+        } else if kind == Kind::Packets as i32 {
             self.ends.add(Kind::Packets)
         } else {
             return Errno::SocketType.fail();

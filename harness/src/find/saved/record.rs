@@ -65,8 +65,9 @@ pub(crate) struct TestSettings {
     /// The message with which the test failed, and the command that it gave for the same run.
     pub message: Option<String>,
     pub command: Option<String>,
-    /// The revision of the nodes' simulated kernel. Absent for revision 0, and for other nodes.
-    #[serde(skip_serializing_if = "Option::is_none")]
+    /// Files of earlier releases have it. There is one kernel, so it has no effect.
+    #[serde(skip_serializing)]
+    #[expect(dead_code, reason = "it is only read")]
     pub kernel_revision: Option<u32>,
 }
 

@@ -10,11 +10,6 @@ use crate::run::spec::PlanItem;
 use crate::run::spec::case::CaseError;
 pub use crate::support::panics::NodeFailure;
 
-/// The revision of the kernel's rules. A saved failure is replayed by the rules under which it was found.
-pub const REVISION: u32 = 4;
-/// The parameter of a case that names an earlier revision.
-pub(crate) const REVISION_PARAMETER: &str = "kernel_revision";
-
 /// The probe of an event in which the program has changed its disk.
 pub const DISK_CHANGE: &str = "disk-change";
 /// The same, for a kind of call that the program has seldom made.

@@ -35,8 +35,6 @@ pub(crate) struct FewRuns {
     pub has_leader: bool,
     /// Whether a power failure may stop all nodes, beyond the limit of their fault model.
     pub may_crash_all: bool,
-    /// Whether their kernel writes old changes back, so that a power failure takes only recent ones.
-    pub writes_back: bool,
 }
 
 /// The description of a protocol's nodes, which its [`Definition`](super::definition::Definition) gives.
@@ -112,14 +110,7 @@ impl NodeKind {
     #[doc(hidden)]
     #[must_use]
     pub fn with_few_runs(self, has_leader: bool, may_crash_all: bool) -> Self {
-        Self { few_runs: Some(FewRuns { has_leader, may_crash_all, writes_back: false }), ..self }
-    }
-
-    /// Tells those swarms that the kernel writes old changes back.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn with_writeback(self) -> Self {
-        Self { few_runs: self.few_runs.map(|it| FewRuns { writes_back: true, ..it }), ..self }
+        Self { few_runs: Some(FewRuns { has_leader, may_crash_all }), ..self }
     }
 
     /// The same nodes, whose swarms are [adaptive](crate::adaptive) in files of any format.

@@ -8,10 +8,11 @@
 //! |---|---|
 //! | data before the last [`sync_all`](File::sync_all) or [`sync_data`](File::sync_data) of its file | is there |
 //! | later writes and changes of length | are there up to a random one, even if another file was synced since |
-//! | the same, under the faults of `Disk` | each sector of 512 bytes has them up to a random one. For `sweep` without [`LIKE_LINUX`](crate::App::LIKE_LINUX), one write may be torn after any byte, and a lost one may leave a hole of zeros. |
+//! | the same, under the faults of `Disk` | each sector of 512 bytes has them up to a random one. If [`LIKE_LINUX`](crate::App::LIKE_LINUX) is false, one write may be torn after any byte, and a lost one may leave a hole of zeros. |
 //! | creating, renaming and removing | have happened if their folder was synced afterwards. The others have happened up to a random one. |
 //!
-//! With `sweep_processes`, a length and its data also survive independently, and [`FILE_SYSTEM`](crate::App::FILE_SYSTEM) chooses the rules.
+//! A length and its data also survive independently. The kernel writes old changes back within 35 seconds.
+//! [`FILE_SYSTEM`](crate::App::FILE_SYSTEM) chooses the rules.
 #![expect(clippy::missing_errors_doc, reason = "the errors are those of tokio's functions")]
 
 mod file;

@@ -6,16 +6,17 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use orrery::harness::property::kernel::NodeFailure;
 use orrery_kernel::scheduler::Scheduler;
 use orrery_kernel::wire::Record;
-use orrery_kernel::{Cause, Clocks, Effect, Input, Kernel, Revision, earlier};
+use orrery_kernel::{Cause, Clocks, Effect, Input, Kernel, earlier};
 use orrery_seal::scheduler::Gate;
 use orrery_seal::system::bypass;
 use orrery_seal::template::{self, exit};
 
 use super::messages::{self, Convert, Launch, Reply, Request};
 use super::value::{self, Value};
-use super::{Portable, codec, report, scheduler, view};
+use super::{Portable, codec, report, scheduler, seccomp, view};
 use crate::kernel;
 use crate::local::{self, Shared};
 use crate::runner::{Turn, View};
@@ -64,12 +65,13 @@ pub(super) fn main<A: Portable>(
     });
     let (mut boot, config): Launch = receive();
     template::handle_signals(report::signal);
-    if let Err(reason) = template::install_filter(link().replies.as_raw_fd()) {
-        reply(&Reply::NoFilter(reason));
+    if let Err(reason) = template::install_filter(link().replies.as_raw_fd())
+        && let Some(refusal) = seccomp::refusal(&reason)
+    {
+        reply(&Reply::Failure(NodeFailure::new(refusal, false, vec![])));
+        exit();
     }
-    if boot.revision >= Revision::PROCESSES {
-        orrery_seal::lead::switch_on();
-    }
+    orrery_seal::lead::switch_on();
     // Reading the configuration may draw hash keys.
     orrery_seal::enter(boot.seed, kernel::for_seal(boot.clocks));
     let host: Host<A> = Host::new(&boot, or_fail(config.read()));

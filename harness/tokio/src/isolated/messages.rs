@@ -10,9 +10,7 @@ use orrery::sim::groups::{Groups, NodeGroup};
 use orrery::sim::journal::DiskError;
 use orrery::sim::{ClientId, Ending, NodeId, OperationId, Position};
 use orrery_kernel::wire::{Bytes, Flow, Inode, Item, Packet, Payload, Record, Scope};
-use orrery_kernel::{
-    Boot, Clocks, Content, Effect, Entry, Input, Receipt, Recovered, Revision, Tree,
-};
+use orrery_kernel::{Boot, Clocks, Content, Effect, Entry, Input, Receipt, Recovered, Tree};
 
 use super::codec::{Codec, by_conversion, for_enum, for_struct};
 use super::value::Value;
@@ -38,8 +36,6 @@ pub(super) enum Reply {
     Addresses(Vec<usize>),
     /// A stack that the test did not know.
     Stack(Vec<usize>, Stack),
-    /// Why the process has no seccomp filter.
-    NoFilter(String),
 }
 
 /// Turns an operation or an output into a [`Value`] before it is sent, or back afterwards.
@@ -97,18 +93,7 @@ impl Codec for NodeGroup {
     }
 }
 
-for_struct!(Boot {
-    id,
-    node_count,
-    groups,
-    incarnation,
-    seed,
-    clocks,
-    recovered,
-    written,
-    revision,
-    fault_revision
-});
+for_struct!(Boot { id, node_count, groups, incarnation, seed, clocks, recovered, written });
 for_struct!(Bytes { 0 });
 for_struct!(ClientId { 0 });
 for_struct!(Clocks { monotonic, wall });
@@ -121,7 +106,6 @@ for_struct!(OperationId { client, number });
 for_struct!(Position { 0 });
 for_struct!(Receipt { flow, incarnation, received, has_unread, is_abandoned });
 for_struct!(Recovered { entries, tree, image, losses, has_cache });
-for_struct!(Revision { 0 });
 for_struct!(Stack { 0 });
 for_struct!(Tree { names, folders, last_folder, contents, modes, times, whiteouts });
 for_struct!(Turn<Value> { effects, sleep, program_sleep, view, printed });
@@ -214,7 +198,6 @@ for_enum!(Reply {
     2 => Threads(lines),
     3 => Addresses(addresses),
     4 => Stack(addresses, stack),
-    5 => NoFilter(reason),
 });
 for_enum!(Request {
     0 => Turn(clocks, inputs),
@@ -222,11 +205,10 @@ for_enum!(Request {
     2 => Stack(stack),
 });
 for_enum!(Scope {
-    0 => Process,
+    0 => Start(incarnation),
     1 => Interrupted,
     2 => Port { closed, sender },
     3 => Stream(flow),
-    4 => Start(incarnation),
 });
 for_enum!(Value {
     0 => Postcard(bytes),

@@ -14,6 +14,7 @@ mod messages;
 mod parent;
 pub(crate) mod report;
 pub(crate) mod scheduler;
+mod seccomp;
 mod threads;
 mod value;
 pub(crate) mod view;
@@ -59,11 +60,15 @@ const LEAK: &str = "The program depends on something that is not simulated. The 
 /// The program may have threads, statics and runtimes of its own. It shares no memory with the test. Disks and connections fail
 /// [as on Linux](App::LIKE_LINUX), and most crashes follow a call that changes the disk.
 /// This function exists on Linux with glibc, and needs no compiler flag.
+///
+/// # Panics
+/// If the system forbids seccomp, unless the variable `ORRERY_WITHOUT_SECCOMP` is `1`.
 #[track_caller]
 pub fn sweep_processes<A>(config: A::Config) -> PropertyTest<Isolated<A>>
 where
     A: App<Config: DeserializeOwned, Output: DeserializeOwned, View: DeserializeOwned>,
 {
+    seccomp::require();
     let path = std::any::type_name::<A>().split('<').next().unwrap_or_default();
     let name = path.rsplit("::").next().unwrap_or(path);
     crate::with_defaults(orrery::sweep(config).adapter(adapter(name)), A::USES_TCP, true)
@@ -80,6 +85,7 @@ where
     I: Data + DeserializeOwned,
     O: Data,
 {
+    seccomp::require();
     crate::with_defaults(orrery::sweep(config).adapter(adapter("services")), true, true)
 }
 

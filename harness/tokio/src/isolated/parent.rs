@@ -2,13 +2,13 @@
 
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
-use std::io::{self, BufReader, PipeReader, PipeWriter, Write as _};
+use std::io::{self, BufReader, PipeReader, PipeWriter};
 use std::marker::PhantomData;
-use std::sync::{Arc, Mutex, MutexGuard, Once, OnceLock, PoisonError, Weak};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, Weak};
 use std::thread::{self, ThreadId};
 use std::time::{Duration, Instant};
 
-use orrery_kernel::{Boot, Clocks, Input, Revision};
+use orrery_kernel::{Boot, Clocks, Input};
 use orrery_seal::template::{Child, Template};
 
 use super::messages::{self, Reply, Request};
@@ -111,7 +111,7 @@ pub struct OwnProcess;
 
 impl<A: Portable> Placement<A> for OwnProcess {
     const IS_LIKE_LINUX: bool = true;
-    const REVISION: Revision = Revision::PROCESSES;
+    const HAS_THREADS: bool = true;
 
     fn start(boot: Boot, config: &A::Config) -> Result<Box<dyn Runner>, String> {
         let clock_offset = Duration::from_nanos(boot.seed % 1_000_000);
@@ -164,7 +164,6 @@ impl<A> Remote<A> {
                     codec::send(&self.requests, &Request::Stack(known)).ok()?;
                 }
                 Reply::Stack(addresses, stack) => drop(locked(&STACKS).insert(addresses, stack)),
-                Reply::NoFilter(reason) => warn_of_missing_filter(&reason),
                 reply => return Some(reply),
             }
         }
@@ -177,17 +176,6 @@ impl<A> Remote<A> {
             None => String::from("its process was killed from outside of the test"),
         }
     }
-}
-
-fn warn_of_missing_filter(reason: &str) {
-    static WARNING: Once = Once::new();
-    WARNING.call_once(|| {
-        // The test runner would keep back what `eprintln!` prints.
-        let _ = writeln!(
-            io::stderr(),
-            "warning: nodes run without a seccomp filter, so a system call that is not simulated can change real files ({reason})"
-        );
-    });
 }
 
 impl<A: Portable> Runner for Remote<A> {

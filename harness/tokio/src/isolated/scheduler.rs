@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use orrery_kernel::preemption::{Point, Preemption};
 use orrery_kernel::scheduler::Scheduler as Order;
-use orrery_kernel::{Cause, Clocks, Revision};
+use orrery_kernel::{Cause, Clocks};
 use orrery_seal::scheduler::{Gate, Thread as Handle, Timeout};
 use orrery_seal::{lead, random};
 
@@ -127,9 +127,6 @@ impl Scheduler {
 
     /// For how long the running thread is preempted at this point, if at all.
     fn pause(&mut self, point: Point) -> Option<Duration> {
-        if matches!(point, Point::LogLine) && self.preemption.revision == Revision::FIRST {
-            return None;
-        }
         let pause = self.preemption.count(point);
         // A delay would leave this turn without its view.
         if pause.is_some() || self.is_ending {
@@ -164,7 +161,6 @@ pub(super) fn start(gate: Arc<dyn Gate>) {
     SCHEDULER.with(|scheduler| {
         scheduler.last_id += i32::from(random() as u16);
         scheduler.add(None, gate);
-        scheduler.preemption.revision = child::with_kernel(|kernel| kernel.revision);
         scheduler.begin_turn();
     });
 }

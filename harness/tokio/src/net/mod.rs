@@ -8,11 +8,11 @@
 //! - Each stream keeps its own order. Loss delays it, so another stream may overtake it.
 //! - A crash ends either the process or the machine. The streams of a process are closed, and connects are refused.
 //! - A machine that fails sends nothing. Its peer learns that only by writing, or from keepalive.
-//! - The streams between two nodes break after a second without contact, and at random. If both nodes survive, they are reset.
-//!   With `sweep_processes` or [`LIKE_LINUX`](crate::App::LIKE_LINUX), they last for 15 minutes without contact in two of three runs.
+//! - The streams between two nodes last for 15 minutes without contact in two of three runs. In the others, and if
+//!   [`LIKE_LINUX`](crate::App::LIKE_LINUX) is false, they last for a second. They also break at random. If both nodes survive, they are reset.
 //! - A connect to a node that cannot be reached waits until it can, for at most 127 s as on Linux.
-//! - What a node writes to a stream in one go is one message. Reads return random parts of what has arrived.
-//! - A writer waits while 64 KiB are unread.
+//! - What a node writes to a stream in one go is one message, which may split after each 1,448 bytes. Reads return random parts of what has arrived.
+//! - A writer waits while 2 MiB are unread.
 //!
 //! # UDP
 //!

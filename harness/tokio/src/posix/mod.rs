@@ -21,7 +21,7 @@ use std::time::Duration;
 
 use orrery_kernel::posix::{errno, options, seek_target, set_flags};
 use orrery_kernel::preemption::Point;
-use orrery_kernel::{Errno, Fd, Kernel, Lock, Revision};
+use orrery_kernel::{Errno, Fd, Kernel, Lock};
 use orrery_seal::scheduler::Scheduler;
 use orrery_seal::system::{Place, RUNTIME, RangeLock, Refused, Status, System};
 
@@ -79,10 +79,6 @@ fn on<T>(fd: Fd, with: impl FnOnce(&mut Kernel) -> Result<T>) -> Result<T> {
 
 fn is_strict() -> bool {
     kernel::try_with(|kernel| kernel.is_like_linux).unwrap_or(false)
-}
-
-fn is_revised() -> bool {
-    kernel::try_with(|kernel| kernel.revision >= Revision::PROCESSES).unwrap_or(false)
 }
 
 impl System for Posix {
@@ -260,7 +256,7 @@ impl System for Posix {
     }
 
     fn rename(&self, from: Place<'_>, to: Place<'_>, flags: u32) -> Result<()> {
-        if flags == libc::RENAME_EXCHANGE && is_revised() {
+        if flags == libc::RENAME_EXCHANGE && is_strict() {
             return Err(self.refuse("renameat2(RENAME_EXCHANGE)", Refused::Call));
         }
         let to = files::at(before_change(to)?, |_, at| Ok(at))?;

@@ -21,7 +21,7 @@ pub(super) fn lock(fd: Fd, command: i32, from: i32, lock: RangeLock) -> Result<O
 pub(super) fn allocate(fd: Fd, mode: i32, range: Range<u64>) -> Result<()> {
     let length = files::status((fd, "".as_ref()), true)?.length;
     let keeps_size = mode & libc::FALLOC_FL_KEEP_SIZE != 0;
-    if !posix::is_allocation_simulated(mode) && super::is_revised() {
+    if !posix::is_allocation_simulated(mode) && super::is_strict() {
         return Err(refusal::of_function(&format!("fallocate({mode:#x})"), Refused::Call));
     }
     on(fd, |kernel| posix::clear(kernel, fd, mode, range.clone()))?;

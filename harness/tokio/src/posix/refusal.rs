@@ -10,7 +10,8 @@ use crate::stack::Stack;
 
 pub(super) const REAL: &str =
     "Open sockets and files in `App::main`, where they are simulated, and use a channel for a pipe";
-pub(super) const CHANGE: &str = "Nodes only read real files. Use another path, or hide the file: `const REAL_FILES: &[&str] = &[];` in the `App` lists those that nodes see";
+pub(super) const CHANGE: &str =
+    "Nodes only read real files. Use another path, or leave the file out of `App::REAL_FILES`";
 pub(super) const WAIT: &str = "No message arrives while a node's thread waits: use `tokio::net` or the library's async client, on the node's own runtime. With `sweep_processes` in place of `sweep`, threads can wait";
 pub(super) const SOCKET: &str = "In place of a Unix socket, use TCP on `localhost`";
 pub(super) const MAP: &str = "Read and write the file instead. Many stores have a setting for that, such as SQLite's `mmap_size = 0`";

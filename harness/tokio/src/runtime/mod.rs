@@ -66,6 +66,7 @@ pub struct OwnThread;
 
 impl<A: App> Placement<A> for OwnThread {
     const IS_LIKE_LINUX: bool = A::LIKE_LINUX;
+    const HAS_THREADS: bool = false;
 
     fn start(mut boot: Boot, config: &A::Config) -> Result<Box<dyn Runner>, String> {
         const {

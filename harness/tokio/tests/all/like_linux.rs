@@ -1,4 +1,4 @@
-//! Disks, connections and refusals with `App::LIKE_LINUX`.
+//! Disks, connections and refusals with the default of `App::LIKE_LINUX`.
 
 use std::collections::BTreeSet;
 use std::ffi::OsStr;
@@ -37,8 +37,6 @@ impl App for Program {
     type Operation = ();
     type Output = ();
     type View = String;
-
-    const LIKE_LINUX: bool = true;
 
     async fn main(host: Host<Self>) -> Result {
         let seen = match *host.config() {

@@ -7,6 +7,8 @@ mod bad_input;
 #[cfg(sealed)]
 mod classics;
 #[cfg(all(sealed, tokio_unstable))]
+mod defaults;
+#[cfg(all(sealed, tokio_unstable))]
 mod escapes;
 #[cfg(tokio_unstable)]
 mod files;
@@ -23,6 +25,8 @@ mod parity;
 mod processes;
 #[cfg(all(sealed, tokio_unstable))]
 mod real_files;
+#[cfg(all(sealed, tokio_unstable))]
+mod saved;
 #[cfg(tokio_unstable)]
 mod sockets;
 #[cfg_attr(not(tokio_unstable), allow(unused, reason = "most of it serves the tests of `sweep`"))]

@@ -1,4 +1,4 @@
-//! A node of `sweep` reads the real files of the machine.
+//! A node of `sweep` reads the real files that its `App` lists.
 
 use std::path::PathBuf;
 
@@ -15,6 +15,8 @@ impl App for Reader {
     type Operation = ();
     type Output = ();
     type View = ();
+
+    const REAL_FILES: &[&str] = &["/"];
 
     async fn main(host: Host<Self>) -> Result {
         let path = host.config();

@@ -92,6 +92,8 @@ impl App for Script {
 
     const HOSTS: &[(&str, NodeId)] = &[("server.test", N1)];
     const REAL_FILES: &[&str] = &["tests/all"];
+    // `like_linux.rs` tests the default.
+    const LIKE_LINUX: bool = false;
     const POLLS: usize = 10_000;
     const HANDLES_DISK_ERRORS: bool = true;
 

@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use orrery_kernel::{Clocks, Revision, WallJump, random};
+use orrery_kernel::{Clocks, WallJump, random};
 
 use super::call::{Result, fail};
 use super::image::CLOCK_PAGE;
@@ -26,8 +26,16 @@ pub(super) const fn is_wall_clock(id: i32) -> bool {
     matches!(id, libc::CLOCK_REALTIME | libc::CLOCK_REALTIME_COARSE | libc::CLOCK_TAI)
 }
 
+/// Draws between a half and one and a half of `mean`. With regular steps, a loop can miss each tick that it looks for.
+fn draw_around(mean: u64) -> u64 {
+    mean / 2 + random() % mean
+}
+
+pub(super) fn draw_time_around(mean: Duration) -> Duration {
+    Duration::from_nanos(draw_around(mean.as_nanos() as u64))
+}
+
 pub(super) struct Clock {
-    revision: Revision,
     event: Clocks,
     /// The kernel's clock with the lead.
     reached: Duration,
@@ -44,10 +52,9 @@ pub(super) struct Clock {
 }
 
 impl Clock {
-    pub(super) fn new(event: Clocks, revision: Revision) -> Self {
-        let boot = if revision >= Revision::SERVERS { random() % LONGEST_BOOT } else { 0 };
+    pub(super) fn new(event: Clocks) -> Self {
+        let boot = random() % LONGEST_BOOT;
         Self {
-            revision,
             event,
             reached: event.monotonic,
             start: event.monotonic,
@@ -63,7 +70,7 @@ impl Clock {
         let before = std::mem::replace(&mut self.event, event);
         self.reached = self.reached.max(event.monotonic);
         self.published = None;
-        if self.revision >= Revision::SERVERS { WallJump::between(before, event) } else { None }
+        WallJump::between(before, event)
     }
 
     /// When the command may start, unless that time has come.
@@ -75,15 +82,6 @@ impl Clock {
     pub(super) fn start_of_clients(&self) -> Option<Duration> {
         let start = self.booted + self.booted.saturating_sub(self.start);
         if self.event.monotonic < start { Some(start) } else { None }
-    }
-
-    /// Draws between a half and one and a half of `mean`. With regular steps, a loop can miss each tick that it looks for.
-    fn draw_around(&self, mean: u64) -> u64 {
-        if self.revision >= Revision::SERVERS { mean / 2 + random() % mean } else { mean }
-    }
-
-    pub(super) fn draw_time_around(&self, mean: Duration) -> Duration {
-        Duration::from_nanos(self.draw_around(mean.as_nanos() as u64))
     }
 
     pub(super) fn lead(&self) -> Duration {
@@ -118,7 +116,7 @@ impl Clock {
     }
 
     pub(super) fn read(&mut self, id: i32) -> Result<Duration> {
-        let step = self.draw_time_around(STEP);
+        let step = draw_time_around(STEP);
         self.reached += step;
         self.published = None;
         self.peek(id)
@@ -144,8 +142,8 @@ impl Clock {
         if self.published.replace(process) == Some(process) {
             return;
         }
-        let readings = self.draw_around(READINGS);
-        let [monotonic, wall, step] = [self.monotonic(), self.wall(), self.draw_time_around(STEP)]
+        let readings = draw_around(READINGS);
+        let [monotonic, wall, step] = [self.monotonic(), self.wall(), draw_time_around(STEP)]
             .map(|time| time.as_nanos() as u64);
         // A program that has unmapped the page makes system calls.
         let _ = tracee.put(CLOCK_PAGE, &[monotonic, wall.wrapping_sub(monotonic), step, readings]);

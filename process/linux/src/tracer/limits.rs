@@ -5,7 +5,7 @@
 use std::time::{Duration, Instant};
 
 use orrery_kernel::wire::Record;
-use orrery_kernel::{Effect, Entry, Revision};
+use orrery_kernel::{Effect, Entry};
 
 use super::Tracer;
 use super::call::Result;
@@ -84,16 +84,11 @@ impl Tracer {
     /// Counts the effects from this place in the outbox on.
     pub(super) fn count_effects(&mut self, from: usize) -> Result {
         let limits = self.spec.limits;
-        let counts_holes = self.kernel.revision < Revision::SERVERS;
         for effect in self.kernel.outbox.iter().skip(from) {
             let (bytes, file_size) = match effect {
-                Effect::Append(Record::Write { file, bytes, .. }) if !counts_holes => {
+                Effect::Append(Record::Write { file, bytes, .. }) => {
                     (bytes.0.len(), file.number.map_or(0, |number| self.size_for_limit(number)))
                 }
-                Effect::Append(Record::Write { offset, bytes, .. }) => {
-                    (bytes.0.len(), offset + bytes.0.len() as u64)
-                }
-                Effect::Append(Record::Resize { length, .. }) if counts_holes => (0, *length),
                 _ => (0, 0),
             };
             if file_size > limits.file_size {

@@ -100,21 +100,19 @@ impl Tracer {
         watchdog: Arc<Watchdog>,
     ) -> Self {
         orrery_kernel::claim_thread(boot.seed);
-        let clock = clock::Clock::new(boot.clocks, boot.revision);
+        let clock = clock::Clock::new(boot.clocks);
         let folder_seed = boot.seed;
         let image = boot.recovered.image.take();
         let mut kernel = boot.into_kernel(Options::traced(spec.has_short_reads));
         if let Some(image) = image {
             kernel.write_image(image);
         }
-        let mut preemption = Preemption::new();
-        preemption.revision = kernel.revision;
         Self {
             spec,
             recovery: kernel.begun_sync.take(),
             kernel,
             scheduler: Scheduler::new(),
-            preemption,
+            preemption: Preemption::new(),
             children: Children::new(layout, watchdog),
             clock,
             usage: limits::Usage::new(),

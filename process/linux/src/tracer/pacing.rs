@@ -6,9 +6,10 @@
 use std::time::Duration;
 
 use orrery_kernel::preemption::Point;
-use orrery_kernel::{Revision, random};
+use orrery_kernel::random;
 
 use super::Tracer;
+use super::clock::draw_time_around;
 use crate::Source;
 
 /// After so many calls that find nothing, a thread counts as polling.
@@ -116,22 +117,17 @@ impl Tracer {
     }
 
     fn pause_polling_thread(&mut self) {
-        let Pace { mut polls, readings, .. } = self.thread().pace;
-        if self.kernel.revision >= Revision::FAULTS {
-            polls = polls.saturating_sub(readings - readings / READINGS_PER_POLL);
-        }
-        let mut doublings = (polls / POLLS).saturating_sub(1);
-        if self.kernel.revision >= Revision::SERVERS {
-            doublings /= PAUSES_PER_DOUBLING;
-            // Otherwise each pause could come at the same place of a loop.
-            let skipped = random() as u32 % (POLLS / 4);
-            let pace = &mut self.thread().pace;
-            // These count like the calls that they stand for.
-            pace.readings += if readings > pace.polls / 2 { skipped } else { 0 };
-            pace.polls += skipped;
-        }
+        let Pace { polls, readings, .. } = self.thread().pace;
+        let weighted_polls = polls.saturating_sub(readings - readings / READINGS_PER_POLL);
+        let doublings = (weighted_polls / POLLS).saturating_sub(1) / PAUSES_PER_DOUBLING;
+        // Otherwise each pause could come at the same place of a loop.
+        let skipped = random() as u32 % (POLLS / 4);
+        let pace = &mut self.thread().pace;
+        // These count like the calls that they stand for.
+        pace.readings += if readings > polls / 2 { skipped } else { 0 };
+        pace.polls += skipped;
         let pause = FIRST_PAUSE * 2_u32.saturating_pow(doublings);
-        self.pause_busy_thread(self.clock.draw_time_around(pause.min(LONGEST_PAUSE)));
+        self.pause_busy_thread(draw_time_around(pause.min(LONGEST_PAUSE)));
     }
 
     fn draw_pause(&mut self, work: Work) -> Option<Duration> {

@@ -3,9 +3,9 @@
 use std::fmt::Write;
 use std::net::Ipv4Addr;
 
+use orrery_kernel::ip;
 use orrery_kernel::mounts::Mount;
 use orrery_kernel::real::Lower;
-use orrery_kernel::{Revision, ip};
 use orrery_sim::NodeId;
 
 use super::Tracer;
@@ -55,7 +55,7 @@ fn line_of_mounts(Mount { source, path, kind, .. }: &Mount) -> String {
 /// A line of `/proc/self/mountinfo`.
 fn line_of_mountinfo(mount @ Mount { source, path, kind, major, minor, .. }: &Mount) -> String {
     let (above, _) = path.rsplit_once('/').unwrap_or_default();
-    let parent = Mount::of_path(above, Revision::SERVERS).device();
+    let parent = Mount::of_path(above).device();
     format!(
         "{} {parent} {major}:{minor} / {path} rw,noatime - {kind} {source} rw\n",
         mount.device()
@@ -133,9 +133,6 @@ impl Tracer {
     }
 
     fn add_mounts(&mut self) {
-        if self.kernel.revision < Revision::SERVERS {
-            return self.generate("/proc/mounts", "disk / ext4 rw 0 0\n");
-        }
         self.generate("/proc/mounts", &Mount::visible().map(line_of_mounts).collect::<String>());
         self.kernel.real.generate("/etc/mtab", Lower::Link("/proc/mounts".into()));
     }
@@ -156,7 +153,6 @@ impl Tracer {
         let process = &self.processes[&id];
         let name = &process.name;
         let parent = process.parent;
-        let has_mounts = self.kernel.revision >= Revision::SERVERS;
         let text = match path.strip_prefix("/proc/self/") {
             Some("stat") => format!(
                 "{id} ({name}) R {parent} {} {}{}\n",
@@ -171,8 +167,8 @@ impl Tracer {
             ),
             Some("cmdline") => String::from_utf8_lossy(&self.tracee.command_line()).into(),
             Some("comm") => format!("{name}\n"),
-            Some("mounts") if has_mounts => Mount::visible().map(line_of_mounts).collect(),
-            Some("mountinfo") if has_mounts => Mount::visible().map(line_of_mountinfo).collect(),
+            Some("mounts") => Mount::visible().map(line_of_mounts).collect(),
+            Some("mountinfo") => Mount::visible().map(line_of_mountinfo).collect(),
             Some("maps") => self
                 .tracee
                 .regions()

@@ -1,7 +1,5 @@
 //! Asks the programs of a machine to end, as a deployment does.
 
-use orrery_kernel::Revision;
-
 use super::Tracer;
 use super::call::Result;
 use super::calls::Signal;
@@ -34,12 +32,9 @@ impl Tracer {
         let mut receivers = vec![];
         while let Some(id) = unseen.pop() {
             let process = &self.processes[&id];
-            let is_shell = if self.kernel.revision >= Revision::REWRITES {
-                process.is_shell
-            } else {
-                matches!(process.name.as_str(), "sh" | "bash" | "dash")
-            };
-            if is_shell && !process.actions.get(&libc::SIGTERM).is_some_and(|it| it.is_caught()) {
+            if process.is_shell
+                && !process.actions.get(&libc::SIGTERM).is_some_and(|it| it.is_caught())
+            {
                 unseen.extend(self.children_of(id));
             }
             receivers.push(id);

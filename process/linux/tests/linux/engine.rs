@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use orrery_kernel::crash::{FileSystem, recover_undamaged};
 use orrery_kernel::wire::Record;
-use orrery_kernel::{Boot, Clocks, Effect, Input, Revision};
+use orrery_kernel::{Boot, Clocks, Effect, Input};
 use orrery_linux::{Cause, End, Machine, Source, Spec, Turn};
 use orrery_sim::erased::AnyData;
 use orrery_sim::groups::Groups;
@@ -57,8 +57,6 @@ impl Run {
             clocks,
             recovered,
             written,
-            revision: Revision::LATEST,
-            fault_revision: Revision::LATEST,
         };
         let mut machine = Machine::start(boot, spec).unwrap();
         let mut turns = vec![];

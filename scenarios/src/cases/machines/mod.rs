@@ -1,17 +1,15 @@
-//! Recordings and saved failures of `linux` keep the revision of the simulated kernel that made them.
+//! The defaults that only scenarios of Linux machines have.
+
+mod migrate;
 
 use orrery_harness::{Case, Subject};
-use serde_json::Value as Json;
 
 use crate::error::Problems;
 use crate::overrides::Override;
 use crate::read::{EVENT_BUDGET, has_slow_syncs};
-use crate::scenario::{Scenario, plain};
+use crate::scenario::Scenario;
 use crate::tree::Tree;
 
-const KEY: &str = "kernel_revision";
-/// The revision of release 0.1.5, whose files name none.
-const UNNAMED: u64 = 2;
 const USUAL_SYNC: &str = r#"{ uniform = "1ms..20ms" }"#;
 
 /// Gives the syncs of machines their usual time, unless the document states one.
@@ -20,9 +18,7 @@ pub(crate) fn add_usual_sync(
     subject: Option<&dyn Subject>,
     problems: &mut Problems,
 ) {
-    let Some(protocol) = subject.map(Subject::name).filter(|name| *name == "linux") else { return };
-    let parameters = plain(document).at("parameters").map(Tree::to_json).unwrap_or_default();
-    if has_slow_syncs(protocol, &parameters)
+    if subject.is_some_and(|subject| has_slow_syncs(subject.name()))
         && document.at("disk.sync").is_none()
         && document.at("disk").is_none_or(|disk| disk.as_table().is_some())
     {
@@ -31,27 +27,7 @@ pub(crate) fn add_usual_sync(
     }
 }
 
-/// Gives the `expanded` document of a recording the revision that its overrides have selected in `document`. That document names
-/// none if the run had the latest revision of its day.
-pub(crate) fn copy_revision(document: &Tree, expanded: &mut Tree) {
-    const PATH: &str = "parameters.kernel_revision";
-    if expanded.at(PATH).is_none()
-        && let Some(revision) = document.at(PATH)
-    {
-        expanded.set(PATH, revision.clone());
-    }
-}
-
 impl Scenario {
-    /// The override that selects the kernel of files that name none. `None` if this one does, or has no choice.
-    #[doc(hidden)]
-    pub fn kernel_if_unnamed(&self) -> Option<Override> {
-        if self.document().at("parameters.kernel_revision").is_some() {
-            return None;
-        }
-        Override::of_stored_kernel(self.protocol(), &Json::Null)
-    }
-
     /// The override that isolates the client of `linux`, unless the scenario decides that itself.
     #[doc(hidden)]
     pub fn isolation_if_unnamed(&self) -> Option<Override> {
@@ -76,14 +52,5 @@ impl Override {
             overrides.push(set("message_budget", case.event_budget));
         }
         overrides
-    }
-
-    /// The override that selects the kernel of a stored run with these `parameters`. `None` if its protocol has no choice.
-    #[doc(hidden)]
-    pub fn of_stored_kernel(protocol: &str, parameters: &Json) -> Option<Self> {
-        if protocol != "linux" {
-            return None;
-        }
-        format!("parameters.{KEY}={}", parameters[KEY].as_u64().unwrap_or(UNNAMED)).parse().ok()
     }
 }

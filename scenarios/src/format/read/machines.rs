@@ -127,7 +127,7 @@ fn budget(tree: &Tree, problems: &mut Problems) -> Option<DamageBudget> {
     Some(DamageBudget { nodes: nodes?, records: records? })
 }
 
-/// Whether a sync takes time unless `disk` says otherwise. It does on Linux machines, from revision 4 of their kernel on.
-pub(crate) fn has_slow_syncs(protocol: &str, parameters: &serde_json::Value) -> bool {
-    protocol == "linux" && parameters["kernel_revision"].as_u64().is_none_or(|it| it >= 4)
+/// Whether a sync takes time unless `disk` says otherwise. It does on Linux machines.
+pub(crate) fn has_slow_syncs(protocol: &str) -> bool {
+    protocol == "linux"
 }

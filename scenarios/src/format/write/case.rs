@@ -130,7 +130,7 @@ fn world(case: &Case, lines: &mut Vec<String>) {
     let clocks = NodeId::all(case.nodes).filter_map(|id| clock(case, id)).collect::<Vec<_>>();
     rows(&SCENARIO, "clocks", &clocks, lines);
     // Without the line, a machine would get its usual time for a sync.
-    if case.disk != Disk::default() || has_slow_syncs(&case.protocol, &case.parameters) {
+    if case.disk != Disk::default() || has_slow_syncs(&case.protocol) {
         lines.push(SCENARIO.line("disk", disk(&case.disk)));
     }
 }

@@ -62,6 +62,9 @@ pub(in crate::cli) fn note_unused_files(assignment: &Assignment) {
         }
         return;
     }
+    if let Some(note) = assignment.note_on_kernel() {
+        Output::aside(&format!("note: {note}"));
+    }
     if !assignment.unused_files().is_empty() {
         Output::aside(&format!(
             "note: these files are left out: {}\n  Students get what is in starter/, and the pictures that the handout links to.",

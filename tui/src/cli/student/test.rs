@@ -45,6 +45,9 @@ pub(super) fn test(
             "note: not isolated on this system: a node can use the network, your files and all memory",
         );
     }
+    if let Some(note) = folder.assignment.note_on_kernel() {
+        Output::aside(&format!("note: {note}"));
+    }
     output.fit_screen();
     let sources = || {
         let mut files = folder.submission().ok()?.files;

@@ -68,9 +68,6 @@ impl App for Server {
     type Output = Output;
     type View = Status;
 
-    const LIKE_LINUX: bool = true;
-    const REAL_FILES: &[&str] = &[];
-
     async fn main(host: Host<Self>) -> Result {
         let server = Rc::new(Self::start(host.id().0, *host.config()).await?);
         let shown = Rc::clone(&server);

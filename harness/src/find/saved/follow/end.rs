@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, Target, Trigger};
-use orrery_sim::{ClientId, Duration, Node, SimTime};
+use orrery_sim::{ClientId, Duration, Node, NodeId, SimTime};
 
 use super::{Exposure, Follower, sequel};
 use crate::find::adversary::RESTED;
@@ -68,8 +68,12 @@ pub(super) fn plan_final_reads(
     let at = spec.stop_at.saturating_add(ending.saturating_sub(FINAL_READS));
     let Some(host) = definition.host() else { return Ok(()) };
     let case = spec.to_case();
+    let is_asked = |node: &NodeId| match &case.clients.entries {
+        Some(entries) if !entries.is_empty() => entries.contains(node),
+        _ => true,
+    };
     for operation in host.final_requests(&case) {
-        for node in host.final_readers(&case) {
+        for node in NodeId::all(case.nodes).filter(is_asked) {
             let action = Action::Request {
                 client: ClientId((node.0 - 1) % spec.clients.count + 1),
                 operation: operation.clone(),

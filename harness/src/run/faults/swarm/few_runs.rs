@@ -66,7 +66,7 @@ impl Faults<'_> {
             if most == 1 {
                 return self.crash_at_disk_call_or_later(periods[0], draw);
             }
-            if rules.may_crash_all && rules.writes_back && draw.below(2) == 0 {
+            if rules.may_crash_all && draw.below(2) == 0 {
                 // What servers write once, at their start, is soon written back.
                 self.power_failure = Some(self.brought_forward(periods.remove(0), draw));
             } else if rules.may_crash_all {

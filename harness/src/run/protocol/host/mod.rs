@@ -96,14 +96,9 @@ pub trait Host {
         false
     }
 
-    /// The operations that each [final reader](Self::final_readers) of `case` must answer at the end of a run, before its history can be judged.
+    /// The operations that each node that the clients of `case` ask must answer at the end of a run, before its history can be judged.
     fn final_requests(&self, _case: &Case) -> Vec<serde_json::Value> {
         vec![]
-    }
-
-    /// The nodes that get the final requests.
-    fn final_readers(&self, case: &Case) -> Vec<NodeId> {
-        NodeId::all(case.nodes).collect()
     }
 
     /// The time that a run without a stated length gets for these requests, after its clients have stopped.

@@ -100,20 +100,33 @@ fn compile(rules: Rules, action: SeccompAction, otherwise: SeccompAction) -> Res
     Ok(SeccompFilter::new(rules, otherwise, action, processor)?.try_into()?)
 }
 
+/// A filter cannot read the flags of `clone3`. After this error, the C library calls `clone`.
+fn forbid_clone3() -> Result<()> {
+    let missing = SeccompAction::Errno(ENOSYS.cast_unsigned());
+    seccompiler::apply_filter(&compile(
+        [(SYS_clone3, vec![])].into(),
+        missing,
+        SeccompAction::Allow,
+    )?)
+}
+
 static FILTER: OnceLock<Result<BpfProgram>> = OnceLock::new();
 
 /// Compiles the filter, once in the template.
 pub(super) fn prepare() -> &'static Result<BpfProgram> {
     FILTER.get_or_init(|| {
-        // A filter cannot read the flags of `clone3`. After this error, the C library calls `clone`.
-        let missing = SeccompAction::Errno(ENOSYS.cast_unsigned());
-        seccompiler::apply_filter(&compile(
-            [(SYS_clone3, vec![])].into(),
-            missing,
-            SeccompAction::Allow,
-        )?)?;
+        forbid_clone3()?;
         compile(rules()?, SeccompAction::Allow, SeccompAction::Trap)
     })
+}
+
+/// Tries a filter on a thread of its own, so that the calling thread stays as it is.
+///
+/// # Errors
+/// If the system has no seccomp, or forbids it.
+pub fn check_seccomp() -> std::result::Result<(), String> {
+    let trial = std::thread::spawn(|| forbid_clone3().map_err(|error| error.to_string())).join();
+    trial.unwrap_or_else(|_| Err(String::from("the trial of a filter has panicked")))
 }
 
 /// Filters the calls of this thread, and of all that it starts. `pipe` leads to the test.

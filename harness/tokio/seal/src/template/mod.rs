@@ -23,7 +23,7 @@ use crate::scheduler::Gate;
 use request::{Kind, Request};
 
 pub use crate::interposed::unwinding::return_addresses;
-pub use filter::install_filter;
+pub use filter::{check_seccomp, install_filter};
 pub use signals::{Signal, handle_signals};
 
 /// The first argument of a template, in place of the program's path. `ps` shows it.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::ops::RangeInclusive;
 
-use orrery_kernel::{Domain, Fd, Revision, Status, posix};
+use orrery_kernel::{Domain, Fd, Status, posix};
 
 use super::optional::FCNTL;
 use crate::tracer::Tracer;
@@ -274,11 +274,11 @@ impl Tracer {
             }
             libc::F_SETPIPE_SZ if value as u64 > PIPE_SIZE => return fail(libc::EPERM),
             libc::F_GETPIPE_SZ | libc::F_SETPIPE_SZ => return Ok(PIPE_SIZE),
-            libc::F_ADD_SEALS if self.kernel.revision >= Revision::SERVERS => {
+            libc::F_ADD_SEALS => {
                 return Err(self.decline_harmless("`fcntl(F_ADD_SEALS)`", libc::EINVAL));
             }
-            // Older kernels lack seals, and the hints after them.
-            libc::F_ADD_SEALS.. => return fail(libc::EINVAL),
+            // Older kernels lack the other commands for seals, and the hints after them.
+            libc::F_GET_SEALS.. => return fail(libc::EINVAL),
             _ => return Err(self.decline_among(&FCNTL, command)),
         }
         Ok(0)

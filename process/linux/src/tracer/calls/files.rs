@@ -3,7 +3,7 @@
 use std::io::{self, ErrorKind};
 
 use orrery_kernel::mounts::{Mount, PROC};
-use orrery_kernel::{Cause as Wakeup, Entry, Fd, Lock, Revision, mix, posix};
+use orrery_kernel::{Cause as Wakeup, Entry, Fd, Lock, mix, posix};
 
 use crate::tracer::Tracer;
 use crate::tracer::call::{Answer, Halt, OnSignal, Result, fail};
@@ -54,9 +54,7 @@ impl Tracer {
     pub(super) fn lseek(&mut self, number: i32, by: i64, from: i32) -> Answer {
         let fd = self.fd(number)?;
         if self.kernel.files.has(fd) {
-            if matches!(from, libc::SEEK_DATA | libc::SEEK_HOLE)
-                && self.kernel.revision >= Revision::SERVERS
-            {
+            if matches!(from, libc::SEEK_DATA | libc::SEEK_HOLE) {
                 // A mapping may have filled a hole.
                 self.use_file(fd)?;
             }
@@ -91,8 +89,7 @@ impl Tracer {
             self.prepare_proc(folder.path.clone());
             let parent = self.kernel.locate(&format!("{}/..", folder.path), true)?;
             let children = self.kernel.children(&folder)?;
-            let is_shuffled = self.kernel.revision >= Revision::SERVERS
-                && *self.kernel.mount_of(&folder.path) != PROC;
+            let is_shuffled = *Mount::of_path(&folder.path) != PROC;
             let mut entries = vec![];
             for (name, located) in
                 [(".".into(), folder), ("..".into(), parent)].into_iter().chain(children)
@@ -165,9 +162,7 @@ impl Tracer {
 
     pub(super) fn syncfs(&mut self, number: i32) -> Result {
         let fd = self.fd(number)?;
-        if self.kernel.revision >= Revision::SERVERS
-            && !Mount::of_device(self.status_of_fd(fd)?.device).is_durable()
-        {
+        if !Mount::of_device(self.status_of_fd(fd)?.device).is_durable() {
             return Ok(());
         }
         self.sync()

@@ -10,7 +10,7 @@ use std::os::unix::fs::{FileExt, MetadataExt};
 
 use orrery_kernel::real::{Lower, Target};
 use orrery_kernel::wire::Record;
-use orrery_kernel::{Effect, Entry, Fd, Flags, Revision};
+use orrery_kernel::{Effect, Entry, Fd, Flags};
 use rustix::fs::{MemfdFlags, SeekFrom, memfd_create, seek};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use syscalls::Sysno;
@@ -223,9 +223,6 @@ impl Tracer {
 
     /// Leaves out the files without a name, which end with their processes. Compilers keep megabytes of code in such files.
     pub(crate) fn write_back_named(&mut self) -> Result {
-        if self.kernel.revision < Revision::SERVERS {
-            return self.write_back_all();
-        }
         let named = self.mappings.copies.iter().filter(|(_, copy)| copy.had_name);
         let numbers: Vec<_> = named.map(|(number, _)| *number).collect();
         numbers.into_iter().try_for_each(|number| self.write_back(number))
@@ -246,8 +243,6 @@ impl Tracer {
         if flags & libc::MS_SYNC == 0 {
             return Ok(());
         }
-        // Earlier revisions sync the file at the first address.
-        let length = if self.kernel.revision >= Revision::SERVERS { length } else { 1 };
         for region in self.tracee.regions()? {
             let start = region.addresses.start.max(address);
             let end = region.addresses.end.min(address.saturating_add(length));

@@ -27,7 +27,6 @@ mod time;
 mod transfer;
 
 use libc::{AT_FDCWD, AT_REMOVEDIR, AT_SYMLINK_NOFOLLOW};
-use orrery_kernel::Revision;
 use syscalls::Sysno;
 
 use super::Tracer;
@@ -59,10 +58,6 @@ impl Tracer {
             return Err(self.decline(&request, libc::ENOSYS));
         };
         let arguments @ [a, b, c, d, e, f] = self.call.at.arguments();
-        let is_newer = name.name().starts_with("inotify_") || name.name().starts_with("io_");
-        if is_newer && self.kernel.revision < Revision::FAULTS {
-            return Err(self.decline_call(name));
-        }
         match name {
             Sysno::read => self.read(int(a), &Buffers::one(b, c), None),
             Sysno::pread64 => self.read(int(a), &Buffers::one(b, c), Some(d)),

@@ -20,7 +20,6 @@ const ROUTINE: &[Sysno] = &[
     Sysno::io_uring_setup,
     Sysno::mbind,
     Sysno::membarrier,
-    Sysno::memfd_create,
     Sysno::openat2,
     Sysno::pidfd_open,
     Sysno::pkey_alloc,
@@ -38,8 +37,6 @@ const HARMLESS: &[Sysno] = &[
     Sysno::cachestat,
     Sysno::capset,
     Sysno::clock_adjtime,
-    // Only revisions before 4 decline it, and their verdicts stay.
-    Sysno::io_setup,
     Sysno::ioprio_get,
     Sysno::ioprio_set,
     Sysno::kcmp,

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use orrery_kernel::real::{Located, Lower, Target};
-use orrery_kernel::{Fd, Flags, Found, Revision};
+use orrery_kernel::{Fd, Flags, Found};
 
 use super::time::Unit;
 use crate::tracer::Tracer;
@@ -69,7 +69,7 @@ impl Tracer {
         let path = self.absolute(folder, path)?;
         let located = self.kernel.locate(&path, flags & libc::AT_SYMLINK_NOFOLLOW == 0);
         // Servers look whether their installed data exist before they open them.
-        if located.is_err() && self.kernel.revision >= Revision::SERVERS {
+        if located.is_err() {
             self.note_missing(&path);
         }
         Ok(located?)
@@ -106,14 +106,10 @@ impl Tracer {
             if path.starts_with("/proc") || path.starts_with("/dev") {
                 return self.note_denial(&deed);
             }
-            // Recordings contain the sentence.
-            let remedy = if self.kernel.revision >= Revision::SERVERS {
-                "if it is needed, add it or its folder to `readable`"
-            } else {
-                "add it to `readable`"
-            };
             let known = self.denied.len();
-            self.note_denial(&format!("{deed}: {remedy}"));
+            self.note_denial(&format!(
+                "{deed}: if it is needed, add it or its folder to `readable`"
+            ));
             if self.denied.len() > known {
                 self.turn.hidden_paths.push(path.into());
             }
@@ -259,7 +255,7 @@ impl Tracer {
             if flags & libc::AT_SYMLINK_FOLLOW == 0 { libc::AT_SYMLINK_NOFOLLOW } else { 0 },
         )?;
         let to = self.vacant(to)?;
-        self.kernel.check_same_mount(&from.path, &to.path)?;
+        orrery_kernel::mounts::check_same_mount(&from.path, &to.path)?;
         self.kernel.copy_up(&from)?;
         Ok(self.kernel.link(from.at(), to.at())?)
     }

@@ -181,12 +181,8 @@ impl Tracer {
             self.kernel.loop_back();
             let is_refused = self.kernel.poll(fd)?.contains(orrery_kernel::Ready::ERROR);
             if is_refused && !self.spec.ports.iter().flatten().any(|port| *port == to.port()) {
-                // Recordings contain the sentence.
-                let advice = if self.kernel.revision >= orrery_kernel::Revision::SERVERS {
-                    "the server does not listen yet, or it runs on another node and needs `ports`"
-                } else {
-                    "`ports` leads such a port to another node"
-                };
+                let advice =
+                    "the server does not listen yet, or it runs on another node and needs `ports`";
                 let port = to.port();
                 self.note_denial(&format!(
                     "found no listener at port {port} of its own node: {advice}"

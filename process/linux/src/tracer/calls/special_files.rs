@@ -1,8 +1,7 @@
 //! Named pipes (fifo(7)), and files in memory without a name (`memfd_create(2)`).
 
 use orrery_kernel::real::{Located, Target};
-use orrery_kernel::{Cause as Wakeup, Entry, Fd, Revision};
-use syscalls::Sysno;
+use orrery_kernel::{Cause as Wakeup, Entry, Fd};
 
 use super::paths::Place;
 use crate::tracer::Tracer;
@@ -60,9 +59,6 @@ impl Tracer {
 
     /// It is a file of `/dev/shm` that has lost its name.
     pub(super) fn memfd_create(&mut self, name: u64, flags: u32) -> Answer {
-        if self.kernel.revision < Revision::SERVERS {
-            return Err(self.decline_call(Sysno::memfd_create));
-        }
         if flags & !(libc::MFD_CLOEXEC | libc::MFD_ALLOW_SEALING) != 0 {
             return fail(libc::EINVAL);
         }

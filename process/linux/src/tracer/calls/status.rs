@@ -2,12 +2,12 @@
 
 use orrery_kernel::mounts::{self, Mount};
 use orrery_kernel::real::{Lower, Target};
-use orrery_kernel::{Domain, Fd, Revision, Status};
+use orrery_kernel::{Domain, Fd, Status};
 
 use super::paths::Place;
 use super::time::Unit;
 use crate::tracer::Tracer;
-use crate::tracer::call::{Result, fail};
+use crate::tracer::call::Result;
 use crate::tracer::process::USER;
 use crate::tracer::real::{PAGE, bytes_of, pair};
 
@@ -29,7 +29,7 @@ impl Tracer {
             None if self.devices.contains_key(&fd) => (&mounts::DEVICES, libc::S_IFCHR | 0o666),
             None if self.kernel.is_removed_folder(fd) => {
                 let path = self.kernel.opened(fd)?.path;
-                (self.kernel.mount_of(&path), libc::S_IFDIR | 0o755)
+                (Mount::of_path(&path), libc::S_IFDIR | 0o755)
             }
             None if self.kernel.pollables.has(fd) => (&mounts::ANONYMOUS, 0o600),
             None => {
@@ -70,11 +70,7 @@ impl Tracer {
     }
 
     /// Writes a `stat`.
-    fn put_status(&self, address: u64, mut status: Status) -> Result {
-        if self.kernel.revision < Revision::SERVERS {
-            status.device = 1;
-            status.space = status.length.next_multiple_of(PAGE);
-        }
+    fn put_status(&self, address: u64, status: Status) -> Result {
         let identity = [
             status.device,
             status.inode,
@@ -90,9 +86,6 @@ impl Tracer {
     }
 
     pub(super) fn statx(&mut self, place: Place, flags: i32, result: u64) -> Result {
-        if self.kernel.revision < Revision::SERVERS {
-            return fail(libc::ENOSYS);
-        }
         let status = self.status_at(place, flags)?;
         let mount = Mount::of_device(status.device);
         let mut mask = STATX_BASIC_STATS | STATX_MNT_ID;
@@ -120,18 +113,14 @@ impl Tracer {
 
     /// Writes a `statfs`. A file system has one inode for each block.
     fn put_file_system(&self, address: u64, mount: &Mount) -> Result {
-        let words = if self.kernel.revision >= Revision::SERVERS {
-            let all = mount.capacity / PAGE;
-            let (files, space) = self.kernel.usage_of(mount);
-            let free = all.saturating_sub(space / PAGE);
-            let inodes = all.saturating_sub(files);
-            let id = mount.device();
-            let flags = ST_VALID | libc::ST_NOATIME;
-            [mount.magic, PAGE, all, free, free, all, inodes, id, LONGEST_NAME, PAGE, flags]
-        } else {
-            let all = mounts::DISK.capacity / PAGE;
-            [mounts::DISK.magic, PAGE, all, all, all, all, all, 0, LONGEST_NAME, PAGE, 0]
-        };
+        let all = mount.capacity / PAGE;
+        let (files, space) = self.kernel.usage_of(mount);
+        let free = all.saturating_sub(space / PAGE);
+        let inodes = all.saturating_sub(files);
+        let id = mount.device();
+        let flags = ST_VALID | libc::ST_NOATIME;
+        let words =
+            [mount.magic, PAGE, all, free, free, all, inodes, id, LONGEST_NAME, PAGE, flags];
         Ok(self.tracee.put(address, &words)?)
     }
 }

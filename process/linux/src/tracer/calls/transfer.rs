@@ -3,7 +3,7 @@
 use std::io::{self, ErrorKind};
 use std::net::SocketAddr;
 
-use orrery_kernel::{Cause as Wakeup, Domain, Errno, Fd, Ready, Revision, inotify, posix};
+use orrery_kernel::{Cause as Wakeup, Domain, Errno, Fd, Ready, inotify, posix};
 
 use super::addresses::{Given, Wanted, unix_address};
 use super::buffers::{Buffers, LONGEST};
@@ -162,9 +162,7 @@ impl Tracer {
 
     /// A call that has moved some bytes returns their count, and leaves the error of its stream to the next call.
     fn keeps_error(&mut self, fd: Fd) -> bool {
-        self.call.done > 0
-            && self.kernel.revision >= Revision::FAULTS
-            && self.kernel.has_stream_error(fd)
+        self.call.done > 0 && self.kernel.has_stream_error(fd)
     }
 
     fn send_bytes(

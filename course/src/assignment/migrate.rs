@@ -1,0 +1,15 @@
+//! What an assignment of an earlier release may still say.
+
+use super::Assignment;
+
+impl Assignment {
+    /// One note for all scenarios and requirements that set `kernel_revision`.
+    #[doc(hidden)]
+    pub fn note_on_kernel(&self) -> Option<String> {
+        let overrides: Vec<_> = self.requirements.iter().flat_map(|it| it.set.clone()).collect();
+        let names = self.named_scenarios();
+        let mut scenarios = names.iter().filter_map(|name| self.scenario(name).ok());
+        let note = scenarios.find_map(|scenario| scenario.note_on_kernel(&overrides))?;
+        Some(format!("in the assignment {}, {note}", self.name))
+    }
+}
