@@ -272,7 +272,7 @@ class Turns:
         return None
 
     def on_idle(self) -> None:
-        """Ends the turn, and waits for the next event. What the program has not flushed stays in its buffer, as in real time."""
+        """Ends the turn, and waits for the next event. Unflushed standard output stays in its buffer."""
         for stream in (sys.stderr, sys.__stderr__):
             with suppress(AttributeError, OSError, ValueError):
                 if stream:

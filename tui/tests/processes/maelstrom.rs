@@ -125,7 +125,7 @@ fn pace_and_numbers_are_maelstroms() {
     folder.write(
         "slow.py",
         r#"import json, sys, threading
-def send(dest: str, **body: object) -> None: print(json.dumps({"src": "n0", "dest": dest, "body": body}))
+def send(dest: str, **body: object) -> None: print(json.dumps({"src": "n0", "dest": dest, "body": body}), flush=True)
 def beat() -> None: send("n0", type="beat"); threading.Timer(0.1, beat).start()
 for message in map(json.loads, sys.stdin):
     body = message["body"]

@@ -23,7 +23,24 @@ pub(super) fn is_real((fd, path): Place<'_>) -> bool {
         return false;
     }
     // A backtrace reads the program.
-    PROGRAM.as_deref() == Some(path) || visible(path).is_some()
+    if PROGRAM.as_deref() == Some(path) {
+        return true;
+    }
+    provide_temporary_folder(path);
+    visible(path).is_some()
+}
+
+/// Programs expect `/tmp` to exist, and the real one is hidden. So a node gets an empty one when it first uses a `path` there.
+fn provide_temporary_folder(path: &Path) {
+    static FOLDERS: LazyLock<[PathBuf; 3]> =
+        LazyLock::new(|| [std::env::temp_dir(), "/tmp".into(), "/var/tmp".into()]);
+    let Some(folder) = FOLDERS.iter().find(|folder| path.starts_with(folder)) else { return };
+    kernel::try_with(|kernel| {
+        let is_missing = kernel.look_up((ROOT, folder), false).is_err();
+        if is_missing && !kernel.real.shows(&folder.to_string_lossy()) {
+            kernel.copy_real_folder(folder);
+        }
+    });
 }
 
 /// The real file or folder that the node sees at `path`.
@@ -48,6 +65,7 @@ pub(super) fn before_change(place @ (fd, path): Place<'_>) -> Result<Place<'_>> 
     if fd != libc::AT_FDCWD && path.is_relative() {
         return Ok(place);
     }
+    provide_temporary_folder(path);
     // The node's working directory is `/`.
     let seen = |path: &Path| visible(path).or_else(|| visible(path.strip_prefix("/").ok()?));
     if seen(path).is_some_and(|it| it.is_file()) {

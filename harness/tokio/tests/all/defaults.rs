@@ -8,7 +8,7 @@ use seccompiler::{BpfProgram, SeccompAction, SeccompFilter};
 
 use crate::support::assert_has;
 
-/// Fails unless exactly the system's files are visible.
+/// Fails unless exactly the system's files are visible, and it has empty temporary folders.
 struct Looker;
 
 impl App for Looker {
@@ -22,6 +22,9 @@ impl App for Looker {
         for path in ["Cargo.toml", concat!(env!("CARGO_MANIFEST_DIR"), "/Cargo.toml"), "bin"] {
             assert!(!Path::new(path).exists(), "the node sees {path}");
         }
+        assert_eq!(std::fs::read_dir("/tmp")?.count(), 0);
+        tempfile::tempdir()?;
+        std::fs::write("/var/tmp/file", "text")?;
         Ok(())
     }
 }

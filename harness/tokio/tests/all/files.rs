@@ -118,8 +118,9 @@ fn a_restart_logs_what_the_sync_of_another_file_has_not_saved() {
             world.step(at(200)).unwrap().expect("the restart");
         }
         let log = world.node(N1).unwrap().printed();
-        let told = ["file was not synced: /data at 0: abc", "folder was not synced: create /new"]
-            .map(|loss| log.contains(loss).to_string());
+        let told =
+            ["file was not synced: write `abc` to /data", "folder was not synced: create /new"]
+                .map(|loss| log.contains(loss).to_string());
         run_until(&mut world, 300);
         assert_eq!(diary(&world, 1), told, "seed {seed}");
         outcomes.insert(told);

@@ -37,7 +37,7 @@ fn a_stream_carries_bytes_both_ways_until_each_side_ends() {
 fn a_writer_waits_for_a_slow_reader_whose_reads_are_split() {
     let program = program!(|host| {
         let (start, all) =
-            (Instant::now(), (0..300_000_u32).map(|n| (n % 251) as u8).collect::<Vec<_>>());
+            (Instant::now(), (0..2_300_000_u32).map(|n| (n % 251) as u8).collect::<Vec<_>>());
         if host.id() == N1 {
             let (mut stream, mut read, mut is_split) = (accept().await?, Vec::<u8>::new(), false);
             sleep(1_000).await;
@@ -55,7 +55,7 @@ fn a_writer_waits_for_a_slow_reader_whose_reads_are_split() {
             say!("{}", start.elapsed().as_secs());
         }
     });
-    assert_eq!(diaries(program, vec![]), [vec!["true true"], vec!["65536 WouldBlock", "1"]]);
+    assert_eq!(diaries(program, vec![]), [vec!["true true"], vec!["2097152 WouldBlock", "1"]]);
 }
 
 #[test]

@@ -42,6 +42,9 @@ impl App for Replica {
     type Output = ();
     type View = Status;
 
+    /// The runs in `found` were made with connections that break after a second.
+    const LIKE_LINUX: bool = false;
+
     async fn main(host: Host<Self>) -> Result {
         let config = Config {
             heartbeat_interval: 100,
