@@ -22,7 +22,7 @@ impl Parameters {
         let kind = NodeKind::machines().with_groups(self.common.node_groups());
         let has_leader =
             self.roles.iter().flatten().any(|(role, _)| role.eq_ignore_ascii_case("leader"));
-        kind.with_few_runs(has_leader, self.may_crash_all()).with_adaptive_swarms()
+        kind.with_few_runs(has_leader, self.may_crash_all())
     }
 
     /// Whether the scenario leaves open how many machines may be down.

@@ -232,8 +232,7 @@ impl Scenario {
 
     /// Whether a recording holds it.
     pub(crate) const fn is_of_recording(&self) -> bool {
-        self.expanded.is_some()
-            || matches!(self.origin, Origin::RecordingOf016 | Origin::RecordingOf017)
+        self.expanded.is_some() || !matches!(self.origin, Origin::Typed | Origin::Stored)
     }
 
     /// The default seed.

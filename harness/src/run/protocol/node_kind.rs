@@ -48,7 +48,6 @@ pub struct NodeKind {
     has_kernel: bool,
     has_own_tester: bool,
     few_runs: Option<FewRuns>,
-    has_adaptive_swarms: bool,
 }
 
 impl NodeKind {
@@ -63,7 +62,6 @@ impl NodeKind {
             has_kernel: false,
             has_own_tester: false,
             few_runs: None,
-            has_adaptive_swarms: false,
         }
     }
 
@@ -111,18 +109,6 @@ impl NodeKind {
     #[must_use]
     pub fn with_few_runs(self, has_leader: bool, may_crash_all: bool) -> Self {
         Self { few_runs: Some(FewRuns { has_leader, may_crash_all }), ..self }
-    }
-
-    /// The same nodes, whose swarms are [adaptive](crate::adaptive) in files of any format.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn with_adaptive_swarms(self) -> Self {
-        Self { has_adaptive_swarms: true, ..self }
-    }
-
-    #[doc(hidden)]
-    pub const fn has_adaptive_swarms(&self) -> bool {
-        self.has_adaptive_swarms
     }
 
     pub(crate) const fn few_runs(&self) -> Option<FewRuns> {
