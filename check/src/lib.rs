@@ -98,6 +98,8 @@ mod clients;
 pub mod convergence;
 mod cycle;
 mod diagram;
+#[doc(hidden)]
+pub mod encoding;
 mod evidence;
 mod fact;
 pub mod file;

@@ -2,14 +2,18 @@
 
 use std::collections::BTreeMap;
 use std::fs::{self, DirBuilder, File};
-use std::io::{self, ErrorKind, Read};
+use std::io::{self, ErrorKind, Read, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use orrery_harness::check::encoding::decoded;
+use orrery_harness::internal::{self, NewFiles};
+use orrery_harness::write_atomically;
 use orrery_sandbox::Cleanup;
 
 use crate::Error;
 use crate::environments::is_installed;
+use crate::submission::REPLACED;
 
 /// The largest number of bytes in the files of an assignment or a submission.
 pub(crate) const MOST_BYTES: usize = 16 << 20;
@@ -23,10 +27,17 @@ pub(crate) fn of_texts(texts: &[(&str, &str)]) -> Files {
     texts.iter().map(|(path, text)| ((*path).into(), (*text).into())).collect()
 }
 
-/// The text of a file, without a byte-order mark and with line feeds only.
+/// The text of a file, with line feeds only. A student's program may have a comment in any encoding, so nothing is refused.
 pub(crate) fn text(files: &Files, path: &str) -> Option<String> {
-    let text = String::from_utf8_lossy(files.get(path)?);
-    Some(text.trim_start_matches('\u{feff}').replace("\r\n", "\n"))
+    let content = without_mark(files.get(path)?);
+    Some(String::from_utf8_lossy(&content).replace("\r\n", "\n"))
+}
+
+/// The content of a text file, decoded as its byte-order mark says.
+pub(crate) fn without_mark(content: &[u8]) -> Vec<u8> {
+    let mut bare = Vec::new();
+    decoded(content).read_to_end(&mut bare).expect("memory can be read");
+    bare
 }
 
 /// The content without the line ends of Windows, if it is text. Git and editors change these.
@@ -160,13 +171,73 @@ pub fn write(root: &Path, files: &Files) -> Result<(), Error> {
 }
 
 pub(crate) fn write_file(path: &Path, bytes: &[u8]) -> Result<(), Error> {
-    fs::create_dir_all(path.parent().unwrap_or(path))
-        .and_then(|()| fs::write(path, bytes))
-        .map_err(|error| Error::io("write", path, &error))?;
-    if bytes.starts_with(b"#!") {
+    put(path, bytes, || internal::write_file(path, bytes))
+}
+
+/// Like [`write`], for files that do not exist yet. If one cannot be written, none remains, and neither does a new folder.
+///
+/// # Errors
+/// Returns an error if a file exists or cannot be written.
+pub fn write_new(root: &Path, files: &Files) -> Result<(), Error> {
+    let mut new = NewFiles::default();
+    for (path, bytes) in files {
+        let path = root.join(path);
+        new.write(&path, bytes).map_err(|error| Error::io("write", &path, &error))?;
+        if is_script(bytes) {
+            make_executable(&path);
+        }
+    }
+    new.keep();
+    Ok(())
+}
+
+/// Writes a file, and [sets aside](set_aside) the one that has its `path`. That one stays if the write fails. Returns its new place.
+pub(crate) fn write_after_setting_aside(
+    root: &Path,
+    path: &str,
+    bytes: &[u8],
+) -> Result<PathBuf, Error> {
+    let place = root.join(path);
+    // A link is set aside itself, and the file behind it stays as it is.
+    if place.is_symlink() {
+        let moved = set_aside(root, path)?;
+        return write_file(&place, bytes).map(|()| moved);
+    }
+    let write = |file: &mut File| {
+        file.write_all(bytes)?;
+        file.sync_all()?;
+        set_aside(root, path).map_err(io::Error::other)
+    };
+    put(&place, bytes, || write_atomically(&place, write))
+}
+
+/// Moves a file into `.replaced/`, and returns its new place. Later copies of `handout.md` are `handout.md.2`, `handout.md.3` and so on.
+pub(crate) fn set_aside(root: &Path, path: &str) -> Result<PathBuf, Error> {
+    let from = root.join(path);
+    let mut to = root.join(REPLACED).join(path);
+    let mut number = 1;
+    while to.symlink_metadata().is_ok() {
+        number += 1;
+        to = root.join(REPLACED).join(format!("{path}.{number}"));
+    }
+    fs::create_dir_all(to.parent().unwrap_or(root))
+        .and_then(|()| fs::rename(&from, &to))
+        .map_err(|error| Error::io("move", &from, &error))?;
+    Ok(to)
+}
+
+/// Creates the folder of a file, lets `write` put its `bytes` there, and makes a script executable.
+fn put<T>(path: &Path, bytes: &[u8], write: impl FnOnce() -> io::Result<T>) -> Result<T, Error> {
+    let written = fs::create_dir_all(path.parent().unwrap_or(path)).and_then(|()| write());
+    let value = written.map_err(|error| Error::io("write", path, &error))?;
+    if is_script(bytes) {
         make_executable(path);
     }
-    Ok(())
+    Ok(value)
+}
+
+pub(crate) fn is_script(content: &[u8]) -> bool {
+    content.starts_with(b"#!")
 }
 
 /// Lets those execute a file who can read it. Some file systems have no modes, so a failure is no error.
@@ -216,8 +287,22 @@ impl Scratch {
             }
         };
         let cleanup = Cleanup::of(&path).map_err(|error| Error::io("use", &path, &error))?;
-        write(&path, files)?;
-        Ok(Self { path, _cleanup: cleanup })
+        let scratch = Self { path, _cleanup: cleanup };
+        scratch.add(files)?;
+        Ok(scratch)
+    }
+
+    /// Writes further files into the folder.
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "these files are no output, and need not wait for the disk"
+    )]
+    pub(crate) fn add(&self, files: &Files) -> Result<(), Error> {
+        for (path, bytes) in files {
+            let path = self.path.join(path);
+            put(&path, bytes, || fs::write(&path, bytes))?;
+        }
+        Ok(())
     }
 
     /// Creates a folder that isolated processes can read.

@@ -21,7 +21,9 @@ mod error;
 mod evaluate;
 #[doc(hidden)]
 pub mod files;
+mod generated;
 pub mod grading;
+mod hand_in;
 mod idle_faults;
 mod language;
 mod mutants;

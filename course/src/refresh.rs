@@ -6,7 +6,7 @@ use std::path::Path;
 
 use crate::assignment::{STARTER, TESTS};
 use crate::files::{self, Files};
-use crate::submission::{FAILURES, REPLACED};
+use crate::submission::FAILURES;
 use crate::{Assignment, Error, Language, Marker};
 
 /// What a refresh does with a file.
@@ -48,7 +48,7 @@ impl Assignment {
         changes.extend(self.leftovers(folder, &new, old.as_ref()));
         for (path, change) in &changes {
             if matches!(change, FileChange::Updated | FileChange::Removed) {
-                set_aside(folder, path)?;
+                files::set_aside(folder, path)?;
             }
         }
         new.retain(|path, _| {
@@ -117,18 +117,4 @@ impl Assignment {
         }
         changes
     }
-}
-
-/// Moves a file into `.replaced/`. Later copies of `handout.md` are `handout.md.2`, `handout.md.3` and so on.
-fn set_aside(folder: &Path, path: &str) -> Result<(), Error> {
-    let from = folder.join(path);
-    let mut to = folder.join(REPLACED).join(path);
-    let mut number = 1;
-    while to.symlink_metadata().is_ok() {
-        number += 1;
-        to = folder.join(REPLACED).join(format!("{path}.{number}"));
-    }
-    fs::create_dir_all(to.parent().unwrap_or(folder))
-        .and_then(|()| fs::rename(&from, &to))
-        .map_err(|error| Error::io("move", &from, &error))
 }

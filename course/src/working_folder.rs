@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use orrery_harness::sim::Digest;
-use orrery_scenarios::read_text;
+use orrery_scenarios::{PlanFile, Scenario, read_text};
 
 use crate::build::{build_in_place, compile};
 use crate::files::{Files, Links};
@@ -120,15 +120,24 @@ impl WorkingFolder {
         Ok(changed)
     }
 
-    /// Writes the files that the tokens in `results` need.
+    /// Writes the files that the tokens in `results` need. An earlier one that cannot be read is moved into `.replaced/`.
     ///
     /// # Errors
     /// Returns an error if a file cannot be written.
     pub fn save_runs(&self, results: &Results) -> Result<(), Error> {
         let failures = results.requirements.iter().filter_map(|outcome| outcome.failure.as_ref());
-        failures
-            .filter_map(|failure| failure.saved.as_ref())
-            .try_for_each(|run| self.write(&run.path, &run.text))
+        for run in failures.filter_map(|failure| failure.saved.as_ref()) {
+            let path = self.path.join(&run.path);
+            let is_readable = read_text(&path).is_ok_and(|earlier| {
+                Scenario::from_text(&run.path, &earlier).is_ok()
+                    || PlanFile::from_text(&run.path, &earlier).is_ok()
+            });
+            if path.exists() && !is_readable {
+                files::set_aside(&self.path, &run.path)?;
+            }
+            self.write(&run.path, &run.text)?;
+        }
+        Ok(())
     }
 
     /// The requirement that [`remember_failing`](Self::remember_failing) has recorded.

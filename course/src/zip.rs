@@ -1,46 +1,43 @@
 //! Zip files of submissions.
 
 use std::collections::BTreeSet;
-use std::io::Read;
+use std::io::{Read, Write};
 
+use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::decompress_to_vec_with_limit;
-use rawzip::{CompressionMethod, ZipArchive, crc32};
+use rawzip::time::UtcDateTime;
+use rawzip::{CompressionMethod, DataDescriptorOutput, ZipArchive, ZipArchiveWriter, crc32};
 
 use crate::environments::is_installed;
 use crate::files::{self, Files, MOST_BYTES, MOST_FILES};
 
-const LOCAL_HEADER: &[u8] = b"PK\x03\x04";
-const CENTRAL_HEADER: &[u8] = b"PK\x01\x02";
-const END: &[u8] = b"PK\x05\x06";
-const VERSION: u16 = 20;
-const MADE_ON_UNIX: u16 = 3 << 8;
-const NAMES_IN_UTF_8: u16 = 1 << 11;
-const STORED: u16 = 0;
-/// 1 January 1980, the earliest date of the format.
-const DATE: u16 = 0x21;
 const DAMAGED: &str = "it is not a zip file, or it is damaged or encrypted";
 
 /// Packs the files. The bytes depend on their paths and contents alone. A file that begins with `#!` is executable.
 pub fn pack(files: &Files) -> Vec<u8> {
-    let (mut archive, mut directory) = (Vec::new(), Vec::new());
+    write_archive(files).expect("memory can be written, and no path has 64 KiB")
+}
+
+fn write_archive(files: &Files) -> Result<Vec<u8>, rawzip::Error> {
+    /// The start of 1980, which is the earliest date of the format, in seconds since 1970.
+    const DATE: i64 = 315_532_800;
+    /// Sources are small, and wheels are compressed already.
+    const NO_COMPRESSION: u8 = 0;
+    let mut archive = ZipArchiveWriter::new(Vec::new());
     for (path, content) in files {
-        let (size, offset) = (content.len() as u32, archive.len() as u32);
-        let mode = if content.starts_with(b"#!") { 0o100_755 } else { 0o100_644 };
-        let common = [
-            shorts(&[VERSION, NAMES_IN_UTF_8, STORED, 0, DATE]),
-            longs(&[crc32(content), size, size]),
-            shorts(&[path.len() as u16, 0]),
-        ]
-        .concat();
-        archive.extend([LOCAL_HEADER, &common, path.as_bytes(), content].concat());
-        let made_by = shorts(&[MADE_ON_UNIX | VERSION]);
-        let attributes = [shorts(&[0, 0, 0]), longs(&[mode << 16, offset])].concat();
-        directory
-            .extend([CENTRAL_HEADER, &made_by, &common, &attributes, path.as_bytes()].concat());
+        // The library would take all before a colon for a drive, and drop it. Unpacking replaces a colon in the same way.
+        let path = path.replace(':', "_");
+        // The sizes follow the content. Readers such as Java's `ZipInputStream` accept that only with Deflate.
+        let (mut entry, _) = archive
+            .new_file(path.as_str())
+            .compression_method(CompressionMethod::DEFLATE)
+            .last_modified(UtcDateTime::from_unix(DATE))
+            .unix_permissions(if files::is_script(content) { 0o100_755 } else { 0o100_644 })
+            .start()?;
+        entry.write_all(&compress_to_vec(content, NO_COMPRESSION))?;
+        entry.finish(DataDescriptorOutput::new(crc32(content), content.len() as u64))?;
     }
-    let counts = shorts(&[0, 0, files.len() as u16, files.len() as u16]);
-    let place = longs(&[directory.len() as u32, archive.len() as u32]);
-    [&archive, &directory, END, &counts, &place, &shorts(&[0])].concat()
+    archive.finish()
 }
 
 /// Unpacks the regular files whose paths are wanted. Hidden files, and paths that leave the folder, are left out.
@@ -170,10 +167,16 @@ fn without_environments(mut entries: Vec<Entry<'_>>) -> Vec<Entry<'_>> {
     entries
 }
 
-fn shorts(numbers: &[u16]) -> Vec<u8> {
-    numbers.iter().flat_map(|number| number.to_le_bytes()).collect()
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
 
-fn longs(numbers: &[u32]) -> Vec<u8> {
-    numbers.iter().flat_map(|number| number.to_le_bytes()).collect()
+    #[test]
+    fn what_is_packed_is_unpacked() {
+        let files =
+            files::of_texts(&[("a/é.py", "#!python"), ("empty", ""), ("run 10:30.txt", "x")]);
+        let expected =
+            files::of_texts(&[("a/é.py", "#!python"), ("empty", ""), ("run 10_30.txt", "x")]);
+        assert_eq!(unpack(&pack(&files), |_| true), Ok(expected));
+    }
 }

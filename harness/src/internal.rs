@@ -5,6 +5,10 @@ pub use crate::find::sweep::report::slowest_recovery;
 pub use crate::run::runner::drawn::drawn_case;
 pub use crate::run::spec::case::DrawnSwarm;
 pub use crate::run::verdict::migrate::current_rule_name;
+pub use crate::support::atomic_file::{
+    NewFiles, check_writable, has_content, lock_file, write_file, write_under_free_name,
+};
+pub use crate::support::interrupt::{cancel_on_interrupt, set_signal_ignored};
 pub use crate::view::events::messages::{Fate, Message, MessageLog};
 pub use crate::view::events::words::faults::describe_network;
 pub use crate::view::report::{Explained, Narrative, Page, Tone, labelled};

@@ -199,6 +199,7 @@ mod tests {
     use super::{fs, of_words};
 
     #[test]
+    #[expect(clippy::disallowed_methods, reason = "tests prepare files directly")]
     fn the_digest_follows_what_a_script_names_and_nothing_else() {
         for (main, text, used) in [
             ("node.py", "import os, rules", "rules.py"),

@@ -7,6 +7,7 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
+use orrery_harness::internal::write_file;
 use orrery_harness::report::{Failure, FailureKind};
 use orrery_harness::{Case, CaseError, RunOptions, Runner, Subject};
 use orrery_sim::groups::Groups;
@@ -189,6 +190,6 @@ impl Inputs {
 fn write(path: &str, text: &str) -> Result<(), String> {
     let created = Path::new(path).parent().map_or(Ok(()), fs::create_dir_all);
     created
-        .and_then(|()| fs::write(path, text))
+        .and_then(|()| write_file(Path::new(path), text))
         .map_err(|error| format!("cannot write {path}: {error}"))
 }

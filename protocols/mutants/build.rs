@@ -49,6 +49,7 @@ struct Copy {
 
 impl Copy {
     /// Copies a file or folder of `protocols/src`, if it exists.
+    #[expect(clippy::disallowed_methods, reason = "the files of a build are temporary")]
     fn copy(&mut self, name: &str, has_rules: bool) -> Result<(), Box<dyn Error>> {
         let from = Path::new("../src").join(name);
         if from.is_dir() {

@@ -1,5 +1,7 @@
 //! The tests of the command line and the debugger, in one program: each program links everything.
 
+#![allow(clippy::disallowed_methods, reason = "tests prepare files directly")]
+
 mod cli;
 mod counterexamples;
 mod coursework;
@@ -11,6 +13,7 @@ mod exported;
 mod manual_0_1_8;
 mod names;
 mod nodes;
+mod outputs;
 mod pasted;
 mod processes;
 #[cfg(unix)]

@@ -1,6 +1,8 @@
 //! Transactions, from the file to the verdict. Each figure is the best of several runs. Each run
 //! has its own process, so that its peak memory is its own. `adya` runs on the same files.
 
+#![expect(clippy::disallowed_methods, reason = "the files of a measurement are temporary")]
+
 use std::fmt::Write as _;
 use std::fs::File;
 use std::path::Path;

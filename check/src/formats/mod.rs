@@ -33,7 +33,6 @@
 //! ```
 
 mod edn;
-mod encoding;
 mod etcd_log;
 mod event;
 mod events;
@@ -41,6 +40,7 @@ mod export;
 mod faults;
 mod jepsen;
 mod json;
+mod line_ends;
 mod literal;
 mod notation;
 mod plume;
@@ -120,7 +120,6 @@ impl fmt::Display for Format {
 
 /// Returns the format of a file that starts like this. A few lines are enough. Returns `None` if no format matches.
 pub fn guess(start: &[u8]) -> Option<Format> {
-    let start = start.strip_prefix(b"\xef\xbb\xbf").unwrap_or(start);
     let text = String::from_utf8_lossy(&start[..start.len().min(1 << 16)]);
     let mut lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
     let first = lines.next()?;
@@ -172,9 +171,6 @@ pub fn read<'a>(input: impl Read + 'a, format: Option<Format>) -> Result<Reader<
 fn unlike(start: &[u8]) -> String {
     if start.trim_ascii().is_empty() {
         return NOTHING.to_owned();
-    }
-    if start.starts_with(&[0x1f, 0x8b]) || start.starts_with(b"PK") || start.contains(&0) {
-        return "this is not text: if the file is compressed, decompress it first".to_owned();
     }
     let names: Vec<&str> = Format::ALL.iter().map(|format| format.name()).collect();
     format!("the format is not recognised; the known formats are {}", names.join(", "))

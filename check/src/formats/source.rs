@@ -5,7 +5,8 @@
 
 use std::io::Read;
 
-use super::encoding::Decoder;
+use super::line_ends::LineEnds;
+use crate::encoding::{decoded, first_invalid};
 use crate::record::{Place, ReadError};
 
 /// The largest part of a file that one operation may take. The largest operation of Jepsen, a
@@ -35,8 +36,7 @@ pub(super) fn wrong(at: usize, message: impl Into<String>) -> Stop {
 /// A window over a file.
 pub(super) struct Source<'a> {
     input: Box<dyn Read + 'a>,
-    /// The decoder of the file, once its first bytes are read.
-    decoder: Option<Decoder>,
+    line_ends: LineEnds,
     buffer: Vec<u8>,
     /// The start of the window in `buffer`.
     start: usize,
@@ -51,8 +51,8 @@ impl<'a> Source<'a> {
     /// Returns a window at the start of `input`.
     pub(super) fn new(input: Box<dyn Read + 'a>) -> Result<Self, ReadError> {
         let mut source = Self {
-            input,
-            decoder: None,
+            input: Box::new(decoded(input)),
+            line_ends: LineEnds::default(),
             buffer: Vec::new(),
             start: 0,
             is_whole: false,
@@ -174,27 +174,18 @@ impl<'a> Source<'a> {
             let message = format!("the file is larger than {limit} GiB: check a part of it");
             return Err(ReadError::new(self.place, message));
         }
-        self.decode(held)
-    }
-
-    /// Decodes the new part of the buffer, from `start` on, into UTF-8.
-    fn decode(&mut self, start: usize) -> Result<(), ReadError> {
-        let decoder = match &mut self.decoder {
-            Some(decoder) => decoder,
-            none => {
-                let (decoder, mark) = Decoder::of(&self.buffer)
-                    .map_err(|message| ReadError::new(self.place, message))?;
-                self.buffer.drain(..mark);
-                none.insert(decoder)
-            }
-        };
-        decoder.decode(&mut self.buffer, start, self.is_whole);
-        Ok(())
+        self.line_ends.unify(&mut self.buffer, held);
+        // A file that ends inside a character was cut off, which the parsers report.
+        match first_invalid(self.window(), false) {
+            Some(at) => Err(ReadError::new(self.place_of(at), NOT_TEXT)),
+            None => Ok(()),
+        }
     }
 }
 
 /// The message about bytes that are not UTF-8.
-pub(super) const NOT_TEXT: &str = "this is not UTF-8 text: is the file compressed or binary?";
+pub(super) const NOT_TEXT: &str =
+    "this is not text in UTF-8: save the file as UTF-8, or decompress it if it is compressed";
 
 /// Whether the byte continues a UTF-8 character.
 fn is_continuation(byte: u8) -> bool {

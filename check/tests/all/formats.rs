@@ -288,7 +288,7 @@ fn how_a_file_was_saved_changes_nothing() {
     let error = formats::read(&*unmarked, None).err().unwrap();
     assert_eq!(
         error.to_string(),
-        "1:1: this is UTF-16 text without a byte-order mark: save it as UTF-8"
+        "1:2: this is not text in UTF-8: save the file as UTF-8, or decompress it if it is compressed"
     );
 }
 
@@ -351,7 +351,7 @@ fn a_file_of_nothing_is_an_error() {
     }
     assert_eq!(
         error("\x1f\u{8b}\0"),
-        "1:1: this is not text: if the file is compressed, decompress it first"
+        "1:2: this is not text in UTF-8: save the file as UTF-8, or decompress it if it is compressed"
     );
     assert!(
         error("Hello, world")

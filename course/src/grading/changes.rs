@@ -64,13 +64,21 @@ impl Marks<'_> {
         let mut all = last_cells(out);
         all.extend(cells(&self.rows()));
         let bytes = serde_json::to_vec(&all).expect("JSON can express a table");
-        files::write(&out.join(SAVED), &[(LAST_MARKS.into(), bytes)].into())
+        let folder = out.join(SAVED);
+        let path = folder.join(LAST_MARKS);
+        if path.exists() && saved_cells(&path).is_none() {
+            files::set_aside(&folder, LAST_MARKS)?;
+        }
+        files::write_file(&path, &bytes)
     }
 }
 
+fn saved_cells(path: &Path) -> Option<Cells> {
+    serde_json::from_slice(&fs::read(path).ok()?).ok()
+}
+
 fn last_cells(out: &Path) -> Cells {
-    let bytes = fs::read(out.join(SAVED).join(LAST_MARKS)).unwrap_or_default();
-    serde_json::from_slice(&bytes).unwrap_or_else(|_| {
+    saved_cells(&out.join(SAVED).join(LAST_MARKS)).unwrap_or_else(|| {
         // The saved results were deleted, or are those of a release up to 0.1.3.
         let sheet = Sheet::read(&out.join("marks.csv"), |key| key == "student").unwrap_or_default();
         let mut rows = vec![sheet.header];

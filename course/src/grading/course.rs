@@ -1,10 +1,9 @@
 //! The course file.
 
-use std::fs::{self, OpenOptions};
-use std::io::Write;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
+use orrery_harness::internal::NewFiles;
 use orrery_harness::sim::Duration;
 use orrery_scenarios::{ScenarioErrors, read_text};
 use serde::Deserialize;
@@ -106,6 +105,8 @@ impl Course {
             return Err(Error::Other(format!("{} exists: choose another name", path.display())));
         }
         let failed = |error| Error::io("write", &path, &error);
+        let mut new = NewFiles::default();
+        new.create_folder(folder).map_err(failed)?;
         let mut text =
             include_str!("templates/course.toml").replace("@SECRET@", &secret::generate()?);
         for name in assignments {
@@ -113,7 +114,6 @@ impl Course {
             let name = if assignment.is_builtin {
                 name.clone()
             } else {
-                fs::create_dir_all(folder).map_err(failed)?;
                 places::relative(Path::new(name), folder).map_err(failed)?
             };
             text += &include_str!("templates/unit.toml")
@@ -121,14 +121,12 @@ impl Course {
                 .replace("@NAME@", &toml::Value::from(name).to_string());
         }
         for unit in Self::parse(&path, &text)?.units {
-            fs::create_dir_all(folder.join("submissions").join(unit.assignment.name))
+            new.create_folder(&folder.join("submissions").join(unit.assignment.name))
                 .map_err(failed)?;
         }
-        let options = &mut OpenOptions::new();
-        #[cfg(unix)]
-        std::os::unix::fs::OpenOptionsExt::mode(options, 0o600);
-        let mut file = options.write(true).create_new(true).open(&path).map_err(failed)?;
-        file.write_all(text.as_bytes()).map_err(failed)
+        new.write_secret(&path, text).map_err(failed)?;
+        new.keep();
+        Ok(())
     }
 
     /// Reads a course file and its assignments.

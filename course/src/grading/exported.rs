@@ -14,7 +14,7 @@ use super::decisions::Decision;
 use super::marks::Score;
 use super::student::{Student, same};
 use super::{Course, Marks, Unit};
-use crate::Error;
+use crate::{Error, files};
 
 const VERSION: u32 = 1;
 
@@ -114,9 +114,7 @@ impl Marks<'_> {
             }
         }
         let path = path(self.course);
-        let new = path.with_extension(format!("{}.new", std::process::id()));
         let bytes = serde_json::to_vec(&exported).expect("it has a form in JSON");
-        let written = fs::write(&new, bytes).and_then(|()| fs::rename(&new, &path));
-        written.map_err(|error| Error::io("write", &path, &error))
+        files::write_file(&path, &bytes)
     }
 }

@@ -6,8 +6,10 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use orrery_harness::Registry;
+use orrery_harness::internal::check_writable;
 
 use super::copies::{self, Resemblance};
+use super::formats::folder_of_marks;
 use super::isolation::Isolation;
 use super::progress::{AfterEach, Progress};
 use super::record::{self, Inputs, Record};
@@ -69,7 +71,7 @@ impl<'c> Grader<'c> {
     /// Creates a grader that saves its results in `out`.
     ///
     /// # Errors
-    /// Returns an error if `out` is among the submissions, holds other files, or cannot be created.
+    /// Returns an error if `out` is among the submissions, holds other files, would replace the roster, or cannot be written.
     pub fn new(
         registry: &'c Registry,
         course: &'c Course,
@@ -92,7 +94,11 @@ impl<'c> Grader<'c> {
                 "{shown} holds other files: choose a new folder for `--out`"
             )));
         }
+        folder_of_marks(out)
+            .refuse_inputs(&[&course.paths[..], course.roster.as_slice()].concat())?;
         fs::create_dir_all(&saved).map_err(|error| Error::io("create", &saved, &error))?;
+        check_writable(&out.join("marks.csv"))
+            .map_err(|error| Error::io("write into", out, &error))?;
         let private =
             [&course.paths[..], &[submissions.into(), out.into()], course.roster.as_slice()]
                 .concat();

@@ -1,11 +1,14 @@
 //! The files that make Gradescope grade an assignment, and GitHub Actions test it.
 
+use std::path::{Path, PathBuf};
+
 use orrery_harness::sim::Duration;
 use orrery_harness::text::shell_word;
 
 use super::Course;
 use crate::assignment::{HIDDEN, MANIFEST, RUNNING};
 use crate::files::Files;
+use crate::generated::GeneratedFolder;
 use crate::{Assignment, Error, Language, zip};
 
 /// How a grading service installs Orrery.
@@ -58,6 +61,49 @@ pub struct Kit<'a> {
 }
 
 impl Kit<'_> {
+    /// The name of the [archive for Gradescope](Self::gradescope) in a kit's folder.
+    pub const GRADESCOPE: &'static str = "gradescope.zip";
+    /// The name of the [template for GitHub Actions](Self::github).
+    pub const GITHUB: &'static str = "github";
+    /// The name of the [template for GitHub Classroom](Self::classroom).
+    pub const CLASSROOM: &'static str = "classroom";
+
+    /// Writes these three into `out`, replacing an earlier kit. A file that somebody has edited since is moved into `.replaced/`
+    /// there. Returns the new places of such files. `inputs` are further files that must not be replaced.
+    ///
+    /// # Errors
+    /// Returns an error if `out` holds something else, if a file cannot be written, or if the assignment has no skeleton in this
+    /// language.
+    pub fn write(
+        &self,
+        out: &Path,
+        language: Language,
+        inputs: &[PathBuf],
+    ) -> Result<Vec<PathBuf>, Error> {
+        let outputs = &[Self::GRADESCOPE, Self::GITHUB, Self::CLASSROOM];
+        let folder = GeneratedFolder { root: out, outputs };
+        let is_empty = out.read_dir().map_or(!out.exists(), |mut all| all.next().is_none());
+        let has_archive = out.join(Self::GRADESCOPE).is_file();
+        // The marks have a list and a folder `classroom` too.
+        let has_only_kit = folder.has_list() && !out.join(super::grader::SAVED).exists();
+        if !(is_empty || has_archive || has_only_kit) {
+            return Err(Error::Other(format!(
+                "{} exists, and is no kit: choose a new folder for `--out`",
+                out.display()
+            )));
+        }
+        folder.refuse_inputs(&[inputs, &self.course.paths].concat())?;
+        let mut files = Files::from([(Self::GRADESCOPE.into(), self.gradescope())]);
+        let templates =
+            [(Self::GITHUB, self.github(language)?), (Self::CLASSROOM, self.classroom(language)?)];
+        for (name, template) in templates {
+            for (path, content) in template {
+                files.insert(format!("{name}/{path}"), content);
+            }
+        }
+        folder.replace(&files)
+    }
+
     /// The archive for Gradescope. It contains the secret and the hidden scenarios.
     pub fn gradescope(&self) -> Vec<u8> {
         let Course { secret, hidden_factor, hint_costs, .. } = self.course;

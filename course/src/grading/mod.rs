@@ -13,6 +13,7 @@ mod entries;
 mod exported;
 mod formats;
 mod grader;
+mod gradescope;
 mod isolation;
 mod kit;
 mod lateness;

@@ -2,7 +2,6 @@
 
 use std::fs;
 use std::path::Path;
-use std::sync::atomic::{AtomicU64, Ordering};
 
 use orrery_scenarios::Token;
 use serde::{Deserialize, Serialize};
@@ -10,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::isolation::gaps;
 use super::{Course, fingerprint};
 use crate::assignment::is_public;
-use crate::files::Files;
+use crate::files::{self, Files};
 use crate::{
     Assignment, Error, Mishap, Outcome, Requirement, Results, Submission, Verdict, compat,
 };
@@ -227,13 +226,16 @@ pub(super) fn load(path: &Path) -> Option<Record> {
     serde_json::from_value(compat::saved_result(&fs::read(path).ok()?)?).ok()
 }
 
-/// Writes the record atomically, because shards may share the folder.
+/// Writes the record. A file that is damaged, or from a later release, is set aside.
 pub(super) fn save(record: Record, path: &Path) -> Result<Record, Error> {
-    static NEXT: AtomicU64 = AtomicU64::new(0);
-    let number = NEXT.fetch_add(1, Ordering::Relaxed);
-    let draft = path.with_extension(format!("{}-{number}.part", std::process::id()));
-    fs::write(&draft, serde_json::to_vec(&record).expect("JSON can express a record"))
-        .and_then(|()| fs::rename(&draft, path))
-        .map_err(|error| Error::io("write", path, &error))?;
+    if path.exists() && load(path).is_none() {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        let moved = files::set_aside(path.parent().unwrap_or(path), &name);
+        // The test of an identical submission may have been faster.
+        if path.exists() && load(path).is_none() {
+            moved?;
+        }
+    }
+    files::write_file(path, &serde_json::to_vec(&record).expect("JSON can express a record"))?;
     Ok(record)
 }

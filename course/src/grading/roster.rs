@@ -28,7 +28,7 @@ impl Roster {
         let mut lines = BTreeMap::new();
         for row in &sheet.rows {
             let Some(student) = Student::listed(&sheet, row) else { continue };
-            if let Some(why) = damage(&student, &sheet) {
+            if let Some(why) = damage(&student) {
                 return Err(sheet.invalid(row, &why));
             }
             let ids = student.ids();
@@ -150,20 +150,6 @@ impl Roster {
         })
     }
 
-    /// A request to check a name, if the file's encoding had to be guessed.
-    pub(super) fn note(&self) -> Option<String> {
-        let sheet = self.sheet.as_ref().filter(|sheet| sheet.is_guessed)?;
-        let names = self.written.iter().map(|student| &*student.name);
-        let names: Vec<_> = names.filter(|name| !name.is_ascii()).take(5).collect();
-        (!names.is_empty()).then(|| {
-            format!(
-                "{} was read as Windows-1252: if a name such as `{}` is wrong, save it as CSV in UTF-8",
-                sheet.path.display(),
-                names.join("` or `")
-            )
-        })
-    }
-
     /// The students whom `sender` may be: those with one of its IDs, or else those with its name and no other ID.
     pub(super) fn candidates(&self, sender: &Student) -> Vec<&Student> {
         let differ = |one: &str, other: &str| {
@@ -205,15 +191,7 @@ impl Roster {
 }
 
 /// What a spreadsheet has destroyed in this row.
-fn damage(student: &Student, sheet: &Sheet) -> Option<String> {
-    /// Letters of Windows-1250, such as `ł` and `ą`, as Windows-1252 shows them.
-    const GARBLED: [char; 8] = ['£', '¥', '¯', '³', '¹', '¼', '¾', '¿'];
-    let is_foreign =
-        |word: &str| 3 < word.chars().count() && !word.contains(|letter: char| letter.is_ascii());
-    let name = &student.name;
-    if sheet.is_guessed && (name.contains(GARBLED) || name.split([' ', ',']).any(is_foreign)) {
-        return Some(format!("`{name}` is in an unknown encoding: save the file as CSV in UTF-8"));
-    }
+fn damage(student: &Student) -> Option<String> {
     let ids = [&student.number, &student.login, &student.canvas_id];
     let id = ids.into_iter().find(|id| exponential(id).is_some())?;
     Some(format!(

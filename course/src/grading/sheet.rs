@@ -2,13 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use orrery_scenarios::read_text;
+use orrery_harness::check::encoding::text_of;
 
 use crate::Error;
 use crate::files::{self, MOST_BYTES};
-
-/// The characters that Windows-1252 has from 0x80 on, where Latin-1 has none.
-const WINDOWS: &str = "€?‚ƒ„…†‡ˆ‰Š‹Œ?Ž??‘’“”•–—˜™š›œ?žŸ";
 
 /// The rows of a CSV file that are not empty.
 #[derive(Clone, Debug, Default)]
@@ -17,8 +14,6 @@ pub(super) struct Sheet {
     /// The first row, if it names a known column.
     pub header: Vec<String>,
     pub rows: Vec<Row>,
-    /// Whether the file is not Unicode, and was read as Windows-1252.
-    pub is_guessed: bool,
     /// The header in lower case, with only letters and digits.
     keys: Vec<String>,
 }
@@ -38,8 +33,7 @@ impl Row {
 impl Sheet {
     /// Reads the file. Its header has a cell that `is_known`. A title above it and Markdown's fences are dropped.
     pub(super) fn read(path: &Path, is_known: fn(&str) -> bool) -> Result<Self, Error> {
-        let (text, is_guessed) = decode(path)?;
-        let text = text.replace("\r\n", "\n").replace('\r', "\n");
+        let text = read_table(path)?.replace("\r\n", "\n").replace('\r', "\n");
         let rows_with = |separator| {
             let mut reader = csv::ReaderBuilder::new();
             reader.has_headers(false).flexible(true).delimiter(separator);
@@ -68,7 +62,7 @@ impl Sheet {
         let header = header.map(|row| row.cells).unwrap_or_default();
         rows.retain(|row| row.cells != header);
         let keys = header.iter().map(|cell| key(cell)).collect();
-        Ok(Self { path: path.into(), header, rows, is_guessed, keys })
+        Ok(Self { path: path.into(), header, rows, keys })
     }
 
     /// The first column with one of these keys.
@@ -114,20 +108,14 @@ pub(super) fn key(text: &str) -> String {
     text.chars().filter(|letter| letter.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
 
-/// The text of a file in UTF-8, UTF-16, or else Windows-1252, which Excel writes in western languages. The flag
-/// says that it is the last.
-fn decode(path: &Path) -> Result<(String, bool), Error> {
+/// The text of a CSV file.
+fn read_table(path: &Path) -> Result<String, Error> {
     let bytes =
         files::read_limited(path, MOST_BYTES).map_err(|error| Error::io("read", path, &error))?;
     if bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0") {
         return Err(Error::Other(format!("{} is a workbook: save it as CSV", path.display())));
     }
-    let letter = |byte: &u8| {
-        let special = byte.checked_sub(0x80).and_then(|at| WINDOWS.chars().nth(at.into()));
-        special.unwrap_or(char::from(*byte))
-    };
-    let text = read_text(path);
-    let is_guessed = text.is_err();
-    let text = text.unwrap_or_else(|_| bytes.iter().map(letter).collect());
-    Ok((text.trim_start_matches('\u{feff}').into(), is_guessed))
+    text_of(&*bytes).map_err(|error| {
+        Error::Other(format!("{}: {error}. In Excel, that is \"CSV UTF-8\"", path.display()))
+    })
 }

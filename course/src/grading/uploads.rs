@@ -4,8 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use orrery_scenarios::read_text;
-
+use super::gradescope::read_metadata;
 use super::roster::Roster;
 use super::student::{Student, printable};
 use crate::files::{self, Files, MOST_BYTES, Scratch};
@@ -39,7 +38,7 @@ pub(super) struct Upload {
     /// Whether Canvas marks it as late.
     pub is_late: bool,
     /// The unpacked download that contains `path`.
-    _download: Option<Arc<Scratch>>,
+    pub _download: Option<Arc<Scratch>>,
 }
 
 /// The content of an assignment's folder.
@@ -74,9 +73,7 @@ impl Listing {
             paths = self.without_sheets(wrapper, is_inner, download.as_ref().map(|_| path))?;
         }
         let metadata = paths.iter().find(|path| path.ends_with(METADATA));
-        let read =
-            |path: &PathBuf| read_text(path).map_err(|error| Error::io("read", path, &error));
-        let described = metadata.map(read).transpose()?.map(|text| of_gradescope(&text));
+        let described = metadata.map(|path| read_metadata(path)).transpose()?;
         for path in paths.iter().filter(|path| !path.ends_with(METADATA)) {
             let name = name_of(path);
             let known = described.iter().flatten().find(|upload| upload.file_name == name).cloned();
@@ -205,7 +202,7 @@ fn unpack(path: &Path, has_projects: bool) -> Result<Scratch, Error> {
             (true, false) => entry.content().map_err(invalid)?,
         };
         room = room.checked_sub(content.len().max(1 << 12)).ok_or_else(too_large)?;
-        files::write(scratch.path(), &[(entry.path, content)].into())?;
+        scratch.add(&[(entry.path, content)].into())?;
     }
     Ok(scratch)
 }
@@ -283,50 +280,6 @@ fn without_suffixes(name: &str) -> String {
             _ => return format!("{}.{ending}", parts.join("-")),
         }
     }
-}
-
-/// Reads the senders and the time of each folder from the YAML that Ruby writes. Results and earlier attempts are
-/// indented further, or are below other keys.
-fn of_gradescope(metadata: &str) -> Vec<Upload> {
-    let (mut uploads, mut section) = (Vec::<Upload>::new(), "");
-    for line in metadata.trim_start_matches('\u{feff}').lines() {
-        let content = line.trim_start_matches([' ', '-']);
-        let Some((key, value)) = content.trim_start_matches(':').split_once(':') else { continue };
-        let (depth, value) = (line.len() - content.len(), scalar(value.trim()));
-        if depth == 0 {
-            uploads.push(Upload { file_name: scalar(key), ..Upload::default() });
-        } else if depth == 2 {
-            section = key;
-        }
-        let Some(upload) = uploads.last_mut() else { continue };
-        if (section, depth) == ("submitters", 4) && line.starts_with("  -") {
-            upload.senders.push(Student::default());
-        }
-        match (section, depth, key, upload.senders.last_mut()) {
-            ("created_at", 2, ..) | ("created_at", 4, "utc", _) => upload.time = Some(value),
-            ("submitters", 4, "name", Some(sender)) => sender.name = value,
-            ("submitters", 4, "sid", Some(sender)) => sender.number = value,
-            ("submitters", 4, "email", Some(sender)) => sender.email = value,
-            _ => {}
-        }
-    }
-    for sender in uploads.iter_mut().flat_map(|upload| &mut upload.senders) {
-        if sender.name.is_empty() {
-            sender.name = sender.id().into();
-        }
-    }
-    uploads.retain(|upload| !upload.senders.is_empty());
-    uploads
-}
-
-/// A YAML value without its anchor and its quotes.
-fn scalar(text: &str) -> String {
-    let text =
-        if text.starts_with('&') { text.split_once(' ').unwrap_or_default().1 } else { text };
-    let single = text.strip_prefix('\'').and_then(|rest| rest.strip_suffix('\''));
-    let double = || serde_json::from_str(&text.replace("\\x", "\\u00")).ok();
-    let value = single.map(|inner| inner.replace("''", "'")).or_else(double);
-    printable(value.as_deref().unwrap_or(text).as_bytes())
 }
 
 fn is_id(word: &str) -> bool {

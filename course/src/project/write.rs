@@ -9,7 +9,6 @@ use super::{ELF, MAKEFILES, name_of};
 use crate::files::{self, Files};
 use crate::{Assignment, Error};
 
-const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 /// The time of all sources in a build: the start of 2020. Jars cannot store a time before 1980.
 const SOURCE_TIME: Duration = Duration::from_hours(438_288);
 
@@ -33,10 +32,13 @@ pub(crate) fn prepare(files: &mut Files, assignment: &Assignment) {
         files.insert(given, content);
     }
     for (path, content) in files {
-        let bare = content.strip_prefix(BYTE_ORDER_MARK).unwrap_or(content);
-        let is_script = is_program(path, bare) || MAKEFILES.contains(&name_of(path));
-        if is_script && !bare.contains(&0) {
-            *content = files::with_line_feeds(bare);
+        let is_binary = content.contains(&0);
+        if is_binary {
+            continue;
+        }
+        let bare = files::without_mark(content);
+        if is_program(path, &bare) || MAKEFILES.contains(&name_of(path)) {
+            *content = files::with_line_feeds(&bare);
         }
     }
 }
@@ -77,6 +79,7 @@ pub(crate) fn write_for_build(root: &Path, files: &Files) -> Result<(), Error> {
 }
 
 /// What could be a product, such as a jar or the copy of a script, is older than the sources. So a tool that compares times renews it.
+#[expect(clippy::disallowed_methods, reason = "it changes no content")]
 fn set_times(root: &Path, files: &Files) -> io::Result<()> {
     for (path, content) in files {
         let mut time = UNIX_EPOCH + SOURCE_TIME;

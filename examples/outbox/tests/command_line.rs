@@ -1,5 +1,7 @@
 //! The commands and the debugger call the nodes of groups by their names.
 
+#![allow(clippy::disallowed_methods, reason = "tests prepare files directly")]
+
 use std::process::Command;
 
 fn outbox(arguments: &[&str]) -> String {

@@ -1,5 +1,7 @@
 //! The folder of one node. Only one process uses it at a time.
 
+#![expect(clippy::disallowed_methods, reason = "a node's files have their own rules for crashes")]
+
 use std::collections::BTreeSet;
 use std::fs::{self, File, TryLockError};
 use std::io::{self, Write};

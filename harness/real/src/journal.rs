@@ -4,6 +4,8 @@
 //! without changes is a mark, which follows each sync. So an unreadable line before a mark was durable, and is damage. An
 //! unreadable line after the last mark may be the torn end of a write. The synced position, which is kept elsewhere, decides.
 
+#![expect(clippy::disallowed_methods, reason = "a node's files have their own rules for crashes")]
+
 use std::fs::File;
 use std::io::{self, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};

@@ -1,10 +1,10 @@
 //! The smallest failing runs of the past, in files beside the source file. Unlike seeds, they survive a change of the code.
 
 use std::collections::BTreeSet;
-use std::io::Write as _;
 use std::panic::Location;
 use std::path::{Path, PathBuf};
 
+use orrery_check::encoding::read_text;
 use orrery_sim::Digest;
 use orrery_sim::plan::Action;
 use serde_json::Value as Json;
@@ -19,7 +19,7 @@ use crate::find::shrink::Deadline;
 use crate::run::spec::RunSpec;
 use crate::run::spec::case::{Case, CaseError, Checks, RunOptions};
 use crate::run::verdict::report::Report;
-use crate::support::atomic_file::write_atomically;
+use crate::support::atomic_file::write_under_free_name;
 
 /// Writes a saved failure as a scenario. That format belongs to a crate that depends on this one.
 pub(super) type Write = fn(&Case, &SavedFailure) -> String;
@@ -72,7 +72,11 @@ impl Test<'_> {
             kernel_revision: None,
         });
         let text = (store.write)(&written, &saved);
-        let path = folder.join(format!("{:.8}{}.toml", saved.digest, self.suffix_of(case)));
+        // The user may have edited an earlier file of this run.
+        let name = |number| match number {
+            1 => folder.join(format!("{:.8}{}.toml", saved.digest, self.suffix_of(case))),
+            _ => folder.join(format!("{:.8}-{number}{}.toml", saved.digest, self.suffix_of(case))),
+        };
         let result = (store.read)("the file", &text).and_then(|(back, saved)| {
             let report = self
                 .completed(back, &saved)
@@ -81,12 +85,12 @@ impl Test<'_> {
                 return Err(String::from("a scenario cannot express this run"));
             }
             std::fs::create_dir_all(&folder)
-                .and_then(|()| write_atomically(&path, |file| file.write_all(text.as_bytes())))
+                .and_then(|()| write_under_free_name(name, &text))
                 .map_err(|error| error.to_string())
         });
         Some(match result {
-            Ok(()) => saved_in(&path),
-            Err(error) => format!("\nThe run cannot be saved in {}: {error}", path.display()),
+            Ok(path) => saved_in(&path),
+            Err(error) => format!("\nThe run cannot be saved in {}: {error}", name(1).display()),
         })
     }
 
@@ -114,7 +118,7 @@ impl Test<'_> {
             files.filter(|path| path.extension() == Some("toml".as_ref())).collect::<BTreeSet<_>>()
         {
             let name = path.display().to_string();
-            let text = std::fs::read_to_string(&path).map_err(|error| format!("{name}: {error}"));
+            let text = read_text(&path).map_err(|error| format!("{name}: {error}"));
             let (case, saved) = (text.and_then(|text| (store.read)(&name, &text)))
                 .map_err(|error| format!("correct or delete this saved failure:\n{error}"))?;
             match self.completed(case, &saved).and_then(|case| saved.replay(self.subject, &case)) {

@@ -63,6 +63,7 @@ const SCENARIOS: Layers =
 
 const CHECK: Layers = &[
     "cycle",
+    "encoding",
     "sorting",
     "table",
     "text",

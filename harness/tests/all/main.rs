@@ -1,5 +1,7 @@
 //! All of the tests but one in one program: each program links everything, and builds the engine for its nodes again.
 
+#![allow(clippy::disallowed_methods, reason = "tests prepare files directly")]
+
 mod adaptive;
 mod administration;
 mod classics;

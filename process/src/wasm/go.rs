@@ -99,6 +99,7 @@ pub(super) fn output(go: &mut Command, explain: impl Fn(&str) -> String) -> Resu
 }
 
 /// Writes the `index` for `go build -overlay`, and beside it the changed copies of the files of these `packages`.
+#[expect(clippy::disallowed_methods, reason = "the files of a build are temporary")]
 fn write_overlay(packages: &str, index: &Path) -> io::Result<()> {
     let (mut files, mut copies) = (Vec::new(), Map::new());
     for package in packages.lines() {

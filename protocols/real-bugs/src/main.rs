@@ -1,6 +1,8 @@
 //! Puts real bugs back into a copy of the protocols, and measures the search for each. `cargo real-bugs --help` shows the
 //! options.
 
+#![allow(clippy::disallowed_methods, reason = "a tool for developers writes into its own folders")]
+
 mod bugs;
 mod copy;
 mod stories;

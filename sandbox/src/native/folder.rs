@@ -1,5 +1,7 @@
 //! The temporary folder of a process.
 
+#![expect(clippy::disallowed_methods, reason = "the folder of a process is temporary")]
+
 use std::fs::{self, DirBuilder};
 use std::io;
 use std::path::{Path, PathBuf};

@@ -1,5 +1,7 @@
 //! Detects isolation gaps by trying forbidden operations under the restrictions of a process.
 
+#![expect(clippy::disallowed_methods, reason = "it tries whether a temporary file can be written")]
+
 use std::os::unix::net::UnixDatagram;
 use std::sync::LazyLock;
 use std::{fs, io};

@@ -1,5 +1,7 @@
 //! Tests in one program: each program links everything.
 
+#![allow(clippy::disallowed_methods, reason = "tests prepare files directly")]
+
 mod agreement;
 mod aimed;
 mod answers;

@@ -64,7 +64,7 @@ fn chosen(what: &[String]) -> Result<Vec<(String, Vec<AnswerTable>)>, CliError> 
         if let Some((_, tables)) = builtin.iter().find(|(family, _)| family == name) {
             return Ok((name.clone(), tables.clone()));
         }
-        let text = std::fs::read_to_string(name).map_err(|error| {
+        let text = orrery_scenarios::read_text(name.as_ref()).map_err(|error| {
             let families: Vec<&str> = builtin.iter().map(|(family, _)| *family).collect();
             let known = families.join(", ");
             CliError::Input(format!(

@@ -10,13 +10,16 @@ use orrery_check::finding::Finding;
 use orrery_check::formats::{Format, typed};
 use orrery_check::subject::{Options, subjects};
 use orrery_harness::Verdict;
+use orrery_harness::internal::write_file;
 use orrery_harness::properties::{Checklist, PropertyKind};
 #[cfg(feature = "builtin")]
 use orrery_process::maelstrom::{Workload, recorded};
 use serde::Serialize;
 
 use super::args::{Check, ExpectedFinding};
+use super::file_kind::FileKind;
 use super::output::{Output, Tone};
+use super::output_files::{OutputFiles, cannot_write, exit_after_writing};
 use super::summary::counted;
 use super::{CliError, Exit};
 
@@ -38,25 +41,26 @@ pub(super) fn check(arguments: &Check, output: &mut Output) -> Result<Exit, CliE
             "name the file to check: `orrery check FILE --model MODEL`, or `-` for standard input";
         return Err(CliError::Input(message.to_owned()));
     };
+    let page = arguments.html.as_deref();
+    OutputFiles::default().reading([path]).check("--html", page, FileKind::Export)?;
     let asked = asked(arguments)?;
     let started = std::time::Instant::now();
     let (judged, facts) = judge(open(path)?, &asked).map_err(|error| explain(path, &error))?;
     let wall_ns = u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX);
-    if let Some(page) = &arguments.html {
-        let cannot = |error| CliError::Input(format!("cannot write {}: {error}", page.display()));
-        std::fs::write(page, judged.html()).map_err(cannot)?;
-    }
+    let written = page.map_or(Ok(()), |page| {
+        write_file(page, judged.html()).map_err(|error| cannot_write(page, error))
+    });
     if arguments.json {
         output.json(&Json { summary: judged.summary(), wall_ns })?;
     } else if arguments.quiet {
         output.line(judged.verdict())?;
     } else {
         tell(&judged, &facts, path, arguments.expect, wall_ns, output)?;
-        if let Some(page) = &arguments.html {
+        if let Some(page) = page.filter(|_| written.is_ok()) {
             output.line(format!("  drawn in {}", page.display()))?;
         }
     }
-    Ok(exit(&judged, arguments.expect))
+    exit_after_writing(exit(&judged, arguments.expect), written, output)
 }
 
 fn judge(input: impl Read, asked: &Asked) -> Result<(Judged, Vec<Fact>), file::FileError> {

@@ -15,9 +15,11 @@ use serde::Serialize;
 
 use super::args::{Explore, Which};
 use super::counterexample::{self, COMMAND_ROWS};
+use super::file_kind::FileKind;
 use super::output::{Output, Tone, bar};
+use super::output_files::{OutputFiles, exit_after_writing};
 use super::resolve::{Resolved, is_query, resolve};
-use super::saved::{default_path, save};
+use super::saved::{Destination, SavedFile, default_path, save};
 use super::{Cli, CliError, Exit, environment, plans};
 use crate::ui::text::grouped;
 
@@ -37,9 +39,8 @@ struct Json<'a> {
 /// The shrunk run of a failing path.
 struct Shown {
     found: Counterexample,
-    file: String,
-    /// The token of that file, or why it cannot be written.
-    token: Result<String, CliError>,
+    /// Its file, or why that cannot be written.
+    file: Result<SavedFile, CliError>,
 }
 
 #[expect(clippy::disallowed_types, reason = "how long it took is told beside it, not in it")]
@@ -52,6 +53,8 @@ pub(super) fn explore(
         output.fit_screen();
     }
     let resolved = resolve(cli, &which(cli, arguments)?)?.repeatable()?.announced();
+    let kind = if saves_plan(arguments) { FileKind::Plan } else { FileKind::SavedFailure };
+    OutputFiles::default().reading_run(&resolved).check("--out", arguments.out.as_deref(), kind)?;
     if let Some(text) = &arguments.find {
         return super::question::explore(cli, resolved, text, arguments, output);
     }
@@ -68,13 +71,13 @@ pub(super) fn explore(
     let shown =
         run.map(|(case, report)| show(cli, &resolved, arguments, case, report)).transpose()?;
     if arguments.json {
-        let run = shown.as_ref().and_then(|shown| Some((shown.token.as_ref().ok()?, &shown.file)));
+        let file = shown.as_ref().and_then(|shown| shown.file.as_ref().ok());
         output.json(&Json {
             scenario: &resolved.case.scenario,
             seed: resolved.case.seed,
             explored: &explored,
-            token: run.map(|(token, _)| token.as_str()),
-            file: run.map(|(_, file)| file.as_str()),
+            token: file.map(|file| file.token.as_str()),
+            file: file.map(|file| file.path.as_str()),
             wall_ns,
         })?;
     } else if arguments.quiet {
@@ -98,11 +101,15 @@ pub(super) fn explore(
             (None, None) => {}
         }
     }
-    if let Some(Shown { token: Err(error), .. }) = shown {
-        output.flush()?;
-        Output::aside(&format!("note: {error}"));
-    }
-    Ok(Exit::of(exploration.verdict, exploration.verdict == Verdict::Pass))
+    let exit = Exit::of(exploration.verdict, exploration.verdict == Verdict::Pass);
+    exit_after_writing(exit, shown.map_or(Ok(()), |shown| shown.file.map(drop)), output)
+}
+
+/// Whether the run is saved as a plan file. The events up to `--from` belong to a question, so they must not shrink.
+pub(super) fn saves_plan(arguments: &Explore) -> bool {
+    let has_ending =
+        arguments.out.as_ref().is_some_and(|it| it.to_string_lossy().ends_with(plans::ENDING));
+    has_ending || (arguments.find.is_some() && arguments.from.is_some())
 }
 
 /// The run to explore. The usual nodes of a protocol have too many states, so its name stands for three.
@@ -224,22 +231,19 @@ fn show(
 ) -> Result<Shown, CliError> {
     let subject = &*resolved.subject;
     // A plan adds to the scenario as it is, so its run cannot be shrunk.
-    if let Some(out) =
-        arguments.out.as_ref().filter(|it| it.to_string_lossy().ends_with(plans::ENDING))
-    {
+    let out = arguments.out.as_deref();
+    if saves_plan(arguments) {
         let named = Case { token: resolved.token(case.seed), ..case.clone() };
-        let saved = plans::save(&cli.catalogue, &named, Some(out));
-        let token = saved.map(|saved| saved.token).map_err(CliError::Input);
-        let found = Counterexample::of(subject, case, report)?;
-        return Ok(Shown { found, file: out.display().to_string(), token });
+        let saved = plans::save(&cli.catalogue, &named, out).map_err(CliError::Input);
+        let file = saved.map(|saved| SavedFile { path: saved.path, token: saved.token });
+        return Ok(Shown { found: Counterexample::of(subject, case, report)?, file });
     }
     let found = shrunk(subject, case, report)?;
-    let path =
-        arguments.out.clone().unwrap_or_else(|| default_path(case).with_extension("explored.toml"));
+    let destination = Destination::of(out, default_path(case).with_extension("explored.toml"));
     let title = format!("{}, explored", resolved.case.title);
     let origin = format!("Found by exploring {}.", resolved.token(case.seed));
-    let token = save(cli, &found, &path, &title, &origin);
-    Ok(Shown { found, file: path.display().to_string(), token })
+    let file = save(cli, &found, &destination, &title, &origin);
+    Ok(Shown { found, file })
 }
 
 pub(super) fn shrunk(
@@ -364,12 +368,12 @@ fn beyond_fault_model(explored: &Explored, output: &mut Output) -> Result<(), Cl
     Ok(())
 }
 
-fn tell_failure(Shown { found, file, token }: &Shown, output: &mut Output) -> Result<(), CliError> {
+fn tell_failure(Shown { found, file }: &Shown, output: &mut Output) -> Result<(), CliError> {
     if output.screen().is_none() {
         output.line("")?;
     }
     counterexample::print(found, COMMAND_ROWS, output)?;
-    let Ok(token) = token else { return Ok(()) };
+    let Ok(SavedFile { path: file, token }) = file else { return Ok(()) };
     if output.screen().is_some() {
         return Ok(counterexample::step_it(&shell_path(file), output)?);
     }

@@ -1,11 +1,11 @@
 //! `orrery export`: writes a run as a file for another program.
 
-use std::fs;
 use std::ops::RangeInclusive;
 use std::sync::LazyLock;
 
 use clap::builder::PossibleValue;
 use orrery_harness::Session;
+use orrery_harness::internal::write_file;
 
 use crate::export::{
     ExportError, Format, animation, export as file_of, press_all, screenshot, sequence,
@@ -14,7 +14,9 @@ use crate::ui::Place;
 use crate::ui::model::{Model, Settings};
 
 use super::args::{Export, Which};
+use super::file_kind::FileKind;
 use super::output::Output;
+use super::output_files::{OutputFiles, cannot_write};
 use super::resolve::{is_recording, open_recording, resolve};
 use super::{Cli, CliError, Exit};
 
@@ -59,6 +61,12 @@ impl From<ExportError> for CliError {
 }
 
 pub(super) fn export(cli: &Cli, arguments: &Export, output: &mut Output) -> Result<Exit, CliError> {
+    let is_history = arguments.format == Kind::Format(Format::Edn);
+    let kind = if is_history { FileKind::History } else { FileKind::Export };
+    // A scenario or a plan that a token names is safe as well, because it is of another kind.
+    let files =
+        OutputFiles::default().reading([&arguments.which.what]).reading(&arguments.which.plan);
+    files.check("--out", arguments.out.as_deref(), kind)?;
     let mut model = Model::new(session(cli, &arguments.which)?, Settings::default());
     let subject = cli.registry.get(&model.session().header().protocol);
     let is_test = subject.and_then(|it| it.definition()).is_some_and(|it| it.test_case().is_some());
@@ -88,8 +96,7 @@ pub(super) fn export(cli: &Cli, arguments: &Export, output: &mut Output) -> Resu
         None => write!(output.writer(), "{text}")?,
         Some(path) => {
             let shown = path.display();
-            fs::write(path, &text)
-                .map_err(|error| CliError::Input(format!("cannot write {shown}: {error}")))?;
+            write_file(path, &text).map_err(|error| cannot_write(path, error))?;
             output.line(format!("{shown}: {} bytes, events {from} to {to}", text.len()))?;
         }
     }

@@ -124,7 +124,7 @@ impl Test {
     /// Makes the run, and prints the logs that were asked for on standard error.
     fn log(&self, resolved: &Resolved) -> Result<(), CliError> {
         if self.log_stderr || self.log_net_send || self.log_net_recv {
-            run::cancel_on_interrupt(resolved)?;
+            run::cancel_on_interrupt(resolved);
             resolved
                 .subject
                 .illustrate(&resolved.case, &|_, _| true, &mut |row| self.log_row(&row))?;

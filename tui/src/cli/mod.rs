@@ -14,6 +14,7 @@ mod environment;
 mod experiments;
 mod explore;
 mod export;
+mod file_kind;
 mod fingerprint;
 mod gauge;
 mod help;
@@ -32,6 +33,7 @@ mod maelstrom;
 mod meanwhile;
 mod new;
 mod output;
+mod output_files;
 mod parts;
 mod plans;
 mod plot;
@@ -325,6 +327,12 @@ impl Cli {
             }
         }
     }
+}
+
+/// The declaration of all commands and options of the program `orrery`.
+#[doc(hidden)]
+pub fn declaration() -> clap::Command {
+    help::command(true)
 }
 
 /// Reports the error, if there is one.

@@ -1,14 +1,15 @@
 //! `orrery new`: creates files from a template.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
+use orrery_harness::internal::NewFiles;
 use orrery_harness::text::{shell_path, shell_word};
 use orrery_scenarios::{git_address, local_sources, starter_protocol_from};
 
 use super::args::{New, NewScenario, NewWhat};
 use super::environment::THEN;
 use super::output::Output;
+use super::output_files::cannot_write;
 use super::resolve::{is_protocol_or_topic, load};
 use super::{Cli, CliError, Exit, environment};
 
@@ -18,14 +19,14 @@ pub(super) fn new(cli: &Cli, arguments: &New, output: &mut Output) -> Result<Exi
         NewWhat::Scenario(arguments) => {
             let name = arguments.name.strip_suffix(".toml").unwrap_or(&arguments.name);
             let path = PathBuf::from(format!("{name}.toml"));
-            write(&path, &scenario(cli, name, arguments)?, output)?;
+            write([(&path, scenario(cli, name, arguments)?)], output)?;
             let path = if path.is_absolute() { path } else { Path::new(".").join(path) };
             output.line(format!("run it:  {command} run {}", shell_path(path)))?;
         }
         NewWhat::Lesson { name } => {
             let name = name.strip_suffix(".toml").unwrap_or(name);
             let path = PathBuf::from(format!("{name}.toml"));
-            write(&path, &orrery_scenarios::starter_lesson(name), output)?;
+            write([(&path, orrery_scenarios::starter_lesson(name))], output)?;
             output.line(format!("take it:  {command} lesson {}", shell_path(path)))?;
         }
         #[cfg(feature = "course")]
@@ -49,14 +50,9 @@ pub(super) fn new(cli: &Cli, arguments: &New, output: &mut Output) -> Result<Exi
         }
         NewWhat::Protocol { name, git } => {
             let folder = Path::new(name);
-            if folder.exists() {
-                return Err(exists(folder));
-            }
             let address = git_address(git.as_deref());
             let name = folder.file_name().unwrap_or_default().to_string_lossy();
-            for (path, text) in starter_protocol_from(&name, &address) {
-                write(&folder.join(path), &text, output)?;
-            }
+            write_folder(folder, starter_protocol_from(&name, &address), output)?;
             let (folder, local) = (shell_path(folder), with_local_sources(&address));
             if local.is_empty() && git.is_none() {
                 Output::aside(&format!(
@@ -103,12 +99,7 @@ fn node(
         Language::Go => Starter::GO,
         Language::Rust => Starter::RUST,
     };
-    if folder.exists() {
-        return Err(exists(folder));
-    }
-    for (path, text) in starter.files() {
-        write(&folder.join(path), &text, output)?;
-    }
+    write_folder(folder, starter.files(), output)?;
     if let Some(build) = starter.build {
         let folder = shell_path(folder);
         output.line(if cfg!(windows) {
@@ -122,12 +113,7 @@ fn node(
 
 #[cfg(feature = "builtin")]
 fn server(folder: &Path, files: &[(&str, &str)], output: &mut Output) -> Result<(), CliError> {
-    if folder.exists() {
-        return Err(exists(folder));
-    }
-    for (path, text) in files {
-        write(&folder.join(path), text, output)?;
-    }
+    write_folder(folder, files.iter().copied(), output)?;
     tell_commands(folder, 20, output)
 }
 
@@ -154,18 +140,33 @@ pub(super) fn exists(path: &Path) -> CliError {
     CliError::Input(format!("{} exists: choose another name, or remove it first", path.display()))
 }
 
-/// Writes a new file and reports it. Existing files are not changed.
-fn write(path: &Path, text: &str, output: &mut Output) -> Result<(), CliError> {
-    if path.exists() {
-        return Err(exists(path));
+/// Writes a new folder with these files, and reports them.
+fn write_folder(
+    folder: &Path,
+    files: impl IntoIterator<Item = (impl AsRef<Path>, impl AsRef<[u8]>)>,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    if folder.exists() {
+        return Err(exists(folder));
     }
-    let make = || -> std::io::Result<()> {
-        if let Some(folder) = path.parent().filter(|folder| !folder.as_os_str().is_empty()) {
-            fs::create_dir_all(folder)?;
+    write(files.into_iter().map(|(path, text)| (folder.join(path), text)), output)
+}
+
+/// Writes new files and reports them. If one cannot be written, none remains, so that the same command can be tried again.
+fn write(
+    files: impl IntoIterator<Item = (impl AsRef<Path>, impl AsRef<[u8]>)>,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    let mut new = NewFiles::default();
+    let mut lines = Vec::new();
+    for (path, text) in files {
+        let path = path.as_ref();
+        if path.exists() {
+            return Err(exists(path));
         }
-        fs::write(path, text)
-    };
-    let shown = path.display();
-    make().map_err(|error| CliError::Input(format!("cannot write {shown}: {error}")))?;
-    Ok(output.line(format!("wrote {shown}"))?)
+        new.write(path, text).map_err(|error| cannot_write(path, error))?;
+        lines.push(format!("wrote {}", path.display()));
+    }
+    new.keep();
+    Ok(output.line(lines.join("\n"))?)
 }

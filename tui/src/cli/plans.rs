@@ -4,6 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use orrery_harness::Case;
+use orrery_harness::internal::{write_file, write_under_free_name};
 use orrery_harness::text::shell_path;
 use orrery_scenarios::internal::for_stored_overrides;
 use orrery_scenarios::{Catalogue, Override, PlanFile, Token};
@@ -13,6 +14,7 @@ use crate::ui::model::Model;
 use crate::ui::{Saved, last_change, played_overrides};
 
 use super::args::Which;
+use super::output_files::cannot_write;
 use super::resolve::{Resolved, complete};
 use super::tui::{export, stem};
 use super::{Cli, CliError, environment};
@@ -25,19 +27,28 @@ pub(super) fn save(
     case: &Case,
     out: Option<&Path>,
 ) -> Result<Saved, String> {
+    save_with(catalogue, case, |text| match out {
+        Some(out) => match write_file(out, text) {
+            Ok(()) => Ok(out.display().to_string()),
+            Err(error) => Err(cannot_write(out, error).to_string()),
+        },
+        None => export(&stem(&case.scenario, case.seed), "plan.toml", text),
+    })
+}
+
+/// Gives the text of that plan file to `write`, which returns its path.
+fn save_with(
+    catalogue: &Catalogue,
+    case: &Case,
+    write: impl FnOnce(&str) -> Result<String, String>,
+) -> Result<Saved, String> {
     let token: Token = case.token.parse().map_err(|error| format!("{error}"))?;
     let (scenario, seed, overrides, bugs) =
         token.resolve(catalogue).map_err(|error| error.to_string())?;
     let text = PlanFile::write_run(&scenario, case, &overrides, &bugs)
         .map_err(|error| error.to_string())?;
-    let path = if let Some(out) = out {
-        let path = out.display().to_string();
-        fs::write(out, &text).map_err(|error| format!("cannot write {path}: {error}"))?;
-        path
-    } else {
-        export(&stem(&case.scenario, seed), "plan.toml", &text)?
-    };
-    let plan = PlanFile::load(&path).map_err(|errors| errors.plain())?;
+    let path = write(&text)?;
+    let plan = PlanFile::from_text(&path, &text).map_err(|errors| errors.plain())?;
     let token = Token::of(&scenario.with_plan(plan), seed, &overrides, &bugs).to_string();
     Ok(Saved { path, token })
 }
@@ -64,10 +75,17 @@ fn arguments_of(catalogue: &Catalogue, model: &Model) -> Result<String, String> 
     let folder = environment::state_folder().unwrap_or_default();
     fs::create_dir_all(&folder)
         .map_err(|error| format!("cannot create {}: {error}", folder.display()))?;
-    // The name depends on the run, so a later session does not replace the file of an earlier one.
-    let hash = fingerprint(&format!("{} {:?}", case.token, case.interventions));
-    let name = format!("{}-{:08x}{ENDING}", stem(&case.scenario, case.seed), hash as u32);
-    Ok(shell_path(save(catalogue, &case, Some(&folder.join(name)))?.path))
+    let hash = fingerprint(&format!("{} {:?}", case.token, case.interventions)) as u32;
+    let stem = stem(&case.scenario, case.seed);
+    let name = |number| match number {
+        1 => folder.join(format!("{stem}-{hash:08x}{ENDING}")),
+        _ => folder.join(format!("{stem}-{hash:08x}-{number}{ENDING}")),
+    };
+    let saved = save_with(catalogue, &case, |text| match write_under_free_name(name, text) {
+        Ok(path) => Ok(path.display().to_string()),
+        Err(error) => Err(cannot_write(&name(1), error).to_string()),
+    });
+    Ok(shell_path(saved?.path))
 }
 
 /// The plan file at the path `what`. `None` if that is something else.

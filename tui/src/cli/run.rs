@@ -1,22 +1,22 @@
 //! `orrery run`: makes one run and describes it.
 
-use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::path::Path;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use orrery_check::formats;
-use orrery_harness::internal::{Explained, Narrative};
+use orrery_harness::internal::{Explained, Narrative, NewFiles};
 use orrery_harness::progress::Progress;
 use orrery_harness::properties::PropertyResult;
 use orrery_harness::recording::{self, Recorder};
 use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
 use orrery_harness::text::shell_path;
-use orrery_harness::{Report, RunOptions, Verdict};
+use orrery_harness::{Report, RunOptions, Verdict, write_atomically};
 use serde::Serialize;
 
 use super::args::{Run, Tui};
+use super::file_kind::FileKind;
 use super::output::Output;
+use super::output_files::{OutputFiles, cannot_write, exit_after_writing};
 use super::resolve::{Resolved, TURNS, resolve};
 use super::settings::Baseline;
 use super::telling::{self, Telling, is_experiment};
@@ -57,6 +57,10 @@ pub(super) fn run_resolved(
     arguments: &Run,
     output: &mut Output,
 ) -> Result<Exit, CliError> {
+    OutputFiles::default()
+        .reading_run(resolved)
+        .check("--record", arguments.record.as_deref(), FileKind::Recording)?
+        .check("--history", arguments.history.as_deref(), FileKind::History)?;
     let may_shrink = arguments.shrink && !resolved.is_real_time();
     if arguments.shrink && !may_shrink {
         Output::aside(&format!(
@@ -70,13 +74,50 @@ pub(super) fn run_resolved(
     {
         // The deadline outlives the debugger, so that a signal leaves it time to restore the terminal.
         let deadline = Deadline::after(TIME_LIMIT);
-        let token = super::shrink::after_run(cli, resolved, &deadline, output)?;
+        let Some(token) = super::shrink::after_run(cli, resolved, &deadline, output)? else {
+            return Ok(Exit::NotAsExpected);
+        };
         if arguments.tui && deadline.stop() != Some(Stop::Interrupt) {
             let at = Some(String::from("violation"));
             super::tui::tui(cli, &Tui { what: Some(token), at, ..Tui::default() }, output)?;
         }
     }
     Ok(exit)
+}
+
+/// A run that has been made.
+struct Made {
+    report: Report,
+    properties: Vec<PropertyResult>,
+    narrative: Option<Narrative>,
+}
+
+/// Makes the run, and records it in `recording`. Also returns whether that has succeeded: without its file, a run still has a verdict.
+fn make(
+    cli: &Cli,
+    resolved: &Resolved,
+    arguments: &Run,
+    recording: Option<&Path>,
+) -> Result<(Made, Result<(), CliError>), CliError> {
+    let real_time = resolved.is_real_time();
+    let is_told = if arguments.json { !real_time } else { !arguments.quiet };
+    let has_figure = !arguments.json && (arguments.verbose || !is_experiment(resolved));
+    let is_silent = arguments.json || arguments.quiet || real_time;
+    let run = || resolved.subject.run_with_properties(&resolved.case, &RunOptions::default());
+    let tell = || gauge::shown(is_silent, || resolved.subject.run_told(&resolved.case, has_figure));
+    // Telling would slow down a run in real time.
+    if is_told && !real_time && recording.is_none() {
+        let (report, properties, narrative) = tell()?;
+        return Ok((Made { report, properties, narrative }, Ok(())));
+    }
+    let recorded = recording.map(|path| gauge::shown(is_silent, || record(cli, resolved, path)));
+    let ((report, properties), written) = match recorded {
+        Some(Ok(made)) => (made, Ok(())),
+        Some(Err(error)) => (gauge::shown(is_silent, run)?, Err(error)),
+        None => (gauge::shown(is_silent, run)?, Ok(())),
+    };
+    let narrative = if is_told { tell()?.2 } else { None };
+    Ok((Made { report, properties, narrative }, written))
 }
 
 #[expect(clippy::disallowed_types, reason = "how long a run took is told beside it, not in it")]
@@ -88,36 +129,25 @@ pub(super) fn execute(
 ) -> Result<Exit, CliError> {
     let started = std::time::Instant::now();
     let (real_time, mut recording) = (resolved.is_real_time(), arguments.record.clone());
-    cancel_on_interrupt(resolved)?;
+    cancel_on_interrupt(resolved);
     // In real time, the verdict does not wait for the recording.
     let mut later = recording.take_if(|_| real_time);
-    let is_told = if arguments.json { !real_time } else { !arguments.quiet };
-    let has_figure = !arguments.json && (arguments.verbose || !is_experiment(resolved));
-    let is_silent = arguments.json || arguments.quiet || real_time;
-    let run = || resolved.subject.run_with_properties(&resolved.case, &RunOptions::default());
-    let tell = || gauge::shown(is_silent, || resolved.subject.run_told(&resolved.case, has_figure));
-    let mut narrative = None;
-    let (report, properties) = match &recording {
-        Some(path) => gauge::shown(is_silent, || record(cli, resolved, path))?,
-        // Telling would slow down a run in real time.
-        None if is_told && !real_time => {
-            let (report, properties, told) = tell()?;
-            narrative = told;
-            (report, properties)
-        }
-        None => gauge::shown(is_silent, run)?,
-    };
+    let (made, mut written) = make(cli, resolved, arguments, recording.as_deref())?;
+    let Made { report, properties, narrative } = made;
+    let recording = recording.filter(|_| written.is_ok());
+    let mut reserved = NewFiles::default();
     if real_time && later.is_none() {
-        let new = super::tui::new_recording(&resolved.case);
+        let new = super::tui::new_recording(&resolved.case, &mut reserved);
         later =
             new.inspect_err(|error| Output::aside(&format!("note: no recording: {error}"))).ok();
     }
-    if is_told && (real_time || recording.is_some()) {
-        narrative = tell()?.2;
-    }
     let wall_ns = u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX);
     check_faults(resolved, report.verdict)?;
-    let entries = arguments.history.as_deref().map(|it| write_history(resolved, it)).transpose()?;
+    let entries = arguments.history.as_deref().map(|path| write_history(resolved, path));
+    let entries = entries.transpose().unwrap_or_else(|error| {
+        written = Err(error);
+        None
+    });
     let printed = if arguments.json {
         let recording = later.as_ref().map(|path| path.display().to_string());
         let stats = shown_statistics(&report);
@@ -134,7 +164,7 @@ pub(super) fn execute(
                 recording,
             })
             .map_err(CliError::from)
-    } else if is_told {
+    } else if !arguments.quiet {
         let run = later.as_ref().map_or_else(|| report.token.clone(), shell_path);
         let history = arguments.history.as_deref().zip(entries);
         let baseline = output.screen().and_then(|_| Baseline::of(cli, resolved));
@@ -156,9 +186,13 @@ pub(super) fn execute(
     if let Some(path) = later {
         // The run is kept even if nobody reads the output.
         let _ = output.flush();
-        record(cli, resolved, &path)?;
+        match record(cli, resolved, &path) {
+            Ok(_) => reserved.keep(),
+            Err(error) => written = Err(error),
+        }
     }
-    printed.map(|()| Exit::of(report.verdict, report.as_expected))
+    printed?;
+    exit_after_writing(Exit::of(report.verdict, report.as_expected), written, output)
 }
 
 /// Looks for the reason of a verdict in the faults that were typed.
@@ -224,23 +258,11 @@ fn tell_files(
 }
 
 /// Makes Ctrl-C end a run in real time, which is then recorded and judged. A second Ctrl-C ends the program.
-#[cfg_attr(
-    not(all(unix, feature = "builtin")),
-    expect(clippy::unnecessary_wraps, reason = "it does nothing here")
-)]
-pub(super) fn cancel_on_interrupt(resolved: &Resolved) -> std::io::Result<()> {
-    // A second pair of handlers would take the first Ctrl-C for the second.
-    static IS_REGISTERED: AtomicBool = AtomicBool::new(false);
-    if !resolved.is_real_time() || IS_REGISTERED.swap(true, Ordering::Relaxed) {
-        return Ok(());
+pub(super) fn cancel_on_interrupt(resolved: &Resolved) {
+    if resolved.is_real_time() {
+        #[cfg(feature = "builtin")]
+        orrery_harness::internal::cancel_on_interrupt(orrery_process::cancellation());
     }
-    #[cfg(all(unix, feature = "builtin"))]
-    {
-        use signal_hook::{consts::SIGINT, flag};
-        flag::register_conditional_default(SIGINT, orrery_process::cancellation())?;
-        flag::register(SIGINT, orrery_process::cancellation())?;
-    }
-    Ok(())
 }
 
 /// The default consistency of all models.
@@ -248,16 +270,17 @@ const LINEARIZABLE: &str = "linearizable";
 
 /// Makes the run again and writes the clients' history. Returns the number of entries.
 fn write_history(resolved: &Resolved, path: &Path) -> Result<usize, CliError> {
-    let shown = path.display();
-    let cannot = |error: std::io::Error| CliError::Input(format!("cannot write {shown}: {error}"));
     let records = resolved.subject.history(&resolved.case)?;
-    let mut file = BufWriter::new(File::create(path).map_err(cannot)?);
-    if path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("edn")) {
-        formats::write_edn(&records, &mut file).map_err(cannot)?;
-    } else {
-        formats::write_jsonl(&records, &mut file).map_err(cannot)?;
-    }
-    file.flush().map_err(cannot)?;
+    let written = write_atomically(path, |file| {
+        let mut file = BufWriter::new(file);
+        if path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("edn")) {
+            formats::write_edn(&records, &mut file)?;
+        } else {
+            formats::write_jsonl(&records, &mut file)?;
+        }
+        file.flush()
+    });
+    written.map_err(|error| cannot_write(path, error))?;
     Ok(records.len())
 }
 

@@ -1,14 +1,15 @@
 //! Saves a failure, and runs it on code that may have changed since.
 
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
+use orrery_harness::Case;
 use orrery_harness::counterexample::Counterexample;
+use orrery_harness::internal::{write_file, write_under_free_name};
 use orrery_harness::saved::Fit;
 use orrery_harness::text::shell_path;
-use orrery_harness::{Case, write_atomically};
 use orrery_scenarios::{Fitted, Scenario, Token, write_case};
 
+use super::output_files::{cannot_write, numbered};
 use super::resolve::Resolved;
 use super::{Cli, CliError, environment};
 
@@ -25,23 +26,48 @@ pub(super) fn default_path(case: &Case) -> PathBuf {
     PathBuf::from(format!("{name}.toml"))
 }
 
-/// Writes a counterexample as a scenario, and returns its token. `origin` says how it was found.
+/// Where a failure is saved.
+pub(super) enum Destination {
+    /// The name that the user has chosen. It has been checked, and an earlier file there is replaced.
+    Chosen(PathBuf),
+    /// This name, or the next [numbered] one that has no other content.
+    Free(PathBuf),
+}
+
+impl Destination {
+    /// The file of `--out`, or else a free name like `default`.
+    pub(super) fn of(out: Option<&Path>, default: PathBuf) -> Self {
+        out.map_or(Self::Free(default), |out| Self::Chosen(out.into()))
+    }
+}
+
+/// A failure in a file.
+pub(super) struct SavedFile {
+    pub path: String,
+    pub token: String,
+}
+
+/// Writes a counterexample as a scenario. `origin` says how it was found.
 pub(super) fn save(
     cli: &Cli,
     found: &Counterexample,
-    path: &Path,
+    destination: &Destination,
     title: &str,
     origin: &str,
-) -> Result<String, CliError> {
+) -> Result<SavedFile, CliError> {
     let case = found.case();
     let about: Vec<_> = format!("{origin}\n\n{found}").lines().map(String::from).collect();
-    let name = path.display().to_string();
-    let failed = |why: String| CliError::Input(format!("cannot write {name}: {why}"));
-    let text = write_case(case, &name, title, &about, &cli.registry)
-        .map_err(|error| failed(error.to_string()))?;
-    write_atomically(path, |file| file.write_all(text.as_bytes()))
-        .map_err(|error| failed(error.to_string()))?;
-    Ok(Token::of(&Scenario::from_text(&name, &text)?, case.seed, &[], &[]).to_string())
+    let (Destination::Chosen(wanted) | Destination::Free(wanted)) = destination;
+    // The text depends only on the folder of the file, so it fits any number.
+    let text = write_case(case, &wanted.display().to_string(), title, &about, &cli.registry)
+        .map_err(|error| cannot_write(wanted, error))?;
+    let written = match destination {
+        Destination::Chosen(path) => write_file(path, &text).map(|()| path.clone()),
+        Destination::Free(path) => write_under_free_name(|number| numbered(path, number), &text),
+    };
+    let path = written.map_err(|error| cannot_write(wanted, error))?.display().to_string();
+    let token = Token::of(&Scenario::from_text(&path, &text)?, case.seed, &[], &[]).to_string();
+    Ok(SavedFile { path, token })
 }
 
 impl Resolved {

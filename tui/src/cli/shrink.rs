@@ -12,20 +12,25 @@ use serde::Serialize;
 
 use super::args::Shrink;
 use super::counterexample::{self, COMMAND_ROWS};
+use super::file_kind::FileKind;
 use super::output::{Output, Tone, bar};
+use super::output_files::{OutputFiles, exit_after_writing};
 use super::resolve::{Resolved, is_recording, recorded, resolve};
-use super::saved::{default_path, save};
+use super::saved::{Destination, SavedFile, default_path, save};
 use super::{Cli, CliError, Exit, environment};
 use crate::ui::text::grouped;
 
 /// The JSON report of a shrunk failure.
 #[derive(Serialize)]
 struct Json<'a> {
-    file: &'a str,
-    token: &'a str,
+    /// Null if the file cannot be written, like its token.
+    file: Option<&'a str>,
+    token: Option<&'a str>,
     found_by: &'a str,
     rule: &'a str,
     class: &'a str,
+    facts: &'a [String],
+    story: Vec<String>,
     before: Size,
     after: Size,
     runs: u64,
@@ -57,20 +62,27 @@ pub(super) fn shrink(cli: &Cli, arguments: &Shrink, output: &mut Output) -> Resu
     } else {
         resolve(cli, &arguments.which)?.repeatable()?.announced()
     };
-    let out = arguments.out.clone().unwrap_or_else(|| default_path(&resolved.case));
     let (deadline, is_silent) =
         (Deadline::after(arguments.time), arguments.json || arguments.quiet);
+    let out = arguments.out.as_deref();
+    let files = OutputFiles::default().reading([what]).reading_run(&resolved);
+    files.check("--out", out, FileKind::SavedFailure)?;
+    let destination = Destination::of(out, default_path(&resolved.case));
     let shrunk = search(&resolved, arguments.max_runs, &|| deadline.is_due(), is_silent)?;
     let text = if is_silent { &mut Output::nowhere() } else { &mut *output };
-    let token = tell_and_save(cli, &resolved, &shrunk, &out, deadline.stop(), text)?;
-    let file = out.display().to_string();
+    let found = Counterexample::of(&*resolved.subject, &shrunk.case, &shrunk.report)?;
+    let saved = save_shrunk(cli, &resolved, &shrunk, &found, &destination);
+    let file = saved.as_ref().ok();
+    tell(&shrunk, &found, file, deadline.stop(), text)?;
     if arguments.json {
         output.json(&Json {
-            file: &file,
-            token: &token,
+            file: file.map(|file| file.path.as_str()),
+            token: file.map(|file| file.token.as_str()),
             found_by: &shrunk.fingerprint.found_by,
             rule: &shrunk.fingerprint.rule,
             class: &shrunk.fingerprint.class,
+            facts: shrunk.report.violation.as_ref().map_or(&[], |failure| &failure.facts),
+            story: found.story(),
             before: shrunk.before,
             after: shrunk.after,
             runs: shrunk.runs,
@@ -80,23 +92,31 @@ pub(super) fn shrink(cli: &Cli, arguments: &Shrink, output: &mut Output) -> Resu
             is_explicit: shrunk.is_explicit,
         })?;
     } else if arguments.quiet {
-        output.line(&file)?;
+        match file {
+            Some(file) => output.line(&file.path)?,
+            None => Output::aside(&found.to_string()),
+        }
     }
-    Ok(Exit::AsExpected)
+    let exit = if saved.is_ok() { Exit::AsExpected } else { Exit::NotAsExpected };
+    exit_after_writing(exit, saved.map(drop), output)
 }
 
 /// Shrinks the run and writes the scenario to a file in the current folder, for commands that end with a failing run.
-/// Returns its token.
+/// Returns its token. If the file cannot be written, it says so, and returns `None`.
 pub(super) fn after_run(
     cli: &Cli,
     resolved: &Resolved,
     deadline: &Deadline,
     output: &mut Output,
-) -> Result<String, CliError> {
-    let out = default_path(&resolved.case);
+) -> Result<Option<String>, CliError> {
     let shrunk = search(resolved, shrink::RUNS, &|| deadline.is_due(), false)?;
+    let found = Counterexample::of(&*resolved.subject, &shrunk.case, &shrunk.report)?;
+    let destination = Destination::Free(default_path(&resolved.case));
+    let saved = save_shrunk(cli, resolved, &shrunk, &found, &destination);
     output.line("")?;
-    tell_and_save(cli, resolved, &shrunk, &out, deadline.stop(), output)
+    tell(&shrunk, &found, saved.as_ref().ok(), deadline.stop(), output)?;
+    output.flush()?;
+    Ok(saved.inspect_err(|error| Output::complain(&error.to_string())).ok().map(|file| file.token))
 }
 
 /// The smallest run that fails in the same way.
@@ -130,37 +150,44 @@ pub(super) fn search(
     Ok(shrunk)
 }
 
-/// Prints the shrunk run, and then writes it, which may be impossible. Returns its token.
-fn tell_and_save(
+fn save_shrunk(
     cli: &Cli,
     resolved: &Resolved,
     shrunk: &Shrunk,
-    path: &Path,
-    stop: Option<Stop>,
-    output: &mut Output,
-) -> Result<String, CliError> {
-    let found = Counterexample::of(&*resolved.subject, &shrunk.case, &shrunk.report)?;
-    let file = path.display().to_string();
+    found: &Counterexample,
+    destination: &Destination,
+) -> Result<SavedFile, CliError> {
     let left = shrunk.after.left_of(&shrunk.before);
-    let word = output.paint(Tone::Strong, "shrunk");
-    if output.screen().is_some() {
-        output.prose(&format!("Shrunk to {left}."), 0)?;
-        tell_limits(shrunk, &file, stop, output)?;
-    } else {
-        output.line(format!("{word}  {}\n", shrunk.fingerprint.rule))?;
-    }
-    counterexample::print(&found, COMMAND_ROWS, output)?;
-
     let title = format!("{}, shrunk", resolved.case.title);
     let origin =
         format!("Shrunk from {} in {} runs:\nIt has {left}.", resolved.case.token, shrunk.runs);
-    let token = save(cli, &found, path, &title, &origin)?;
+    save(cli, found, destination, &title, &origin)
+}
+
+/// Prints the shrunk run, and the commands that open its file if it has one.
+fn tell(
+    shrunk: &Shrunk,
+    found: &Counterexample,
+    file: Option<&SavedFile>,
+    stop: Option<Stop>,
+    output: &mut Output,
+) -> Result<(), CliError> {
     if output.screen().is_some() {
-        counterexample::step_it(&shell_path(path), output)?;
+        output.prose(&format!("Shrunk to {}.", shrunk.after.left_of(&shrunk.before)), 0)?;
+        if let Some(file) = file {
+            tell_limits(shrunk, &file.path, stop, output)?;
+        }
     } else {
-        tell_file(shrunk, &file, &token, stop, output)?;
+        let word = output.paint(Tone::Strong, "shrunk");
+        output.line(format!("{word}  {}\n", shrunk.fingerprint.rule))?;
     }
-    Ok(token)
+    counterexample::print(found, COMMAND_ROWS, output)?;
+    let Some(SavedFile { path, token }) = file else { return Ok(()) };
+    if output.screen().is_some() {
+        Ok(counterexample::step_it(&shell_path(path), output)?)
+    } else {
+        tell_file(shrunk, path, token, stop, output)
+    }
 }
 
 fn tell_file(

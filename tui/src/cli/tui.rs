@@ -1,11 +1,11 @@
 //! `orrery tui`: the debugger.
 
 use std::cell::RefCell;
-use std::fs::File;
-use std::io::{ErrorKind, IsTerminal, Write as _};
+use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use orrery_harness::internal::{NewFiles, write_under_free_name};
 use orrery_harness::recording::{self, RecordedSession};
 use orrery_harness::sweep::is_progress;
 use orrery_harness::{Case, Session};
@@ -20,11 +20,9 @@ use super::args::{Class, Tui, Which};
 use super::experiments::Interpreter;
 use super::kept::Kept;
 use super::output::Output;
+use super::output_files::cannot_write;
 use super::resolve::{is_protocol_or_topic, is_query, is_recording, resolve, unknown_protocol};
 use super::{Cli, CliError, Exit, environment, lesson, list, plans};
-
-/// The largest number of plan files for one scenario and seed in a folder.
-const FILES_MOST: u32 = 999;
 
 /// Runs without a command: shows the picker in a terminal, and the catalogue otherwise.
 pub(super) fn bare(cli: &Cli, output: &mut Output) -> Result<Exit, CliError> {
@@ -56,8 +54,10 @@ pub(super) fn tui(cli: &Cli, arguments: &Tui, output: &mut Output) -> Result<Exi
         let resolved = resolve(cli, &which)?.announced();
         if resolved.is_real_time() {
             let lines = resolved.subject.record(&resolved.case, &resolved.source(cli))?;
-            let path = new_recording(&resolved.case)?;
+            let mut reserved = NewFiles::default();
+            let path = new_recording(&resolved.case, &mut reserved)?;
             recording::write(&path, lines)?;
+            reserved.keep();
             Output::aside(&format!("recorded in {}", path.display()));
             return Ok(Box::new(RecordedSession::begin(&path)?));
         }
@@ -200,10 +200,13 @@ pub(super) fn files(cli: &Cli, is_fresh: bool) -> ui::Files {
     }
 }
 
+/// Writes a file into the current folder, with the first number that has no other content. Returns its name.
 pub(super) fn export(stem: &str, ending: &str, text: &str) -> Result<String, String> {
-    let (mut file, path) = new_file(stem, ending)?;
-    file.write_all(text.as_bytes()).map_err(|error| format!("cannot write {path}: {error}"))?;
-    Ok(path)
+    let name = |number| PathBuf::from(format!("{stem}-{number}.{ending}"));
+    match write_under_free_name(name, text) {
+        Ok(path) => Ok(path.display().to_string()),
+        Err(error) => Err(cannot_write(&name(1), error).to_string()),
+    }
 }
 
 /// Writes plan files into the current folder.
@@ -219,24 +222,11 @@ pub(super) fn stem(scenario: &str, seed: u64) -> String {
     format!("{stem}-{seed}")
 }
 
-/// Creates an empty file in the current folder, for the recording of a run that cannot be repeated.
-pub(super) fn new_recording(case: &Case) -> Result<PathBuf, CliError> {
-    let (_, path) =
-        new_file(&stem(&case.scenario, case.seed), "orrery").map_err(CliError::Input)?;
-    Ok(path.into())
-}
-
-/// Creates the first file with this name and a number that does not exist yet.
-fn new_file(stem: &str, ending: &str) -> Result<(File, String), String> {
-    for number in 1..=FILES_MOST {
-        let path = format!("{stem}-{number}.{ending}");
-        match File::create_new(&path) {
-            Ok(file) => return Ok((file, path)),
-            Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
-            Err(error) => return Err(format!("cannot write {path}: {error}")),
-        }
-    }
-    Err(format!("{stem}-1.{ending} to {stem}-{FILES_MOST}.{ending} all exist: remove some"))
+/// Reserves a name in the current folder, for the recording of a run that cannot be repeated.
+pub(super) fn new_recording(case: &Case, reserved: &mut NewFiles) -> Result<PathBuf, CliError> {
+    let stem = stem(&case.scenario, case.seed);
+    let name = |number| PathBuf::from(format!("{stem}-{number}.orrery"));
+    reserved.reserve_free_name(name).map_err(|error| cannot_write(&name(1), error))
 }
 
 /// Opens a recording. Seeds, overrides and bugs do not apply to it.

@@ -64,15 +64,6 @@ fn a_saved_failure_has_literal_text_and_works_in_another_checkout() {
 }
 
 #[test]
-fn a_failure_is_printed_although_its_file_cannot_be_written() {
-    let folder = store("saved-unwritable");
-    for command in ["shrink store.toml --max-runs 12", "hunt store.toml --events 500 --jobs 1"] {
-        let line = format!("orrery {command} --out missing/f.toml");
-        folder.run(&line, 2, &["linearizability", "crash n1", "cannot write missing/f.toml"]);
-    }
-}
-
-#[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_store_that_is_dead_after_a_restart_has_no_verdict_in_any_view() {
     let folder = store("saved-dead");

@@ -2,6 +2,7 @@
 //!
 //! These tests are a program of their own. Processes of other tests could inherit a terminal, and all threads share the panic hook.
 
+#![allow(clippy::disallowed_methods, reason = "tests prepare files directly")]
 // The pseudo-console of Windows rewrites what a program prints, and stays open after its end.
 #![cfg(unix)]
 
@@ -187,8 +188,8 @@ fn a_failure_fits_the_screen_and_ends_with_its_verdict() {
     for command in [
         "explore paxos/first-decree --bug P6 --timers 1 --operations 1 --freeze-time --out fits.toml",
         "run fits.toml",
-        "shrink fits.toml --out fits.toml",
-        "hunt fits.toml --out fits.toml",
+        "shrink fits.toml --out fits-shrunk.toml",
+        "hunt fits-shrunk.toml --out fits-hunted.toml",
     ] {
         let mut terminal = Terminal::open_in(folder, &command.split(' ').collect::<Vec<_>>());
         terminal.wait_for("step it:");

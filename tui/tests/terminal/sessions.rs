@@ -156,3 +156,40 @@ fn a_session_that_an_earlier_release_has_saved_is_found() {
     terminal.press("q");
     assert_eq!(terminal.closed(), 0);
 }
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn a_session_that_is_not_restored_whole_stays_as_it_is() {
+    let state = Path::new(env!("CARGO_TARGET_TMPDIR")).join("unrestored-sessions");
+    let visit = |keys: &str, event: &str| {
+        let mut terminal =
+            shell(r#"XDG_STATE_HOME=$PWD/unrestored-sessions "$0" tui ping/hello --at 3"#);
+        terminal.wait_for("event 3/");
+        terminal.press(keys);
+        terminal.wait_for(event);
+        terminal.press("q");
+        assert_eq!(terminal.closed(), 0);
+    };
+    let sessions = || {
+        let paths = std::fs::read_dir(state.join("orrery")).unwrap().map(|it| it.unwrap().path());
+        paths.filter(|path| path.extension().is_some_and(|end| end == "json")).collect::<Vec<_>>()
+    };
+    let _ = std::fs::remove_dir_all(&state);
+    visit("j", "event 4/");
+    let path = sessions().pop().unwrap();
+    let saved = std::fs::read_to_string(&path).unwrap();
+    for unreadable in [
+        saved.replace("\"format\":1", "\"format\":99").into_bytes(),
+        saved.replace("\"format\":1", "\"format\":1,\"drawings\":[]").into_bytes(),
+        saved.replace("\"stops\":[]", r#""stops":[{"text":"((","is_on":true}]"#).into_bytes(),
+        b"\xff".to_vec(),
+    ] {
+        std::fs::write(&path, &unreadable).unwrap();
+        visit("jj", "event 5/");
+        assert_eq!(std::fs::read(&path).unwrap(), unreadable);
+        // The new session is saved beside it, and the next visit replaces only that one.
+        visit("j", "event 4/");
+        assert_eq!(sessions().len(), 2);
+        std::fs::remove_file(path.with_extension("2.json")).unwrap();
+    }
+}

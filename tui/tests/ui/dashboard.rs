@@ -63,6 +63,7 @@ fn fake(failures: u64, new: &[u64]) -> Fake {
         engine: String::from("1.0.0"),
         scenario: String::from("raft/chaos"),
         what: String::from("raft/chaos --bug R2"),
+        arguments: None,
         text: String::new(),
         digest: String::new(),
         seeds: [0, 20_000],

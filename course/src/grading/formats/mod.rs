@@ -11,44 +11,55 @@ mod page;
 mod reproduction;
 mod table;
 
-use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::Marks;
 use super::student::file_name;
 use crate::Error;
 use crate::files::{self, Files};
+use crate::generated::GeneratedFolder;
 
 pub(super) use notes::brief;
 
+/// The folder of the marks.
+pub(super) fn folder_of_marks(root: &Path) -> GeneratedFolder<'_> {
+    let outputs = &[
+        "marks.csv",
+        "marks.xlsx",
+        "canvas.csv",
+        "moodle.csv",
+        "requirements.csv",
+        "copies.txt",
+        "notes.txt",
+        "junit.xml",
+        "students",
+        "gradescope",
+        "classroom",
+    ];
+    GeneratedFolder { root, outputs }
+}
+
 impl Marks<'_> {
-    /// Writes all formats into `out`, replacing earlier files.
+    /// Writes all formats into `out`, replacing those of the last grading. A file that somebody has edited since is moved into
+    /// `.replaced/` there. Returns the new places of such files.
     ///
     /// # Errors
     /// Returns an error if a file cannot be written.
-    pub fn write(&self, out: &Path) -> Result<(), Error> {
-        for folder in ["students", "gradescope", "classroom"].map(|name| out.join(name)) {
-            if folder.exists() {
-                fs::remove_dir_all(&folder)
-                    .map_err(|error| Error::io("replace", &folder, &error))?;
-            }
-        }
-        // It is written only for some classes.
-        let _ = fs::remove_file(out.join("moodle.csv"));
+    pub fn write(&self, out: &Path) -> Result<Vec<PathBuf>, Error> {
         self.save_for_comparison(out)?;
-        files::write(out, &self.files())?;
+        let mut files = self.files();
         for graded in self.graded {
             if graded.entry.is_stray || graded.entry.is_withheld() {
                 continue;
             }
             let Some(mark) = self.mark(graded) else { continue };
-            let folder = out.join("students").join(file_name(&graded.entry.student));
-            files::write(
-                &folder.join(&mark.unit.assignment.name),
-                &reproduction::files(graded, &mark),
-            )?;
+            let student = file_name(&graded.entry.student);
+            let assignment = &mark.unit.assignment.name;
+            for (path, content) in reproduction::files(graded, &mark) {
+                files.insert(format!("students/{student}/{assignment}/{path}"), content);
+            }
         }
-        Ok(())
+        folder_of_marks(out).replace(&files)
     }
 
     fn files(&self) -> Files {

@@ -9,7 +9,6 @@ use crate::build::is_error;
 use crate::grading::decisions::Decision;
 use crate::grading::grader::SAVED;
 use crate::grading::marks::{Item, Mark};
-use crate::grading::roster::Roster;
 use crate::grading::standings::{Status, TIMES};
 use crate::grading::{Entry, Graded, Marks, Unit, copies};
 use crate::{Marker, Mishap, Outcome};
@@ -77,8 +76,7 @@ impl Marks<'_> {
 
     /// The notes on the roster, on whole assignments, and on marks that no test has given.
     fn class_notes(&self) -> Vec<String> {
-        let mut notes = Vec::from_iter(self.roster().and_then(Roster::note));
-        notes.extend_from_slice(self.course.doubts());
+        let mut notes = self.course.doubts().to_vec();
         notes.extend(self.course.unread_roster().map(|name| {
             format!("{name} is not read, so the class is whoever handed in: save it as CSV, with the name roster.csv")
         }));

@@ -3,7 +3,7 @@
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
-use super::progress::{ProgressError, Reader, first_line, line};
+use super::progress::{ProgressError, Reader, first_line, is_written, line};
 use super::report::{SweepReport, SweepResults, Totals};
 use super::{Shard, SweepHeader};
 use crate::support::atomic_file::write_atomically;
@@ -20,16 +20,17 @@ struct Range {
 /// failures are described.
 ///
 /// # Errors
-/// If parts overlap, are missing or incomplete, or belong to different sweeps: which ones, and what to do.
+/// If parts overlap, are missing or incomplete, or belong to different sweeps: which ones, and what to do. Also if `out` has
+/// other runs.
 pub fn merge(
     paths: &[PathBuf],
     out: Option<&Path>,
     shown: usize,
 ) -> Result<(SweepHeader, SweepReport), ProgressError> {
-    merge_results(paths, out, shown).map(|(header, results)| (header, results.report))
+    merge_results(paths, out, shown, "orrery").map(|(header, results)| (header, results.report))
 }
 
-/// Like [`merge`], with the results of the properties.
+/// Like [`merge`], with the results of the properties. The commands that an error proposes begin with `executable`.
 ///
 /// # Errors
 /// As [`merge`].
@@ -37,8 +38,9 @@ pub fn merge_results(
     paths: &[PathBuf],
     out: Option<&Path>,
     shown: usize,
+    executable: &str,
 ) -> Result<(SweepHeader, SweepResults), ProgressError> {
-    let mut ranges = ranges(paths)?;
+    let mut ranges = ranges(paths, executable)?;
     let first = ranges.first().and_then(|range| range.parts.first());
     let Some((_, first)) = first else {
         return Err(ProgressError(String::from("there is nothing to merge: name progress files")));
@@ -47,13 +49,14 @@ pub fn merge_results(
     let header = SweepHeader { seeds, shard: Shard::WHOLE, ..first.header.clone() };
     let mut totals = Totals::new(&header, shown);
     let Some(out) = out else {
-        add_up(&mut ranges, &header, &mut totals, &mut io::sink())?;
+        add_up(&mut ranges, &header, &mut totals, &mut io::sink(), executable)?;
         return Ok((header.clone(), totals.finish(&header, seeds[1])));
     };
-    // `out` may even be one of the files that are read, because it is replaced only when the new file is complete.
+    check_replaceable(out, &header)?;
     let written = write_atomically(out, |file| {
         let mut file = BufWriter::new(file);
-        add_up(&mut ranges, &header, &mut totals, &mut file).map_err(io::Error::other)?;
+        add_up(&mut ranges, &header, &mut totals, &mut file, executable)
+            .map_err(io::Error::other)?;
         file.flush()
     });
     written.map_err(|error| match error.downcast::<ProgressError>() {
@@ -63,12 +66,34 @@ pub fn merge_results(
     Ok((header.clone(), totals.finish(&header, seeds[1])))
 }
 
+/// Refuses to replace a file, unless the `merged` sweep has all its runs.
+fn check_replaceable(out: &Path, merged: &SweepHeader) -> Result<(), ProgressError> {
+    if !out.is_file() {
+        return Ok(());
+    }
+    if is_written(out) {
+        return Err(ProgressError::in_use(out));
+    }
+    let Some(Reader { header: there, .. }) = Reader::open(out)? else { return Ok(()) };
+    let [from, to] = there.seeds;
+    let has_other_seeds = from < merged.seeds[0] || merged.seeds[1] < to;
+    let reason = there.differs_from(merged);
+    match reason.or_else(|| has_other_seeds.then(|| format!("covers the seeds {from}..{to}"))) {
+        Some(reason) => Err(ProgressError(format!(
+            "{} {reason}. Name another file, or remove it first",
+            out.display()
+        ))),
+        None => Ok(()),
+    }
+}
+
 /// Adds up all runs in the order of their seeds, and writes them to the file.
 fn add_up(
     ranges: &mut [Range],
     header: &SweepHeader,
     totals: &mut Totals,
     out: &mut dyn Write,
+    executable: &str,
 ) -> Result<(), ProgressError> {
     let failed = |error: io::Error| ProgressError(format!("cannot write the merged file: {error}"));
     let program =
@@ -80,7 +105,7 @@ fn add_up(
         for seed in range.seeds[0]..range.seeds[1] {
             let place = (seed - range.seeds[0]) as usize % count;
             let Some(run) = range.parts[place].1.next()? else {
-                return Err(unfinished(ranges));
+                return Err(unfinished(ranges, executable));
             };
             let run = totals.properties.shortened(run);
             out.write_all(line(&run).map_err(failed)?.as_bytes()).map_err(failed)?;
@@ -91,7 +116,7 @@ fn add_up(
 }
 
 /// The error that lists the incomplete files.
-fn unfinished(ranges: &mut [Range]) -> ProgressError {
+fn unfinished(ranges: &mut [Range], executable: &str) -> ProgressError {
     let mut said = Vec::new();
     for (path, reader) in ranges.iter_mut().flat_map(|range| &mut range.parts) {
         loop {
@@ -104,7 +129,7 @@ fn unfinished(ranges: &mut [Range]) -> ProgressError {
         let (runs, all) = (reader.runs, reader.header.runs());
         if runs < all {
             let (shown, path, command) =
-                (path.display(), shell_path(&*path), reader.header.command());
+                (path.display(), shell_path(&*path), reader.header.command(executable));
             said.push(format!(
                 "{shown} has {runs} of {all} runs: continue with `{command} --progress {path}`"
             ));
@@ -114,7 +139,7 @@ fn unfinished(ranges: &mut [Range]) -> ProgressError {
 }
 
 /// Opens the files and sorts them. Checks that each range has all its shards and that no seed is in two files.
-fn ranges(paths: &[PathBuf]) -> Result<Vec<Range>, ProgressError> {
+fn ranges(paths: &[PathBuf], executable: &str) -> Result<Vec<Range>, ProgressError> {
     let mut parts: Vec<(PathBuf, Reader)> = Vec::new();
     for path in paths {
         let reader = Reader::open(path)?.ok_or_else(|| {
@@ -153,14 +178,14 @@ fn ranges(paths: &[PathBuf]) -> Result<Vec<Range>, ProgressError> {
             _ => ranges.push(Range { seeds, parts: vec![(path, reader)] }),
         }
     }
-    ranges.iter().try_for_each(Range::check)?;
-    ranges.windows(2).try_for_each(|pair| neighbours(&pair[0], &pair[1]))?;
+    ranges.iter().try_for_each(|range| range.check(executable))?;
+    ranges.windows(2).try_for_each(|pair| neighbours(&pair[0], &pair[1], executable))?;
     Ok(ranges)
 }
 
 impl Range {
     /// Checks that each shard is there exactly once.
-    fn check(&self) -> Result<(), ProgressError> {
+    fn check(&self, executable: &str) -> Result<(), ProgressError> {
         let shard = |(_, reader): &(PathBuf, Reader)| reader.header.shard;
         for pair in self.parts.windows(2) {
             let (one, other) = (pair[0].0.display(), pair[1].0.display());
@@ -188,7 +213,10 @@ impl Range {
         let missing: Vec<String> = all
             .filter(|shard| !is_there(shard))
             .map(|shard| {
-                format!("`{} --progress FILE`", SweepHeader { shard, ..header.clone() }.command())
+                format!(
+                    "`{} --progress FILE`",
+                    SweepHeader { shard, ..header.clone() }.command(executable)
+                )
             })
             .collect();
         if missing.is_empty() {
@@ -212,7 +240,7 @@ impl Range {
 }
 
 /// Checks that the next range starts where this one ends.
-fn neighbours(one: &Range, next: &Range) -> Result<(), ProgressError> {
+fn neighbours(one: &Range, next: &Range, executable: &str) -> Result<(), ProgressError> {
     let (end, start) = (one.seeds[1], next.seeds[0]);
     let (a, b) = (one.name(), next.name());
     match end.cmp(&start) {
@@ -228,7 +256,7 @@ fn neighbours(one: &Range, next: &Range) -> Result<(), ProgressError> {
                 shard: Shard::WHOLE,
                 ..one.parts[0].1.header.clone()
             }
-            .command()
+            .command(executable)
         ))),
     }
 }

@@ -117,6 +117,13 @@ impl<'a> Sweep<'a> {
         Self { program, ..self }
     }
 
+    /// Sets the [arguments](SweepHeader::arguments) that continue the sweep, for [`kept_in`](Self::kept_in) to store.
+    #[must_use]
+    pub fn continued_by(mut self, arguments: Option<String>) -> Self {
+        self.header.arguments = arguments;
+        self
+    }
+
     /// Whether the code has a fingerprint, but the progress file was begun without one.
     pub fn has_runs_of_unknown_program(&self) -> bool {
         self.file.as_ref().is_some_and(|file| file.lacks_program)

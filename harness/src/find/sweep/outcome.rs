@@ -29,6 +29,9 @@ pub struct SweepHeader {
     pub scenario: String,
     /// The scenario with its changes, as on a command line: `raft/chaos --bug R1 --set servers=7`.
     pub what: String,
+    /// The arguments of `orrery sweep` that continue the sweep, if `what` is not enough: `raft/chaos --plot events`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub arguments: Option<String>,
     /// Identifies the scenario and its plan file, without their prose.
     pub text: String,
     /// The digest of the run with the scenario's own seed. Different builds of the same version of the engine rarely
@@ -95,6 +98,7 @@ impl SweepHeader {
             engine: format!("{RUNS_VERSION}+rng{}", orrery_sim::random::RNG_VERSION),
             scenario: case.scenario.clone(),
             what: case.scenario.clone(),
+            arguments: None,
             text: String::new(),
             digest: String::new(),
             seeds: [seeds.start, seeds.end],
@@ -118,12 +122,13 @@ impl SweepHeader {
         self.shard.len(&self.range())
     }
 
-    /// The command that makes this part of the sweep, without the name of its file.
-    pub fn command(&self) -> String {
+    /// The command that makes this part of the sweep, without the name of its file. It begins with `executable`.
+    pub fn command(&self, executable: &str) -> String {
         let [from, to] = self.seeds;
         let shard =
             if self.shard.is_whole() { String::new() } else { format!(" --shard {}", self.shard) };
-        format!("orrery sweep {} --seeds {from}..{to}{shard}", self.what)
+        let arguments = self.arguments.as_ref().unwrap_or(&self.what);
+        format!("{executable} sweep {arguments} --seeds {from}..{to}{shard}")
     }
 
     /// Why the runs of both headers cannot be added up; `None` if they can. It says what this one has, and after `not`
@@ -149,6 +154,7 @@ impl SweepHeader {
             ));
         }
         let of_one_text = Self {
+            arguments: other.arguments.clone(),
             text: other.text.clone(),
             seeds: other.seeds,
             shard: other.shard,

@@ -12,6 +12,7 @@ use super::SweepHeader;
 use super::outcome::FORMAT;
 use super::properties::Run;
 use crate::run::verdict::properties::PropertyResult;
+use crate::support::atomic_file::lock_file;
 use crate::support::text::shell_path;
 
 /// The first bytes of a progress file.
@@ -29,6 +30,14 @@ pub struct ProgressError(pub String);
 impl ProgressError {
     pub(super) fn file(path: &Path, error: &io::Error) -> Self {
         Self(format!("cannot use {}: {error}", path.display()))
+    }
+
+    /// The error for a file that another process has locked.
+    pub fn in_use(path: &Path) -> Self {
+        Self(format!(
+            "another process is writing to {}: wait for it to finish, or name another file",
+            path.display()
+        ))
     }
 }
 
@@ -202,6 +211,10 @@ impl Writer {
         add: &mut dyn FnMut(Run),
     ) -> Result<Self, ProgressError> {
         let failed = |error: io::Error| ProgressError::file(path, &error);
+        #[expect(
+            clippy::disallowed_methods,
+            reason = "lines are appended, and each has a checksum"
+        )]
         let mut options = OpenOptions::new();
         let mut file = options.read(true).append(true).create(true).open(path).map_err(failed)?;
         let begin = |file: &mut File| {
@@ -214,7 +227,9 @@ impl Writer {
             begin(&mut file)?;
             return Ok(Self { path: path.display().to_string(), file, lacks_program: false });
         }
-        lock(path, &file)?;
+        if !lock_file(&file) {
+            return Err(ProgressError::in_use(path));
+        }
         let mut lacks_program = false;
         match Reader::open(path)? {
             None => {
@@ -261,7 +276,7 @@ impl Writer {
 /// Why a sweep cannot continue with the file of another sweep.
 fn other_sweep(path: &Path, there: &SweepHeader, wanted: &SweepHeader) -> Option<ProgressError> {
     let file = path.display();
-    let go_on = format!("`{} --progress {}`", there.command(), shell_path(path));
+    let go_on = format!("`{} --progress {}`", there.command("orrery"), shell_path(path));
     let [from, to] = there.seeds;
     let reason = there.differs_from(wanted);
     Some(ProgressError(if let Some(reason) = reason {
@@ -284,19 +299,6 @@ fn other_sweep(path: &Path, there: &SweepHeader, wanted: &SweepHeader) -> Option
     } else {
         return None;
     }))
-}
-
-/// Makes sure that no other process appends to the file.
-fn lock(path: &Path, file: &File) -> Result<(), ProgressError> {
-    // On other systems, a locked file could not be read by other processes either.
-    if cfg!(unix) && matches!(file.try_lock(), Err(TryLockError::WouldBlock)) {
-        return Err(ProgressError(format!(
-            "another process is writing to {}: wait for it to finish, or name another file",
-            path.display()
-        )));
-    }
-    // Some network file systems do not support locks.
-    Ok(())
 }
 
 /// Whether a process currently appends to the file.

@@ -26,8 +26,8 @@ const FIRST_LINE_MAX: u64 = 1 << 16;
 const LEVEL: i32 = 3;
 
 /// Writes all lines of a run to `path` as they are produced, and returns the report from the last one. The file appears
-/// complete or not at all. Until then it is named `path` followed by the process number and `.tmp`. If the process is
-/// killed, that file remains, and it can be read up to its last complete frame. Devices and pipes are written to
+/// complete or not at all. Until then it is named `path` followed by the process number and `.tmp`. Ctrl-C removes
+/// that file. If the process is killed, it remains, and it can be read up to its last complete frame. Devices and pipes are written to
 /// directly.
 ///
 /// # Errors

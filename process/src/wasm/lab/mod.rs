@@ -244,6 +244,7 @@ impl<'a> Copy<'a> {
         )
     }
 
+    #[expect(clippy::disallowed_methods, reason = "the files of a build are temporary")]
     fn compile(&self) -> Result<Vec<u8>, String> {
         let failed = |error| format!("cannot copy the lab to a temporary folder: {error}");
         let scratch = tempfile::tempdir().map_err(failed)?;

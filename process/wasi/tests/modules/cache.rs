@@ -1,5 +1,7 @@
 //! The folder of machine code.
 
+#![allow(clippy::disallowed_methods, reason = "tests prepare files directly")]
+
 use std::cell::RefCell;
 use std::fs::{self, File, Permissions};
 use std::os::unix::fs::PermissionsExt;

@@ -6,6 +6,7 @@ use std::fs::{File, OpenOptions};
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
+use orrery_harness::internal::write_file;
 use serde::{Deserialize, Serialize};
 
 use super::costs::Smallest;
@@ -66,11 +67,12 @@ impl Searches {
     /// Reads the state file and opens it for appending. An incomplete last line is dropped.
     pub(super) fn open(path: &Path) -> Result<Self, CliError> {
         let failed = |error| CliError::Input(format!("cannot use {}: {error}", path.display()));
-        let mut options = OpenOptions::new();
-        let file = options.create(true).append(true).open(path).map_err(failed)?;
+        let file = open_for_appending(path).map_err(failed)?;
         let text = std::fs::read_to_string(path).map_err(failed)?;
         let whole = text.rfind('\n').map_or(0, |end| end + 1);
-        file.set_len(whole as u64).map_err(failed)?;
+        // A line that a crash has cut off begins as all others do. Any other text is refused below.
+        let is_cut_off = "{\"".bytes().zip(text[whole..].bytes()).all(|(ours, its)| ours == its);
+        let whole = if is_cut_off { whole } else { text.len() };
         let (known, smallest) = (BTreeMap::new(), BTreeMap::new());
         let mut searches = Self { path: path.into(), file, known, smallest };
         for (number, line) in text[..whole].lines().enumerate() {
@@ -85,6 +87,7 @@ impl Searches {
                 Entry::Smallest(run) => drop(searches.smallest.insert(run.token.clone(), run)),
             }
         }
+        searches.file.set_len(whole as u64).map_err(failed)?;
         Ok(searches)
     }
 
@@ -96,8 +99,10 @@ impl Searches {
         let lines: Result<Vec<String>, serde_json::Error> =
             lines.map(|line| line.map(|line| line + "\n")).collect();
         let written = lines.map_err(std::io::Error::from);
-        let written = written.and_then(|lines| std::fs::write(&self.path, lines.concat()));
-        written.map_err(|error| self.failed(&error))
+        let written = written.and_then(|lines| write_file(&self.path, lines.concat()));
+        let reopened = written.and_then(|()| open_for_appending(&self.path));
+        self.file = reopened.map_err(|error| self.failed(&error))?;
+        Ok(())
     }
 
     /// The progress of the search for this bug in this scenario, starting at this seed.
@@ -133,6 +138,14 @@ impl Searches {
     fn failed(&self, error: &std::io::Error) -> CliError {
         CliError::Input(format!("cannot write {}: {error}", self.path.display()))
     }
+}
+
+#[expect(
+    clippy::disallowed_methods,
+    reason = "lines are appended, and an incomplete one is dropped"
+)]
+fn open_for_appending(path: &Path) -> std::io::Result<File> {
+    OpenOptions::new().create(true).append(true).open(path)
 }
 
 fn key(search: &Search) -> Key {

@@ -4,14 +4,18 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use indicatif::ProgressBar;
+use orrery_harness::internal::write_file;
 use orrery_harness::{Report, RunOptions, search};
+use orrery_scenarios::read_text;
 use orrery_sim::Bug;
 
 use super::costs::completed;
 use super::searches::{Search, Searches, path_beside};
 use super::{all, is_caught};
 use crate::cli::args::{Bugs, Which};
+use crate::cli::file_kind::FileKind;
 use crate::cli::output::Output;
+use crate::cli::output_files::{OutputFiles, cannot_write};
 use crate::cli::resolve::{Resolved, resolve};
 use crate::cli::sweep::progress;
 use crate::cli::{Cli, CliError, Exit};
@@ -54,6 +58,10 @@ pub(super) fn table(
     output: &mut Output,
 ) -> Result<(Exit, Vec<&'static str>), CliError> {
     let bugs = super::chosen(cli, arguments)?;
+    OutputFiles::default()
+        .check("--table", Some(path), FileKind::BugTable)?
+        .check("--table", Some(&path_beside(path)), FileKind::Progress)?
+        .check("--tokens", arguments.tokens.as_deref(), FileKind::BugTokens)?;
     let mut rows = Lines::kept(path, COLUMNS, |line| line.strip_prefix("| ")?.split(" |").next());
     let tokens_path = arguments.tokens.as_deref();
     let mut tokens = tokens_path
@@ -97,7 +105,7 @@ pub(super) fn table(
 /// The paragraph that says how the rows were measured. It stays as it is in the file if most rows do.
 fn origin(arguments: &Bugs, path: &Path) -> String {
     const START: &str = "Written by ";
-    let old = std::fs::read_to_string(path).unwrap_or_default();
+    let old = earlier_text(path);
     let old = old.split_once(COLUMNS).and_then(|(head, _)| Some(&head[head.find(START)?..]));
     match old {
         Some(old) if arguments.costs || !arguments.only.is_empty() || !arguments.ids.is_empty() => {
@@ -111,9 +119,13 @@ fn origin(arguments: &Bugs, path: &Path) -> String {
     }
 }
 
+/// The text of a file that is about to be updated. It is empty if there is none.
+fn earlier_text(path: &Path) -> String {
+    read_text(path).unwrap_or_default().replace("\r\n", "\n")
+}
+
 fn write(path: &Path, text: &str) -> Result<(), CliError> {
-    let failed = |error| CliError::Input(format!("cannot write {}: {error}", path.display()));
-    std::fs::write(path, text).map_err(failed)
+    write_file(path, text).map_err(|error| cannot_write(path, error))
 }
 
 /// Lines of a file that belong to a bug each, by its id.
@@ -124,7 +136,7 @@ impl Lines {
     /// The lines after `head` in an existing file; none if there is no such file.
     fn kept(path: &Path, head: &str, id: impl Fn(&str) -> Option<&str>) -> Self {
         let mut lines = Self::default();
-        let text = std::fs::read_to_string(path).unwrap_or_default();
+        let text = earlier_text(path);
         let Some(place) = text.find(head) else { return lines };
         for line in text[place + head.len()..].lines() {
             if let Some(id) = id(line) {

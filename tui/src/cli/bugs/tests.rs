@@ -1,3 +1,4 @@
+#![allow(clippy::disallowed_methods, reason = "tests prepare files directly")]
 use std::path::PathBuf;
 
 use orrery_harness::Registry;

@@ -13,7 +13,9 @@ use orrery_scenarios::Override;
 use serde::Serialize;
 
 use super::args::{Compare, Which};
+use super::file_kind::FileKind;
 use super::output::Output;
+use super::output_files::OutputFiles;
 use super::plot::Plot;
 use super::resolve::{Resolved, is_token, resolve, scenario_named};
 use super::{Cli, CliError, Exit, environment, sweep as sweep_command};
@@ -65,6 +67,8 @@ pub(super) fn compare(
 ) -> Result<Exit, CliError> {
     let contestants = contestants(cli, arguments)?;
     let runs = contestants.iter().map(|(_, resolved)| resolved);
+    let files = runs.clone().fold(OutputFiles::default(), OutputFiles::reading_run);
+    files.check("--svg", arguments.plot.svg.as_deref(), FileKind::Export)?;
     let plotted = arguments.plot.statistics(runs, arguments.vary.is_some())?;
     let values = varied(arguments)?;
     let is_alone = contestants.len() == values.len();
@@ -122,7 +126,7 @@ pub(super) fn compare(
             }
             None => Plot::distributions(statistic, &entries),
         };
-        arguments.plot.show(&plots, output)?;
+        return arguments.plot.show(&plots, exit, output);
     }
     Ok(exit)
 }

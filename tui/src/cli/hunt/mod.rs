@@ -14,12 +14,15 @@ use orrery_harness::never::Never;
 use orrery_harness::saved::Fit;
 use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
 use orrery_harness::{Case, CaseError, Subject};
-use orrery_scenarios::{Worlds, did_you_mean};
+use orrery_scenarios::{PlanFile, Worlds, did_you_mean};
 
 use super::args::Hunt;
 use super::counterexample::{self, COMMAND_ROWS};
+use super::file_kind::FileKind;
 use super::output::{Output, bar};
+use super::output_files::OutputFiles;
 use super::resolve::{base_named, is_query, resolve};
+use super::saved::{Destination, SavedFile, save};
 use super::{Cli, CliError, Exit, sweep};
 use crate::ui::text::grouped;
 
@@ -58,8 +61,8 @@ impl Ground {
 /// A failure that is shrunk and saved.
 struct Saved {
     finding: Finding,
-    file: String,
-    token: String,
+    /// `None` if it cannot be written.
+    file: Option<SavedFile>,
     /// The method that found it.
     method: Method,
     /// What the search had covered by then.
@@ -89,6 +92,14 @@ pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<E
         output.fit_screen();
     }
     let ground = ground(cli, arguments)?;
+    let inputs = ground.worlds.scenarios().flat_map(|scenario| {
+        let plan = scenario.plan_file().map(PlanFile::name);
+        plan.into_iter().chain([scenario.name()])
+    });
+    OutputFiles::default()
+        .reading(inputs)
+        .check("--out", arguments.out.as_deref(), FileKind::SavedFailure)?
+        .check("--progress", arguments.progress.as_deref(), FileKind::Progress)?;
     let started = std::time::Instant::now();
     if let Some(text) = &arguments.find {
         return question::hunt(cli, ground, text, arguments, &|| started.elapsed(), output);
@@ -296,10 +307,11 @@ fn search(
         });
     bar.finish_and_clear();
     let (coverage, found) = result?;
-    problem.map_or(Ok(()), Err)?;
+    // After a find, the progress is not needed any more.
     if let Some(progress) = &mut progress
         && found.is_none()
     {
+        problem.map_or(Ok(()), Err)?;
         progress.save(&coverage)?;
     }
     Ok((coverage, found))
@@ -336,30 +348,21 @@ fn shrink(
             parts.collect::<Vec<_>>().join("-").replace(|c: char| !c.is_ascii_alphanumeric(), "-");
         PathBuf::from(format!("{name}-{}.toml", case.seed))
     };
-    let path = numbered(arguments.out.clone().unwrap_or_else(default), so_far.found.len() + 1);
-    let name = path.display().to_string();
+    let destination = match &arguments.out {
+        // The user has not chosen the names of further failures, `a-2.toml` and so on, so these replace nothing.
+        Some(out) if !so_far.found.is_empty() => Destination::Free(out.clone()),
+        out => Destination::of(out.as_deref(), default()),
+    };
     let failure = finding.report.violation.as_ref();
     let title = format!("A hunt broke {}", failure.map_or("a rule", |failure| &failure.rule));
     let origin = format!("Found in a configuration of {}.", case.scenario);
-    let saved = super::saved::save(cli, finding.counterexample(), &path, &title, &origin);
-    if saved.is_err() && !is_told {
-        Output::aside(&format!("{title}. {origin}\n\n{finding}"));
+    let saved = save(cli, finding.counterexample(), &destination, &title, &origin);
+    if let Err(error) = &saved {
+        if arguments.quiet {
+            Output::aside(&format!("{title}. {origin}\n\n{finding}"));
+        }
+        Output::complain(&error.to_string());
     }
-    let token = saved?;
     let coverage = so_far.coverage.clone();
-    Ok(Saved { finding, file: name, token, method, coverage, stop: deadline.stop() })
-}
-
-/// The file of the failure with this number: `a.toml`, `a-2.toml`, and so on.
-fn numbered(path: PathBuf, number: usize) -> PathBuf {
-    if number == 1 {
-        return path;
-    }
-    let mut name = path.file_stem().unwrap_or_default().to_owned();
-    name.push(format!("-{number}"));
-    if let Some(extension) = path.extension() {
-        name.push(".");
-        name.push(extension);
-    }
-    path.with_file_name(name)
+    Ok(Saved { finding, file: saved.ok(), method, coverage, stop: deadline.stop() })
 }

@@ -1,17 +1,22 @@
 //! The file from which an interrupted hunt continues.
 
+use std::fs;
+use std::io::{self, ErrorKind, Write as _};
 use std::path::Path;
 use std::time::Duration;
 
 use orrery_harness::hunt::Coverage;
-use orrery_harness::sweep::Shard;
+use orrery_harness::internal::{NewFiles, lock_file};
+use orrery_harness::sweep::{ProgressError, Shard};
 use orrery_harness::write_atomically;
 use orrery_scenarios::Token;
+use same_file::Handle;
 use serde::{Deserialize, Serialize};
 
 use super::{Ground, report};
 use crate::cli::args::Hunt;
 use crate::cli::output::Output;
+use crate::cli::output_files::cannot_write;
 use crate::cli::{Cli, CliError, fingerprint};
 
 const FORMAT: u32 = 1;
@@ -21,6 +26,7 @@ const WORLDS: u64 = 64;
 const INTERVAL: Duration = Duration::from_secs(2);
 
 #[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 struct File {
     orrery_hunt: u32,
     /// Everything that decides the campaigns, except for the limits.
@@ -35,6 +41,8 @@ struct File {
 pub(super) struct Progress<'a> {
     path: Option<&'a Path>,
     file: File,
+    /// The open file at `path`. Its lock keeps other hunts away.
+    locked: Option<fs::File>,
     saved_at: Duration,
 }
 
@@ -61,13 +69,15 @@ impl<'a> Progress<'a> {
         let worlds = (0..WORLDS).filter_map(|seed| ground.worlds.draw(seed).ok());
         let program = path.map_or(Ok(None), |_| fingerprint::of(cli, &*ground.subject, worlds))?;
         let mut file = File { orrery_hunt: FORMAT, hunt, program, coverage: Coverage::default() };
+        let mut reserved = NewFiles::default();
+        let locked = path.map(|path| lock(path, &mut reserved)).transpose()?.flatten();
         if let Some(path) =
             path.filter(|path| path.metadata().is_ok_and(|metadata| 0 < metadata.len()))
         {
             let refuse =
                 |why: &str| CliError::Input(format!("{} {why}. Name another file", path.display()));
             let text =
-                std::fs::read(path).map_err(|error| refuse(&format!("cannot be read: {error}")))?;
+                fs::read(path).map_err(|error| refuse(&format!("cannot be read: {error}")))?;
             let saved = serde_json::from_slice::<File>(&text)
                 .ok()
                 .filter(|file| file.orrery_hunt == FORMAT);
@@ -92,9 +102,10 @@ impl<'a> Progress<'a> {
             }
             file.coverage = saved.coverage;
         }
-        let progress = Self { path, file, saved_at: Duration::ZERO };
+        let mut progress = Self { path, file, locked, saved_at: Duration::ZERO };
         // A file that cannot be written is reported before the search.
         progress.write()?;
+        reserved.keep();
         Ok(progress)
     }
 
@@ -119,12 +130,16 @@ impl<'a> Progress<'a> {
         self.write()
     }
 
-    fn write(&self) -> Result<(), CliError> {
+    fn write(&mut self) -> Result<(), CliError> {
         let Some(path) = self.path else { return Ok(()) };
-        write_atomically(path, |file| {
-            std::io::Write::write_all(file, &serde_json::to_vec(&self.file)?)
-        })
-        .map_err(|error| CliError::Input(format!("cannot write {}: {error}", path.display())))
+        let written = write_atomically(path, |file| {
+            file.write_all(&serde_json::to_vec(&self.file)?)?;
+            // The new file is locked before it gets the name of the old one, whose lock is still held.
+            let is_locked = self.locked.is_some() && lock_file(file);
+            is_locked.then(|| file.try_clone()).transpose()
+        });
+        self.locked = written.map_err(|error| cannot_write(path, error))?;
+        Ok(())
     }
 }
 
@@ -136,4 +151,25 @@ fn is_same_hunt(cli: &Cli, saved: &[String], today: &[String]) -> bool {
         _ => saved == today,
     };
     saved.len() == today.len() && saved.iter().zip(today).all(is_same)
+}
+
+/// Opens and locks the file, which is `reserved` if it is new. A device or a pipe needs no lock.
+fn lock(path: &Path, reserved: &mut NewFiles) -> Result<Option<fs::File>, CliError> {
+    let failed = |error: io::Error| cannot_write(path, error);
+    let Some(target) = orrery_harness::internal::check_writable(path).map_err(failed)? else {
+        return Ok(None);
+    };
+    match reserved.reserve(&target) {
+        Err(error) if error.kind() != ErrorKind::AlreadyExists => return Err(failed(error)),
+        Ok(()) | Err(_) => {}
+    }
+    let file = fs::File::open(&target).map_err(failed)?;
+    // Another hunt may have replaced the file since it was opened, and then holds the lock of the new one.
+    let is_current = || Ok(Handle::from_file(file.try_clone()?)? == Handle::from_path(&target)?);
+    if lock_file(&file) && is_current().map_err(failed)? {
+        return Ok(Some(file));
+    }
+    // Even if we have created the file, it is now that of the other hunt.
+    std::mem::take(reserved).keep();
+    Err(ProgressError::in_use(path).into())
 }

@@ -13,6 +13,7 @@ use serde::Serialize;
 use super::{Ground, Outcome, Saved, listed_suspects};
 use crate::cli::args::Hunt;
 use crate::cli::output::{Output, Tone};
+use crate::cli::saved::SavedFile;
 use crate::cli::summary::counted;
 use crate::cli::{CliError, counterexample, environment};
 use crate::ui::text::grouped;
@@ -81,8 +82,8 @@ impl<'a> FailureJson<'a> {
             rule: failure.map(|failure| failure.rule.as_str()),
             facts: failure.map_or(&[], |failure| &failure.facts),
             story: &saved.finding.story,
-            file: Some(&saved.file),
-            token: Some(&saved.token),
+            file: saved.file.as_ref().map(|file| file.path.as_str()),
+            token: saved.file.as_ref().map(|file| file.token.as_str()),
             shrinking_stopped_by: saved.stop,
         }
     }
@@ -172,7 +173,8 @@ pub(super) fn text(
 
 /// What follows the counterexample of a failure.
 pub(super) fn where_saved(saved: &Saved, output: &mut Output) -> Result<(), CliError> {
-    let Saved { file, token, coverage, stop, .. } = saved;
+    let Saved { file, coverage, stop, .. } = saved;
+    let Some(SavedFile { path: file, token }) = file else { return Ok(()) };
     if output.screen().is_some() {
         counterexample::step_it(&shell_path(file), output)?;
     } else {
@@ -202,7 +204,8 @@ fn all_failures(
     output.line(format!("{word}  in {}", extent(coverage)))?;
     for Saved { finding, file, .. } in found {
         let rule = finding.report.violation.as_ref().map(Failure::headline).unwrap_or_default();
-        output.line(format!("  {}: {}", one_line(&rule), shell_path(file)))?;
+        let file = file.as_ref().map_or_else(|| "not saved".into(), |file| shell_path(&file.path));
+        output.line(format!("  {}: {file}", one_line(&rule)))?;
     }
     let events = coverage.events() - last.coverage.events();
     if events == 0 {

@@ -1,11 +1,13 @@
 //! Stores the debugger's sessions, with one file per run that is named after the run's token.
+//!
+//! A file that could not be restored whole stays. The session then goes on in `TOKEN.2.json`, and so on. The last of these is opened.
 
 mod migrate;
 
-use std::io::Write as _;
 use std::path::PathBuf;
 
-use orrery_harness::{Case, Registry, write_atomically};
+use orrery_harness::internal::{NewFiles, write_file};
+use orrery_harness::{Case, Registry};
 use orrery_scenarios::{Catalogue, PlanFile, Token};
 use orrery_sim::plan::Item;
 use serde_json::Value as Json;
@@ -13,6 +15,7 @@ use serde_json::Value as Json;
 use crate::ui::Keeper;
 
 use super::Cli;
+use super::output_files::cannot_write;
 
 /// The largest length of a file name. The end of a token is kept, because it distinguishes runs best.
 const NAME: usize = 180;
@@ -30,8 +33,8 @@ impl Kept {
         Self { folder, catalogue: cli.catalogue.clone(), registry: cli.registry.clone() }
     }
 
-    /// The file of the run with this token. A session that an earlier release has saved stays in its file.
-    fn path(&self, token: &str) -> PathBuf {
+    /// The first file of the run with this token. A session that an earlier release has saved stays in its file.
+    fn first_path(&self, token: &str) -> PathBuf {
         let plain = |letter: char| {
             if letter.is_ascii_alphanumeric() || "._=".contains(letter) { letter } else { '-' }
         };
@@ -43,23 +46,46 @@ impl Kept {
         }
         migrate::earlier_file(&path, token, &self.catalogue).unwrap_or(path)
     }
+
+    /// The files of the run, whether or not they exist, by their number from 1.
+    fn paths(&self, token: &str) -> impl Fn(u64) -> PathBuf {
+        let first = self.first_path(token);
+        move |number| match number {
+            1 => first.clone(),
+            _ => first.with_extension(format!("{number}.json")),
+        }
+    }
+
+    /// The file of the latest session, if there is one.
+    fn last_path(&self, token: &str) -> Option<PathBuf> {
+        (1..=u64::MAX).map(self.paths(token)).take_while(|path| path.exists()).last()
+    }
 }
 
 impl Keeper for Kept {
     fn read(&self, token: &str) -> Option<String> {
-        std::fs::read_to_string(self.path(token)).ok()
+        // A file that cannot be read is a session that cannot be restored.
+        self.last_path(token).map(|path| std::fs::read_to_string(path).unwrap_or_default())
     }
 
     fn write(&self, token: &str, text: Option<&str>) -> Result<(), String> {
-        let path = self.path(token);
-        let written = match text {
-            None if path.exists() => std::fs::remove_file(&path),
-            None => Ok(()),
-            // Concurrent readers see either the old or the new file, but never an incomplete one.
-            Some(text) => std::fs::create_dir_all(&self.folder)
-                .and_then(|()| write_atomically(&path, |file| file.write_all(text.as_bytes()))),
+        let (path, written) = match (self.last_path(token), text) {
+            (None, None) => return Ok(()),
+            (None, Some(text)) => return self.write_beside(token, text),
+            (Some(path), None) => (path.clone(), std::fs::remove_file(path)),
+            (Some(path), Some(text)) => (path.clone(), write_file(&path, text)),
         };
-        written.map_err(|error| format!("cannot write {}: {error}", path.display()))
+        written.map_err(|error| cannot_write(&path, error).to_string())
+    }
+
+    fn write_beside(&self, token: &str, text: &str) -> Result<(), String> {
+        let mut new = NewFiles::default();
+        new.create_folder(&self.folder)
+            .and_then(|()| new.reserve_free_name(self.paths(token)))
+            .and_then(|path| write_file(&path, text))
+            .map_err(|error| cannot_write(&self.first_path(token), error).to_string())?;
+        new.keep();
+        Ok(())
     }
 
     fn plan_of(&self, case: &Case) -> Result<String, String> {

@@ -73,7 +73,7 @@ pub(in crate::cli) struct ExportCourse {
     /// The course file
     #[arg(long, value_name = "FILE", default_value = Course::FILE)]
     pub course: PathBuf,
-    /// A new folder for the files [default: export/ASSIGNMENT]
+    /// The folder for the files; an earlier kit there is replaced [default: export/ASSIGNMENT]
     #[arg(long, value_name = "FOLDER")]
     pub out: Option<PathBuf>,
 }

@@ -2,14 +2,13 @@
 
 use std::path::Path;
 
+use orrery_course::Assignment;
 use orrery_course::grading::{Course, Installation, Kit};
-use orrery_course::{Assignment, files};
 use orrery_harness::text::shell_path;
 use orrery_scenarios::git_address;
 
 use super::args::{ExportCourse, NewCourse};
 use crate::cli::environment::THEN;
-use crate::cli::new::exists;
 use crate::cli::output::Output;
 use crate::cli::student::author::note_unused_files;
 use crate::cli::{CliError, Exit, environment};
@@ -36,13 +35,9 @@ pub(super) fn new(arguments: &NewCourse, output: &mut Output) -> Result<Exit, Cl
 }
 
 pub(super) fn export(arguments: &ExportCourse, output: &mut Output) -> Result<Exit, CliError> {
-    const ARCHIVE: &str = "gradescope.zip";
     let course = Course::load(&arguments.course)?;
     let assignment = &course.unit(&arguments.assignment)?.assignment;
     let out = arguments.out.clone().unwrap_or_else(|| Path::new("export").join(&assignment.name));
-    if out.exists() {
-        return Err(exists(&out));
-    }
     let installation = match (&arguments.wheel, &arguments.program) {
         (Some(path), _) => linux_wheel(path)?,
         (None, Some(path)) => Installation::Program(linux_program(path)?),
@@ -58,11 +53,11 @@ pub(super) fn export(arguments: &ExportCourse, output: &mut Output) -> Result<Ex
         );
     }
     let kit = Kit { course: &course, assignment, installation };
-    let [github, classroom] = ["github", "classroom"].map(|name| out.join(name));
-    files::write(&github, &kit.github(arguments.language)?)?;
-    files::write(&classroom, &kit.classroom(arguments.language)?)?;
-    files::write(&out, &[(ARCHIVE.into(), kit.gradescope())].into())?;
-    let (archive, points) = (out.join(ARCHIVE), assignment.tested_points());
+    let inputs: Vec<_> = arguments.wheel.iter().chain(&arguments.program).cloned().collect();
+    super::tell_moved(&kit.write(&out, arguments.language, &inputs)?, output)?;
+    let [archive, github, classroom] =
+        [Kit::GRADESCOPE, Kit::GITHUB, Kit::CLASSROOM].map(|name| out.join(name));
+    let points = assignment.tested_points();
     output.line(format!(
         "wrote {}: the autograder for {points} points; it contains the secret",
         archive.display()

@@ -1,6 +1,6 @@
 //! `orrery grade`: tests the submissions of a class, and writes the marks.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use orrery_course::grading::{self, Course, Graded, Grader, MarkChange, Marks};
 use serde_json::json;
@@ -49,8 +49,9 @@ pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result
     let alarms = if shard.is_whole() { marks.alarms() } else { Vec::new() };
     let is_as_expected = marks.are_certain() && alarms.is_empty();
     let changes = if shard.is_whole() { marks.changes(out) } else { Vec::new() };
+    let mut moved = Vec::new();
     if shard.is_whole() {
-        marks.write(out)?;
+        moved = marks.write(out)?;
         if let Err(error) = marks.remember() {
             Output::aside(&format!(
                 "warning: {error}. After an import, these marks will look like marks by hand"
@@ -67,12 +68,13 @@ pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result
             "as_expected": is_as_expected, "out": out.display().to_string(),
             "shard": (!shard.is_whole()).then(|| shard.to_string()),
             "submissions": graded.len(), "resumed": resumed, "tested_requirements": tested,
+            "moved_aside": moved.iter().map(|place| place.display().to_string()).collect::<Vec<_>>(),
             "changes": changes, "alarms": alarms,
             "students": shard.is_whole().then(|| marks.json()),
             "notes": notes.lines().collect::<Vec<_>>(),
         }))?;
     } else if shard.is_whole() {
-        tell(&marks, &changes, out, output)?;
+        tell(&marks, &changes, &moved, out, output)?;
     } else {
         output.line(format!(
             "shard {shard} is saved in {}: after all shards, run the command without `--shard`",
@@ -85,6 +87,7 @@ pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result
 fn tell(
     marks: &Marks<'_>,
     changes: &[MarkChange],
+    moved: &[PathBuf],
     out: &Path,
     output: &mut Output,
 ) -> std::io::Result<()> {
@@ -101,6 +104,7 @@ fn tell(
         }
         output.line("")?;
     }
+    super::tell_moved(moved, output)?;
     let books = ["marks.csv", "marks.xlsx", "canvas.csv", "moodle.csv"];
     let books: Vec<_> = books.into_iter().filter(|name| out.join(name).exists()).collect();
     output.line(format!(

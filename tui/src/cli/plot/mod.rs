@@ -7,11 +7,13 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use orrery_harness::figure::chart::{decimal, range};
+use orrery_harness::internal::write_file;
 use orrery_harness::sweep::Column;
 
-use super::CliError;
 use super::output::Output;
+use super::output_files::{cannot_write, exit_after_writing};
 use super::resolve::Resolved;
+use super::{CliError, Exit};
 
 /// The most bars of a histogram.
 const BINS: i128 = 30;
@@ -68,8 +70,13 @@ impl Options {
         names.split(',').map(str::trim).map(find).collect()
     }
 
-    /// Prints the plots, and writes their file.
-    pub(super) fn show(&self, plots: &[Plot], output: &mut Output) -> Result<(), CliError> {
+    /// Prints the plots, and writes their file. `exit` is the result of the runs.
+    pub(super) fn show(
+        &self,
+        plots: &[Plot],
+        exit: Exit,
+        output: &mut Output,
+    ) -> Result<Exit, CliError> {
         if plots.is_empty() {
             let name = self.plot.as_deref().unwrap_or_default();
             return Err(CliError::Input(format!(
@@ -83,10 +90,12 @@ impl Options {
                 output.line(format!("  {line}").trim_end())?;
             }
         }
-        let Some(path) = &self.svg else { return Ok(()) };
-        let cannot = |error| CliError::Input(format!("cannot write {}: {error}", path.display()));
-        std::fs::write(path, svg::file(plots)).map_err(cannot)?;
-        Ok(output.line(format!("  drawn in {}", path.display()))?)
+        let Some(path) = &self.svg else { return Ok(exit) };
+        let written = write_file(path, svg::file(plots)).map_err(|error| cannot_write(path, error));
+        if written.is_ok() {
+            output.line(format!("  drawn in {}", path.display()))?;
+        }
+        exit_after_writing(exit, written, output)
     }
 }
 

@@ -218,10 +218,7 @@ fn example(
 ) -> Result<Example, CliError> {
     let subject = &*resolved.subject;
     let out = arguments.out.as_deref();
-    // The events up to `--from` belong to the question, so they must not shrink.
-    if arguments.from.is_some()
-        || out.is_some_and(|it| it.to_string_lossy().ends_with(plans::ENDING))
-    {
+    if crate::cli::explore::saves_plan(arguments) {
         let named = Case { token: resolved.token(case.seed), ..case.clone() };
         let saved = plans::save(&cli.catalogue, &named, out);
         let file = saved.map(|saved| saved.path).map_err(CliError::Input);

@@ -15,7 +15,7 @@ use serde::Serialize;
 
 use super::counterexample::{self, COMMAND_ROWS};
 use super::output::{Output, Tone};
-use super::saved::{default_path, save};
+use super::saved::{Destination, default_path, save};
 use super::{Cli, CliError, Exit, environment};
 
 pub(super) use explore::explore;
@@ -36,10 +36,10 @@ impl Example {
     /// Writes the run as a scenario.
     pub(super) fn save(cli: &Cli, found: Counterexample, rule: &Never, out: Option<&Path>) -> Self {
         let default = default_path(found.case()).with_extension("found.toml");
-        let path = out.unwrap_or(&default);
+        let destination = Destination::of(out, default);
         let title = format!("Can this happen: {}", rule.text());
         let origin = format!("Found in {}.", found.case().scenario);
-        let file = save(cli, &found, path, &title, &origin).map(|_| path.display().to_string());
+        let file = save(cli, &found, &destination, &title, &origin).map(|file| file.path);
         Self { found, file }
     }
 }
@@ -103,7 +103,7 @@ impl<'a> Answer<'a> {
         }
         if let Some(Example { file: Err(error), .. }) = &self.example {
             output.flush()?;
-            Output::aside(&format!("note: {error}"));
+            Output::complain(&error.to_string());
         }
         Ok(exit)
     }

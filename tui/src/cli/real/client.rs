@@ -93,6 +93,7 @@ fn client(cluster: &Cluster) -> Client {
 }
 
 /// Runs the scenario's clients, each on a thread.
+#[expect(clippy::disallowed_methods, reason = "clients of a real cluster think in real time")]
 fn load(cluster: &Cluster, time: Duration) -> Result<String, CliError> {
     let clients = &cluster.resolved.case.clients;
     let mix = cluster.service.definition.as_ref().zip(clients.workload.as_ref());

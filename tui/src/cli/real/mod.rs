@@ -1,23 +1,24 @@
 //! `orrery serve`, `orrery client`, and `orrery merge` for their logs.
 
-#![expect(clippy::disallowed_methods, reason = "threads wait for processes and sockets")]
-
 pub(super) mod args;
 mod client;
 pub(super) mod cluster;
 
 use std::io::{self, BufRead, BufReader};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{self, Child, Stdio};
 
-use orrery_harness::Verdict;
 use orrery_harness::host::Hosting;
+use orrery_harness::internal::{NewFiles, has_content};
 use orrery_harness::recording::{self, Recorder, Source};
 use orrery_harness::text::shell_path;
+use orrery_harness::{Report, Verdict};
 use orrery_sim::NodeId;
 
 use super::args::Merge;
+use super::file_kind::FileKind;
 use super::output::Output;
+use super::output_files::{OutputFiles, cannot_write, numbered};
 use super::resolve::Resolved;
 use super::{Cli, CliError, Exit, environment, run, summary};
 use args::Command;
@@ -111,10 +112,13 @@ pub(super) fn merge(cli: &Cli, arguments: &Merge, output: &mut Output) -> Result
         return Err(invalid("name the progress files of a sweep, or the one folder of a cluster"));
     };
     let Cluster { resolved, definition, peers, .. } = Cluster::open(cli, folder)?;
-    let out = arguments.out.clone().unwrap_or_else(|| folder.join("run.orrery"));
+    OutputFiles::default().check("--out", arguments.out.as_deref(), FileKind::Recording)?;
     let merged = orrery_real::merge(&*definition, &resolved.case, folder)?;
     let mut recorder = Recorder::of(merged.runner, &Source::default());
-    let report = &recording::write(&out, &mut recorder)?;
+    let (report, out) = &match &arguments.out {
+        Some(out) => (recording::write(out, &mut recorder)?, out.clone()),
+        None => record_in(folder, &mut recorder)?,
+    };
     if peers.iter().any(|peer| peer.ip() != peers[0].ip() && !peer.ip().is_loopback()) {
         Output::aside("note: the order of operations is only as right as the machines' clocks");
     }
@@ -141,4 +145,19 @@ pub(super) fn merge(cli: &Cli, arguments: &Merge, output: &mut Output) -> Result
         output.line(format!("  step it:  {command} tui {out}{at}"))?;
     }
     Ok(Exit::of(report.verdict, report.as_expected))
+}
+
+/// Writes the recording into the cluster's folder, under the first name that has no other run.
+fn record_in(folder: &Path, recorder: &mut Recorder) -> Result<(Report, PathBuf), CliError> {
+    let name = |number| numbered(&folder.join("run.orrery"), number);
+    let mut reserved = NewFiles::default();
+    let path = reserved.reserve_free_name(name).map_err(|error| cannot_write(&name(1), error))?;
+    let report = recording::write(&path, recorder)?;
+    let content = std::fs::read(&path).map_err(|error| cannot_write(&path, error))?;
+    let mut earlier = (1..=u64::MAX).map(name).take_while(|earlier| *earlier != path);
+    if let Some(equal) = earlier.find(|earlier| has_content(earlier, &content)) {
+        return Ok((report, equal));
+    }
+    reserved.keep();
+    Ok((report, path))
 }

@@ -127,7 +127,7 @@ fn start(arguments: &Start, output: &mut Output) -> Result<(), CliError> {
             folder.display()
         )));
     }
-    files::write(folder, &assignment.working_files(language)?)?;
+    files::write_new(folder, &assignment.working_files(language)?)?;
     output.line(format!(
         "wrote {}: {}, {} points",
         folder.display(),

@@ -44,7 +44,7 @@ pub(in crate::cli) fn new_assignment(
     if folder.exists() {
         return Err(new::exists(folder));
     }
-    files::write(folder, &files)?;
+    files::write_new(folder, &files)?;
     for path in files.keys() {
         output.line(format!("wrote {}", folder.join(path).display()))?;
     }

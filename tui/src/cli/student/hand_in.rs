@@ -1,9 +1,11 @@
 //! `orrery hand-in`: packs the work into one zip file.
 
-use orrery_course::{WorkingFolder, zip};
+use orrery_course::WorkingFolder;
 
 use super::args::HandIn;
+use crate::cli::file_kind::FileKind;
 use crate::cli::output::Output;
+use crate::cli::output_files::{OutputFiles, is_same_file};
 use crate::cli::{CliError, Exit, environment};
 
 pub(super) fn hand_in(
@@ -20,8 +22,18 @@ pub(super) fn hand_in(
         )));
     }
     let work = folder.hand_in()?;
-    std::fs::write(&path, zip::pack(&work.files))
-        .map_err(|error| CliError::Input(format!("cannot write {shown}: {error}")))?;
+    if work.files.keys().any(|name| is_same_file(&folder.path.join(name), &path)) {
+        return Err(CliError::Input(format!(
+            "{shown} is an input of this command: give `--out` another name"
+        )));
+    }
+    OutputFiles::default().check("--out", arguments.out.as_deref(), FileKind::HandIn)?;
+    if let Some(place) = work.write(&path)? {
+        output.line(format!(
+            "moved the earlier {shown} to {}, because it may have been edited",
+            place.display()
+        ))?;
+    }
     output.line(format!("wrote {shown} with"))?;
     for name in work.files.keys() {
         output.line(format!("  {name}"))?;

@@ -3,8 +3,10 @@
 use orrery_harness::sweep as engine;
 
 use crate::cli::args::Merge;
+use crate::cli::file_kind::FileKind;
 use crate::cli::output::Output;
-use crate::cli::{CliError, Exit};
+use crate::cli::output_files::OutputFiles;
+use crate::cli::{CliError, Exit, environment};
 
 use super::{exit, report};
 
@@ -12,8 +14,10 @@ pub(crate) fn merge(arguments: &Merge, output: &mut Output) -> Result<Exit, CliE
     if !arguments.verbose {
         output.fit_screen();
     }
-    let (header, merged) =
-        engine::merge_results(&arguments.files, arguments.out.as_deref(), arguments.failures)?;
+    let Merge { files, out, failures, .. } = arguments;
+    OutputFiles::default().reading(files).check("--out", out.as_deref(), FileKind::Progress)?;
+    let command = environment::command();
+    let (header, merged) = engine::merge_results(files, out.as_deref(), *failures, &command)?;
     report::print(
         &header,
         &merged,

@@ -10,11 +10,14 @@ mod surroundings;
 use indicatif::ProgressBar;
 use orrery_harness::counterexample::Counterexample;
 use orrery_harness::sweep::{self as engine, ProgressError, Shard, SweepOptions, SweepResults};
+use orrery_harness::text::{shell_path, shell_word};
 use orrery_harness::{Case, RunOptions, Verdict};
 use orrery_scenarios::{Override, Scenario, Token};
 
 use super::args::{ShardChoice, Sweep, Which};
+use super::file_kind::FileKind;
 use super::output::{Output, bar};
+use super::output_files::OutputFiles;
 use super::plot::Plot;
 use super::resolve::{Resolved, introduction_to_topic, is_protocol_or_topic, is_token, resolve};
 use super::{Cli, CliError, Exit, environment, fingerprint};
@@ -33,6 +36,7 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
         return many::sweep(cli, arguments, output);
     }
     let mut resolved = resolve(cli, &with_faults(cli, which(arguments)))?.announced();
+    check_outputs(arguments, &resolved)?;
     let plotted = arguments.plot.statistics([&resolved], false)?.pop();
     // A scenario that names statistics reports only those.
     let named = &mut resolved.case.checks.statistics;
@@ -46,12 +50,7 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
     let seeds = arguments.seeds.0.clone();
     let is_silent = arguments.json || arguments.quiet;
     let bar = progress(shard.len(&seeds), is_silent);
-    let heard = |done: u64, failed: u64| {
-        bar.set_position(done);
-        if 0 < failed {
-            bar.set_message(format!("{} not as expected", grouped(failed)));
-        }
-    };
+    let heard = |done, failed| show_progress(&bar, done, failed);
     let options = SweepOptions {
         jobs: arguments.jobs,
         stops_at_failure: arguments.stop_at_failure,
@@ -61,7 +60,7 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
     let mut sweep =
         engine::Sweep::new(resolved.subject.as_ref(), &resolved.case, seeds, shard, &options);
     if let Some(path) = &arguments.progress {
-        sweep = resumed(cli, sweep, &resolved, path, is_silent)?;
+        sweep = resumed(cli, sweep, &resolved, arguments, path)?;
     }
     // Runs that were already done must not affect the rate and the remaining time.
     bar.set_position(sweep.done());
@@ -84,10 +83,10 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
     let is_idle = results.report.stats.get("messages").is_some_and(|sent| sent.max < 1.0);
     let details = report::Details { found: found.as_ref(), resolved: Some(&resolved), is_idle };
     report::print(&header, &results, &details, (arguments.json, arguments.quiet), output)?;
-    let report = &results.report;
+    let (report, mut exit) = (&results.report, exit(&results));
     if let Some(statistic) = &plotted {
         let plots = Plot::distributions(statistic, &[(&report.scenario, &results.distribution)]);
-        arguments.plot.show(&plots, output)?;
+        exit = arguments.plot.show(&plots, exit, output)?;
     }
     if !is_silent {
         output.flush()?;
@@ -96,7 +95,38 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
         }
         note_one_seed(&resolved.scenario);
     }
-    Ok(exit(&results))
+    Ok(exit)
+}
+
+fn show_progress(bar: &ProgressBar, done: u64, failed: u64) {
+    bar.set_position(done);
+    if 0 < failed {
+        bar.set_message(format!("{} not as expected", grouped(failed)));
+    }
+}
+
+fn check_outputs(arguments: &Sweep, resolved: &Resolved) -> Result<(), CliError> {
+    OutputFiles::default()
+        .reading_run(resolved)
+        .check("--progress", arguments.progress.as_deref(), FileKind::Progress)?
+        .check("--svg", arguments.plot.svg.as_deref(), FileKind::Export)?;
+    Ok(())
+}
+
+/// The arguments that decide the runs as the user has given them, if those in a token would not give this sweep again. A sweep has no
+/// option `--plan`, and `--plot` can add a statistic to each run.
+fn typed_arguments(arguments: &Sweep, resolved: &Resolved) -> Option<String> {
+    let has_chosen_statistics = !resolved.case.checks.statistics.is_empty();
+    let plot = arguments.plot.plot.as_ref().filter(|_| has_chosen_statistics);
+    if plot.is_none() && resolved.scenario.plan_file().is_none() {
+        return None;
+    }
+    let Which { what, set, bugs, .. } = which(arguments);
+    let mut words = vec![shell_path(what)];
+    words.extend(bugs.iter().map(|bug| format!("--bug {}", shell_word(bug))));
+    words.extend(set.iter().map(|change| format!("--set {}", shell_word(&change.to_string()))));
+    words.extend(plot.map(|statistic| format!("--plot {}", shell_word(statistic))));
+    Some(words.join(" "))
 }
 
 fn which(arguments: &Sweep) -> Which {
@@ -170,9 +200,11 @@ fn resumed<'a>(
     cli: &Cli,
     sweep: engine::Sweep<'a>,
     resolved: &Resolved,
+    arguments: &Sweep,
     path: &std::path::Path,
-    is_silent: bool,
 ) -> Result<engine::Sweep<'a>, CliError> {
+    let is_silent = arguments.json || arguments.quiet;
+    let sweep = sweep.continued_by(typed_arguments(arguments, resolved));
     let token = Token::of(&resolved.scenario, 0, &resolved.overrides, &resolved.bugs);
     let program = fingerprint::of(cli, &*resolved.subject, [resolved.case.clone()])?;
     let sweep = sweep.of_program(program).kept_in(

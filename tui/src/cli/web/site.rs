@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use orrery_harness::internal::{NewFiles, write_file};
 use orrery_harness::text::shell_path;
 use orrery_scenarios::{installed_folder, local_sources};
 
@@ -41,12 +42,16 @@ impl Site {
         if !is_site(out) && present.any(|entry| !is_hidden(&entry)) {
             return Err(format!("{shown} has other files: name a new or empty folder"));
         }
+        // Half of a first copy would count as other files in the next attempt.
+        let mut new = NewFiles::default();
         for (name, from) in &self.files {
             let to = out.join(name);
-            fs::create_dir_all(to.parent().unwrap_or(out))
-                .and_then(|()| fs::write(&to, fs::read(from)?))
-                .map_err(|error| format!("cannot write {}: {error}", to.display()))?;
+            let written = fs::read(from).and_then(|content| {
+                if to.exists() { write_file(&to, content) } else { new.write(&to, content) }
+            });
+            written.map_err(|error| format!("cannot write {}: {error}", to.display()))?;
         }
+        new.keep();
         Ok(self.files.len())
     }
 }

@@ -11,7 +11,7 @@ use serde_json::Value as Json;
 use super::branches::Branch;
 use super::model::Model;
 
-/// The version of the format. Other versions are ignored.
+/// The version of the format. Sessions of other versions are not restored, and stay as they are.
 const FORMAT: u32 = 1;
 /// The number of events to make at a time when a session is restored.
 const BIT: u64 = 4_096;
@@ -26,6 +26,14 @@ pub trait Keeper {
     /// # Errors
     /// Why it cannot be saved.
     fn write(&self, token: &str, text: Option<&str>) -> Result<(), String>;
+
+    /// Saves the session for this token, and also keeps the last one. By default it keeps only that one.
+    ///
+    /// # Errors
+    /// Why it cannot be saved.
+    fn write_beside(&self, _token: &str, _text: &str) -> Result<(), String> {
+        Err(String::from("there is no room for a second session"))
+    }
 
     /// The interventions in a run as a plan file.
     ///
@@ -102,8 +110,19 @@ impl Model {
                 .iter()
                 .all(|run| (run.cursor == 0 || self.drawing.is_opening) && run.marks.is_empty());
         let text = serde_json::to_string(&left).ok().filter(|_| !is_plain);
-        // An error only loses convenience, and the debugger is already closed.
-        let _ = keeper.write(&token, text.as_deref());
+        // Only a session that this one contains may be replaced. That excludes one of a later release, one that no longer fits the
+        // run, and one that another debugger has saved meanwhile.
+        let saved = keeper.read(&token);
+        let may_replace = saved.is_none() || saved == *self.restored_session.borrow();
+        let written = match &text {
+            _ if may_replace => keeper.write(&token, text.as_deref()),
+            Some(text) => keeper.write_beside(&token, text),
+            None => return,
+        };
+        // An error cannot be shown, because the debugger is already closed.
+        if written.is_ok() {
+            self.restored_session.replace(text);
+        }
     }
 
     fn left(&self, token: &str, keeper: &dyn Keeper) -> Left {
@@ -149,6 +168,8 @@ impl Model {
         let Some(mut left) = left.filter(|left| left.format == FORMAT && is_of_run(left)) else {
             return;
         };
+        // A later release may have added keys.
+        let mut is_whole = serde_json::to_value(&left).ok() == serde_json::from_str(&text).ok();
         if self.prediction.is_on {
             // The lecturer's notes and breakpoints stay. The cursor and other runs would show the future.
             left.runs.truncate(1);
@@ -159,7 +180,7 @@ impl Model {
             let Some(id) = self.reopen(run, &ids, keeper.as_ref()) else { break };
             ids.push(id);
         }
-        let is_whole = ids.len() == left.runs.len();
+        is_whole &= ids.len() == left.runs.len();
         let here = ids.get(left.here).or(ids.first()).copied();
         if let Some(id) = here {
             self.turn_to(id);
@@ -168,12 +189,15 @@ impl Model {
             if let Some(mut watch) = self.watch(&stop.text) {
                 watch.is_on = stop.is_on;
                 self.watches.stops.push(watch);
+            } else {
+                is_whole = false;
             }
         }
         if self.prediction.is_on {
             self.status = None;
             return;
         }
+        self.restored_session.replace(is_whole.then_some(text));
         let more = if is_whole { "" } else { ", as far as it still fits" };
         self.say(format!("as you left it{more}; g g goes to the start, --fresh resets"));
     }

@@ -129,6 +129,8 @@ pub struct Model {
     pub(in crate::ui) reseeds: u64,
     /// The functions that access files.
     pub(in crate::ui) files: Files,
+    /// The text of the saved session, if all of it has been restored.
+    pub(in crate::ui) restored_session: std::cell::RefCell<Option<String>>,
     /// Where the run was opened. Without it, `q` closes the run, and the caller decides what follows.
     pub(in crate::ui) opened_from: Option<OpenedFrom>,
     /// What is called when free play is closed.
@@ -209,6 +211,7 @@ impl Model {
             reseeds: 0,
             files: Files::default(),
             opened_from: None,
+            restored_session: std::cell::RefCell::default(),
             on_leaving_play: None,
             experiments: None,
             editor: None,

@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use orrery_harness::internal::write_file;
 use terminal_colorsaurus::{QueryOptions, background_color};
 
 use crate::terminal::{state_folder, variable};
@@ -53,8 +54,8 @@ impl Background {
     pub(super) fn remember(self, theme: ThemeName) {
         let Some(folder) = state_folder() else { return };
         // An error only loses convenience.
-        let _ =
-            fs::create_dir_all(&folder).and_then(|()| fs::write(self.file(&folder), theme.name()));
+        let _ = fs::create_dir_all(&folder)
+            .and_then(|()| write_file(&self.file(&folder), theme.name()));
     }
 }
 

@@ -58,8 +58,17 @@ impl Signals {
             let _ = SIGNALS.set(signals);
         }
         let signals = SIGNALS.get().ok_or_else(|| io::Error::other("no signals"))?;
-        signals.is_released.store(false, Ordering::SeqCst);
+        signals.set_released(false);
         Ok(signals)
+    }
+
+    fn set_released(&self, is_released: bool) {
+        self.is_released.store(is_released, Ordering::SeqCst);
+        // The listener that removes unfinished files would end the program before the terminal is restored.
+        #[cfg(unix)]
+        for signal in [signal_hook::consts::SIGINT, signal_hook::consts::SIGTERM] {
+            orrery_harness::internal::set_signal_ignored(signal, !is_released);
+        }
     }
 
     #[cfg(unix)]
@@ -116,7 +125,7 @@ impl Signals {
     /// Called after the terminal has been restored. Signals have their normal effect again, including one that was
     /// recorded.
     pub fn give_back(&self) {
-        self.is_released.store(true, Ordering::SeqCst);
+        self.set_released(true);
         #[cfg(unix)]
         if let Ok(signal @ 1..) = i32::try_from(self.stop.swap(0, Ordering::SeqCst)) {
             // A signal that cannot be raised has still been recorded and handled.

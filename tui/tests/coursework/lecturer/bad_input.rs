@@ -15,8 +15,6 @@ fn broken_submissions_get_a_reason() {
     class.write("in/mini/empty.zip", zip::pack(&Files::new()));
     class.write("in/mini/damaged.zip", "PK");
     class.write("in/mini/misnamed/solution.py", "");
-    let escaping = ["../../escaped.py".into(), class.path("escaped.py")].map(|path| (path, vec![]));
-    class.write("in/mini/escapes.zip", zip::pack(&escaping.into()));
     class.submit("prints", "print('hello')");
     class.submit("writes", r"os.write(1, b'hello\n')");
     class.submit("loops", "while True: pass");
@@ -24,7 +22,10 @@ fn broken_submissions_get_a_reason() {
         r#"orrery assignment start ./mini --out in/mini/skeleton
         cd in/mini; mkdir links wrapped; ln -s prints link; ln -s ../prints/node.py links
         python3 -m zipfile -c wrapped/work.zip prints
-        python3 -c 'from zipfile import ZIP_DEFLATED, ZipFile
+        python3 -c 'import os
+from zipfile import ZIP_DEFLATED, ZipFile
+with ZipFile("escapes.zip", "w") as escapes:
+    for path in ["../../escaped.py", os.path.abspath("../../escaped.py")]: escapes.writestr(path, "")
 with ZipFile("bomb.zip", "w", ZIP_DEFLATED) as bomb: bomb.writestr("node.py", bytes(17 << 20))'"#,
     );
     assert_has(&class.grade(), "wrapped: the files are the same as those of prints");

@@ -77,10 +77,10 @@ fn a_download_of_moodle_has_the_times_of_its_worksheet() {
             ("Wei Li_72_assignsubmission_file_node.py", &right),
         ]),
     );
-    // Excel saves this in Windows-1252, and in some languages with semicolons.
+    // In some languages, Excel saves this with semicolons.
     class.write(
         "roster.csv",
-        &b"Class of 2027;;\r\n\r\nFirst name;Surname;E-Mail\r\nWei;Li;A@example.org\r\nWei;Li;b@example.org\r\nZo\xeb;Ash;z@example.org\r\n;;\r\n"[..],
+        "\u{feff}Class of 2027;;\r\n\r\nFirst name;Surname;E-Mail\r\nWei;Li;A@example.org\r\nWei;Li;b@example.org\r\nZoë;Ash;z@example.org\r\n;;\r\n",
     );
     class.grade();
     let marks = "A@example.org,,,Wei Li (A@example.org),10\r\nb@example.org,,,Wei Li (b@example.org),8\r\n\
@@ -188,10 +188,11 @@ fn a_roster_is_read_as_people_and_spreadsheets_write_it() {
         class.upload(&format!("{upload}/node.py"));
         class.assert_marks(0, marks);
     }
-    class.write("roster.csv", &b"name\n\xa3ukasz Soby"[..]);
-    assert_has(&class.exits(2, "orrery grade in"), "roster.csv:2: `£ukasz Soby` is in an unknown");
-    class.write("roster.csv", &b"name\nLukasz Soby\nDvo\xf8\xe1k"[..]);
-    assert_has(&class.grade(), "`Dvoøák` is wrong, save it as CSV in UTF-8");
+    // Windows-1250, Windows-1252 and Mac Roman cannot be told apart.
+    for name in [&b"Dvo\xf8\xe1k"[..], b"Zo\xeb", b"Zo\x91"] {
+        class.write("roster.csv", [b"name\nLukasz Soby\n", name].concat());
+        assert_has(&class.exits(2, "orrery grade in"), "roster.csv: line 3 is not in UTF-8");
+    }
     assert_has(
         &class.shell("mv roster.csv roster.xlsx; orrery grade in"),
         "roster.xlsx is not read",

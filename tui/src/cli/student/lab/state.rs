@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use orrery_harness::internal::write_file;
 use orrery_harness::{Verdict, digest_of_bytes};
 use orrery_process::lab::{Layout, Part};
 use orrery_sim::Digest;
@@ -23,7 +24,7 @@ pub(super) fn save(path: Option<&Path>, text: &str) -> Result<String, String> {
     let advice = "set XDG_STATE_HOME to a folder for the failing run";
     let path = path.ok_or(advice)?;
     let folder = path.parent().ok_or(advice)?;
-    let written = std::fs::create_dir_all(folder).and_then(|()| std::fs::write(path, text));
+    let written = std::fs::create_dir_all(folder).and_then(|()| write_file(path, text));
     written.map_err(|error| format!("cannot write {} ({error}): {advice}", path.display()))?;
     Ok(path.display().to_string())
 }
