@@ -71,6 +71,11 @@ impl Override {
         self.key.starts_with("swarm.")
     }
 
+    /// Whether it sets the end of the run.
+    pub(crate) fn sets_end(&self) -> bool {
+        ["duration", "stop_at"].contains(&self.key.as_str())
+    }
+
     /// Whether it adds faults to the run.
     #[doc(hidden)]
     pub fn gives_faults(&self) -> bool {

@@ -108,7 +108,10 @@ pub(super) fn inherit(
         }
         let mut base = setting(document, subject);
         match document.at("stop_at").and_then(Tree::as_duration) {
-            Some(end) => short::fit_swarm(&mut base, end),
+            Some(end) => {
+                lengthen(&mut base, end);
+                short::fit_swarm(&mut base, end);
+            }
             None => extend(&mut base, last_fault),
         }
         merge(document, &base, &INHERITED);
@@ -231,11 +234,23 @@ pub(super) fn has_requests(document: &Tree) -> bool {
     document.items("plan").iter().any(|item| item.at("request").is_some())
 }
 
+/// Gives the run of `base` time to recover from a late fault.
 pub(super) fn extend(base: &mut Tree, last_fault: Duration) {
     let more = last_fault.as_nanos().saturating_sub(LAST_FAULT.as_nanos());
-    for key in ["stop_at", "clients.until"] {
+    postpone(base, &["stop_at", "clients.until"], more);
+}
+
+/// Lets the random faults and the requests of `base` go on in a longer run. The quiet time before the end keeps its length.
+pub(super) fn lengthen(base: &mut Tree, end: Duration) {
+    let Some(usual_end) = base.at("stop_at").and_then(Tree::as_duration) else { return };
+    let more = end.as_nanos().saturating_sub(usual_end.as_nanos());
+    postpone(base, &["swarm.until", "clients.until"], more);
+}
+
+fn postpone(base: &mut Tree, keys: &[&str], nanoseconds: u64) {
+    for key in keys {
         if let Some(time) = base.at(key).and_then(Tree::as_duration) {
-            let later = Duration::from_nanos(time.as_nanos().saturating_add(more));
+            let later = Duration::from_nanos(time.as_nanos().saturating_add(nanoseconds));
             base.set(key, base.made(&json!(later.to_string())));
         }
     }

@@ -3,6 +3,7 @@
 //! These bases have variables, as in `servers = "$nodes - 2"`. So they are merged before the overrides and the variables are applied.
 
 use orrery_harness::{Registry, Subject};
+use orrery_sim::Duration;
 use orrery_sim::ledger::Family;
 use serde_json::{Value as Json, json};
 
@@ -36,9 +37,13 @@ impl Scenario {
     ) {
         let Some(named) = self.named_base(document, registry) else { return };
         let chaos = self.chaos_in_place_of_base(named, overrides);
+        let end = self.stated_end(overrides);
         if self.is_whole_base() {
             // The document is the base itself, which gives way to the setting of its random faults.
             if chaos.is_none() {
+                if let Some(end) = end {
+                    base::lengthen(document, end);
+                }
                 return;
             }
             *document = document.made(&json!({ "title": self.title() }));
@@ -51,12 +56,23 @@ impl Scenario {
         if chaos.is_some() {
             self.adapt_chaos(&mut setting, document, overrides);
         }
+        if let Some(end) = end {
+            base::lengthen(&mut setting, end);
+        }
         fit_to(&mut setting, document);
         short::restart_crashed_roles(document);
         document.remove(PROTOCOL);
         let keys = setting.as_table().map(|table| table.keys()).unwrap_or_default();
         let keys: Vec<&str> = keys.into_iter().filter(|key| !OWN_KEYS.contains(key)).collect();
         base::merge(document, &setting, &keys);
+    }
+
+    /// The end of the run, if the user's file or an option states it.
+    fn stated_end(&self, overrides: &[Override]) -> Option<Duration> {
+        if self.is_whole_base() && !overrides.iter().any(Override::sets_end) {
+            return None;
+        }
+        self.document_with(overrides).at("stop_at").and_then(Tree::as_duration)
     }
 
     /// The base of the name that this scenario is, or that its short file names as its protocol.

@@ -33,7 +33,7 @@ impl Scenario {
                 "the goals that come with these random faults, because their deadlines fit only the usual setting",
             ));
         }
-        if overrides.iter().any(|change| ["duration", "stop_at"].contains(&&*change.key)) {
+        if overrides.iter().any(Override::sets_end) {
             remarks.extend(quiet_end(case));
         }
         if case.swarm.is_some()
@@ -59,7 +59,7 @@ impl Scenario {
     }
 }
 
-/// Says so if the random faults or the requests end before the middle of the run.
+/// Says so if the scenario itself ends its random faults or its requests before the middle of the run.
 fn quiet_end(case: &Case) -> Option<String> {
     let is_early = |end: &SimTime| end.as_nanos() < case.stop_at.as_nanos() / 2;
     let (what, key, end) = match case.swarm.as_ref().map(|swarm| swarm.until).filter(is_early) {
