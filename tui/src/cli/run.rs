@@ -61,15 +61,12 @@ pub(super) fn run_resolved(
         .reading_run(resolved)
         .check("--record", arguments.record.as_deref(), FileKind::Recording)?
         .check("--history", arguments.history.as_deref(), FileKind::History)?;
-    let may_shrink = arguments.shrink && !resolved.is_real_time();
-    if arguments.shrink && !may_shrink {
-        Output::aside(&format!(
-            "note: `--shrink` is skipped, because it needs a reproducible run.\n{TURNS}"
-        ));
+    if arguments.shrink && resolved.is_real_time() {
+        return Err(CliError::Input(format!("`--shrink` needs a reproducible run.\n{TURNS}")));
     }
     let exit = execute(cli, resolved, arguments, output)?;
     // Only a failing run can be shrunk.
-    if may_shrink
+    if arguments.shrink
         && resolved.subject.run(&resolved.case, &RunOptions::default())?.verdict == Verdict::Fail
     {
         // The deadline outlives the debugger, so that a signal leaves it time to restore the terminal.

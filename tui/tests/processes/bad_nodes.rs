@@ -190,9 +190,10 @@ fn a_machine_that_falls_behind_gives_no_verdict() {
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn real_time_shows_replies_and_gives_its_verdict_before_the_recording() {
     let folder = Folder::python("replies");
-    let run = format!("{ECHO} --command 'python3 echo.py' --set real_time=true --shrink --record");
+    let run = format!("{ECHO} --command 'python3 echo.py' --set real_time=true --record");
     folder.run(&format!("{run} missing/run.orrery"), 2, &["valid (echo)"]);
-    folder.run(&format!("{run} run.orrery"), 0, &["`--shrink` is skipped"]);
+    folder.run(&format!("{run} run.orrery --shrink"), 2, &["`--shrink` needs a reproducible run"]);
+    folder.run(&format!("{run} run.orrery"), 0, &["valid (echo)"]);
     let text = folder.run("orrery export jsonl run.orrery", 0, &["replies echo_ok to c1"]);
     assert!(!text.contains("timer output"), "{text}");
 }
