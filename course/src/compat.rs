@@ -7,7 +7,6 @@ use std::collections::BTreeMap;
 
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use serde_json::{Map, Value as Json};
 use toml::de::{DeTable, DeValue, Deserializer, ValueDeserializer};
 
 use crate::assignment::{Corners, Hunt, Spec};
@@ -116,15 +115,6 @@ impl Failure {
                 .iter()
                 .any(|fact| fact.starts_with(SLIP) || fact.starts_with(RELEASED_SLIP))
     }
-}
-
-/// Parses a saved result of grading. Up to release 0.1.2, only a sentence among its `gaps` told that reads were not restricted.
-pub(crate) fn saved_result(bytes: &[u8]) -> Option<Json> {
-    let mut saved: Map<String, Json> = serde_json::from_slice(bytes).ok()?;
-    let mut gaps = saved.get("gaps")?.as_array()?.iter().filter_map(Json::as_str);
-    let restricts_reads = !gaps.any(|gap| gap.starts_with("reads"));
-    saved.entry("restricts_reads").or_insert(restricts_reads.into());
-    Some(saved.into())
 }
 
 /// The released list of invariants also holds the rules on the nodes' state. This keeps only the protocol's own.

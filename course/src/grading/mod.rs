@@ -18,6 +18,7 @@ mod isolation;
 mod kit;
 mod lateness;
 mod marks;
+mod migrate;
 mod places;
 mod progress;
 mod record;

@@ -10,9 +10,7 @@ use super::isolation::gaps;
 use super::{Course, fingerprint};
 use crate::assignment::is_public;
 use crate::files::{self, Files};
-use crate::{
-    Assignment, Error, Mishap, Outcome, Requirement, Results, Submission, Verdict, compat,
-};
+use crate::{Assignment, Error, Mishap, Outcome, Requirement, Results, Submission, Verdict};
 
 /// Results of another version are not reused. Raise the last number if a search or a checker changes between releases.
 const RESULTS_VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), "+3");
@@ -223,7 +221,9 @@ fn is_certain(outcome: &Outcome) -> bool {
 
 /// A saved record, unless it is missing or damaged.
 pub(super) fn load(path: &Path) -> Option<Record> {
-    serde_json::from_value(compat::saved_result(&fs::read(path).ok()?)?).ok()
+    let mut saved = serde_json::from_slice(&fs::read(path).ok()?).ok()?;
+    super::migrate::record(&mut saved);
+    serde_json::from_value(saved.into()).ok()
 }
 
 /// Writes the record. A file that is damaged, or from a later release, is set aside.

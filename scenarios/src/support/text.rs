@@ -18,8 +18,6 @@ pub(crate) fn plain(text: &str) -> Cow<'_, str> {
 mod tests {
     use super::*;
 
-    const TEXT: &str = "title = \"日本\"\n";
-
     #[test]
     fn line_ends_and_marks_are_no_part_of_a_text() {
         assert_eq!(plain("\u{feff}a\r\nb"), "a\nb");

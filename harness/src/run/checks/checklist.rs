@@ -108,8 +108,7 @@ impl Checklist {
     pub fn record_run<'a>(&mut self, results: impl IntoIterator<Item = &'a PropertyResult>) {
         for result in results {
             self.record(result.clone());
-            // The progress files of release 0.1.3 do not say what is required. A history is checked only on request.
-            if result.is_required || result.kind == PropertyKind::History {
+            if result.is_required {
                 self.require(result.kind, &result.name, Self::NO_RESULT);
             }
         }
