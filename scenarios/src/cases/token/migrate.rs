@@ -10,7 +10,7 @@ use crate::scenario::Scenario;
 pub(super) const OLDEST_CODE: usize = 0x2e6;
 
 /// The digits of a short file of three-phase commit also covered this digest of its random faults.
-const THREE_PHASE_FAULTS: &str = "XXXXXXXX";
+const THREE_PHASE_FAULTS: &str = "72582850";
 
 /// The defaults that built-in scenarios have changed: the scenario, its digits before the change, the key, and its value then.
 const CHANGED_DEFAULTS: [(&str, &str, &str, &str); 4] = [

@@ -66,19 +66,6 @@ fn a_recording_holds_the_swarm_of_every_built_in_scenario() {
 }
 
 #[test]
-fn tmp_digest() {
-    let r = registry();
-    let base = r.get("commit").unwrap().definition().unwrap().base().unwrap();
-    let text = format!(
-        "{}\0{}\0{}",
-        std::fs::read_to_string("/tmp/lead/3pc.toml").unwrap(),
-        base.target,
-        base.at_work.unwrap_or_default()
-    );
-    panic!("{}", orrery_sim::Digest::of(&text).unwrap());
-}
-
-#[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn every_built_in_scenario_survives_its_expansion() {
     let catalogue = Catalogue::builtin();
