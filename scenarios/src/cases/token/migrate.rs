@@ -1,6 +1,8 @@
 //! Understands the tokens of releases before 0.2.0. Their first five digits are a hash of the whole text, with its prose.
 
-use super::{Token, text_digits};
+use orrery_sim::Digest;
+
+use super::{Token, first_digits};
 use crate::overrides::Override;
 use crate::read::ONE_SEED;
 use crate::read::settings::{NUMBERS, SETTINGS};
@@ -48,6 +50,10 @@ pub(super) fn is_of_file(digits: &str, scenario: &Scenario) -> bool {
         }
     }
     false
+}
+
+pub(super) fn text_digits(text: &str) -> String {
+    first_digits(Digest::of(text).expect("a text has a digest"))
 }
 
 /// The text, and the forms in which Windows saves it. Release 0.1.0 hashed the bytes of a file.

@@ -207,7 +207,11 @@ fn scenario_digits(scenario: &Scenario) -> String {
     if let Some(file) = scenario.plan_file() {
         parts.push(format!("{} {}", file.replaces, file.items.to_json()));
     }
-    text_digits(&parts.join("\0"))
+    let mut digest = Digest::of(&parts).expect("a text has a digest");
+    // The first digits of a digest hardly depend on its last bytes, such as the 2 in a final `stop_at = "2s"`, until it mixes again.
+    digest.word(0);
+    digest.word(0);
+    first_digits(digest)
 }
 
 fn without_prose(document: &Tree) -> Tree {
@@ -223,8 +227,8 @@ fn without_prose(document: &Tree) -> Tree {
     document
 }
 
-fn text_digits(text: &str) -> String {
-    let mut digits = Digest::of(text).expect("a text has a digest").to_string();
+fn first_digits(digest: Digest) -> String {
+    let mut digits = digest.to_string();
     digits.truncate(SCENARIO_DIGITS);
     digits
 }
@@ -393,11 +397,21 @@ mod tests {
     fn an_older_token_of_a_file_needs_its_text_however_that_is_saved() {
         let scenario = Scenario::from_text("a", TEXT).unwrap();
         let is_of = |text: &str| {
-            let older = Token { fingerprint: text_digits(text) + "2e6", ..token_of(TEXT) };
+            let older = Token { fingerprint: migrate::text_digits(text) + "2e6", ..token_of(TEXT) };
             older.is_of(&scenario, &Catalogue::builtin())
         };
         assert!(is_of(TEXT) && is_of(&TEXT.replace('\n', "\r\n")));
         assert!(!is_of(&TEXT.replace("nodes = 2", "nodes = 3")));
+    }
+
+    #[test]
+    fn the_last_character_of_a_scenario_counts_wherever_it_lies_in_a_block() {
+        for length in 0..32 {
+            let token = |nodes: u32| {
+                token_of(&format!("protocol = '{}'\nnodes = {nodes}\n", "p".repeat(length)))
+            };
+            assert_ne!(token(2), token(3), "{length}");
+        }
     }
 
     #[test]
