@@ -147,11 +147,13 @@ impl Game<'_> {
         self.requests().any(|(_, is_administrative)| is_administrative)
     }
 
-    /// The number of administrators that wait for an answer.
-    fn waiting_administrators(&self) -> usize {
+    /// The administrators that wait for an answer.
+    fn waiting_administrators(&self) -> Vec<ClientId> {
         let mut latest: BTreeMap<ClientId, bool> = BTreeMap::new();
         latest.extend(self.requests());
-        latest.iter().filter(|(id, is_one)| **is_one && self.is_pending(Due::Client(**id))).count()
+        latest
+            .retain(|id, is_administrator| *is_administrator && self.is_pending(Due::Client(*id)));
+        latest.into_keys().collect()
     }
 
     /// The client of each request so far, and whether the request is administrative.
@@ -169,7 +171,8 @@ impl Game<'_> {
     pub(super) fn end(&mut self, ending: &Ending) {
         (self.episode.drawn, self.episode.next_request) = ending.drawn.clone();
         // Changes of members take turns, and each may wait for a node that is down. A goal has time for only one such wait.
-        let outside = if self.waiting_administrators() > 1 { &[] } else { &ending.outside[..] };
+        let outside =
+            if self.waiting_administrators().len() > 1 { &[] } else { &ending.outside[..] };
         // Held messages could repair what the protocol must repair by itself.
         if self.arena.allows_loss() {
             self.lose_messages();
@@ -209,6 +212,19 @@ impl Game<'_> {
         if (ending.rests || !is_reached) && !self.episode.runner.is_cut_short() {
             self.episode.runner.check_end();
         }
+    }
+
+    /// The client that works after the faults. An open operation blocks those behind it, so a waiting client shows a stall best.
+    fn draw_last_client(&self, ending: &Ending, dice: &mut Dice) -> ClientId {
+        let mut clients: Vec<ClientId> =
+            (1..=self.arena.spec.clients.count).map(ClientId).collect();
+        // An administrator may wait for a node that stays down, such as the one that it adds. That is no stall.
+        if !ending.outside.is_empty() {
+            let administrators = self.waiting_administrators();
+            clients.retain(|id| !administrators.contains(id));
+        }
+        let waiting = clients.iter().copied().filter(|id| self.is_pending(Due::Client(*id)));
+        dice.any(waiting).or(clients.first().copied()).unwrap_or(ClientId(1))
     }
 
     /// Lets the goals that wait for `item` count. A recorded plan gets an item with that name.
@@ -274,10 +290,7 @@ impl Game<'_> {
         let has_workload = arena.spec.clients.count > 0 && arena.operations.has_workload();
         let mut batches = if has_workload { BATCHES } else { 0 };
         let mut next_batch = SimTime::ZERO;
-        // An operation that is open blocks those behind it, so a stalled one stalls all.
-        let clients = (1..=arena.spec.clients.count).map(ClientId);
-        let client =
-            dice.any(clients.filter(|id| self.is_pending(Due::Client(*id)))).unwrap_or(ClientId(1));
+        let client = self.draw_last_client(ending, &mut dice);
         let first_entry = self.world().history().len();
         // Each operation has two entries in the history.
         let mut enough_entries = first_entry + 2 * ending.operations as usize;
