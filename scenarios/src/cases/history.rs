@@ -14,6 +14,7 @@ pub(super) fn add_usual_check(document: &mut Tree, subject: &dyn Subject) {
     // A property test has its own checks.
     if can_add
         && lacks_check(document)
+        && !has_only_administrators(document, subject)
         && property_test::case_of(subject).is_none()
         && let Some(check) = usual_check(document, subject)
     {
@@ -23,11 +24,27 @@ pub(super) fn add_usual_check(document: &mut Tree, subject: &dyn Subject) {
 
 /// Whether clients make requests, and nothing judges their responses.
 pub(super) fn lacks_check(document: &Tree) -> bool {
-    let has_workload = document.at("clients.mix").is_some()
-        && document.at("clients.count").and_then(Tree::as_count) != Some(0);
     let has_requests = document.items("plan").iter().any(|item| item.at("request").is_some());
     let judges = ["check.history", "checker", "parameters.checker", "parameters.workload"];
-    (has_workload || has_requests) && judges.iter().all(|key| document.at(key).is_none())
+    (has_workload(document) || has_requests) && judges.iter().all(|key| document.at(key).is_none())
+}
+
+/// Whether every request is administrative, such as a change of members. No model of a history judges those.
+fn has_only_administrators(document: &Tree, subject: &dyn Subject) -> bool {
+    let Some(definition) = subject.definition() else { return false };
+    let is_administrative = |operation: &Tree| {
+        definition
+            .administrative()
+            .iter()
+            .any(|kind| operation.at(kind).is_some() || operation.as_text() == Some(kind))
+    };
+    let mut operations = document.items("plan").iter().filter_map(|it| it.at("request.operation"));
+    !has_workload(document) && operations.all(is_administrative)
+}
+
+fn has_workload(document: &Tree) -> bool {
+    document.at("clients.mix").is_some()
+        && document.at("clients.count").and_then(Tree::as_count) != Some(0)
 }
 
 /// The value of `check.history` that fits the protocol. `None` if only its invariants can judge its responses.

@@ -284,7 +284,19 @@ impl Runner {
         {
             list.record_incomplete(skipped.not_checked_sentence());
         }
+        if list.verdict() == Verdict::Pass && self.was_idle() {
+            list.record_incomplete("a run without requests and messages tests no rule");
+        }
         list
+    }
+
+    /// Whether a protocol with a base had nothing to do, as a store without clients. Other nodes may work alone, on their timers,
+    /// and a goal shows what they have done.
+    fn was_idle(&self) -> bool {
+        self.definition.base().is_some()
+            && self.spec.checks.goals.is_empty()
+            && self.world.history().is_empty()
+            && self.world.counters().total().sent == 0
     }
 
     /// The first skipped property, if no property was checked. Assertions do not count: they also hold if nothing happens.

@@ -24,6 +24,7 @@ pub(super) fn ambiguous_text<'v>(
 }
 
 /// Whether `node` has a float where its [`Value`] has `text`. A `Value` shows both alike, but JSON quotes only a text.
+/// A node that has both counts as having the text, which leaves the verdict unknown.
 pub(super) fn is_float(text: &str, node: &AnyNode) -> bool {
     serde_json::to_string(node).is_ok_and(|json| !json.contains(&format!("\"{text}\"")))
 }
