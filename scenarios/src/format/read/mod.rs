@@ -78,6 +78,8 @@ pub(crate) struct Surroundings<'a> {
     pub items: BTreeMap<String, Named>,
     /// The other item names that are accepted.
     pub others: Others,
+    /// Whether the plan has items that a swarm has drawn, as in a recording. They aim at a leader even if the protocol has none.
+    pub has_drawn_items: bool,
 }
 
 /// Which unknown names of items are accepted.
@@ -305,6 +307,7 @@ pub(crate) fn case(
         parts,
         clients: clients.count,
         subject,
+        has_drawn_items: plans.names.keys().any(|name| Others::Drawn.has(name)),
         items: plans.names,
         others: if plan_file.is_some() && has_drawn { Others::Drawn } else { Others::None },
     };
@@ -427,6 +430,7 @@ const ANYTHING: Surroundings<'_> = Surroundings {
     subject: None,
     items: BTreeMap::new(),
     others: Others::Any,
+    has_drawn_items: false,
 };
 
 /// Reads the only item of the list `tree`. It may refer to any name.

@@ -2,6 +2,7 @@
 
 use orrery_sim::NodeId;
 use orrery_sim::plan::Target;
+use orrery_sim::predicate::LEADER;
 use orrery_sim::vocabulary::meant;
 
 use crate::error::{Problem, Problems};
@@ -74,7 +75,10 @@ pub(super) fn target(
     if let Some((_, meaning)) = aliases.iter().find(|it| it.0.eq_ignore_ascii_case(written)) {
         return target(&tree.made(&(*meaning).into()), around, problems);
     }
-    let mut known = roles.unwrap_or(&["leader"]).to_vec();
+    if around.has_drawn_items && written == LEADER {
+        return Some(Target::Role(LEADER.into()));
+    }
+    let mut known = roles.unwrap_or(&[LEADER]).to_vec();
     known.extend(aliases.iter().map(|(alias, _)| alias));
     problems.push(no_node(tree, written, &known, around));
     None
