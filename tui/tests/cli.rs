@@ -264,8 +264,9 @@ fn a_recording_by_another_release_says_so_where_it_differs() {
             Line { part, text }
         });
         write(&path, lines).unwrap();
-        let text = printed(&orrery(&["replay", file]), 1);
-        let first = if of_part == Part::Header { "but the result differs" } else { "event 6" };
+        // The digest of another release does not count.
+        let (code, first) = if of_part == Part::Header { (0, "the same:") } else { (1, "event 6") };
+        let text = printed(&orrery(&["replay", file]), code);
         assert!(text.contains(first), "{text}");
         assert!(text.contains("recorded by orrery 0.0.7+rng0; this is"), "{text}");
     }

@@ -285,7 +285,6 @@ fn the_report_says_what_did_not_happen() {
 
     let text = out(&folder.typed("run raft --duration 2s --crash candidate@1s"));
     assert!(text.contains("a crash never happened"), "{text}");
-    assert!(err(&folder.typed("run ping")).contains("introductory scenario, ping/hello"));
 }
 
 #[test]

@@ -112,9 +112,11 @@ fn assert_means_its_base(folder: &Folder, name: &str, base: &str) {
             err(&output)
         );
     }
-    for command in
-        ["compare --vary seed=1,2", "hunt --events 2000 --jobs 1", "explore --states 200"]
-    {
+    for command in [
+        "compare --vary seed=1,2",
+        "hunt --events 2000 --jobs 1",
+        "explore --states 200 --freeze-time",
+    ] {
         let output = folder.typed(&format!("{command} {name}"));
         let (is_accepted, notes) = (matches!(output.status.code(), Some(0 | 3)), err(&output));
         assert!(

@@ -351,7 +351,7 @@ fn a_file_of_nothing_is_an_error() {
     }
     assert_eq!(
         error("\x1f\u{8b}\0"),
-        "1:2: this is not text in UTF-8: save the file as UTF-8, or decompress it if it is compressed"
+        "1:3: this is not text in UTF-8: save the file as UTF-8, or decompress it if it is compressed"
     );
     assert!(
         error("Hello, world")

@@ -90,9 +90,9 @@ fn a_failed_cas_is_an_answer_only_if_the_setting_says_so() {
 }
 
 #[test]
-fn a_read_of_nothing_tells_nothing_if_the_register_began_with_a_value() {
+fn a_read_of_nothing_is_wrong_once_the_register_has_a_value() {
     let text = "0 invoke read\n0 ok read\n0 invoke read\n0 ok read 0";
-    assert_eq!(holds("cas-register", Value::Int(0), text), [true, true]);
+    assert_eq!(holds("cas-register", Value::Int(0), text), [false, false]);
     let text = "0 invoke write 1\n0 ok write 1\n0 invoke read\n0 ok read";
     assert_eq!(holds("cas-register", Value::Nil, text), [false, false]);
 }

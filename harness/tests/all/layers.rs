@@ -262,7 +262,7 @@ const CORE: [&str; 6] =
     ["run", "explore", "find::adversary", "find::hunt", "find::saved", "find::shrink"];
 
 /// Their modules that declare the released types, or are the public interface to a folder. So is each module `released`.
-const EDGE: [&str; 21] = [
+const EDGE: [&str; 22] = [
     "run::spec::case",
     "run::verdict::report",
     "run::protocol::definition",
@@ -270,6 +270,7 @@ const EDGE: [&str; 21] = [
     "run::protocol::host",
     "run::protocol::host::real_time",
     "run::checks::never::given",
+    "run::runner::drawn",
     "run::runner::never_mistakes",
     "run::checks::replay_verdict",
     "explore::case",

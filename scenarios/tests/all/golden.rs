@@ -56,7 +56,7 @@ fn changed_runs<'a>(current: &'a str, committed: &str) -> Vec<&'a str> {
 }
 
 /// Whether the tokens of the previous release get a note in this one.
-fn tokens_name_this_release() -> bool {
+pub(crate) fn tokens_name_this_release() -> bool {
     let releases = include_str!("../../src/cases/token/releases.rs");
     releases.contains(concat!("(\"", env!("CARGO_PKG_VERSION"), "\","))
 }

@@ -12,8 +12,7 @@ fn short(name: &str, lines: &str) -> Case {
 }
 
 fn statistic(report: &Report, name: &str) -> i64 {
-    let json = serde_json::to_value(report).unwrap();
-    json["stats"][name].as_i64().unwrap_or_else(|| panic!("no `{name}` in {}", json["stats"]))
+    report.stats.get(name).unwrap_or_else(|| panic!("no `{name}` in {:?}", report.stats)).value
 }
 
 /// The number of messages without a link in the first events of `case`, or why it is refused.

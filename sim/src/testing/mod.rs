@@ -9,7 +9,7 @@
 //! # fn story<R: Registration>(mut setup: Setup<orrery_sim::registration::ProtocolOf<R>>) {
 //! setup.plan.items = vec![item(100, crash(1)), item(200, restart(1))];
 //! let mut run = Run::<R>::new(setup, &R::Parameters::default());
-//! run.safely_until(1_000);
+//! run.until(1_000);
 //! assert!(0 < run.world.counters().completed);
 //! # }
 //! ```

@@ -221,12 +221,16 @@ fn record(
     // Only the subject knows the verdict of a saved failure.
     let (Some(definition), None) = (subject.definition(), &resolved.fit) else {
         let lines = subject.record(case, &source)?;
-        recording::write(path, lines)?;
+        recording::write(path, lines).map_err(not_recorded)?;
         return Ok(subject.run_with_properties(case, &RunOptions::default())?);
     };
     let mut recorder = Recorder::new(&*definition, case, &source)?;
-    let report = recording::write(path, &mut recorder)?;
+    let report = recording::write(path, &mut recorder).map_err(not_recorded)?;
     Ok((report, recorder.properties().to_vec()))
+}
+
+fn not_recorded(error: recording::RecordingError) -> CliError {
+    CliError::Input(format!("cannot write {error}"))
 }
 
 /// Says what can be done with the recording, and with the history of so many entries.

@@ -34,7 +34,7 @@ const TRIALS: [(&str, &str, &str); 21] = [
     ("grade --out", "orrery grade submissions --allow-unisolated", "submissions"),
 ];
 const MAELSTROM: &str =
-    "orrery maelstrom test -w echo --bin echo/node.py --node-count 1 --time-limit 1";
+    "orrery maelstrom test -w echo --bin 'python3 echo/node.py' --node-count 1 --time-limit 1";
 
 /// The options of `command` and its subcommands whose value is a path, and no input.
 fn output_options(command: &clap::Command, words: &str) -> Vec<String> {

@@ -188,10 +188,10 @@ fn a_machine_that_falls_behind_gives_no_verdict() {
 
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
-fn real_time_shows_replies_and_gives_its_verdict_before_the_recording() {
+fn real_time_shows_replies_and_refuses_a_wrong_output_before_the_run() {
     let folder = Folder::python("replies");
     let run = format!("{ECHO} --command 'python3 echo.py' --set real_time=true --record");
-    folder.run(&format!("{run} missing/run.orrery"), 2, &["valid (echo)"]);
+    folder.run(&format!("{run} missing/run.orrery"), 2, &["cannot write missing/run.orrery"]);
     folder.run(&format!("{run} run.orrery --shrink"), 2, &["`--shrink` needs a reproducible run"]);
     folder.run(&format!("{run} run.orrery"), 0, &["valid (echo)"]);
     let text = folder.run("orrery export jsonl run.orrery", 0, &["replies echo_ok to c1"]);

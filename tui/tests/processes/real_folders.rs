@@ -178,7 +178,7 @@ fn call_logs_are_bounded_and_a_merge_does_not_pass_what_they_lack() {
     warned(&folder, "the call logs are full");
     folder.run("test $(cat a/n1/calls-* | wc -c) -le 100000 -a ! -e a/n1/calls-3.jsonl", 0, &[]);
     folder.run("orrery merge a", 3, &["nothing after", "the call logs of n1 are full"]);
-    folder.run("orrery export screen a/run.orrery", 0, &["unknown"]);
+    folder.run("orrery export screen a/run-2.orrery", 0, &["unknown"]);
     folder.run("orrery serve --log-limit 5", 2, &["such as 100MB"]);
 }
 

@@ -72,7 +72,7 @@ fn check_second_init_ok(folder: &Folder, command: &str) {
         for mode in ["--turns", ""] {
             let run = format!("{} --bin '{command}' {mode}", ECHO.replace("echo", workload));
             let text = folder.run(&format!("{run} --as-maelstrom || true"), 0, &["measured"]);
-            assert!(!text.contains("Node Protocol"), "{text}");
+            assert!(!text.contains("answered a request twice"), "{text}");
             folder.run(&run, 1, &["answered a request twice"]);
         }
     }

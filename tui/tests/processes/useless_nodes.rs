@@ -148,7 +148,7 @@ const PROPERTIES: [Property; 12] = [
         name: "durable (log)",
         lines: [RESTART, r#"check.durable = ["log"]"#],
         notices: &[],
-        ways: &[HUNT, "orrery explore s.toml --operations 1 --crashes 1"],
+        ways: &[HUNT, "orrery explore s.toml --operations 2 --crashes 1"],
     },
     Property {
         name: "agreement (value at applied)",
@@ -252,7 +252,7 @@ fn a_run_is_unknown_if_it_ends_before_the_evidence() {
     folder.run("orrery run s.toml", 3, &["before it had to recur"]);
 
     let plan = r#"plan = [{ at = "100ms", crash = "n1" }, { at = "200ms", upgrade = "n1" }]"#;
-    folder.write("s.toml", &format!("{SCENARIO}{plan}\nnew_version = {{}}"));
+    folder.write("s.toml", &format!("{SCENARIO}{plan}\nnew_version = {{}}\ncheck.history = {{}}"));
     folder.run("orrery run s.toml", 3, &["never started", "upgrades 1"]);
 }
 
@@ -307,7 +307,10 @@ fn no_way_passes_a_violated_rule_that_is_ignored() {
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn no_way_passes_nodes_that_were_equal_only_at_the_start() {
     for (field, passes) in [("log", false), ("is_late", true)] {
-        let goal = format!("check.goals = [{{ name = 'equal', converge = ['{field}'] }}]").leak();
+        let goal = format!(
+            "check.goals = [{{ name = 'equal', converge = ['{field}'] }}]\ncheck.history = {{}}"
+        )
+        .leak();
         let property = Property { name: "equal", lines: [RESTART, goal], notices: &[], ways: &[] };
         let folder = prepare(&property, "convergence-in-programs");
         folder.run("sed -i.old 's/^nodes = 1/nodes = 2/' s.toml store/tests/s.toml", 0, &[]);

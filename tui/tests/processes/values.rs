@@ -216,8 +216,8 @@ fn a_text_may_be_a_version_but_a_float_may_not() {
         ("never_decreases = 'rises'", 0, "pass"),
         ("never_decreases = 'falls'", 1, "lowered"),
     ];
-    let start = "self.text = '3.11'; self.rises = 3.11; self.falls = 2.5";
-    python("versions", start, "self.text = '3.9'; self.rises = 3.9; self.falls = 2.25", &rows);
+    let start = "self.text = '3.11'; self.rises = 4.11; self.falls = 2.5";
+    python("versions", start, "self.text = '3.9'; self.rises = 4.9; self.falls = 2.25", &rows);
 }
 
 #[test]

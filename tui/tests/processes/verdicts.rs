@@ -112,7 +112,8 @@ fn a_hunt_names_a_goal_that_its_episodes_leave_out() {
     let folder = folder("left-out-goal");
     let hunt = "orrery hunt pair.toml --events 200 --jobs 1";
     folder.run(hunt, 3, &["left out: the job", "add a `swarm`"]);
-    let advised = folder.run(&format!("{hunt} --set swarm.until=500ms"), 3, &[]);
+    let advised =
+        folder.run(&format!("{hunt} --set swarm.until=500ms --set swarm.delay=1ms"), 3, &[]);
     assert!(!advised.contains("left out"), "{advised}");
 }
 
@@ -162,7 +163,8 @@ check = { goals = [{ name = "the read", when = 'complete read where CONDITION' }
 /// A store that keeps its values, and answers each read with `READ`.
 const STORE: &str = "from orrery import Node, run
 class Store(Node):
-    values = {}
+    def on_start(self, journal):
+        self.values = {}
     def on_request(self, request):
         if request.type == 'put':
             self.values[request['key']] = request['value']

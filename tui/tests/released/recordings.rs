@@ -102,12 +102,12 @@ fn private_names_sentences_and_digests_do_not_count() {
 
 #[test]
 fn another_value_is_shown_with_its_place() {
-    let Likeness::SameEvents(other) = likeness("last_log_term: t0", "last_log_term: t9") else {
+    let Likeness::SameEvents(other) = likeness("last_log_term: t1", "last_log_term: t9") else {
         panic!("only a value differs");
     };
     assert_eq!(
         (&*other.place, &*other.recorded, &*other.now),
-        ("payload.last_log_term", "t0", "t9")
+        ("payload.last_log_term", "t1", "t9")
     );
 }
 
@@ -138,7 +138,7 @@ fn figures_follow_the_same_rule() {
     let renamed = illustrated("commit_index", "committed");
     assert!(!renamed.curves().is_empty() && renamed.recorded().unwrap().ends_with("read-only"));
 
-    let other_value = illustrated("last_log_term: t0", "last_log_term: t9");
+    let other_value = illustrated("last_log_term: t1", "last_log_term: t9");
     assert!(!other_value.curves().is_empty());
     assert!(other_value.recorded().unwrap().contains("today's code, which has other values"));
 

@@ -244,8 +244,11 @@ fn a_run_is_found_as_it_was_left() {
     keys(&mut again, "u");
     assert_eq!(again.cursor(), 900);
 
-    // A run without changes is not saved.
-    let plain = begun().with_files(files());
-    plain.keep();
+    // A run without changes is not saved, and removes no session that it has not restored.
+    let saved = keeper.texts.borrow().clone();
+    begun().with_files(files()).keep();
+    assert_eq!(*keeper.texts.borrow(), saved);
+    keeper.texts.borrow_mut().clear();
+    begun().with_files(files()).keep();
     assert!(keeper.texts.borrow().is_empty());
 }

@@ -60,7 +60,6 @@ fn progress(name: &str, settings: &[&str]) -> Progress {
     progress.unwrap()
 }
 
-/// A token names a base, and does not contain it. So `UPDATE_GOLDEN` only adds lines.
 #[test]
 fn the_runs_of_the_bases_come_to_their_golden_digests() {
     let line = |(name, chaos): (String, String)| {
@@ -71,9 +70,9 @@ fn the_runs_of_the_bases_come_to_their_golden_digests() {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/all/experiments/bases.txt");
     let committed = std::fs::read_to_string(&file).unwrap();
     assert!(
-        committed.lines().all(|old| current.iter().any(|new| new == old)),
-        "old tokens would repeat another run. If that is on purpose, add a revision of the protocol, \
-         and correct its line in bases.txt: {current:#?}"
+        committed.lines().eq(&current) || crate::golden::tokens_name_this_release(),
+        "older tokens would give another run without a note. If the change is on purpose, add this release to \
+         scenarios/src/cases/token/releases.rs: {current:#?}"
     );
     #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]
     if std::env::var_os("UPDATE_GOLDEN").is_some() {
@@ -82,7 +81,7 @@ fn the_runs_of_the_bases_come_to_their_golden_digests() {
     assert_eq!(
         std::fs::read_to_string(file).unwrap().lines().collect::<Vec<_>>(),
         current,
-        "a base is new: UPDATE_GOLDEN=1 cargo thorough golden"
+        "the run of a base has changed: UPDATE_GOLDEN=1 cargo thorough golden"
     );
 }
 

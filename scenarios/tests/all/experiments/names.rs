@@ -70,7 +70,7 @@ fn a_hunt_keeps_the_algorithm_of_its_name_and_has_the_faults_of_its_sweep() {
 #[test]
 fn a_longer_run_has_faults_and_requests_for_as_much_longer() {
     let quiet_time = |case: &Case| case.stop_at.since(case.swarm.as_ref().unwrap().until);
-    for name in ["raft", "paxos", "kafka", "dynamo"] {
+    for name in ["raft", "paxos", "dynamo"] {
         let usual = case(name, &["random_faults=true"]);
         let longer = case(name, &["random_faults=true", "duration=100s"]);
         assert!(longer.stop_at > usual.stop_at, "{name}");

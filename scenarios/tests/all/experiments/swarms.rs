@@ -25,8 +25,8 @@ fn a_swarm_that_names_no_fault_draws_those_of_the_model() {
         assert!(planned(&case, "crash") > 0 && planned(&case, "partition") > 0, "{format}");
         assert_eq!(planned(&case, "byzantine"), 0, "{format}");
     }
-    let bft = case_of("protocol = 'pbft'\nduration = '500ms'\nswarm = {}").unwrap();
-    assert!(planned(&bft, "byzantine") > 0);
+    let generals = case_of("protocol = 'generals'\nswarm = {}").unwrap();
+    assert!(planned(&generals, "duplication") > 0 && planned(&generals, "crash") == 0);
 }
 
 #[test]
@@ -49,7 +49,7 @@ fn crashed_nodes_stay_down_if_the_model_has_no_restarts() {
 /// Paxos with retries after so long, under pauses.
 fn paxos(format: &str, backoff: &str) -> Scenario {
     let text = format!(
-        "{format}protocol = 'paxos'\nnodes = 3\nparameters.timeout = '{backoff}'\nswarm = {{ pauses = 4 }}\n\
+        "{format}protocol = 'paxos'\nnodes = 3\nparameters.timeout = '{backoff}..{backoff}'\nswarm = {{ pauses = 4 }}\n\
         clients = {{ count = 1, mix = {{ propose = 1 }} }}"
     );
     Scenario::from_text("x.toml", &text).unwrap()
@@ -67,4 +67,22 @@ fn what_a_file_leaves_out_follows_the_timers_but_never_in_an_assignment() {
         let as_stated = for_assignment(&slow, &[]);
         assert!(longest_run(&slow, &as_stated) <= 10_000_000_000, "{format}");
     }
+}
+
+#[test]
+fn a_run_in_which_nothing_happens_is_no_pass() {
+    let verdict = |protocol: &str, lines: &str| {
+        let text =
+            format!("format = 2\nprotocol = '{protocol}'\nnodes = 3\nstop_at = '1s'\n{lines}");
+        run(&case_of(&text).unwrap()).verdict
+    };
+    for protocol in ["abd", "paxos", "commit"] {
+        assert_eq!(verdict(protocol, "swarm = {}"), Verdict::Unknown, "{protocol}");
+    }
+    assert_eq!(
+        verdict("abd", "clients = { count = 1, keys = 1, mix = { put = 1, get = 1 } }"),
+        Verdict::Pass
+    );
+    // An election needs no client.
+    assert_eq!(verdict("raft", ""), Verdict::Pass);
 }

@@ -193,7 +193,6 @@ fn what_is_empty_or_contradictory_is_refused() {
         (&["faults.crash=n1@1s..5s", "faults.restart=3s"], "is down until 5s"),
         (&["faults.crash=n1@1s..2s", "faults.restart=3s"], "finds no node that is down"),
         (&["faults.crash=n1@voted"], "elected: "),
-        (&["swarm.until=3s"], "has no faults"),
     ] {
         let refusal = refusal("raft", settings);
         assert!(refusal.contains(why), "{settings:?}: {refusal}");

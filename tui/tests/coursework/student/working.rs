@@ -203,8 +203,13 @@ fn archives_of_other_tools_are_read_and_damaged_ones_refused() {
     assert_eq!(submission.language, Some(Language::Go));
     assert_eq!(submission, Submission::open(&desk.current).unwrap());
 
-    let files: Files = ["../a.py", "/b.py", "c.py"].map(|path| (path.into(), vec![1])).into();
-    let archive = zip::pack(&files);
+    // Our own archives cannot have such paths.
+    let script = "import sys, zipfile
+with zipfile.ZipFile(sys.argv[1], 'w') as archive:
+    for name in '../a.py', '/b.py', 'c.py':
+        archive.writestr(name, b'\\1')";
+    Command::new("python3").args(["-c", script]).arg(&path).status().unwrap();
+    let archive = std::fs::read(&path).unwrap();
     assert!(zip::unpack(&archive, |_| true).unwrap().keys().eq(["c.py"]));
     for at in 0..archive.len() {
         let mut damaged = archive.clone();
