@@ -293,7 +293,10 @@ impl Runner {
     /// Whether a protocol with a base had nothing to do, as a store without clients. Other nodes may work alone, on their timers,
     /// and a goal shows what they have done.
     fn was_idle(&self) -> bool {
+        // Clients without a workload wait for a person, as in free play. Nobody steps through a sweep.
+        let awaits_person = 0 < self.spec.clients.count && self.spec.swarm.is_none();
         self.definition.base().is_some()
+            && !awaits_person
             && self.spec.checks.goals.is_empty()
             && self.world.history().is_empty()
             && self.world.counters().total().sent == 0

@@ -77,7 +77,7 @@ fn a_longer_run_has_faults_and_requests_for_as_much_longer() {
         assert_eq!(quiet_time(&longer), quiet_time(&usual), "{name}");
     }
     let idle_time = |case: &Case| case.stop_at.since(case.clients.until);
-    for name in ["crdt", "rga", "anti-entropy"] {
+    for name in ["crdt", "rga"] {
         assert_eq!(
             idle_time(&case(name, &["duration=100s"])),
             idle_time(&case(name, &[])),
