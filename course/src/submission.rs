@@ -70,10 +70,9 @@ impl Marker {
     /// The text of the file. It also records the version of the assignment's tests.
     pub fn text(&self, assignment: &Assignment) -> String {
         let version = assignment.tests_version();
-        let edition = assignment.edition_line();
         let keys = toml::to_string(self).expect("TOML can express a marker");
         format!(
-            "# Orrery writes this file. Hand it in with your work.\n{TESTS_VERSION} = \"{version}\"\n{edition}{keys}"
+            "# Orrery writes this file. Hand it in with your work.\n{TESTS_VERSION} = \"{version}\"\n{keys}"
         )
     }
 }

@@ -53,7 +53,7 @@ impl WorkingFolder {
         };
         let marker = Marker::read(path)?;
         let mut assignment = if marker.builtin {
-            Assignment::load(&marker.assignment)?.in_edition_of(path)
+            Assignment::load(&marker.assignment)
         } else {
             Assignment::from_folder(path)
         }?;

@@ -3,6 +3,11 @@
 use super::Assignment;
 
 impl Assignment {
+    /// What a course file or a command is told that names an edition.
+    #[doc(hidden)]
+    pub const NOTE_ON_EDITION: &str =
+        "`edition` is ignored: each assignment has one set of tests, that of this release";
+
     /// One note for all scenarios and requirements that set `kernel_revision`.
     #[doc(hidden)]
     pub fn note_on_kernel(&self) -> Option<String> {

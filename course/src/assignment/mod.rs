@@ -2,7 +2,6 @@
 
 mod builtin;
 mod corners;
-mod edition;
 mod handed_out;
 mod hidden;
 mod migrate;
@@ -101,9 +100,6 @@ pub struct Assignment {
     hidden: BTreeMap<String, Vec<String>>,
     #[serde(skip)]
     unused_files: Vec<String>,
-    /// The edition of a built-in assignment, unless it is the newest.
-    #[serde(skip)]
-    earlier_edition: Option<u32>,
 }
 
 /// The kind of answer that students submit.

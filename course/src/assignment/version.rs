@@ -52,11 +52,6 @@ impl Assignment {
             let mut parts = shared.to_vec();
             parts.extend(tables.get(&*spec.requirement.name).map(|table| deciding_keys(table)));
             parts.extend(spec.scenarios().map(|name| self.scenario_fingerprint(name)));
-            // Only an edition can lack them. For a folder, they follow from the other parts.
-            if self.is_builtin {
-                let calm_corners = self.calm_corners_of(&spec.requirement);
-                parts.extend(calm_corners.iter().map(|corner| corner.name.clone()));
-            }
             (spec.requirement.name, of_texts(&parts))
         };
         self.specs().map(of_spec).collect()

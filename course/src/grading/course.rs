@@ -21,8 +21,8 @@ pub struct Course {
     pub units: Vec<Unit>,
     /// The course file and the folders of its assignments.
     pub(super) paths: Vec<PathBuf>,
-    /// Sentences about the assignments that may be those of another copy of the course.
-    doubts: Vec<String>,
+    /// Sentences about keys without effect, and about assignments that may be those of another copy of the course.
+    notes: Vec<String>,
     pub(super) secret: String,
     pub(super) hidden_factor: u64,
     pub(super) hint_costs: [u64; Hints::LEVELS as usize],
@@ -68,7 +68,8 @@ struct WrittenCourse {
 #[serde(deny_unknown_fields)]
 struct WrittenUnit {
     name: Spanned<String>,
-    edition: Option<Spanned<u32>>,
+    /// Releases before 0.2.0 had several editions of each built-in assignment.
+    edition: Option<u32>,
     weight: Option<u32>,
     due: Option<Moment>,
     #[serde(default)]
@@ -116,9 +117,7 @@ impl Course {
             } else {
                 places::relative(Path::new(name), folder).map_err(failed)?
             };
-            text += &include_str!("templates/unit.toml")
-                .replace("@EDITION@", &assignment.edition_line())
-                .replace("@NAME@", &toml::Value::from(name).to_string());
+            text += &include_str!("templates/unit.toml").replace("@NAME@", &toml::Value::from(name).to_string());
         }
         for unit in Self::parse(&path, &text)?.units {
             new.create_folder(&folder.join("submissions").join(unit.assignment.name))
@@ -158,7 +157,7 @@ impl Course {
         let mut course = Self {
             units: Vec::new(),
             paths: vec![path.into()],
-            doubts: Vec::new(),
+            notes: Vec::new(),
             secret: written.secret.map(Spanned::into_inner).unwrap_or_default(),
             hidden_factor: written.hidden_factor.get_ref().0,
             hint_costs: written.hint_costs.map(|cost| cost.0),
@@ -181,18 +180,15 @@ impl Course {
             );
             return Err(at(of_secret, &why));
         }
-        for WrittenUnit { name, edition, weight, due, reveal, column } in written.assignments {
+        if written.assignments.iter().any(|unit| unit.edition.is_some()) {
+            course.notes.push(Assignment::NOTE_ON_EDITION.into());
+        }
+        for WrittenUnit { name, weight, due, reveal, column, .. } in written.assignments {
             let mut assignment =
                 course.open(path, name.get_ref()).map_err(|error| match error {
                     Error::Other(why) => at(name.span(), &why),
                     located => located,
                 })?;
-            if let Some(edition) = edition {
-                let chosen = assignment.in_edition(*edition.get_ref());
-                assignment = chosen.map_err(|error| at(edition.span(), &error.to_string()))?;
-            } else if assignment.is_builtin {
-                assignment = assignment.in_edition(Assignment::FIRST_EDITION)?;
-            }
             course.add_hidden_corners(&mut assignment);
             if course.unit(&assignment.name).is_ok() {
                 return Err(at(
@@ -233,7 +229,7 @@ impl Course {
             if !folder.is_dir() {
                 return Err(Error::Other(doubt));
             }
-            self.doubts.push(doubt);
+            self.notes.push(doubt);
         }
         self.paths.push(folder.clone());
         let assignment = Assignment::load(&folder.to_string_lossy())?;
@@ -256,9 +252,9 @@ impl Course {
         })
     }
 
-    /// A sentence for each assignment that the course takes from elsewhere, although it has one of that name nearby.
-    pub fn doubts(&self) -> &[String] {
-        &self.doubts
+    /// What the lecturer should know about the course file, one sentence each.
+    pub fn notes(&self) -> &[String] {
+        &self.notes
     }
 
     /// Takes the class from this CSV file, whatever the course file says.

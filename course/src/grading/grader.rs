@@ -242,7 +242,6 @@ impl<'c> Grader<'c> {
         let inputs = Inputs::of(self.course, assignment);
         let limit = self.course.time_limit().as_millis() as u64;
         let saved = record::load(&path)
-            .or_else(|| record::load_released(&self.saved, self.course, assignment, submission))
             .filter(|record| record.reached_limit.is_none_or(|reached| reached == limit));
         let saved = match saved {
             // The lecturer may have installed what the project lacked.

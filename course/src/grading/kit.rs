@@ -202,8 +202,7 @@ impl Kit<'_> {
             );
         }
         let name = toml::Value::from(name);
-        let edition = self.assignment.edition_line();
-        let course = format!("format = 1\n{settings}\n\n[[assignments]]\nname = {name}\n{edition}");
+        let course = format!("format = 1\n{settings}\n\n[[assignments]]\nname = {name}\n");
         files.insert(Course::FILE.into(), course.into());
         files
     }

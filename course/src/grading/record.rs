@@ -3,14 +3,11 @@
 use std::fs;
 use std::path::Path;
 
-use orrery_scenarios::Token;
 use serde::{Deserialize, Serialize};
 
 use super::isolation::gaps;
 use super::{Course, fingerprint};
-use crate::assignment::is_public;
-use crate::files::{self, Files};
-use crate::{Assignment, Error, Mishap, Outcome, Requirement, Results, Submission, Verdict};
+use crate::{Assignment, Error, Outcome, Requirement, Results, Submission, Verdict, files};
 
 /// Results of another version are not reused. Raise the last number if a search or a checker changes between releases.
 const RESULTS_VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), "+3");
@@ -71,7 +68,7 @@ pub(super) struct Record {
     /// The time limit in milliseconds, if the submission itself has used it up.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reached_limit: Option<u64>,
-    /// What the outcomes depend on. Releases up to 0.1.3 had that in the name of the file.
+    /// What the outcomes depend on. Records of releases up to 0.1.3 lack it.
     #[serde(default)]
     pub inputs: Vec<Inputs>,
 }
@@ -163,60 +160,12 @@ impl Record {
 
 /// The name of a submission's record, without the extension.
 pub(super) fn name(assignment: &Assignment, submission: &Submission) -> String {
-    fingerprint_of(
-        &[format!("{} {:?}", assignment.name, submission.language)],
-        &[&submission.files],
-    )
-}
-
-fn fingerprint_of(settings: &[String], folders: &[&Files]) -> String {
-    let mut parts: Vec<&[u8]> = settings.iter().map(String::as_bytes).collect();
-    for files in folders {
-        parts.push(b"");
-        parts.extend(files.iter().flat_map(|(path, content)| [path.as_bytes(), content]));
+    let settings = format!("{} {:?}", assignment.name, submission.language);
+    let mut parts = vec![settings.as_bytes(), b""];
+    for (path, content) in &submission.files {
+        parts.extend([path.as_bytes(), content]);
     }
     fingerprint(&parts)
-}
-
-/// The record that a release up to 0.1.3 has saved in `folder` for the same tests and seeds.
-///
-/// It gets the inputs of only those requirements that its runs have decided. These releases searched in another way, left
-/// more verdicts unknown, and skipped hidden tests.
-pub(super) fn load_released(
-    folder: &Path,
-    course: &Course,
-    assignment: &Assignment,
-    submission: &Submission,
-) -> Option<Record> {
-    if assignment.has_hidden_scenarios() {
-        return None;
-    }
-    let mut settings = vec![format!("0.1.0 {} {:?}", assignment.name, submission.language)];
-    for spec in assignment.specs() {
-        settings.push(format!("{:?}", course.hidden_seeds(assignment, &spec.requirement)));
-        let scenarios = spec.scenarios().flat_map(|name| assignment.scenario(name));
-        settings.extend(scenarios.map(|scenario| Token::of(&scenario, 0, &[], &[]).to_string()));
-    }
-    let mut tests = assignment.public_files();
-    tests.retain(|path, _| is_public(path));
-    let name = fingerprint_of(&settings, &[&tests, &submission.files]);
-    let mut record = load(&folder.join(format!("{name}.json")))?;
-    for (spec, inputs) in assignment.specs().zip(Inputs::of(course, assignment)) {
-        let is_own = |outcome: &&Outcome| outcome.name == inputs.requirement;
-        let public = record.public.requirements.iter().find(is_own);
-        let hidden = record.hidden.iter().find(is_own);
-        let has_search = spec.hunt.is_some() || spec.requirement.explore.is_some();
-        let was_skipped = hidden.is_some_and(|outcome| outcome.verdict == Verdict::Skipped);
-        if !has_search && !was_skipped && public.into_iter().chain(hidden).all(is_certain) {
-            record.inputs.push(inputs);
-        }
-    }
-    Some(record)
-}
-
-fn is_certain(outcome: &Outcome) -> bool {
-    let mishap = outcome.failure.as_ref().and_then(|failure| failure.mishap);
-    outcome.counts.unknown == 0 && !matches!(mishap, Some(Mishap::Limit | Mishap::NotDeterministic))
 }
 
 /// A saved record, unless it is missing or damaged.

@@ -159,14 +159,6 @@ impl Assignment {
         }
     }
 
-    /// For an edition that is older than the calm corners.
-    pub(super) fn remove_calm_corners(&mut self) {
-        for corner in std::mem::take(&mut self.calm_corners) {
-            self.files.remove(&corner.name);
-            self.corner_names.remove(&corner.name);
-        }
-    }
-
     pub(crate) fn calm_corners_of(&self, requirement: &Requirement) -> Vec<&CalmCorner> {
         self.calm_corners.iter().filter(|corner| corner.requirement == requirement.name).collect()
     }

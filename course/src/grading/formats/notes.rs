@@ -76,7 +76,7 @@ impl Marks<'_> {
 
     /// The notes on the roster, on whole assignments, and on marks that no test has given.
     fn class_notes(&self) -> Vec<String> {
-        let mut notes = self.course.doubts().to_vec();
+        let mut notes = self.course.notes().to_vec();
         notes.extend(self.course.unread_roster().map(|name| {
             format!("{name} is not read, so the class is whoever handed in: save it as CSV, with the name roster.csv")
         }));
@@ -84,7 +84,6 @@ impl Marks<'_> {
             let (name, Some(standings)) = (&unit.assignment.name, self.standings(unit)) else {
                 continue;
             };
-            notes.extend(unit.assignment.note_on_edition());
             notes.extend(unit.assignment.note_on_kernel());
             notes.extend(standings.notes.iter().map(|note| format!("{name}: {note}")));
             notes.extend(unit.assignment.why_no_solutions().map(|why| {

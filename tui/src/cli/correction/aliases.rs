@@ -57,7 +57,7 @@ pub(super) const ADVICE: Table = &[
 pub(super) const ADDING: &str = "A course lists its assignments in course.toml. To add one, append:
   [[assignments]]
   name = \"../FOLDER\"
-The name is a built-in one, or the path from that file. A built-in one also needs its `edition`, which `course new` shows.";
+The name is a built-in one, or the path from that file.";
 
 /// Words that count the nodes with one task, the protocols that have them, and the number of other nodes there.
 pub(super) const COUNTS: &[(&str, &str, u64)] = &[

@@ -48,8 +48,8 @@ fn all(
     let path = arguments.course.as_deref().unwrap_or(Path::new(Course::FILE));
     let is_needed = arguments.course.is_some() || arguments.assignments.is_empty();
     let course = (is_needed || path.exists()).then(|| Course::load(path)).transpose()?;
-    for doubt in course.iter().flat_map(Course::doubts) {
-        Output::aside(&format!("note: {doubt}"));
+    for note in course.iter().flat_map(Course::notes) {
+        Output::aside(&format!("note: {note}"));
     }
     let (mut exit, mut results) = (Exit::AsExpected, Vec::new());
     for assignment in chosen(course.as_ref(), &arguments.assignments)? {

@@ -44,8 +44,8 @@ pub(super) fn export(arguments: &ExportCourse, output: &mut Output) -> Result<Ex
         (None, None) => Installation::Git(git_address(arguments.git.as_deref())),
     };
     note_unused_files(assignment);
-    for doubt in course.doubts() {
-        Output::aside(&format!("note: {doubt}"));
+    for note in course.notes() {
+        Output::aside(&format!("note: {note}"));
     }
     if !installation.is_for_students() {
         Output::aside(

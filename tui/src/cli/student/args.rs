@@ -43,8 +43,8 @@ pub(in crate::cli) struct Start {
     /// The new folder, or the one to refresh [default: the name of the assignment]
     #[arg(long, value_name = "FOLDER")]
     pub out: Option<PathBuf>,
-    /// The edition of a built-in assignment that your course uses [default: the folder's, or else the newest]
-    #[arg(long, value_name = "N")]
+    /// Ignored, with a note
+    #[arg(long, value_name = "N", hide = true)]
     pub edition: Option<u32>,
 }
 

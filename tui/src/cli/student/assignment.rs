@@ -105,19 +105,15 @@ fn load_source(name: &str) -> Result<Assignment, CliError> {
 }
 
 fn start(arguments: &Start, output: &mut Output) -> Result<(), CliError> {
-    let mut assignment = load_source(&arguments.name)?;
-    if let Some(edition) = arguments.edition {
-        assignment = assignment.in_edition(edition)?;
+    let assignment = load_source(&arguments.name)?;
+    if arguments.edition.is_some() {
+        Output::aside(&format!("note: {}", Assignment::NOTE_ON_EDITION));
     }
     let source = Path::new(&arguments.name);
     let folder = arguments.out.as_deref().unwrap_or(Path::new(&assignment.name));
     let is_source =
         !assignment.is_builtin && source.canonicalize().ok() == folder.canonicalize().ok();
     if folder.join(Marker::FILE).is_file() && !is_source {
-        let is_same = Marker::read(folder)?.assignment == assignment.name;
-        if is_same && assignment.is_builtin && arguments.edition.is_none() {
-            return refresh(&assignment.in_edition_of(folder)?, folder, arguments.language, output);
-        }
         return refresh(&assignment, folder, arguments.language, output);
     }
     let language = arguments.language.unwrap_or(Language::Python);
@@ -173,11 +169,6 @@ fn refresh(
     output.line(format!(
         "The folder is up to date, with version {version} of the tests. Your code is unchanged."
     ))?;
-    if let Some(newer) = assignment.newer_edition() {
-        output.line(format!(
-            "The tests have a newer edition. If your course uses it, repeat this command with `--edition {newer}`."
-        ))?;
-    }
     if changes.values().any(|change| matches!(change, FileChange::Updated | FileChange::Removed)) {
         output.line(format!("The earlier files are in {}.", folder.join(".replaced").display()))?;
     }

@@ -54,12 +54,9 @@ pub(in crate::cli) fn new_assignment(
     Ok(Exit::AsExpected)
 }
 
-/// Names the files in an author's folder that have no effect, or the newer tests of a built-in assignment.
+/// Names the files in an author's folder that have no effect.
 pub(in crate::cli) fn note_unused_files(assignment: &Assignment) {
     if assignment.is_builtin {
-        if let Some(note) = assignment.note_on_edition() {
-            Output::aside(&format!("note: {note}"));
-        }
         return;
     }
     if let Some(note) = assignment.note_on_kernel() {

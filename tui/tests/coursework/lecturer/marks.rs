@@ -92,32 +92,15 @@ fn saved_results_last_until_their_inputs_change() {
 }
 
 #[test]
-fn a_saved_result_of_an_earlier_release_is_resumed_with_its_gaps() {
+fn a_saved_result_of_an_earlier_release_is_read_and_tested_again() {
     let class = Class::new("hidden_factor = 1");
     class.submit("ada", "pass");
-    // The name of the saved result depends on the library, so this submission brings its own.
-    class.write("in/mini/ada/orrery.py", "");
-    let saved = include_str!("../../released/saved-result.json");
-    let gap = r#""gaps":["reads of tests, solutions, the secret and other submissions"]"#;
-    for (text, is_withheld) in [(saved.into(), false), (saved.replace(r#""gaps":[]"#, gap), true)] {
-        class.shell("rm -rf marks");
-        class.write("marks/saved-results/afe659e566f6a9321231e8ba177487d1.json", text);
-        assert_has(&class.grade(), "with saved results: 1");
-        let shown = class.read("marks/gradescope/mini/ada/results.json");
-        assert_eq!(shown.contains("for the details"), is_withheld, "{shown}");
-    }
-}
-
-#[test]
-fn a_hidden_test_that_an_earlier_release_skipped_is_not_reused() {
-    let class = Class::new("hidden_factor = 1");
-    class.submit("ada", "pass");
-    class.write("in/mini/ada/orrery.py", "");
-    let mut saved: Json = include_str!("../../released/saved-result.json").parse().unwrap();
-    saved["hidden"] = saved["public"]["requirements"].clone();
-    saved["hidden"][0]["verdict"] = "skipped".into();
-    class.write("marks/saved-results/afe659e566f6a9321231e8ba177487d1.json", saved.to_string());
-    assert_has(&class.grade(), "with saved results: 0, requirements tested: 1");
+    class.grade();
+    class.write("earlier.json", include_str!("../../released/saved-result.json"));
+    class.shell("cp earlier.json marks/saved-results/????????????????????????????????.json");
+    assert_has(&class.assert_marks(0, "ada,10,100"), "with saved results: 0, requirements tested: 1");
+    // A file that cannot be read would be there.
+    class.exits(1, "test -e marks/saved-results/.replaced");
 }
 
 #[test]

@@ -32,8 +32,8 @@ fn stages_earn_their_points() {
 }
 
 /// A working folder of `raft` with the second reference and its mistakes.
-fn second_raft(arguments: &str) -> Desk {
-    let desk = Desk::new().start(&format!("raft {arguments}"));
+fn second_raft() -> Desk {
+    let desk = Desk::new().start("raft");
     for file in ["reference.py", "wrong.py"] {
         let path = format!("{ROOT}/course/assignments/raft/solutions/second/{file}");
         desk.write(file, &std::fs::read_to_string(path).unwrap());
@@ -48,19 +48,8 @@ fn plant(desk: &Desk, mistake: &str) {
 
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
-fn an_election_without_a_disk_passes_the_exploration_of_the_third_edition() {
-    let desk = second_raft("--edition 3");
-    desk.write(
-        "node.py",
-        "from orrery import run\nfrom reference import Election\nrun(Election)\n",
-    );
-    desk.says("test every-order", 0, "4/4");
-}
-
-#[test]
-#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn mistakes_that_need_another_script_in_the_second_raft_lose_points() {
-    let desk = second_raft("");
+    let desk = second_raft();
     for (mistake, requirement) in [
         ("commits-unchecked-entries", "conflicts"),
         ("saves-vote-only-with-term", "durable-votes"),
@@ -75,7 +64,7 @@ fn mistakes_that_need_another_script_in_the_second_raft_lose_points() {
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_limit_on_a_size_shows_the_size_and_no_trace() {
-    let desk = second_raft("");
+    let desk = second_raft();
     plant(&desk, "compacts-only-memory");
     let failure = &desk.failing("small-journal")["failure"];
     assert!(failure["sentence"].to_string().contains("bytes: the limit is 3000"), "{failure}");
