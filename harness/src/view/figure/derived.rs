@@ -188,6 +188,11 @@ fn is_log(name: &str, items: &[Value]) -> bool {
     if name.contains("log") {
         return true;
     }
+    // A set can hold tuples, such as `("n2", 7)`, but no dictionaries.
+    let may_be_set_of_tuples = items.iter().all(|item| matches!(item, Value::List(_)));
+    if may_be_set_of_tuples && !name.contains("entries") {
+        return false;
+    }
     if items.len() > MAX_ITEMS {
         return !items.iter().all(is_node);
     }
