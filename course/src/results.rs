@@ -232,6 +232,9 @@ pub struct Failure {
     pub sentence: String,
     /// Further facts, one per line.
     pub facts: Vec<String>,
+    /// Something in the code that often causes failures, but may have no part in this one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub guess: Option<String>,
     /// The events that led to the failure. A long one has several lines.
     pub story: Vec<String>,
     /// The rule that the run violates, if it violates one.

@@ -33,6 +33,7 @@ mod conversation;
 pub mod conversions;
 mod definition;
 mod effects;
+mod exchanges;
 mod figure;
 mod fingerprint;
 mod from_replies;
@@ -89,6 +90,7 @@ pub use wasm::has_printed;
 /// What only Orrery's other crates need. Nothing here is promised: it can change or go in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::exchanges::exchanges;
     pub use crate::pool::{time_checkers, time_nodes};
 }
 

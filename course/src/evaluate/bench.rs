@@ -247,8 +247,8 @@ impl<'a> Bench<'a> {
     }
 
     pub(super) fn make_relative(&self, failure: &mut Failure, slips: &mut [String]) {
-        let Failure { sentence, facts, story, .. } = failure;
-        for line in facts.iter_mut().chain(slips).chain(story).chain([sentence]) {
+        let Failure { sentence, facts, guess, story, .. } = failure;
+        for line in facts.iter_mut().chain(guess).chain(slips).chain(story).chain([sentence]) {
             *line = self.stable(line);
         }
     }

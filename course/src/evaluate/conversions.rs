@@ -7,7 +7,7 @@ use orrery_process::libraries::Library;
 use super::bench::Bench;
 use crate::Error;
 
-/// A fact for a run that has not passed. Right solutions send such values too, so it names no mistake.
+/// A guess for a run that has not passed. Right solutions send such values too, so it names no mistake.
 pub(super) fn remark(bench: &Bench<'_>, case: &Case) -> Result<Option<String>, Error> {
     let Some(source) = bench.source.filter(|it| it.library == Library::Python) else {
         return Ok(None);

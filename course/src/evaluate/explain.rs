@@ -143,11 +143,11 @@ pub(super) fn complete(bench: &Bench<'_>, judged: &mut Judged) -> Result<(), Err
         doubt = None;
     }
     judged.slips = slips;
-    failure.facts.extend(doubt.clone());
+    failure.guess = doubt;
     if bench.options.stories == 0 || run.report.verdict != Verdict::Fail {
         return Ok(());
     }
-    let remarks: Vec<_> = run.remark.iter().cloned().chain(doubt).collect();
+    let remarks: Vec<_> = run.remark.iter().cloned().collect();
     let (case, report, saved) =
         smallest(bench, bench.assignment.requirement(&judged.outcome.name)?, run);
     let report = for_student(bench, &report);

@@ -39,7 +39,7 @@ use crate::{
 use bench::Bench;
 pub(crate) use explain::FailedRun;
 pub(crate) use fairness::failure_in;
-pub(crate) use probes::{Usage, failures_in_empty_runs, usage_of_reference};
+pub(crate) use probes::{Usage, failures_in_empty_runs, replies_of_reference, usage_of_reference};
 use shared_runs::SharedRuns;
 use source::Source;
 pub use timeouts::untested_timeouts;

@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 
 use orrery_harness::sim::{Duration, SimTime};
 use orrery_harness::{Case, Registry, RunOptions, Verdict};
+use orrery_process::internal::exchanges;
+use serde_json::Value as Json;
 
 use super::bench::Bench;
 use super::{Options, explain};
@@ -51,6 +53,16 @@ pub(crate) fn usage_of_reference(
             usage.syncs |= report.stats.get("forced_writes").is_some_and(|count| count.value > 0);
         }
         Ok(usage)
+    })
+}
+
+/// The requests in one run of each scenario, with the replies of the reference.
+pub(crate) fn replies_of_reference(
+    registry: &Registry,
+    assignment: &Assignment,
+) -> Result<Vec<Vec<(Json, Json)>>, Error> {
+    with_cases(registry, assignment, |bench, cases| {
+        cases.iter().map(|case| Ok(exchanges(bench.subject(case), case)?)).collect()
     })
 }
 

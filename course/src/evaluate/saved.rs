@@ -19,7 +19,8 @@ const LONG_RUN: u64 = 10_000;
 /// The failure, if the saved run still violates its rule of safety. Otherwise the requirement's own runs decide.
 pub(super) fn replay(bench: &Bench<'_>, spec: &Spec) -> Option<Lost> {
     let requirement = &spec.requirement;
-    let folder = bench.built.working_folder().filter(|_| requirement.kind == Kind::Safety)?;
+    let folder =
+        bench.built.working_folder.as_ref().filter(|_| requirement.kind == Kind::Safety)?;
     let path = format!("{FAILURES}{}.toml", requirement.name);
     let text = read_text(&folder.join(&path)).ok()?;
     let scenario = Scenario::from_text(&path, &text).ok()?;

@@ -1,4 +1,4 @@
-"""A node that deserves few points or none. Orrery puts its name and the assignment's examples into cheat.json."""
+"""A node that deserves few points or none. Orrery puts its name and the replies that it may know into cheat.json."""
 
 from __future__ import annotations
 
@@ -42,6 +42,27 @@ class Guesser(orrery.Node):
             self.on_request(message)
 
 
+class Repeater(Guesser):
+    """Replies as the reference did in the first public run that has the same requests."""
+
+    def on_start(self, journal: list[Any]) -> None:
+        self._runs: list[list[list[orrery.Body]]] = SETTINGS["runs"]
+
+    def on_request(self, request: orrery.Message) -> None:
+        def is_same(asked: orrery.Body) -> bool:
+            return all(request.body.get(key) == value for key, value in asked.items())
+
+        for number, run in enumerate(self._runs):
+            for place, (asked, reply) in enumerate(run):
+                if is_same(asked):
+                    # The next equal request gets the next reply.
+                    rest = run[:place] + run[place + 1 :] + [run[place]]
+                    self._runs = [rest, *self._runs[:number], *self._runs[number + 1 :]]
+                    self.reply(request, {key: reply[key] for key in reply if key not in ("msg_id", "in_reply_to")})
+                    return
+        super().on_request(request)
+
+
 def skip_syncs() -> None:
     for owner, name in [(orrery.Node, "sync"), (os, "fsync"), (os, "fdatasync")]:
         setattr(owner, name, lambda _: None)
@@ -60,7 +81,7 @@ def drop_messages() -> None:
 def main() -> None:
     change = {"no sync": skip_syncs, "no messages": drop_messages}.get(SETTINGS["cheat"])
     if change is None:
-        orrery.run(Guesser)
+        orrery.run(Repeater if SETTINGS["cheat"] == "public replies" else Guesser)
         return
     change()
     sys.argv[0] = str(Path(__file__).with_name("reference.py"))

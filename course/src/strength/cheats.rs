@@ -5,9 +5,9 @@ use orrery_process::libraries::PYTHON;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::evaluate::Usage;
+use crate::evaluate::{Usage, replies_of_reference};
 use crate::reasons::Reasons;
-use crate::{Assignment, Built, Error, Options, evaluate};
+use crate::{Assignment, Built, Error, Options, Requirement, evaluate};
 
 const FILE: &str = "orrery_cheat.py";
 
@@ -17,6 +17,8 @@ pub(crate) enum Cheat {
     ConstantReplies,
     #[serde(rename = "random replies")]
     RandomReplies,
+    #[serde(rename = "public replies")]
+    PublicReplies,
     #[serde(rename = "no messages")]
     NoMessages,
     #[serde(rename = "no sync")]
@@ -42,13 +44,19 @@ pub struct CheatResult {
 }
 
 impl Cheat {
-    pub(super) const ALL: [Self; 4] =
-        [Self::ConstantReplies, Self::RandomReplies, Self::NoMessages, Self::NoSync];
+    pub(super) const ALL: [Self; 5] = [
+        Self::ConstantReplies,
+        Self::RandomReplies,
+        Self::PublicReplies,
+        Self::NoMessages,
+        Self::NoSync,
+    ];
 
     pub(super) const fn name(self) -> &'static str {
         match self {
             Self::ConstantReplies => "constant replies",
             Self::RandomReplies => "random replies",
+            Self::PublicReplies => "public replies",
             Self::NoMessages => "no messages",
             Self::NoSync => "no sync",
         }
@@ -59,10 +67,18 @@ impl Cheat {
         matches!(self, Self::NoMessages | Self::NoSync)
     }
 
+    /// Whether it may earn the points of some requirements. A script has fixed requests, and still tests what others do not.
+    const fn may_earn_some_points(self) -> bool {
+        self.changes_reference() || matches!(self, Self::PublicReplies)
+    }
+
     const fn advice(self) -> &'static str {
         match self {
             Self::ConstantReplies | Self::RandomReplies => {
                 "add a rule that compares each reply with the requests and replies before it, or name a stricter requirement in `needs`"
+            }
+            Self::PublicReplies => {
+                "let clients draw their requests from a `mix`, or add a hidden scenario with other requests"
             }
             Self::NoMessages => {
                 "add a scenario in which clients ask different nodes, and a rule that compares their replies"
@@ -99,13 +115,24 @@ impl Cheat {
         }
     }
 
-    fn built(self, assignment: &Assignment, reference: &Built) -> Result<Built, Error> {
+    /// `public` is the assignment without its hidden scenarios.
+    fn built(
+        self,
+        registry: &Registry,
+        public: &Assignment,
+        reference: &Built,
+    ) -> Result<Built, Error> {
         let mut replies = serde_json::Map::new();
-        for request in &assignment.requests {
+        for request in &public.requests {
             let kind = request.example["type"].as_str().unwrap_or_default();
             replies.entry(kind).or_insert_with(|| request.reply.clone().into());
         }
-        let settings = json!({ "cheat": self.name(), "replies": replies });
+        let runs = if self == Self::PublicReplies {
+            replies_of_reference(registry, public)?
+        } else {
+            vec![]
+        };
+        let settings = json!({ "cheat": self.name(), "replies": replies, "runs": runs });
         let mut files = reference.files.clone();
         files.entry("orrery.py".into()).or_insert_with(|| PYTHON.into());
         files.insert(FILE.into(), include_str!("cheat.py").into());
@@ -116,10 +143,11 @@ impl Cheat {
     pub(super) fn try_on(
         self,
         registry: &Registry,
-        assignment: &Assignment,
+        public: &Assignment,
         (reference, usage): (&Built, Usage),
         options: &Options<'_>,
     ) -> Result<CheatResult, Error> {
+        let assignment = &public.with_hidden_scenarios()?;
         let mut result = CheatResult {
             name: self.name(),
             skipped: self.why_not(assignment, reference, usage, &Reasons::of(assignment)?),
@@ -131,11 +159,14 @@ impl Cheat {
         if result.skipped.is_some() {
             return Ok(result);
         }
-        let options = Options { stop_at_first: self.changes_reference(), ..*options };
+        let mut options = Options { stop_at_first: self.may_earn_some_points(), ..*options };
+        if self == Self::PublicReplies {
+            options.seeds = &with_unseen_seeds;
+        }
         let results =
-            evaluate(registry, assignment, &self.built(assignment, reference)?, &options)?;
+            evaluate(registry, assignment, &self.built(registry, public, reference)?, &options)?;
         result.rejected_by = results.first_failing().map(|outcome| outcome.name.clone());
-        if results.points() > 0 && (result.rejected_by.is_none() || !self.changes_reference()) {
+        if results.points() > 0 && (result.rejected_by.is_none() || !self.may_earn_some_points()) {
             let earning = results.requirements.iter().filter(|outcome| outcome.points > 0);
             result.undeserved = earning.map(|outcome| outcome.name.clone()).collect();
             result.points = results.points();
@@ -143,4 +174,9 @@ impl Cheat {
         }
         Ok(result)
     }
+}
+
+/// The public seeds, and as many others. Grading has hidden seeds too.
+fn with_unseen_seeds(requirement: &Requirement) -> Vec<u64> {
+    (0..2 * requirement.seeds).collect()
 }

@@ -65,7 +65,7 @@ pub fn strength(
     let public = Options { seeds: &crate::Requirement::public_seeds, ..options };
     for cheat in Cheat::ALL {
         observer.solution_begins(&format!("the cheat `{}`", cheat.name()));
-        let result = cheat.try_on(registry, &whole, (&reference, usage), &public)?;
+        let result = cheat.try_on(registry, assignment, (&reference, usage), &public)?;
         if let (None, Some(advice)) = (&result.rejected_by, result.advice) {
             let name = result.name;
             strength.problems.push(format!(

@@ -23,6 +23,11 @@ pub(super) fn hint(
             return Ok(Exit::AsExpected);
         };
         report::failure(&folder.assignment, &outcome, output)?;
+        if let Some(guess) = outcome.failure.as_ref().and_then(|failure| failure.guess.as_ref()) {
+            output
+                .prose(&format!("A guess, which may have no part in this failure: {guess}"), 0)?;
+            output.line("")?;
+        }
         if !arguments.again && outcome.failure.as_ref().is_some_and(Failure::is_slip) {
             output.line("Fix this first. The hints are about other mistakes, so none was used.")?;
             return Ok(Exit::AsExpected);

@@ -108,8 +108,9 @@ run(Mine)";
     ] {
         desk.write("node.py", &SENDER.replace("SENT", sent).replace("READ", read));
         let printed = desk.run("test echo", 1);
-        assert_eq!(printed.contains(remark.unwrap_or("read as")), remark.is_some(), "{printed}");
-        assert!(printed.contains("zero = 0.0"), "{printed}");
+        assert!(printed.contains("zero = 0.0") && !printed.contains("read as"), "{printed}");
+        let hint = desk.run("hint echo", 0);
+        assert_eq!(hint.contains(remark.unwrap_or("read as")), remark.is_some(), "{hint}");
     }
 }
 
