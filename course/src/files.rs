@@ -251,6 +251,17 @@ pub(crate) fn make_executable(path: &Path) {
     }
 }
 
+/// Takes all rights to a file or a folder from other users. Some file systems have no modes, so a failure is no error.
+#[cfg_attr(not(unix), expect(unused_variables, reason = "only Unix has modes"))]
+pub(crate) fn make_private(path: &Path) {
+    #[cfg(unix)]
+    if let Ok(metadata) = path.metadata() {
+        use std::os::unix::fs::PermissionsExt;
+        let mode = metadata.permissions().mode();
+        let _ = fs::set_permissions(path, fs::Permissions::from_mode(mode & !0o077));
+    }
+}
+
 /// A private temporary folder. It is removed when this is dropped, and also after Ctrl-C or a crash.
 #[derive(Debug)]
 pub struct Scratch {

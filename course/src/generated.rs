@@ -49,8 +49,20 @@ impl GeneratedFolder<'_> {
         Ok(())
     }
 
-    /// Replaces the earlier files by `new`. Returns the places to which edited files were moved.
-    pub(crate) fn replace(&self, new: &Files) -> Result<Vec<PathBuf>, Error> {
+    /// Creates the folder if it is missing, and closes it to other users. It has marks, or the secret of a course.
+    pub(crate) fn create(&self) -> Result<(), Error> {
+        fs::create_dir_all(self.root).map_err(|error| Error::io("create", self.root, &error))?;
+        files::make_private(self.root);
+        Ok(())
+    }
+
+    /// Replaces the earlier files by `new`, except those whose path `stays`. Returns the places to which edited files were moved.
+    pub(crate) fn replace(
+        &self,
+        new: &Files,
+        stays: impl Fn(&str) -> bool,
+    ) -> Result<Vec<PathBuf>, Error> {
+        self.create()?;
         let mut moved = Vec::new();
         let listed = self.read_list();
         if listed.is_none() && self.has_list() {
@@ -64,7 +76,7 @@ impl GeneratedFolder<'_> {
             content.is_ok_and(|content| listed.get(path) == Some(&fingerprint(&[&content])))
         };
 
-        for path in earlier.iter().filter(|path| !new.contains_key(*path)) {
+        for path in earlier.iter().filter(|path| !new.contains_key(*path) && !stays(path)) {
             let place = self.root.join(path);
             if is_as_written(path) {
                 fs::remove_file(&place).map_err(|error| Error::io("remove", &place, &error))?;
@@ -87,9 +99,12 @@ impl GeneratedFolder<'_> {
             } else {
                 files::write_file(&place, content)?;
             }
+            files::make_private(&place);
         }
-        let written = new.iter().map(|(path, content)| (path.clone(), fingerprint(&[content])));
-        self.write_list(&written.collect())?;
+        let mut list = listed.clone();
+        list.retain(|path, _| stays(path));
+        list.extend(new.iter().map(|(path, content)| (path.clone(), fingerprint(&[content]))));
+        self.write_list(&list)?;
         Ok(moved)
     }
 
@@ -148,11 +163,12 @@ mod tests {
         let root = scratch.path();
         let folder = GeneratedFolder { root, outputs: &["table", "pages"] };
         let first = [("table", "1"), ("pages/a/x", "1"), ("pages/b/x", "1"), ("pages/c/x", "1")];
-        assert!(folder.replace(&of_texts(&first)).unwrap().is_empty());
+        assert!(folder.replace(&of_texts(&first), |_| false).unwrap().is_empty());
         let edits = [("table", "edited"), ("pages/a/comment", "added"), ("pages/b/x", "edited")];
         files::write(root, &of_texts(&edits)).unwrap();
 
-        let moved = folder.replace(&of_texts(&[("table", "2"), ("pages/a/x", "2")])).unwrap();
+        let moved =
+            folder.replace(&of_texts(&[("table", "2"), ("pages/a/x", "2")]), |_| false).unwrap();
         assert_eq!(moved, [".replaced/pages/b/x", ".replaced/table"].map(|path| root.join(path)));
         assert_eq!([read(root, "table"), read(root, "pages/a/x")], ["2", "2"]);
         assert_eq!(
@@ -169,7 +185,8 @@ mod tests {
         let scratch = Scratch::with(&of_texts(&old)).unwrap();
         let root = scratch.path();
         let folder = GeneratedFolder { root, outputs: &["table", "pages"] };
-        let moved = folder.replace(&of_texts(&[("table", "2"), ("pages/a", "1")])).unwrap();
+        let moved =
+            folder.replace(&of_texts(&[("table", "2"), ("pages/a", "1")]), |_| false).unwrap();
         assert_eq!(moved, [".replaced/pages/b", ".replaced/table"].map(|path| root.join(path)));
         assert_eq!(read(root, "pages/.git/HEAD"), "1");
     }

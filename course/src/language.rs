@@ -43,6 +43,14 @@ impl Language {
         }
     }
 
+    /// The language of a source file, by its ending.
+    pub(crate) fn of_file(path: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|language| {
+            let ending = language.main_file().rsplit('.').next().unwrap_or_default();
+            crate::files::has_extension(path, &[ending])
+        })
+    }
+
     /// The command that builds a node in its folder, if one is needed.
     pub(crate) const fn build(self) -> Option<&'static str> {
         match self {

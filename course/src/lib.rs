@@ -26,6 +26,7 @@ pub mod grading;
 mod hand_in;
 mod idle_faults;
 mod language;
+mod main_file;
 mod mutants;
 mod project;
 mod reasons;

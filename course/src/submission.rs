@@ -274,7 +274,7 @@ pub(crate) fn unreadable(why: impl Display) -> Error {
 pub(crate) fn is_source(path: &str) -> bool {
     let is_given =
         is_public(path) || path == RUNNING || path.starts_with(BUILD) || path.starts_with(FAILURES);
-    !is_given && path.rsplit_once('.').is_some_and(|(_, extension)| SOURCES.contains(&extension))
+    !is_given && files::has_extension(path, &SOURCES)
 }
 
 /// Whether a tool writes this file of a working folder, so that nobody misses it in a hand-in.

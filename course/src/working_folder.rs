@@ -3,13 +3,18 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use orrery_harness::Registry;
 use orrery_harness::sim::Digest;
 use orrery_scenarios::{PlanFile, Scenario, read_text};
 
 use crate::build::{build_in_place, compile};
 use crate::files::{Files, Links};
+use crate::grading::Isolation;
 use crate::submission::{self, BUILD, FAILURES, is_generated};
-use crate::{Assignment, Built, Error, Language, Marker, Requirement, Results, Submission, files};
+use crate::{
+    Assignment, Built, DetailedResults, Error, Language, Marker, Observer, Options, Requirement,
+    Results, Submission, evaluate_in_detail, files,
+};
 
 /// The file in `failures/` with the name of the requirement that failed last.
 const LAST_FAILING: &str = "last.txt";
@@ -101,6 +106,42 @@ impl WorkingFolder {
             }
         }
         Ok(Built::in_place(command, submission.files, self.path.clone()))
+    }
+
+    /// Builds what grading would get: a copy with only the files of the hand-in. A project hands in its whole folder, and stays there.
+    ///
+    /// # Errors
+    /// Returns the same errors as [`Submission::build`].
+    pub fn build_hand_in(&self) -> Result<Built, Error> {
+        if self.assignment.takes_projects() {
+            return self.build();
+        }
+        let submission = self.submission()?.with_given_files(&self.assignment);
+        let mut built = submission.build(&self.assignment)?;
+        built.working_folder = Some(self.path.clone());
+        Ok(built)
+    }
+
+    /// Tests the [built hand-in](Self::build_hand_in). As in grading, it can read only its own files.
+    ///
+    /// # Errors
+    /// Returns the same errors as [`evaluate()`](crate::evaluate()).
+    pub fn test(
+        &self,
+        registry: &Registry,
+        built: &Built,
+        options: &Options<'_>,
+        observer: &dyn Observer,
+    ) -> Result<DetailedResults, Error> {
+        let restrictions = Isolation { private: Vec::new() }.overrides(&self.assignment, built);
+        let overrides = &[options.overrides, &restrictions].concat();
+        evaluate_in_detail(
+            registry,
+            &self.assignment,
+            built,
+            &Options { overrides, ..*options },
+            observer,
+        )
     }
 
     /// Writes the tests that are missing, because tokens need them. Returns the paths of those that were changed.

@@ -31,24 +31,27 @@ pub struct Built {
     pub(crate) command: String,
     pub(crate) files: Files,
     folder: PathBuf,
-    scratch: Option<Scratch>,
+    /// The folder in which the student works. Grading has none.
+    pub(crate) working_folder: Option<PathBuf>,
+    _scratch: Option<Scratch>,
 }
 
 impl Built {
     /// Writes the files to a new temporary folder.
     pub(crate) fn temporary(command: String, files: Files) -> Result<Self, Error> {
         let scratch = Scratch::for_processes(&files)?;
-        Ok(Self { command, files, folder: scratch.path().into(), scratch: Some(scratch) })
+        Ok(Self {
+            command,
+            files,
+            folder: scratch.path().into(),
+            working_folder: None,
+            _scratch: Some(scratch),
+        })
     }
 
     /// Uses the files that are already in `folder`.
-    pub(crate) const fn in_place(command: String, files: Files, folder: PathBuf) -> Self {
-        Self { command, files, folder, scratch: None }
-    }
-
-    /// The folder in which the student works. Grading uses a copy, and has none.
-    pub(crate) fn working_folder(&self) -> Option<&Path> {
-        self.scratch.is_none().then_some(&self.folder)
+    pub(crate) fn in_place(command: String, files: Files, folder: PathBuf) -> Self {
+        Self { command, files, working_folder: Some(folder.clone()), folder, _scratch: None }
     }
 
     /// The absolute path of the submission's folder.

@@ -73,6 +73,11 @@ impl Marks<'_> {
     }
 }
 
+/// The assignments whose marks are in `out`.
+pub(super) fn graded_assignments(out: &Path) -> Vec<String> {
+    last_cells(out).into_keys().collect()
+}
+
 fn saved_cells(path: &Path) -> Option<Cells> {
     serde_json::from_slice(&fs::read(path).ok()?).ok()
 }

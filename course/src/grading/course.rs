@@ -117,7 +117,8 @@ impl Course {
             } else {
                 places::relative(Path::new(name), folder).map_err(failed)?
             };
-            text += &include_str!("templates/unit.toml").replace("@NAME@", &toml::Value::from(name).to_string());
+            text += &include_str!("templates/unit.toml")
+                .replace("@NAME@", &toml::Value::from(name).to_string());
         }
         for unit in Self::parse(&path, &text)?.units {
             new.create_folder(&folder.join("submissions").join(unit.assignment.name))

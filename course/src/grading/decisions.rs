@@ -5,6 +5,8 @@ use orrery_harness::text::one_line;
 
 use super::Unit;
 use super::by_hand::is_signed;
+use super::marks::whole;
+use super::scale::{Scale, number};
 use super::sheet::{Row, Sheet, key};
 use super::standings::TIMES;
 use super::student::{POINTS_POSSIBLE, is_canvas};
@@ -16,10 +18,8 @@ pub(super) struct Decision {
     /// `None` if the student is excused, or if the mark is withheld.
     pub points: Option<Millionths>,
     pub is_withheld: bool,
-    /// The cell that leaves Canvas's gradebook as it is.
-    pub for_canvas: String,
-    /// The number in the cell, before scaling.
-    pub written: Option<Millionths>,
+    /// The cell that leaves the platform's gradebook as it is, if that is not the points on the platform's scale.
+    pub kept_cell: Option<String>,
     /// Whether the cell is in a platform's file, into which marks are imported.
     pub is_from_platform: bool,
     /// The file and the line.
@@ -31,11 +31,12 @@ impl Decision {
         self.points.is_none() && !self.is_withheld
     }
 
-    /// Reads a cell, unless it is an adjustment. Its points are scaled if the platform has another maximum than the assignment.
+    /// Reads a cell, unless it is an adjustment. A number in a platform's file is on the platform's `scale`, unless that file states another.
     pub(super) fn read(
         sheet: &Sheet,
         row: &Row,
         column: usize,
+        scale: Scale,
         unit: &Unit,
         is_from_platform: bool,
     ) -> Result<Option<Self>, Error> {
@@ -53,49 +54,38 @@ impl Decision {
         let is_unassigned = cell == "N/A" && is_canvas(sheet);
         let is_withheld = key(cell) == "withheld";
         if is_excuse(cell) || is_unassigned || is_withheld {
-            let for_canvas = if is_excuse(cell) {
-                "EX"
-            } else if is_withheld {
-                ""
-            } else {
-                cell
-            };
+            let kept_cell = (!is_withheld).then(|| if is_unassigned { cell } else { "EX" }.into());
             return Ok(Some(Self {
                 points: None,
                 is_withheld,
-                for_canvas: for_canvas.into(),
-                written: None,
+                kept_cell,
                 is_from_platform,
                 place,
             }));
         }
-        let possible = sheet.rows.iter().take(2).find(|row| row.cell(0) == POINTS_POSSIBLE);
-        let (written, most) = match (cell.strip_suffix('%'), possible) {
-            (Some(percent), _) => (percent, "100"),
-            (None, Some(possible)) => (cell, possible.cell(column)),
-            (None, None) => (cell, sheet.cell(row, &["maximumgrade"])),
+        let (written, scale) = match cell.strip_suffix('%') {
+            Some(percent) => (percent, Some(Scale::with_maximum(unit, whole(100)))),
+            None => (
+                cell,
+                Scale::stated(unit, sheet, row, column).or(is_from_platform.then_some(scale)),
+            ),
         };
-        let number = |text: &str| {
-            text.replace(',', ".").parse::<Millionths>().ok().map(|number| u128::from(number.0))
-        };
-        let own = u128::from(unit.assignment.points()) * u128::from(Millionths::ONE.0);
-        let scaled = number(written)
-            .map(|points| (points * own).checked_div(number(most).unwrap_or(0)).unwrap_or(points));
-        let Some(points) = scaled.filter(|points| *points <= 100 * own) else {
+        let points =
+            number(written).map(|number| scale.unwrap_or(Scale::of(unit)).points_of(number));
+        let most = whole(unit.assignment.points().saturating_mul(100));
+        let Some(points) = points.filter(|points| *points <= most) else {
             let (cell, name) = (one_line(cell), &unit.assignment.name);
             let why = format!(
                 "`{cell}` is no mark for `{name}`: write points, `EX`, `withheld` or nothing"
             );
             return Err(sheet.invalid(row, &why));
         };
-        let points = super::marks::rounded(points as u64);
-        let for_canvas = if cell.parse() == Ok(points) { cell.into() } else { points.to_string() };
-        let written = cell.replace(',', ".").parse().ok();
+        let is_kept = is_from_platform && written == cell;
+        let kept_cell = is_kept.then(|| cell.replace(',', "."));
         Ok(Some(Self {
             points: Some(points),
             is_withheld: false,
-            for_canvas,
-            written,
+            kept_cell,
             is_from_platform,
             place,
         }))

@@ -10,11 +10,11 @@ use super::roster::Roster;
 use super::senders::{self, GROUPS};
 use super::standings::{self, Standing, Standings};
 use super::student::Student;
-use super::uploads::{ANONYMOUS, Listing, Upload, children, is_archive, name_of};
+use super::uploads::{ANONYMOUS, CLASS, Listing, Upload, children, is_archive, name_of};
 use super::{Course, Unit};
 use crate::files::{self, Files, MOST_BYTES};
 use crate::submission::{self, is_source};
-use crate::{Assignment, Error, Marker, Submission};
+use crate::{Assignment, Error, Language, Marker, Submission};
 
 /// The submission of one student for one assignment.
 #[derive(Clone, Debug)]
@@ -25,7 +25,7 @@ pub struct Entry<'c> {
     pub(super) lateness: Lateness,
     /// Whether the upload matches nobody.
     pub(super) is_stray: bool,
-    /// Why it is not known whose work this is, or how late.
+    /// Why it is not known whose work this is.
     pub(super) doubt: Option<String>,
     pub(super) roster: Arc<Roster>,
     pub(super) standings: Arc<Standings>,
@@ -72,6 +72,9 @@ impl Entry<'_> {
             sources.extend(packed.flat_map(|path| read_nested(path, assignment)));
             solutions = self.solutions_in(&sources);
         }
+        if solutions.is_empty() && !assignment.takes_projects() {
+            solutions = code_without_main_file(&sources);
+        }
         if solutions.is_empty() {
             let all: Files = sources.into_iter().flat_map(|(_, files)| files).flatten().collect();
             solutions.push((String::new(), Ok(Submission::among(&all, assignment))));
@@ -92,10 +95,15 @@ impl Entry<'_> {
                     continue;
                 }
             };
-            for (place, found) in Submission::all_in(files, &self.unit.assignment) {
-                if !solutions.iter().any(|(_, solution)| {
-                    solution.as_ref().is_ok_and(|submission| submission.is_like(&found))
-                }) {
+            let all = Submission::all_in(files, &self.unit.assignment);
+            // In the download of a class, equal solutions are still those of different students.
+            let may_be_class = CLASS <= all.len();
+            for (place, found) in all {
+                if may_be_class
+                    || !solutions.iter().any(|(_, solution)| {
+                        solution.as_ref().is_ok_and(|submission| submission.is_like(&found))
+                    })
+                {
                     let is_loose = files.len() == 1 && is_source(name);
                     solutions.push((
                         if is_loose { name.clone() } else { format!("{name}/{place}") },
@@ -138,6 +146,22 @@ impl Entry<'_> {
     pub(super) fn decision(&self) -> Option<&Decision> {
         self.standing()?.decision.as_ref()
     }
+}
+
+/// The different sources that have code under other names than that of a main file.
+fn code_without_main_file(
+    sources: &[(String, Result<Files, Error>)],
+) -> Vec<(String, Result<Submission, Error>)> {
+    let mut found: Vec<(&String, Submission)> = Vec::new();
+    for (name, files) in sources {
+        let Ok(files) = files else { continue };
+        let submission = Submission::from_files(files);
+        let has_code = submission.files.keys().any(|path| Language::of_file(path).is_some());
+        if has_code && !found.iter().any(|(_, other)| other.is_like(&submission)) {
+            found.push((name, submission));
+        }
+    }
+    found.into_iter().map(|(name, submission)| (name.clone(), Ok(submission))).collect()
 }
 
 /// The sources of a zip file, or of a folder and the zip files in it. Other files have none.
@@ -220,7 +244,7 @@ pub fn find<'c>(
         let standings = Arc::new(Standings::read(course, &unit_entries, &sheets)?);
         for entry in &mut unit_entries {
             entry.standings = Arc::clone(&standings);
-            lateness::measure(entry)?;
+            entry.lateness = lateness::measure(entry, course)?;
         }
         entries.extend(unit_entries);
     }
@@ -279,6 +303,10 @@ fn of_unit<'c>(unit: &'c Unit, uploads: Vec<Upload>, roster: &Arc<Roster>) -> Ve
                 roster.candidates(sender).iter().map(|student| &*student.name).collect();
             let is_stray = names.is_empty();
             let doubt = match &names[..] {
+                _ if upload.is_ambiguous => {
+                    let all: Vec<&str> = upload.senders.iter().map(|it| &*it.name).collect();
+                    Some(format!("{file} fits several students: {}", all.join("; ")))
+                }
                 [_] => None,
                 [] if sender.name.starts_with(ANONYMOUS) => Some(String::from(
                     "the download is anonymous, so it matches nobody in the roster: switch off anonymous grading in Canvas, and download again",

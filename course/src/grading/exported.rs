@@ -8,9 +8,9 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::PathBuf;
 
+use orrery_harness::sim::Millionths;
 use serde::{Deserialize, Serialize};
 
-use super::decisions::Decision;
 use super::marks::Score;
 use super::student::{Student, same};
 use super::{Course, Marks, Unit};
@@ -69,16 +69,13 @@ impl Exported {
         }
     }
 
-    pub(super) fn origin(&self, unit: &Unit, student: &Student, decision: &Decision) -> Origin {
+    /// `number` is on the platform's scale, as the exports are.
+    pub(super) fn origin(&self, unit: &Unit, student: &Student, number: Millionths) -> Origin {
         let name = &unit.assignment.name;
         let all: BTreeSet<_> =
             keys(student).filter_map(|key| self.marks.get(name)?.get(&key)).flatten().collect();
         let last = keys(student).find_map(|key| self.last.get(name)?.get(&key));
-        // An import may or may not scale a mark to the platform's maximum.
-        let is_this = |exported: &String| {
-            let mut forms = decision.points.into_iter().chain(decision.written);
-            forms.any(|points| points.to_string() == *exported)
-        };
+        let is_this = |exported: &String| number.to_string() == *exported;
         if !all.iter().copied().any(is_this) {
             Origin::Hand
         } else if all.len() == 1 || last.is_some_and(is_this) {
@@ -100,7 +97,7 @@ impl Marks<'_> {
         for student in self.class() {
             for cell in rows[&*student.name].iter().filter(|cell| cell.decision().is_none()) {
                 let points = match self.score(cell) {
-                    Score::Points(points) => points.to_string(),
+                    Score::Points(points) => self.scale(cell.unit).number_for(points).to_string(),
                     Score::Missing => String::from("0"),
                     Score::Excused | Score::Withheld | Score::NotGraded => continue,
                 };
@@ -115,6 +112,8 @@ impl Marks<'_> {
         }
         let path = path(self.course);
         let bytes = serde_json::to_vec(&exported).expect("it has a form in JSON");
-        files::write_file(&path, &bytes)
+        files::write_file(&path, &bytes)?;
+        files::make_private(&path);
+        Ok(())
     }
 }

@@ -16,6 +16,7 @@ use super::record::{self, Inputs, Record};
 use super::testing::{OnStep, Test};
 use super::{Course, Entry};
 use crate::files::Files;
+use crate::main_file::MainFile;
 use crate::submission::ignored_files;
 use crate::{Assignment, Error, Language, Marker, Submission};
 
@@ -37,6 +38,9 @@ pub struct Graded<'c> {
     pub(super) other_tests: Option<String>,
     /// The uploaded files that are no sources.
     pub(super) ignored_files: Vec<String>,
+    pub(super) main_file: Option<MainFile>,
+    /// Whether the upload has several solutions, or several files that could be the main one.
+    pub(super) is_ambiguous: bool,
     pub(super) language: Option<Language>,
     pub(super) entry: Entry<'c>,
     pub(super) marker: Option<Marker>,
@@ -96,6 +100,7 @@ impl<'c> Grader<'c> {
         }
         folder_of_marks(out)
             .refuse_inputs(&[&course.paths[..], course.roster.as_slice()].concat())?;
+        folder_of_marks(out).create()?;
         fs::create_dir_all(&saved).map_err(|error| Error::io("create", &saved, &error))?;
         check_writable(&out.join("marks.csv"))
             .map_err(|error| Error::io("write into", out, &error))?;
@@ -176,6 +181,8 @@ impl<'c> Grader<'c> {
             tested_requirements: 0,
             other_tests: None,
             ignored_files: Vec::new(),
+            main_file: None,
+            is_ambiguous: false,
             language: None,
             entry: entry.clone(),
             marker: None,
@@ -194,13 +201,17 @@ impl<'c> Grader<'c> {
             let places: Vec<_> = solutions.iter().map(|(place, _)| place.as_str()).collect();
             let why =
                 format!("there are several solutions; only one may stay: {}", places.join(", "));
-            return untested(Err(Error::Submission(why)));
+            return Graded { is_ambiguous: true, ..untested(Err(Error::Submission(why))) };
         }
-        let submission = match solutions.remove(0).1 {
+        let mut submission = match solutions.remove(0).1 {
             Ok(submission) => submission,
             Err(error) => return untested(Ok(Record::refused(assignment, error.to_string()))),
         };
         let tests_version = submission.tests_version();
+        let main_file = match submission.find_main_file(assignment) {
+            Ok(main_file) => main_file,
+            Err(error) => return Graded { is_ambiguous: true, ..untested(Err(error)) },
+        };
         let submission = submission.with_given_files(assignment);
         let fingerprint = record::name(assignment, &submission);
         let (mut record, tested) =
@@ -222,6 +233,7 @@ impl<'c> Grader<'c> {
             ignored_files: uploads
                 .flat_map(|upload| ignored_files(&upload.path, assignment))
                 .collect(),
+            main_file,
             marker: submission.marker,
             language: submission.language,
             sources: submission.files,

@@ -19,14 +19,14 @@ pub fn gaps() -> Vec<String> {
     gaps
 }
 
-pub(super) struct Isolation {
+pub(crate) struct Isolation {
     /// The lecturer's files. They stay unreadable even if they are in a folder of installed software.
     pub private: Vec<PathBuf>,
 }
 
 impl Isolation {
     /// The parameters that confine the student's program to its folder.
-    pub(super) fn overrides(&self, assignment: &Assignment, built: &Built) -> [Override; 2] {
+    pub(crate) fn overrides(&self, assignment: &Assignment, built: &Built) -> [Override; 2] {
         let list = |key: &str, paths: &[PathBuf]| {
             let paths: Vec<_> = paths.iter().map(|path| path.display().to_string()).collect();
             Override { key: key.into(), value: toml::Value::from(paths).to_string() }

@@ -65,10 +65,12 @@ impl Kit<'_> {
     pub const GRADESCOPE: &'static str = "gradescope.zip";
     /// The name of the [template for GitHub Actions](Self::github).
     pub const GITHUB: &'static str = "github";
-    /// The name of the [template for GitHub Classroom](Self::classroom).
-    pub const CLASSROOM: &'static str = "classroom";
+    /// The longest timeout that Gradescope offers.
+    const MOST_MINUTES: u64 = 40;
+    /// The time in which Gradescope starts its container, and Orrery writes the results.
+    const SPARE_MINUTES: u64 = 2;
 
-    /// Writes these three into `out`, replacing an earlier kit. A file that somebody has edited since is moved into `.replaced/`
+    /// Writes both into `out`, replacing an earlier kit. A file that somebody has edited since is moved into `.replaced/`
     /// there. Returns the new places of such files. `inputs` are further files that must not be replaced.
     ///
     /// # Errors
@@ -80,11 +82,11 @@ impl Kit<'_> {
         language: Language,
         inputs: &[PathBuf],
     ) -> Result<Vec<PathBuf>, Error> {
-        let outputs = &[Self::GRADESCOPE, Self::GITHUB, Self::CLASSROOM];
+        let outputs = &[Self::GRADESCOPE, Self::GITHUB];
         let folder = GeneratedFolder { root: out, outputs };
         let is_empty = out.read_dir().map_or(!out.exists(), |mut all| all.next().is_none());
         let has_archive = out.join(Self::GRADESCOPE).is_file();
-        // The marks have a list and a folder `classroom` too.
+        // The marks have a list too.
         let has_only_kit = folder.has_list() && !out.join(super::grader::SAVED).exists();
         if !(is_empty || has_archive || has_only_kit) {
             return Err(Error::Other(format!(
@@ -94,14 +96,10 @@ impl Kit<'_> {
         }
         folder.refuse_inputs(&[inputs, &self.course.paths].concat())?;
         let mut files = Files::from([(Self::GRADESCOPE.into(), self.gradescope())]);
-        let templates =
-            [(Self::GITHUB, self.github(language)?), (Self::CLASSROOM, self.classroom(language)?)];
-        for (name, template) in templates {
-            for (path, content) in template {
-                files.insert(format!("{name}/{path}"), content);
-            }
+        for (path, content) in self.github(language)? {
+            files.insert(format!("{}/{path}", Self::GITHUB), content);
         }
-        folder.replace(&files)
+        folder.replace(&files, |_| false)
     }
 
     /// The archive for Gradescope. It contains the secret and the hidden scenarios.
@@ -135,11 +133,12 @@ impl Kit<'_> {
 
     /// The minutes that Gradescope's timeout must have. They are its default of 10, unless the course has a time limit.
     pub fn gradescope_minutes(&self) -> u64 {
-        self.time_limit().as_nanos().div_ceil(60_000_000_000) + 2
+        self.time_limit().as_nanos().div_ceil(60_000_000_000) + Self::SPARE_MINUTES
     }
 
     fn time_limit(&self) -> Duration {
-        self.course.time_limit.unwrap_or(Duration::from_secs(480))
+        let longest = Duration::from_secs(60 * (Self::MOST_MINUTES - Self::SPARE_MINUTES));
+        self.course.time_limit.unwrap_or(Duration::from_secs(480)).min(longest)
     }
 
     /// A template repository: a working folder with a workflow for GitHub Actions that runs the public tests.
@@ -156,36 +155,6 @@ impl Kit<'_> {
             ".github/workflows/tests.yml".into(),
             self.filled(include_str!("templates/actions.yml")).into(),
         );
-        Ok(files)
-    }
-
-    /// A template repository for GitHub Classroom, which GitHub retired on 28 August 2026. See [`github`](Self::github).
-    ///
-    /// # Errors
-    /// Returns an error if the assignment has no skeleton in this language.
-    pub fn classroom(&self, language: Language) -> Result<Files, Error> {
-        let common = self.common("hidden_factor = 0");
-        let names: Vec<_> =
-            self.assignment.requirements.iter().map(|requirement| &*requirement.name).collect();
-        let variable = |name: &&str| {
-            format!("{}_RESULTS: ${{{{ steps.grade.outputs['{name}'] }}}}", name.to_uppercase())
-        };
-        let workflow = self
-            .filled(include_str!("templates/classroom.yml"))
-            .replace(
-                "@RESULTS@",
-                &names.iter().map(variable).collect::<Vec<_>>().join("\n          "),
-            )
-            .replace("@RUNNERS@", &names.join(","));
-        let mut files = self.assignment.working_files(language)?;
-        files.extend(
-            common.into_iter().map(|(path, content)| (format!(".github/orrery/{path}"), content)),
-        );
-        files.insert(
-            ".github/orrery/grade.sh".into(),
-            self.filled(include_str!("templates/grade.sh")).into(),
-        );
-        files.insert(".github/workflows/classroom.yml".into(), workflow.into());
         Ok(files)
     }
 

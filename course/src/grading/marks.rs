@@ -4,17 +4,20 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_harness::sim::Millionths;
 use orrery_harness::sim::text::and_more;
+use serde::{Deserialize, Serialize};
 
 use super::by_hand::Amount;
 use super::decisions::Decision;
-use super::lateness::Lateness;
+use super::lateness::{Lateness, Unknown};
 use super::record::Record;
 use super::roster::Roster;
-use super::standings::{Standing, Standings};
+use super::scale::Scale;
+use super::standings::{Doubt, Standing, Standings};
 use super::student::Student;
-use super::{Course, Graded, Unit};
+use super::{Course, Graded, Kept, Unit};
 use crate::Outcome;
 use crate::assignment::ManualRequirement;
+use crate::main_file::MainFile;
 
 /// What tables show in place of a verdict.
 pub(super) const BY_HAND: &str = "by hand";
@@ -23,6 +26,7 @@ pub(super) const BY_HAND: &str = "by hand";
 pub struct Marks<'a> {
     pub(super) course: &'a Course,
     pub(super) graded: &'a [Graded<'a>],
+    pub(super) kept: &'a Kept,
 }
 
 /// One student in one assignment.
@@ -46,7 +50,8 @@ impl<'a> Cell<'a> {
 }
 
 /// What counts in a cell or in a total.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub(super) enum Score {
     Points(Millionths),
     /// Nothing was handed in, which counts as 0.
@@ -68,6 +73,8 @@ pub(super) struct Mark<'a> {
     pub remarks: Vec<String>,
     /// The points after deductions and the adjustment.
     pub points: Millionths,
+    /// What is not known about its lateness, and could change these points.
+    pub waits_for: Option<Unknown>,
 }
 
 impl Mark<'_> {
@@ -78,7 +85,7 @@ impl Mark<'_> {
     }
 
     fn is_complete(&self) -> bool {
-        self.unmarked().next().is_none()
+        self.unmarked().next().is_none() && self.waits_for.is_none()
     }
 
     /// What the hidden test consists of, in words.
@@ -122,9 +129,15 @@ impl<'a> Item<'a> {
 }
 
 impl<'a> Marks<'a> {
-    /// Creates the marks for these results.
-    pub const fn new(course: &'a Course, graded: &'a [Graded<'a>]) -> Self {
-        Self { course, graded }
+    /// Creates the marks for these results, beside those that are `kept` from an earlier grading.
+    pub const fn new(course: &'a Course, graded: &'a [Graded<'a>], kept: &'a Kept) -> Self {
+        Self { course, graded, kept }
+    }
+
+    /// The marks of each graded assignment by itself.
+    pub(super) fn by_unit(&self) -> impl Iterator<Item = (&'a Unit, Self)> {
+        let parts = self.graded.chunk_by(|one, next| std::ptr::eq(one.entry.unit, next.entry.unit));
+        parts.map(|graded| (graded[0].entry.unit, Self { graded, ..*self }))
     }
 
     /// Whether every submission has a mark, and every run a verdict.
@@ -136,16 +149,16 @@ impl<'a> Marks<'a> {
         };
         self.graded.iter().all(|graded| {
             !graded.entry.standings.is_in_doubt
-                && !self.is_disputed(graded)
+                && self.dispute(graded).is_none()
                 && (graded.entry.decision().is_some() || self.mark(graded).is_some_and(is_certain))
         })
     }
 
-    /// Whether the tests contradict a mark that may be either an earlier export or a mark by hand.
-    pub(super) fn is_disputed(&self, graded: &'a Graded<'a>) -> bool {
-        let entered = graded.entry.decision().and_then(|decision| decision.points);
-        graded.entry.standing().is_some_and(|standing| standing.is_decision_unclear)
-            && self.mark(graded).map(|mark| mark.points) != entered
+    /// The doubt about a mark in a platform's file, if the tests contradict that mark.
+    pub(super) fn dispute(&self, graded: &'a Graded<'a>) -> Option<Doubt> {
+        let entered = graded.entry.decision()?.points;
+        let is_contradicted = self.mark(graded).map(|mark| mark.points) != entered;
+        graded.entry.standing()?.doubt.filter(|_| is_contradicted)
     }
 
     pub(super) fn standings(&self, unit: &Unit) -> Option<&'a Standings> {
@@ -153,7 +166,11 @@ impl<'a> Marks<'a> {
         Some(&graded.entry.standings)
     }
 
-    /// The assignments that have submissions. Only they count in the total.
+    pub(super) fn scale(&self, unit: &Unit) -> Scale {
+        self.standings(unit).map_or(Scale::of(unit), |standings| standings.scale(unit))
+    }
+
+    /// The assignments that have submissions.
     pub(super) fn units(&self) -> Vec<&'a Unit> {
         let has_submissions =
             |unit: &&Unit| self.graded.iter().any(|graded| std::ptr::eq(graded.entry.unit, *unit));
@@ -210,27 +227,6 @@ impl<'a> Marks<'a> {
         }
     }
 
-    /// The weighted mean in percent, of the assignments from which the student is not excused.
-    pub(super) fn total(&self, row: &[Cell<'a>]) -> Score {
-        let (mut sum, mut weights, mut without_weights) = (0, 0, Score::NotGraded);
-        for cell in row {
-            let points = match self.score(cell) {
-                Score::Points(points) => u128::from(points.0),
-                Score::Missing => 0,
-                Score::Excused => {
-                    without_weights = Score::Excused;
-                    continue;
-                }
-                open @ (Score::Withheld | Score::NotGraded) => return open,
-            };
-            let weight = u128::from(cell.unit.weight);
-            sum += points * 100 / u128::from(cell.unit.assignment.points().max(1)) * weight;
-            weights += weight;
-        }
-        u128::checked_div(sum, weights)
-            .map_or(without_weights, |mean| Score::Points(rounded(mean as u64)))
-    }
-
     pub(super) fn mark(&self, graded: &'a Graded<'a>) -> Option<Mark<'a>> {
         let (unit, record) = (graded.entry.unit, graded.record.as_ref().ok()?);
         let by_hand = graded.entry.standing().map(|standing| &standing.by_hand);
@@ -275,19 +271,21 @@ impl<'a> Marks<'a> {
             remarks.push(format!("the lecturer has adjusted {points} points by {adjustment}"));
             points = adjustment.apply(points);
         }
-        Some(Mark { unit, record, items, manual, remarks, points })
+        // Work without points loses none, but it can still spend late days.
+        let can_matter = 0 < millionths || 0 < self.course.late_days;
+        let waits_for = graded.entry.lateness.unknown.filter(|_| can_matter);
+        Some(Mark { unit, record, items, manual, remarks, points, waits_for })
     }
 
     /// The deduction for lateness in percent. Its reasons join the `remarks`.
     fn late_cost(&self, graded: &Graded<'_>, remarks: &mut Vec<String>) -> u64 {
-        let Lateness { has_time, days, free, left } = graded.entry.lateness;
+        let Lateness { days, free, left, .. } = graded.entry.lateness;
         let cost = ((days - free) * self.course.late_cost).min(100);
         if graded.entry.standing().is_some_and(|standing| standing.extension.is_some()) {
             remarks.push("the due date is that of an extension".into());
         }
         if 0 < days {
-            let least = if has_time { "" } else { " or later" };
-            remarks.push(format!("the submission arrived on day {days}{least} after the due date, which costs {cost} % of its points"));
+            remarks.push(format!("the submission arrived on day {days} after the due date, which costs {cost} % of its points"));
         }
         if 0 < free {
             remarks.push(format!("late days: {free} used here, {left} left"));
@@ -308,6 +306,9 @@ fn remarks(graded: &Graded<'_>, record: &Record) -> Vec<String> {
         remarks.push("the submission was started for another assignment".into());
     } else if let Some(version) = &graded.other_tests {
         remarks.push(format!("the working folder had other tests (version {version}), so `orrery test` may have shown other points"));
+    }
+    if let Some(MainFile { uploaded, tested }) = &graded.main_file {
+        remarks.push(format!("{uploaded} was tested as {tested}"));
     }
     if !graded.ignored_files.is_empty() {
         let ignored = and_more(graded.ignored_files.iter(), 8);

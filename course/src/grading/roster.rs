@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use super::mentions;
 use super::sheet::Sheet;
 use super::student::{Student, exponential, folded, is_personal, same};
 use crate::Error;
@@ -19,6 +20,8 @@ pub(super) struct Roster {
     namesakes: BTreeSet<String>,
     by_id: BTreeMap<String, BTreeSet<usize>>,
     by_name: BTreeMap<String, BTreeSet<usize>>,
+    /// The words by which the name of an upload can mention each student.
+    spellings: Vec<(Vec<String>, usize)>,
 }
 
 impl Roster {
@@ -101,6 +104,8 @@ impl Roster {
         if self.sheet.is_some() {
             let mailbox = |address: &String| Some(same(address.split_once('@')?.0));
             ids.extend([&student.email, &student.login].into_iter().filter_map(mailbox));
+            let spellings = mentions::spellings(&student).into_iter();
+            self.spellings.extend(spellings.map(|words| (words, self.students.len())));
             // Platforms disagree on whether the family name comes first.
             let mut words: Vec<&str> = student.name.split([' ', ',']).collect();
             for _ in 0..words.len() {
@@ -131,6 +136,10 @@ impl Roster {
     /// A name in the form that is compared. Accents and punctuation can be ignored only if the whole class is known.
     fn name_key(&self, name: &str) -> String {
         if self.sheet.is_some() { folded(name) } else { same(name) }
+    }
+
+    pub(super) fn spellings(&self) -> impl Iterator<Item = (&[String], &Student)> {
+        self.spellings.iter().map(|(words, at)| (&words[..], &self.students[*at]))
     }
 
     /// The student with the sender's ID of Canvas.

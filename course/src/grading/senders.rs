@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::mentions;
 use super::roster::Roster;
 use super::sheet::{Sheet, key};
 use super::student::{PARTICIPANT, Student, folded};
@@ -51,6 +52,7 @@ pub(super) fn identify(
             )));
         }
     }
+    mentions::identify(uploads, roster);
     // In other files, a group may be a tutorial whose members work alone.
     let lists_groups = |sheet: &&Sheet| {
         sheet.is_named(GROUPS) || sheet.column(&["canvasgroupid", "canvasuserid"]).is_some()

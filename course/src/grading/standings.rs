@@ -8,6 +8,7 @@ use super::by_hand::{self, ByHand};
 use super::decisions::{self, Decision, is_blank};
 use super::exported::{Exported, Origin};
 use super::roster::Roster;
+use super::scale::{Scale, number};
 use super::senders::{GROUP, GROUPS, is_worksheet};
 use super::sheet::{Row, Sheet, key};
 use super::student::{Student, is_personal};
@@ -38,6 +39,14 @@ pub(super) enum Status {
     Other,
 }
 
+/// What else a mark in a platform's file may be, if the lecturer has not entered it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Doubt {
+    EarlierExport,
+    /// A platform can give 0 to everybody who has no mark yet.
+    DefaultZero,
+}
+
 /// The facts about one student.
 #[derive(Debug, Default)]
 pub(super) struct Standing {
@@ -51,8 +60,10 @@ pub(super) struct Standing {
     pub by_hand: ByHand,
     /// A mark of the platform that the tests replace.
     pub replaced: Option<Decision>,
-    /// Whether the decision may be an earlier export, and no mark by hand.
-    pub is_decision_unclear: bool,
+    /// Why the decision may be no mark by hand.
+    pub doubt: Option<Doubt>,
+    /// Whether Moodle says that the submission is late.
+    pub is_late: bool,
     /// Why the lack of an upload does not mean 0 points.
     pub pending: Option<&'static str>,
 }
@@ -63,6 +74,10 @@ pub(super) struct Standings {
     pub students: BTreeMap<String, Standing>,
     /// The heading of the assignment's column in the roster.
     pub heading: Option<String>,
+    /// The scale of the platform, if one of its files states it.
+    scale: Option<Scale>,
+    /// Whether the lecturer's own file has times. Whoever it does not list is then punctual.
+    pub has_own_times: bool,
     pub notes: Vec<String>,
     /// Whether the lecturer must act on a note before the marks are final.
     pub is_in_doubt: bool,
@@ -167,30 +182,45 @@ impl Standings {
         let Some(Entry { unit, roster, .. }) = entries.first() else { return Ok(standings) };
         let owners = entries.iter().filter(|entry| !entry.is_stray);
         let owners: BTreeMap<_, _> = owners.map(|entry| (&*entry.student, entry)).collect();
+        let of_worksheet = |sheet: &Sheet| {
+            sheet.rows.iter().find_map(|row| Scale::stated(unit, sheet, row, sheet.column(MARK)?))
+        };
+        standings.scale = sheets.iter().filter(|sheet| is_worksheet(sheet)).find_map(of_worksheet);
         standings.add_gradebook(course, unit, roster)?;
         for sheet in sheets {
+            standings.has_own_times |=
+                sheet.is_named(TIMES) && (sheet.header.is_empty() || sheet.column(TIME).is_some());
             standings.add_sheet(sheet, unit, roster, &owners)?;
             standings.notes.extend(unread_columns(sheet));
         }
         standings.notes.extend(absent_students(sheets, roster, &owners));
-        let exported = Exported::read(course)?;
+        let (exported, scale) = (Exported::read(course)?, standings.scale(unit));
         // Without a submission, no test gives a new mark.
         for student in roster.students.iter().filter(|student| owners.contains_key(&*student.name))
         {
             let Some(standing) = standings.students.get_mut(&student.name) else { continue };
             let Some(decision) = &standing.decision else { continue };
-            if !decision.is_from_platform || decision.points.is_none() {
+            let Some(points) = decision.points.filter(|_| decision.is_from_platform) else {
                 continue;
-            }
-            let origin = exported.origin(unit, student, decision);
+            };
+            let written = decision.kept_cell.as_deref().and_then(number);
+            let origin =
+                exported.origin(unit, student, written.unwrap_or(scale.number_for(points)));
             if course.replaces_marks || origin == Origin::LastExport {
                 standing.replaced = standing.decision.take();
-            } else {
-                standing.is_decision_unclear = origin == Origin::Unclear;
+            } else if origin == Origin::Unclear {
+                standing.doubt = Some(Doubt::EarlierExport);
+            } else if points.0 == 0 {
+                standing.doubt = Some(Doubt::DefaultZero);
             }
         }
         standings.find_pending(entries, roster, &owners);
         Ok(standings)
+    }
+
+    /// The scale on which the gradebooks are written.
+    pub(super) fn scale(&self, unit: &Unit) -> Scale {
+        self.scale.unwrap_or(Scale::of(unit))
     }
 
     fn of(&mut self, student: &str) -> &mut Standing {
@@ -206,9 +236,13 @@ impl Standings {
         let Some(sheet) = &roster.sheet else { return Ok(()) };
         if let Some(column) = decisions::column(sheet, unit)? {
             self.heading = Some(sheet.header[column].clone());
+            let stated = sheet.rows.first().and_then(|row| Scale::stated(unit, sheet, row, column));
+            self.scale = stated.or(self.scale);
+            let scale = self.scale(unit);
             let rows = sheet.rows.iter().filter(|row| Student::listed(sheet, row).is_some());
             for (student, row) in roster.students.iter().zip(rows) {
-                self.of(&student.name).decision = Decision::read(sheet, row, column, unit, true)?;
+                self.of(&student.name).decision =
+                    Decision::read(sheet, row, column, scale, unit, true)?;
             }
         } else if unit.column.is_none()
             && let Some((is_likely, heading)) = decisions::unclaimed(sheet, unit, &course.units)
@@ -338,11 +372,13 @@ impl Standing {
         // Moodle's column of due dates also has the usual one.
         let is_extension = granted.is_some() || unit.due.is_some();
         let extension = moment(due)?.filter(|own| is_extension && is_later(own));
-        let decision = sheet
-            .column(MARK)
-            .map(|column| Decision::read(sheet, row, column, unit, is_worksheet(sheet)));
+        let decision = sheet.column(MARK).map(|column| {
+            Decision::read(sheet, row, column, Scale::of(unit), unit, is_worksheet(sheet))
+        });
         let decision = decision.transpose()?.flatten();
         let is_overdue = status.contains("overdue");
+        // Moodle writes `Submitted for grading - 1 day 2 hours late`.
+        let is_late = status.split(" - ").any(|part| part.trim_end().ends_with(" late"));
         let status = match status.as_str() {
             "" => None,
             text if text.starts_with("draft") => Some(Status::Draft),
@@ -357,7 +393,8 @@ impl Standing {
             decision,
             by_hand: ByHand::read(sheet, row, &unit.assignment)?,
             replaced: None,
-            is_decision_unclear: false,
+            doubt: None,
+            is_late,
             pending: None,
         })
     }
@@ -369,5 +406,6 @@ impl Standing {
         self.by_hand.update(&new.by_hand);
         self.status = self.status.or(new.status);
         self.is_overdue |= new.is_overdue;
+        self.is_late |= new.is_late;
     }
 }

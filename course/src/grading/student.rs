@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use orrery_harness::text::is_hidden;
+use serde::{Deserialize, Serialize};
 use unicode_normalization::UnicodeNormalization;
 
 use super::secret;
@@ -28,7 +29,7 @@ pub(super) fn is_personal(key: &str) -> bool {
 }
 
 /// What a row or the name of an upload tells about a student. What it does not tell is empty.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Student {
     pub name: String,
     /// The number that the university has given.

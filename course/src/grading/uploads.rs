@@ -1,10 +1,12 @@
 //! Lists what was handed in: files and folders with students' names, and the downloads of Canvas, Moodle and Gradescope.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::gradescope::read_metadata;
+use super::mentions;
 use super::roster::Roster;
 use super::student::{Student, printable};
 use crate::files::{self, Files, MOST_BYTES, Scratch};
@@ -14,13 +16,28 @@ use crate::{Assignment, Error};
 
 /// The file that Gradescope adds to an export.
 const METADATA: &str = "submission_metadata.yml";
+/// The page that Brightspace adds to a download.
+const INDEX: &str = "index.html";
 /// How the name of an anonymous sender of Canvas begins.
 pub(super) const ANONYMOUS: &str = "anon_";
 /// The most bytes of a download, packed or unpacked.
 const MOST_DOWNLOAD: usize = 2 << 30;
+/// From so many students or solutions on, an upload is taken for that of a class. Two may be partners, or a copy.
+pub(super) const CLASS: usize = 3;
 /// The endings that are no part of a student's name.
 const ENDINGS: [&str; 9] =
     [".zip", ".tar.gz", ".tgz", ".tar", ".7z", ".rar", ".pdf", ".py", ".java"];
+
+/// Who has named an upload.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Platform {
+    Canvas,
+    Moodle,
+    Gradescope,
+    /// The lecturer, or a platform whose pattern is not known.
+    #[default]
+    Other,
+}
 
 /// One file or folder that was handed in.
 #[derive(Clone, Debug, Default)]
@@ -32,7 +49,9 @@ pub(super) struct Upload {
     pub senders: Vec<Student>,
     /// The name of that group.
     pub group: Option<String>,
-    pub is_from_canvas: bool,
+    pub platform: Platform,
+    /// Whether its name mentions several `senders`, of whom only one has handed it in.
+    pub is_ambiguous: bool,
     /// The time as the platform writes it.
     pub time: Option<String>,
     /// Whether Canvas marks it as late.
@@ -69,14 +88,18 @@ impl Listing {
             && (is_inner || download.is_some())
             && wrapper.is_dir()
             && !is_of_platform(&name_of(wrapper))
+            && mentions::students_in(&name_of(wrapper), roster).is_empty()
         {
             paths = self.without_sheets(wrapper, is_inner, download.as_ref().map(|_| path))?;
         }
         let metadata = paths.iter().find(|path| path.ends_with(METADATA));
         let described = metadata.map(|path| read_metadata(path)).transpose()?;
-        for path in paths.iter().filter(|path| !path.ends_with(METADATA)) {
+        for path in paths.iter().filter(|path| !path.ends_with(METADATA) && !path.ends_with(INDEX))
+        {
             let name = name_of(path);
-            let known = described.iter().flatten().find(|upload| upload.file_name == name).cloned();
+            let known = described.iter().flatten().find(|upload| upload.file_name == name);
+            let known =
+                known.map(|upload| Upload { platform: Platform::Gradescope, ..upload.clone() });
             let upload = if let Some(upload) = known.or_else(|| of_platform(&name, roster)) {
                 upload
             } else {
@@ -84,7 +107,7 @@ impl Listing {
                     ENDINGS.into_iter().find(|ending| path.is_file() && ends_with(&name, ending));
                 let sender = Student::named(&name[..name.len() - ending.map_or(0, str::len)]);
                 let is_unknown = !is_inner && roster.candidates(&sender).is_empty();
-                if is_unknown && download.is_none() && is_download(path) {
+                if is_unknown && download.is_none() && is_download(path, roster) {
                     self.add(path, roster, true)?;
                     continue;
                 }
@@ -139,9 +162,9 @@ fn is_too_large(path: &Path) -> bool {
     (MOST_DOWNLOAD as u64) < path.metadata().map_or(0, |metadata| metadata.len())
 }
 
-/// Whether a platform has named all that is in this folder or zip file, or in its only folder. Documents that the
-/// lecturer may have added do not count.
-fn is_download(path: &Path) -> bool {
+/// Whether a known platform has named all that is in this folder or zip file, or in its only folder, or whether most of these
+/// names mention a student. Documents that the lecturer may have added do not count.
+fn is_download(path: &Path, roster: &Roster) -> bool {
     let is_added = |path: &str| {
         let is_document = [".csv", ".xlsx", ".txt", ".md", ".pdf", ".html"]
             .iter()
@@ -173,9 +196,17 @@ fn is_download(path: &Path) -> bool {
         }
     };
     paths.retain(|path| !is_added(path));
+    let mentions_student = |name: &&&str| !mentions::students_in(name, roster).is_empty();
+    let is_of_one_student = mentions::students_in(&name_of(path), roster).len() == 1;
     (0..2).any(|depth| {
-        let names = || paths.iter().map(|path| path.split('/').nth(depth).unwrap_or_default());
-        names().any(|name| name == METADATA) || (!paths.is_empty() && names().all(is_of_platform))
+        let names: BTreeSet<&str> =
+            paths.iter().map(|path| path.split('/').nth(depth).unwrap_or_default()).collect();
+        let mentioning = names.iter().filter(mentions_student).count();
+        // The name of a download can have a number of the course that is also a student's.
+        let is_class = names.len() < 2 * mentioning && (!is_of_one_student || CLASS <= mentioning);
+        names.contains(METADATA)
+            || (!names.is_empty() && names.iter().all(|name| is_of_platform(name)))
+            || is_class
     })
 }
 
@@ -223,7 +254,12 @@ fn of_moodle(name: &str) -> Option<Upload> {
         prefix.rsplit_once('_').filter(|(_, id)| is_id(id)).unwrap_or((prefix, ""));
     let sender = Student { participant: participant.into(), ..Student::named(name) };
     let file_name = rest.split_once('_').unwrap_or_default().1.into();
-    Some(Upload { senders: vec![sender], file_name, ..Upload::default() })
+    Some(Upload {
+        senders: vec![sender],
+        file_name,
+        platform: Platform::Moodle,
+        ..Upload::default()
+    })
 }
 
 /// `lovelaceada_LATE_4711_900001_echo.zip`, with the IDs of the user and of the file. `LATE` may be absent. In anonymous
@@ -250,7 +286,7 @@ fn of_canvas(name: &str, roster: &Roster) -> Option<Upload> {
             senders: vec![sender],
             file_name,
             is_late,
-            is_from_canvas: true,
+            platform: Platform::Canvas,
             ..Upload::default()
         })
     });

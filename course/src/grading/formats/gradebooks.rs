@@ -3,76 +3,58 @@
 use std::fmt::Write;
 
 use super::junit::escaped;
+use super::overview::{Overview, Row};
+use super::summary::{StudentSummary, Summary};
 use super::table::csv;
+use crate::grading::Unit;
 use crate::grading::marks::Score;
-use crate::grading::student::Student;
-use crate::grading::{Marks, Unit};
 use crate::{files, zip};
 
-impl Marks<'_> {
-    /// For each student, these `columns` and the points. Nothing handed in is 0, and no mark is an empty cell.
-    fn points_after(
-        &self,
-        is_for_canvas: bool,
-        columns: fn(&Student) -> Vec<&str>,
-    ) -> Vec<Vec<String>> {
-        let students = self.students();
-        let row = |student: &Student| {
-            let points = students[&*student.name].iter().map(|cell| {
-                match (cell.decision(), self.score(cell)) {
-                    (Some(decision), _) if is_for_canvas => decision.for_canvas.clone(),
-                    (_, Score::Points(points)) => points.to_string(),
-                    (_, Score::Missing) => String::from("0"),
-                    (_, Score::Excused | Score::Withheld | Score::NotGraded) => String::new(),
-                }
-            });
-            columns(student).into_iter().map(String::from).chain(points).collect()
-        };
-        self.class().into_iter().map(row).collect()
-    }
+fn line(start: &[&str], rest: impl Iterator<Item = String>) -> Vec<String> {
+    start.iter().map(ToString::to_string).chain(rest).collect()
 }
 
-fn row(start: &[&str], marks: &Marks<'_>, cell: impl Fn(&Unit) -> String) -> Vec<String> {
-    start.iter().map(ToString::to_string).chain(marks.units().into_iter().map(cell)).collect()
-}
-
-pub(super) fn canvas(marks: &Marks<'_>) -> String {
-    // With its own heading, `TITLE (ID)`, Canvas fills the existing column without asking.
-    let heading = |unit: &Unit| {
-        let own = marks.standings(unit).and_then(|standings| standings.heading.as_ref());
-        own.unwrap_or(&unit.assignment.name).clone()
-    };
+pub(super) fn canvas(overview: &Overview<'_>) -> String {
+    let of_columns =
+        |cell: fn(&Summary) -> String| overview.columns.iter().map(move |it| cell(&it.1));
     let mut rows = vec![
-        row(&["Student", "ID", "SIS User ID", "SIS Login ID", "Section"], marks, heading),
-        row(&["Points Possible", "", "", "", ""], marks, |unit| {
-            unit.assignment.points().to_string()
-        }),
+        line(
+            &["Student", "ID", "SIS User ID", "SIS Login ID", "Section"],
+            of_columns(|it| it.heading.clone()),
+        ),
+        line(&["Points Possible", "", "", "", ""], of_columns(|it| it.maximum.to_string())),
     ];
-    rows.extend(marks.points_after(true, |student| {
+    for Row { student, cells } in &overview.rows {
         let login = if student.login.is_empty() { &student.email } else { &student.login };
-        vec![&student.name, &student.canvas_id, &student.number, login, &student.section]
-    }));
+        let start = [&*student.name, &student.canvas_id, &student.number, login, &student.section];
+        rows.push(line(&start, cells.iter().map(|it| it.cell.clone())));
+    }
     csv(&rows)
 }
 
 /// Moodle finds a student by one of the three IDs, and not by name.
-pub(super) fn moodle(marks: &Marks<'_>) -> Option<String> {
-    let start = ["Email address", "ID number", "Username", "Full name"];
-    let rows = marks.points_after(false, |student| {
-        vec![&student.email, &student.number, &student.login, &student.name]
-    });
-    let has_ids = rows.iter().any(|row| row[..3].iter().any(|id| !id.is_empty()));
-    has_ids.then(|| {
-        csv(&[vec![row(&start, marks, |unit| unit.assignment.name.clone())], rows].concat())
-    })
+pub(super) fn moodle(overview: &Overview<'_>) -> Option<String> {
+    let name = |(unit, _): &(&Unit, Summary)| unit.assignment.name.clone();
+    let header = ["Email address", "ID number", "Username", "Full name"];
+    let mut rows = vec![line(&header, overview.columns.iter().map(name))];
+    // Moodle's import takes only numbers.
+    let number = |it: &StudentSummary| {
+        if it.score == Score::Excused { String::new() } else { it.cell.clone() }
+    };
+    for Row { student, cells } in &overview.rows {
+        let start = [&*student.email, &student.number, &student.login, &student.name];
+        rows.push(line(&start, cells.iter().map(number)));
+    }
+    let has_ids = rows[1..].iter().any(|row| row[..3].iter().any(|id| !id.is_empty()));
+    has_ids.then(|| csv(&rows))
 }
 
 /// The table as an Excel file (ECMA-376). Unlike CSV, it does not depend on the reader's separator and decimal mark.
-pub(super) fn workbook(marks: &Marks<'_>) -> Vec<u8> {
+pub(super) fn workbook(overview: &Overview<'_>) -> Vec<u8> {
     const SCHEMAS: &str = "http://schemas.openxmlformats.org";
     const TYPE: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml";
-    let (rows, mut data) = (marks.rows(), String::new());
-    let texts = rows[0].len() - marks.units().len() - 1;
+    let (rows, mut data) = (overview.table(), String::new());
+    let texts = rows[0].len() - overview.columns.len() - 1;
     for row in &rows {
         data += "<row>";
         for (column, cell) in row.iter().enumerate() {

@@ -2,6 +2,7 @@
 
 use serde_json::{Value as Json, json};
 
+use super::overview::Overview;
 use crate::grading::Marks;
 use crate::grading::marks::Score;
 
@@ -14,18 +15,19 @@ impl Marks<'_> {
             Score::Points(points) => points.to_string().parse::<Json>().ok(),
             _ => None,
         };
-        let students = self.students().into_iter().map(|(student, row)| {
-            let scores = row.iter().map(|cell| (&cell.unit.assignment, self.score(cell)));
-            let scores = scores.filter(|(_, score)| *score != Score::Missing);
-            let assignments = scores.map(|(assignment, score)| {
+        let overview = Overview::of(self);
+        let students = overview.rows_by_name().into_iter().map(|row| {
+            let cells = row.cells.iter().zip(&overview.columns);
+            let cells = cells.filter(|(cell, _)| cell.score != Score::Missing);
+            let assignments = cells.map(|(cell, (unit, summary))| {
                 json!({
-                    "assignment": assignment.name, "points": number(score),
-                    "possible": assignment.points(), "excused": score == Score::Excused,
-                    "withheld": score == Score::Withheld,
+                    "assignment": unit.assignment.name, "points": number(cell.score),
+                    "possible": summary.possible, "excused": cell.score == Score::Excused,
+                    "withheld": cell.score == Score::Withheld,
                 })
             });
-            let (assignments, total) = (assignments.collect::<Json>(), number(self.total(&row)));
-            json!({ "student": student, "assignments": assignments, "total": total })
+            let (assignments, total) = (assignments.collect::<Json>(), number(overview.total(row)));
+            json!({ "student": row.student.name, "assignments": assignments, "total": total })
         });
         students.collect()
     }

@@ -15,8 +15,12 @@ struct Case<'a> {
     text: String,
 }
 
-pub(super) fn report(marks: &Marks<'_>) -> String {
-    let mut xml = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n");
+pub(super) fn report(suites: &str) -> String {
+    format!("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n{suites}</testsuites>\n")
+}
+
+pub(super) fn suites(marks: &Marks<'_>) -> String {
+    let mut xml = String::new();
     for graded in marks.graded {
         let mut cases = if graded.entry.is_withheld() {
             vec![Case {
@@ -41,7 +45,7 @@ pub(super) fn report(marks: &Marks<'_>) -> String {
             &cases,
         );
     }
-    xml + "</testsuites>\n"
+    xml
 }
 
 fn cases<'a>(mark: &Mark<'a>) -> Vec<Case<'a>> {

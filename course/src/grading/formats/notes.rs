@@ -10,7 +10,7 @@ use crate::grading::decisions::Decision;
 use crate::grading::grader::SAVED;
 use crate::grading::marks::{Item, Mark};
 use crate::grading::standings::{Status, TIMES};
-use crate::grading::{Entry, Graded, Marks, Unit, copies};
+use crate::grading::{Graded, Marks, Unit, copies};
 use crate::{Marker, Mishap, Outcome};
 
 /// The maximum number of characters that a note quotes.
@@ -20,15 +20,35 @@ impl Marks<'_> {
     /// Returns the notes, one per line. Only the private form has tokens, and text from runs with
     /// hidden seeds.
     pub fn notes(&self, is_private: bool) -> String {
+        self.course_notes() + &self.assignment_notes(is_private)
+    }
+
+    /// The notes on the machine, the course file and the roster.
+    pub(super) fn course_notes(&self) -> String {
         let records = self.graded.iter().flat_map(|graded| &graded.record);
         let gaps: BTreeSet<_> = records.flat_map(|record| &record.gaps).collect();
-        let mut lines: Vec<_> = gaps.iter().map(|gap| format!("not isolated: {gap}\n")).collect();
-        lines.extend(self.class_notes().iter().map(|note| one_line(note) + "\n"));
+        let mut notes: Vec<_> = gaps.iter().map(|gap| format!("not isolated: {gap}")).collect();
+        notes.extend_from_slice(self.course.notes());
+        notes.extend(self.course.unread_roster().map(|name| {
+            format!("{name} is not read, so the class is whoever handed in: save it as CSV, with the name roster.csv")
+        }));
+        notes.iter().map(|note| one_line(note) + "\n").collect()
+    }
+
+    pub(super) fn assignment_notes(&self, is_private: bool) -> String {
+        let mut lines: Vec<_> =
+            self.class_notes().iter().map(|note| one_line(note) + "\n").collect();
         for graded in self.graded {
             let mut notes = Vec::from_iter(
                 graded.error().map(|error| format!("not graded: {}", brief(&error.to_string()))),
             );
             let entry = &graded.entry;
+            if graded.is_ambiguous && entry.roster.sheet.is_none() {
+                notes.push(
+                    "if this is the download of a whole class, name its list with `--roster`"
+                        .into(),
+                );
+            }
             notes.extend(
                 entry
                     .group()
@@ -57,29 +77,13 @@ impl Marks<'_> {
             lines.extend(notes.iter().map(|note| format!("{assignment}/{student}: {note}\n")));
         }
         // The questions come last, where a terminal shows them.
-        lines.extend(self.graded.iter().filter_map(|graded| self.question(graded)));
+        lines.extend(self.questions());
         lines.concat()
     }
 
-    fn question(&self, graded: &Graded<'_>) -> Option<String> {
-        if !self.is_disputed(graded) {
-            return None;
-        }
-        let Entry { unit, student, .. } = &graded.entry;
-        let decision = graded.entry.decision()?;
-        Some(format!(
-            "{}/{student}: not final: did you enter the mark {} in {}? An earlier export had it too. \
-             If you did, write it into a column `mark` of {TIMES}. If not, empty that cell. Then grade again\n",
-            unit.assignment.name, decision.points?, decision.place
-        ))
-    }
-
-    /// The notes on the roster, on whole assignments, and on marks that no test has given.
+    /// The notes on whole assignments, and on marks that no test has given.
     fn class_notes(&self) -> Vec<String> {
-        let mut notes = self.course.notes().to_vec();
-        notes.extend(self.course.unread_roster().map(|name| {
-            format!("{name} is not read, so the class is whoever handed in: save it as CSV, with the name roster.csv")
-        }));
+        let mut notes = Vec::new();
         for unit in self.units() {
             let (name, Some(standings)) = (&unit.assignment.name, self.standings(unit)) else {
                 continue;
@@ -170,17 +174,8 @@ impl Marks<'_> {
         if let Some(other) = first.filter(|other| !other.entry.shares_upload(&graded.entry)) {
             notes.push(format!("the files are the same as those of {}", other.entry.student));
         }
-        let Entry { lateness, uploads, .. } = &graded.entry;
-        let is_from_canvas = uploads.iter().any(|upload| upload.is_from_canvas);
         if graded.entry.decision().is_some() {
             return notes;
-        }
-        if !lateness.has_time && 0 < lateness.days {
-            notes.push(format!("Canvas marks it as late but has no time for it, so it counts one day: write the time into {TIMES}"));
-        } else if !lateness.has_time && mark.unit.due.is_some() && !is_from_canvas {
-            notes.push(format!(
-                "neither a platform nor {TIMES} has a time for it, so it counts as punctual"
-            ));
         }
         if graded.marker.is_none() && self.course.hint_costs.iter().any(|cost| 0 < *cost) {
             notes.push(format!("it has no valid {}, so its hints are not known", Marker::FILE));

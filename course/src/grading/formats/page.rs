@@ -3,53 +3,73 @@
 use orrery_harness::text::{shell_word, shown};
 
 use super::feedback;
+use super::overview::{Overview, Row};
 use crate::SavedRun;
-use crate::grading::Marks;
 use crate::grading::marks::{BY_HAND, Cell, Item, Mark, Score};
+use crate::grading::{Marks, Unit};
 
-const ADVICE: &str = "To reproduce a run, use its command in the assignment's folder beside this page. That folder has the code and the tests that were graded.";
+const IN_FOLDER: &str = "To reproduce a run, use its command in the assignment's folder beside this page. That folder has the code and the tests that were graded.";
+const IN_WORKING_FOLDER: &str = "To reproduce a run, go to your working folder, with the code that you handed in. `orrery test --all` writes the files of the failing runs there. Then use the run's command.";
 
-pub(super) fn page<'a>(marks: &Marks<'a>, student: &str, row: &[Cell<'a>]) -> String {
-    let mut blocks = vec![format!("# Marks of {}", escaped(student))];
-    if let Score::Points(total) = marks.total(row) {
+/// The page with all assignments.
+pub(super) fn page(overview: &Overview<'_>, row: &Row) -> String {
+    let mut blocks = vec![format!("# Marks of {}", escaped(&row.student.name))];
+    if let Score::Points(total) = overview.total(row) {
         blocks.push(format!("Weighted total: {total} %"));
     }
-    blocks.push(ADVICE.into());
-    for cell in row {
-        let (name, possible) = (&cell.unit.assignment.name, cell.unit.assignment.points());
-        let score = marks.score(cell);
-        blocks.push(match score {
-            Score::Points(points) => format!("## {name}: {points} of {possible} points"),
-            Score::Missing => format!("## {name}: nothing handed in"),
-            Score::Excused => format!("## {name}: excused"),
-            Score::Withheld => format!("## {name}: withheld"),
-            Score::NotGraded => format!("## {name}: not graded yet"),
-        });
-        if score == Score::Withheld {
-            blocks.push("Your lecturer has not released this mark.".into());
-            continue;
+    blocks.push(IN_FOLDER.into());
+    blocks.extend(row.cells.iter().map(|cell| cell.section.clone()));
+    blocks.join("\n\n") + "\n"
+}
+
+/// The page of one assignment, for a student who gets no other file.
+pub(super) fn single_page<'a>(marks: &Marks<'a>, cell: &Cell<'a>) -> String {
+    let section = section(marks, cell);
+    let mark = cell.graded.and_then(|graded| marks.mark(graded));
+    if mark.is_some_and(|mark| mark.items.iter().any(|item| item.counted().failure.is_some())) {
+        return format!("{section}\n\n{IN_WORKING_FOLDER}\n");
+    }
+    section + "\n"
+}
+
+pub(super) fn heading(unit: &Unit, score: Score) -> String {
+    let (name, possible) = (&unit.assignment.name, unit.assignment.points());
+    match score {
+        Score::Points(points) => format!("## {name}: {points} of {possible} points"),
+        Score::Missing => format!("## {name}: nothing handed in"),
+        Score::Excused => format!("## {name}: excused"),
+        Score::Withheld => format!("## {name}: withheld"),
+        Score::NotGraded => format!("## {name}: not graded yet"),
+    }
+}
+
+/// What a page says about one assignment.
+pub(super) fn section<'a>(marks: &Marks<'a>, cell: &Cell<'a>) -> String {
+    let score = marks.score(cell);
+    let mut blocks = vec![heading(cell.unit, score)];
+    match cell.graded.map(|graded| marks.mark(graded).ok_or(graded)) {
+        _ if score == Score::Withheld => {
+            blocks.push("Your lecturer has not released this mark.".into())
         }
-        match cell.graded.map(|graded| marks.mark(graded).ok_or(graded)) {
-            None => {}
-            Some(Err(graded)) => blocks.push(verbatim(&feedback::of_no_mark(graded))),
-            Some(Ok(mark)) => {
-                if cell.decision().is_some() && score != Score::Points(mark.points) {
-                    blocks.push(format!(
-                        "Your lecturer has decided this. The tests give {} points.",
-                        mark.points
-                    ));
-                }
-                blocks.extend(mark.remarks.iter().map(|remark| verbatim(remark)));
-                if mark.record.refusal.is_none() || !mark.manual.is_empty() {
-                    blocks.push(overview(&mark));
-                }
-                if mark.record.refusal.is_none() {
-                    blocks.extend(losses(&mark));
-                }
+        None => {}
+        Some(Err(graded)) => blocks.push(verbatim(&feedback::of_no_mark(graded))),
+        Some(Ok(mark)) => {
+            if cell.decision().is_some() && score != Score::Points(mark.points) {
+                blocks.push(format!(
+                    "Your lecturer has decided this. The tests give {} points.",
+                    mark.points
+                ));
+            }
+            blocks.extend(mark.remarks.iter().map(|remark| verbatim(remark)));
+            if mark.record.refusal.is_none() || !mark.manual.is_empty() {
+                blocks.push(requirements(&mark));
+            }
+            if mark.record.refusal.is_none() {
+                blocks.extend(losses(&mark));
             }
         }
     }
-    blocks.join("\n\n") + "\n"
+    blocks.join("\n\n")
 }
 
 /// The run whose file comes with the page.
@@ -58,7 +78,7 @@ pub(super) fn saved_run<'a>(mark: &Mark<'_>, item: &Item<'a>) -> Option<&'a Save
     outcome.failure.as_ref()?.saved.as_ref()
 }
 
-fn overview(mark: &Mark<'_>) -> String {
+fn requirements(mark: &Mark<'_>) -> String {
     let mut rows = vec![String::from(
         "| requirement | points | verdict | public test | hidden seeds |\n|---|---|---|---|---|",
     )];

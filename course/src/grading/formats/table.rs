@@ -1,7 +1,6 @@
 //! The marks as rows, and as CSV (RFC 4180).
 
-use std::collections::BTreeMap;
-
+use super::overview::{Overview, Row};
 use crate::grading::Marks;
 use crate::grading::marks::{BY_HAND, Score};
 
@@ -18,26 +17,30 @@ fn shown(score: Score) -> String {
 impl Marks<'_> {
     /// A header, and a row for each student, with an ID if a roster has one. The cell of a missing submission is empty.
     pub fn rows(&self) -> Vec<Vec<String>> {
-        let assignments = self.units().into_iter().map(|unit| &unit.assignment);
+        Overview::of(self).table()
+    }
+}
+
+impl Overview<'_> {
+    pub(super) fn table(&self) -> Vec<Vec<String>> {
+        let has_id =
+            |Row { student, .. }: &Row| !student.id().is_empty() && student.id() != student.name;
+        let has_ids = self.has_roster && self.rows.iter().any(has_id);
         let mut header = vec![String::from("student")];
-        let is_listed = self.roster().is_some_and(|roster| roster.sheet.is_some());
-        let ids: BTreeMap<_, _> =
-            self.class().iter().map(|student| (&*student.name, student.id())).collect();
-        let has_ids = is_listed && ids.iter().any(|(name, id)| !id.is_empty() && name != id);
         header.extend(has_ids.then(|| "id".into()));
-        header.extend(
-            assignments.map(|assignment| format!("{} ({})", assignment.name, assignment.points())),
-        );
-        header.push("total (%)".into());
-        let mut rows = vec![header];
-        for (student, row) in self.students() {
-            let mut cells = vec![String::from(student)];
-            cells.extend(has_ids.then(|| ids[student].into()));
-            cells.extend(row.iter().map(|cell| shown(self.score(cell))));
-            cells.push(shown(self.total(&row)));
-            rows.push(cells);
+        for (unit, summary) in &self.columns {
+            header.push(format!("{} ({})", unit.assignment.name, summary.possible));
         }
-        rows
+        header.push("total (%)".into());
+        let mut table = vec![header];
+        for row in self.rows_by_name() {
+            let mut cells = vec![row.student.name.clone()];
+            cells.extend(has_ids.then(|| row.student.id().into()));
+            cells.extend(row.cells.iter().map(|cell| shown(cell.score)));
+            cells.push(shown(self.total(row)));
+            table.push(cells);
+        }
+        table
     }
 }
 
@@ -46,15 +49,23 @@ pub(super) fn csv(rows: &[Vec<String>]) -> String {
     rows.iter().fold(String::from('\u{feff}'), |text, row| text + &line(row))
 }
 
-pub(super) fn requirements_csv(marks: &Marks<'_>) -> String {
-    let mut text = String::from(
-        "\u{feff}student,assignment,requirement,verdict,points,public points,possible\r\n",
-    );
+pub(super) fn requirements_csv(overview: &Overview<'_>) -> String {
+    let header =
+        ["student", "assignment", "requirement", "verdict", "points", "public points", "possible"];
+    let mut rows = vec![header.map(String::from).into()];
+    for (_, summary) in &overview.columns {
+        rows.extend_from_slice(&summary.requirements);
+    }
+    csv(&rows)
+}
+
+pub(super) fn requirement_rows(marks: &Marks<'_>) -> Vec<Vec<String>> {
+    let mut rows = Vec::new();
     for graded in marks.graded {
         let Some(mark) = marks.mark(graded) else { continue };
         for item in &mark.items {
             let counted = item.counted();
-            text += &line(&[
+            rows.push(vec![
                 graded.entry.student.clone(),
                 graded.entry.unit.assignment.name.clone(),
                 counted.name.clone(),
@@ -65,7 +76,7 @@ pub(super) fn requirements_csv(marks: &Marks<'_>) -> String {
             ]);
         }
         for (requirement, points) in &mark.manual {
-            text += &line(&[
+            rows.push(vec![
                 graded.entry.student.clone(),
                 graded.entry.unit.assignment.name.clone(),
                 requirement.name.clone(),
@@ -76,7 +87,7 @@ pub(super) fn requirements_csv(marks: &Marks<'_>) -> String {
             ]);
         }
     }
-    text
+    rows
 }
 
 fn line(cells: &[String]) -> String {

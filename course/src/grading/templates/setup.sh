@@ -5,8 +5,10 @@ root=${AUTOGRADER:-/autograder}
 export DEBIAN_FRONTEND=noninteractive PATH=$PATH:/opt/rust/bin
 
 apt-get update
+# The default is Java 11 on Ubuntu 22.04, and students write for whichever later version they have.
+jdk=$(apt-cache pkgnames openjdk- | grep -E '^openjdk-[0-9]+-jdk-headless$' | sort -V | tail -n 1 || true)
 apt-get install --yes --no-install-recommends \
-  build-essential ca-certificates curl default-jdk-headless git golang-1.22-go python3 python3-pip
+  build-essential ca-certificates curl "${jdk:-openjdk-21-jdk-headless}" git golang-1.22-go python3 python3-pip
 apt-get install --yes --no-install-recommends @PACKAGES@
 # The compilers are for the submissions.
 if ! command -v rustc >/dev/null; then

@@ -58,7 +58,7 @@ pub(in crate::cli) struct Calibrate {
 pub(in crate::cli) struct ExportCourse {
     /// An assignment of the course
     pub assignment: String,
-    /// The language of the template repositories: python, java, go or rust. The one in `classroom` is for GitHub Classroom, which is retired
+    /// The language of the template repository: python, java, go or rust
     #[arg(long = "in", value_name = "LANGUAGE", default_value = "python")]
     pub language: Language,
     /// The services install this wheel of `orrery-lab` for Linux, and compile nothing
@@ -86,7 +86,7 @@ pub(in crate::cli) struct Grade {
     /// The folder for the marks. The same command resumes from what is saved there
     #[arg(long, value_name = "FOLDER", default_value = "marks")]
     pub out: PathBuf,
-    /// Grade one assignment. The folder may then hold its submissions directly, or be a download
+    /// Grade one assignment, and keep the marks of the others. The folder may then hold its submissions directly, or be a download
     #[arg(long, value_name = "NAME")]
     pub assignment: Option<String>,
     /// The class, as a CSV file of Canvas, Moodle, Gradescope or a spreadsheet [default: as the course file says, or roster.csv beside it]

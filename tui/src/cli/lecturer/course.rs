@@ -49,14 +49,13 @@ pub(super) fn export(arguments: &ExportCourse, output: &mut Output) -> Result<Ex
     }
     if !installation.is_for_students() {
         Output::aside(
-            "note: students can get the built-in solutions from what the template repositories install. For these, name the students' wheel with `--wheel`",
+            "note: students can get the built-in solutions from what the template repository installs. For that, name the students' wheel with `--wheel`",
         );
     }
     let kit = Kit { course: &course, assignment, installation };
     let inputs: Vec<_> = arguments.wheel.iter().chain(&arguments.program).cloned().collect();
     super::tell_moved(&kit.write(&out, arguments.language, &inputs)?, output)?;
-    let [archive, github, classroom] =
-        [Kit::GRADESCOPE, Kit::GITHUB, Kit::CLASSROOM].map(|name| out.join(name));
+    let [archive, github] = [Kit::GRADESCOPE, Kit::GITHUB].map(|name| out.join(name));
     let points = assignment.tested_points();
     output.line(format!(
         "wrote {}: the autograder for {points} points; it contains the secret",
@@ -67,10 +66,6 @@ pub(super) fn export(arguments: &ExportCourse, output: &mut Output) -> Result<Ex
         output.line(format!("  set its timeout on Gradescope to at least {minutes} minutes"))?;
     }
     output.line(format!("wrote {}: a template repository for GitHub Actions", github.display()))?;
-    output.line(format!(
-        "wrote {}: the same for GitHub Classroom, which GitHub retired on 28 August 2026",
-        classroom.display()
-    ))?;
     if let Some(system) = assignment.needed_system() {
         output.line(format!(
             "Students and the services need {system}, as RUNNING.md in each kit says."

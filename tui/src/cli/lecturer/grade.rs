@@ -2,7 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use orrery_course::grading::{self, Course, Graded, Grader, MarkChange, Marks};
+use orrery_course::grading::{self, Course, Graded, Grader, Kept, MarkChange, Marks};
+use orrery_harness::sim::text::plural;
 use serde_json::json;
 use unicode_width::UnicodeWidthStr;
 
@@ -26,9 +27,10 @@ pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result
     if arguments.replace_marks {
         course.replace_marks();
     }
-    let all = grading::find(&course, submissions, arguments.assignment.as_deref())?.into_iter();
+    let all = grading::find(&course, submissions, arguments.assignment.as_deref())?;
+    let kept = Kept::read(&course, &all, out)?;
     let entries: Vec<_> =
-        all.skip(shard.number() as usize - 1).step_by(shard.count() as usize).collect();
+        all.into_iter().skip(shard.number() as usize - 1).step_by(shard.count() as usize).collect();
     check_isolation(arguments.allow_unisolated)?;
     let grader = Grader::new(&cli.registry, &course, submissions, out)?;
     if arguments.protect_secret {
@@ -45,7 +47,7 @@ pub(super) fn grade(cli: &Cli, arguments: &Grade, output: &mut Output) -> Result
         graded.len()
     ));
 
-    let marks = Marks::new(&course, &graded);
+    let marks = Marks::new(&course, &graded, &kept);
     let alarms = if shard.is_whole() { marks.alarms() } else { Vec::new() };
     let is_as_expected = marks.are_certain() && alarms.is_empty();
     let changes = if shard.is_whole() { marks.changes(out) } else { Vec::new() };
@@ -112,6 +114,13 @@ fn tell(
         out.display(),
         books.join(", ")
     ))?;
+    for (path, entries) in marks.feedback_archives() {
+        let (path, files) = (out.join(path), plural(entries as u64, "file"));
+        output.line(format!(
+            "wrote {}: {files} of feedback, to upload to your platform",
+            path.display()
+        ))?;
+    }
     // The table of a large class pushes the first lines off the screen.
     for headline in alarms.iter().filter_map(|alarm| alarm.lines().next()) {
         output.line(output.paint(Tone::Bad, headline))?;

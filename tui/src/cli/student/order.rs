@@ -1,8 +1,6 @@
 //! The order in which a student's requirements are tested.
 
-use orrery_course::{
-    DetailedResults, Error, Options, Outcome, Verdict, WorkingFolder, evaluate_in_detail,
-};
+use orrery_course::{DetailedResults, Error, Options, Outcome, Verdict, WorkingFolder};
 
 use super::progress::Progress;
 use crate::cli::Cli;
@@ -14,7 +12,7 @@ pub(super) fn as_listed(
     options: &Options<'_>,
     progress: &Progress,
 ) -> Result<DetailedResults, Error> {
-    evaluate_in_detail(&cli.registry, &folder.assignment, &folder.build()?, options, progress)
+    folder.test(&cli.registry, &folder.build_hand_in()?, options, progress)
 }
 
 /// Begins with the requirement that failed last. If it still fails, it is the only one in the results.
@@ -33,12 +31,15 @@ pub(super) fn last_failing_first(
     if place == 0 || !options.only.is_empty() {
         return as_listed(cli, folder, options, progress);
     }
-    let mut first =
-        as_listed(cli, folder, &Options { only: &[names.remove(place)], ..*options }, progress)?;
+    let built = folder.build_hand_in()?;
+    let test = |only: &[String]| {
+        folder.test(&cli.registry, &built, &Options { only, ..*options }, progress)
+    };
+    let mut first = test(&[names.remove(place)])?;
     if first.results.first_failing().is_some() {
         return Ok(first);
     }
-    let mut all = as_listed(cli, folder, &Options { only: &names, ..*options }, progress)?;
+    let mut all = test(&names)?;
     let DetailedResults { results, remarks, .. } = &mut all;
     // Its points may depend on an earlier requirement that fails.
     let counts =

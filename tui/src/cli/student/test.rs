@@ -128,6 +128,9 @@ fn once(
         folder.remember_failing(&results)?;
     }
     folder.save_runs(&results)?;
+    if results.first_failing().is_some() {
+        note_needed_files(folder, &results)?;
+    }
     if arguments.json {
         output.json(&Json {
             points: results.points(),
@@ -161,6 +164,21 @@ fn once(
         Some(Verdict::Unknown) => Exit::Unknown,
         Some(_) => Exit::NotAsExpected,
     })
+}
+
+/// A program that opens `step.json` fails although that file is in its folder, because no hand-in has it.
+fn note_needed_files(folder: &WorkingFolder, results: &Results) -> Result<(), CliError> {
+    let failures = results.requirements.iter().filter_map(|outcome| outcome.failure.as_ref());
+    let lines: Vec<&String> =
+        failures.flat_map(|failure| failure.facts.iter().chain([&failure.sentence])).collect();
+    for path in folder.hand_in()?.left_out {
+        if lines.iter().any(|line| line.contains(&path)) {
+            Output::aside(&format!(
+                "note: a hand-in does not have {path}, so the test has not either. Give it the ending .txt or .toml"
+            ));
+        }
+    }
+    Ok(())
 }
 
 fn tell_points(

@@ -81,7 +81,8 @@ fn submissions_reach_only_their_own_files() {
     for student in attempts.iter().map(|(student, _)| *student).chain(["compiler"]) {
         class.assert_nothing_for(student, "denied access");
     }
-    class.exits(3, "orrery grade in --assignment invariants");
+    class.exits(1, &format!("grep -r {SECRET} marks"));
+    class.exits(3, "rm -r marks; orrery grade in --assignment invariants");
     class.assert_nothing_for("checker", "denied access");
     class.exits(1, &format!("grep -r {SECRET} marks"));
     server.set_nonblocking(true).unwrap();

@@ -38,6 +38,8 @@ services = false
 availability = "total"
 "#;
 
+const FIXED_REQUEST: &str = "[[harmless]]\nwhy = 'One request is enough here.'\ncheats = ['public replies']\n";
+
 const NODE: &str = r#"
 import os, random
 from orrery import Node, run
@@ -80,13 +82,15 @@ impl Class {
         class.write("mini/handout.md", "Reply.");
         class.write("mini/tests/echo.toml", SCENARIO);
         class.write("mini/solutions/reference.py", node("pass"));
+        class.write("mini/solutions/mutants.toml", FIXED_REQUEST);
         class
     }
 
-    /// A course without hidden seeds, in which each day after 1 March 2027 costs 10 %.
+    /// A course without hidden seeds, in which each day after 1 March 2027 costs 10 %. Whoever has no time is punctual.
     pub(super) fn with_due_date() -> Self {
         let class = Self::new("hidden_factor = 0\nlate_cost = 10");
         class.append("course.toml", "due = 2027-03-01T23:59:00+01:00");
+        class.write("in/mini/times.csv", "student,time\n");
         class
     }
 

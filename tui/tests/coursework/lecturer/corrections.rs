@@ -45,7 +45,7 @@ fn a_hidden_scenario_costs_only_its_requirement_and_is_secret_until_revealed() {
     class.submit("ada", FAILS_ON_TWO);
     class.assert_marks(0, "ada,15,75");
     class.shell("orrery course export mini --git https://example.org/orrery.git");
-    let public = "marks/students marks/junit.xml export/mini/github export/mini/classroom";
+    let public = "marks/students marks/junit.xml export/mini/github";
     class.exits(1, &format!("grep -r -e surprise -e 'echo = 2' {public}"));
     class.shell("grep -q 'echo = 2' export/mini/gradescope.zip");
 
@@ -133,4 +133,20 @@ fn adjustments_and_marks_for_requirements_combine_with_the_tests() {
     }
     class.write("in/mini/times.csv", "student,mark:reprot\nada,1");
     assert_has(&class.exits(2, "orrery grade in"), "did you mean `report`");
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn an_assignment_with_fixed_requests_fails_its_check() {
+    let class = Class::new("hidden_factor = 0");
+    class.shell("rm mini/solutions/mutants.toml");
+    let check = "orrery new assignment ./mini --check --sample 0";
+    assert_has(&class.exits(1, check), "a node with public replies earns all points");
+    let scenario = class.read("mini/tests/echo.toml");
+    class.write(
+        "mini/tests/echo.toml",
+        scenario
+            .replace("count = 1,", "count = 1, mix = { echo = 1 }, think = '200ms', until = '1s',"),
+    );
+    assert_has(&class.shell(check), "public replies    fails `says-it`");
 }

@@ -13,7 +13,8 @@ fn the_gradebook_keeps_its_marks_and_its_excused_students() {
     assert_has(&class.shell("cat marks/students/ash*/marks.md"), "mini: 7.5 of 10 points");
 
     class.shell("sed -i.old s/10.00/30/ roster.csv; orrery grade in");
-    assert_eq!(class.canvas_marks()[0], "2.5");
+    assert_eq!(class.canvas_marks()[0], "7.50");
+    assert_has(&class.read("marks/marks.csv"), "ann,2.5,25");
     class.write_gradebook("Mini (77)", ["", "B+", ""]);
     assert_has(&class.exits(2, "orrery grade in"), "roster.csv:4: `B+` is no mark");
 
@@ -116,7 +117,8 @@ fn an_option_lets_the_tests_replace_the_marks_of_the_roster() {
     class.upload("ashann_11_900_node.py");
     class.upload("birchbo_12_901_node.py");
     class.write_gradebook("Mini (77)", ["0", "EX", "4"]);
-    assert_has(&class.grade(), "add `--replace-marks`");
+    assert_has(&class.exits(3, "orrery grade in"), "It may be the platform's default");
+    assert_eq!(class.canvas_marks()[0], "0");
     class.shell("orrery grade in --replace-marks");
     assert_eq!(class.canvas_marks(), ["10", "EX", "4"]);
     class.write("in/mini/times.csv", "student,mark\nann,2");
@@ -133,7 +135,7 @@ fn a_withheld_mark_reaches_neither_the_student_nor_the_gradebook() {
     let printed = class.assert_marks(0, "ann,withheld,withheld|bo,10,100");
     assert_has(&printed, "the tests give 10: to release that, empty the cell");
     assert!(!class.shell("cat marks/students/ann/*").contains("10"));
-    assert!(!class.shell("ls marks/gradescope/mini marks/classroom/mini").contains("ann"));
+    assert!(!class.shell("ls marks/gradescope/mini").contains("ann"));
     assert_has(&class.read("marks/canvas.csv"), ",\r\nbo");
     let junit = class.read("marks/junit.xml");
     let (of_ann, of_bo) = junit.split_once("mini.bo").unwrap();

@@ -10,7 +10,8 @@ fn a_course_gets_the_same_tests_with_any_edition_or_none() {
     let class = Class::empty();
     class.shell("orrery assignment start paxos --out in/paxos/ann");
     for (line, notes) in [("", 0), ("edition = 1", 1), ("edition = 4", 1)] {
-        let units = ["paxos", "echo"].map(|name| format!("[[assignments]]\nname = '{name}'\n{line}\n"));
+        let units =
+            ["paxos", "echo"].map(|name| format!("[[assignments]]\nname = '{name}'\n{line}\n"));
         class.write("course.toml", format!("format = 1\nhidden_factor = 0\n{}", units.concat()));
         let printed = class.grade();
         assert_eq!(printed.matches(NOTE).count(), notes, "{printed}");

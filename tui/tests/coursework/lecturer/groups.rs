@@ -69,7 +69,9 @@ fn an_anonymous_download_has_a_student_for_each_id() {
     let class = Class::with_due_date();
     class.upload("all/anon_x7Kq2_900_node-1-3f2b8c1e-9d4a-4e6b-8a57-123456789012.py");
     class.upload("all/LATE_anon_23456_901_node.py");
+    class.write("in/mini/times.csv", "anon_23456,2027-03-02 08:00");
     class.assert_marks(0, "anon_23456,9,90|anon_x7Kq2,10,100");
+    class.shell("rm in/mini/times.csv");
     class.write_gradebook("Mini (77)", ["", "", ""]);
     assert_has(&class.exits(3, "orrery grade in"), "switch off anonymous grading");
     assert_eq!(class.canvas_marks(), ["", "", ""]);

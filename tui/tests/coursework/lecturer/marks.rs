@@ -98,7 +98,10 @@ fn a_saved_result_of_an_earlier_release_is_read_and_tested_again() {
     class.grade();
     class.write("earlier.json", include_str!("../../released/saved-result.json"));
     class.shell("cp earlier.json marks/saved-results/????????????????????????????????.json");
-    assert_has(&class.assert_marks(0, "ada,10,100"), "with saved results: 0, requirements tested: 1");
+    assert_has(
+        &class.assert_marks(0, "ada,10,100"),
+        "with saved results: 0, requirements tested: 1",
+    );
     // A file that cannot be read would be there.
     class.exits(1, "test -e marks/saved-results/.replaced");
 }

@@ -5,12 +5,15 @@ mod class;
 mod corrections;
 mod decisions;
 mod editions;
+mod final_marks;
 mod groups;
 mod marks;
 mod platforms;
 mod projects;
+mod returns;
 mod services;
 mod time_limit;
+mod uploads;
 
 use class::Class;
 

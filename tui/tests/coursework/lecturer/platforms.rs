@@ -43,7 +43,9 @@ fn a_download_of_canvas_becomes_its_gradebook() {
     );
     let printed = class.exits(3, "orrery grade in --roster 2027*.csv");
     assert_has(&printed, "roekim_99_505_mini.zip: not graded: `roekim` matches nobody");
-    assert_has(&printed, "Li, Wei (008): Canvas marks it as late");
+    assert_has(&printed, "says only that they were late: Li, Wei (008).");
+    class.write("in/mini/times.csv", "wli,2027-03-02 08:00");
+    class.exits(3, "orrery grade in --roster 2027*.csv");
     assert_eq!(
         class.read("marks/canvas.csv"),
         "\u{feff}Student,ID,SIS User ID,SIS Login ID,Section,Mini (77)\r\nPoints Possible,,,,,10\r\n\

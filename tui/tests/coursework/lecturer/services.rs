@@ -92,7 +92,7 @@ fn the_plain_workflow_runs_the_public_tests() {
     class.submit("ada", "pass");
     assert_has(&class.exits(2, "orrery course export mini --program course.toml"), "for Linux");
     export(&class);
-    class.exits(1, &format!("grep -ri -e {SECRET} -e classroom export/mini/github"));
+    class.exits(1, &format!("grep -r {SECRET} export/mini/github"));
     let workflow = class.read("export/mini/github/.github/workflows/tests.yml");
     let steps: Vec<_> =
         workflow.lines().filter_map(|line| line.trim().strip_prefix("run: ")).collect();
@@ -104,27 +104,38 @@ fn the_plain_workflow_runs_the_public_tests() {
 }
 
 #[test]
+fn the_autograder_ends_within_the_longest_timeout_of_gradescope() {
+    for (stated, used, timeout) in [("20min", "1200s", 22), ("60min", "2280s", 40)] {
+        let class = Class::new(&format!("hidden_factor = 1\ntime_limit = '{stated}'"));
+        let printed = class.shell("orrery course export mini --git .");
+        assert_has(&printed, &format!("at least {timeout} minutes"));
+        let course = class
+            .shell("python3 -m zipfile -e export/mini/gradescope.zip kit; cat kit/course.toml");
+        assert_has(&course, &format!("time_limit = \"{used}\""));
+    }
+}
+
+#[test]
 #[ignore = "needs bash and install"]
-fn the_workflow_reports_partial_points_without_the_secret() {
+fn the_autograder_installs_the_newest_java() {
     let class = Class::new("hidden_factor = 1");
-    class.shell("sed -i.old 's/seeds = 1/seeds = 10/' mini/assignment.toml; rm mini/*.old");
-    class.submit("ada", "if random.random() < 0.5: return");
     export(&class);
-    class.exits(1, &format!("grep -r -e {SECRET} -e 'import os, random' export/mini/classroom"));
-    let workflow = class.read("export/mini/classroom/.github/workflows/classroom.yml");
-    assert_has(&workflow, "SAYS-IT_RESULTS: ${{ steps.grade.outputs['says-it'] }}");
-    assert_has(&workflow, "runners: says-it\n");
-    let steps: Vec<_> =
-        workflow.lines().filter_map(|line| line.trim().strip_prefix("run: ")).collect();
-    class.shell(&format!(
-        "export RUNNER_TEMP=$PWD/runner GITHUB_OUTPUT=$PWD/outputs GITHUB_STEP_SUMMARY=$PWD/summary
-        cp in/mini/ada/node.py export/mini/classroom; cd export/mini/classroom; {}",
-        steps.join("\n")
-    ));
-    let result: Json =
-        class.shell("sed s/^says-it=// outputs | python3 -m base64 -d").parse().unwrap();
-    let tests = result["tests"].as_array().unwrap();
-    let points: u64 = tests.iter().map(|test| test["score"].as_u64().unwrap()).sum();
-    assert!((1..10).contains(&points) && result["max_score"] == 10, "{result}");
-    assert_has(&class.read("summary"), &format!("mini: {points} of 10 points"));
+    class.write("mocks/apt-get", "#!/bin/sh\necho \"$@\"\n");
+    let packages =
+        "openjdk-8-jdk-headless openjdk-21-jdk-headless openjdk-25-doc openjdk-11-jdk-headless";
+    class.write("mocks/apt-cache", format!("#!/bin/sh\nprintf '%s\\n' {packages}\n"));
+    let printed = class.shell(
+        "ln -s /bin/true mocks/curl; python3 -m zipfile -e export/mini/gradescope.zip kit/source
+        AUTOGRADER=$PWD/kit PATH=$PWD/mocks:$PATH bash kit/source/setup.sh",
+    );
+    assert_has(&printed, " openjdk-21-jdk-headless ");
+}
+
+#[test]
+fn only_their_owner_can_read_marks_and_kits() {
+    let class = Class::new("hidden_factor = 0");
+    class.submit("ada", "pass");
+    class.shell("umask 022; orrery grade in; orrery course export mini --git .");
+    let paths = "marks marks/marks.csv course.exported.json export/mini export/mini/gradescope.zip";
+    assert_eq!(class.shell(&format!("find {paths} -maxdepth 0 -perm /077")), "");
 }
