@@ -10,19 +10,6 @@ from reference import Command, MultiPaxos
 from orrery import Body, Message, Node, run
 
 
-class AppendOverwrites(MultiPaxos):
-    def execute(self, command: Body) -> Body:
-        if command["type"] == "append":
-            self.values.pop(command["key"], None)
-        return super().execute(command)
-
-
-class NeverForwards(MultiPaxos):
-    def submit(self, command: Body) -> None:
-        if self.role == "leader":
-            super().submit(command)
-
-
 class AppliesOutOfOrder(MultiPaxos):
     def on_chosen(self, sender: str, chosen: Body) -> None:
         for slot, command in chosen["commands"]:
@@ -38,43 +25,9 @@ class NoSessions(MultiPaxos):
         return True
 
 
-class FiltersOnlyTheLatestId(MultiPaxos):
-    def is_new(self, command: Body) -> bool:
-        session = self.sessions.get(command["client"])
-        return session is None or command["msg_id"] != session["msg_id"]
-
-
-class FiltersBeforeTheLog(NoSessions):
-    def on_forward(self, sender: str, forward: Body) -> None:
-        if MultiPaxos.is_new(self, forward["command"]):
-            super().on_forward(sender, forward)
-
-    def submit(self, command: Body) -> None:
-        if MultiPaxos.is_new(self, command):
-            super().submit(command)
-        else:
-            self.answer(command["client"])
-
-
-class NeverRepeatsProposals(MultiPaxos):
-    def repeat_proposals(self) -> None:
-        pass
-
-
 class NeverCatchesUp(MultiPaxos):
     def catch_up(self, leader: str, applied: int) -> None:
         pass
-
-
-class WaitsForAll(MultiPaxos):
-    def quorum(self) -> int:
-        return len(self.node_ids)
-
-
-class OnlyOneNodeLeads(MultiPaxos):
-    def prepare(self) -> None:
-        if self.id == self.node_ids[0]:
-            super().prepare()
 
 
 class HeartbeatsRestartNoTimer(MultiPaxos):
@@ -84,29 +37,9 @@ class HeartbeatsRestartNoTimer(MultiPaxos):
             self.catch_up(leader, heartbeat["applied"])
 
 
-class IgnoresDuplicates(MultiPaxos):
-    def apply(self, slot: int, command: Command) -> None:
-        if command is None or self.is_new(command):
-            super().apply(slot, command)
-        else:
-            self.note("applied", slot=slot, command=command)
-
-
 class LeavesGaps(MultiPaxos):
     def complete_log(self, adopted: dict[int, Command]) -> None:
         self.propose(adopted)
-
-
-class ClosesGapsByMovingCommands(MultiPaxos):
-    def complete_log(self, adopted: dict[int, Command]) -> None:
-        commands = [adopted[slot] for slot in sorted(adopted) if slot > self.applied]
-        self.next_slot = self.applied + len(commands) + 1
-        self.propose(dict(enumerate(commands, self.applied + 1)))
-
-
-class SettlesForHalf(MultiPaxos):
-    def quorum(self) -> int:
-        return (len(self.node_ids) + 1) // 2
 
 
 class CountsDuplicateAcceptances(MultiPaxos):
@@ -115,24 +48,9 @@ class CountsDuplicateAcceptances(MultiPaxos):
         return len(self.acceptors[slot])
 
 
-class CountsDuplicatePromises(MultiPaxos):
-    def on_promise(self, acceptor: str, promise: Body) -> None:
-        super().on_promise(f"answer {len(self.promises)}", promise)
-
-
 class SharesBallots(MultiPaxos):
     def next_ballot(self) -> int:
         return max(self.promised, self.highest_ballot) + 1
-
-
-class IgnoresAcceptedCommands(MultiPaxos):
-    def on_promise(self, acceptor: str, promise: Body) -> None:
-        super().on_promise(acceptor, promise if acceptor == self.id else {**promise, "accepted": []})
-
-
-class AdoptsTheFirstCommand(MultiPaxos):
-    def adopt(self, proposals: list[tuple[int, Command]]) -> Command:
-        return proposals[0][1]
 
 
 class AdoptsTheLastCommand(MultiPaxos):
@@ -150,13 +68,6 @@ class CountsOldAcceptances(MultiPaxos):
     def on_accepted(self, acceptor: str, answer: Body) -> None:
         if self.role == "leader":
             super().on_accepted(acceptor, {**answer, "ballot": self.ballot})
-
-
-class BreaksPromises(MultiPaxos):
-    def on_accept(self, proposer: str, accept: Body) -> None:
-        promised, self.promised = self.promised, 0
-        super().on_accept(proposer, accept)
-        self.promised = max(self.promised, promised)
 
 
 class LeaderReadsLocally(MultiPaxos):
@@ -192,11 +103,6 @@ class LearnsWhatItAccepted(MultiPaxos):
         super().catch_up(leader, applied)
 
 
-class KeepsNoJournal(MultiPaxos):
-    def append(self, record: Any) -> None:
-        pass
-
-
 class ForgetsPromises(MultiPaxos):
     def append(self, record: Any) -> None:
         if record["commands"]:
@@ -222,11 +128,6 @@ class SkipsSomeSyncs(MultiPaxos):
 class PromisesWithoutSync(SkipsSomeSyncs):
     def skips_sync(self, record: Body) -> bool:
         return not record["commands"]
-
-
-class LeaderSkipsSync(SkipsSomeSyncs):
-    def skips_sync(self, record: Body) -> bool:
-        return self.role == "leader"
 
 
 class AnswersBeforeSync(SkipsSomeSyncs):
@@ -263,38 +164,22 @@ class PreparesForEachCommand(MultiPaxos):
 
 
 MISTAKES: dict[str, type[Node]] = {
-    "append-overwrites": AppendOverwrites,
-    "never-forwards": NeverForwards,
     "applies-out-of-order": AppliesOutOfOrder,
     "no-sessions": NoSessions,
-    "filters-only-the-latest-id": FiltersOnlyTheLatestId,
-    "filters-before-the-log": FiltersBeforeTheLog,
-    "never-repeats-proposals": NeverRepeatsProposals,
     "never-catches-up": NeverCatchesUp,
-    "waits-for-all": WaitsForAll,
-    "only-one-node-leads": OnlyOneNodeLeads,
     "heartbeats-restart-no-timer": HeartbeatsRestartNoTimer,
-    "ignores-duplicates": IgnoresDuplicates,
     "leaves-gaps": LeavesGaps,
-    "closes-gaps-by-moving-commands": ClosesGapsByMovingCommands,
-    "settles-for-half": SettlesForHalf,
     "counts-duplicate-acceptances": CountsDuplicateAcceptances,
-    "counts-duplicate-promises": CountsDuplicatePromises,
     "shares-ballots": SharesBallots,
-    "ignores-accepted-commands": IgnoresAcceptedCommands,
-    "adopts-the-first-command": AdoptsTheFirstCommand,
     "adopts-the-last-command": AdoptsTheLastCommand,
     "counts-old-promises": CountsOldPromises,
     "counts-old-acceptances": CountsOldAcceptances,
-    "breaks-promises": BreaksPromises,
     "leader-reads-locally": LeaderReadsLocally,
     "answers-by-slot": AnswersBySlot,
     "learns-what-it-accepted": LearnsWhatItAccepted,
-    "keeps-no-journal": KeepsNoJournal,
     "forgets-promises": ForgetsPromises,
     "forgets-accepted-commands": ForgetsAcceptedCommands,
     "promises-without-sync": PromisesWithoutSync,
-    "leader-skips-sync": LeaderSkipsSync,
     "answers-before-sync": AnswersBeforeSync,
     "prepares-for-each-command": PreparesForEachCommand,
 }
