@@ -106,6 +106,13 @@ impl Others {
     }
 }
 
+/// Whether an item of a plan has the form that a swarm gives it: `{ name = "crash-2", within = "0s", .. }`.
+fn is_drawn(item: &Tree) -> bool {
+    let has_drawn_name =
+        item.at("name").and_then(Tree::as_text).is_some_and(|it| Others::Drawn.has(it));
+    has_drawn_name && item.at("within").and_then(Tree::as_text) == Some("0s")
+}
+
 impl Surroundings<'_> {
     /// The names that the protocol declares.
     fn vocabulary(&self) -> Option<Vocabulary> {
@@ -307,7 +314,7 @@ pub(crate) fn case(
         parts,
         clients: clients.count,
         subject,
-        has_drawn_items: plans.names.keys().any(|name| Others::Drawn.has(name)),
+        has_drawn_items: document.items("plan").iter().any(is_drawn),
         items: plans.names,
         others: if plan_file.is_some() && has_drawn { Others::Drawn } else { Others::None },
     };
