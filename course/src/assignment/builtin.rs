@@ -28,15 +28,17 @@ static FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/assignments
 
 /// Name prefixes, in teaching order. Names with the same prefix are in alphabetical order, and other names come
 /// last.
-const ORDER: [&str; 14] = [
+const ORDER: [&str; 16] = [
     "echo",
     "delivery",
     "broadcast",
     "crdt",
+    "gossip",
     "membership",
     "register",
     "primary-backup",
     "paxos",
+    "multi-paxos",
     "raft",
     "sharded-kv",
     "commit",

@@ -38,7 +38,8 @@ services = false
 availability = "total"
 "#;
 
-const FIXED_REQUEST: &str = "[[harmless]]\nwhy = 'One request is enough here.'\ncheats = ['public replies']\n";
+const FIXED_REQUEST: &str =
+    "[[harmless]]\nwhy = 'One request is enough here.'\ncheats = ['public replies']\n";
 
 const NODE: &str = r#"
 import os, random

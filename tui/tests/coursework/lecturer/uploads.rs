@@ -87,8 +87,12 @@ fn a_test_has_only_the_files_of_the_hand_in() {
     class.shell(
         "orrery assignment start ./mini --out work; echo 1 | tee work/step.json work/step.txt",
     );
-    let reading =
-        |path: &str| class.write("work/node.py", node(&format!("open(os.path.join(os.path.dirname(__file__), {path:?})).close()")));
+    let reading = |path: &str| {
+        class.write(
+            "work/node.py",
+            node(&format!("open(os.path.join(os.path.dirname(__file__), {path:?})).close()")),
+        )
+    };
     reading("step.txt");
     class.shell("cd work; orrery test");
     reading("step.json");
