@@ -8,7 +8,7 @@ use orrery::scenarios::{Catalogue, Token, registry};
 /// It failed: n1 committed i2 of t2 as leader of t4 at 0.456000s (#109); n5 leads t5 and has i2 of t3 at 0.652000s (#141)
 #[test]
 fn raft_figure_8_seed_8() {
-    let token: Token = "raft/figure-8@8+bug=R1~a54ee2e8".parse().expect("a token");
+    let token: Token = "raft/figure-8@8+bug=R1~95623300".parse().expect("a token");
     let (scenario, seed, overrides, bugs) =
         token.resolve(&Catalogue::builtin()).expect("its scenario");
     let registry = registry();
