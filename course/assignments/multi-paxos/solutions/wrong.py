@@ -70,6 +70,14 @@ class CountsOldAcceptances(MultiPaxos):
             super().on_accepted(acceptor, {**answer, "ballot": self.ballot})
 
 
+class AcceptsWithoutPromising(MultiPaxos):
+    def restore(self, record: Body) -> None:
+        promised = self.promised
+        super().restore(record)
+        if record["commands"]:
+            self.promised = promised
+
+
 class LeaderReadsLocally(MultiPaxos):
     def on_request(self, request: Message) -> None:
         if request.type == "get" and self.role == "leader" and not self.proposals:
@@ -174,6 +182,7 @@ MISTAKES: dict[str, type[Node]] = {
     "adopts-the-last-command": AdoptsTheLastCommand,
     "counts-old-promises": CountsOldPromises,
     "counts-old-acceptances": CountsOldAcceptances,
+    "accepts-without-promising": AcceptsWithoutPromising,
     "leader-reads-locally": LeaderReadsLocally,
     "answers-by-slot": AnswersBySlot,
     "learns-what-it-accepted": LearnsWhatItAccepted,
