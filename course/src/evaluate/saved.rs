@@ -33,6 +33,8 @@ pub(super) fn replay(bench: &Bench<'_>, spec: &Spec) -> Option<Lost> {
         return None;
     }
     case.parameters[explain::VERIFY] = false.into();
+    // The file names the working folder, and the test runs a copy of the hand-in.
+    case.parameters["folder"] = bench.built.folder().display().to_string().into();
     let is_of_checker = saved.kind() == FailureKind::History;
     if is_of_checker && !judges_any_run(bench, requirement, &case, saved.rule()) {
         return None;
