@@ -241,7 +241,7 @@ fn a_recording_by_another_release_says_so_where_it_differs() {
     let path = scratch("other-release").join("run.orrery");
     let file = path.to_str().unwrap();
     for (of_part, old, new) in [
-        (Part::Event(6), "\"event\":\"Ping\"", "\"event\":\"Pang\""),
+        (Part::Event(6), "\"node\":\"n", "\"node\":\"n1"),
         (Part::Header, "\"seed\":", "\"seed\":"),
     ] {
         let mut checksum = orrery_sim::Digest::default();

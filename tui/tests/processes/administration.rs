@@ -25,7 +25,7 @@ command = "python3 node.py"
 nodes = 3
 stop_at = "1s"
 clients = { count = 2, keys = 1, think = "100ms", mix = { put = 1, get = 1 } }
-swarm = { until = "800ms", delay = "1ms" }
+swarm = { until = "800ms", crashes = 0 }
 plan = [{ at = "300ms", request = { client = "c1", operation = { type = "remove_member", node = "n3" }, to = "n1" } }]
 check = { history = { linearizable = "kv" } }
 "#;

@@ -184,6 +184,10 @@ fn the_history_of_a_store_is_checked_without_a_line_for_it() {
     folder.run("orrery run s.toml --command 'python3 right.py'", 0, &["linearizable"]);
     let wrong = "orrery run s.toml --command 'python3 wrong.py'";
     folder.run(wrong, 3, &["may promise less", "check.history"]);
-    folder.run(&format!("{wrong} --set check.history.linearizable=kv"), 1, &["Linearizability"]);
+    folder.run(
+        &format!("{wrong} --set check.history.linearizable=kv"),
+        1,
+        &["not linearizable (kv)"],
+    );
     folder.run(&format!("{wrong} --set 'check.history={{}}'"), 0, &[]);
 }

@@ -139,11 +139,10 @@ fn files_of_0_1_8() -> Folder {
 #[test]
 fn scenarios_plans_lessons_and_failures_of_0_1_8_run() {
     let files = files_of_0_1_8();
-    for command in
-        ["run long.toml", "run short.toml", "run adaptive.toml", "lesson lesson.toml --check"]
-    {
+    for command in ["run long.toml", "run short.toml", "lesson lesson.toml --check"] {
         assert_code(&files.typed(command), 0, command);
     }
+    assert_code(&files.typed("run adaptive.toml"), 3, "a file without clients");
     assert!(out(&files.typed("export jsonl play.plan.toml")).contains(r#""crash n1""#));
     let failure = out(&files.typed("run saved-failure.toml"));
     assert!(failure.starts_with("fail  Leader Completeness"), "{failure}");

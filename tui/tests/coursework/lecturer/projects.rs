@@ -139,7 +139,7 @@ fn solutions_are_folders_and_a_wrong_one_replaces_files_of_the_reference() {
     let class = class_with("build = './build.sh'\ncommand = 'python3 main.py'");
     class.append("mini/assignment.toml", "rejects = ['raises']");
     assert_has(
-        &class.exits(2, "rm mini/solutions/*; orrery new assignment mini --check"),
+        &class.exits(2, "rm mini/solutions/*.py; orrery new assignment mini --check"),
         "write solutions/reference/",
     );
     class.write("mini/solutions/reference/build.sh", "cp code.in main.py");
