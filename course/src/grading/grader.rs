@@ -29,6 +29,7 @@ const TOO_SLOW: &str = "the grading machine was too busy or too slow to finish w
 
 /// A submission with its results.
 #[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Graded<'c> {
     /// Whether all results were saved earlier.
     pub is_resumed: bool,

@@ -221,15 +221,15 @@ fn record(
     // Only the subject knows the verdict of a saved failure.
     let (Some(definition), None) = (subject.definition(), &resolved.fit) else {
         let lines = subject.record(case, &source)?;
-        recording::write(path, lines).map_err(not_recorded)?;
+        recording::write(path, lines).map_err(|error| not_recorded(&error))?;
         return Ok(subject.run_with_properties(case, &RunOptions::default())?);
     };
     let mut recorder = Recorder::new(&*definition, case, &source)?;
-    let report = recording::write(path, &mut recorder).map_err(not_recorded)?;
+    let report = recording::write(path, &mut recorder).map_err(|error| not_recorded(&error))?;
     Ok((report, recorder.properties().to_vec()))
 }
 
-fn not_recorded(error: recording::RecordingError) -> CliError {
+fn not_recorded(error: &recording::RecordingError) -> CliError {
     CliError::Input(format!("cannot write {error}"))
 }
 

@@ -49,7 +49,7 @@ pub(super) fn section<'a>(marks: &Marks<'a>, cell: &Cell<'a>) -> String {
     let mut blocks = vec![heading(cell.unit, score)];
     match cell.graded.map(|graded| marks.mark(graded).ok_or(graded)) {
         _ if score == Score::Withheld => {
-            blocks.push("Your lecturer has not released this mark.".into())
+            blocks.push("Your lecturer has not released this mark.".into());
         }
         None => {}
         Some(Err(graded)) => blocks.push(verbatim(&feedback::of_no_mark(graded))),

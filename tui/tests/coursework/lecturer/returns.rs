@@ -90,7 +90,7 @@ fn a_class_of_canvas_needs_two_gradings() {
         let content = &feedback[&name(student)];
         match zip::unpack(content, |_| true) {
             Ok(inner) if upload(student).0 == "mini.zip" => {
-                assert_page(&inner["marks.txt"], student)
+                assert_page(&inner["marks.txt"], student);
             }
             _ => assert_page(content, student),
         }

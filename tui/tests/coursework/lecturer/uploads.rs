@@ -91,7 +91,7 @@ fn a_test_has_only_the_files_of_the_hand_in() {
         class.write(
             "work/node.py",
             node(&format!("open(os.path.join(os.path.dirname(__file__), {path:?})).close()")),
-        )
+        );
     };
     reading("step.txt");
     class.shell("cd work; orrery test");
