@@ -95,7 +95,10 @@ impl Marks<'_> {
         let mut exported = Exported::read(self.course)?;
         let rows = self.students();
         for student in self.class() {
-            for cell in rows[&*student.name].iter().filter(|cell| cell.decision().is_none()) {
+            for cell in &rows[&*student.name] {
+                if cell.decision().is_some() || self.waits_for_lateness(cell) {
+                    continue;
+                }
                 let points = match self.score(cell) {
                     Score::Points(points) => self.scale(cell.unit).number_for(points).to_string(),
                     Score::Missing => String::from("0"),

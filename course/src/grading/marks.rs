@@ -84,8 +84,9 @@ impl Mark<'_> {
         open.map(|(requirement, _)| requirement.name.as_str())
     }
 
+    /// Whether it has points to show. Work that nothing calls late shows those of punctual work, although they are not final.
     fn is_complete(&self) -> bool {
-        self.unmarked().next().is_none() && self.waits_for.is_none()
+        self.unmarked().next().is_none() && matches!(self.waits_for, None | Some(Unknown::Time))
     }
 
     /// What the hidden test consists of, in words.
@@ -145,6 +146,7 @@ impl<'a> Marks<'a> {
         let is_certain = |mark: Mark<'_>| {
             let tested = mark.items.iter().filter(|item| item.by_hand.is_none());
             mark.is_complete()
+                && mark.waits_for.is_none()
                 && tested.flat_map(Item::outcomes).all(|outcome| outcome.counts.unknown == 0)
         };
         self.graded.iter().all(|graded| {
@@ -210,6 +212,12 @@ impl<'a> Marks<'a> {
             }
         }
         students
+    }
+
+    /// Whether the cell is kept from the gradebook and from the feedback until the lecturer says how late the work was.
+    pub(super) fn waits_for_lateness(&self, cell: &Cell<'a>) -> bool {
+        let mark = cell.graded.and_then(|graded| self.mark(graded));
+        cell.decision().is_none() && mark.is_some_and(|mark| mark.waits_for.is_some())
     }
 
     pub(super) fn score(&self, cell: &Cell<'a>) -> Score {

@@ -19,6 +19,7 @@ pub(super) fn entries(marks: &Marks<'_>) -> Files {
         let Some(graded) = cell.graded else { continue };
         let is_final = matches!(marks.score(cell), Score::Points(_) | Score::Excused)
             && marks.dispute(graded).is_none()
+            && !marks.waits_for_lateness(cell)
             && graded.entry.doubt.is_none();
         if !is_final {
             continue;

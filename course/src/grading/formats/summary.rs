@@ -115,6 +115,9 @@ fn gradebook_cell<'a>(marks: &Marks<'a>, cell: &Cell<'a>) -> String {
     if let Some(kept) = cell.decision().and_then(|decision| decision.kept_cell.clone()) {
         return kept;
     }
+    if marks.waits_for_lateness(cell) {
+        return String::new();
+    }
     match marks.score(cell) {
         Score::Points(points) => marks.scale(cell.unit).number_for(points).to_string(),
         Score::Missing => String::from("0"),

@@ -84,7 +84,9 @@ fn moodle_needs_a_due_date_for_late_work_and_a_worksheet_for_a_due_date() {
     class.append("course.toml", DUE);
     class.assert_marks(0, "ann,8,80");
     class.shell("rm in/mini/worksheet.csv");
-    assert_has(&class.assert_marks(3, "ann,not graded,not graded"), "who was late?");
+    assert_has(&class.assert_marks(3, "ann,10,100"), "who was late?");
+    assert_eq!(class.canvas_marks(), [""]);
+    class.exits(1, "test -e marks/feedback");
 }
 
 /// A course with the assignments `mini` and `two`.
