@@ -15,7 +15,7 @@ fn main() -> io::Result<()> {
         } else if Path::new(&path).extension() == Some("rs".as_ref()) && !path.contains("/.") {
             let text = fs::read_to_string(&path)?;
             if text.contains("bug!(") || text.contains("easy_bugs!") || path.contains("/bugs") {
-                files.push((format!("systems/{path}"), text));
+                files.push((format!("protocols/systems/{path}"), text));
             }
         }
     }
