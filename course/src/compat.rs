@@ -120,7 +120,8 @@ impl Failure {
 /// The released list of invariants also holds the rules on the nodes' state. This keeps only the protocol's own.
 pub(crate) fn without_rules_on_state(case: &orrery_harness::Case) -> orrery_harness::Case {
     let mut plain = case.clone();
-    plain.checks.always = None;
-    plain.checks.set_invariants(case.checks.invariants());
+    plain.checks.state_checks.clear();
+    plain.checks.never.clear();
+    plain.checks.administration.members.clear();
     plain
 }

@@ -4,6 +4,7 @@ pub use crate::find::hunt::coverage::is_still_growing;
 pub use crate::find::sweep::report::slowest_recovery;
 pub use crate::run::runner::drawn::drawn_case;
 pub use crate::run::spec::case::DrawnSwarm;
+pub use crate::run::spec::options::{Gauge, Position};
 pub use crate::run::verdict::migrate::current_rule_name;
 pub use crate::support::atomic_file::{
     NewFiles, check_writable, has_content, lock_file, write_file, write_under_free_name,

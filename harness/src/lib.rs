@@ -8,15 +8,14 @@
 //! The other modules run, judge, shrink, record and replay any [`Node`](orrery_sim::Node).
 
 #![forbid(unsafe_code)]
-// The lint does not accept an `expect` at a narrower place. `support/panics.rs`, `run/runner/gauge.rs` and
-// `property/watchdog.rs` say why they need thread-local state.
+// The lint does not accept an `expect` at a narrower place. `support/panics.rs` and `property/watchdog.rs` say why they
+// need thread-local state.
 #![expect(
     clippy::disallowed_macros,
     reason = "a panic hook has no other way to speak to its thread"
 )]
 
 // A folder imports only those above it in this table, as `tests/all/layers.rs` checks. `paths.rs` exports their modules side by side.
-// A file of `compat` counts as part of the folder whose type it extends.
 //
 // | folder | what belongs there |
 // |---|---|
@@ -26,7 +25,6 @@
 // | `view` | a run for people. `view/mod.rs` orders its folders, among them `trace`, `report` and `story_view` |
 // | `find` | many runs, in this order: `counterexample`, `sweep`, `adversary` (episodes), `saved` (failures on changed code), `shrink`, `hunt` |
 // | `property` | property tests |
-mod compat;
 pub mod explore;
 mod find;
 #[doc(hidden)]

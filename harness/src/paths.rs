@@ -1,7 +1,6 @@
 //! The public paths of the modules, side by side at the root of the crate.
 //!
-//! Most are an alias of one module. The others put together what lies in several layers, such as a type and the function that
-//! converts its released form.
+//! Most are an alias of one module. The others put together what lies in several layers.
 
 pub use crate::find::{counterexample, determinism, hunt, inevitable, saved, search, sweep};
 pub use crate::run::checks::statistics;
@@ -27,15 +26,13 @@ pub use crate::view::{figure, live, recording, trace as story};
 /// Random faults that follow the nodes' timeouts.
 #[doc(hidden)]
 pub mod adaptive {
-    pub use crate::compat::run::long_timeout;
     pub use crate::run::faults::adaptive::LongTimeout;
+    pub use crate::run::runner::adaptation::long_timeout;
     pub use crate::run::spec::settings::Stated;
 }
 
 /// Checks the clients' history.
 pub mod history {
-    #[doc(hidden)]
-    pub use crate::compat::history::explanation;
     pub use crate::run::histories::history::*;
 }
 
@@ -55,7 +52,7 @@ pub mod properties {
 /// The interface through which the debugger, exporters and the catalogue see a run of any protocol: a cursor over its
 /// events, and a view of the world at the cursor.
 pub mod session {
-    pub use crate::view::events::row::{EffectKind, Row, RowKind, SentRow};
+    pub use crate::view::events::row::{EffectKind, EffectRow, Row, RowKind, SentRow};
     pub use crate::view::events::snapshot::{
         FlightView, NodeView, OperationView, SHOWN, WorldView,
     };
@@ -68,15 +65,12 @@ pub mod session {
 /// of its clients, and nodes. Then its distributions and numbers become simpler. A smaller run is kept only if it fails with the same
 /// [`Fingerprint`](shrink::Fingerprint).
 pub mod shrink {
-    #[doc(hidden)]
-    pub use crate::compat::shrink::shrink_with;
-    pub use crate::compat::shrink::{draws, last_figure, shrink, shrink_until, story};
     pub use crate::find::shrink::*;
 }
 
 /// A registered protocol without its types, for scenario files, the command line and the debugger.
 pub mod subject {
-    pub use crate::compat::subject::{Registry, Subject};
+    pub use crate::find::subject::{Conclusion, Registry, Subject};
     pub use crate::registered::registered;
     pub use crate::run::spec::case::{CaseError, RunOptions};
     pub use crate::view::session::Illustration;
@@ -86,6 +80,5 @@ pub mod subject {
 ///
 /// Each kind of fault is off in half of the runs.
 pub mod swarm {
-    pub use crate::compat::run::{draw, node_count};
     pub use crate::run::faults::swarm::*;
 }

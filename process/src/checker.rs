@@ -171,12 +171,11 @@ impl Checker {
             }
             Ok(Answer::Unknown { reason }) => Judgement::Unknown(reason),
             Ok(Answer::Fail { rule, source, facts, event, time }) => {
-                let mut failure = Failure {
-                    facts: facts.iter().map(|fact| shortened(fact)).collect(),
-                    event: event.unwrap_or(u64::MAX).min(world.events()),
-                    time_ns: time.unwrap_or(world.now().as_nanos()),
-                    ..Failure::new(FailureKind::History, &rule, &source)
-                };
+                let facts = facts.iter().map(|fact| shortened(fact)).collect();
+                let mut failure =
+                    Failure::new(FailureKind::History, &rule, &source).with_facts(facts);
+                failure.event = event.unwrap_or(u64::MAX).min(world.events());
+                failure.time_ns = time.unwrap_or(world.now().as_nanos());
                 if event.is_some() {
                     follow_unanswered(&mut failure, world, observed);
                 }

@@ -173,13 +173,13 @@ pub(crate) fn judge(
     match orrery_maelstrom::internal::judge_with_entries(test, operations, extent, entries) {
         Finding::Holds => Judgement::Holds,
         Finding::Unknown(reason) => Judgement::Unknown(reason),
-        Finding::Violated(violation) => Judgement::Violated(Box::new(Failure {
-            facts: violation.facts,
-            event: violation.at.event,
-            time_ns: violation.at.time,
-            picture: violation.picture,
-            ..Failure::new(FailureKind::History, &violation.rule, &source())
-        })),
+        Finding::Violated(violation) => {
+            let mut failure = Failure::new(FailureKind::History, &violation.rule, &source())
+                .with_facts(violation.facts)
+                .at(violation.at.event, violation.at.time);
+            failure.picture = violation.picture;
+            Judgement::Violated(Box::new(failure))
+        }
     }
 }
 

@@ -27,9 +27,9 @@ pub struct Conversion {
 ///
 /// # Errors
 /// If the case cannot be run.
-pub fn of(subject: &dyn Subject, case: &Case) -> Result<BTreeSet<Conversion>, CaseError> {
+pub fn of(subject: &Subject, case: &Case) -> Result<BTreeSet<Conversion>, CaseError> {
     let mut found = BTreeSet::new();
-    let Some(definition) = subject.definition() else { return Ok(found) };
+    let definition = subject.definition();
     if definition.node_kind().has_kernel() {
         return Ok(found);
     }

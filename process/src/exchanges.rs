@@ -12,9 +12,11 @@ use crate::body::{Body, Reply};
 ///
 /// # Errors
 /// If the case cannot be run.
-pub fn exchanges(subject: &dyn Subject, case: &Case) -> Result<Vec<(Json, Json)>, CaseError> {
-    let definition = subject.definition().filter(|it| !it.node_kind().has_kernel());
-    let Some(definition) = definition else { return Ok(Vec::new()) };
+pub fn exchanges(subject: &Subject, case: &Case) -> Result<Vec<(Json, Json)>, CaseError> {
+    let definition = subject.definition();
+    if definition.node_kind().has_kernel() {
+        return Ok(Vec::new());
+    }
     let mut runner = Runner::new(&*definition, case, &RunOptions::default())?;
     while runner.step() {}
     let (mut requests, mut exchanges) = (BTreeMap::new(), Vec::new());

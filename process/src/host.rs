@@ -1,7 +1,6 @@
 //! What happens before and after a run of programs.
 
-use std::collections::BTreeMap;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 
@@ -70,7 +69,7 @@ impl Shared {
             let program = programs.entry((command.clone(), String::new()));
             Checker::new(program.or_insert_with(|| Checker::program(command)), parameters, case)
         });
-        let listed = case.checks.administration().requests;
+        let listed = case.checks.administration.clone().requests;
         let requests = listed.iter().flat_map(|request| crate::clients::request(None, request));
         Ok(Judges {
             test: parameters.test(case.nodes, case.clients.count)?,
@@ -234,7 +233,7 @@ impl Host for Processes {
         parameters.real_time = run.is_real_time().then_some(true);
         let prepared =
             Self { shared: Arc::clone(&self.shared), parameters, run: Some(Arc::new(run)) };
-        case.set_initial_parameters(prepared.parameters()?);
+        case.parameters = prepared.parameters()?;
         Ok(erased(Arc::new(prepared)))
     }
 
@@ -310,7 +309,7 @@ impl Host for Processes {
             "same inputs, same effects",
             "docs/test/processes.md",
         );
-        Some(Failure { facts, event: world.events(), time_ns: world.now().as_nanos(), ..failure })
+        Some(failure.with_facts(facts).at(world.events(), world.now().as_nanos()))
     }
 
     fn passed_rules(&self) -> Vec<String> {
@@ -389,7 +388,7 @@ impl Host for Processes {
 }
 
 fn undecided(facts: Vec<String>) -> Failure {
-    Failure { facts, ..Failure::new(FailureKind::Undecided, AT_LIMIT, "docs/test/processes.md") }
+    Failure::new(FailureKind::Undecided, AT_LIMIT, "docs/test/processes.md").with_facts(facts)
 }
 
 /// Says which limit a node has reached, if one has. It may be correct, and only need more than Orrery allows.
@@ -434,5 +433,5 @@ fn unfinished_start(world: WorldRef<'_, Member>) -> Option<Failure> {
         violation.rule = failure::VALID_REPLIES;
         violation.source = failure::SOURCE;
     }
-    Some(Failure::of_violation(violation, world.events(), world.now().as_nanos()))
+    Some(Failure::of_violation(violation).at(world.events(), world.now().as_nanos()))
 }

@@ -74,7 +74,7 @@ mod transfer;
 mod wasm;
 mod wire;
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use orrery_harness::Subject;
 
@@ -102,7 +102,7 @@ pub const AT_LIMIT: &str = orrery_harness::host::AT_LIMIT;
 pub const FLOODED: &str = "the budget of messages was spent";
 
 /// The protocol `process`, for a [`Registry`](orrery_harness::Registry). Its processes end when it is dropped.
-pub fn subject() -> Arc<dyn Subject> {
+pub fn subject() -> Subject {
     Pool::default().subject()
 }
 

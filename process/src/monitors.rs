@@ -33,11 +33,11 @@ pub fn is_breach(rule: &str) -> bool {
 
 /// Adds an invariant to those that `case` names, unless it checks all.
 pub(crate) fn require(case: &mut Case, invariant: &str) {
-    if let Some(mut names) = case.checks.invariants()
+    if let Some(mut names) = case.checks.invariants.clone()
         && !names.iter().any(|name| name == invariant)
     {
         names.push(String::from(invariant));
-        case.checks.set_invariants(Some(names));
+        case.checks.invariants = Some(names);
     }
 }
 
@@ -127,7 +127,7 @@ pub(crate) fn violation(
 /// The groups for which `case` checks the elections of a leader apart, such as shards.
 pub(crate) fn groups_with_own_leader(case: &Case) -> Vec<String> {
     let of_leader = StateCheck::OnePerEpoch("leader".into());
-    let groups = case.checks.state_checks().into_iter().filter_map(|check| match check {
+    let groups = case.checks.state_checks.clone().into_iter().filter_map(|check| match check {
         StateCheck::InGroup(group, check) if *check == of_leader => Some(group),
         _ => None,
     });

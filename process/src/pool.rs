@@ -132,7 +132,7 @@ impl Pool {
 
     fn tracing(&self, case: &Case) -> Result<Runner, CaseError> {
         let registry = self.add_to(Registry::default());
-        let definition = registry.get(&case.protocol).and_then(|subject| subject.definition());
+        let definition = registry.get(&case.protocol).map(Subject::shared_definition);
         let definition = definition.unwrap_or_else(|| erased(Arc::<Processes>::clone(&self.0)));
         let mut runner = Runner::new(&*definition, case, &RunOptions::default())?;
         runner.trace();
@@ -140,7 +140,7 @@ impl Pool {
     }
 
     /// The protocol `process`, with the processes of this pool.
-    pub fn subject(&self) -> Arc<dyn Subject> {
+    pub fn subject(&self) -> Subject {
         orrery_harness::defined(Arc::<Processes>::clone(&self.0))
     }
 

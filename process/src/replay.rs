@@ -48,12 +48,12 @@ impl Inputs {
     ///
     /// # Errors
     /// If the case cannot be run, or its nodes take no turns.
-    pub fn of(subject: &dyn Subject, case: &Case) -> Result<Self, CaseError> {
+    pub fn of(subject: &Subject, case: &Case) -> Result<Self, CaseError> {
         let unfit = || CaseError(NEEDS_LIBRARY.into());
         if !subject.runs_programs() || subject.node_kind(case).has_kernel() {
             return Err(unfit());
         }
-        let definition = subject.definition().ok_or_else(unfit)?;
+        let definition = subject.definition();
         let mut runner = Runner::new(&*definition, case, &RunOptions::default())?;
         runner.trace();
         let mut run = None;
@@ -108,7 +108,7 @@ impl Inputs {
     pub fn suspect(&self) -> NodeId {
         let found = self.failure.as_ref().and_then(|failure| {
             let mut events: Vec<u64> = failure.cited_events().collect();
-            if failure.kind() == FailureKind::Invariant {
+            if failure.kind == FailureKind::Invariant {
                 events.push(failure.event);
             }
             let last = events.iter().filter_map(|event| self.places.get_key_value(event)).max();

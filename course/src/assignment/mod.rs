@@ -277,7 +277,7 @@ impl Assignment {
             return Ok(Scenario::from_text(name, &text)?);
         }
         // Its goals are requirements, so neither a plan nor a setting may remove them.
-        Catalogue::builtin().get(name).map(Scenario::into_released).ok_or_else(|| {
+        Catalogue::builtin().get(name).map(Scenario::into_literal).ok_or_else(|| {
             Error::Other(format!(
                 "`{name}` is neither a file in tests/ or hidden/ nor a built-in scenario"
             ))

@@ -232,8 +232,8 @@ impl<'a> Bench<'a> {
         Ok(case)
     }
 
-    pub(super) fn subject(&self, case: &Case) -> &dyn Subject {
-        self.registry.get(&case.protocol).expect("the case was made with this registry").as_ref()
+    pub(super) fn subject(&self, case: &Case) -> &Subject {
+        self.registry.get(&case.protocol).expect("the case was made with this registry")
     }
 
     /// Whether the nodes are machines with whole programs.

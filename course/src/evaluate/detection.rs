@@ -67,7 +67,7 @@ fn is_detected(trial: &Trial<'_>) -> bool {
             .report
             .violation
             .as_ref()
-            .is_some_and(|violation| violation.kind() == FailureKind::History)
+            .is_some_and(|violation| violation.kind == FailureKind::History)
 }
 
 fn undetected(name: &str, trials: &[Trial<'_>]) -> Failure {

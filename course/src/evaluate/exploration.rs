@@ -1,7 +1,7 @@
 //! Explores the first scenario of a requirement.
 
 use orrery_harness::explore::{ExploreOptions, Faults, explore_steps};
-use orrery_harness::{Case, CaseError, Report};
+use orrery_harness::{Case, Report};
 use orrery_scenarios::PlanFile;
 
 use super::bench::{Bench, Recipe};
@@ -35,11 +35,8 @@ pub(super) fn search(
         ..ExploreOptions::default()
     };
     let case = bench.case(recipe)?;
-    let definition = bench
-        .subject(&case)
-        .definition()
-        .ok_or_else(|| CaseError(format!("`{}` cannot be explored", case.protocol)));
-    let (found, doubt) = match definition.and_then(|it| explore_steps(&*it, &case, &options)) {
+    let definition = bench.subject(&case).definition();
+    let (found, doubt) = match explore_steps(definition, &case, &options) {
         Ok(exploration) => {
             counts.states = exploration.states;
             (exploration.counterexample, exploration.doubt)

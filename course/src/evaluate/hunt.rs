@@ -39,11 +39,9 @@ pub(super) fn search(
         world.parameters[explain::VERIFY] = false.into();
         if !bench.assignment.needs_roles() {
             // The student may use `epoch` for anything.
-            world.checks.add_harmless_suspect(Oracle::Epoch.name());
+            world.checks.harmless_suspects.push(Oracle::Epoch.name().into());
         }
-        let definition = bench.subject(&world).definition().ok_or_else(|| {
-            Error::Other(format!("`{}` cannot hunt in `{}`", requirement.name, world.protocol))
-        })?;
+        let definition = bench.subject(&world).definition();
         let searched = Search::new(&*definition, &|_| Ok(world.clone()))
             .seed(first.seed.wrapping_add(place))
             .events(events)

@@ -1,6 +1,7 @@
 //! Judges a run that a student submits. The student chooses the seed and the interventions, and nothing else.
 
-use orrery_harness::{Case, RunOptions, Verdict, shrink};
+use orrery_harness::counterexample::Counterexample;
+use orrery_harness::{Case, RunOptions, Verdict};
 use orrery_scenarios::internal::for_assignment;
 use orrery_scenarios::lesson::{Attempt, Conditions};
 use orrery_scenarios::{PlanFile, Scenario, Token};
@@ -52,7 +53,7 @@ fn explained(bench: &Bench<'_>, task: &Task, case: &Case, why: &str) -> Result<F
     let is_own = task.verdict == Some(Verdict::Pass) && report.verdict != Verdict::Pass;
     let mut failure = if is_own { explain::of_report(&report) } else { Failure::saying(why) };
     if 0 < bench.options.stories {
-        failure.story = shrink::story(bench.subject(case), case, &report)?;
+        failure.story = Counterexample::of(bench.subject(case), case, &report)?.story();
     }
     Ok(failure)
 }

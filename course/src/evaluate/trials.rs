@@ -122,16 +122,13 @@ fn is_unserved(checklist: &Checklist) -> bool {
 fn run_once(bench: &Bench<'_>, case: &Case) -> Result<Run, CaseError> {
     let subject = bench.subject(case);
     let options = RunOptions::default();
-    let Some(definition) = subject.definition() else {
-        let (report, checklist) = subject.run_with_checklist(case, &options)?;
-        return Ok((report, checklist, vec![]));
-    };
+    let definition = subject.definition();
     Ok(run_with_faults(Runner::new(&*definition, case, &options)?, case))
 }
 
 /// The error of a case that cannot run. It is the submission's if only the rules on its state prevent that, as when it lacks a field.
 pub(super) fn blame(bench: &Bench<'_>, case: &Case, error: CaseError) -> Error {
-    let Some(definition) = bench.subject(case).definition() else { return error.into() };
+    let definition = bench.subject(case).definition();
     let starts = |case: &Case| Runner::new(&*definition, case, &RunOptions::default()).is_ok();
     let without_rules = crate::compat::without_rules_on_state(case);
     if bench.assignment.answer == Answer::Node && starts(&without_rules) && !starts(case) {
@@ -143,7 +140,7 @@ pub(super) fn blame(bench: &Bench<'_>, case: &Case, error: CaseError) -> Error {
 
 pub(super) fn mishap(case: &Case, report: &Report) -> Option<Mishap> {
     let failure = report.violation.as_ref()?;
-    if failure.kind() == FailureKind::Purity {
+    if failure.kind == FailureKind::Purity {
         Some(Mishap::NotDeterministic)
     } else if report.probes.contains_key(AT_LIMIT) {
         Some(Mishap::Limit)

@@ -80,7 +80,7 @@ impl Service {
 
 /// The definition with the parameters of `case`, and with its program started once.
 pub(crate) fn prepared(of: &dyn Definition, case: &Case) -> Result<Arc<dyn Definition>, Error> {
-    if case.new_version().is_some() {
+    if case.new_version.is_some() {
         return Err(Error(String::from(
             "only the simulator can upgrade nodes: remove `new_version` to run a real cluster",
         )));

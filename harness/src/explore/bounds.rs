@@ -8,7 +8,7 @@ use orrery_sim::ledger::Family;
 use orrery_sim::registration::FaultModel;
 
 use super::{ExploreOptions, Faults};
-use crate::run::spec::RunSpec;
+use crate::run::spec::case::Case;
 
 /// What may happen in one order of events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -70,7 +70,7 @@ impl fmt::Display for SearchBounds {
 impl Faults {
     /// The faults that can strike anywhere in a run of `spec`: those of its links and its swarm. A fault of the plan has its
     /// time and place, so it is not among them.
-    pub(super) fn of_scenario(spec: &RunSpec) -> Self {
+    pub(super) fn of_scenario(spec: &Case) -> Self {
         let swarm = spec.swarm.as_ref();
         let is_drawn = |family| {
             swarm.and_then(|swarm| swarm.shares.get(&family)).is_some_and(|it| !it.is_never())

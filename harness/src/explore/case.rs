@@ -163,7 +163,7 @@ pub fn explore_with(
     options: &ExploreOptions<'_>,
     resources: &Resources,
 ) -> Result<Explored, CaseError> {
-    Search::new(definition, &case.into(), options, resources).run()
+    Search::new(definition, case, options, resources).run()
 }
 
 /// Like [`explore`], but only for what is checked after each step. Goals and the checks at the end of a run are left out.
@@ -189,7 +189,7 @@ pub fn explore_steps_with(
     options: &ExploreOptions<'_>,
     resources: &Resources,
 ) -> Result<Explored, CaseError> {
-    Search { checks_ends: false, ..Search::new(definition, &case.into(), options, resources) }.run()
+    Search { checks_ends: false, ..Search::new(definition, case, options, resources) }.run()
 }
 
 /// Explores `case` with rising bounds. Returns the first failure, or else the result for the largest bounds that it completed
@@ -223,7 +223,7 @@ pub fn explore_rising_from(
     options: &ExploreOptions<'_>,
     resources: &Resources,
 ) -> Result<Explored, CaseError> {
-    rising::explore(definition, &case.into(), options, resources)
+    rising::explore(definition, case, options, resources)
 }
 
 /// What `rule` names, and a search of `case` with these options excludes. `None` also if no search can start.
@@ -234,7 +234,7 @@ pub fn exclusion(
     case: &Case,
     options: &ExploreOptions<'_>,
 ) -> Option<Exclusion> {
-    excluded::exclusion(rule, definition, &case.into(), options)
+    excluded::exclusion(rule, definition, case, options)
 }
 
 impl Explored {
@@ -253,7 +253,7 @@ impl Explored {
             let mut limit = None;
             let seeds = std::iter::once(case.seed).chain(seeds);
             if let Some((spec, report)) =
-                sample::failing_run(definition, &case.into(), seeds, &mut |run| {
+                sample::failing_run(definition, case, seeds, &mut |run| {
                     limit = run.reached_limit();
                 })?
             {

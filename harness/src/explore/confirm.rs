@@ -17,18 +17,16 @@ use super::ends::{End, Ends};
 use super::retrace::{Pace, PathOf, Retraced, act, retrace, wait_for};
 use super::{Broken, Counterexample, Event, Nodes};
 use crate::run::runner::Runner;
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::{CaseError, Goal};
-use crate::run::verdict::finding::Finding;
+use crate::run::spec::case::{Case, CaseError, Goal};
 use crate::run::verdict::properties::{PropertyKind, PropertyStatus};
-use crate::run::verdict::report::{Report, Verdict};
+use crate::run::verdict::report::{Failure, Report, Verdict};
 
 /// How often a path to a violation is repeated if no seed gives its draws.
 const ATTEMPTS: u64 = 8;
 
 /// The runs of one exploration.
 pub(super) struct Runs<'a> {
-    pub spec: &'a RunSpec,
+    pub spec: &'a Case,
     pub nodes: &'a Nodes<AnyNode>,
     /// The run whose state is the first of the exploration.
     pub calm: &'a Runner,
@@ -38,7 +36,7 @@ pub(super) struct Runs<'a> {
     pub events: u64,
     /// The invariants that the runs list, each with the reason if no run has checked it. `None` before the first run.
     pub listed: Option<BTreeMap<String, Option<String>>>,
-    /// Why properties are not known to hold, by what [finds](Finding::found_by) their failures.
+    /// Why properties are not known to hold, by what [finds](Failure::found_by) their failures.
     pub doubts: BTreeMap<String, String>,
     /// The limit that a program has reached.
     pub limit: Option<String>,
@@ -135,7 +133,7 @@ impl Runs<'_> {
             return false;
         }
         while !runner.has_ended() && !wait_for(&mut runner, self.nodes, &timer) {}
-        runner.finding().is_none()
+        runner.failure().is_none()
     }
 
     /// Whether nodes can notice that the messages of a path arrive sooner than their links allow.
@@ -181,7 +179,7 @@ impl Runs<'_> {
         };
         let found_by = failed.found_by.clone();
         let asked = path.actions().filter(|action| matches!(action.deed, Event::Ask(_))).count();
-        let is_whole = !is_script(self.spec) && self.planned.spec().plan.items.len() <= asked;
+        let is_whole = !is_script(self.spec) && self.planned.case().plan.items.len() <= asked;
         if is_whole
             && !self.measures_delays()
             && !has_timer(path)
@@ -207,10 +205,10 @@ impl Runs<'_> {
     fn timed(
         &mut self,
         path: &PathOf,
-        counts: &dyn Fn(&Finding) -> bool,
+        counts: &dyn Fn(&Failure) -> bool,
     ) -> Option<Counterexample> {
         let (run, report) = self.run(path, Pace::Timed)?;
-        report.failing().as_ref().is_some_and(counts).then(|| {
+        report.failing().is_some_and(counts).then(|| {
             Counterexample::of_run(&self.spec_of(&run.runner), report, self.steps(path, run.steps))
         })
     }
@@ -240,9 +238,9 @@ impl Runs<'_> {
         if pace == Pace::Timed { self.planned } else { self.calm }.clone()
     }
 
-    fn spec_of(&self, runner: &Runner) -> RunSpec {
-        let RunSpec { only_interventions, interventions, .. } = runner.spec().clone();
-        RunSpec { interventions, only_interventions, ..self.spec.clone() }
+    fn spec_of(&self, runner: &Runner) -> Case {
+        let Case { only_interventions, interventions, .. } = runner.case().clone();
+        Case { interventions, only_interventions, ..self.spec.clone() }
     }
 
     fn steps(&self, path: &PathOf, count: usize) -> Vec<String> {
@@ -252,20 +250,20 @@ impl Runs<'_> {
 
 impl Counterexample {
     /// The failure of a run that begins with these steps.
-    pub(super) fn of_run(spec: &RunSpec, report: Report, steps: Vec<String>) -> Self {
+    pub(super) fn of_run(spec: &Case, report: Report, steps: Vec<String>) -> Self {
         let (rule, facts) = report
             .violation
             .clone()
             .map(|failure| (failure.found_by, failure.facts))
             .unwrap_or_default();
-        Self { rule, facts, steps, run: Ok((Box::new(spec.to_case()), Box::new(report))) }
+        Self { rule, facts, steps, run: Ok((Box::new(spec.clone()), Box::new(report))) }
     }
 }
 
 /// Whether the protocol may take a timer as proof that no message is in flight.
 pub(super) fn relies_on_time(runner: &Runner) -> bool {
     let definition = runner.definition();
-    let model = definition.fault_model(runner.spec().nodes);
+    let model = definition.fault_model(runner.case().nodes);
     !model.families.contains(&Family::Delay) || definition.message_lifetime().is_some()
 }
 
@@ -274,7 +272,7 @@ fn has_timer(path: &PathOf) -> bool {
 }
 
 /// Whether the plan has other items than requests.
-pub(super) fn is_script(spec: &RunSpec) -> bool {
+pub(super) fn is_script(spec: &Case) -> bool {
     let mut items = spec.plan.items.iter().chain(&spec.interventions);
-    items.any(|item| !matches!(item.action.declared(), Some(Intervention::Request { .. })))
+    items.any(|item| !matches!(item.action, Intervention::Request { .. }))
 }

@@ -19,7 +19,7 @@ pub(super) fn after_election(calm: &Runner) -> Option<Runner> {
         return None;
     }
     let nodes = Nodes::from_world(calm.world(), calm.monitors()).ok()?.freeze_time();
-    let path = NodeId::all(calm.spec().nodes).find_map(|id| path_to_leader(&nodes, id))?;
+    let path = NodeId::all(calm.case().nodes).find_map(|id| path_to_leader(&nodes, id))?;
     let runner = retrace(calm.clone(), &nodes, &path, Pace::Forced, 0).runner;
     (leader(&runner).is_some() && !runner.has_ended()).then_some(runner)
 }

@@ -52,7 +52,7 @@ pub(crate) fn search(runner: &Runner, bounds: &Bounds, goes_on: &dyn Fn() -> boo
     }
     nodes.draws = Draws::new(0);
     if let Some(judge) = &mut nodes.judge {
-        check_histories(judge, runner.spec(), runner);
+        check_histories(judge, runner.case(), runner);
     }
     let model =
         Focused { nodes, bounds, goes_on, steps: Cell::new(0), has_failed: Cell::new(false) };

@@ -5,8 +5,7 @@ use orrery_sim::predicate::EventKind;
 use orrery_sim::{Node, Predicate};
 
 use super::{Nodes, NodesState};
-use crate::run::spec::CheckSpec;
-use crate::run::spec::case::{Goal, Lasting};
+use crate::run::spec::case::{Checks, Goal, Lasting};
 
 /// The most goals that are followed. A state has one bit for each.
 pub(super) const MOST: usize = u64::BITS as usize;
@@ -28,7 +27,7 @@ pub(super) fn predicate(goal: &Goal) -> Result<&Predicate, String> {
 }
 
 /// Whether the goal with this name must stay true whatever happens, and not only after an item of the plan. It is then an invariant.
-pub(super) fn is_safety(checks: &CheckSpec, name: &str) -> bool {
+pub(super) fn is_safety(checks: &Checks, name: &str) -> bool {
     checks.lasting(name) == Some(Lasting::Stays)
         && checks.goals.iter().any(|goal| goal.name == name && goal.after.is_none())
 }

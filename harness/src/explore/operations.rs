@@ -16,8 +16,8 @@ use orrery_sim::{ClientId, Protocol, Sequence, Value};
 
 use crate::run::histories::reads::Reads;
 use crate::run::runner::Runner;
-use crate::run::spec::case::CaseError;
-use crate::run::spec::{PlanItem, RunSpec};
+use crate::run::spec::case::{Case, CaseError};
+use crate::run::spec::plan::PlanItem;
 
 /// A client chooses among so many of the operations that it would draw.
 const CANDIDATES: usize = 96;
@@ -128,12 +128,12 @@ pub(super) struct Operations {
 /// Up to `count` operations for the clients of `calm`, in turn: first the requests that are among `items`,
 /// and then drawn ones.
 pub(super) fn choose(
-    spec: &RunSpec,
+    spec: &Case,
     calm: &Runner,
     items: Vec<&PlanItem>,
     count: usize,
 ) -> Result<Operations, CaseError> {
-    let clients = || (1..=calm.spec().clients.count).map(ClientId);
+    let clients = || (1..=calm.case().clients.count).map(ClientId);
     let reads = &calm.definition().test_settings().reads;
     let mut requests = planned_requests(calm, items, reads)?;
     let mut drawn = vec![];
@@ -167,13 +167,13 @@ pub(super) fn choose(
 
 /// The operations that `client` would invoke next, with the mix that `spec` states.
 fn next_operations(
-    spec: &RunSpec,
+    spec: &Case,
     calm: &Runner,
     client: ClientId,
     count: usize,
 ) -> Result<Vec<AnyData>, CaseError> {
     // A swarm draws a mix for each run, which may lack all reads.
-    let has_drawn_mix = spec.clients.workload != calm.spec().clients.workload;
+    let has_drawn_mix = spec.clients.workload != calm.case().clients.workload;
     let workload = match &spec.clients.workload {
         Some(stated) if has_drawn_mix && spec.swarm.is_some() => stated,
         _ => return Ok(calm.world().next_operations(client, count)),
@@ -192,10 +192,10 @@ fn planned_requests(
     items: Vec<&PlanItem>,
     reads: &Reads,
 ) -> Result<VecDeque<Candidate>, CaseError> {
-    let spec = calm.spec();
+    let spec = calm.case();
     let mut requests = VecDeque::new();
     for item in items {
-        if let Some(Action::Request { client, operation, .. }) = item.action.declared() {
+        if let Action::Request { client, operation, .. } = &item.action {
             let operation = calm.definition().operation(operation).map_err(|error| {
                 CaseError(format!("an operation of `{}`: {error}", spec.protocol))
             })?;

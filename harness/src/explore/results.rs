@@ -15,8 +15,7 @@ use super::{
     SearchBounds, goals,
 };
 use crate::run::checks::checklist::Checklist;
-use crate::run::protocol::host::Host;
-use crate::run::protocol::host::WITHIN_LIMITS;
+use crate::run::protocol::host::{Host, WITHIN_LIMITS};
 use crate::run::spec::case::Goal;
 use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
 use crate::run::verdict::report::{HISTORY, LINEARIZABILITY, Verdict};
@@ -58,35 +57,6 @@ pub struct Explored {
     /// The steps of the search and the events of its runs.
     #[serde(skip)]
     pub(super) cost: u64,
-}
-
-/// For a `Subject` that explores by itself.
-impl From<Exploration> for Explored {
-    fn from(exploration: Exploration) -> Self {
-        let Exploration { rules, goals, doubt, bound, counterexample, .. } = &exploration;
-        let doubt = doubt.as_deref().or(bound.as_deref()).unwrap_or("the states do not decide it");
-        let facts = counterexample.as_ref().map(|found| found.facts.join("; ")).unwrap_or_default();
-        let rules = rules.iter().map(|rule| (PropertyKind::Invariant, rule));
-        let all = rules.chain(goals.iter().map(|goal| (PropertyKind::Goal, goal)));
-        let properties = all.map(|(kind, Found { name, finding })| match finding {
-            Finding::Holds => kind.held(name),
-            Finding::Violated => kind.violated(name, &facts),
-            Finding::Unknown | Finding::NotAsked => kind.not_checked(name, doubt),
-        });
-        Self {
-            properties: properties.collect(),
-            is_complete: exploration.bound.is_none(),
-            cost: exploration.transitions,
-            exploration,
-            left_out: vec![],
-            bounds: None,
-            outside_fault_model: vec![],
-            attempts: vec![],
-            elected: None,
-            is_idle: false,
-            lack_of_memory: None,
-        }
-    }
 }
 
 impl Explored {
@@ -203,7 +173,7 @@ impl Evidence<'_> {
             goals,
             counterexample: None,
         };
-        let model = runs.calm.definition().fault_model(runs.calm.spec().nodes);
+        let model = runs.calm.definition().fault_model(runs.calm.case().nodes);
         let operations = runs.nodes.tasks.iter().filter(|task| task.operation.is_some()).count();
         Explored {
             exploration,
@@ -405,9 +375,11 @@ impl Evidence<'_> {
     fn left_out(&self) -> Vec<&'static str> {
         let Runs { spec, nodes, calm, .. } = self.runs;
         let faults = self.options.faults;
-        let requests = spec.plan.items.iter().filter(|item| {
-            matches!(item.action.declared(), Some(orrery_sim::plan::Action::Request { .. }))
-        });
+        let requests = spec
+            .plan
+            .items
+            .iter()
+            .filter(|item| matches!(item.action, orrery_sim::plan::Action::Request { .. }));
         let has_workload = spec.clients.count > 0 && spec.clients.workload.is_some();
         let all = [
             (is_script(spec), "the plan's faults"),

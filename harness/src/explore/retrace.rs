@@ -13,8 +13,8 @@ use super::action::{Action, Event};
 use super::judge::PANIC;
 use super::{Nodes, NodesState};
 use crate::run::runner::Runner;
-use crate::run::spec::PlanItem;
 use crate::run::spec::case::CaseError;
+use crate::run::spec::plan::PlanItem;
 
 /// The number of seeds to try if a step of the path depends on a random draw.
 const SEEDS: u64 = 1_000;
@@ -180,7 +180,7 @@ fn deed(
         Event::Ask(number) => {
             let task = &nodes.tasks[*number];
             let operation = serde_json::to_value(&task.operation).map_err(|error| {
-                CaseError(format!("an operation of `{}`: {error}", runner.spec().protocol))
+                CaseError(format!("an operation of `{}`: {error}", runner.case().protocol))
             })?;
             Intervention::Request { client: task.id.client, operation, to: Some(node) }
         }

@@ -16,8 +16,7 @@ use orrery_sim::plan::Action;
 use super::search::Search;
 use super::{ExploreOptions, Explored, Faults, Resources, SearchBounds};
 use crate::run::protocol::definition::Definition;
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::CaseError;
+use crate::run::spec::case::{Case, CaseError};
 use crate::run::verdict::properties::PropertyKind;
 use crate::run::verdict::report::Verdict;
 
@@ -42,7 +41,7 @@ pub struct Attempt {
 /// Searches with rising bounds, each time with at least the timers, operations and faults of `options`.
 pub(super) fn explore(
     definition: &dyn Definition,
-    spec: &RunSpec,
+    spec: &Case,
     options: &ExploreOptions<'_>,
     resources: &Resources,
 ) -> Result<Explored, CaseError> {
@@ -72,13 +71,13 @@ pub(super) fn explore(
     Ok(explored)
 }
 
-fn default_budget(definition: &dyn Definition, spec: &RunSpec) -> u64 {
+fn default_budget(definition: &dyn Definition, spec: &Case) -> u64 {
     let steps = BUDGET * u64::from(FEW_NODES) / u64::from(spec.nodes.max(FEW_NODES));
     steps / definition.node_kind().event_cost()
 }
 
 /// The most faults that a search gets.
-fn allowed_faults(definition: &dyn Definition, spec: &RunSpec) -> Result<Faults, CaseError> {
+fn allowed_faults(definition: &dyn Definition, spec: &Case) -> Result<Faults, CaseError> {
     let definition = definition.with(&spec.parameters).map_err(CaseError)?;
     if definition.node_kind().is_external() {
         return Ok(Faults::of_scenario(spec));
@@ -165,11 +164,8 @@ impl Rising<'_> {
             return Ok(None);
         }
         if allowed_faults(definition, spec)? == Faults::default() {
-            let plans_crash = spec
-                .plan
-                .items
-                .iter()
-                .any(|it| matches!(it.action.declared(), Some(Action::Crash { .. })));
+            let plans_crash =
+                spec.plan.items.iter().any(|it| matches!(it.action, Action::Crash { .. }));
             return Ok(plans_crash
                 .then_some("only the plan has a crash; `--crashes 1` tries one at every step"));
         }

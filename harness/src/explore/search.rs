@@ -16,8 +16,7 @@ use super::start::{Start, Variation};
 use super::threads::{self, MakeNodes};
 use super::{Counterexample, ExploreError, ExploreOptions, Nodes, Resources, start};
 use crate::run::protocol::definition::Definition;
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::CaseError;
+use crate::run::spec::case::{Case, CaseError};
 use crate::run::verdict::report::Verdict;
 
 /// The steps that a search may take for each state that it may find. Many random values can lead to one state, so the limit on
@@ -27,7 +26,7 @@ const STEPS_PER_STATE: u64 = 64;
 #[derive(Clone, Copy)]
 pub(super) struct Search<'a> {
     pub definition: &'a dyn Definition,
-    pub spec: &'a RunSpec,
+    pub spec: &'a Case,
     pub options: ExploreOptions<'a>,
     pub resources: Resources,
     /// The most steps that it takes.
@@ -44,7 +43,7 @@ pub(super) struct Search<'a> {
 impl<'a> Search<'a> {
     pub(super) fn new(
         definition: &'a dyn Definition,
-        spec: &'a RunSpec,
+        spec: &'a Case,
         options: &ExploreOptions<'a>,
         resources: &Resources,
     ) -> Self {
@@ -224,7 +223,7 @@ impl<'a> Search<'a> {
     }
 }
 
-fn refuse_unsupported(spec: &RunSpec) -> Result<(), CaseError> {
+fn refuse_unsupported(spec: &Case) -> Result<(), CaseError> {
     if spec.checks.has_conformance {
         return Err(CaseError(String::from(
             "an exploration cannot check conformance rules: add `--set check.conformance=false`, or use a sweep",

@@ -16,9 +16,8 @@ use crate::run::histories::history::{self, Judgement};
 use crate::run::protocol::definition::Definition;
 use crate::run::protocol::host::Host;
 use crate::run::runner::Runner;
-use crate::run::spec::PlanItem;
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::{CaseError, RunOptions};
+use crate::run::spec::case::{Case, CaseError, RunOptions};
+use crate::run::spec::plan::PlanItem;
 use crate::run::verdict::report::LINEARIZABILITY;
 
 /// What a search varies beside its options.
@@ -44,7 +43,7 @@ pub(super) struct Start {
 impl Start {
     pub(super) fn new(
         definition: &dyn Definition,
-        spec: &RunSpec,
+        spec: &Case,
         options: &ExploreOptions<'_>,
         variation: Variation,
     ) -> Result<Self, CaseError> {
@@ -56,7 +55,7 @@ impl Start {
             elected = election::leader(&later);
             calm = later;
         }
-        let items = &planned.spec().plan.items;
+        let items = &planned.case().plan.items;
         let requests = match options.from {
             None => items[..items.len() - spec.interventions.len()].iter().collect(),
             Some(_) => {
@@ -74,19 +73,19 @@ impl Start {
 /// Makes the run up to the event at which the exploration starts: with its faults ended, and as it is planned.
 fn begin(
     definition: &dyn Definition,
-    spec: &RunSpec,
+    spec: &Case,
     from: Option<u64>,
 ) -> Result<(Runner, Runner), CaseError> {
     crate::run::protocol::kernel::refuse_traced(definition, "an exploration")?;
     let Some(event) = from else {
-        let mut planned = Runner::of(definition, spec, RunOptions::default())?;
+        let mut planned = Runner::new(definition, spec, &RunOptions::default())?;
         let calm = PlanItem::new(Trigger::Behind(0), Intervention::Calm.into());
-        let spec = RunSpec { only_interventions: true, interventions: vec![calm], ..spec.clone() };
-        let mut runner = Runner::of(definition, &spec, RunOptions::default())?;
+        let spec = Case { only_interventions: true, interventions: vec![calm], ..spec.clone() };
+        let mut runner = Runner::new(definition, &spec, &RunOptions::default())?;
         let starts = u64::from(runner.world().node_count());
         while runner.world().events() <= starts && runner.step() {}
-        if let Some(failure) = runner.finding() {
-            let facts = failure.sentences().join("\n  ");
+        if let Some(failure) = runner.failure() {
+            let facts = failure.facts.join("\n  ");
             return Err(CaseError(format!("the run fails while its nodes start:\n  {facts}")));
         }
         while planned.world().events() < starts && planned.step() {}
@@ -94,7 +93,7 @@ fn begin(
     };
     let mut spec = spec.clone();
     spec.interventions.retain(|item| item.behind().is_none_or(|behind| behind < event));
-    let mut runner = Runner::of(definition, &spec, RunOptions::default())?;
+    let mut runner = Runner::new(definition, &spec, &RunOptions::default())?;
     while runner.world().events() < event && runner.step() {}
     let last = runner.world().events();
     if runner.has_ended() || last < event {
@@ -114,7 +113,7 @@ fn begin(
 
 /// The nodes in the run's current state, with everything that may happen to them, and the monitors.
 pub(super) fn nodes(
-    spec: &RunSpec,
+    spec: &Case,
     start: &Start,
     options: &ExploreOptions<'_>,
     follows_goals: bool,
@@ -165,7 +164,7 @@ pub(super) fn nodes(
 }
 
 /// Lets `judge` check the clients' history as a run of `spec` does.
-pub(super) fn check_histories(judge: &mut Judge<AnyNode>, spec: &RunSpec, runner: &Runner) {
+pub(super) fn check_histories(judge: &mut Judge<AnyNode>, spec: &Case, runner: &Runner) {
     let definition = runner.shared_definition();
     if let Some(model) = spec.checks.linearizable.clone() {
         let definition = runner.shared_definition();

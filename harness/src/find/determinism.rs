@@ -3,14 +3,14 @@
 
 use std::ops::Range;
 
-use crate::compat::subject::Subject;
+use crate::find::subject::Subject;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::run::verdict::report::{FailureKind, Report};
 
 pub use crate::find::digests::{Shown, Trace};
 
 /// The options of a run that copies a node before each call of a handler.
-const WITH_COPIES: RunOptions = RunOptions { check_purity: true };
+const WITH_COPIES: RunOptions = RunOptions::PURITY;
 
 /// The result of comparing two runs of the same case.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,7 +35,7 @@ pub struct Difference {
 ///
 /// # Errors
 /// If the case cannot be run.
-pub fn verify(subject: &dyn Subject, case: &Case) -> Result<Determinism, CaseError> {
+pub fn verify(subject: &Subject, case: &Case) -> Result<Determinism, CaseError> {
     Ok(match examine(subject, case)? {
         Finding::Same(report) => Determinism::Same(report),
         Finding::RunsDiffer(difference) => Determinism::Differs(difference),
@@ -58,9 +58,9 @@ pub(crate) enum Finding {
 }
 
 /// [`verify`], which also tells the cause of a difference.
-pub(crate) fn examine(subject: &dyn Subject, case: &Case) -> Result<Finding, CaseError> {
+pub(crate) fn examine(subject: &Subject, case: &Case) -> Result<Finding, CaseError> {
     let first = subject.run(case, &WITH_COPIES)?;
-    if let Some(failure) = first.violation.as_ref().filter(|f| f.kind() == FailureKind::Purity) {
+    if let Some(failure) = first.violation.as_ref().filter(|it| it.kind == FailureKind::Purity) {
         let difference = Difference { event: failure.event, facts: failure.facts.clone() };
         // Programs are not copied at all.
         let is_of_copy = failure.is_of_copy() && subject.node_kind(case).is_cloned();
@@ -93,7 +93,7 @@ pub(crate) fn examine(subject: &dyn Subject, case: &Case) -> Result<Finding, Cas
 }
 
 /// Whether runs without copies are equal: as a whole, and in the states of their nodes after `event`.
-fn repeats(subject: &dyn Subject, case: &Case, event: u64) -> Result<bool, CaseError> {
+fn repeats(subject: &Subject, case: &Case, event: u64) -> Result<bool, CaseError> {
     // Two runs may agree by chance, as the orders of two small hash maps do.
     const TRIES: usize = 16;
     for (event_budget, tries) in [(event, TRIES), (case.event_budget, 2)] {
@@ -110,7 +110,7 @@ fn repeats(subject: &dyn Subject, case: &Case, event: u64) -> Result<bool, CaseE
 
 /// Finds by bisection the first event in which the run with copies, whose report is `copied`, differs from one without.
 fn with_and_without_copies(
-    subject: &dyn Subject,
+    subject: &Subject,
     case: &Case,
     copied: &Report,
 ) -> Result<Difference, CaseError> {

@@ -114,7 +114,7 @@ fn show(row: Row) -> Shown {
         handler: format!("{node} {handler}"),
         title: row.title,
         payload: row.payload,
-        effects: row.effects,
+        effects: row.effects.iter().map(ToString::to_string).collect(),
         notes: row.notes,
     }
 }

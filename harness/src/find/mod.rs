@@ -9,5 +9,6 @@ pub mod inevitable;
 pub mod saved;
 pub mod search;
 pub(crate) mod shrink;
+pub(crate) mod subject;
 pub mod sweep;
 pub(crate) mod witness;

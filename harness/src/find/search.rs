@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use crate::compat::subject::Subject;
+use crate::find::subject::Subject;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::run::verdict::report::Report;
 
@@ -33,7 +33,7 @@ struct Share {
 /// # Errors
 /// If the case cannot be run.
 pub fn first(
-    subject: &dyn Subject,
+    subject: &Subject,
     case: &Case,
     seeds: Range<u64>,
     jobs: usize,

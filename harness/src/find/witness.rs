@@ -10,7 +10,6 @@ use orrery_sim::{ClientId, NodeId, SimTime};
 
 use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
-use crate::run::spec::RunSpec;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::run::verdict::report::Report;
 
@@ -57,28 +56,16 @@ impl Witness {
     /// # Errors
     /// If the case cannot be run: what is wrong, and how to correct it.
     pub fn of(definition: &dyn Definition, case: &Case) -> Result<Self, CaseError> {
-        let runner = Runner::new(definition, case, &RunOptions::default())?;
-        let Witnessed { spec, happened, asked, report } = Witnessed::of_runner(runner)?;
-        Ok(Self { case: spec.to_case(), happened, asked, report })
+        Self::of_runner(Runner::new(definition, case, &RunOptions::default())?)
     }
-}
 
-/// A [`Witness`], as the shrinker works with it.
-#[derive(Clone)]
-pub(crate) struct Witnessed {
-    pub spec: RunSpec,
-    pub happened: BTreeMap<usize, Happened>,
-    pub asked: Vec<Asked>,
-    pub report: Report,
-}
-
-impl From<Witness> for Witnessed {
-    fn from(Witness { case, happened, asked, report }: Witness) -> Self {
-        Self { spec: RunSpec::from(&case), happened, asked, report }
+    /// The same, without an explanation of the run's history, which can take longer than the run.
+    pub(crate) fn unexplained(definition: &dyn Definition, case: &Case) -> Result<Self, CaseError> {
+        let mut runner = Runner::new(definition, case, &RunOptions::default())?;
+        runner.skip_explanation();
+        Self::of_runner(runner)
     }
-}
 
-impl Witnessed {
     /// Records a run that has not begun.
     pub(crate) fn of_runner(mut runner: Runner) -> Result<Self, CaseError> {
         let mut happened: BTreeMap<usize, Happened> = BTreeMap::new();
@@ -98,8 +85,8 @@ impl Witnessed {
             }
         }
         let asked = asked(&runner, &mut requests)?;
-        let spec = runner.spec().clone();
-        Ok(Self { spec, happened, asked, report: runner.conclude() })
+        let case = runner.case().clone();
+        Ok(Self { case, happened, asked, report: runner.conclude() })
     }
 }
 
@@ -120,7 +107,7 @@ fn asked(
             continue;
         }
         let operation = serde_json::to_value(operation).map_err(|error| {
-            CaseError(format!("an operation of `{}`: {error}", runner.spec().protocol))
+            CaseError(format!("an operation of `{}`: {error}", runner.case().protocol))
         })?;
         asked.push(Asked { time: entry.time, client, node: entry.node, operation });
     }

@@ -7,8 +7,8 @@ use orrery_sim::client::HistoryKind;
 use orrery_sim::erased::AnyNode;
 use orrery_sim::{Node, NodeId};
 
-use crate::compat::subject::Subject;
 use crate::find::counterexample::Style;
+use crate::find::subject::Subject;
 use crate::find::sweep::SweepReport;
 use crate::run::checks::stuck;
 use crate::run::protocol::definition::Definition;
@@ -118,8 +118,8 @@ const LOG_HEADING: &str = "The last lines that the nodes logged:";
 
 /// Runs `case`. Returns whether it has operations of which none succeeds, and a paragraph with the last lines that its nodes
 /// print.
-fn observe(subject: &dyn Subject, case: &Case) -> Result<(bool, Vec<String>), CaseError> {
-    let Some(definition) = subject.definition() else { return Ok((false, vec![])) };
+fn observe(subject: &Subject, case: &Case) -> Result<(bool, Vec<String>), CaseError> {
+    let definition = subject.definition();
     let mut runner = Runner::new(&*definition, case, &RunOptions::default())?;
     let mut lines = vec![];
     while runner.step() && !runner.has_panicked() {
@@ -169,7 +169,7 @@ pub(super) fn crash_summary(report: &SweepReport) -> Option<String> {
 
 /// Returns an error if the test has clients, and none of `seeds` lets an operation succeed.
 pub(super) fn expect_success(
-    subject: &dyn Subject,
+    subject: &Subject,
     case: &Case,
     seeds: Range<u64>,
 ) -> Result<(), CaseError> {

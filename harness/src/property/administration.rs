@@ -22,14 +22,14 @@ impl<N: Testable> PropertyTest<N> {
     /// If a request has no form in JSON.
     #[track_caller]
     pub fn administration(mut self, requests: impl IntoIterator<Item = OperationOf<N>>) -> Self {
-        let mut administration = self.case.checks.administration();
+        let mut administration = self.case.checks.administration.clone();
         for request in requests {
             match serde_json::to_value(&request) {
                 Ok(json) => administration.requests.push(with_node_names::<OperationOf<N>>(&json)),
                 Err(error) => panic!("`.administration` cannot write {request:?} as JSON: {error}"),
             }
         }
-        self.case.checks.set_administration(administration);
+        self.case.checks.administration = administration;
         self.case.clients.count = self.case.clients.count.max(1);
         self
     }
@@ -37,9 +37,9 @@ impl<N: Testable> PropertyTest<N> {
     /// Names the fields in which a node lists the members: one, or two for a joint configuration. Goals are then required only while
     /// a majority of each list is up, and [`converges`](Self::converges) and [`Seen::members`](super::Seen::members) leave out removed nodes.
     pub fn members<'a>(mut self, fields: impl IntoIterator<Item = &'a str>) -> Self {
-        let mut administration = self.case.checks.administration();
+        let mut administration = self.case.checks.administration.clone();
         administration.members.extend(fields.into_iter().map(String::from));
-        self.case.checks.set_administration(administration);
+        self.case.checks.administration = administration;
         self
     }
 

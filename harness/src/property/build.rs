@@ -8,7 +8,7 @@ use orrery_sim::{Duration, Links, Order, SimTime};
 
 use super::PropertyTest;
 use super::claims::Claims;
-use crate::compat::subject::Subject;
+use crate::find::subject::Subject;
 use crate::registered::defined;
 use crate::run::protocol::definition::{NodeKind, Testable};
 use crate::run::spec::case::{Case, Goal};
@@ -70,14 +70,14 @@ impl<N: Testable> PropertyTest<N> {
     /// The protocol in the form that the rest of this crate uses, and the case to run with each seed.
     ///
     /// Panics if the [outages](Self::outages) do not fit into the time of the faults, or if the groups are wrong.
-    pub fn built(self) -> (Arc<dyn Subject>, Case) {
+    pub fn built(self) -> (Subject, Case) {
         let (claims, case) = self.into_parts();
         (defined(Arc::new(Arc::new(claims))), case)
     }
 
     /// Like [`built`](Self::built), as a protocol with this name for a command line.
     #[doc(hidden)]
-    pub fn offered_as(self, name: &'static str) -> (Arc<dyn Subject>, Case) {
+    pub fn offered_as(self, name: &'static str) -> (Subject, Case) {
         let aimed = self.aimed;
         let (mut claims, mut case) = self.into_parts();
         // A scenario that names moments must say this number itself.

@@ -4,9 +4,9 @@ use super::PropertyTest;
 use super::progress::{Progress, tell, tell_once};
 use super::run::{Test, cargo_command, name_of};
 use super::settings::Settings;
-use crate::compat::subject::Subject;
 use crate::explore::{self, Counterexample, Exploration, ExploreOptions, Explored, Faults};
 use crate::find::shrink::Deadline;
+use crate::find::subject::Subject;
 use crate::run::protocol::definition::Testable;
 use crate::run::spec::case::{Case, CaseError};
 use crate::run::verdict::report::Verdict;
@@ -139,7 +139,7 @@ impl<N: Testable> PropertyTest<N> {
     pub(super) fn with_bounds<T: Send + 'static>(
         self,
         bounds: Bounds,
-        work: impl FnOnce(&dyn Subject, &Case) -> T + Send + 'static,
+        work: impl FnOnce(&Subject, &Case) -> T + Send + 'static,
     ) -> Result<T, String> {
         self.check_explorable(bounds.faults)?;
         let unused = self.left_to_runs(bounds.faults).join(", ");
@@ -193,7 +193,7 @@ fn summary(explored: &Explored, bounds: Bounds) -> String {
 }
 
 /// An exploration that has passed or failed. The error says why there is no verdict.
-fn search(subject: &dyn Subject, case: &Case, bounds: Bounds) -> Result<Explored, String> {
+fn search(subject: &Subject, case: &Case, bounds: Bounds) -> Result<Explored, String> {
     let Bounds { operations, timers, faults, depth, states, is_time_frozen, from } = bounds;
     let mut case = case.clone();
     case.checks.goals.clear();
@@ -216,7 +216,7 @@ fn search(subject: &dyn Subject, case: &Case, bounds: Bounds) -> Result<Explored
     let for_tests = |error: CaseError| {
         groups.with_names(&error.0).replace("`--freeze-time`", "`Bounds::freeze_time`")
     };
-    let definition = subject.definition().ok_or("the test has no definition")?;
+    let definition = subject.definition();
     let explored = explore::explore_properties(&*definition, &case, &options).map_err(for_tests)?;
     if matches!(explored.exploration.verdict, Verdict::Pass | Verdict::Fail) {
         return Ok(explored);

@@ -6,11 +6,10 @@ use orrery_sim::groups::Groups;
 
 use super::settings::variable;
 use super::watchdog;
-use crate::compat::shrink::shrink_until;
-use crate::compat::subject::Subject;
 use crate::find::counterexample::{Counterexample, Style, unmarked_verdict};
 use crate::find::hunt::Finding;
-use crate::find::shrink::{ShrinkOptions, Size};
+use crate::find::shrink::{ShrinkOptions, Size, shrink_until};
+use crate::find::subject::Subject;
 use crate::run::spec::case::{Case, CaseError};
 use crate::run::verdict::report::{Failure, Report, Verdict};
 use crate::support::wrap::hanging;
@@ -51,7 +50,7 @@ pub(super) struct Smallest {
 impl Failing {
     /// Shrinks the failing run of `case`, whose report is `report`. `progress` gets the number of runs so far.
     pub(super) fn of(
-        subject: &dyn Subject,
+        subject: &Subject,
         case: &Case,
         report: &Report,
         runs: u64,
@@ -68,7 +67,7 @@ impl Failing {
             (shrunk.case, shrunk.report, size, shrunk.runs, shrunk.is_spent)
         } else {
             // The verdict is unknown, so there is no failure that shrinking could preserve.
-            let size = Size::of(&case.into(), report);
+            let size = Size::of(case, report);
             (case.clone(), report.clone(), [size; 2], 0, false)
         };
         let mut counterexample = Counterexample::of(subject, &small, &came_to)?;
@@ -144,7 +143,7 @@ fn framed(
     body: &dyn fmt::Display,
 ) -> String {
     let mut text = format!("{}\n\n{}\n\n{body}", summary(report), wrapped(origin));
-    let outside = crate::run::faults::swarm::outside(&case.into());
+    let outside = crate::run::faults::swarm::outside(case);
     if report.violation.as_ref().is_some_and(Failure::is_goal) && !outside.is_empty() {
         let names: Vec<String> = outside.iter().map(|id| groups.name_of(*id)).collect();
         text.push_str("\n  - outside of the healed core, and hidden from the property: ");

@@ -54,7 +54,7 @@ impl<P: Protocol<Operation: DeserializeOwned>> PropertyTest<Member<P>> {
             member_type: MemberType::of::<N>(),
         });
         self.case.nodes = design.node_count();
-        self.case.set_initial_parameters(design.counts());
+        self.case.parameters = design.counts();
         self
     }
 
@@ -77,14 +77,15 @@ impl<P: Protocol<Operation: DeserializeOwned>> PropertyTest<Member<P>> {
     /// .in_group("east", |test| test.one_per_epoch("leader").durable(["term"]))
     /// ```
     pub fn in_group(mut self, group: &'static str, add: impl FnOnce(Self) -> Self) -> Self {
-        let earlier_checks = self.case.checks.take_state_checks();
+        let earlier_checks = std::mem::take(&mut self.case.checks.state_checks);
         let earlier_monitors = self.claims.monitors.len();
         let earlier_scopes = self.claims.design.scopes.len();
         let others = self.case.checks.clone();
 
         let mut test = add(self);
         let checks = &mut test.case.checks;
-        let added = checks.take_state_checks().into_iter().map(|check| check.in_group(group));
+        let added =
+            std::mem::take(&mut checks.state_checks).into_iter().map(|check| check.in_group(group));
         let scopes = &mut test.claims.design.scopes;
         scopes.push(Scope {
             group,

@@ -6,10 +6,10 @@ use super::progress::{Progress, tell, tell_once};
 use super::run::{Test, cargo_command, name_of};
 use super::settings::{Settings, hunt_events, variable};
 use super::{Adapter, adapter};
-use crate::compat::subject::Subject;
 use crate::find::hunt::coverage::is_still_growing;
 use crate::find::hunt::{Coverage, Found, Search, Survey, Violated};
 use crate::find::shrink::{Deadline, Stop};
+use crate::find::subject::Subject;
 use crate::run::protocol::definition::Definition;
 use crate::run::spec::case::{Case, CaseError};
 use crate::run::spec::settings::Stated;
@@ -34,9 +34,9 @@ pub(super) enum Sometimes {
 }
 
 /// The case of a test, with an adaptive swarm unless the test states its own.
-pub(super) fn adaptive_case(subject: &dyn Subject, case: &Case) -> Case {
+pub(super) fn adaptive_case(subject: &Subject, case: &Case) -> Case {
     let mut case = case.clone();
-    if let Some(stated) = subject.definition().and_then(|it| it.test_settings().stated()) {
+    if let Some(stated) = subject.definition().test_settings().stated() {
         case.make_adaptive(stated);
     }
     case
@@ -60,7 +60,7 @@ pub(super) fn hunt(test: &Test<'_>, events: u64, sometimes: Sometimes) -> Result
         }
         Ok(())
     })?;
-    let definition = subject.definition().ok_or("the test has no definition")?;
+    let definition = subject.definition();
     let worlds = |_| Ok(case.clone());
     let progress = Progress::new(name_of(case), events, "events");
     let again =
@@ -224,13 +224,12 @@ fn complete_evidence(
             "the hunt and {FURTHER_RUNS} further runs violate no property, but {reason}"
         ));
     }
-    if let Some(definition) = test.subject.definition() {
-        let mut drawn = test.case.clone();
-        definition.draw(&mut drawn);
-        for result in drawn.requests_left_out(&*definition) {
-            let reason = result.reason.unwrap_or_default();
-            tell(&format!("{}: the hunt left out `{}`: {reason}", name_of(test.case), result.name));
-        }
+    let definition = test.subject.definition();
+    let mut drawn = test.case.clone();
+    definition.draw(&mut drawn);
+    for result in drawn.requests_left_out(&*definition) {
+        let reason = result.reason.unwrap_or_default();
+        tell(&format!("{}: the hunt left out `{}`: {reason}", name_of(test.case), result.name));
     }
     for result in coverage.left_out(std::slice::from_ref(test.case)) {
         let reason = match result.kind {
@@ -254,14 +253,13 @@ fn complete_evidence(
 
 /// Searches the world of `case`, and returns the smallest form of a failure.
 pub(super) fn find(
-    subject: &dyn Subject,
+    subject: &Subject,
     case: &Case,
     (events, seed): (u64, u64),
     sometimes: Sometimes,
     adapter: Option<Adapter>,
 ) -> Result<Option<crate::find::hunt::Finding>, CaseError> {
-    let definition =
-        subject.definition().ok_or_else(|| CaseError("the test has no definition".into()))?;
+    let definition = subject.definition();
     let worlds = |_| Ok(case.clone());
     let search = Search::new(&*definition, &worlds).survey(Survey::of_case(case, seed));
     let (coverage, found) =

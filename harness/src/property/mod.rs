@@ -53,8 +53,8 @@ use std::sync::Arc;
 
 use orrery_sim::{Duration, SimTime};
 
-use crate::compat::subject::Subject;
 use crate::find::hunt::{Coverage, Finding};
+use crate::find::subject::Subject;
 use crate::find::sweep::SweepReport;
 use crate::run::protocol::definition::{ConfigOf, Testable};
 use crate::run::spec::case::{Case, CaseError, Checks, Clients};
@@ -153,6 +153,7 @@ pub fn sweep<N: Testable>(config: ConfigOf<N>) -> PropertyTest<N> {
     let name = std::any::type_name::<N>();
     let name = name.rsplit("::").next().unwrap_or(name).trim_end_matches('>');
     let case = Case {
+        new_version: None,
         scenario: run::test_name(),
         title: String::new(),
         protocol: name.to_string(),
@@ -380,7 +381,7 @@ impl<N: Testable> PropertyTest<N> {
     fn with_random_faults<T: Send + 'static>(
         self,
         place: Option<&'static Location<'static>>,
-        work: impl FnOnce(&dyn Subject, &Case) -> T + Send + 'static,
+        work: impl FnOnce(&Subject, &Case) -> T + Send + 'static,
     ) -> Result<T, String> {
         self.claims.faults.check_limit()?;
         if self.claims.design.is_empty() {
@@ -396,7 +397,7 @@ impl<N: Testable> PropertyTest<N> {
     fn watched<T: Send + 'static>(
         mut self,
         place: Option<&'static Location<'static>>,
-        work: impl FnOnce(&dyn Subject, &Case) -> T + Send + 'static,
+        work: impl FnOnce(&Subject, &Case) -> T + Send + 'static,
     ) -> Result<T, String> {
         self.storm()?;
         self.check_groups()?;
@@ -407,8 +408,7 @@ impl<N: Testable> PropertyTest<N> {
         let groups = self.claims.design.groups(&self.claims.faults);
         let (subject, case) = self.built();
         let watched = case.clone();
-        let outcome =
-            watchdog.guard(run::name_of(&case), limit, move || work(subject.as_ref(), &watched));
+        let outcome = watchdog.guard(run::name_of(&case), limit, move || work(&subject, &watched));
         let outcome =
             outcome.map_err(|call| run::hung(&case, &groups, &call, limit, place, adapter));
         if let (Err(_), Some(adapter)) = (&outcome, adapter) {

@@ -38,8 +38,8 @@ impl<N: Testable> ClaimWatch<N> {
 
 impl<N: Testable> Watch<N> for ClaimWatch<N> {
     fn begin(&mut self, case: &Case) {
-        self.outside = crate::run::faults::swarm::outside(&case.into());
-        self.members = case.checks.administration().members;
+        self.outside = crate::run::faults::swarm::outside(case);
+        self.members = case.checks.administration.clone().members;
         self.recurs = case.checks.lasting(self.name) == Some(Lasting::Recurs);
     }
 

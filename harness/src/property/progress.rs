@@ -7,7 +7,7 @@ use std::io::Write as _;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use crate::compat::subject::Subject;
+use crate::find::subject::Subject;
 use crate::run::spec::case::{Case, Checks, RunOptions};
 
 /// A test that takes less time reports nothing.
@@ -43,7 +43,7 @@ impl<'a> Progress<'a> {
 }
 
 /// Measures one run. If all of them will take long and most of the time goes into one property, says so.
-pub(super) fn name_slow_claim(subject: &dyn Subject, case: &Case, name: &str, runs: u64) {
+pub(super) fn name_slow_claim(subject: &Subject, case: &Case, name: &str, runs: u64) {
     let time = |checks: Checks| {
         let case = Case { checks, ..case.clone() };
         let started = Instant::now();
@@ -58,7 +58,7 @@ pub(super) fn name_slow_claim(subject: &dyn Subject, case: &Case, name: &str, ru
     for claim in &claims {
         let others = claims.iter().filter(|other| *other != claim).map(ToString::to_string);
         let mut checks = case.checks.clone();
-        checks.set_invariants(Some(others.collect()));
+        checks.invariants = Some(others.collect());
         let without = time(checks);
         if without * 2 < whole {
             let share = 100 - 100 * without.as_micros() / whole.as_micros().max(1);

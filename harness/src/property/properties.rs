@@ -51,14 +51,14 @@ impl<N: Testable> PropertyTest<N> {
             "`{kind}` is no kind of suspect: begin it with one of {}",
             names.join(", ")
         );
-        self.case.checks.add_harmless_suspect(kind);
+        self.case.checks.harmless_suspects.push(kind.into());
         self
     }
 
     /// Asserts that no checkpoint resets a durable field, and that the epoch of a running node never falls. Without this, a
     /// [hunt](Self::hunt) lists such a step as a [suspect](crate::hunt::Suspect), and fails only if harm follows.
     pub fn oracles(mut self) -> Self {
-        self.case.checks.add_oracles();
+        self.case.checks.has_oracles = true;
         self
     }
 

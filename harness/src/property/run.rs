@@ -7,16 +7,16 @@ use std::path::{Path, PathBuf};
 use orrery_sim::groups::Groups;
 use orrery_sim::{Digest, Duration};
 
-use crate::compat::run::long_timeout;
-use crate::compat::subject::Subject;
 use crate::find::counterexample::Counterexample;
 use crate::find::determinism::{self, Finding};
 use crate::find::shrink::{self, Deadline, Stop};
+use crate::find::subject::{Conclusion, Subject};
 use crate::find::sweep::{FailedSeed, Shard, Sweep, SweepOptions, SweepReport, SweepResults};
 use crate::run::checks::checklist::Checklist;
 use crate::run::checks::linearizability::check_linearizable;
 use crate::run::histories::history::MODELS;
 use crate::run::runner::Runner;
+use crate::run::runner::adaptation::long_timeout;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::run::verdict::properties::PropertyKind;
 use crate::run::verdict::report::{Report, Verdict};
@@ -77,7 +77,7 @@ pub(super) fn hung(
 
 /// A test that is running.
 pub(super) struct Test<'a> {
-    pub subject: &'a dyn Subject,
+    pub subject: &'a Subject,
     pub case: &'a Case,
     pub settings: Settings,
     pub viewer: Option<&'a Viewer>,
@@ -87,7 +87,7 @@ pub(super) struct Test<'a> {
 
 /// Runs `case` with each of `seeds` and with those that failed in the past. Returns a message if a property is violated.
 pub(super) fn run(
-    subject: &dyn Subject,
+    subject: &Subject,
     case: &Case,
     seeds: Range<u64>,
     place: &'static Location<'static>,
@@ -162,7 +162,7 @@ impl Test<'_> {
 
     /// Names a timeout that the default outages cannot outlast.
     fn warn_of_long_timeout(&self) {
-        let Some(definition) = self.subject.definition() else { return };
+        let definition = self.subject.definition();
         if definition.test_settings().stated().is_none_or(|stated| stated.outage) {
             return;
         }
@@ -181,8 +181,8 @@ impl Test<'_> {
 
     /// Runs one of several seeds, and returns its checklist. A property that it has not checked is left to the others.
     pub(super) fn check_seed(&self, seed: u64) -> Result<Checklist, String> {
-        let run = self.subject.run_with_checklist(&self.with(seed), &RunOptions::default());
-        let (report, checklist) = run.map_err(told)?;
+        let run = self.subject.conclude(&self.with(seed), &RunOptions::default());
+        let Conclusion { report, checklist, .. } = run.map_err(told)?;
         if checklist.verdict() == Verdict::Pass || checklist.lacks_only_evidence() {
             return Ok(checklist);
         }
@@ -230,11 +230,10 @@ impl Test<'_> {
 
     /// Returns an error if a node of an adapter acts differently when it is replayed alone.
     fn verify_alone(&self, seed: u64) -> Result<(), String> {
-        let Some((Adapter { leak, .. }, definition)) = self.adapter.zip(self.subject.definition())
-        else {
+        let Some(Adapter { leak, .. }) = self.adapter else {
             return Ok(());
         };
-        match adapter::replay_alone(&*definition, &self.with(seed)).map_err(told)? {
+        match adapter::replay_alone(self.subject.definition(), &self.with(seed)).map_err(told)? {
             None => Ok(()),
             Some((event, difference)) => Err(format!(
                 "this code is not deterministic: a node that is replayed alone differs at event {event} of seed {seed}.\n  \
@@ -314,7 +313,7 @@ impl Test<'_> {
     /// The run of `case` at its end.
     fn finished(&self, case: &Case) -> Option<Runner> {
         let mut runner =
-            Runner::new(&*self.subject.definition()?, case, &RunOptions::default()).ok()?;
+            Runner::new(self.subject.definition(), case, &RunOptions::default()).ok()?;
         while runner.step() {}
         runner.conclude();
         Some(runner)
@@ -408,7 +407,7 @@ pub(super) fn cargo_command(test: &str) -> String {
 
 /// The smallest failing run for the first seed that fails.
 pub(super) fn find(
-    subject: &dyn Subject,
+    subject: &Subject,
     case: &Case,
     seeds: Range<u64>,
     adapter: Option<Adapter>,
@@ -426,7 +425,7 @@ pub(super) fn find(
 
 /// Returns an error unless each property has held in some run of a sweep that has no failure.
 fn expect_evidence(
-    subject: &dyn Subject,
+    subject: &Subject,
     case: &Case,
     results: &SweepResults,
     adapter: Option<Adapter>,
@@ -458,7 +457,7 @@ fn expect_evidence(
 }
 
 fn sweep(
-    subject: &dyn Subject,
+    subject: &Subject,
     case: &Case,
     seeds: Range<u64>,
     progress: &(dyn Fn(u64) + Sync),

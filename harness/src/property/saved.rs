@@ -12,11 +12,10 @@ use serde_json::Value as Json;
 use super::failing::message;
 use super::progress::tell;
 use super::run::{Test, cargo_command, name_of};
-use crate::compat::subject::Subject;
 use crate::find::counterexample::Counterexample;
 use crate::find::saved::{Fit, Replay, SavedFailure, TestSettings};
 use crate::find::shrink::Deadline;
-use crate::run::spec::RunSpec;
+use crate::find::subject::Subject;
 use crate::run::spec::case::{Case, CaseError, Checks, RunOptions};
 use crate::run::verdict::report::Report;
 use crate::support::atomic_file::write_under_free_name;
@@ -59,10 +58,10 @@ impl Test<'_> {
         for operation in operations(&mut written) {
             *operation = operation.to_string().into();
         }
-        if case.checks.has_oracles() {
-            written.checks.add_oracles();
+        if case.checks.has_oracles {
+            written.checks.has_oracles = true;
         }
-        written.checks.set_ignored(case.checks.ignored());
+        written.checks.ignored = case.checks.ignored.clone();
         saved.test = Some(TestSettings {
             conditions: conditions(self.subject, self.case, &saved.rule),
             workload: written.clients.workload.take_if(|it| it.mix.is_empty()).is_some(),
@@ -195,7 +194,7 @@ impl SavedFailure {
     #[doc(hidden)]
     pub fn case_for_test(
         &self,
-        subject: &dyn Subject,
+        subject: &Subject,
         test: &Case,
         mut case: Case,
     ) -> Result<Case, CaseError> {
@@ -208,8 +207,8 @@ impl SavedFailure {
         };
         let settings = settings.ok_or_else(other)?;
         let test = test.clone();
-        let installable = RunSpec::from(&test).installable();
-        let items = RunSpec::from(&case).plan.items;
+        let installable = test.clone().installable();
+        let items = case.clone().plan.items;
         let mut installed = items.iter().filter_map(|item| item.action.version());
         if let Some(version) = installed.find(|it| !installable.contains(it)) {
             return Err(CaseError(format!("the test has no {}s", version.action())));
@@ -222,10 +221,10 @@ impl SavedFailure {
         let mut checks = test.checks;
         checks.goals.retain(|goal| goal.name == self.rule);
         checks.goals.iter_mut().for_each(|goal| goal.within = settings.within);
-        if case.checks.has_oracles() {
-            checks.add_oracles();
+        if case.checks.has_oracles {
+            checks.has_oracles = true;
         }
-        checks.set_ignored(case.checks.ignored());
+        checks.ignored = case.checks.ignored.clone();
         if settings.workload {
             case.clients.workload = test.clients.workload;
         }
@@ -237,33 +236,32 @@ impl SavedFailure {
 ///
 /// A test can draw conditions. For example, a failure was saved when all connections broke after a second. If the test now draws
 /// between a second and 15 minutes, that failure still refutes it.
-fn has_conditions(subject: &dyn Subject, test: &Case, rule: &str, digest: &str) -> bool {
+fn has_conditions(subject: &Subject, test: &Case, rule: &str, digest: &str) -> bool {
     const TRIED_SEEDS: u64 = 64;
     let mut seeds = std::iter::once(test.seed).chain(0..TRIED_SEEDS);
     seeds.any(|seed| conditions(subject, &Case { seed, ..test.clone() }, rule) == digest)
 }
 
 /// A digest of the conditions under which the test claims `rule`. A run under other conditions refutes nothing.
-fn conditions(subject: &dyn Subject, test: &Case, rule: &str) -> String {
+fn conditions(subject: &Subject, test: &Case, rule: &str) -> String {
     let mut case = test.clone();
-    let model = subject.definition().map(|definition| {
-        definition.draw(&mut case);
-        let model = definition.fault_model(case.nodes);
-        let groups: BTreeSet<_> =
-            model.families.iter().filter_map(|it| Some(it.traits().group? as u8)).collect();
-        (groups, model.down_at_most, model.drift_ppb)
-    });
+    let definition = subject.definition();
+    definition.draw(&mut case);
+    let model = definition.fault_model(case.nodes);
+    let groups: BTreeSet<_> =
+        model.families.iter().filter_map(|it| Some(it.traits().group? as u8)).collect();
+    // Saved failures store this digest, so the shape of these values must stay.
+    let model = Some((groups, model.down_at_most, model.drift_ppb));
     let goal = case.checks.goals.iter().find(|goal| goal.name == rule).map(|goal| goal.within);
     let faults = (model, case.swarm.map(|swarm| swarm.outage), case.liveness.is_some());
     let all =
         (case.nodes, case.clients.count, case.clients.timeout, case.links.default, faults, goal);
     let mut digest = Digest::of(&all).unwrap_or_default();
-    if let Some(definition) = subject.definition() {
-        for group in definition.groups().all() {
-            let faults = (&group.families, group.down_at_most, group.drift_ppb);
-            let entries = definition.entries(case.nodes);
-            digest.feed(&(group, faults, entries)).expect("plain data has a digest");
-        }
+
+    for group in definition.groups().all() {
+        let faults = (&group.families, group.down_at_most, group.drift_ppb);
+        let entries = definition.entries(case.nodes);
+        digest.feed(&(group, faults, entries)).expect("plain data has a digest");
     }
     format!("{:.8}", digest.to_string())
 }

@@ -10,7 +10,7 @@ use crate::run::spec::case::{Goal, Lasting};
 impl<N: Testable> PropertyTest<N> {
     /// Returns an error if an exploration with these faults would test something else than the test describes.
     pub(super) fn check_explorable(&self, faults: Faults) -> Result<(), String> {
-        let (what, method) = if self.case.new_version().is_some() {
+        let (what, method) = if self.case.new_version.is_some() {
             ("upgrade nodes", "upgrade_to")
         } else if self.connect.is_some() {
             ("make or break connections", "connection_timeouts")
@@ -28,7 +28,7 @@ impl<N: Testable> PropertyTest<N> {
     pub(super) fn left_to_runs(&self, faults: Faults) -> Vec<String> {
         let checks = &self.case.checks;
         let converges = |goal: &Goal| checks.converging(&goal.name).is_some();
-        let administration = checks.administration();
+        let administration = checks.administration.clone();
         let has_goal = |kind| {
             checks.goals.iter().any(|goal| !converges(goal) && checks.lasting(&goal.name) == kind)
         };
@@ -42,7 +42,7 @@ impl<N: Testable> PropertyTest<N> {
             ("administration", !administration.requests.is_empty()),
             ("members", !administration.members.is_empty()),
             ("sometimes", !checks.sometimes.is_empty()),
-            ("oracles", checks.has_oracles()),
+            ("oracles", checks.has_oracles),
             ("faults_for", self.storm.is_some()),
             ("outages", self.claims.outages.is_some()),
             ("aimed", self.aimed > 0 && !has_moments),

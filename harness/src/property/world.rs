@@ -154,13 +154,13 @@ impl<N: Testable> PropertyTest<N> {
     /// restarts on its journal. With [`Versioned`](crate::upgrade::Versioned), the new version is another type.
     pub fn upgrade_to(mut self, config: ConfigOf<N>) -> Self {
         self.claims.upgraded = Some(config);
-        self.case.set_new_version(&self.case.new_version().unwrap_or_default());
+        self.case.new_version = Some(self.case.new_version.clone().unwrap_or_default());
         self
     }
 
     /// Never rolls an [upgraded](Self::upgrade_to) node back.
     pub fn without_rollbacks(mut self) -> Self {
-        self.case.set_new_version(&NewVersion { is_one_way: true, ..NewVersion::default() });
+        self.case.new_version = Some(NewVersion { is_one_way: true, ..NewVersion::default() });
         self
     }
 

@@ -117,7 +117,7 @@ impl Node for Backoff {
 /// The runs of the first seeds, as a check makes them.
 fn runs<N: orrery_harness::Testable>(test: PropertyTest<N>, seeds: u64) -> Vec<Runner> {
     let (subject, mut case) = test.built();
-    let definition = subject.definition().unwrap();
+    let definition = subject.definition();
     case.make_adaptive(definition.test_settings().stated().unwrap());
     let run =
         |seed| Runner::new(&*definition, &Case { seed, ..case.clone() }, &RunOptions::default());
@@ -137,7 +137,7 @@ fn a_check_outlasts_a_timeout_that_a_run_only_names() {
     ] {
         assert!(pair(watch).find(0..10).unwrap().is_none(), "{watch:?}");
         let (subject, case) = pair(watch).built();
-        let long = long_timeout(&*subject.definition().unwrap(), &case).unwrap();
+        let long = long_timeout(subject.definition(), &case).unwrap();
         assert!(timeout - BEAT <= long.timeout && long.timeout <= timeout, "{long:?}");
         assert_eq!((long.is_timer, long.outage), (is_timer, ms(500)));
         // The line that the warning proposes finds the mistake too.

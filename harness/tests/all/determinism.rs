@@ -9,9 +9,9 @@ use crate::support::{Registered, case};
 fn a_leak_that_only_a_second_run_shows_is_traced_to_its_first_event_and_handler() {
     let mut case = case(3);
     let subject = registered::<Registered>();
-    assert!(matches!(verify(subject.as_ref(), &case).unwrap(), Determinism::Same(_)));
+    assert!(matches!(verify(&subject, &case).unwrap(), Determinism::Same(_)));
     case.parameters = serde_json::json!({ "leaks": true });
-    let Determinism::Differs(difference) = verify(subject.as_ref(), &case).unwrap() else {
+    let Determinism::Differs(difference) = verify(&subject, &case).unwrap() else {
         panic!("each run passes another number on");
     };
     // The nodes start. Then the first client that asks a node other than the server makes that node forward its number.

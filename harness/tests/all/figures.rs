@@ -138,7 +138,7 @@ fn a_node_that_is_an_enum_shows_its_variant() {
 fn counterexample<N: orrery_harness::Testable>(test: PropertyTest<N>) -> String {
     let (subject, case) = test.built();
     let report = subject.run(&case, &RunOptions::default()).unwrap();
-    Counterexample::of(&*subject, &case, &report).unwrap().to_string()
+    Counterexample::of(&subject, &case, &report).unwrap().to_string()
 }
 
 #[test]
@@ -207,8 +207,8 @@ impl Node for Ticker {
 fn the_report_of_a_large_run_makes_few_sketches_and_has_the_true_last_value() {
     let test = orrery_harness::sweep::<Ticker>(String::new()).nodes(1_200).faults(faults::none());
     let (subject, case) = test.built();
-    let (report, _, narrative) = subject.run_told(&case, true).unwrap();
-    let figure = narrative.unwrap().figure(76).join("\n");
+    let (report, _, narrative) = subject.narrate(&case, &RunOptions::default(), true).unwrap();
+    let figure = narrative.figure(76).join("\n");
     assert!(figure.contains("1200 ticking") && figure.contains("ticks: 72000"), "{figure}");
     let sketches = SKETCHES.load(Relaxed);
     assert!(2 * sketches < report.events, "{sketches} sketches in {} events", report.events);

@@ -18,7 +18,7 @@ fn hunted(case: &Case) -> Hunt {
 }
 
 fn search(case: &Case, with: impl Fn(Search<'_>) -> Search<'_>) -> (Coverage, Option<Found>) {
-    let definition = registered::<Registered>().definition().unwrap();
+    let definition = registered::<Registered>().shared_definition();
     let worlds = |_| Ok(case.clone());
     with(Search::new(&*definition, &worlds)).run(&mut |_| ControlFlow::Continue(())).unwrap()
 }
@@ -107,7 +107,7 @@ fn an_episode_shrinks_to_a_few_lines_and_has_only_the_faults_of_its_scenario() {
     let mut episodes = 0;
     for seed in 0..6 {
         let found = search(&stale, |search| search.seed(seed).events(200_000)).1.unwrap();
-        let finding = found.shrink(&*subject).unwrap();
+        let finding = found.shrink(&subject).unwrap();
         assert_eq!(finding.report.verdict, Verdict::Fail);
         if finding.is_episode {
             episodes += 1;
@@ -130,7 +130,7 @@ fn the_adversary_keeps_the_order_of_connections_and_reorder_windows() {
         stale.links.default.order = order;
         let findings =
             (0..4).map(|seed| search(&stale, |search| search.seed(seed).events(200_000)).1);
-        let findings = findings.map(|found| found.unwrap().shrink(&*subject).unwrap());
+        let findings = findings.map(|found| found.unwrap().shrink(&subject).unwrap());
         let episodes: Vec<_> = findings.filter(|finding| finding.is_episode).collect();
         assert!(!episodes.is_empty());
         for finding in episodes {
@@ -171,11 +171,11 @@ fn a_search_past_its_failures_is_the_same_on_any_number_of_threads() {
 fn a_run_that_violates_an_ignored_rule_does_not_pass() {
     let (mut case, mut report) = hunted(&stale()).found.unwrap();
     while report.verdict == Verdict::Fail {
-        let mut rules = case.checks.ignored();
+        let mut rules = case.checks.ignored.clone();
         let rule = report.violation.unwrap().rule;
         assert!(!rules.contains(&rule), "{rule}");
         rules.push(rule);
-        case.checks.set_ignored(rules);
+        case.checks.ignored = rules;
         report = registered::<Registered>().run(&case, &RunOptions::default()).unwrap();
     }
     assert_eq!(report.verdict, Verdict::Unknown);

@@ -22,17 +22,16 @@ const SIM: Layers = &[
 
 const HARNESS: Layers = &[
     "support workloads",
-    "run::notation compat::effect",
-    "run::verdict compat::fact compat::failure",
+    "run::notation",
+    "run::verdict",
     "run::histories",
-    "run::spec compat::case compat::checks",
+    "run::spec",
     "run::protocol",
     "run::faults",
     "run::checks",
     "run::runner",
-    "compat::history compat::run",
     "explore",
-    "view::events compat::row",
+    "view::events",
     "view::figure",
     "view::trace",
     "view::report",
@@ -42,15 +41,15 @@ const HARNESS: Layers = &[
     "view::recording",
     "find::digests",
     "find::witness",
-    "compat::subject",
+    "find::subject",
     "find::determinism",
     "find::inevitable",
     "find::search",
-    "find::counterexample compat::counterexample",
+    "find::counterexample",
     "find::sweep",
     "find::adversary",
     "find::saved",
-    "find::shrink compat::shrink",
+    "find::shrink",
     "find::hunt",
     "registered",
     "property",
@@ -236,88 +235,5 @@ fn a_circle_is_noticed_however_it_is_written() {
         ("use crate::hunt::Found;", "hunt::Found"),
     ] {
         assert_eq!(forbidden(HARNESS, "find::shrink::edit", way_back), [path]);
-    }
-}
-
-#[test]
-fn only_compat_knows_an_encoding() {
-    let encodings = [
-        "Fact::decode",
-        "checks.always",
-        "Checks{always",
-        "(&Family::Moment",
-        "_with(\"answer",
-        "_prefix(\"print",
-    ];
-    for folder in ["harness", "scenarios", "process", "course", "tui", "tui/web"] {
-        for (module, code) in modules(folder).iter().filter(|(it, _)| !is_within(it, "compat")) {
-            let code: String = code.split_whitespace().collect();
-            assert_eq!(encodings.iter().find(|it| code.contains(**it)), None, "{folder}::{module}");
-        }
-    }
-}
-
-/// The folders of `harness` that make runs, explore them and search among them.
-const CORE: [&str; 6] =
-    ["run", "explore", "find::adversary", "find::hunt", "find::saved", "find::shrink"];
-
-/// Their modules that declare the released types, or are the public interface to a folder. So is each module `released`.
-const EDGE: [&str; 22] = [
-    "run::spec::case",
-    "run::verdict::report",
-    "run::protocol::definition",
-    "run::histories::history",
-    "run::protocol::host",
-    "run::protocol::host::real_time",
-    "run::checks::never::given",
-    "run::runner::drawn",
-    "run::runner::never_mistakes",
-    "run::checks::replay_verdict",
-    "explore::case",
-    "explore::excluded::values",
-    "find::hunt",
-    "find::hunt::found",
-    "find::hunt::left_out",
-    "find::hunt::reach",
-    "find::hunt::search",
-    "find::hunt::survey",
-    "find::hunt::suspect",
-    "find::hunt::violated",
-    "find::saved",
-    "find::saved::story",
-];
-
-/// The released types that `code` imports, and that have a form in the core.
-fn released_forms(module: &str, code: &str) -> Vec<String> {
-    let forms = ["::Case", "::Checks", "::Failure", "::Row", "::Subject"];
-    let is_released = |path: &String| forms.iter().any(|form| path.ends_with(form));
-    imports(module, code).into_iter().filter(is_released).collect()
-}
-
-#[test]
-fn the_core_imports_no_released_form() {
-    for (module, code) in modules("harness") {
-        let forms = released_forms(&module, &code);
-        if EDGE.contains(&module.as_str()) {
-            continue;
-        }
-        if CORE.iter().any(|it| is_within(&module, it)) && !module.ends_with("::released") {
-            assert_eq!(forms, [""; 0], "in {module}");
-        }
-    }
-    let import = "use crate::run::spec::case::{Case, CaseError};";
-    assert_eq!(released_forms("find::shrink::edit", import), ["run::spec::case::Case"]);
-}
-
-/// `EngineAction` can grow, so other crates need a wildcard arm. With this lint, that arm covers no kind that exists.
-#[test]
-fn the_linter_lists_each_match_on_the_kinds_of_faults() {
-    for folder in ["sim", "harness", "scenarios", "process", "course", "tui", "tui/web"] {
-        for (module, code) in modules(folder) {
-            let is_arm =
-                |line: &str| line.trim_start().starts_with("EngineAction::") && line.contains("=>");
-            let is_linted = code.contains("#[deny(clippy::wildcard_enum_match_arm)]");
-            assert!(is_linted || !code.lines().any(is_arm), "{folder}::{module}");
-        }
     }
 }

@@ -144,17 +144,17 @@ fn one_leader(flaw: Flaw) -> PropertyTest<Server> {
 /// The coverage, the story of each kind of suspect, and the failure.
 fn hunt(test: PropertyTest<Server>) -> (Coverage, BTreeMap<String, String>, Option<Finding>) {
     let (subject, case) = test.built();
-    let (definition, worlds) = (subject.definition().unwrap(), |_| Ok(case.clone()));
+    let (definition, worlds) = (subject.definition(), |_| Ok(case.clone()));
     let search = Search::new(&*definition, &worlds).methods(&[Method::Episodes]).events(40_000);
     let (coverage, found) = search.run(&mut |_| ControlFlow::Continue(())).unwrap();
     let stories = coverage.suspects().filter(|_| found.is_none()).map(|suspect| {
-        let example = suspect.example(&*subject, &worlds).unwrap().expect("the step repeats");
+        let example = suspect.example(&subject, &worlds).unwrap().expect("the step repeats");
         assert!(example.story.len() <= 20, "{:#?}", example.story);
         assert_ne!(example.report.verdict, Verdict::Fail);
         (suspect.kind().into(), example.story.join("\n"))
     });
     let stories = stories.collect();
-    let finding = found.map(|found| found.shrink(&*subject).unwrap()).inspect(|finding| {
+    let finding = found.map(|found| found.shrink(&subject).unwrap()).inspect(|finding| {
         let again = subject.run(&finding.case, &RunOptions::default()).unwrap();
         assert_eq!((again.verdict, &again.digest), (Verdict::Fail, &finding.report.digest));
     });

@@ -42,7 +42,7 @@ fn go_on(
     options: &SweepOptions<'_>,
 ) -> Result<SweepReport, ProgressError> {
     let subject = registered::<Registered>();
-    let sweep = Sweep::new(subject.as_ref(), case, seeds, shard.parse().unwrap(), options);
+    let sweep = Sweep::new(&subject, case, seeds, shard.parse().unwrap(), options);
     let sweep =
         sweep.kept_in(path, case.scenario.clone() + &case.bugs.concat(), String::from("1"))?;
     Ok(sweep.run(&token).unwrap())
@@ -56,7 +56,7 @@ fn problem<T>(result: Result<T, ProgressError>) -> String {
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_sweep_goes_on_wherever_it_was_cut_off() {
     let (case, path) = (stale(), folder("cut").join("a.sweep"));
-    let whole = sweep(registered::<Registered>().as_ref(), &case, &token, 3..60, &OPTIONS).unwrap();
+    let whole = sweep(&registered::<Registered>(), &case, &token, 3..60, &OPTIONS).unwrap();
     assert!(4 < whole.failed && whole.failed < 57, "{whole:?}");
     assert_eq!(go_on(&case, (3..60, "1/1"), &path, &OPTIONS).unwrap(), whole);
     let text = std::fs::read(&path).unwrap();
@@ -124,7 +124,7 @@ fn two_processes_do_not_write_one_file() {
     let (case, path) = (stale(), folder("two").join("a.sweep"));
     let subject = registered::<Registered>();
     let begin = || {
-        let sweep = Sweep::new(subject.as_ref(), &case, 0..3, Shard::WHOLE, &OPTIONS);
+        let sweep = Sweep::new(&subject, &case, 0..3, Shard::WHOLE, &OPTIONS);
         sweep.kept_in(&path, String::from("x"), String::from("1"))
     };
     let first = begin().unwrap();
@@ -148,7 +148,7 @@ fn a_sweep_that_stops_at_a_failure_can_be_gone_on_with() {
             .contains(&format!("has {} of 60 runs", first + 1))
     );
     let whole = go_on(&case, (0..60, "1/1"), &path, &OPTIONS).unwrap();
-    let plain = sweep(registered::<Registered>().as_ref(), &case, &token, 0..60, &OPTIONS).unwrap();
+    let plain = sweep(&registered::<Registered>(), &case, &token, 0..60, &OPTIONS).unwrap();
     assert_eq!(whole, plain);
 }
 
@@ -247,7 +247,7 @@ fn who_looks_on_sees_what_is_there() {
     // The rest of the incomplete line arrives together with the next ones.
     std::fs::write(&path, &text).unwrap();
     assert_eq!(follower.read(99).unwrap() + first, 20);
-    let whole = sweep(registered::<Registered>().as_ref(), &case, &token, 0..20, &OPTIONS).unwrap();
+    let whole = sweep(&registered::<Registered>(), &case, &token, 0..20, &OPTIONS).unwrap();
     let seen = follower.report();
     assert_eq!(
         (seen.failed, &seen.counts, &seen.ledger),

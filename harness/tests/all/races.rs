@@ -75,7 +75,7 @@ fn race(has_incarnations: bool, seed: u64) -> Option<Found> {
         .workload(1, ["write"])
         .faults(faults::all().down_at_most(1));
     let (subject, case) = test.built();
-    let definition = subject.definition().unwrap();
+    let definition = subject.definition();
     let worlds = |_| Ok(case.clone());
     let search = Search::new(&*definition, &worlds).methods(&[Method::Races]).seed(seed);
     search.events(5_000).run(&mut |_| ControlFlow::Continue(())).unwrap().1

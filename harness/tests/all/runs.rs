@@ -1,10 +1,10 @@
 //! Runs and their reports.
 
 use orrery_harness::case::{Case, Checks, Goal};
+use orrery_harness::internal::Gauge;
 use orrery_harness::properties::PropertyKind;
 use orrery_harness::properties::PropertyStatus::{self, Held, NotChecked, Violated};
 use orrery_harness::property::model;
-use orrery_harness::runner::gauge::Gauge;
 use orrery_harness::{Report, RunOptions, Verdict, registered, registered_with};
 use orrery_sim::plan::{Action, Item, Target, Trigger};
 use orrery_sim::{Duration, Predicate, SimTime};
@@ -12,7 +12,7 @@ use orrery_sim::{Duration, Predicate, SimTime};
 use crate::support::{Operation, Output, Registered, case};
 
 fn run(case: &Case) -> Report {
-    registered::<Registered>().run(case, &RunOptions { check_purity: true }).unwrap()
+    registered::<Registered>().run(case, &RunOptions::PURITY).unwrap()
 }
 
 fn with_bug(id: &str) -> Case {
@@ -78,7 +78,7 @@ fn an_unknown_bug_or_invariant_is_refused_with_those_that_there_are() {
     let refused = |case: &Case| subject.run(case, &RunOptions::default()).unwrap_err().to_string();
     assert!(refused(&with_bug("R1")).contains("STALE, SKIPS, PANICS"));
     let mut wrong = case(1);
-    wrong.checks.always = Some(vec![String::from("Stable")]);
+    wrong.checks.invariants = Some(vec![String::from("Stable")]);
     assert!(refused(&wrong).contains("it has Steady"));
 }
 
@@ -94,7 +94,8 @@ fn a_gauge_follows_only_its_own_run_and_does_not_change_it() {
     let gauge = Gauge::default();
     assert!(gauge.position().is_none());
     let short = Case { event_budget: 50, ..case(1) };
-    let report = gauge.follow(|| run(&short));
+    let options = RunOptions { gauge: Some(gauge.clone()), ..RunOptions::default() };
+    let report = registered::<Registered>().run(&short, &options).unwrap();
     assert_eq!(report.digest, run(&short).digest);
     run(&case(1));
     let position = gauge.position().unwrap();
@@ -195,7 +196,7 @@ impl orrery_check::Model for Forgetful {
 fn a_model_that_is_registered_with_its_protocol_judges_every_run() {
     let model = model::own("forgetful", Forgetful, Operation::clone, Output::clone);
     let subject = registered_with::<Registered>(model);
-    assert_eq!(subject.models(), ["forgetful"]);
+    assert_eq!(subject.definition().models(), ["forgetful"]);
     let mut case = case(1);
     case.checks.linearizable = Some(String::from("forgetful"));
     let report = subject.run(&case, &RunOptions::default()).unwrap();
@@ -207,7 +208,9 @@ fn a_model_that_is_registered_with_its_protocol_judges_every_run() {
 
 /// The verdict, and the statuses of the invariants, the history and the goals.
 fn statuses(case: &Case) -> (Verdict, Vec<PropertyStatus>) {
-    let run = registered::<Registered>().run_with_properties(case, &RunOptions::default());
+    let run = registered::<Registered>()
+        .conclude(case, &RunOptions::default())
+        .map(|it| (it.report, it.properties));
     let (report, properties) = run.unwrap();
     assert!(properties.iter().all(|it| it.reason.is_none() == (it.status == Held)));
     let named = properties.iter().filter(|result| result.kind != PropertyKind::Operation);
@@ -233,6 +236,6 @@ fn a_run_without_a_completed_operation_does_not_pass() {
     let mut idle = case(1);
     idle.plan.items.push(crash_at(0, Target::Node(orrery_sim::NodeId(1))));
     assert_eq!(statuses(&idle), (Verdict::Unknown, vec![Held, NotChecked]));
-    idle.checks.always = Some(vec![]);
+    idle.checks.invariants = Some(vec![]);
     assert_eq!(statuses(&idle), (Verdict::Unknown, vec![NotChecked]));
 }

@@ -159,20 +159,20 @@ fn elections(code: Code) -> PropertyTest<Voter> {
 
 pub(crate) fn hunted<N: orrery_harness::Testable>(test: PropertyTest<N>) -> Case {
     let (subject, case) = test.built();
-    let (definition, worlds) = (subject.definition().unwrap(), |_| Ok(case.clone()));
+    let (definition, worlds) = (subject.definition(), |_| Ok(case.clone()));
     let search = Search::new(&*definition, &worlds).events(200_000).jobs(1);
     let (_, found) = search.run(&mut |_| ControlFlow::Continue(())).unwrap();
     let calls = Cell::new(0);
     let is_due = || 200 < calls.replace(calls.get() + 1);
-    found.expect("the hunt finds the bug").shrink_until(&*subject, &is_due).unwrap().case
+    found.expect("the hunt finds the bug").shrink_until(&subject, &is_due).unwrap().case
 }
 
 fn survives(bug: Bug, world: fn(PropertyTest<Voter>) -> PropertyTest<Voter>) {
     let code = Code { bug: Some(bug), ..Code::default() };
     let swept = world(elections(code)).find(0..500).unwrap().expect("the sweep finds the bug");
     for case in [swept.case, hunted(world(elections(code)))] {
-        let saved = SavedFailure::of(&*elections(code).built().0, &case).unwrap().unwrap();
-        let fit = |code| saved.replay(&*elections(code).built().0, &case).unwrap().fit;
+        let saved = SavedFailure::of(&elections(code).built().0, &case).unwrap().unwrap();
+        let fit = |code| saved.replay(&elections(code).built().0, &case).unwrap().fit;
         assert_eq!(fit(code), Fit::Same);
         assert_eq!(fit(Code { greets: true, ..code }), Fit::Fails, "{saved:?}");
         for edited in [
@@ -228,7 +228,7 @@ fn an_explored_failure_gets_distinct_times_and_survives() {
     let (subject, _) = elections(code).built();
     let cases = [0, 12, 150].map(|runs| {
         let options = ShrinkOptions { runs, ..ShrinkOptions::default() };
-        shrink(&*subject, &explored, &options).unwrap().case
+        shrink(&subject, &explored, &options).unwrap().case
     });
     for case in &cases {
         // The first item holds all messages.
@@ -237,14 +237,14 @@ fn an_explored_failure_gets_distinct_times_and_survives() {
             _ => panic!("{item:?}"),
         });
         assert!(times.is_sorted_by(|one, next| one < next), "{:#?}", case.plan);
-        let saved = SavedFailure::of(&*subject, case).unwrap().unwrap();
-        let fit = |code| saved.replay(&*elections(code).built().0, case).unwrap().fit;
+        let saved = SavedFailure::of(&subject, case).unwrap().unwrap();
+        let fit = |code| saved.replay(&elections(code).built().0, case).unwrap().fit;
         assert_eq!(fit(code), Fit::Same);
         assert_eq!(fit(Code { greets: true, jitters: true, ..code }), Fit::Fails);
     }
-    let saved = SavedFailure::of(&*subject, &cases[2]).unwrap().unwrap();
+    let saved = SavedFailure::of(&subject, &cases[2]).unwrap().unwrap();
     let (fixed, _) = elections(Code::default()).built();
-    assert_eq!(saved.replay(&*fixed, &cases[2]).unwrap().fit, Fit::Passes);
+    assert_eq!(saved.replay(&fixed, &cases[2]).unwrap().fit, Fit::Passes);
 }
 
 /// Users pin seeds in their tests. Each line covers one way in which a property test draws its runs.

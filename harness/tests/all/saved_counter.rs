@@ -158,10 +158,10 @@ fn counter(bug: Option<Bug>, edit: Edit) -> PropertyTest<Counter> {
 fn is_a_regression_test(bug: Bug, useless: &[Edit]) {
     let case = crate::saved::hunted(counter(Some(bug), Edit::None));
     let subject = |bug, edit| counter(bug, edit).built().0;
-    let saved = SavedFailure::of(&*subject(Some(bug), Edit::None), &case).unwrap().unwrap();
+    let saved = SavedFailure::of(&subject(Some(bug), Edit::None), &case).unwrap().unwrap();
     let verdict = |bug, edit| {
-        let replay = saved.replay(&*subject(bug, edit), &case).unwrap();
-        let session = replay.shown_by(subject(bug, edit)).open(&replay.case).unwrap();
+        let replay = saved.replay(&subject(bug, edit), &case).unwrap();
+        let session = replay.shown_by(&subject(bug, edit)).open(&replay.case).unwrap();
         assert_eq!(session.report().verdict, replay.report.verdict, "the debugger disagrees");
         replay.report.verdict
     };

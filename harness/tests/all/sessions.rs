@@ -68,12 +68,14 @@ fn a_panic_is_a_row_of_its_own_kind() {
 
 #[test]
 fn labels_show_that_a_read_found_nothing() {
-    // Recordings have the effects without labels, and their text is released.
+    // Recordings have the effects without labels, and their text stays the same.
     for (has_labels, output) in [(true, " Value(None)"), (false, " Value")] {
         let shows_it = |seed| {
             let mut session = open(&case(seed));
             session.use_labels(has_labels);
-            session.rows().any(|row| row.effects.iter().any(|effect| effect.ends_with(output)))
+            session
+                .rows()
+                .any(|row| row.effects.iter().any(|effect| effect.detail.ends_with(output)))
         };
         assert!((0..20).any(shows_it), "{output}");
     }

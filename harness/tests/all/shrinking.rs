@@ -21,7 +21,7 @@ const SECOND: u64 = 1_000_000_000;
 
 fn shrunk(case: &Case) -> Shrunk {
     let subject = registered::<Registered>();
-    let shrunk = shrink(subject.as_ref(), case, &ShrinkOptions::default()).unwrap();
+    let shrunk = shrink(&subject, case, &ShrinkOptions::default()).unwrap();
     // The returned case reproduces the returned report.
     let again = subject.run(&shrunk.case, &RunOptions::default()).unwrap();
     assert_eq!(again.digest, shrunk.report.digest);
@@ -98,7 +98,7 @@ fn shrinking_twice_is_shrinking_once() {
 fn a_budget_is_kept_and_said() {
     let subject = registered::<Registered>();
     let options = ShrinkOptions { runs: 12, ..ShrinkOptions::default() };
-    let shrunk = shrink(subject.as_ref(), &buggy(1, "STALE"), &options).unwrap();
+    let shrunk = shrink(&subject, &buggy(1, "STALE"), &options).unwrap();
     assert!(shrunk.is_spent && shrunk.runs <= 13, "{}", shrunk.runs);
     let report = subject.run(&shrunk.case, &RunOptions::default()).unwrap();
     assert_eq!(Fingerprint::of(&report.violation.unwrap()), shrunk.fingerprint);
@@ -110,7 +110,7 @@ fn a_search_that_is_stopped_returns_its_best_run() {
     let options = ShrinkOptions { progress: &|made, _| runs.set(made), ..ShrinkOptions::default() };
     let [first, later] = [0, 20].map(|limit| {
         let is_due = || limit <= runs.get();
-        let shrunk = shrink_until(&*subject, &buggy(1, "STALE"), &options, &is_due).unwrap();
+        let shrunk = shrink_until(&subject, &buggy(1, "STALE"), &options, &is_due).unwrap();
         assert!(!shrunk.is_spent && shrunk.runs <= limit + 4, "{}", shrunk.runs);
         let report = subject.run(&shrunk.case, &RunOptions::default()).unwrap();
         assert_eq!(report.violation.unwrap().rule, shrunk.fingerprint.rule);
@@ -122,7 +122,7 @@ fn a_search_that_is_stopped_returns_its_best_run() {
 #[test]
 fn a_run_that_passes_is_refused() {
     let subject = registered::<Registered>();
-    let error = shrink(subject.as_ref(), &case(1), &ShrinkOptions::default()).unwrap_err();
+    let error = shrink(&subject, &case(1), &ShrinkOptions::default()).unwrap_err();
     assert_eq!(error.to_string(), "the run of seed 1 ends pass: only a failing one can be shrunk");
 }
 
@@ -171,7 +171,7 @@ fn a_model_explains_only_the_final_run_and_may_panic_at_others() {
         });
         let mut case = buggy(1, "STALE");
         case.checks.linearizable = Some("watched".into());
-        let shrunk = shrink(&*subject, &case, &ShrinkOptions::default()).unwrap();
+        let shrunk = shrink(&subject, &case, &ShrinkOptions::default()).unwrap();
         assert_eq!(shrunk.after.operations, operations);
         assert_eq!(explanations.load(Ordering::Relaxed), 1);
     }

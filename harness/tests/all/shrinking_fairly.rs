@@ -1,5 +1,6 @@
 //! Without a control run, a failure shrinks to a run that the correct version passes.
 
+use orrery_harness::shrink::Witness;
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
@@ -165,7 +166,9 @@ fn a_stall_keeps_only_the_operations_that_cause_it() {
         // The workload begins with the heal, and repeats no requested value.
         let quiet = items.iter().find(|item| item.name.as_deref() == Some("quiet")).unwrap();
         let Trigger::At(heal) = quiet.trigger else { panic!("{quiet:?}") };
-        let asked = serves_again(Mistake::None).built().0.witness(&failing.case).unwrap().asked;
+        let asked = Witness::of(serves_again(Mistake::None).built().0.definition(), &failing.case)
+            .unwrap()
+            .asked;
         assert!(asked[0].time >= heal);
         let drawn: BTreeSet<_> = asked.iter().map(|it| it.operation.as_u64()).collect();
         for item in items {
@@ -204,14 +207,14 @@ fn a_missed_goal_gives_its_reason() {
 fn a_hunt_says_why_its_goal_has_more_time() {
     let test = serves_again(Mistake::NeverResends).faults(faults::none().and(Message));
     let (subject, case) = test.built();
-    let definition = subject.definition().unwrap();
+    let definition = subject.definition();
     let worlds = |_| Ok(case.clone());
     // Not every campaign has goals.
     let found = (2..10).find_map(|seed| {
         let search = Search::new(&*definition, &worlds).methods(&[Method::Episodes]);
         search.seed(seed).events(3_000).run(&mut |_| ControlFlow::Continue(())).unwrap().1
     });
-    let text = found.unwrap().shrink(&*subject).unwrap().to_string();
+    let text = found.unwrap().shrink(&subject).unwrap().to_string();
     assert!(text.contains("within 2.6s of") && text.contains("adds 600ms to the stated"), "{text}");
 }
 

@@ -1,9 +1,8 @@
 //! Failures that need faults: the shrinker finds the necessary ones, and the random draws of the others stay the same.
 
 use orrery_harness::case::{Checks, Clients, Swarm};
-use orrery_harness::registered;
 use orrery_harness::shrink::{ShrinkOptions, Shrunk, shrink};
-use orrery_harness::{Case, RunOptions};
+use orrery_harness::{Case, RunOptions, registered};
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, Disturbance, Item, LinkFault, Plan, Target, Trigger};
 use orrery_sim::registration::{FaultModel, Registration, Statistic};
@@ -141,7 +140,7 @@ fn case(seed: u64, rule: &str) -> Case {
         links: Links { default, ..Links::default() },
         clients: Clients::default(),
         swarm: Some(swarm),
-        checks: Checks { always: Some(vec![rule.into()]), ..Checks::default() },
+        checks: Checks { invariants: Some(vec![rule.into()]), ..Checks::default() },
         ..crate::support::case(seed)
     }
 }
@@ -152,7 +151,7 @@ fn all_shrunk(rule: &str) -> Vec<(Case, Shrunk)> {
     let mut all = Vec::new();
     for seed in 0..60 {
         let case = case(seed, rule);
-        if let Ok(shrunk) = shrink(subject.as_ref(), &case, &ShrinkOptions::default()) {
+        if let Ok(shrunk) = shrink(&subject, &case, &ShrinkOptions::default()) {
             assert!(shrunk.is_explicit && !shrunk.is_spent && !shrunk.has_control);
             let again = subject.run(&shrunk.case, &RunOptions::default()).unwrap();
             assert_eq!(again.digest, shrunk.report.digest);
@@ -231,7 +230,7 @@ fn links_keep_their_order() {
             if order == Order::Fifo {
                 case.links.overrides.insert((NodeId(2), NodeId(1)), back);
             }
-            shrink(&*subject, &case, &ShrinkOptions::default()).ok()
+            shrink(&subject, &case, &ShrinkOptions::default()).ok()
         });
         let links = shrunk.next().unwrap().case.links;
         assert_eq!(links.default.order, order);

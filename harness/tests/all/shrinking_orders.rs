@@ -1,9 +1,10 @@
 //! A failure that needs one late message among many shrinks to that message, and its story says what was late or lost.
 
 use orrery_harness::case::Clients;
+use orrery_harness::counterexample::Counterexample;
 use orrery_harness::explore::ExploreOptions;
 use orrery_harness::prelude::*;
-use orrery_harness::shrink::{ShrinkOptions, shrink, story};
+use orrery_harness::shrink::{ShrinkOptions, shrink};
 use orrery_harness::{Case, Subject};
 use orrery_sim::plan::{Action, Item, MessageAddress, Target, Trigger};
 use orrery_sim::{
@@ -12,7 +13,6 @@ use orrery_sim::{
 };
 use serde::Serialize;
 use serde_json::Value as Json;
-use std::sync::Arc;
 
 use crate::support::peers::{Flaw, Peer};
 
@@ -77,7 +77,7 @@ fn at(micros: u64, action: Action<Json>) -> Item<Json> {
 }
 
 /// Fifty operations, one every 10 ms, under the claim that no counter `is_wrong`.
-fn fifty_operations(is_wrong: fn(&Counter) -> bool) -> (Arc<dyn Subject>, Case) {
+fn fifty_operations(is_wrong: fn(&Counter) -> bool) -> (Subject, Case) {
     let test =
         orrery_harness::sweep::<Counter>(()).nodes(2).clients(1, Just(())).faults(faults::all());
     let (subject, mut case) =
@@ -99,11 +99,11 @@ fn operations_that_only_give_a_late_message_its_number_are_removed() {
     case.plan.items.extend([at(450_500, delay.clone()), at(460_500, delay)]);
 
     let options = ShrinkOptions { runs: 150, ..ShrinkOptions::default() };
-    let shrunk = shrink(&*subject, &case, &options).unwrap();
-    assert_eq!(shrink(&*subject, &case, &options).unwrap().report.digest, shrunk.report.digest);
+    let shrunk = shrink(&subject, &case, &options).unwrap();
+    assert_eq!(shrink(&subject, &case, &options).unwrap().report.digest, shrunk.report.digest);
     assert_eq!(shrunk.after.items, 0, "a delivery is no fault");
     assert_eq!(shrunk.after.operations, 2);
-    let lines = story(&*subject, &shrunk.case, &shrunk.report).unwrap();
+    let lines = Counterexample::of(&subject, &shrunk.case, &shrunk.report).unwrap().story();
     assert!(lines[0].contains("Other messages are lost or late"), "{lines:#?}");
     assert!(lines.last().unwrap().contains("[sent in #"), "{lines:#?}");
 }
@@ -112,8 +112,8 @@ fn operations_that_only_give_a_late_message_its_number_are_removed() {
 fn a_story_names_the_lost_message() {
     let (subject, mut case) = fifty_operations(|counter| counter.has_skipped);
     case.links.default.loss = Probability::ratio(1, 4);
-    let shrunk = shrink(&*subject, &case, &ShrinkOptions::default()).unwrap();
-    let lines = story(&*subject, &shrunk.case, &shrunk.report).unwrap();
+    let shrunk = shrink(&subject, &case, &ShrinkOptions::default()).unwrap();
+    let lines = Counterexample::of(&subject, &shrunk.case, &shrunk.report).unwrap().story();
     assert!(lines.iter().any(|line| line.ends_with("[lost: Count to n2]")), "{lines:#?}");
 }
 
@@ -136,7 +136,7 @@ fn two_faults_of_one_instant_keep_their_order() {
     ];
     case.plan.items =
         items.map(|(name, trigger, action)| Item { name, trigger, within: None, action }).into();
-    let shrunk = shrink(&*subject, &case, &ShrinkOptions::default()).unwrap();
+    let shrunk = shrink(&subject, &case, &ShrinkOptions::default()).unwrap();
     assert!(shrunk.is_explicit, "{:#?}", shrunk.case.plan);
 }
 
@@ -172,7 +172,7 @@ fn explored_steps_keep_the_order_of_their_link() {
         case.clients.entries = Some(vec![NodeId(1)]);
         let options = ExploreOptions { operations: 3, ..ExploreOptions::default() };
         let found = subject.explore(&case, &options).unwrap().counterexample.unwrap();
-        let shrunk = shrink(&*subject, &found.run.unwrap().0, &ShrinkOptions::default()).unwrap();
+        let shrunk = shrink(&subject, &found.run.unwrap().0, &ShrinkOptions::default()).unwrap();
         shrunk.case.plan.items.iter().filter(|item| item.action.word() == "deliver").count()
     };
     assert_eq!(deliveries(Order::Free), 1);

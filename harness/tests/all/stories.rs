@@ -3,10 +3,10 @@
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 
+use orrery_harness::RunOptions;
 use orrery_harness::case::Clients;
 use orrery_harness::counterexample::{Counterexample, Style};
 use orrery_harness::prelude::*;
-use orrery_harness::{RunOptions, shrink};
 use orrery_sim::plan::{Action, Item, Target, Trigger};
 use orrery_sim::{ClientId, Context, Node, NodeId, OperationId, Protocol, SimTime, Start};
 use serde::Serialize;
@@ -87,7 +87,7 @@ fn story(test: PropertyTest<Worker>, plan: Vec<(u64, Action<Json>)>) -> String {
     }
     let report = subject.run(&case, &RunOptions::default()).unwrap();
     assert!(report.violation.is_some());
-    shrink::story(&*subject, &case, &report).unwrap().join("\n")
+    Counterexample::of(&subject, &case, &report).unwrap().story().join("\n")
 }
 
 #[test]
@@ -116,8 +116,8 @@ fn a_described_run_executes_its_nodes_once() {
     let (subject, case) = test.built();
     let plain = subject.run(&case, &RunOptions::default()).unwrap();
     let once = CHECKS.swap(0, Relaxed);
-    let (report, _, narrative) = subject.run_told(&case, false).unwrap();
-    assert_eq!((&report, narrative.is_some(), CHECKS.swap(0, Relaxed)), (&plain, true, once));
+    let (report, ..) = subject.narrate(&case, &RunOptions::default(), false).unwrap();
+    assert_eq!((&report, CHECKS.swap(0, Relaxed)), (&plain, once));
 }
 
 #[test]
@@ -125,7 +125,7 @@ fn every_screen_has_the_same_events_in_rows_that_fit() {
     let test = workers().always("in bounds", |w| w.up().all(|node| node.done <= node.quota));
     let (subject, case) = test.built();
     let report = subject.run(&case, &RunOptions::default()).unwrap();
-    let found = Counterexample::of(&*subject, &case, &report).unwrap();
+    let found = Counterexample::of(&subject, &case, &report).unwrap();
     let events =
         |text: &str| ["Grant", "done 0", "done 2", "done 3"].map(|it| text.matches(it).count());
     for (columns, rows) in [(48, 0), (60, 10), (80, 24), (160, 45)] {

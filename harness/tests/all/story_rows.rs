@@ -103,7 +103,7 @@ fn found(test: PropertyTest<Depot>, requests: u64) -> Counterexample {
     }
     let report = subject.run(&case, &RunOptions::default()).unwrap();
     assert!(report.violation.is_some());
-    Counterexample::of(&*subject, &case, &report).unwrap()
+    Counterexample::of(&subject, &case, &report).unwrap()
 }
 
 fn fails_at_request(last: u32) -> Counterexample {

@@ -212,7 +212,7 @@ fn failure(mistake: Option<Mistake>, restarts_user: bool) -> Option<Counterexamp
     }
     let report = subject.run(&case, &RunOptions::default()).unwrap();
     report.violation.as_ref()?;
-    Some(Counterexample::of(&*subject, &case, &report).unwrap())
+    Some(Counterexample::of(&subject, &case, &report).unwrap())
 }
 
 #[test]
@@ -305,7 +305,7 @@ fn a_timer_that_waits_for_a_message_is_not_blamed() {
         .after_heal("ten steps", secs(5), |seen| seen.up().all(|worker| worker.steps >= 10))
         .built();
     let report = subject.run(&case, &RunOptions::default()).unwrap();
-    let text = Counterexample::of(&*subject, &case, &report).unwrap().to_string();
+    let text = Counterexample::of(&subject, &case, &report).unwrap().to_string();
     assert!(text.contains("The stuck state"), "{text}");
     assert!(!text.contains("does not set the timer again"), "{text}");
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::Value as Json;
 
 use orrery_harness::case::{Case, Goal, Liveness, Swarm};
-use orrery_harness::swarm::{Limits, draw, node_count};
+use orrery_harness::swarm::{Limits, draw};
 use orrery_harness::{Report, RunOptions, Verdict, registered};
 use orrery_sim::buggify::Site;
 use orrery_sim::ledger::Family;
@@ -46,7 +46,7 @@ fn drawn(case: &Case, families: &[Family]) -> Case {
         bears_harsh: true,
     };
     let is_core = |set: &[NodeId]| 2 <= set.len();
-    let case = Case { nodes: node_count(case), ..case.clone() };
+    let case = Case { nodes: case.drawn_nodes(), ..case.clone() };
     draw(&case, &Limits { model, is_core: &is_core, sites: &SITES }).unwrap()
 }
 
@@ -174,7 +174,7 @@ fn a_swizzle_clogs_some_nodes_one_by_one_and_frees_them_in_another_order() {
 fn when_the_faults_end_nodes_restart_only_where_they_may_have_crashed() {
     for seed in SEEDS {
         let case = Case { swarm: Some(everything()), ..case(seed) };
-        let nodes: Vec<Target> = NodeId::all(node_count(&case)).map(Target::Node).collect();
+        let nodes: Vec<Target> = NodeId::all(case.drawn_nodes()).map(Target::Node).collect();
         let ending = |families: &[Family]| {
             let (mut resumed, mut restarted) = (vec![], vec![]);
             let items = drawn(&case, families).plan.items;
@@ -195,10 +195,10 @@ fn when_the_faults_end_nodes_restart_only_where_they_may_have_crashed() {
 #[test]
 fn the_number_of_nodes_is_drawn_between_both_bounds() {
     let counts: Vec<u32> =
-        SEEDS.map(|seed| node_count(&Case { swarm: Some(everything()), ..case(seed) })).collect();
+        SEEDS.map(|seed| Case { swarm: Some(everything()), ..case(seed) }.drawn_nodes()).collect();
     assert!((50..150).contains(&counts.iter().filter(|count| **count == 2).count()));
     assert!(counts.iter().all(|count| (2..=3).contains(count)));
-    assert_eq!(node_count(&case(5)), 3);
+    assert_eq!(case(5).drawn_nodes(), 3);
 }
 
 /// The nodes that restart at the end of the faults, and those that are kept out.

@@ -14,7 +14,7 @@ fn swept(case: &Case, seeds: std::ops::Range<u64>, jobs: usize) -> SweepReport {
     let options =
         SweepOptions { jobs, stops_at_failure: false, failures_shown: 3, progress: &|_, _| {} };
     let token = |seed: u64| format!("t{seed}");
-    sweep(registered::<Registered>().as_ref(), case, &token, seeds, &options).unwrap()
+    sweep(&registered::<Registered>(), case, &token, seeds, &options).unwrap()
 }
 
 #[test]
@@ -47,10 +47,10 @@ fn a_search_ends_at_the_first_hit_whoever_made_it() {
     let events = reports[..=hit].iter().map(|report| report.events).sum::<u64>();
     for jobs in [1, 4] {
         let is_hit = |report: &Report| bound <= report.events;
-        let found = search::first(subject.as_ref(), &plain, 5..60, jobs, &is_hit, &|| {}).unwrap();
+        let found = search::first(&subject, &plain, 5..60, jobs, &is_hit, &|| {}).unwrap();
         assert_eq!((found.tried, found.events), (hit as u64 + 1, events));
         assert_eq!(found.hit.map(|report| report.seed), Some(5 + hit as u64));
-        let none = search::first(subject.as_ref(), &plain, 5..60, jobs, &|_| false, &|| {});
+        let none = search::first(&subject, &plain, 5..60, jobs, &|_| false, &|| {});
         let none = none.unwrap();
         assert_eq!((none.tried, none.events, none.hit), (55, lengths.iter().sum(), None));
     }
@@ -114,5 +114,5 @@ fn a_probe_that_must_be_reached_and_is_not_fails_the_sweep() {
 fn a_run_with_a_swarm_is_the_same_twice_with_handlers_run_twice() {
     let case = Case { swarm: Some(swarm()), ..case(11) };
     let subject = registered::<Registered>();
-    assert!(matches!(verify(subject.as_ref(), &case).unwrap(), Determinism::Same(_)));
+    assert!(matches!(verify(&subject, &case).unwrap(), Determinism::Same(_)));
 }

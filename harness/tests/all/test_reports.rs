@@ -65,7 +65,7 @@ fn page<N: orrery_harness::Testable>(
     }
     let report = subject.run(&case, &RunOptions::default()).unwrap();
     assert!(report.violation.is_some());
-    Counterexample::of(&*subject, &case, &report).unwrap().page(Style::TEST).to_string()
+    Counterexample::of(&subject, &case, &report).unwrap().page(Style::TEST).to_string()
 }
 
 fn in_one_line(page: &str) -> String {

@@ -6,6 +6,7 @@ mod vote;
 use orrery_harness::Case;
 use orrery_harness::prelude::*;
 use orrery_harness::saved::{Fit, SavedFailure};
+use orrery_harness::shrink::Witness;
 use orrery_harness::sim::{Context, Data, Digest, Node, NodeId, Protocol, Start};
 use orrery_harness::sweep::{Shard, Sweep, SweepOptions};
 use serde::Serialize;
@@ -18,16 +19,22 @@ use vote::{Compatible, Renamed, upgrade};
 fn a_hunted_upgrade_on_connections_is_saved() {
     let (case, (subject, _)) =
         (hunted(upgrade::<Renamed>().connections()), upgrade::<Renamed>().built());
-    let saved = SavedFailure::of(&*subject, &case).unwrap().unwrap();
-    assert_eq!(saved.replay(&*subject, &case).unwrap().fit, Fit::Same);
-    assert!(!saved.replay(&*upgrade::<Compatible>().built().0, &case).unwrap().fails());
+    let saved = SavedFailure::of(&subject, &case).unwrap().unwrap();
+    assert_eq!(saved.replay(&subject, &case).unwrap().fit, Fit::Same);
+    assert!(!saved.replay(&upgrade::<Compatible>().built().0, &case).unwrap().fails());
 }
 
 #[test]
 fn sweeps_roll_back_unless_the_test_forbids_it() {
     let rollbacks = |test: PropertyTest<_>| {
         let (subject, case) = test.built();
-        let plan = |seed| subject.witness(&Case { seed, ..case.clone() }).unwrap().case.plan.items;
+        let plan = |seed| {
+            Witness::of(subject.definition(), &Case { seed, ..case.clone() })
+                .unwrap()
+                .case
+                .plan
+                .items
+        };
         (0..10).flat_map(plan).filter(|item| item.action.word() == "rollback").count()
     };
     assert_ne!(rollbacks(upgrade::<Compatible>()), 0);
@@ -60,7 +67,7 @@ fn a_resumed_sweep_repeats_the_runs_that_say_nothing_of_the_new_version() {
     let options =
         SweepOptions { jobs: 1, stops_at_failure: false, failures_shown: 1, progress: &|_, _| {} };
     let open = || {
-        let sweep = Sweep::new(&*subject, &case, 0..4, Shard::WHOLE, &options);
+        let sweep = Sweep::new(&subject, &case, 0..4, Shard::WHOLE, &options);
         sweep.kept_in(&path, "votes".into(), "1".into()).unwrap()
     };
     let fresh = open().run(&|seed| seed.to_string()).unwrap();

@@ -254,10 +254,10 @@ fn returns<T>(call: impl FnOnce() -> T) -> bool {
 
 fn sweep(test: Test, seeds: u64) -> SweepResults {
     let (subject, case) = test.built();
-    sweep_of(&*subject, &case, seeds)
+    sweep_of(&subject, &case, seeds)
 }
 
-fn sweep_of(subject: &dyn Subject, case: &Case, seeds: u64) -> SweepResults {
+fn sweep_of(subject: &Subject, case: &Case, seeds: u64) -> SweepResults {
     let options =
         SweepOptions { jobs: 1, stops_at_failure: false, failures_shown: 1, progress: &|_, _| {} };
     let sweep = Sweep::new(subject, case, 0..seeds, Shard::WHOLE, &options);
@@ -309,13 +309,13 @@ fn no_way_passes_a_violated_rule_that_is_ignored() {
         let keeps_rule = move |register: &Register| passes || !register.has_answered;
         let (subject, mut case) =
             test(Correct).always("the rule", move |w| w.up().all(keeps_rule)).built();
-        case.checks.set_ignored(vec!["the rule".into()]);
-        let definition = subject.definition().unwrap();
+        case.checks.ignored = vec!["the rule".into()];
+        let definition = subject.definition();
         let expected = if passes { Verdict::Pass } else { Verdict::Unknown };
 
         assert_eq!(subject.run(&case, &RunOptions::default()).unwrap().verdict, expected);
         assert_eq!(subject.open(&case).unwrap().report().verdict, expected);
-        assert_eq!(sweep_of(&*subject, &case, 3).verdict, expected);
+        assert_eq!(sweep_of(&subject, &case, 3).verdict, expected);
 
         let options = ExploreOptions { operations: 1, ..ExploreOptions::default() };
         let exploration = explore(&*definition, &case, &options).unwrap();

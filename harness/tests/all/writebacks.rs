@@ -57,7 +57,7 @@ fn only_the_last_writeback_before_a_crash_has_a_row() {
         case.plan.items.push(Item { name: None, trigger, within: None, action });
     }
     let report = subject.run(&case, &RunOptions::default()).unwrap();
-    let text = Counterexample::of(&*subject, &case, &report).unwrap().to_string();
+    let text = Counterexample::of(&subject, &case, &report).unwrap().to_string();
     let rows: Vec<&str> = text.lines().filter(|row| row.contains(" timer")).collect();
     assert!(matches!(rows[..], [row] if row.contains("WriteBack")), "{text}");
     assert!(text.contains("[6 more like it]"), "{text}");

@@ -111,7 +111,7 @@ impl Trial {
     ///
     /// # Errors
     /// If the solution cannot be built.
-    pub fn of(subject: &dyn Subject, part: Part, case: &Case) -> Result<Self, CaseError> {
+    pub fn of(subject: &Subject, part: Part, case: &Case) -> Result<Self, CaseError> {
         Self::until(subject, part, case, &|_| false)
     }
 
@@ -120,7 +120,7 @@ impl Trial {
     /// # Errors
     /// If the solution cannot be built.
     pub fn until(
-        subject: &dyn Subject,
+        subject: &Subject,
         part: Part,
         case: &Case,
         is_due: &dyn Fn(u64) -> bool,
@@ -182,7 +182,7 @@ fn run_until_recovered(runner: &mut Runner, part: Part, is_due: &dyn Fn(u64) -> 
     reached
 }
 
-fn runner(subject: &dyn Subject, case: &Case) -> Result<Runner, CaseError> {
-    let definition = subject.definition().ok_or_else(|| CaseError("this is no lab".into()))?;
+fn runner(subject: &Subject, case: &Case) -> Result<Runner, CaseError> {
+    let definition = subject.definition();
     Runner::new(&*definition, case, &RunOptions::default())
 }

@@ -48,7 +48,7 @@ pub(super) struct Moment {
     pub printed: Vec<String>,
 }
 
-pub(super) fn of(subject: &dyn Subject, case: &Case) -> Result<Moments, CaseError> {
+pub(super) fn of(subject: &Subject, case: &Case) -> Result<Moments, CaseError> {
     let mut runner = super::runner(subject, case)?;
     let mut moments = Moments::new();
     let mut before: BTreeMap<NodeId, ProcessNode> = BTreeMap::new();

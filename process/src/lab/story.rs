@@ -47,7 +47,7 @@ impl Explanation {
     ///
     /// # Errors
     /// If the case cannot be run.
-    pub fn of(subject: &dyn Subject, case: &Case, failure: &Failure) -> Result<Self, CaseError> {
+    pub fn of(subject: &Subject, case: &Case, failure: &Failure) -> Result<Self, CaseError> {
         let moments = moments::of(subject, case)?;
         let mut session = subject.open(case)?;
         session.use_labels(true);
@@ -87,11 +87,7 @@ impl Explanation {
 ///
 /// # Errors
 /// If the case cannot be run.
-pub fn story(
-    subject: &dyn Subject,
-    case: &Case,
-    failure: &Failure,
-) -> Result<Vec<String>, CaseError> {
+pub fn story(subject: &Subject, case: &Case, failure: &Failure) -> Result<Vec<String>, CaseError> {
     Ok(Explanation::of(subject, case, failure)?.story)
 }
 

@@ -38,7 +38,7 @@ impl Run {
 
     /// The declined request, hidden file or busy wait that most likely has caused this failure, if any may have.
     pub(super) fn suspect(&self, world: &World<AnyNode>, failure: &Failure) -> Option<String> {
-        if failure.kind() == FailureKind::Purity {
+        if failure.kind == FailureKind::Purity {
             return None;
         }
         if failure.is_goal()

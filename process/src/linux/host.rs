@@ -156,7 +156,7 @@ impl Host for Machines {
         phases::repeat_final_reads(case, planned);
         require(case, PROGRAMS_DO_NOT_FAIL);
         connect(&mut case.links);
-        case.set_initial_parameters(parameters.to_json()?);
+        case.parameters = parameters.to_json()?;
         let shared = Arc::clone(&self.shared);
         Ok(erased(Arc::new(Self { shared, parameters, run: Some(Arc::new(run)) })))
     }
@@ -195,12 +195,7 @@ impl Host for Machines {
         }
         facts.insert(0, format!("{node}: {reason}"));
         let failure = Failure::new(FailureKind::Purity, "same inputs, same effects", MANUAL);
-        Ok(Some(Failure {
-            facts,
-            event: world.events(),
-            time_ns: world.now().as_nanos(),
-            ..failure
-        }))
+        Ok(Some(failure.with_facts(facts).at(world.events(), world.now().as_nanos())))
     }
 
     fn why_incomplete(&self, case: &Case, observed: &Observed) -> Option<String> {
@@ -213,7 +208,7 @@ impl Host for Machines {
             return Some(format!("on {name}, {text}"));
         }
         let checks = &case.checks;
-        if let Some(rule) = checks.never().iter().find(|rule| reads_lines(rule))
+        if let Some(rule) = checks.never.iter().find(|rule| reads_lines(rule))
             && !lock(&self.run.as_ref()?.execution).has_printed()
         {
             return Some(format!("`{}` was not checked: no command printed a line", rule.name()));
@@ -221,10 +216,10 @@ impl Host for Machines {
         let has_check = self.judges()?.name().is_some()
             || observed.had_leader
             || checks.judged().next().is_some()
-            || checks.invariants().is_some()
+            || checks.invariants.is_some()
             || !checks.goals.is_empty()
-            || !checks.never().is_empty()
-            || !checks.state_checks().is_empty();
+            || !checks.never.is_empty()
+            || !checks.state_checks.is_empty();
         if has_check {
             None
         } else if self.parameters.roles.is_some() {
@@ -331,7 +326,7 @@ impl Host for Machines {
             run.report_flood(world, halted.map(|(_, halt)| halt.kind), report);
         }
         let Some(failure) = &mut report.violation else { return };
-        let is_unknown = failure.kind() == FailureKind::Undecided;
+        let is_unknown = failure.kind == FailureKind::Undecided;
         match halted {
             Some((_, halt)) if halt.kind == HaltKind::Flood => {}
             Some((node, halt)) if is_unknown && node.failure().is_none() => {
@@ -348,7 +343,7 @@ impl Host for Machines {
             _ => {}
         }
         // A missed goal has such facts already.
-        if failure.kind() == FailureKind::History {
+        if failure.kind == FailureKind::History {
             failure.facts.extend(hints(world, LinuxNode::hangs));
         }
         // A denial can keep a program from working, but hardly explains a wrong result.

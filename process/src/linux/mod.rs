@@ -42,6 +42,6 @@ pub(crate) struct Cache {
     transcripts: transcript::Recent,
 }
 
-pub(crate) fn subject(shared: Arc<Shared>) -> Arc<dyn Subject> {
+pub(crate) fn subject(shared: Arc<Shared>) -> Subject {
     orrery_harness::defined(Arc::new(definition::Machines { shared, ..Default::default() }))
 }

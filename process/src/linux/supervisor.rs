@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration as ProgramTime;
 
 use orrery_harness::Case;
-use orrery_sim::plan::{Action, EngineAction};
+use orrery_sim::plan::Action;
 use orrery_sim::{Duration, NodeId};
 
 use super::execution::Execution;
@@ -51,7 +51,7 @@ impl Parameters {
 pub(super) fn terminate_in_place_of_crashes(case: &mut Case) {
     for item in case.plan.items.iter_mut().chain(&mut case.interventions) {
         if let Action::Crash { node, after_effects: None } = &item.action {
-            item.action = EngineAction::Terminate(node.clone()).into();
+            item.action = Action::Terminate(node.clone());
         }
     }
 }

@@ -134,7 +134,7 @@ fn measure(options: &Options) -> Result<ExitCode, Box<dyn Error>> {
         let run = |case: &Case| {
             let mut case = case.clone();
             if !options.without_rules {
-                case.checks.add_conformance();
+                case.checks.has_conformance = true;
             }
             subject.run(&case, &RunOptions::default())
         };

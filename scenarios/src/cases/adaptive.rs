@@ -46,7 +46,7 @@ pub(super) fn names_no_fault(swarm: &Tree) -> bool {
 }
 
 /// Fills in what a file with a swarm may leave out: the kinds of faults, and the length of the run.
-pub(crate) fn complete(document: &mut Tree, subject: Option<&dyn Subject>) {
+pub(crate) fn complete(document: &mut Tree, subject: Option<&Subject>) {
     let Some(swarm) = document.at("swarm").filter(|it| it.as_table().is_some()) else { return };
     let is_machine = subject.is_some_and(Subject::traces_programs);
     let has_length = stated_in(document).length || document.at("plan").is_some();
@@ -101,8 +101,8 @@ fn faults_of_any_model() -> Vec<(&'static str, Json)> {
 }
 
 /// The time that the protocol needs after its clients stop. `None` if it runs no programs, or if its parameters are wrong.
-fn time_for_final_reads(document: &Tree, subject: &dyn Subject) -> Option<Duration> {
-    let definition = subject.definition()?.with(&document.at("parameters")?.to_json()).ok()?;
+fn time_for_final_reads(document: &Tree, subject: &Subject) -> Option<Duration> {
+    let definition = subject.definition().with(&document.at("parameters")?.to_json()).ok()?;
     Some(definition.host()?.time_for_final_reads())
 }
 
@@ -139,7 +139,7 @@ pub(crate) fn apply(case: &mut Case, written: &Tree, ready: &Tree, origin: Origi
 
 impl Scenario {
     /// Makes the swarm of `case` adaptive, if this is the scenario of a property test. The test's own hunt does the same.
-    pub(crate) fn adapt_for_hunt(&self, case: &mut Case, subject: &dyn Subject) {
+    pub(crate) fn adapt_for_hunt(&self, case: &mut Case, subject: &Subject) {
         if let Some(test) = case_of(subject).filter(|_| self.name() == subject.name())
             && let Some(stated) = stated_for_test(case, &test, subject)
         {
@@ -148,7 +148,7 @@ impl Scenario {
     }
 
     /// The times that the user has stated. `None` if no swarm is left to Orrery: a built-in scenario has chosen all its times and moments.
-    fn stated(&self, case: &Case, overrides: &[Override], subject: &dyn Subject) -> Option<Stated> {
+    fn stated(&self, case: &Case, overrides: &[Override], subject: &Subject) -> Option<Stated> {
         if case.swarm.is_none() || is_builtin(self.name(), self.text()) {
             return None;
         }
@@ -164,12 +164,12 @@ impl Scenario {
         &self,
         case: &Case,
         overrides: &[Override],
-        subject: &dyn Subject,
+        subject: &Subject,
     ) -> Option<String> {
         if self.stated(case, overrides, subject)?.outage {
             return None;
         }
-        let long = long_timeout(&*subject.definition()?, case)?;
+        let long = long_timeout(subject.definition(), case)?;
         let swarm = case.swarm.as_ref()?;
         let needed = swarm.from.saturating_add(long.suitable * 2);
         let mut lines = format!("swarm.outage = \"{}\"", long.suitable);
@@ -183,8 +183,8 @@ impl Scenario {
 }
 
 /// The scenario of a test has all its times written out. Those count that the test states, or that an override has changed.
-fn stated_for_test(case: &Case, test: &Case, subject: &dyn Subject) -> Option<Stated> {
-    let mut stated = subject.definition()?.test_settings().stated()?;
+fn stated_for_test(case: &Case, test: &Case, subject: &Subject) -> Option<Stated> {
+    let mut stated = subject.definition().test_settings().stated()?;
     let (swarm, of_test) = case.swarm.as_ref().zip(test.swarm.as_ref())?;
     stated.outage |= swarm.outage != of_test.outage;
     stated.length |=

@@ -23,7 +23,7 @@ const HELP: &str = "write a table `[groups.NAME]` for each group, with its `coun
 pub(crate) fn move_to_parameters(
     document: &mut Tree,
     file: &str,
-    subject: &dyn Subject,
+    subject: &Subject,
     problems: &mut Problems,
 ) {
     let Some(written) = document.at(GROUPS).or(document.at(OF_PARAMETERS)) else { return };
@@ -52,9 +52,9 @@ pub(crate) fn move_to_parameters(
     document.set(OF_PARAMETERS, groups);
 }
 
-fn refusal(written: &Tree, subject: &dyn Subject) -> Problem {
+fn refusal(written: &Tree, subject: &Subject) -> Problem {
     let problem = written.problem(format!("a scenario cannot give `{}` groups", subject.name()));
-    let of_test = subject.definition().map(|it| it.groups()).unwrap_or_default();
+    let of_test = subject.definition().groups();
     match of_test.all().first() {
         Some(group) => problem
             .help(format!("its test declares them: set a size with `parameters.{}`", group.name)),
@@ -159,9 +159,9 @@ fn set_nodes(document: &mut Tree, groups: &Tree, problems: &mut Problems) {
 }
 
 /// The groups of a rewritten document. It has none while its parameters are wrong.
-pub(crate) fn of(document: &Tree, subject: Option<&dyn Subject>) -> Groups {
+pub(crate) fn of(document: &Tree, subject: Option<&Subject>) -> Groups {
     let parameters = document.at("parameters").map_or_else(|| json!({}), Tree::to_json);
-    let definition = subject.and_then(|it| it.definition()?.with(&parameters).ok());
+    let definition = subject.and_then(|it| it.definition().with(&parameters).ok());
     definition.map(|it| it.groups()).unwrap_or_default()
 }
 

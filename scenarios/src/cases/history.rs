@@ -8,7 +8,7 @@ use crate::property_test;
 use crate::tree::Tree;
 
 /// Adds `check.history` to a complete document whose clients make requests.
-pub(super) fn add_usual_check(document: &mut Tree, subject: &dyn Subject) {
+pub(super) fn add_usual_check(document: &mut Tree, subject: &Subject) {
     // The reader reports a `check` that is no table.
     let can_add = document.at("check").is_none_or(|check| check.as_table().is_some());
     // A property test has its own checks.
@@ -30,8 +30,8 @@ pub(super) fn lacks_check(document: &Tree) -> bool {
 }
 
 /// Whether every request is administrative, such as a change of members. No model of a history judges those.
-fn has_only_administrators(document: &Tree, subject: &dyn Subject) -> bool {
-    let Some(definition) = subject.definition() else { return false };
+fn has_only_administrators(document: &Tree, subject: &Subject) -> bool {
+    let definition = subject.definition();
     let is_administrative = |operation: &Tree| {
         definition
             .administrative()
@@ -48,8 +48,8 @@ fn has_workload(document: &Tree) -> bool {
 }
 
 /// The value of `check.history` that fits the protocol. `None` if only its invariants can judge its responses.
-fn usual_check(document: &Tree, subject: &dyn Subject) -> Option<Json> {
-    if let Some(model) = subject.models().first() {
+fn usual_check(document: &Tree, subject: &Subject) -> Option<Json> {
+    if let Some(model) = subject.definition().models().first() {
         return Some(json!({ "linearizable": model }));
     }
     if let Some(of_base) = history_of_base(subject) {

@@ -155,7 +155,7 @@ impl Override {
     pub(crate) fn apply(
         &self,
         document: &mut Tree,
-        subject: Option<&dyn Subject>,
+        subject: Option<&Subject>,
         problems: &mut Problems,
     ) {
         if self.chooses() {
@@ -313,7 +313,7 @@ fn table_keys(document: &Tree, key: &str) -> Vec<String> {
 }
 
 /// Reports bugs that the protocol does not have.
-pub(crate) fn check_bugs(bugs: &[String], subject: &dyn Subject, problems: &mut Problems) {
+pub(crate) fn check_bugs(bugs: &[String], subject: &Subject, problems: &mut Problems) {
     let known: Vec<&str> = subject.bugs().iter().map(|bug| bug.id).collect();
     for bug in bugs.iter().filter(|bug| !known.contains(&bug.as_str())) {
         let argument: Arc<str> = format!("--bug {bug}").into();

@@ -8,19 +8,16 @@ use orrery_harness::saved::SavedFailure;
 use orrery_harness::subject::{Registry, Subject};
 
 use crate::catalogue::is_builtin;
-use crate::command;
-use crate::compare;
 use crate::error::{Place, Problem, Problems, ScenarioErrors};
-use crate::experiment;
 use crate::expression::sole_knob;
 use crate::knobs::Knobs;
 use crate::overrides::{Override, check_bugs};
 use crate::plan_file::PlanFile;
-use crate::property_test;
 use crate::read::{self, Header};
 use crate::text::plain as plain_text;
 use crate::token::Token;
 use crate::tree::{Tree, Value, parse_document, parse_other_file};
+use crate::{command, compare, experiment, property_test};
 
 /// A parsed document, before seed, overrides and bugs are applied.
 #[derive(Clone, Debug)]
@@ -31,7 +28,7 @@ pub struct Scenario {
     header: Header,
     plan_file: Option<PlanFile>,
     saved: Option<Arc<SavedFailure>>,
-    is_as_released: bool,
+    is_literal: bool,
     origin: Origin,
     /// The [expanded document](Expansion::document) that a recording holds. It replaces the text and the overrides.
     expanded: Option<Arc<str>>,
@@ -99,7 +96,7 @@ impl Scenario {
                 header,
                 plan_file: None,
                 saved,
-                is_as_released: false,
+                is_literal: false,
                 origin: Origin::Typed,
                 expanded: None,
                 recorded_swarm: None,
@@ -121,12 +118,12 @@ impl Scenario {
         Self { plan_file: Some(plan_file), ..self }
     }
 
-    /// The scenario as releases up to 0.1.5 read it, for their recordings, hunts, lessons and assignments. It keeps its goals
-    /// with any plan or size, and an override of `nodes` changes no variable.
+    /// The scenario without the adjustments that help a person who types options. It keeps its goals with any plan or size, and an
+    /// override of `nodes` changes no variable. Hunts, lessons and assignments read it so, because they state all that they mean.
     #[doc(hidden)]
     #[must_use]
-    pub fn into_released(self) -> Self {
-        Self { is_as_released: true, origin: Origin::Stored, ..self }
+    pub fn into_literal(self) -> Self {
+        Self { is_literal: true, origin: Origin::Stored, ..self }
     }
 
     pub(crate) fn with_origin(self, origin: Origin) -> Self {
@@ -137,8 +134,8 @@ impl Scenario {
         Self { expanded: Some(document.into()), recorded_swarm: swarm.map(Arc::new), ..self }
     }
 
-    pub(crate) const fn is_as_released(&self) -> bool {
-        self.is_as_released
+    pub(crate) const fn is_literal(&self) -> bool {
+        self.is_literal
     }
 
     /// Whether it takes what it leaves out from its protocol's base. A file with `format` does not.
@@ -193,11 +190,7 @@ impl Scenario {
     }
 
     /// The same with the overrides of the parameters of `subject`.
-    pub(crate) fn document_for(
-        &self,
-        overrides: &[Override],
-        subject: Option<&dyn Subject>,
-    ) -> Tree {
+    pub(crate) fn document_for(&self, overrides: &[Override], subject: Option<&Subject>) -> Tree {
         let unheard = &mut Problems::default();
         let mut document = compare::choose(&self.document, overrides, unheard);
         name_variant(&mut document);
@@ -210,7 +203,7 @@ impl Scenario {
     /// Whether the variable `key` follows an override of `nodes`, because the file says `nodes = "$key"`.
     pub(crate) fn counts_nodes_with(&self, key: &str) -> bool {
         let nodes = self.document.at("nodes").and_then(Tree::as_text);
-        !self.is_as_released && nodes.and_then(sole_knob) == Some(key)
+        !self.is_literal && nodes.and_then(sole_knob) == Some(key)
     }
 
     /// The name of the protocol that runs with these overrides.
@@ -340,7 +333,7 @@ impl Scenario {
     fn completed(
         &self,
         document: &Tree,
-        subject: Option<&dyn Subject>,
+        subject: Option<&Subject>,
         problems: &mut Problems,
     ) -> Option<Tree> {
         let mut ready = prepare(document, problems)?;
@@ -370,7 +363,7 @@ impl Scenario {
         overrides: &[Override],
         bugs: &[String],
         problems: &mut Problems,
-    ) -> (Tree, Option<&'r dyn Subject>) {
+    ) -> (Tree, Option<&'r Subject>) {
         let mut document = compare::choose(&self.document, overrides, problems);
         let subject = if self.saved_failure().is_some_and(SavedFailure::is_of_test) {
             property_test::owner(&document, self.title(), registry, problems)
@@ -400,7 +393,7 @@ impl Scenario {
         // With `nodes = "$servers"`, all that counts the servers must follow an override of `nodes`.
         if let Some(knob) = size
             && let Some(nodes) = document.at("nodes").filter(|it| it.as_count().is_some())
-            && !self.is_as_released
+            && !self.is_literal
         {
             document.set(&knob, nodes.clone());
         }
@@ -450,12 +443,12 @@ fn subject<'r>(
     document: &Tree,
     registry: &'r Registry,
     problems: &mut Problems,
-) -> Option<&'r dyn Subject> {
+) -> Option<&'r Subject> {
     let (name, place) = compare::protocol_of(document);
     // A scenario without a protocol was refused earlier.
     let name = name?;
     if let Some(subject) = registry.get(name) {
-        return Some(subject.as_ref());
+        return Some(&subject);
     }
     let known: Vec<&str> = registry.all().map(|subject| subject.name()).collect();
     let problem = Problem::at(&place, format!("there is no protocol `{name}`"));

@@ -161,7 +161,7 @@ impl Scenario {
         clippy::cast_precision_loss,
         reason = "an integer becomes a printed decimal here"
     )]
-    pub fn numbers(&self, subject: &dyn Subject, case: &Case, report: &Report) -> Vec<Number> {
+    pub fn numbers(&self, subject: &Subject, case: &Case, report: &Report) -> Vec<Number> {
         let columns = Column::all(subject, &case.parameters);
         let text = |stat: &str| {
             let unit = &columns.iter().find(|column| column.name == stat)?.unit;
@@ -186,7 +186,7 @@ impl Scenario {
     ///
     /// # Errors
     /// Returns the reason if the protocol refuses the case.
-    pub fn measure(&self, subject: &dyn Subject, case: &Case) -> Result<Outcome, String> {
+    pub fn measure(&self, subject: &Subject, case: &Case) -> Result<Outcome, String> {
         let report =
             subject.run(case, &RunOptions::default()).map_err(|error| error.to_string())?;
         Ok(Outcome { numbers: self.numbers(subject, case, &report), report })
@@ -196,7 +196,7 @@ impl Scenario {
     pub(crate) fn check_settings(&self, registry: &Registry, case: &Case, problems: &mut Problems) {
         let Some(subject) = registry.get(&case.protocol) else { return };
         for number in &self.header().numbers {
-            let columns = Column::all(&**subject, &case.parameters);
+            let columns = Column::all(subject, &case.parameters);
             let known: Vec<&str> = columns.iter().map(|column| &*column.name).collect();
             if !known.contains(&&*number.name) {
                 let message = format!("there is no statistic `{}`", number.name);

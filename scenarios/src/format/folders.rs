@@ -18,8 +18,8 @@ const OF_GROUP: (&str, &str) = (COMMAND, "folder");
 /// The case with its folders relative to the scenario `file`. `None` on a system without folders.
 pub(crate) fn relative_to(file: &str, case: &Case) -> Option<Case> {
     let base = real(parent(file))?;
-    let mut parameters = case.initial_parameters().as_object()?.clone();
-    let mut new_version = case.new_version();
+    let mut parameters = case.parameters.as_object()?.clone();
+    let mut new_version = case.new_version.clone();
     for keys @ (command, folder_key) in PROGRAMS {
         if parameters.get(command).is_none_or(Json::is_null) {
             continue;
@@ -39,11 +39,7 @@ pub(crate) fn relative_to(file: &str, case: &Case) -> Option<Case> {
             make_relative(group, OF_GROUP, &folder, &base)?;
         }
     }
-    let mut case = Case { parameters: parameters.into(), ..case.clone() };
-    if let Some(new) = &new_version {
-        case.set_new_version(new);
-    }
-    Some(case)
+    Some(Case { parameters: parameters.into(), new_version, ..case.clone() })
 }
 
 fn folder_of(parameters: &Map<String, Json>, key: &str) -> Option<String> {

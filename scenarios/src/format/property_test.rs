@@ -19,8 +19,8 @@ use crate::write::swarm::swarm;
 pub(crate) const MIX_OF_TEST: &str = "test";
 
 /// The case of `subject`, if it is a property test.
-pub(crate) fn case_of(subject: &dyn Subject) -> Option<Case> {
-    subject.definition()?.test_case().cloned()
+pub(crate) fn case_of(subject: &Subject) -> Option<Case> {
+    subject.definition().test_case().cloned()
 }
 
 /// The scenario that gives each seed the same run as the test of `case` does.
@@ -37,19 +37,19 @@ pub fn write_test_scenario(case: &Case) -> String {
     // A test allows faults without an effect, such as those of disks that no node uses.
     case.checks.harmless = Family::ALL.to_vec();
     // The file inherits them from the test, because TOML has no null.
-    case.checks.set_administration(Administration::default());
+    case.checks.administration = Administration::default();
     let mut lines = vec![];
     lines.extend(swarm(&case, &moments).map(|table| format!("swarm = {table}")));
     if case.liveness.is_some() {
         lines.push("liveness = true".into());
     }
-    if case.new_version().is_some() {
+    if case.new_version.is_some() {
         lines.push("new_version = {}".into());
     }
     let title = format!("The property test `{}`", case.protocol);
     let words = Words { title: &title, about: &[], with_notes: false, has_relative_folders: false };
     let text = scenario_with(&case, &words, lines);
-    if case.initial_parameters().as_object().is_none_or(serde_json::Map::is_empty) {
+    if case.parameters.as_object().is_none_or(serde_json::Map::is_empty) {
         return text;
     }
     // The parameters of a test are the sizes of its groups. The number of nodes follows from them, also after `--set`.
@@ -67,7 +67,7 @@ pub(crate) fn for_file(case: &Case) -> Case {
     }
     let mut case = case.clone();
     case.checks.harmless.clear();
-    case.checks.set_administration(Administration::default());
+    case.checks.administration = Administration::default();
     for item in &mut case.plan.items {
         if let Action::Request { operation, .. } = &mut item.action
             && has_null(operation)
@@ -84,14 +84,14 @@ pub(crate) fn owner<'r>(
     title: &str,
     registry: &'r Registry,
     problems: &mut Problems,
-) -> Option<&'r dyn Subject> {
+) -> Option<&'r Subject> {
     let protocol = document.at("protocol")?;
     let node = protocol.as_text()?;
     if let Some(named) = registry.get(node) {
-        return Some(&**named);
+        return Some(named);
     }
-    let all = registry.all().map(|subject| &**subject);
-    let tests: Vec<&dyn Subject> =
+    let all = registry.all().map(|subject| subject);
+    let tests: Vec<&Subject> =
         all.filter(|test| case_of(*test).is_some_and(|case| case.protocol == node)).collect();
     let function = title.rsplit([' ', ':']).next();
     let namesake = tests.iter().find(|test| Some(&*test.name().replace('-', "_")) == function);
@@ -115,7 +115,7 @@ pub(crate) fn owner<'r>(
 pub(crate) fn complete(
     case: Case,
     saved: &SavedFailure,
-    subject: &dyn Subject,
+    subject: &Subject,
     problems: &mut Problems,
 ) -> Option<Case> {
     let name = subject.name();

@@ -1,7 +1,5 @@
 //! Fits the case of a saved failure to the present code.
 
-use std::sync::Arc;
-
 use orrery_harness::saved::Fit;
 use orrery_harness::{Case, CaseError, Subject};
 
@@ -12,7 +10,7 @@ use crate::scenario::Scenario;
 #[non_exhaustive]
 pub struct Fitted {
     /// Its reports, sessions and recordings of `case` have the verdict of `orrery run`.
-    pub subject: Arc<dyn Subject>,
+    pub subject: Subject,
     /// The case.
     pub case: Case,
     /// How the scenario relates to the code, if it is a saved failure with its own seed and no interventions.
@@ -25,8 +23,8 @@ impl Scenario {
     ///
     /// # Errors
     /// If the case cannot be run.
-    pub fn fit(&self, subject: &Arc<dyn Subject>, case: Case) -> Result<Fitted, CaseError> {
-        let subject = Arc::clone(subject);
+    pub fn fit(&self, subject: &Subject, case: Case) -> Result<Fitted, CaseError> {
+        let subject = subject.clone();
         if case.only_interventions {
             return Ok(Fitted { subject, case, fit: None });
         }
@@ -34,13 +32,13 @@ impl Scenario {
         let is_saved_run = has_own_seed && case.interventions.is_empty();
         let Some(saved) = self.saved_failure() else {
             let fit =
-                if is_saved_run { Fit::of_story(self.about(), &*subject, &case)? } else { None };
+                if is_saved_run { Fit::of_story(self.about(), &subject, &case)? } else { None };
             return Ok(Fitted { subject, case, fit });
         };
         let as_saved = Case { seed: self.default_seed(), interventions: vec![], ..case.clone() };
-        let replay = saved.replay(&*subject, &as_saved)?;
+        let replay = saved.replay(&subject, &as_saved)?;
         if is_saved_run {
-            let subject = replay.shown_by(subject);
+            let subject = replay.shown_by(&subject);
             return Ok(Fitted { subject, case: replay.case, fit: Some(replay.fit) });
         }
         let seed = if has_own_seed { replay.case.seed } else { case.seed };

@@ -11,14 +11,14 @@ use crate::keys::declare::{Keys, either, keys, reference, tables};
 
 /// The schema of a scenario file for the protocols of `registry`.
 pub fn schema(registry: &Registry) -> Json {
-    let declared = registry.all().flat_map(|subject| subject.models());
+    let declared = registry.all().flat_map(|subject| subject.definition().models());
     let models: Vec<String> = MODELS.into_iter().map(String::from).chain(declared).collect();
     let mut definitions = DEFINITIONS.properties();
     let history = &mut definitions["check"]["properties"]["history"];
     history["properties"]["linearizable"]["enum"] = json!(models);
     let mut cases = Vec::new();
     for subject in registry.all() {
-        cases.push(protocol_case(subject.as_ref(), &mut definitions));
+        cases.push(protocol_case(&subject, &mut definitions));
     }
     let mut protocols: Vec<&str> = registry.all().map(|subject| subject.name()).collect();
     for usual in ["2pc", "gossip"] {
@@ -43,8 +43,8 @@ pub fn schema(registry: &Registry) -> Json {
 }
 
 /// The parameters of one protocol, which hold where a scenario names it.
-fn protocol_case(subject: &dyn Subject, definitions: &mut Map<String, Json>) -> Json {
-    let mut parameters = subject.parameters_schema();
+fn protocol_case(subject: &Subject, definitions: &mut Map<String, Json>) -> Json {
+    let mut parameters = subject.definition().parameters_schema();
     let prefix = format!("{}_", subject.name());
     if let Some(object) = parameters.as_object_mut() {
         for key in ["$schema", "title"] {

@@ -45,7 +45,7 @@ pub fn write_case(
 ) -> Result<String, WriteError> {
     let subject = registry.get(&case.protocol);
     let subject = subject.ok_or_else(|| WriteError::NoProtocol(case.protocol.clone()))?;
-    let of_test = property_test::case_of(&**subject).map(|_| property_test::for_file(case));
+    let of_test = property_test::case_of(subject).map(|_| property_test::for_file(case));
     let case = of_test.as_ref().unwrap_or(case);
     let read = |with_notes| {
         let words = Words { title, about, with_notes, has_relative_folders: false };
@@ -62,7 +62,7 @@ pub fn write_case(
     if meant.digest != made.digest || meant.violation != made.violation {
         return Err(WriteError::AnotherRun);
     }
-    let saved = SavedFailure::of(&**subject, &back)?;
+    let saved = SavedFailure::of(subject, &back)?;
     let portable = if subject.runs_programs() { folders::relative_to(name, case) } else { None };
     words.has_relative_folders = portable.is_some();
     let text = scenario(portable.as_ref().unwrap_or(case), &words);

@@ -14,7 +14,7 @@ use orrery_scenarios::{Catalogue, PlanFile, Scenario, registry};
 const NODES: u32 = 16;
 
 struct Trial<'a> {
-    subject: &'a dyn Subject,
+    subject: &'a Subject,
     scenario: &'a Scenario,
     case: Case,
     contradictions: &'a mut Vec<String>,
@@ -77,7 +77,7 @@ impl Trial<'_> {
             is_time_frozen: true,
             ..ExploreOptions::default()
         };
-        let definition = self.subject.definition().unwrap();
+        let definition = self.subject.definition();
         let mut explored = match explore_properties(&*definition, &self.case, &options) {
             Ok(explored) => explored,
             Err(error) => {
@@ -144,7 +144,7 @@ fn run_sweep_hunt_and_explore_agree() {
         let correct = own().map(|(_, scenario)| (scenario, vec![]));
         for (scenario, bugs) in correct.take(most).chain(planted.take(most)) {
             let case = scenario.case(&registry, None, &[], &bugs).unwrap();
-            Trial { subject: &**subject, scenario, case, contradictions: &mut contradictions }
+            Trial { subject: subject, scenario, case, contradictions: &mut contradictions }
                 .compare(&faults);
         }
     }

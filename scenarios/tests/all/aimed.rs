@@ -1,7 +1,7 @@
 //! Moments, the faults that swarms aim at them, and the scenarios that are about one seed.
 
 use orrery_harness::hunt::HuntOptions;
-use orrery_harness::shrink::{ShrinkOptions, shrink};
+use orrery_harness::shrink::{ShrinkOptions, Witness, shrink};
 use orrery_harness::{Case, Verdict};
 use orrery_scenarios::{Scenario, Token, registry, write_case};
 use orrery_sim::NodeId;
@@ -50,7 +50,8 @@ fn a_moment_has_the_node_at_which_it_matched_and_waits_for_its_time() {
           { after = "m + 1ms", crash = "m.node" },
         ]"#,
     );
-    let happened = registry().get("raft").unwrap().witness(&case.unwrap()).unwrap().happened;
+    let happened =
+        Witness::of(registry().get("raft").unwrap().definition(), &case.unwrap()).unwrap().happened;
     assert_eq!([happened[&0].node, happened[&1].node], [Some(NodeId(2)); 2]);
     assert!((1_000_000_000..1_200_000_000).contains(&happened[&0].time.as_nanos()));
 }
@@ -62,7 +63,7 @@ fn a_swarm_aims_only_at_its_moments_and_keeps_to_the_fault_model() {
     let (registry, mut crashes) = (registry(), 0);
     for seed in 0..30 {
         let case = Case { seed, ..raft(swarm).unwrap() };
-        let witness = registry.get("raft").unwrap().witness(&case).unwrap();
+        let witness = Witness::of(registry.get("raft").unwrap().definition(), &case).unwrap();
         // Without leases the probe is never reached, which leaves no doubt.
         assert_eq!(witness.report.verdict, Verdict::Pass, "{:?}", witness.report.violation);
         let items = &witness.case.plan.items;
@@ -100,7 +101,7 @@ fn aimed_faults_find_deep_bugs_and_shrink_to_ordinary_plans() {
         let case = cases.find(|case| run(case).verdict == Verdict::Fail).expect(bug);
         let subject = registry.get(&case.protocol).unwrap();
         let options = ShrinkOptions { runs: 100, ..ShrinkOptions::default() };
-        let shrunk = shrink(subject.as_ref(), &case, &options).unwrap();
+        let shrunk = shrink(&subject, &case, &options).unwrap();
         assert!(shrunk.is_explicit && shrunk.has_control, "{bug}");
         let text = write_case(&shrunk.case, "small.toml", "small", &[], &registry).unwrap();
         // An episode can have moments too, but they have times.

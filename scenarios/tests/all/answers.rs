@@ -14,8 +14,7 @@ fn every_table_names_a_scenario_with_its_settings_and_statistics() {
         for table in tables {
             for row in &table.rows {
                 let case = case(&table.scenario, &table.settings(row).collect::<Vec<_>>());
-                let known =
-                    Column::all(registry.get(&case.protocol).unwrap().as_ref(), &case.parameters);
+                let known = Column::all(registry.get(&case.protocol).unwrap(), &case.parameters);
                 for column in &table.columns {
                     assert!(
                         known.iter().any(|statistic| statistic.name == *column),

@@ -2,8 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use orrery_harness::report::Failure;
-
 use crate::support::{PLANTED_RUNS, PlantedRun, bug_tokens, case_of_token, run};
 
 /// The rules that judge a state, which no single event has made.
@@ -48,7 +46,7 @@ fn each_fact_about_an_event_cites_it() {
             uncited.push(format!("{bug}: {}", failure.rule));
         }
         for fact in failure.plain_facts().iter().filter(|fact| is_about_an_event(fact)) {
-            let alone = Failure { facts: vec![fact.clone()], ..failure.clone() };
+            let alone = failure.clone().with_facts(vec![fact.clone()]);
             if alone.cited_events().next().is_none() {
                 uncited.push(format!("{bug}: {fact}"));
             }

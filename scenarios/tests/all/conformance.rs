@@ -17,7 +17,7 @@ const QUICK_RUNS: usize = 3;
 
 fn run_with_rules(case: &Case) -> Report {
     let mut case = case.clone();
-    case.checks.add_conformance();
+    case.checks.has_conformance = true;
     support::run(&case)
 }
 
@@ -42,7 +42,7 @@ pub(crate) fn run_as_expected(case: &Case) -> Report {
 #[test]
 fn all_protocols_with_rules_are_listed() {
     for subject in registry().all() {
-        let has_rules = subject.definition().is_some_and(|it| it.conformance().is_some());
+        let has_rules = subject.definition().conformance().is_some();
         assert_eq!(has_rules, PROTOCOLS.contains(&subject.name()), "{}", subject.name());
     }
 }

@@ -156,7 +156,7 @@ fn no_rule_saves_three_generals_but_a_fourth_general_does() {
 }
 
 fn definition(case: &Case) -> Arc<dyn Definition> {
-    registry().get(&case.protocol).unwrap().definition().unwrap()
+    registry().get(&case.protocol).unwrap().shared_definition()
 }
 
 fn one_timer(faults: Faults) -> ExploreOptions<'static> {

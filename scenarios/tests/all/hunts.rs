@@ -14,7 +14,7 @@ use orrery_sim::plan::Action;
 use crate::support::{case_of, case_with};
 
 fn hunt(case: &Case, method: Method, events: u64) -> Option<Found> {
-    let definition = registry().get(&case.protocol).unwrap().definition().unwrap();
+    let definition = registry().get(&case.protocol).unwrap().shared_definition();
     let worlds = |_| Ok(case.clone());
     let search = Search::new(&*definition, &worlds).seed(case.seed).methods(&[method]);
     search.events(events).run(&mut |_| ControlFlow::Continue(())).unwrap().1
@@ -139,7 +139,7 @@ plan = [{ at = "300ms", crash = "n2" }, { at = "300ms", crash = "n3" }, { name =
 check = { goals = [{ name = "clients are served", when = "complete #3", after = "calm" }] }
 "#;
     let subject = registry().get("abd").unwrap().clone();
-    let shrunk = shrink(&*subject, &case_of(text).unwrap(), &ShrinkOptions::default()).unwrap();
+    let shrunk = shrink(&subject, &case_of(text).unwrap(), &ShrinkOptions::default()).unwrap();
     let crashes =
         shrunk.case.plan.items.iter().filter(|it| matches!(it.action, Action::Crash { .. }));
     assert_eq!(crashes.count(), 2);
@@ -156,7 +156,7 @@ fn survey(
     watch: &mut dyn FnMut(&Coverage) -> ControlFlow<()>,
 ) -> Coverage {
     let protocol = worlds.draw(0).unwrap().protocol;
-    let definition = registry().get(&protocol).unwrap().definition().unwrap();
+    let definition = registry().get(&protocol).unwrap().shared_definition();
     let draw = |seed| worlds.draw(seed).map_err(|errors| CaseError(errors.plain()));
     let search = with(Search::new(&*definition, &draw).survey(worlds.survey(1)));
     let (coverage, found) = search.run(watch).unwrap();

@@ -140,7 +140,7 @@ fn a_wrong_goal_is_told_what_would_be_right() {
 fn a_stall_shrinks_to_a_stall_and_not_to_clients_that_stop() {
     let stalled = case(STALL, &format!("{SERVICE}, recurs = true")).unwrap();
     let shrunk =
-        shrink(&**registry().get("raft").unwrap(), &stalled, &ShrinkOptions::default()).unwrap();
+        shrink(registry().get("raft").unwrap(), &stalled, &ShrinkOptions::default()).unwrap();
     assert!(shrunk.case.clients.workload.is_some());
     assert!(0 < shrunk.after.items, "{:#?}", shrunk.case.plan);
 }

@@ -17,7 +17,7 @@ fn statistic(report: &Report, name: &str) -> i64 {
 
 /// The number of messages without a link in the first events of `case`, or why it is refused.
 fn unlinked_messages(case: &Case) -> Result<u64, String> {
-    let definition = registry().get(&case.protocol).unwrap().definition().unwrap();
+    let definition = registry().get(&case.protocol).unwrap().shared_definition();
     let runner = Runner::new(&*definition, case, &RunOptions::default());
     let mut runner = runner.map_err(|error| error.to_string())?;
     while runner.world().events() < 300 && runner.step() {}

@@ -15,8 +15,8 @@ fn scripts_of_rare_schedules_pass() {
     assert!(!paths.is_empty());
     for path in paths {
         let mut case = case(path.to_str().unwrap(), &[]);
-        if registry().get(&case.protocol).unwrap().has_conformance_rules() {
-            case.checks.add_conformance();
+        if registry().get(&case.protocol).unwrap().definition().conformance().is_some() {
+            case.checks.has_conformance = true;
         }
         let report = run(&case);
         assert_eq!(report.verdict, Verdict::Pass, "{}\n{:#?}", path.display(), report.violation);

@@ -30,7 +30,7 @@ struct Bug {
 type Features = BTreeSet<String>;
 
 /// The nodes, faults, operations, switches and checks of a case, without its goals.
-fn features(case: &Case, subject: &dyn Subject) -> Features {
+fn features(case: &Case, subject: &Subject) -> Features {
     let mut all: Features = (1..=case.nodes).map(|node| format!("node n{node}")).collect();
     all.extend(faults(case).into_iter().map(fault));
     let requested = case.plan.items.iter().filter_map(|item| match &item.action {
@@ -40,7 +40,7 @@ fn features(case: &Case, subject: &dyn Subject) -> Features {
     });
     let mixed = case.clients.workload.iter().flat_map(|workload| workload.mix.keys());
     all.extend(requested.chain(mixed).map(|name| format!("operation {}", name.to_lowercase())));
-    let schema = subject.parameters_schema();
+    let schema = subject.definition().parameters_schema();
     for (name, value) in case.parameters.as_object().unwrap() {
         let default = &schema["properties"][name]["default"];
         let is_word = value.as_str().is_some_and(|text| text.starts_with(char::is_alphabetic));
@@ -51,7 +51,7 @@ fn features(case: &Case, subject: &dyn Subject) -> Features {
         }
     }
     let mut invariants = subject.invariants_with(&case.parameters, case.nodes);
-    let chosen = case.checks.invariants();
+    let chosen = case.checks.invariants.clone();
     invariants.retain(|name| chosen.as_ref().is_none_or(|all| all.iter().any(|it| it == name)));
     all.extend(invariants.iter().map(|name| format!("invariant {name}")));
     all.extend(case.checks.judged().map(|(model, asked)| format!("history {asked} {model}")));
@@ -90,10 +90,10 @@ fn goal(goal: &Goal) -> String {
     format!("goal {}", if completes { "complete" } else { when.text() })
 }
 
-fn of_world(world: &Case, subject: &dyn Subject) -> Features {
+fn of_world(world: &Case, subject: &Subject) -> Features {
     let mut all = features(world, subject);
     all.insert(fault(Family::Delay));
-    let definition = subject.definition().unwrap().with(&world.parameters).unwrap();
+    let definition = subject.definition().with(&world.parameters).unwrap();
     let borne: Features =
         definition.fault_model(world.nodes).families.into_iter().map(fault).collect();
     all.retain(|feature| !feature.starts_with("fault") || borne.contains(feature));
@@ -111,7 +111,7 @@ fn a_hunt_can_draw_all_that_the_script_of_a_real_bug_uses() {
     for (bug, name) in
         file["bug"].iter().flat_map(|bug| bug.scripts.iter().map(move |it| (bug, it)))
     {
-        let subject = &**registry.get(&bug.protocol).unwrap();
+        let subject = registry.get(&bug.protocol).unwrap();
         let script = case(&format!("{}/tests/all/rare/{name}", env!("CARGO_MANIFEST_DIR")), &[]);
         let mut used = features(&script, subject);
         let named = |wanted| script.checks.goals.iter().find(|it| it.name == wanted).expect(name);

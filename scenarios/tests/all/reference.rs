@@ -142,7 +142,7 @@ fn every_row_of_actions_makes_such_an_item() {
     }
     // The jump of a wall clock is written as `clock`.
     let kinds = ActionKind::ALL.iter().filter(|kind| **kind != ActionKind::ClockJump);
-    for word in kinds.map(|kind| kind.word()).chain(["mend", "sync", "upgrade", "rollback"]) {
+    for word in kinds.map(|kind| kind.word()).chain(["mend", "sync"]) {
         assert!(words.contains(&word), "`{word}` is not in the table");
     }
 }

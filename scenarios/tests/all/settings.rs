@@ -48,7 +48,7 @@ fn a_choice_replaces_each_spelling_of_its_key_and_keeps_other_overrides() {
 fn numbers_show_the_effect_of_a_setting() {
     let (name, registry) = ("service/payment", registry());
     let numbers = |set| {
-        let outcome = load(name).measure(&**registry.get("service").unwrap(), &case(name, set));
+        let outcome = load(name).measure(registry.get("service").unwrap(), &case(name, set));
         let numbers = outcome.unwrap().numbers.into_iter();
         numbers.map(|it| format!("{} {}", it.label, it.text)).collect::<Vec<_>>()
     };

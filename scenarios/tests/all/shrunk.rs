@@ -1,8 +1,7 @@
 //! A shrunk run is a readable scenario that fails in the same way.
 
-use orrery_harness::shrink::{
-    Fingerprint, Knowledge, ShrinkOptions, Shrunk, shrink, shrink_with, story,
-};
+use orrery_harness::counterexample::Counterexample;
+use orrery_harness::shrink::{Fingerprint, Knowledge, ShrinkOptions, Shrunk, shrink, shrink_with};
 use orrery_harness::{Case, Verdict};
 use orrery_scenarios::{Scenario, registry, write_case};
 
@@ -12,8 +11,8 @@ use crate::support::{PLANTED_RUNS, PlantedRun, case, case_of, case_with, run};
 fn shrunk(name: &str, seed: u64, bug: &str) -> Shrunk {
     let (registry, case) = (registry(), case_with(name, Some(seed), &[], &[bug]));
     let subject = registry.get(&case.protocol).unwrap();
-    let shrunk = shrink(subject.as_ref(), &case, &ShrinkOptions::default()).unwrap();
-    let about = story(subject.as_ref(), &shrunk.case, &shrunk.report).unwrap();
+    let shrunk = shrink(&subject, &case, &ShrinkOptions::default()).unwrap();
+    let about = Counterexample::of(&subject, &shrunk.case, &shrunk.report).unwrap().story();
     assert!(!about.is_empty());
     let text = write_case(&shrunk.case, "small.toml", "small", &about, &registry).unwrap();
     let scenario = Scenario::from_text("small.toml", &text).unwrap();
@@ -70,7 +69,7 @@ fn expect_fair_runs(knowledge: Knowledge) {
         let events = if crate::tests_all() { 2_000_000 } else { 100_000 };
         let runs = (events / report.events).clamp(12, orrery_harness::shrink::RUNS);
         let options = ShrinkOptions { runs, ..ShrinkOptions::default() };
-        let small = shrink_with(&**subject, case, &options, knowledge, &|| false)
+        let small = shrink_with(subject, case, &options, knowledge, &|| false)
             .unwrap_or_else(|e| panic!("{line}: {e}"));
         // People run the file.
         let text = write_case(&small.case, "small.toml", "small", &[], &registry);

@@ -56,7 +56,7 @@ fn planted_bugs_fail_and_their_files_keep_the_checks() {
         let case = case_with(scenario, None, checks, &[bug]);
         let file = write_case(&case, "x.toml", "A failure", &[], &registry()).unwrap();
         let read = case_of(&file).unwrap();
-        assert_eq!(read.checks.state_checks(), case.checks.state_checks());
+        assert_eq!(read.checks.state_checks.clone(), case.checks.state_checks.clone());
         assert_eq!(run(&read).violation.unwrap().rule, rule);
     }
 }
@@ -99,7 +99,7 @@ fn a_field_that_never_shows_is_unknown() {
 #[test]
 fn a_run_is_the_same_whether_its_events_are_watched_or_not() {
     let case = case("raft/lease-chaos", &[NO_OTHERS, LOG, DURABLE, "event_budget=3000"]);
-    let definition = registry().get("raft").unwrap().definition().unwrap();
+    let definition = registry().get("raft").unwrap().shared_definition();
     let mut watched = Runner::new(&*definition, &case, &RunOptions::default()).unwrap();
     while watched.step() {}
     let report = watched.conclude();

@@ -81,6 +81,6 @@ pub(crate) fn sweep(case: &Case, seeds: Range<u64>) -> SweepReport {
     let options =
         SweepOptions { jobs: 0, stops_at_failure: false, failures_shown: 1, progress: &|_, _| {} };
     let registry = registry();
-    let subject = registry.get(&case.protocol).unwrap().as_ref();
+    let subject = registry.get(&case.protocol).unwrap();
     orrery_harness::sweep::sweep(subject, case, &|seed| seed.to_string(), seeds, &options).unwrap()
 }

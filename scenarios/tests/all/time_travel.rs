@@ -1,7 +1,7 @@
 //! Moving to any event of a run and continuing differently from there. The state at an event does not depend on the
 //! path to it, and interventions are data from which the run can be repeated.
 
-use std::sync::{Arc, LazyLock};
+use std::sync::LazyLock;
 
 use orrery_harness::session::{Row, RowKind, WorldView};
 use orrery_harness::{Case, RunOptions, Session, Subject};
@@ -23,8 +23,8 @@ fn case() -> Case {
     scenario().case(&registry(), Some(7), &[], &[]).unwrap()
 }
 
-fn subject() -> Arc<dyn Subject> {
-    Arc::clone(registry().get("raft").unwrap())
+fn subject() -> Subject {
+    registry().get("raft").unwrap().clone()
 }
 
 fn open(case: &Case) -> Box<dyn Session> {

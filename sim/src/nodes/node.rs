@@ -265,7 +265,7 @@ pub trait Node: Sized + Serialize + 'static {
         vec![]
     }
 
-    /// The timer that fires when the plan [asks the node to end](crate::plan::EngineAction::Terminate).
+    /// The timer that fires when the plan [asks the node to end](crate::plan::Action::Terminate).
     #[doc(hidden)]
     fn termination_timer(&self) -> Option<<Self::Protocol as Protocol>::Timer> {
         None

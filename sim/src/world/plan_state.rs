@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
-use crate::faults::plan::{CrashLimit, EngineAction, EngineItem, Part, Target, Trigger};
+use crate::faults::plan::{Action, CrashLimit, Item, Part, Target, Trigger};
 use crate::faults::predicate::Occurrences;
 use crate::storage::DiskError;
 use crate::support::id::NodeId;
@@ -17,7 +17,7 @@ use super::actions::upgrades::Upgrading;
 /// The progress of the plan.
 #[derive(Clone, Debug)]
 pub(super) struct PlanState<O> {
-    items: Arc<Vec<EngineItem<O>>>,
+    items: Arc<Vec<Item<O>>>,
     index: Arc<ItemIndex>,
     pub crash_limit: Option<CrashLimit>,
     /// Whether the crash limit also holds for pauses and stalled disks.
@@ -52,22 +52,22 @@ struct ItemIndex {
 }
 
 /// The name by which a list of indices is sorted.
-type NameOf<O> = fn(&EngineItem<O>) -> Option<&str>;
+type NameOf<O> = fn(&Item<O>) -> Option<&str>;
 
-fn own_name<O>(item: &EngineItem<O>) -> Option<&str> {
+fn own_name<O>(item: &Item<O>) -> Option<&str> {
     item.name.as_deref()
 }
 
-fn followed_name<O>(item: &EngineItem<O>) -> Option<&str> {
+fn followed_name<O>(item: &Item<O>) -> Option<&str> {
     if let Trigger::After { item, .. } = &item.trigger { Some(item) } else { None }
 }
 
-const fn fixed_time<O>(item: &EngineItem<O>) -> Option<SimTime> {
+const fn fixed_time<O>(item: &Item<O>) -> Option<SimTime> {
     if let Trigger::At(time) = item.trigger { Some(time) } else { None }
 }
 
 impl ItemIndex {
-    fn of<O>(items: &[EngineItem<O>]) -> Self {
+    fn of<O>(items: &[Item<O>]) -> Self {
         let sorted_by = |name_of: NameOf<O>| {
             let mut indices: Vec<usize> =
                 (0..items.len()).filter(|index| name_of(&items[*index]).is_some()).collect();
@@ -122,7 +122,7 @@ pub(super) enum Urgent {
 
 impl<O> PlanState<O> {
     pub(super) fn new(
-        items: Vec<EngineItem<O>>,
+        items: Vec<Item<O>>,
         crash_limit: Option<CrashLimit>,
         addresses: Vec<u32>,
     ) -> Self {
@@ -156,7 +156,7 @@ impl<O> PlanState<O> {
     }
 
     /// Adds `item` at the end.
-    pub(super) fn add(&mut self, item: EngineItem<O>)
+    pub(super) fn add(&mut self, item: Item<O>)
     where
         O: Clone,
     {
@@ -234,11 +234,11 @@ impl<O> PlanState<O> {
         self.addresses.get(index).copied().unwrap_or(index as u32)
     }
 
-    pub(super) fn items(&self) -> Arc<Vec<EngineItem<O>>> {
+    pub(super) fn items(&self) -> Arc<Vec<Item<O>>> {
         Arc::clone(&self.items)
     }
 
-    pub(super) fn borrowed_items(&self) -> &[EngineItem<O>] {
+    pub(super) fn borrowed_items(&self) -> &[Item<O>] {
         &self.items
     }
 
@@ -271,7 +271,7 @@ impl<O> PlanState<O> {
     }
 
     /// The items before the one at `index` that have the same trigger, in the order of the plan.
-    pub(super) fn earlier_with_same_trigger(&self, index: usize) -> Vec<&EngineItem<O>> {
+    pub(super) fn earlier_with_same_trigger(&self, index: usize) -> Vec<&Item<O>> {
         let item = &self.items[index];
         let Some(time) = fixed_time(item) else {
             let earlier = self.items[..index].iter();
@@ -302,7 +302,7 @@ impl<O> PlanState<O> {
 }
 
 /// The nodes and the plan items that an action names explicitly.
-pub(super) fn names<O>(action: &EngineAction<O>) -> (Vec<NodeId>, Vec<&str>) {
+pub(super) fn names<O>(action: &Action<O>) -> (Vec<NodeId>, Vec<&str>) {
     let mut nodes = Vec::new();
     let mut items = Vec::new();
     for part in action.parts() {

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::faults::bug::Bugs;
 use crate::faults::ledger::{Counters, Family, Ledger, Tally, WriteCount};
-use crate::faults::plan::{Action, EngineAction, EngineItem, Plan, Trigger};
+use crate::faults::plan::{Action, Item, Plan, Trigger};
 use crate::network::Links;
 use crate::network::link::Order;
 use crate::nodes::client::{Client, ClientSetup};
@@ -141,23 +141,10 @@ impl<N: Node> World<N> {
     ///
     /// # Errors
     /// If the setup is invalid, for example because it names nodes, clients or plan items that do not exist.
-    pub fn new(setup: Setup<N::Protocol>) -> Result<Self, SetupError> {
-        Self::with_items(setup, Vec::new())
-    }
-
-    /// Like [`new`](Self::new), with `extra` at the end of the plan. These items can be of kinds that [`Action`] lacks.
-    ///
-    /// # Errors
-    /// If the setup or an item is invalid.
     #[expect(clippy::too_many_lines, reason = "it lists the fields of a world")]
-    pub fn with_items(
-        mut setup: Setup<N::Protocol>,
-        extra: Vec<EngineItem<<N::Protocol as Protocol>::Operation>>,
-    ) -> Result<Self, SetupError> {
+    pub fn new(mut setup: Setup<N::Protocol>) -> Result<Self, SetupError> {
         let plan = std::mem::take(&mut setup.plan);
-        let mut items: Vec<_> = plan.items.into_iter().map(EngineItem::from).collect();
-        items.extend(extra);
-
+        let items = plan.items;
         let count = setup.configs.len() as u32;
         check(&setup, &items, count)?;
         let ledger = planned(&setup, &items);
@@ -315,7 +302,7 @@ fn wall_clocks<P: Protocol>(setup: &Setup<P>, count: u32) -> Vec<WallClockState>
 
 fn check<P: Protocol>(
     setup: &Setup<P>,
-    items: &[EngineItem<P::Operation>],
+    items: &[Item<P::Operation>],
     count: u32,
 ) -> Result<(), SetupError> {
     if count == 0 {
@@ -348,7 +335,7 @@ fn check<P: Protocol>(
 
 /// Checks that all nodes, clients and items exist that an item of the plan names. `item_names` are the existing items.
 pub(super) fn check_item<O>(
-    item: &EngineItem<O>,
+    item: &Item<O>,
     item_names: &BTreeSet<&str>,
     count: u32,
     clients: u32,
@@ -360,7 +347,7 @@ pub(super) fn check_item<O>(
     if let Some(name) = items.into_iter().find(|name| !item_names.contains(name)) {
         return Err(SetupError::NoSuchItem(name.to_string()));
     }
-    if let EngineAction::Declared(Action::Request { client, .. }) = &item.action
+    if let Action::Request { client, .. } = &item.action
         && !(1..=clients).contains(&client.0)
     {
         return Err(SetupError::NoSuchClient(*client, clients));
@@ -372,7 +359,7 @@ pub(super) fn check_item<O>(
 }
 
 /// The ledger before the run. It counts the planned faults.
-fn planned<P: Protocol>(setup: &Setup<P>, items: &[EngineItem<P::Operation>]) -> Ledger {
+fn planned<P: Protocol>(setup: &Setup<P>, items: &[Item<P::Operation>]) -> Ledger {
     let mut ledger = Ledger::default();
     for family in items.iter().filter_map(|item| item.action.family()) {
         ledger.tally_mut(family).planned += 1;

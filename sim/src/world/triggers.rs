@@ -1,6 +1,6 @@
 //! Describes events for predicates, and evaluates the triggers of the plan.
 
-use crate::faults::plan::{Action, EngineAction, Trigger};
+use crate::faults::plan::{Action, Trigger};
 use crate::faults::predicate::{EventFacts, EventKind, Former, Predicate, Scope, column_name};
 use crate::nodes::client::HistoryKind;
 use crate::nodes::context::Effect;
@@ -361,7 +361,7 @@ impl<N: Node> World<N> {
             let inside = item.action.crashes_after();
             if inside.is_some() == is_before && self.trigger_fires(watch, predicate, is_before) {
                 fired.push((watch.item, inside));
-                if matches!(item.action, EngineAction::Declared(Action::Moment)) {
+                if matches!(item.action, Action::Moment) {
                     self.plan.matched.push((watch.item, watch.node));
                 }
             }
@@ -385,8 +385,8 @@ impl<N: Node> World<N> {
     }
 
     /// Whether an action affects the node of the current event.
-    fn is_about_event<O>(&self, action: &EngineAction<O>) -> bool {
-        let Some(Action::Crash { node, .. }) = action.declared() else { return false };
+    fn is_about_event<O>(&self, action: &Action<O>) -> bool {
+        let Action::Crash { node, .. } = action else { return false };
         let target = self.resolve(node);
         target.is_some() && target == self.step.event.node()
     }

@@ -1,6 +1,6 @@
 //! Checks that the distributions of a setup are valid.
 
-use crate::faults::plan::{EngineAction, EngineItem, Flapping, Part};
+use crate::faults::plan::{Action, Flapping, Item, Part};
 use crate::nodes::node::Protocol;
 use crate::randomness::law::Law;
 use crate::time::Duration;
@@ -11,7 +11,7 @@ use super::setup::{Setup, SetupError};
 /// The first distribution that is invalid.
 pub(super) fn check_distributions<P: Protocol>(
     setup: &Setup<P>,
-    items: &[EngineItem<P::Operation>],
+    items: &[Item<P::Operation>],
 ) -> Result<(), SetupError> {
     let check = |what: &str, result: Result<(), String>| {
         result.map_err(|problem| SetupError::NoLaw(String::from(what), problem))
@@ -28,7 +28,7 @@ pub(super) fn check_distributions<P: Protocol>(
     Ok(())
 }
 
-fn check_action<O>(action: &EngineAction<O>) -> Result<(), String> {
+fn check_action<O>(action: &Action<O>) -> Result<(), String> {
     action.parts().into_iter().try_for_each(|part| match part {
         Part::Service(law) => law.check(),
         Part::Disturbance(disturbance) => disturbance.fault.check(),

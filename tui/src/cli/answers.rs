@@ -138,7 +138,7 @@ fn sweep_row(
     let options =
         SweepOptions { jobs, stops_at_failure: false, failures_shown: 1, progress: &|_, _| {} };
     let token = |seed| resolved.token(seed);
-    let report = sweep(resolved.subject.as_ref(), &resolved.case, &token, 0..runs, &options)?;
+    let report = sweep(&resolved.subject, &resolved.case, &token, 0..runs, &options)?;
     // A measurement counts even if its faults had no effect.
     if report.failed > 0 {
         let first = report.failures.first().map_or_else(String::new, |seed| seed.token.clone());

@@ -201,9 +201,7 @@ fn search_with(
 ) -> Result<Explored, CaseError> {
     let Resolved { subject, case, .. } = resolved;
     let options = &options(case, arguments, progress);
-    let Some(definition) = subject.definition() else {
-        return subject.explore(case, options).map(Explored::from);
-    };
+    let definition = subject.definition();
     let resources = resources(arguments);
     // Given bounds are part of a question, and runs go beyond them.
     if arguments.find.is_some() && has_bounds(arguments) {
@@ -229,7 +227,7 @@ fn show(
     case: &Case,
     report: &Report,
 ) -> Result<Shown, CliError> {
-    let subject = &*resolved.subject;
+    let subject = &resolved.subject;
     // A plan adds to the scenario as it is, so its run cannot be shrunk.
     let out = arguments.out.as_deref();
     if saves_plan(arguments) {
@@ -247,7 +245,7 @@ fn show(
 }
 
 pub(super) fn shrunk(
-    subject: &dyn Subject,
+    subject: &Subject,
     case: &Case,
     report: &Report,
 ) -> Result<Counterexample, CaseError> {

@@ -69,7 +69,7 @@ pub(super) fn export(cli: &Cli, arguments: &Export, output: &mut Output) -> Resu
     files.check("--out", arguments.out.as_deref(), kind)?;
     let mut model = Model::new(session(cli, &arguments.which)?, Settings::default());
     let subject = cli.registry.get(&model.session().header().protocol);
-    let is_test = subject.and_then(|it| it.definition()).is_some_and(|it| it.test_case().is_some());
+    let is_test = subject.is_some_and(|it| it.definition().test_case().is_some());
     if is_test && arguments.format == Kind::Format(Format::Rust) {
         let problem = "this is a Rust test already: `cargo test` saves its failures, and `ORRERY_SEED=7 cargo test` runs one seed";
         return Err(CliError::Input(problem.into()));

@@ -13,7 +13,7 @@ use super::{Cli, CliError};
 /// every platform.
 pub(super) fn of(
     cli: &Cli,
-    subject: &dyn Subject,
+    subject: &Subject,
     cases: impl IntoIterator<Item = Case>,
 ) -> Result<Option<String>, CliError> {
     let mut digests = BTreeSet::new();
@@ -23,7 +23,8 @@ pub(super) fn of(
             CliError::Input(format!("`--progress` must read this program's own file: {error}"))
         })?);
     }
-    if let Some(definition) = subject.definition().filter(|_| subject.runs_programs()) {
+    if subject.runs_programs() {
+        let definition = subject.definition();
         let mut seen = BTreeSet::new();
         let versions = cases.into_iter().flat_map(|case| case.upgraded().into_iter().chain([case]));
         for case in versions.filter(|case| seen.insert(case.parameters.to_string())) {
@@ -51,8 +52,8 @@ mod tests {
     fn an_added_protocol_is_known_by_the_executable() {
         let cli = Cli::builtin();
         let raft = cli.registry.get("raft").unwrap().clone();
-        assert_eq!(of(&cli, &*raft, []).unwrap(), None);
+        assert_eq!(of(&cli, &raft, []).unwrap(), None);
         let own = std::env::current_exe().and_then(File::open).and_then(digest_of_bytes).unwrap();
-        assert_eq!(of(&cli.with(raft.clone()), &*raft, []).unwrap(), Some(format!("{own:032x}")));
+        assert_eq!(of(&cli.with(raft.clone()), &raft, []).unwrap(), Some(format!("{own:032x}")));
     }
 }

@@ -4,28 +4,29 @@ use std::io;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::time::Duration;
 
-use orrery_harness::runner::gauge::{Gauge, Position};
+use orrery_harness::internal::{Gauge, Position};
 use orrery_harness::words::{counted, seconds};
 
 use super::output::bar;
 use crate::terminal;
+use orrery_harness::RunOptions;
 
 /// A shorter run shows nothing.
 const DELAY: Duration = Duration::from_secs(2);
 /// The time between two drawings.
 const INTERVAL: Duration = Duration::from_millis(200);
 
-/// Does `work`, which makes a run. If that takes long, a terminal shows a bar until it ends.
-pub(super) fn shown<T>(is_silent: bool, work: impl FnOnce() -> T) -> T {
+/// Does `work`, which makes a run with the given options. If that takes long, a terminal shows a bar until it ends.
+pub(super) fn shown<T>(is_silent: bool, work: impl FnOnce(&RunOptions) -> T) -> T {
     if is_silent || !terminal::can_draw(&io::stderr()) {
-        return work();
+        return work(&RunOptions::default());
     }
     let gauge = &Gauge::default();
     // Another thread draws, because a single event or the last check can take seconds.
     std::thread::scope(|scope| {
         let (_running, ended) = channel();
         scope.spawn(move || draw(gauge, &ended));
-        gauge.follow(work)
+        work(&RunOptions { gauge: Some(gauge.clone()), ..RunOptions::default() })
     })
 }
 

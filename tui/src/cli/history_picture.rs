@@ -1,6 +1,6 @@
 //! Draws the operations of a wrong history, with the leaders, partitions and outages at that time.
 
-use orrery_harness::{Report, history};
+use orrery_harness::Report;
 
 use super::CliError;
 use super::meanwhile::Meanwhile;
@@ -12,13 +12,9 @@ const BANDS: usize = 6;
 /// The drawing of the failure in `report`, if it has one.
 pub(super) fn of(resolved: &Resolved, report: &Report) -> Result<Option<String>, CliError> {
     let Some(failure) = &report.violation else { return Ok(None) };
-    let explained = match resolved.subject.definition() {
-        Some(definition) if failure.picture.is_some() => {
-            history::explanation(&*definition, &resolved.case, failure)?
-        }
-        _ => None,
+    let Some((explanation, names)) = failure.explanation.as_deref() else {
+        return Ok(failure.picture.clone());
     };
-    let Some((explanation, names)) = explained else { return Ok(failure.picture.clone()) };
     let mut meanwhile = Meanwhile::default();
     let wants = |_, mark: &_| Meanwhile::wants(mark);
     resolved.subject.illustrate(&resolved.case, &wants, &mut |row| meanwhile.look(&row))?;
@@ -26,6 +22,6 @@ pub(super) fn of(resolved: &Resolved, report: &Report) -> Result<Option<String>,
     let from = window.iter().map(|operation| operation.invoked.time).min().unwrap_or(0);
     let ends = window.iter().map(|operation| operation.returned.map(|moment| moment.time));
     let to = ends.map(|end| end.unwrap_or(u64::MAX)).max().unwrap_or(u64::MAX);
-    let diagram = names.diagram(&explanation, &meanwhile.between(from, to, BANDS));
-    Ok(Some(format!("{diagram}\n{}", names.legend(&explanation))))
+    let diagram = names.diagram(explanation, &meanwhile.between(from, to, BANDS));
+    Ok(Some(format!("{diagram}\n{}", names.legend(explanation))))
 }

@@ -144,10 +144,10 @@ impl Test {
             _ => {}
         }
         for effect in &row.effects {
-            match EffectKind::of(effect) {
-                Some((EffectKind::Print, line)) if self.log_stderr => log(line),
-                Some((EffectKind::Send | EffectKind::Answer, _)) if self.log_net_send => {
-                    log(effect);
+            match effect.kind {
+                EffectKind::Print if self.log_stderr => log(&effect.detail),
+                EffectKind::Send | EffectKind::Answer if self.log_net_send => {
+                    log(&effect.to_string());
                 }
                 _ => {}
             }

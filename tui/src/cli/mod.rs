@@ -60,7 +60,6 @@ mod web;
 mod why;
 
 use std::process::ExitCode;
-use std::sync::Arc;
 
 use clap::FromArgMatches;
 use orrery_harness::property::PropertyTest;
@@ -221,7 +220,7 @@ impl Cli {
 
     /// Adds a protocol, made by [`orrery_harness::registered`].
     #[must_use]
-    pub fn with(mut self, subject: Arc<dyn Subject>) -> Self {
+    pub fn with(mut self, subject: Subject) -> Self {
         self.added.push(subject.name());
         self.catalogue = self.catalogue.with_protocol(subject.name());
         self.registry = self.registry.with(subject);

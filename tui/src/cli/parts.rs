@@ -42,9 +42,11 @@ fn largest(shares: impl IntoIterator<Item = (String, f64)>) -> Option<(String, f
 
 /// Prints a line for each part, if the protocol has parts.
 pub(super) fn table(report: &Report, resolved: &Resolved, output: &mut Output) -> io::Result<()> {
-    let definition =
-        resolved.subject.definition().filter(|known| !known.part_statistics().is_empty());
-    let Some(Ok(definition)) = definition.map(|known| known.with(&resolved.case.parameters)) else {
+    let definition = resolved.subject.definition();
+    if definition.part_statistics().is_empty() {
+        return Ok(());
+    }
+    let Ok(definition) = definition.with(&resolved.case.parameters) else {
         return Ok(());
     };
     let parts = definition.parts();

@@ -16,7 +16,7 @@ pub(super) fn replay(
     arguments: &Replay,
     output: &mut Output,
 ) -> Result<Exit, CliError> {
-    let inputs = Inputs::of(&*resolved.subject, &resolved.case)?;
+    let inputs = Inputs::of(&resolved.subject, &resolved.case)?;
     let node = chosen(&inputs, arguments).map_err(CliError::Input)?;
     let library = inputs.library(node).map_err(CliError::Input)?;
     let mut command = inputs.prepare(node).map_err(CliError::Input)?;

@@ -1,7 +1,6 @@
 //! Finds the run that the arguments name.
 
 use std::path::Path;
-use std::sync::Arc;
 
 use orrery_harness::host::Hosting;
 use orrery_harness::recording::{self, RecordedSession, RecordingHeader, Source};
@@ -23,7 +22,7 @@ pub(super) const TURNS: &str = "Add `--turns` for Python, Node.js or the folder 
 /// A run with its scenario, its protocol and its case.
 pub(super) struct Resolved {
     pub scenario: Scenario,
-    pub subject: Arc<dyn Subject>,
+    pub subject: Subject,
     pub case: Case,
     pub overrides: Vec<Override>,
     pub bugs: Vec<String>,
@@ -94,7 +93,7 @@ impl Resolved {
 
     /// What its runs do not check, with the lines that would.
     pub(super) fn unchecked(&self, is_idle: bool) -> Vec<String> {
-        self.scenario.unchecked(&self.case, &self.overrides, &*self.subject, is_idle)
+        self.scenario.unchecked(&self.case, &self.overrides, &self.subject, is_idle)
     }
 
     /// The token that reproduces the run of `seed`.

@@ -22,6 +22,7 @@ use super::settings::Baseline;
 use super::telling::{self, Telling, is_experiment};
 use super::{Cli, CliError, Exit, environment, gauge};
 use crate::ui::text::grouped;
+use orrery_harness::Runner;
 
 /// A report, with additional data from the command.
 #[derive(Serialize)]
@@ -100,20 +101,27 @@ fn make(
     let is_told = if arguments.json { !real_time } else { !arguments.quiet };
     let has_figure = !arguments.json && (arguments.verbose || !is_experiment(resolved));
     let is_silent = arguments.json || arguments.quiet || real_time;
-    let run = || resolved.subject.run_with_properties(&resolved.case, &RunOptions::default());
-    let tell = || gauge::shown(is_silent, || resolved.subject.run_told(&resolved.case, has_figure));
+    let run = |options: &RunOptions| {
+        resolved.subject.conclude(&resolved.case, options).map(|it| (it.report, it.properties))
+    };
+    let tell = || {
+        gauge::shown(is_silent, |options| {
+            resolved.subject.narrate(&resolved.case, options, has_figure)
+        })
+    };
     // Telling would slow down a run in real time.
     if is_told && !real_time && recording.is_none() {
         let (report, properties, narrative) = tell()?;
-        return Ok((Made { report, properties, narrative }, Ok(())));
+        return Ok((Made { report, properties, narrative: Some(narrative) }, Ok(())));
     }
-    let recorded = recording.map(|path| gauge::shown(is_silent, || record(cli, resolved, path)));
+    let recorded = recording
+        .map(|path| gauge::shown(is_silent, |options| record(cli, resolved, options, path)));
     let ((report, properties), written) = match recorded {
         Some(Ok(made)) => (made, Ok(())),
         Some(Err(error)) => (gauge::shown(is_silent, run)?, Err(error)),
         None => (gauge::shown(is_silent, run)?, Ok(())),
     };
-    let narrative = if is_told { tell()?.2 } else { None };
+    let narrative = if is_told { Some(tell()?.2) } else { None };
     Ok((Made { report, properties, narrative }, written))
 }
 
@@ -183,7 +191,7 @@ pub(super) fn execute(
     if let Some(path) = later {
         // The run is kept even if nobody reads the output.
         let _ = output.flush();
-        match record(cli, resolved, &path) {
+        match record(cli, resolved, &RunOptions::default(), &path) {
             Ok(_) => reserved.keep(),
             Err(error) => written = Err(error),
         }
@@ -196,7 +204,7 @@ pub(super) fn execute(
 fn check_faults(resolved: &Resolved, verdict: Verdict) -> Result<(), CliError> {
     let Resolved { scenario, case, overrides, subject, .. } = resolved;
     if verdict == Verdict::Unknown {
-        scenario.check_moments(case, overrides, &**subject)?;
+        scenario.check_moments(case, overrides, subject)?;
     }
     if verdict == Verdict::Fail
         && case.bugs.is_empty()
@@ -215,16 +223,18 @@ fn check_faults(resolved: &Resolved, verdict: Verdict) -> Result<(), CliError> {
 fn record(
     cli: &Cli,
     resolved: &Resolved,
+    options: &RunOptions,
     path: &Path,
 ) -> Result<(Report, Vec<PropertyResult>), CliError> {
     let (Resolved { subject, case, .. }, source) = (resolved, resolved.source(cli));
     // Only the subject knows the verdict of a saved failure.
-    let (Some(definition), None) = (subject.definition(), &resolved.fit) else {
+    if resolved.fit.is_some() {
         let lines = subject.record(case, &source)?;
         recording::write(path, lines).map_err(|error| not_recorded(&error))?;
-        return Ok(subject.run_with_properties(case, &RunOptions::default())?);
-    };
-    let mut recorder = Recorder::new(&*definition, case, &source)?;
+        let concluded = subject.conclude(case, options)?;
+        return Ok((concluded.report, concluded.properties));
+    }
+    let mut recorder = Recorder::of(Runner::new(subject.definition(), case, options)?, &source);
     let report = recording::write(path, &mut recorder).map_err(|error| not_recorded(&error))?;
     Ok((report, recorder.properties().to_vec()))
 }

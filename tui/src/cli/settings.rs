@@ -58,7 +58,7 @@ impl Baseline {
         let mut case = scenario.case(&cli.registry, Some(case.seed), &overrides, bugs).ok()?;
         case.event_budget = case.event_budget.min(LONGEST_BASELINE);
         let subject = cli.registry.get(&case.protocol).filter(|it| !it.runs_programs())?;
-        let outcome = scenario.measure(&**subject, &case).ok()?;
+        let outcome = scenario.measure(subject, &case).ok()?;
         (outcome.report.events < LONGEST_BASELINE).then_some(Self { settings, outcome })
     }
 }
@@ -72,7 +72,7 @@ pub(super) fn effect(
 ) -> io::Result<()> {
     let before = baseline.map_or(&[][..], |baseline| &baseline.outcome.numbers);
     let mut label = "  effect:";
-    for now in resolved.scenario.numbers(&*resolved.subject, &resolved.case, report) {
+    for now in resolved.scenario.numbers(&resolved.subject, &resolved.case, report) {
         let was = match before.iter().find(|old| old.stat == now.stat) {
             Some(old) if old.text == now.text => String::from(" (unchanged)"),
             Some(old) => format!(" (was {})", old.text),

@@ -70,7 +70,7 @@ pub(super) fn shrink(cli: &Cli, arguments: &Shrink, output: &mut Output) -> Resu
     let destination = Destination::of(out, default_path(&resolved.case));
     let shrunk = search(&resolved, arguments.max_runs, &|| deadline.is_due(), is_silent)?;
     let text = if is_silent { &mut Output::nowhere() } else { &mut *output };
-    let found = Counterexample::of(&*resolved.subject, &shrunk.case, &shrunk.report)?;
+    let found = Counterexample::of(&resolved.subject, &shrunk.case, &shrunk.report)?;
     let saved = save_shrunk(cli, &resolved, &shrunk, &found, &destination);
     let file = saved.as_ref().ok();
     tell(&shrunk, &found, file, deadline.stop(), text)?;
@@ -110,7 +110,7 @@ pub(super) fn after_run(
     output: &mut Output,
 ) -> Result<Option<String>, CliError> {
     let shrunk = search(resolved, shrink::RUNS, &|| deadline.is_due(), false)?;
-    let found = Counterexample::of(&*resolved.subject, &shrunk.case, &shrunk.report)?;
+    let found = Counterexample::of(&resolved.subject, &shrunk.case, &shrunk.report)?;
     let destination = Destination::Free(default_path(&resolved.case));
     let saved = save_shrunk(cli, resolved, &shrunk, &found, &destination);
     output.line("")?;
@@ -132,13 +132,13 @@ pub(super) fn search(
         bar.set_message(format!("{left} items and operations left"));
     };
     let options = ShrinkOptions { runs, progress: &progress };
-    let (subject, mut case) = (resolved.subject.as_ref(), resolved.case.clone());
+    let (subject, mut case) = (&resolved.subject, resolved.case.clone());
     // A program that has repeated the whole run need not repeat each smaller one.
     let is_verified = resolved.hosting.is_some()
         && subject
             .run(&case, &RunOptions::default())?
             .violation
-            .is_some_and(|failure| failure.kind() != FailureKind::Purity);
+            .is_some_and(|failure| failure.kind != FailureKind::Purity);
     let verify =
         is_verified.then(|| std::mem::replace(&mut case.parameters["verify"], false.into()));
     let shrunk = shrink::shrink_until(subject, &case, &options, is_due);

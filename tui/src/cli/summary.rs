@@ -273,7 +273,7 @@ fn why_not_checked(result: &PropertyResult) -> Option<&str> {
 
 /// The statistics that the scenario names.
 fn statistics(report: &Report, resolved: &Resolved, output: &mut Output) -> io::Result<()> {
-    let known = orrery_harness::sweep::Column::all(&*resolved.subject, &resolved.case.parameters);
+    let known = orrery_harness::sweep::Column::all(&resolved.subject, &resolved.case.parameters);
     let shown = |name: &String| {
         let unit = &known.iter().find(|statistic| statistic.name == *name)?.unit;
         let measured = report.stats.get(name)?;
@@ -284,7 +284,7 @@ fn statistics(report: &Report, resolved: &Resolved, output: &mut Output) -> io::
     let mut names = case.checks.statistics.clone();
     if output.screen().is_some() && !scenario.settings(&[]).is_empty() {
         // These stand beside the settings.
-        let numbers = scenario.numbers(&**subject, case, report);
+        let numbers = scenario.numbers(subject, case, report);
         names.retain(|name| numbers.iter().all(|number| number.stat != *name));
     }
     let named: Vec<String> = names.iter().filter_map(shown).collect();

@@ -183,7 +183,7 @@ impl Telling<'_> {
         let Some(narrative) = self.narrative else { return false };
         let is_found = case.is_episode() || fit.is_some() || scenario.saved_failure().is_some();
         let is_built_in_name = scenario.is_whole_base() && is_experiment(self.resolved);
-        let kind = self.report.violation.as_ref().map(Failure::kind);
+        let kind = self.report.violation.as_ref().map(|failure| failure.kind);
         (narrative.has_own_units() || is_built_in_name)
             && !is_found
             && !matches!(kind, Some(FailureKind::Panic | FailureKind::Purity))
@@ -328,7 +328,7 @@ impl Telling<'_> {
     fn counterexample(&self) -> Result<Counterexample, CliError> {
         let Resolved { subject, case, fit, .. } = self.resolved;
         let tell = if fit.is_some() { Counterexample::of } else { Counterexample::narrated };
-        let mut found = tell(&**subject, case, self.report)?;
+        let mut found = tell(subject, case, self.report)?;
         if let Some(stall) = &self.stall {
             found.add_fact(stall);
         }
@@ -356,7 +356,7 @@ impl Telling<'_> {
         output.line(format!("\n  see why:  {command} tui {run} --at violation\n"))?;
         self.heading(output)?;
         self.results(output)?;
-        let is_pure = report.violation.as_ref().is_some_and(|it| it.kind() != FailureKind::Purity);
+        let is_pure = report.violation.as_ref().is_some_and(|it| it.kind != FailureKind::Purity);
         if is_pure && !resolved.is_real_time() {
             output.line(format!("  smaller:  {command} shrink {run}"))?;
         }

@@ -143,7 +143,7 @@ fn tell(run: &Verified, output: &mut Output) -> std::io::Result<()> {
 /// Verifies one run.
 fn one(resolved: &Resolved, arguments: &Verify) -> Result<Outcome, CliError> {
     let case = &resolved.case;
-    let report = match verify_twice(resolved.subject.as_ref(), case)? {
+    let report = match verify_twice(&resolved.subject, case)? {
         Determinism::Same(report) => report,
         Determinism::Differs(difference) => {
             let (event, facts) = (difference.event, difference.facts);

@@ -68,7 +68,7 @@ pub(super) fn event(row: &Row) -> Json {
         put("client", Some(client.to_string().into()));
     }
     put("payload", row.payload.as_deref().map(Json::from));
-    put("effects", all(&row.effects));
+    put("effects", all(&row.effect_lines()));
     let sent = row.sent.iter().map(|sent| {
         json!({
             "message": sent.message.to_string(),

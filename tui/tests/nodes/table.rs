@@ -34,9 +34,9 @@ pub(super) fn search<N: Testable>(tool: &str, test: impl Fn(bool) -> PropertyTes
             let failing = test(true).find(0..20).map_err(|it| it.0)?.unwrap();
             let (wrong, _) = test(true).built();
             let (right, _) = test(false).built();
-            let saved = SavedFailure::of(&*wrong, &failing.case).unwrap().unwrap();
-            assert!(saved.replay(&*wrong, &failing.case).unwrap().fails());
-            assert!(!saved.replay(&*right, &failing.case).unwrap().fails());
+            let saved = SavedFailure::of(&wrong, &failing.case).unwrap().unwrap();
+            assert!(saved.replay(&wrong, &failing.case).unwrap().fails());
+            assert!(!saved.replay(&right, &failing.case).unwrap().fails());
         }
         "debugger" => {
             let failing = test(true).find(0..20).map_err(|it| it.0)?.unwrap();

@@ -315,9 +315,8 @@ fn states(round: u32) -> Vec<Drawn> {
     NodeId::all(NODES).map(|id| Drawn::new(round, id)).collect()
 }
 
-fn assert_plain_answers(subject: &dyn Subject, case: &Case) {
-    let mut runner =
-        Runner::new(&*subject.definition().unwrap(), case, &RunOptions::default()).unwrap();
+fn assert_plain_answers(subject: &Subject, case: &Case) {
+    let mut runner = Runner::new(subject.definition(), case, &RunOptions::default()).unwrap();
     let mut dice = Dice(0, 0);
     let mut answers = BTreeMap::<Truth, u32>::new();
     for round in 0..ROUNDS {
@@ -341,7 +340,7 @@ fn assert_plain_answers(subject: &dyn Subject, case: &Case) {
 #[test]
 fn a_rust_node_gives_the_plain_answers() {
     let (subject, case) = orrery::sweep::<Drawn>(()).nodes(NODES).faults(faults::none()).built();
-    assert_plain_answers(&*subject, &case);
+    assert_plain_answers(&subject, &case);
 }
 
 #[test]
@@ -358,5 +357,5 @@ fn a_python_node_gives_the_plain_answers() {
     let registry = orrery_scenarios::registry();
     let case =
         Scenario::from_text("drawn", &text).unwrap().case(&registry, None, &[], &[]).unwrap();
-    assert_plain_answers(&**registry.get("process").unwrap(), &case);
+    assert_plain_answers(registry.get("process").unwrap(), &case);
 }

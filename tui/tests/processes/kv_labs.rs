@@ -1,7 +1,5 @@
 //! MIT's key/value labs, with a program that has their interfaces. The name of a key switches a mistake on.
 
-use std::sync::Arc;
-
 use orrery_harness::properties::PropertyStatus;
 use orrery_harness::{Case, Registry, Subject, Verdict};
 use orrery_process::lab::{Explanation, Layout, Part, Rule, Trial};
@@ -15,7 +13,7 @@ const LOST_RESPONSE: &str = r#"{ name = "loss", at = "99ms", disturb = { from = 
 const RESTART: &str = r#"{ at = "500ms", crash = "n1" }, { at = "510ms", restart = "n1" }"#;
 
 struct Lab {
-    subject: Arc<dyn Subject>,
+    subject: Subject,
     folder: &'static str,
     part: Part,
     groups: &'static str,
@@ -78,7 +76,7 @@ impl Lab {
         let registry = Registry::default().with(subject.clone());
         let case =
             Scenario::from_text("twin", &text).unwrap().case(&registry, None, &[], &[]).unwrap();
-        (Trial::of(&**subject, *part, &case).unwrap(), case)
+        (Trial::of(subject, *part, &case).unwrap(), case)
     }
 
     #[track_caller]
@@ -93,7 +91,7 @@ impl Lab {
     fn fails(&self, key: &str, plan: &[&str], rule: &str, parts: &[&str]) -> String {
         let (trial, case) = self.run(key, plan);
         let failure = trial.report.violation.expect(rule);
-        let told = Explanation::of(&*self.subject, &case, &failure).unwrap();
+        let told = Explanation::of(&self.subject, &case, &failure).unwrap();
         let text = [told.story, failure.facts].concat().join("\n") + &told.beyond_the_lab.concat();
         assert_eq!((trial.report.verdict, &*failure.rule), (Verdict::Fail, rule), "{text}");
         assert!(Rule::named(rule).is_some());

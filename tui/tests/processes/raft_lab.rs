@@ -40,7 +40,7 @@ fn each_rule_holds_for_the_fixture_and_fails_for_its_twin() {
     let run = |mistake: usize| {
         let setting = format!("mistake={mistake}").parse().unwrap();
         let case = scenario.case(&registry, None, &[setting], &[]).unwrap();
-        (Trial::of(&*subject, Part::Snapshots, &case).unwrap(), case)
+        (Trial::of(&subject, Part::Snapshots, &case).unwrap(), case)
     };
     let (Trial { report, properties, .. }, _) = run(0);
     assert_eq!(report.verdict, Verdict::Pass, "{:?}", report.violation);
@@ -51,7 +51,7 @@ fn each_rule_holds_for_the_fixture_and_fails_for_its_twin() {
     for (mistake, (rule, part)) in (1..).zip(TWINS) {
         let (trial, case) = run(mistake);
         let failure = trial.report.violation.expect(rule);
-        let text = [story(&*subject, &case, &failure).unwrap(), failure.facts].concat().join("\n");
+        let text = [story(&subject, &case, &failure).unwrap(), failure.facts].concat().join("\n");
         assert_eq!((trial.report.verdict, &*failure.rule), (Verdict::Fail, rule), "{text}");
         assert!(text.contains(part) && Rule::named(rule).is_some(), "{rule}\n{text}");
     }
@@ -165,7 +165,7 @@ fn a_lab_of_2017_runs_and_a_long_delay_exposes_its_stale_check() {
     let violated = |part, seed| {
         let scenario = Scenario::from_text("drawn", &layout.scenario(part, seed)).unwrap();
         let case = scenario.case(&registry, None, &[], &[]).unwrap();
-        let report = Trial::of(&*subject, part, &case).unwrap().report;
+        let report = Trial::of(&subject, part, &case).unwrap().report;
         if report.verdict == Verdict::Fail { report.violation.map(|it| it.rule) } else { None }
     };
     assert_eq!(violated(Part::Elections, 0), None);

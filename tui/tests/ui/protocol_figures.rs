@@ -86,7 +86,8 @@ fn label_defects(session: &mut dyn Session) -> Vec<String> {
             }
         }
         let timer = (row.kind == RowKind::Timer).then_some(&row.title);
-        let texts = row.payload.iter().chain(&row.effects).chain(timer);
+        let effects = row.effect_lines();
+        let texts = row.payload.iter().chain(&effects).chain(timer);
         defects.extend(
             texts.filter(|text| text.contains("{ ")).map(|text| format!("debug text: {text}")),
         );

@@ -1,6 +1,7 @@
 //! A story shows the cause of a failure.
 
-use orrery_harness::{RunOptions, shrink};
+use orrery_harness::RunOptions;
+use orrery_harness::counterexample::Counterexample;
 use orrery_scenarios::{Scenario, registry};
 
 use crate::support::{orrery, out};
@@ -31,7 +32,7 @@ plan = [{}]"#,
     let case = case.unwrap_or_else(|errors| panic!("{}", errors.plain()));
     let subject = registry.get(&case.protocol).unwrap();
     let report = subject.run(&case, &RunOptions::default()).unwrap();
-    let rows = shrink::story(&**subject, &case, &report).unwrap();
+    let rows = Counterexample::of(subject, &case, &report).unwrap().story();
     // The rows of one event become one line.
     rows.join("\n")
         .replace("\n    ", " ")

@@ -87,7 +87,7 @@ impl Link {
 
 /// A run that is ready to open.
 pub(crate) struct Run {
-    pub(crate) subject: Arc<dyn Subject>,
+    pub(crate) subject: Subject,
     pub(crate) case: Case,
     /// The run without its plan file.
     pub(crate) unplanned: Resolved,
@@ -120,7 +120,7 @@ impl Run {
             "verdict": report.verdict.to_string(),
             "digest": report.digest,
             "standing": crate::panels::standing(&Standing::of(session)),
-            "numbers": self.unplanned.0.numbers(&*self.subject, &self.case, report),
+            "numbers": self.unplanned.0.numbers(&self.subject, &self.case, report),
         })
     }
 

@@ -11,7 +11,7 @@ use super::start::{Start, Variation};
 use super::{ExploreOptions, SearchBounds};
 use crate::run::checks::never::{expressions, why_unexplorable};
 use crate::run::protocol::definition::Definition;
-use crate::run::spec::RunSpec;
+use crate::run::spec::case::Case;
 use crate::run::spec::never::Never;
 
 const HUNT: &str = "Try `hunt --find`.";
@@ -51,7 +51,7 @@ struct Need {
 pub(super) fn exclusion(
     rule: &Never,
     definition: &dyn Definition,
-    spec: &RunSpec,
+    spec: &Case,
     options: &ExploreOptions<'_>,
 ) -> Option<Exclusion> {
     let steps = rule.steps();

@@ -27,12 +27,12 @@ pub(super) fn needed(
     };
     let mut least = 0;
     if let Some(step) = unrequested(steps, start) {
-        if start.calm.spec().clients.count == 0 {
+        if start.calm.case().clients.count == 0 {
             return Err(Exclusion::always("this scenario has no clients", "Add --clients 1."));
         }
         least = first_with(&|start| unrequested(steps, start).is_none()).ok_or_else(|| {
             let reason = format!("the clients do not request what `{step}` needs");
-            let has_workload = start.calm.spec().clients.workload.is_some();
+            let has_workload = start.calm.case().clients.workload.is_some();
             Exclusion::always(
                 reason,
                 if has_workload { HUNT } else { "Add a `request` to the plan." },
@@ -130,7 +130,7 @@ fn named_words(steps: &[Predicate]) -> BTreeSet<String> {
 
 /// The words that parameters and operations give to the nodes in this search.
 fn given_words(start: &Start) -> BTreeSet<String> {
-    let mut values = vec![Value::of(&start.calm.spec().parameters)];
+    let mut values = vec![Value::of(&start.calm.case().parameters)];
     values.extend(start.operations.list.iter().map(|(_, operation)| Value::of(operation)));
     for entry in start.calm.world().history() {
         if let HistoryKind::Invoke(operation) = &entry.what {

@@ -3,23 +3,22 @@
 use std::sync::Arc;
 
 use orrery_sim::ledger::Family;
-use orrery_sim::plan::{Action, EngineAction, Version};
+use orrery_sim::plan::{Action, Version};
 use orrery_sim::registration::FaultModel;
 use orrery_sim::{Duration, NodeId, Order, Probability, SimTime};
 
-use super::SLACK;
 use super::dice::Dice;
 use super::final_state::{self, is_final};
 use super::majorities::Majorities;
-use super::odds;
 use super::operations::Operations;
+use super::{SLACK, odds};
 use crate::run::checks::oracles::Oracle;
 use crate::run::faults::adaptive;
 use crate::run::protocol::definition::{Definition, NodeKind};
 use crate::run::protocol::upgrade;
 use crate::run::runner::adaptation;
-use crate::run::spec::case::{CaseError, Goal, Swarm};
-use crate::run::spec::{PlanSpec, RunSpec};
+use crate::run::spec::case::{Case, CaseError, Goal, Swarm};
+use orrery_sim::plan::Plan;
 
 /// With more nodes, a few moves change too little.
 const MAX_NODES: u32 = 16;
@@ -32,7 +31,7 @@ const MAX_EVENTS: u64 = 200_000;
 pub(in crate::find) struct Arena {
     pub definition: Arc<dyn Definition>,
     /// The case without plan, swarm and workload.
-    pub spec: RunSpec,
+    pub spec: Case,
     /// The faults that both the protocol and the scenario allow.
     families: Vec<Family>,
     /// The most nodes that the fault model allows to be down at once.
@@ -83,7 +82,7 @@ impl Arena {
     /// `None` if the adversary cannot play in the world of `spec`, because messages must arrive in time there.
     pub(in crate::find) fn new(
         definition: &dyn Definition,
-        spec: &RunSpec,
+        spec: &Case,
         dice: &mut Dice,
     ) -> Result<Option<Self>, CaseError> {
         let stated_goals = has_stated_limits(definition, spec).then_some(&spec.checks.goals[..]);
@@ -166,7 +165,7 @@ impl Arena {
     }
 
     /// The same rules, for episodes that repeat the run of `spec`. They have no goals and no end.
-    pub(super) fn repeating(mut self, spec: &RunSpec) -> Self {
+    pub(super) fn repeating(mut self, spec: &Case) -> Self {
         self.spec.clients = spec.clients.clone();
         // Each operation is a decision.
         self.spec.clients.workload = None;
@@ -255,10 +254,10 @@ fn draw_end_share(kind: &NodeKind, dice: &mut Dice) -> u64 {
 }
 
 /// The definition and the case of one run.
-type Prepared = (Arc<dyn Definition>, RunSpec);
+type Prepared = (Arc<dyn Definition>, Case);
 
 /// `None` for nodes that cannot be copied, and for programs that run in real time.
-fn prepared(definition: &dyn Definition, spec: &RunSpec) -> Result<Option<Prepared>, CaseError> {
+fn prepared(definition: &dyn Definition, spec: &Case) -> Result<Option<Prepared>, CaseError> {
     let definition = definition.with(&spec.parameters).map_err(CaseError)?;
     if !definition.node_kind().can_be_copied() {
         return Ok(None);
@@ -266,19 +265,19 @@ fn prepared(definition: &dyn Definition, spec: &RunSpec) -> Result<Option<Prepar
     let (mut spec, _) = adaptation::adapted(&*definition, spec, adaptive::Limits::Grown);
     spec.nodes = spec.drawn_nodes();
     if spec.swarm.is_some() {
-        spec.edit_as_case(|case| definition.draw(case));
+        definition.draw(&mut spec);
     }
     let Some(host) = definition.host() else { return Ok(Some((definition, spec))) };
-    if host.hosting(&spec.to_case()).map_err(CaseError)?.is_real_time {
+    if host.hosting(&spec).map_err(CaseError)?.is_real_time {
         return Ok(None);
     }
-    Ok(Some((spec.edit_as_case(|case| host.prepare(case)).map_err(CaseError)?, spec)))
+    Ok(Some((host.prepare(&mut spec).map_err(CaseError)?, spec)))
 }
 
 /// Draws the number of clients and their timeouts, unless a test sets them. Returns whether they know only one of `entries`.
 fn draw_clients(
     definition: &dyn Definition,
-    spec: &mut RunSpec,
+    spec: &mut Case,
     entries: &[NodeId],
     dice: &mut Dice,
 ) -> bool {
@@ -310,7 +309,7 @@ fn draw_clients(
 }
 
 /// Gives the goals of `base` that follow the faults the [time of the goals](goal_time), and returns it.
-fn relax_goals(base: &mut RunSpec, end: SimTime, quiet: SimTime) -> Duration {
+fn relax_goals(base: &mut Case, end: SimTime, quiet: SimTime) -> Duration {
     let time = goal_time(base, end, quiet);
     let checks = base.checks.clone();
     for goal in base.checks.goals.iter_mut().filter(|goal| goal.after.is_some()) {
@@ -325,13 +324,13 @@ fn relax_goals(base: &mut RunSpec, end: SimTime, quiet: SimTime) -> Duration {
 }
 
 /// Whether the user has stated the limits of the goals for any faults. Those of a built-in scenario or an assignment fit only its own.
-fn has_stated_limits(definition: &dyn Definition, spec: &RunSpec) -> bool {
-    spec.adaptation.map_or(definition.is_property_test(), |stated| !stated.leaves_limits)
+fn has_stated_limits(definition: &dyn Definition, spec: &Case) -> bool {
+    spec.adaptation().map_or(definition.is_property_test(), |stated| !stated.leaves_limits)
 }
 
 /// Gives the goals of `base` the limits that they have in `stated`, plus the time of an [open operation](open_time). Returns
 /// the longest limit.
-fn restore_limits(base: &mut RunSpec, stated: &[Goal]) -> Option<Duration> {
+fn restore_limits(base: &mut Case, stated: &[Goal]) -> Option<Duration> {
     let open = open_time(base);
     let goals = base.checks.goals.iter_mut().filter(|goal| goal.after.is_some() && !is_final(goal));
     let mut longest = None;
@@ -348,12 +347,12 @@ fn restore_limits(base: &mut RunSpec, stated: &[Goal]) -> Option<Duration> {
 }
 
 /// How long an operation that the adversary has interrupted may keep its client. It may have to try every node first.
-fn open_time(base: &RunSpec) -> Duration {
+fn open_time(base: &Case) -> Duration {
     let nodes = if base.clients.count == 0 { 0 } else { base.nodes };
     Duration::from_nanos(base.clients.timeout.as_nanos().saturating_mul(nodes.into()))
 }
 
-fn has_general_goals(spec: &RunSpec) -> bool {
+fn has_general_goals(spec: &Case) -> bool {
     let converges = |goal: &Goal| spec.checks.converging(&goal.name).is_some();
     // Links between single nodes can make some of them too slow for a core.
     spec.links.overrides.is_empty()
@@ -374,27 +373,22 @@ fn allows_loss(families: &[Family]) -> bool {
     families.contains(&Family::Loss) || families.contains(&Family::Partition)
 }
 
-fn actions(spec: &RunSpec) -> impl Iterator<Item = &EngineAction<serde_json::Value>> {
+fn actions(spec: &Case) -> impl Iterator<Item = &Action<serde_json::Value>> {
     spec.plan.items.iter().chain(&spec.interventions).map(|item| &item.action)
 }
 
-fn wipes_of(spec: &RunSpec) -> u32 {
-    let planned =
-        actions(spec).filter(|action| matches!(action.declared(), Some(Action::Wipe(_)))).count();
+fn wipes_of(spec: &Case) -> u32 {
+    let planned = actions(spec).filter(|action| matches!(action, Action::Wipe(_))).count();
     planned as u32 + spec.swarm.as_ref().map_or(0, |swarm| swarm.count(Family::Amnesia))
 }
 
 /// A swarm can aim its crashes into events.
-fn has_crashes_inside(spec: &RunSpec) -> bool {
+fn has_crashes_inside(spec: &Case) -> bool {
     spec.swarm.is_some() || actions(spec).any(|action| action.crashes_after().is_some())
 }
 
 /// The families of `spec` that episodes may use. Any other fault would blame a correct protocol.
-fn allowed_families(
-    definition: &dyn Definition,
-    spec: &RunSpec,
-    model: &FaultModel,
-) -> Vec<Family> {
+fn allowed_families(definition: &dyn Definition, spec: &Case, model: &FaultModel) -> Vec<Family> {
     let mut families = families_of(spec);
     families.retain(|family| model.families.contains(family));
     // An outage of an episode has any length, so only whole runs keep a stated range. A crash can outlast it there too.
@@ -409,25 +403,18 @@ fn allowed_families(
 }
 
 /// The family of faults that episodes may use because the plan of `spec` has this action.
-#[deny(clippy::wildcard_enum_match_arm)]
-#[expect(clippy::match_same_arms, reason = "a new kind needs an arm of its own")]
-fn allowed_by(action: &EngineAction<serde_json::Value>, spec: &RunSpec) -> Option<Family> {
+fn allowed_by(action: &Action<serde_json::Value>, spec: &Case) -> Option<Family> {
     match action {
-        EngineAction::Declared { 0: Action::Hold(filter), .. } if filter.selects_requests() => {
-            Some(Family::Pause)
-        }
-        EngineAction::Declared { 0: Action::Duplicate(_), .. } if spec.is_episode() => {
-            Some(Family::Duplication)
-        }
-        EngineAction::Declared { .. } => action.family(),
+        Action::Hold(filter) if filter.selects_requests() => Some(Family::Pause),
+        Action::Duplicate(_) if spec.is_episode() => Some(Family::Duplication),
         // It counts as a crash, but a node that bears it need not bear one at any moment.
-        EngineAction::Install { .. } | EngineAction::Terminate(_) => None,
-        _ => None,
+        _ if action.kind().is_planned_restart() => None,
+        _ => action.family(),
     }
 }
 
 /// The families of faults that the swarm, the plan or the links of `spec` have.
-fn families_of(spec: &RunSpec) -> Vec<Family> {
+fn families_of(spec: &Case) -> Vec<Family> {
     let family = |action| allowed_by(action, spec);
     let mut families: Vec<Family> = actions(spec).filter_map(family).collect();
     let link = &spec.links.default;
@@ -440,7 +427,7 @@ fn families_of(spec: &RunSpec) -> Vec<Family> {
         if swarm.count(Crash) > 0 {
             families.push(Restart);
         }
-        if spec.aimed > 0 {
+        if spec.aimed() > 0 {
             families.extend([Crash, Restart, Pause, Partition, Duplication]);
         }
     }
@@ -448,9 +435,9 @@ fn families_of(spec: &RunSpec) -> Vec<Family> {
 }
 
 /// The case in which nothing happens unless the adversary decides it.
-fn base_spec(spec: &RunSpec) -> RunSpec {
-    let mut base = RunSpec {
-        plan: PlanSpec::default(),
+fn base_spec(spec: &Case) -> Case {
+    let mut base = Case {
+        plan: Plan::default(),
         liveness: None,
         stop_at: SimTime::MAX,
         event_budget: MAX_EVENTS,
@@ -481,7 +468,7 @@ fn base_spec(spec: &RunSpec) -> RunSpec {
 }
 
 /// Episodes check only the goals that must be reached after any faults. For another goal, this says how to make it such a one.
-pub(in crate::find) fn why_goal_is_unfair(goal: &Goal, spec: &RunSpec) -> Option<&'static str> {
+pub(in crate::find) fn why_goal_is_unfair(goal: &Goal, spec: &Case) -> Option<&'static str> {
     if goal.after.as_deref() == Some(Swarm::QUIET) || (spec.is_episode() && is_final(goal)) {
         return None;
     }
@@ -499,7 +486,7 @@ pub(in crate::find) fn why_goal_is_unfair(goal: &Goal, spec: &RunSpec) -> Option
 }
 
 /// How long the goals of `base` may take after the moves. The scenario's faults end at `quiet`, and its run at `end`.
-fn goal_time(base: &RunSpec, end: SimTime, quiet: SimTime) -> Duration {
+fn goal_time(base: &Case, end: SimTime, quiet: SimTime) -> Duration {
     let of_goal = |goal: &Goal| match goal.after {
         Some(_) => goal.within.unwrap_or(end.since(quiet)),
         None => end.since(SimTime::ZERO),

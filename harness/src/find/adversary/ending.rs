@@ -255,7 +255,7 @@ impl Game<'_> {
         while self.world().now() < end && self.step() {}
 
         let Some(final_time) = final_time else { return };
-        if self.episode.runner.finding().is_some() || self.episode.runner.has_panicked() {
+        if self.episode.runner.failure().is_some() || self.episode.runner.has_panicked() {
             return;
         }
         self.start_goals(RESTED);

@@ -2,7 +2,7 @@
 //! their own times, so it is a legal run of an asynchronous network.
 
 use orrery_sim::erased::{AnyData, AnyNode, AnyProtocol};
-use orrery_sim::plan::{Action, EngineAction, Target, Trigger};
+use orrery_sim::plan::{Action, Target, Trigger};
 use orrery_sim::step::{Event, Outcome};
 use orrery_sim::{ClientId, Effect, NodeId, Protocol, SimTime, World};
 
@@ -16,8 +16,8 @@ use super::novelty::{Feature, NodeSummaries};
 use super::suspicion::SuspectState;
 use crate::run::checks::oracles::Oracles;
 use crate::run::runner::Runner;
-use crate::run::spec::case::{CaseError, RunOptions};
-use crate::run::spec::{PlanItem, RunSpec, start_of_episode};
+use crate::run::spec::case::{Case, CaseError, RunOptions};
+use crate::run::spec::plan::{PlanItem, start_of_episode};
 use crate::support::log::Log;
 
 /// The most events that happen while the adversary waits for one.
@@ -100,11 +100,11 @@ impl<'a> Game<'a> {
 
     fn begin(
         arena: &'a Arena,
-        spec: &RunSpec,
+        spec: &Case,
         observer: Option<Observer<'a>>,
         is_recorded: bool,
     ) -> Result<Self, CaseError> {
-        let mut runner = Runner::of(&*arena.definition, spec, RunOptions::default())?;
+        let mut runner = Runner::new(&*arena.definition, spec, &RunOptions::default())?;
         // The adversary learns of messages and syncs from the effects of each event.
         runner.trace_effects();
         if !arena.explains {
@@ -301,7 +301,7 @@ impl<'a> Game<'a> {
     }
 
     /// Applies an action. If a plan is recorded, the action becomes an item of it, so that an ordinary run can repeat the episode.
-    pub(super) fn act(&mut self, action: impl Into<EngineAction<AnyData>>) {
+    pub(super) fn act(&mut self, action: Action<AnyData>) {
         if self.has_ended() {
             return;
         }
@@ -315,7 +315,7 @@ impl<'a> Game<'a> {
     }
 
     /// Adds an action to the recorded plan, behind the last event.
-    pub(super) fn record(&mut self, action: &EngineAction<AnyData>) {
+    pub(super) fn record(&mut self, action: &Action<AnyData>) {
         let events = self.world().events();
         if let Some(plan) = &mut self.episode.plan {
             // An operation that cannot be written makes the plan fail its trial.

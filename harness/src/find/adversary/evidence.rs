@@ -9,8 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::run::checks::checklist::Checklist;
 use crate::run::protocol::host::WITHIN_LIMITS;
 use crate::run::runner::{Outage, Runner};
-use crate::run::verdict::properties::Recovery;
-use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
+use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus, Recovery};
 
 /// The results of an episode cost a second check of its history. So they are taken of the first episodes, and then of one in
 /// so many while a property lacks evidence.
@@ -158,7 +157,7 @@ impl Evidence {
     }
 
     fn add_beside_ignored(&mut self, runner: &Runner, results: &[PropertyResult]) {
-        if runner.spec().checks.ignored.is_empty() {
+        if runner.case().checks.ignored.is_empty() {
             return;
         }
         let can_fail = [PropertyKind::Invariant, PropertyKind::History, PropertyKind::Goal];

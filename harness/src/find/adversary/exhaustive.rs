@@ -85,7 +85,7 @@ pub(in crate::find) fn explore(
             }
             game.episode.runner.check_history();
             campaign.events += game.world().events() - prefix.runner.world().events();
-            if let Some(failure) = game.episode.runner.finding().cloned() {
+            if let Some(failure) = game.episode.runner.failure().cloned() {
                 let decisions = game.episode.decisions.into_vec();
                 return Ok(Some(Script::new(arena, decisions, failure)));
             }

@@ -1,6 +1,6 @@
 //! The faults of nodes, disks, connections and requests.
 
-use crate::run::spec::PlanItem;
+use crate::run::spec::plan::PlanItem;
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, Cut, DiskFault, Item, MessageFilter, Target, Trigger, Version};
 use orrery_sim::predicate::EventKind;

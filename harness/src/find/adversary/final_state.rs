@@ -6,8 +6,7 @@
 use orrery_sim::predicate::{Comparison, EventKind, Expr, Literal, Path, Root};
 use orrery_sim::{Predicate, SimTime};
 
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::{Goal, Swarm};
+use crate::run::spec::case::{Case, Goal, Swarm};
 
 /// The item of an episode's plan from which these goals count.
 pub(in crate::find) const RESTED: &str = "rested";
@@ -18,7 +17,7 @@ pub(super) fn is_final(goal: &Goal) -> bool {
 }
 
 /// A goal of `spec` as episodes judge it, if it is about the final state.
-pub(super) fn for_episodes(goal: &Goal, spec: &RunSpec) -> Option<Goal> {
+pub(super) fn for_episodes(goal: &Goal, spec: &Case) -> Option<Goal> {
     if goal.after.as_deref() != Some(Swarm::QUIET) || goal.within.is_some() {
         return None;
     }

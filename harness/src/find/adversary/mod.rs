@@ -86,10 +86,8 @@ mod transcript;
 mod upgrades;
 mod work;
 
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::CaseError;
-use crate::run::verdict::finding::Finding;
-use crate::run::verdict::report::Report;
+use crate::run::spec::case::{Case, CaseError};
+use crate::run::verdict::report::{Failure, Report};
 
 use archive::Archive;
 pub(super) use arena::{Arena, why_goal_is_unfair};
@@ -126,7 +124,7 @@ pub(super) fn example(
     mut arena: Arena,
     kind: &str,
     events: u64,
-) -> Result<Option<(RunSpec, Report, Finding)>, CaseError> {
+) -> Result<Option<(Case, Report, Failure)>, CaseError> {
     arena.suspect = Some(kind.into());
     // An episode without events counts as one, so the budget has room to spare.
     let script = play(arena, &mut Campaign::new(2 * events, &|| false))?;
@@ -134,7 +132,7 @@ pub(super) fn example(
 }
 
 /// The decisions of a failing episode, and its failure.
-type Failed = (Vec<Decision>, Finding);
+type Failed = (Vec<Decision>, Failure);
 
 /// The first episode that fails.
 fn failing_episode(
@@ -263,7 +261,7 @@ fn judge(
     if arena.kind.is_external() || runner.world().history().len() > checked {
         runner.check_history();
     }
-    let Some(failure) = runner.finding().cloned() else {
+    let Some(failure) = runner.failure().cloned() else {
         campaign.evidence.add_episode(runner);
         spares.recycle(episode);
         return None;

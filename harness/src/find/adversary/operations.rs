@@ -12,8 +12,7 @@ use super::odds;
 use crate::run::checks::administration::Kinds;
 use crate::run::faults::swarm::administration::with_other_nodes;
 use crate::run::protocol::definition::Definition;
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::CaseError;
+use crate::run::spec::case::{Case, CaseError};
 
 /// How many variants of the administrative requests a campaign has.
 const VARIANTS: usize = 24;
@@ -39,7 +38,7 @@ pub(super) struct Operations {
 impl Operations {
     pub(super) fn new(
         definition: &dyn Definition,
-        spec: &RunSpec,
+        spec: &Case,
         nodes: u32,
         dice: &mut Dice,
     ) -> Result<Self, CaseError> {
@@ -57,7 +56,7 @@ impl Operations {
         }
         let generator = workload.map(|workload| definition.generator(&workload));
         let items = spec.plan.items.iter().chain(&spec.interventions);
-        let requests = items.filter_map(|item| match item.action.declared()? {
+        let requests = items.filter_map(|item| match &item.action {
             Action::Request { operation, to: Some(Target::Node(to)), .. } => {
                 Some((operation, Some(*to)))
             }

@@ -11,10 +11,8 @@ use super::shrinker::{EXAMPLE_EVENTS, SHRINK_EVENTS, reduce};
 use super::transcript::shrunk_in;
 use crate::run::checks::oracles::Oracle;
 use crate::run::runner::Runner;
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::{CaseError, RunOptions};
-use crate::run::verdict::finding::Finding;
-use crate::run::verdict::report::{Report, Verdict};
+use crate::run::spec::case::{Case, CaseError, RunOptions};
+use crate::run::verdict::report::{Failure, Report, Verdict};
 use crate::support::panics;
 
 /// A script with at most so many decisions is short enough.
@@ -30,22 +28,22 @@ const MAX_LENGTH_RATIO: usize = 8;
 pub(in crate::find) struct Script {
     pub arena: Arena,
     pub(super) decisions: Vec<Decision>,
-    pub failure: Finding,
+    pub failure: Failure,
     /// Whether two failures are the same. By default, they need only violate the same rule.
-    pub are_same: fn(&Finding, &Finding) -> bool,
+    pub are_same: fn(&Failure, &Failure) -> bool,
 }
 
 impl Script {
-    pub(super) fn new(mut arena: Arena, decisions: Vec<Decision>, failure: Finding) -> Self {
+    pub(super) fn new(mut arena: Arena, decisions: Vec<Decision>, failure: Failure) -> Self {
         // A campaign only samples with its oracles. A replay must not miss the step, so this oracle sees all of them.
         let of_suspect = arena.suspect.as_deref().and_then(Oracle::of_kind);
         arena.oracle = Oracle::of_failure(&failure).or(of_suspect);
         arena.explains = false;
-        Self { arena, decisions, failure, are_same: Finding::has_rule_of }
+        Self { arena, decisions, failure, are_same: Failure::has_rule_of }
     }
 
     /// The ordinary case whose plan has the decisions, and the failure of their episode.
-    fn as_spec(&self) -> Result<(RunSpec, Option<Finding>), CaseError> {
+    fn as_spec(&self) -> Result<(Case, Option<Failure>), CaseError> {
         let mut game = Game::timed(&self.arena, &self.decisions, true)?;
         play(&mut game, &self.decisions);
         let mut spec = self.arena.spec.clone();
@@ -68,11 +66,11 @@ impl Script {
         if Oracle::of_failure(&self.failure).is_some() {
             spec.checks.has_oracles = true;
         }
-        Ok((spec, game.episode.runner.finding().cloned()))
+        Ok((spec, game.episode.runner.failure().cloned()))
     }
 
-    fn run(&self, spec: &RunSpec) -> Result<Report, CaseError> {
-        Runner::of(&*self.arena.definition, spec, RunOptions::default()).map(Runner::finish)
+    fn run(&self, spec: &Case) -> Result<Report, CaseError> {
+        Runner::new(&*self.arena.definition, spec, &RunOptions::default()).map(Runner::finish)
     }
 
     /// The limit at which a program has ended the episode, if that is no failure of an ordinary run.
@@ -84,7 +82,7 @@ impl Script {
     }
 
     /// A short run that ends with the suspect of the arena, its report, and that step.
-    pub(super) fn example(mut self) -> Result<Option<(RunSpec, Report, Finding)>, CaseError> {
+    pub(super) fn example(mut self) -> Result<Option<(Case, Report, Failure)>, CaseError> {
         // The shortest of several episodes is the cheapest to reduce.
         let others = self.other_episodes(EXAMPLE_EVENTS / 2, &|| false);
         let others = others.collect::<Result<Vec<_>, _>>()?;
@@ -101,7 +99,7 @@ impl Script {
     }
 
     /// The ordinary case whose plan has the decisions, and the report of its failing run.
-    pub(in crate::find) fn written(&self) -> Result<(RunSpec, Report), CaseError> {
+    pub(in crate::find) fn written(&self) -> Result<(Case, Report), CaseError> {
         let (mut spec, _) = self.as_spec()?;
         let is_same =
             |report: &Report| report.failing().is_some_and(|failure| self.is_same(&failure));
@@ -122,7 +120,7 @@ impl Script {
     }
 
     /// Whether `other` is the failure of this script.
-    pub(super) fn is_same(&self, other: &Finding) -> bool {
+    pub(super) fn is_same(&self, other: &Failure) -> bool {
         (self.are_same)(&self.failure, other)
     }
 
@@ -131,7 +129,7 @@ impl Script {
     pub(in crate::find) fn shrunk(
         mut self,
         is_cancelled: &dyn Fn() -> bool,
-    ) -> Result<(RunSpec, Report), CaseError> {
+    ) -> Result<(Case, Report), CaseError> {
         let found = self.decisions.clone();
         self.shrink(is_cancelled)?;
         // The checks at the end of a run have seen no candidate yet.
@@ -142,7 +140,7 @@ impl Script {
         let (spec, report) = written?;
         let has_end = matches!(self.decisions.last(), Some(Decision::End(_)));
         if has_end
-            && let Some(failure) = &report.finding()
+            && let Some(failure) = &report.violation.as_ref()
             && !failure.is_goal()
             && let Ok(other) = panics::catch(|| shrunk_in(self.arena, &spec, failure, is_cancelled))
             && let Some((other_spec, other_report)) = other?
@@ -158,7 +156,7 @@ impl Script {
         mut self,
         events: u64,
         is_cancelled: &dyn Fn() -> bool,
-    ) -> Result<RunSpec, CaseError> {
+    ) -> Result<Case, CaseError> {
         self.decisions = reduce(&self, self.decisions.clone(), events, is_cancelled)?;
         Ok(self.as_spec()?.0)
     }

@@ -74,7 +74,7 @@ impl Shrinker<'_> {
             return false;
         };
         self.events += episode.runner.world().events();
-        let fails = episode.runner.finding().is_some_and(|failure| self.script.is_same(failure));
+        let fails = episode.runner.failure().is_some_and(|failure| self.script.is_same(failure));
         if fails {
             self.best = episode.decisions.into_vec();
             self.remove_idle_moments();

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::erased::AnyProtocol;
-use orrery_sim::plan::{Action, ActionKind, DiskFault, MessageAddress, Version};
+use orrery_sim::plan::{Action, ActionKind, DiskFault, MessageAddress};
 use orrery_sim::step::{Arrival, Event};
 use orrery_sim::{Protocol, SimTime};
 use serde_json::Value as Json;
@@ -18,10 +18,8 @@ use super::faults::Fault;
 use super::script::Script;
 use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::{CaseError, RunOptions};
-use crate::run::verdict::finding::Finding;
-use crate::run::verdict::report::Report;
+use crate::run::spec::case::{Case, CaseError, RunOptions};
+use crate::run::verdict::report::{Failure, Report};
 
 /// Something that the adversary must decide to repeat an event.
 enum Input {
@@ -34,10 +32,10 @@ enum Input {
 /// for example because it has faults that no episode has.
 pub(super) fn shrunk_in(
     arena: Arena,
-    spec: &RunSpec,
-    failure: &Finding,
+    spec: &Case,
+    failure: &Failure,
     is_cancelled: &dyn Fn() -> bool,
-) -> Result<Option<(RunSpec, Report)>, CaseError> {
+) -> Result<Option<(Case, Report)>, CaseError> {
     if arena.kind.has_slow_events() || is_cancelled() {
         return Ok(None);
     }
@@ -49,8 +47,8 @@ pub(super) fn shrunk_in(
 /// The run of `spec` as decisions. `None` if they do not lead to its `failure`.
 pub(in crate::find) fn transcribe(
     arena: Arena,
-    spec: &RunSpec,
-    failure: &Finding,
+    spec: &Case,
+    failure: &Failure,
 ) -> Result<Option<Script>, CaseError> {
     let mut script = Script::new(arena.repeating(spec), vec![], failure.clone());
     let arena = &script.arena;
@@ -93,7 +91,7 @@ pub(in crate::find) fn transcribe(
     let mut episode = game.episode;
     episode.runner.check_history();
     // The episode may lack something that the failure needs, such as a fault of a clock.
-    if !episode.runner.finding().is_some_and(|other| script.is_same(other)) {
+    if !episode.runner.failure().is_some_and(|other| script.is_same(other)) {
         return Ok(None);
     }
     script.decisions = episode.decisions.into_vec();
@@ -101,8 +99,8 @@ pub(in crate::find) fn transcribe(
 }
 
 /// What reached the nodes in the run of `spec`, with its time. A timer is among it only if something else follows at once.
-fn inputs(definition: &dyn Definition, spec: &RunSpec) -> Result<Vec<(SimTime, Input)>, CaseError> {
-    let mut runner = Runner::of(definition, spec, RunOptions::default())?;
+fn inputs(definition: &dyn Definition, spec: &Case) -> Result<Vec<(SimTime, Input)>, CaseError> {
+    let mut runner = Runner::new(definition, spec, &RunOptions::default())?;
     runner.trace();
     runner.skip_explanation();
     let mut inputs: Vec<(SimTime, Input)> = vec![];
@@ -112,7 +110,7 @@ fn inputs(definition: &dyn Definition, spec: &RunSpec) -> Result<Vec<(SimTime, I
         let step = runner.world().last();
         let action = match &step.event {
             Event::Deed(outcome) if outcome.changed => {
-                outcome.item.and_then(|place| runner.spec().plan.items[place].action.declared())
+                outcome.item.map(|place| &runner.case().plan.items[place].action)
             }
             _ => None,
         };
@@ -157,7 +155,7 @@ fn input(
         },
         Event::Deed(outcome)
             if outcome.changed
-                && let Some(version) = Version::of_action(outcome.word) =>
+                && let Some(version) = outcome.kind().and_then(ActionKind::version) =>
         {
             Decision::Fault(Fault::Install(version), outcome.node?)
         }

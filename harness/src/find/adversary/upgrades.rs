@@ -1,6 +1,6 @@
 //! Upgrades and rollbacks in episodes.
 
-use orrery_sim::plan::{EngineAction, Target, Version};
+use orrery_sim::plan::{Action, Target, Version};
 use orrery_sim::{Node, NodeId};
 
 use super::decision::Decision;
@@ -41,7 +41,7 @@ impl Game<'_> {
             && self.other_version(id) == version
             && (self.may_be_down(id) || self.nodes().all(works))
         {
-            self.act(EngineAction::Install { node: Target::Node(id), version });
+            self.act(Action::install(Target::Node(id), version));
             // An upgrade is a crash and a restart. The node's connections break between the two.
             if self.world().is_upgrading() && self.step() {
                 self.lose_in_flight(id, None);

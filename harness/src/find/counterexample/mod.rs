@@ -6,6 +6,7 @@
 //! `tui/tests/counterexamples` tries each way to find a failure on nodes with bugs. A new way gets a row there.
 
 mod bands;
+mod cited;
 mod print;
 mod times;
 mod verdict;
@@ -14,11 +15,11 @@ use std::cell::RefCell;
 
 use orrery_sim::groups::Groups;
 
-use crate::compat::subject::Subject;
+use crate::find::subject::Subject;
 use crate::run::protocol::definition::Definition;
 use crate::run::spec::case::{Case, CaseError};
-use crate::run::verdict::finding::Fact;
-use crate::run::verdict::report::Report;
+use crate::run::verdict::fact::Fact;
+use crate::run::verdict::report::{Failure, Report};
 use crate::view::figure::Figure;
 use crate::view::trace::{self, Entry, Extras, LONGEST_TRACE, Notation, Outline, Story};
 
@@ -53,7 +54,7 @@ impl Counterexample {
     ///
     /// # Errors
     /// If the case cannot be run.
-    pub fn of(subject: &dyn Subject, case: &Case, report: &Report) -> Result<Self, CaseError> {
+    pub fn of(subject: &Subject, case: &Case, report: &Report) -> Result<Self, CaseError> {
         Self::with_extras(subject, case, report, Extras::None)
     }
 
@@ -61,16 +62,12 @@ impl Counterexample {
     ///
     /// # Errors
     /// If the case cannot be run.
-    pub fn narrated(
-        subject: &dyn Subject,
-        case: &Case,
-        report: &Report,
-    ) -> Result<Self, CaseError> {
+    pub fn narrated(subject: &Subject, case: &Case, report: &Report) -> Result<Self, CaseError> {
         Self::with_extras(subject, case, report, Extras::Narration)
     }
 
     pub(crate) fn with_extras(
-        subject: &dyn Subject,
+        subject: &Subject,
         case: &Case,
         report: &Report,
         extras: Extras,
@@ -84,7 +81,7 @@ impl Counterexample {
     /// If the case cannot be run.
     #[doc(hidden)]
     pub fn in_notation(
-        subject: &dyn Subject,
+        subject: &Subject,
         case: &Case,
         report: &Report,
         notation: Option<Notation>,
@@ -93,7 +90,7 @@ impl Counterexample {
     }
 
     fn told(
-        subject: &dyn Subject,
+        subject: &Subject,
         case: &Case,
         report: &Report,
         extras: Extras,
@@ -101,19 +98,18 @@ impl Counterexample {
     ) -> Result<Self, CaseError> {
         let definition = subject.definition();
         let groups = subject.groups(case);
-        let parameters = trace::changed_parameters(definition.as_deref(), case);
-        let mut story = match &definition {
-            Some(definition) if trace::last_event(report) <= LONGEST_TRACE => {
-                Story::of(&**definition, case, report, extras, notation)?
-            }
-            _ => outline(subject, case, report)?,
+        let parameters = trace::changed_parameters(definition, case);
+        let mut story = if trace::last_event(report) <= LONGEST_TRACE {
+            Story::of(definition, case, report, extras, notation)?
+        } else {
+            outline(subject, case, report)?
         };
         story.entries.iter_mut().for_each(|entry| entry.use_names(&groups));
         let mut found = Self::new(case, &report.with_names(&groups), story);
-        if definition.as_deref().is_some_and(Definition::is_property_test) {
+        if definition.is_property_test() {
             found.shorten_times();
         }
-        let legend = legend(definition.as_deref(), case, report);
+        let legend = legend(definition, case, report);
         Ok(Self { groups, parameters, legend, ..found })
     }
 
@@ -192,16 +188,16 @@ impl Counterexample {
 
 /// The facts of the run's failure that are printed. A run that has passed has none.
 fn plain_facts(report: &Report) -> Vec<Fact> {
-    report.finding().map_or(vec![], |finding| finding.plain_facts().to_vec())
+    report.violation.as_ref().map_or(vec![], Failure::read_facts)
 }
 
-fn legend(definition: Option<&dyn Definition>, case: &Case, report: &Report) -> Option<String> {
+fn legend(definition: &dyn Definition, case: &Case, report: &Report) -> Option<String> {
     let mut sentences = vec![];
     if case.is_episode() {
         sentences.push("Other messages are lost or late.");
     }
     // The author of a scenario has written this name, but the author of a test has not.
-    if definition.is_some_and(Definition::is_property_test)
+    if definition.is_property_test()
         && plain_facts(report).iter().any(|fact| fact.written.contains("`quiet`"))
     {
         sentences.push("`quiet` is the end of the faults.");
@@ -209,7 +205,7 @@ fn legend(definition: Option<&dyn Definition>, case: &Case, report: &Report) -> 
     if sentences.is_empty() { None } else { Some(sentences.join(" ")) }
 }
 
-fn outline(subject: &dyn Subject, case: &Case, report: &Report) -> Result<Story, CaseError> {
+fn outline(subject: &Subject, case: &Case, report: &Report) -> Result<Story, CaseError> {
     let outline = RefCell::new(Outline::new(report));
     let wants = |event, mark: &_| outline.borrow().wants(event, mark);
     let told = subject.illustrate(case, &wants, &mut |row| outline.borrow_mut().add(&row))?;

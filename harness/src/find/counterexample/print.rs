@@ -8,7 +8,7 @@ use unicode_width::UnicodeWidthStr;
 use super::verdict::{self, Marks, unmarked_verdict};
 use super::{Counterexample, bands};
 use crate::explore;
-use crate::run::verdict::finding::Fact;
+use crate::run::verdict::fact::Fact;
 use crate::run::verdict::report::Failure;
 use crate::support::text::shown;
 use crate::support::wrap::hanging;

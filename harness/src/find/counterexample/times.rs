@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::run::verdict::finding::Fact;
+use crate::run::verdict::fact::Fact;
 
 /// The decimals of a time as it prints itself, and those that are usually kept.
 const MICROS: usize = 6;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::print::Style;
-use crate::run::verdict::finding::Fact;
+use crate::run::verdict::fact::Fact;
 use crate::run::verdict::report::{Failure, Report};
 use crate::support::text::shown;
 use crate::support::wrap::hanging;
@@ -50,7 +50,7 @@ pub(super) fn titled(
     rows
 }
 
-/// The verdict for a released type that has its story only as text.
+/// The verdict below a story that is only text, and so has no marks for the facts.
 pub(crate) fn unmarked_verdict(report: &Report) -> String {
     let facts = super::plain_facts(report);
     rows(report, &facts, &Marks::new(), Style::PLAIN.width()).join("\n")

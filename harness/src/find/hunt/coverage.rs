@@ -17,7 +17,7 @@ use crate::find::adversary::evidence::Evidence;
 use crate::find::adversary::novelty::named;
 use crate::run::checks::checklist::Checklist;
 use crate::run::checks::oracles::Oracle;
-use crate::run::spec::RunSpec;
+use crate::run::spec::case::Case;
 
 /// What a search has covered. A later search can [continue](super::Search::after) from it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -62,8 +62,8 @@ pub fn is_still_growing(coverage: &Coverage) -> bool {
 
 impl Coverage {
     /// The coverage of one campaign in the world of `spec`.
-    pub(super) fn of(spec: &RunSpec, campaign: Campaign<'_>) -> Self {
-        let world = Digest::of(&(spec.nodes, spec.to_case().parameters.to_string()));
+    pub(super) fn of(spec: &Case, campaign: Campaign<'_>) -> Self {
+        let world = Digest::of(&(spec.nodes, spec.parameters.to_string(), &spec.new_version));
         // Most whole runs are not observed, so the observed steps stand for all events of the campaign.
         let observed = campaign.novelty.observed.max(1);
         let first_seen = campaign.novelty.first_seen.iter();

@@ -1,7 +1,7 @@
 //! More clients with longer pauses. An idle client keeps its old opinion about the servers, so a server that is out of
 //! date still gets requests.
 
-use crate::run::spec::RunSpec;
+use crate::run::spec::case::Case;
 use orrery_sim::Law;
 
 /// A crowd has at most this many times the clients of the scenario.
@@ -10,7 +10,7 @@ const FACTOR: u32 = 8;
 const PER_KEY: u32 = 6;
 
 /// Spreads the same rate of operations over more clients, if the swarm may vary the workload.
-pub(super) fn gather(spec: &mut RunSpec) {
+pub(super) fn gather(spec: &mut Case) {
     let clients = &mut spec.clients;
     if spec.swarm.as_ref().is_some_and(|swarm| swarm.workload)
         && let (Law::Exponential(mean), Some(workload)) = (&clients.think, &clients.workload)

@@ -5,12 +5,10 @@ use std::fmt;
 use orrery_sim::Duration;
 
 use super::{Method, substitute, violated};
-use crate::compat::shrink::shrink_with;
-use crate::compat::subject::Subject;
 use crate::find::adversary::{SLACK, Script};
 use crate::find::counterexample::Counterexample;
-use crate::find::shrink::{Knowledge, ShrinkOptions};
-use crate::run::spec::RunSpec;
+use crate::find::shrink::{Knowledge, ShrinkOptions, shrink_with};
+use crate::find::subject::Subject;
 use crate::run::spec::case::{Case, CaseError};
 use crate::run::verdict::report::{Failure, Report};
 use crate::view::trace::setting;
@@ -25,14 +23,14 @@ pub struct Found {
     pub(super) method: Method,
     failure: Option<Failure>,
     /// The world of a whole run, if an episode in it may be reported in its place.
-    pub(super) world: Option<Box<RunSpec>>,
+    pub(super) world: Option<Box<Case>>,
 }
 
 /// A failure before it is shrunk.
 #[derive(Clone)]
 pub(super) enum Find {
     Script(Box<Script>),
-    Run(Box<(RunSpec, Report)>),
+    Run(Box<(Case, Report)>),
 }
 
 /// The smallest form of a failure.
@@ -82,7 +80,7 @@ impl fmt::Display for Finding {
 impl Found {
     pub(super) fn new(find: Find, method: Method) -> Self {
         let failure = match &find {
-            Find::Script(script) => Some(script.failure.to_failure()),
+            Find::Script(script) => Some(script.failure.clone()),
             Find::Run(run) => run.1.violation.clone(),
         };
         Self { find, method, failure, world: None }
@@ -102,14 +100,14 @@ impl Found {
             Find::Script(script) => script.written()?,
             Find::Run(run) => (**run).clone(),
         };
-        Ok((spec.to_case(), report))
+        Ok((spec.clone(), report))
     }
 
     /// Shrinks the failure and tells its story. `subject` is the protocol that was searched.
     ///
     /// # Errors
     /// If the failure does not repeat, because the nodes are not deterministic.
-    pub fn shrink(self, subject: &dyn Subject) -> Result<Finding, CaseError> {
+    pub fn shrink(self, subject: &Subject) -> Result<Finding, CaseError> {
         self.shrink_until(subject, &|| false)
     }
 
@@ -119,7 +117,7 @@ impl Found {
     /// If the failure does not repeat, because the nodes are not deterministic.
     pub fn shrink_until(
         self,
-        subject: &dyn Subject,
+        subject: &Subject,
         is_due: &dyn Fn() -> bool,
     ) -> Result<Finding, CaseError> {
         self.shrink_with(subject, Knowledge::default(), is_due)
@@ -132,7 +130,7 @@ impl Found {
     #[doc(hidden)]
     pub fn shrink_with(
         self,
-        subject: &dyn Subject,
+        subject: &Subject,
         knowledge: Knowledge,
         is_due: &dyn Fn() -> bool,
     ) -> Result<Finding, CaseError> {
@@ -141,29 +139,23 @@ impl Found {
         let (mut case, report) = match (substitute, self.find) {
             (Some((spec, report, added)), _) => {
                 added_to_limits = added;
-                (spec.to_case(), report)
+                (spec.clone(), report)
             }
             (None, Find::Script(script)) => {
                 added_to_limits = script.arena.added_to_limits;
                 let (spec, report) = script.shrunk(is_due)?;
-                (spec.to_case(), report)
+                (spec.clone(), report)
             }
             (None, Find::Run(run)) => {
-                let shrunk = shrink_with(
-                    subject,
-                    &run.0.to_case(),
-                    &ShrinkOptions::default(),
-                    knowledge,
-                    is_due,
-                )?;
+                let shrunk =
+                    shrink_with(subject, &run.0, &ShrinkOptions::default(), knowledge, is_due)?;
                 (shrunk.case, shrunk.report)
             }
         };
-        if let Some(definition) = subject.definition() {
-            violated::ignore_fewest(&*definition, &mut case)?;
-        }
+
+        violated::ignore_fewest(subject.definition(), &mut case)?;
         let mut found = Counterexample::of(subject, &case, &report)?;
-        for rule in case.checks.ignored() {
+        for rule in &case.checks.ignored {
             found.add_fact(&format!("this run also violates `{rule}`, which may be the cause"));
         }
         // The case has only the goal that was missed.
@@ -188,15 +180,16 @@ impl Found {
     /// any error, the whole run is still there.
     fn shrunk_substitute(
         &self,
-        subject: &dyn Subject,
+        subject: &Subject,
         is_due: &dyn Fn() -> bool,
-    ) -> Option<(RunSpec, Report, Option<Duration>)> {
+    ) -> Option<(Case, Report, Option<Duration>)> {
         let world = self.world.as_ref()?;
         let Find::Run(run) = &self.find else { return None };
         if run.1.events <= SHORT_RUN {
             return None;
         }
-        let script = substitute::episode(&*subject.definition()?, world, &run.1.finding()?, is_due);
+        let script =
+            substitute::episode(subject.definition(), world, run.1.violation.as_ref()?, is_due);
         let script = script.ok()??;
         let added_to_limits = script.arena.added_to_limits;
         let (spec, report) = script.shrunk(is_due).ok()?;

@@ -3,7 +3,6 @@
 use super::Coverage;
 use crate::find::adversary::why_goal_is_unfair;
 use crate::run::checks::checklist::Checklist;
-use crate::run::spec::RunSpec;
 use crate::run::spec::case::Case;
 use crate::run::verdict::properties::{PropertyKind, PropertyResult};
 
@@ -11,10 +10,9 @@ impl Coverage {
     /// The properties of `cases` that the search has not checked, and the goals that only its whole runs have checked, each
     /// with the reason. `cases` are the searched scenarios as they are written.
     pub fn left_out(&self, cases: &[Case]) -> Vec<PropertyResult> {
-        let specs: Vec<RunSpec> = cases.iter().map(RunSpec::from).collect();
         let mut list = Checklist::default();
-        for spec in &specs {
-            list.merge(&Checklist::of_spec(spec));
+        for spec in cases {
+            list.merge(&Checklist::of_case(spec));
             for name in spec.checks.sometimes.iter().filter(|name| !self.has_reached(name)) {
                 let reason = "it was never reached, which only a sweep requires";
                 list.require(PropertyKind::Sometimes, name, reason);
@@ -23,7 +21,7 @@ impl Coverage {
         list.merge(&self.evidence.checklist);
         let mut left_out: Vec<PropertyResult> = list.missing().cloned().collect();
         for (rule, property) in &self.evidence.reach.ignored {
-            if specs.iter().any(|spec| spec.checks.ignores(rule)) {
+            if cases.iter().any(|spec| spec.checks.ignores(rule)) {
                 left_out.retain(|result| result.name != *property);
                 let reason = "it is violated, and ignored";
                 left_out.push(PropertyKind::Invariant.undecided(rule, reason));
@@ -31,7 +29,7 @@ impl Coverage {
         }
 
         let Some(of_episodes) = &self.evidence.goals_of_episodes else { return left_out };
-        for spec in &specs {
+        for spec in cases {
             for goal in spec.checks.goals.iter().filter(|goal| !of_episodes.contains(&goal.name)) {
                 let why = why_goal_is_unfair(goal, spec).unwrap_or("a longer hunt may");
                 let is_this =

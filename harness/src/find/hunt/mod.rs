@@ -21,10 +21,10 @@ mod violated;
 
 use std::ops::ControlFlow;
 
-use crate::run::protocol::definition::Definition;
+use crate::find::subject::Subject;
 use crate::run::spec::case::{Case, CaseError};
+use crate::run::verdict::report::Report;
 
-pub use crate::compat::subject::{Hunt, HuntOptions};
 pub use crate::run::checks::oracles::Oracle;
 pub use coverage::{Coverage, Unreached};
 pub use found::{Finding, Found};
@@ -34,26 +34,51 @@ pub use survey::{Survey, Unvisited};
 pub use suspect::Suspect;
 pub use violated::Violated;
 
-/// Searches for a failing run in the world of `case`, on one core. [`Search`] has more options.
-///
-/// # Errors
-/// If the case cannot be run: a message that says what is wrong and how to correct it.
-pub fn hunt(
-    definition: &dyn Definition,
-    case: &Case,
-    options: &HuntOptions<'_>,
-) -> Result<Hunt, CaseError> {
-    let worlds = |_| Ok(case.clone());
-    let search = Search::new(definition, &worlds).seed(options.seed).events(options.events).jobs(1);
-    let (coverage, found) = search.with_runs(case, 0..0).run(&mut |coverage| {
-        (options.progress)(coverage.events(), coverage.steps());
-        ControlFlow::Continue(())
-    })?;
-    let found = found.as_ref().map(Found::run).transpose()?;
-    Ok(Hunt {
-        runs: coverage.episodes(),
-        events: coverage.events(),
-        states: coverage.steps(),
-        found,
-    })
+/// The options of a search.
+#[derive(Clone, Copy)]
+pub struct HuntOptions<'a> {
+    /// The seed of all draws.
+    pub seed: u64,
+    /// The search ends with the run that reaches this number of events.
+    pub events: u64,
+    /// Called now and then with the number of events so far, and with [`Hunt::states`].
+    pub progress: &'a dyn Fn(u64, usize),
+}
+
+/// The result of a search.
+#[derive(Clone, Debug)]
+pub struct Hunt {
+    /// The number of episodes and whole runs.
+    pub runs: u64,
+    /// The number of events in all runs.
+    pub events: u64,
+    /// The number of [different steps](crate::hunt::Coverage::steps).
+    pub states: usize,
+    /// The failing run with its report. Its case has other faults and clients than the one that was searched.
+    pub found: Option<(Case, Report)>,
+}
+
+impl Subject {
+    /// Searches for a failing run in the world of `case`, on one core. [`Search`] has more options.
+    ///
+    /// # Errors
+    /// If the case cannot be run: a message that says what is wrong and how to correct it.
+    pub fn hunt(&self, case: &Case, options: &HuntOptions<'_>) -> Result<Hunt, CaseError> {
+        let worlds = |_| Ok(case.clone());
+        let search = Search::new(self.definition(), &worlds)
+            .seed(options.seed)
+            .events(options.events)
+            .jobs(1);
+        let (coverage, found) = search.with_runs(case, 0..0).run(&mut |coverage| {
+            (options.progress)(coverage.events(), coverage.steps());
+            ControlFlow::Continue(())
+        })?;
+        let found = found.as_ref().map(Found::run).transpose()?;
+        Ok(Hunt {
+            runs: coverage.episodes(),
+            events: coverage.events(),
+            states: coverage.steps(),
+            found,
+        })
+    }
 }

@@ -12,7 +12,8 @@ use orrery_sim::{Duration, DurationRange, Law, NodeId, Probability, SimTime};
 
 use crate::find::adversary::Arena;
 use crate::find::adversary::dice::Dice;
-use crate::run::spec::{PlanItem, RunSpec};
+use crate::run::spec::case::Case;
+use crate::run::spec::plan::PlanItem;
 
 /// The share of the messages that noise affects.
 const SHARE: Probability = Probability::ratio(1, 4);
@@ -22,7 +23,7 @@ const PAUSES_AT_MOST: usize = 200;
 
 /// Adds the noise of the run with this number: none, duplicates and losses in turn. It adds none that the swarm of
 /// `spec` never draws.
-pub(super) fn add(spec: &mut RunSpec, run: u64, model: &FaultModel) {
+pub(super) fn add(spec: &mut Case, run: u64, model: &FaultModel) {
     let (family, fault) = match run % 3 {
         0 => return,
         1 => (Family::Duplication, LinkFault::Duplication(SHARE)),
@@ -38,7 +39,7 @@ pub(super) fn add(spec: &mut RunSpec, run: u64, model: &FaultModel) {
 }
 
 /// In every second run, delays all messages to one node, if the protocol tolerates that.
-pub(super) fn delay(spec: &mut RunSpec, run: u64, model: &FaultModel) {
+pub(super) fn delay(spec: &mut Case, run: u64, model: &FaultModel) {
     if run.is_multiple_of(2) || !model.families.contains(&Family::Delay) {
         return;
     }
@@ -54,7 +55,7 @@ pub(super) fn delay(spec: &mut RunSpec, run: u64, model: &FaultModel) {
 
 /// Adds most of these, as far as `arena` allows: delays with a long tail, losses, duplicates, and either partitions or pauses
 /// that follow each other.
-pub(super) fn harsh(spec: &mut RunSpec, arena: &Arena) {
+pub(super) fn harsh(spec: &mut Case, arena: &Arena) {
     let mut dice = Dice::new(spec.seed, 0);
     let from = spec.swarm.as_ref().map_or(SimTime::ZERO, |swarm| swarm.from);
     let (until, phase) = (arena.horizon, arena.horizon.since(from).as_nanos());
@@ -97,7 +98,7 @@ pub(super) fn harsh(spec: &mut RunSpec, arena: &Arena) {
 /// Pauses one node after the other, for up to `outage` nanoseconds. A node then finds several timers and messages due at once.
 /// Every second one is cut off before, so that the pause interrupts its reaction to that.
 fn pause_in_turn(
-    spec: &mut RunSpec,
+    spec: &mut Case,
     (mut now, until): (SimTime, SimTime),
     outage: u64,
     may_cut: bool,
@@ -126,12 +127,12 @@ fn at(time: SimTime, action: Action<Json>) -> PlanItem {
     PlanItem::new(Trigger::At(time), action.into())
 }
 
-fn disturb(spec: &mut RunSpec, disturbance: Disturbance, period: (SimTime, Option<SimTime>)) {
+fn disturb(spec: &mut Case, disturbance: Disturbance, period: (SimTime, Option<SimTime>)) {
     add_for(spec, Action::Disturb(disturbance), period);
 }
 
 /// Adds a fault that is healed at the end of a period.
-fn add_for(spec: &mut RunSpec, fault: Action<Json>, (from, until): (SimTime, Option<SimTime>)) {
+fn add_for(spec: &mut Case, fault: Action<Json>, (from, until): (SimTime, Option<SimTime>)) {
     // A plan file may have such an item already.
     let name = format!("noise-{}", spec.interventions.len() + 1);
     let mut begin = at(from, fault);

@@ -10,8 +10,7 @@ use crate::find::adversary::{self, Arena};
 use crate::run::faults::adaptive;
 use crate::run::protocol::definition::Definition;
 use crate::run::runner::adaptation;
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::CaseError;
+use crate::run::spec::case::{Case, CaseError};
 
 /// A way of searching for a failing run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -80,7 +79,7 @@ impl Found {
 /// Searches with those of the `chosen` or default methods that work in the world of `spec`, or else with whole runs.
 pub(super) fn search(
     definition: &dyn Definition,
-    spec: &RunSpec,
+    spec: &Case,
     chosen: Option<&[Method]>,
     campaign: &mut Campaign<'_>,
 ) -> Result<Option<Found>, CaseError> {
@@ -122,7 +121,7 @@ pub(super) fn search(
 }
 
 /// The weight of whole runs. In an adaptive world they try all time scales, and only they can wait for hundreds of ticks.
-fn share_of_runs(definition: &dyn Definition, spec: &RunSpec) -> Result<u64, CaseError> {
+fn share_of_runs(definition: &dyn Definition, spec: &Case) -> Result<u64, CaseError> {
     let definition = definition.with(&spec.parameters).map_err(CaseError)?;
     Ok(match adaptation::adapted(&*definition, spec, adaptive::Limits::Grown).1 {
         None => 5,

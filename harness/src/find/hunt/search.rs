@@ -19,7 +19,6 @@ use crate::find::sweep::Shard;
 use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
 use crate::run::runner::sample::failing_run;
-use crate::run::spec::RunSpec;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::run::verdict::report::{Report, Verdict};
 
@@ -101,7 +100,7 @@ impl<'a> Search<'a> {
     }
 
     /// Whether an episode fails at the verdict of an [oracle](super::Oracle), without any harm. Unlike
-    /// [`Checks::add_oracles`](crate::case::Checks::add_oracles), this samples the steps, and costs no time.
+    /// [`Checks::has_oracles`](crate::case::Checks::has_oracles), this samples the steps, and costs no time.
     #[must_use]
     pub fn strict_oracles(self, has_strict_oracles: bool) -> Self {
         Self { has_strict_oracles, ..self }
@@ -173,13 +172,13 @@ impl<'a> Search<'a> {
         Ok((coverage, Some(self.found_by_run(spec, report))))
     }
 
-    fn found_by_run(&self, spec: RunSpec, report: Report) -> Found {
+    fn found_by_run(&self, spec: Case, report: Report) -> Found {
         let world = spec.clone();
         self.in_world(Found::new(Find::Run(Box::new((spec, report))), Method::Runs), &world)
     }
 
     /// Lets shrinking replace a whole run by an episode in `world`, unless the methods were chosen.
-    fn in_world(&self, mut found: Found, world: &RunSpec) -> Found {
+    fn in_world(&self, mut found: Found, world: &Case) -> Found {
         if self.methods.is_none() && matches!(found.find, Find::Run(_)) {
             found.world = Some(Box::new(world.clone()));
         }
@@ -220,8 +219,8 @@ impl<'a> Search<'a> {
             // No seed of an adaptive case is special, so searches with other seeds need not repeat these runs.
             let first = if case.is_adaptive() { self.seed.wrapping_sub(1) } else { 0 };
             let seed = first.wrapping_mul(SEEDS).wrapping_add(seed);
-            let spec = RunSpec { seed, ..self.violated.spec_of(case) };
-            let mut runner = Runner::at_end(self.definition, &spec, RunOptions::default())?;
+            let spec = Case { seed, ..self.violated.spec_of(case) };
+            let mut runner = Runner::at_end(self.definition, &spec, &RunOptions::default())?;
             let report = runner.conclude();
 
             let mut campaign = Campaign::new(0, &|| false);
@@ -333,7 +332,7 @@ impl<'a> Search<'a> {
     fn campaign(&self, planned: Planned, is_cancelled: &dyn Fn() -> bool) -> Outcome {
         let Planned { seed, events } = planned;
         let mut campaign = Campaign::new(events, is_cancelled);
-        let spec = RunSpec { seed, ..self.violated.spec_of(&(self.worlds)(seed)?) };
+        let spec = Case { seed, ..self.violated.spec_of(&(self.worlds)(seed)?) };
         campaign.has_strict_oracles = self.has_strict_oracles;
         let find =
             portfolio::search(self.definition, &spec, self.methods.as_deref(), &mut campaign)?;

@@ -8,9 +8,8 @@ use crate::find::adversary::dice::Dice;
 use crate::find::adversary::{Arena, Script};
 use crate::find::shrink::are_same;
 use crate::run::protocol::definition::Definition;
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::CaseError;
-use crate::run::verdict::finding::Finding;
+use crate::run::spec::case::{Case, CaseError};
+use crate::run::verdict::report::Failure;
 
 const EVENTS: u64 = 6_000;
 /// A campaign ends at any failure, so the search has up to so many.
@@ -20,8 +19,8 @@ const METHODS: &[Method] = &[Method::Episodes, Method::Phases, Method::Races];
 /// An episode in `world` that fails like `failure`, if its nodes are slow and a short search finds one.
 pub(super) fn episode(
     definition: &dyn Definition,
-    world: &RunSpec,
-    failure: &Finding,
+    world: &Case,
+    failure: &Failure,
     is_due: &dyn Fn() -> bool,
 ) -> Result<Option<Box<Script>>, CaseError> {
     let kind = definition.with(&world.parameters).map_err(CaseError)?.node_kind();
@@ -30,7 +29,7 @@ pub(super) fn episode(
     }
     let mut left = EVENTS;
     for round in 0..CAMPAIGNS {
-        let world = RunSpec { seed: world.seed.wrapping_add(round), ..world.clone() };
+        let world = Case { seed: world.seed.wrapping_add(round), ..world.clone() };
         if Arena::new(definition, &world, &mut Dice::new(world.seed, 0))?.is_none() {
             break;
         }

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use crate::compat::run::node_count;
 use crate::find::adversary::dice::Dice;
 use crate::find::sweep::Shard;
 use crate::run::spec::case::Case;
@@ -39,7 +38,7 @@ impl Survey {
         let mut world = case.clone();
         for candidate in Self::candidates(seed) {
             world.seed = candidate;
-            if !survey.has_nodes(node_count(&world)) {
+            if !survey.has_nodes(world.drawn_nodes()) {
                 survey.visit(&case.scenario, &world);
             }
         }
@@ -60,7 +59,7 @@ impl Survey {
     pub fn visit(&mut self, name: &str, world: &Case) {
         self.visits.push(Visit {
             scenario: name.into(),
-            nodes: node_count(world),
+            nodes: world.drawn_nodes(),
             seed: world.seed,
         });
     }

@@ -5,13 +5,12 @@
 
 use super::found::Finding;
 use super::search::Worlds;
-use crate::compat::subject::Subject;
 use crate::find::adversary::dice::Dice;
 use crate::find::adversary::{self, Arena, Sighting};
 use crate::find::counterexample::Counterexample;
+use crate::find::subject::Subject;
 use crate::run::checks::oracles::Oracle;
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::CaseError;
+use crate::run::spec::case::{Case, CaseError};
 use crate::run::verdict::report::Report;
 use crate::support::text::one_line;
 use crate::view::trace::Extras;
@@ -59,17 +58,17 @@ impl<'a> Suspect<'a> {
     /// If the world cannot be run.
     pub fn example(
         &self,
-        subject: &dyn Subject,
+        subject: &Subject,
         worlds: &Worlds<'_>,
     ) -> Result<Option<Finding>, CaseError> {
         let Sighting { seed, events, .. } = *self.sighting;
-        let world = RunSpec { seed, ..RunSpec::from(&worlds(seed)?) };
-        let Some(definition) = subject.definition() else { return Ok(None) };
+        let world = Case { seed, ..Case::from(worlds(seed)?) };
+        let definition = subject.definition();
         let arena = Arena::new(&*definition, &world, &mut Dice::new(seed, 0))?;
         let example = arena.map(|arena| adversary::example(arena, self.kind, events));
         let Some((spec, report, step)) = example.transpose()?.flatten() else { return Ok(None) };
-        let told = Report { violation: Some(step.to_failure()), ..report.clone() };
-        let example = Counterexample::with_extras(subject, &spec.to_case(), &told, Extras::Doubt)?;
+        let told = Report { violation: Some(step.clone()), ..report.clone() };
+        let example = Counterexample::with_extras(subject, &spec, &told, Extras::Doubt)?;
         Ok(Some(Finding::new(example, report)))
     }
 }

@@ -33,12 +33,9 @@ use crate::find::adversary::novelty::NodeSummaries;
 use crate::find::adversary::{Arena, SLACK};
 use crate::run::faults::adaptive;
 use crate::run::protocol::definition::Definition;
-use crate::run::runner::adaptation;
-use crate::run::runner::{Attempt, Runner};
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::{CaseError, Goal, RunOptions, Swarm};
-use crate::run::verdict::finding::Finding;
-use crate::run::verdict::report::Report;
+use crate::run::runner::{Attempt, Runner, adaptation};
+use crate::run::spec::case::{Case, CaseError, Goal, RunOptions, Swarm};
+use crate::run::verdict::report::{Failure, Report};
 
 /// How many faults are aimed during the time that the longest outage of a swarm lasts.
 const AIMED_PER_OUTAGE: u64 = 12;
@@ -67,7 +64,7 @@ const ADAPTIVE_STYLES: [Style; 6] =
 /// Makes runs until the campaign is over or one fails. `arena` has the adversary's rules, if it can play in this world.
 pub(super) fn run(
     definition: &dyn Definition,
-    spec: &RunSpec,
+    spec: &Case,
     arena: Option<&Arena>,
     campaign: &mut Campaign<'_>,
 ) -> Result<Option<Find>, CaseError> {
@@ -85,12 +82,12 @@ pub(super) fn run(
         campaign.episodes += 1;
         let is_adaptive = style == Style::Plain && spec.is_adaptive();
         let world = if is_adaptive { spec } else { &scaled };
-        let mut seeded = styled(RunSpec { seed, ..world.clone() }, style, arena, &model);
+        let mut seeded = styled(Case { seed, ..world.clone() }, style, arena, &model);
         // One run in six keeps its clients, so that its goals count.
         if style != Style::Plain && !seed.is_multiple_of(6) && !definition.is_property_test() {
             crowd::gather(&mut seeded);
         }
-        let mut runner = Runner::attempt(definition, &seeded, options, Attempt::First)?;
+        let mut runner = Runner::attempt(definition, &seeded, &options, Attempt::First)?;
         // Only a scenario with a swarm leaves time to recover from any faults.
         let is_unfair = style == Style::Harsh && arena.is_some() && spec.swarm.is_none();
         // Where the adversary can play, the checks are right for a run that stops anywhere.
@@ -101,7 +98,7 @@ pub(super) fn run(
         }
         if is_unfair || !runner.has_ended() {
             runner.check_history();
-            if runner.finding().is_none() {
+            if runner.failure().is_none() {
                 campaign.evidence.add_unfinished(&mut runner);
                 continue;
             }
@@ -111,7 +108,7 @@ pub(super) fn run(
             }
         }
         if seeded.interventions.is_empty() && runner.second_attempt().is_some() {
-            runner = runner.into_counted(definition, &seeded, options)?;
+            runner = runner.into_counted(definition, &seeded, &options)?;
             campaign.events += runner.world().events();
         }
         let report = runner.conclude();
@@ -124,7 +121,7 @@ pub(super) fn run(
         campaign.novelty.note_report(&report);
         // A hunt may have made the swarm adaptive.
         let has_same_faults = !spec.is_adaptive()
-            && (&seeded.swarm, seeded.aimed) == (&spec.swarm, spec.aimed)
+            && seeded.swarm == spec.swarm
             && seeded.interventions == spec.interventions;
         let is_fair = |goal: &Goal| {
             let follows_faults = goal.after.as_deref() == Some(Swarm::QUIET);
@@ -133,7 +130,7 @@ pub(super) fn run(
         if !is_finding(&report, spec, is_fair) {
             continue;
         }
-        let has_missed_goal = report.finding().is_some_and(|it| it.is_goal());
+        let has_missed_goal = report.violation.as_ref().is_some_and(|it| it.is_goal());
         let found = with_clients_of(&runner, seeded.clone(), !has_missed_goal);
         if !has_missed_goal {
             return Ok(Some(Find::Run(Box::new((found, report)))));
@@ -147,8 +144,8 @@ pub(super) fn run(
     Ok(None)
 }
 
-fn finished(definition: &dyn Definition, spec: &RunSpec) -> Result<Report, CaseError> {
-    Ok(Runner::at_end(definition, spec, RunOptions::default())?.conclude())
+fn finished(definition: &dyn Definition, spec: &Case) -> Result<Report, CaseError> {
+    Ok(Runner::at_end(definition, spec, &RunOptions::default())?.conclude())
 }
 
 /// The whole run of `spec`, if it confirms the violation that its unfinished `runner` has found. After faults that are
@@ -156,24 +153,26 @@ fn finished(definition: &dyn Definition, spec: &RunSpec) -> Result<Report, CaseE
 fn confirm_early_failure(
     definition: &dyn Definition,
     runner: &Runner,
-    spec: RunSpec,
+    spec: Case,
     is_unfair: bool,
 ) -> Result<Option<Find>, CaseError> {
-    let Some(early) = runner.finding().filter(|it| !it.is_goal()) else { return Ok(None) };
+    let Some(early) = runner.failure().filter(|it| !it.is_goal()) else { return Ok(None) };
     let spec = with_clients_of(runner, spec, true);
     let report = finished(definition, &spec)?;
-    let is_confirmed =
-        report.finding().is_some_and(|it| it.rule == early.rule || !(is_unfair || it.is_goal()));
+    let is_confirmed = report
+        .violation
+        .as_ref()
+        .is_some_and(|it| it.rule == early.rule || !(is_unfair || it.is_goal()));
     Ok(is_confirmed.then(|| Find::Run(Box::new((spec, report)))))
 }
 
 /// `spec` with the clients that its first attempt `runner` has drawn, if their mix lacks an operation and the hunt has added faults.
 /// Without those faults, the same seed could miss a goal, and then have other clients. A missed goal needs the stated mix.
-fn with_clients_of(runner: &Runner, mut spec: RunSpec, keeps_drawn_mix: bool) -> RunSpec {
+fn with_clients_of(runner: &Runner, mut spec: Case, keeps_drawn_mix: bool) -> Case {
     if spec.interventions.is_empty() || !runner.lacks_operation() {
         return spec;
     }
-    let stated = std::mem::replace(&mut spec.clients, runner.spec().clients.clone());
+    let stated = std::mem::replace(&mut spec.clients, runner.case().clients.clone());
     if !keeps_drawn_mix {
         spec.clients.workload = stated.workload;
     }
@@ -184,7 +183,7 @@ fn with_clients_of(runner: &Runner, mut spec: RunSpec, keeps_drawn_mix: bool) ->
 }
 
 /// The styles of consecutive runs of `spec`.
-fn styles(definition: &dyn Definition, spec: &RunSpec) -> &'static [Style] {
+fn styles(definition: &dyn Definition, spec: &Case) -> &'static [Style] {
     // Further faults would exceed the swarm of a test, or end an outage early.
     let settings = definition.test_settings();
     if settings.has_own_swarm || settings.has_shortest_outage() {
@@ -203,7 +202,7 @@ fn styles(definition: &dyn Definition, spec: &RunSpec) -> &'static [Style] {
 }
 
 /// Adds the faults of a style. Without an arena, a harsh run is an aimed one.
-fn styled(mut spec: RunSpec, style: Style, arena: Option<&Arena>, model: &FaultModel) -> RunSpec {
+fn styled(mut spec: Case, style: Style, arena: Option<&Arena>, model: &FaultModel) -> Case {
     let seed = spec.seed;
     match (style, arena) {
         (Style::Plain, _) => {}
@@ -215,10 +214,10 @@ fn styled(mut spec: RunSpec, style: Style, arena: Option<&Arena>, model: &FaultM
             noise::harsh(&mut spec, arena);
         }
         _ => {
-            if spec.aimed == 0
+            if spec.aimed() == 0
                 && let Some(swarm) = &spec.swarm
             {
-                spec.aimed = aimed_for(swarm);
+                spec.set_aimed(aimed_for(swarm));
             }
             noise::add(&mut spec, seed, model);
             noise::delay(&mut spec, seed, model);
@@ -253,7 +252,7 @@ fn advance(runner: &mut Runner, stop: Option<SimTime>, campaign: &mut Campaign<'
 }
 
 /// The case with more time for the goals that follow its faults.
-fn with_slack(mut spec: RunSpec) -> RunSpec {
+fn with_slack(mut spec: Case) -> Case {
     let Some(quiet) = spec.swarm.as_ref().map(|swarm| swarm.until) else { return spec };
     let longer = |time: Duration| Duration::from_nanos(time.as_nanos().saturating_mul(SLACK));
     let checks = spec.checks.clone();
@@ -276,10 +275,10 @@ fn aimed_for(swarm: &Swarm) -> u32 {
 
 /// Whether a run has failed. An additional fault or client can make a correct protocol miss a goal, so a missed goal
 /// counts only if it `is_fair` to demand it.
-fn is_finding(report: &Report, spec: &RunSpec, is_fair: impl Fn(&Goal) -> bool) -> bool {
-    let counts = |failure: &Finding| {
+fn is_finding(report: &Report, spec: &Case, is_fair: impl Fn(&Goal) -> bool) -> bool {
+    let counts = |failure: &Failure| {
         let mut goals = spec.checks.goals.iter();
         !failure.is_goal() || goals.any(|goal| goal.name == failure.rule && is_fair(goal))
     };
-    report.failing().as_ref().is_some_and(counts)
+    report.failing().is_some_and(counts)
 }

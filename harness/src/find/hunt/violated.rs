@@ -3,7 +3,6 @@
 use super::Coverage;
 use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
-use crate::run::spec::RunSpec;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::run::verdict::properties::PropertyResult;
 use crate::run::verdict::report::{Failure, FailureKind};
@@ -23,7 +22,7 @@ impl Violated {
         if is_new {
             self.rules.push(failure.rule.clone());
         }
-        self.is_final |= failure.kind() == FailureKind::Purity;
+        self.is_final |= failure.kind == FailureKind::Purity;
         is_new
     }
 
@@ -48,7 +47,7 @@ impl Violated {
     pub fn left_out(&self, coverage: &Coverage, cases: &[Case]) -> Vec<PropertyResult> {
         let mut results = coverage.left_out(cases);
         let is_ignored_by_case =
-            |name: &String| cases.iter().any(|case| case.checks.ignored().contains(name));
+            |name: &String| cases.iter().any(|case| case.checks.ignored.contains(name));
         results.retain(|PropertyResult { name, .. }| {
             let has_violation = coverage.evidence.beside_ignored.get(name) == Some(&false);
             is_ignored_by_case(name) || !(self.rules.contains(name) || has_violation)
@@ -57,8 +56,8 @@ impl Violated {
     }
 
     /// The run of `case`, which these rules do not fail.
-    pub(super) fn spec_of(&self, case: &Case) -> RunSpec {
-        let mut spec = RunSpec::from(case);
+    pub(super) fn spec_of(&self, case: &Case) -> Case {
+        let mut spec = case.clone();
         spec.checks.ignored.extend_from_slice(&self.rules);
         spec.checks.goals.retain(|goal| !self.rules.contains(&goal.name));
         spec
@@ -67,7 +66,7 @@ impl Violated {
 
 /// Lets `case` ignore only the rules that its run violates.
 pub(super) fn ignore_fewest(definition: &dyn Definition, case: &mut Case) -> Result<(), CaseError> {
-    let mut rules = case.checks.ignored();
+    let mut rules = case.checks.ignored.clone();
     if rules.is_empty() {
         return Ok(());
     }
@@ -75,6 +74,6 @@ pub(super) fn ignore_fewest(definition: &dyn Definition, case: &mut Case) -> Res
     runner.run_to_end();
     runner.conclude();
     rules.retain(|rule| runner.ignored().iter().any(|it| it.rule == *rule));
-    case.checks.set_ignored(rules);
+    case.checks.ignored = rules;
     Ok(())
 }

@@ -7,12 +7,10 @@ use super::record::SavedFailure;
 use super::{Fit, service};
 use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
-use crate::run::spec::case::{CaseError, RunOptions};
-use crate::run::spec::{CheckSpec, RunSpec};
-use crate::run::verdict::finding::Finding;
+use crate::run::spec::case::{Case, CaseError, Checks, RunOptions};
 use crate::run::verdict::node_protocol::is_same_rule;
 use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
-use crate::run::verdict::report::{FailureKind, Report, Verdict};
+use crate::run::verdict::report::{Failure, FailureKind, Report, Verdict};
 
 /// The parameters of programs that name a checker program, and the rules that it applies.
 const CHECKER: &str = "checker";
@@ -20,28 +18,28 @@ const RULES: &str = "rules";
 
 /// An ordinary run that has ended.
 pub(super) struct Run {
-    pub spec: RunSpec,
+    pub spec: Case,
     pub report: Report,
     pub runner: Runner,
     is_cut_short: bool,
 }
 
 impl Run {
-    pub(super) fn of(definition: &dyn Definition, spec: &RunSpec) -> Result<Self, CaseError> {
-        let mut runner = Runner::of(definition, spec, RunOptions::default())?;
+    pub(super) fn of(definition: &dyn Definition, spec: &Case) -> Result<Self, CaseError> {
+        let mut runner = Runner::new(definition, spec, &RunOptions::default())?;
         runner.run_to_end();
         let is_cut_short = runner.is_cut_short();
         Ok(Self { spec: spec.clone(), report: runner.conclude(), runner, is_cut_short })
     }
 
-    pub(super) fn failure(&self) -> Option<Finding> {
+    pub(super) fn failure(&self) -> Option<&Failure> {
         self.report.failing()
     }
 
     /// Why the run has not passed.
     fn reason(&self) -> Option<String> {
-        let failure = self.report.finding()?;
-        let fact = failure.sentences().into_iter().next().unwrap_or_default();
+        let failure = self.report.violation.as_ref()?;
+        let fact = failure.facts.first().cloned().unwrap_or_default();
         Some(match self.report.verdict {
             Verdict::Fail => format!("the run does not satisfy `{}`: {fact}", failure.rule),
             _ => fact,
@@ -52,7 +50,7 @@ impl Run {
     fn unapplied_item(&self, attempt: &Attempt) -> Option<String> {
         let undone = self.runner.world().undone_items();
         undone.iter().filter(|place| attempt.expected_items.contains(place)).find_map(|place| {
-            let item = &self.runner.spec().plan.items[*place];
+            let item = &self.runner.case().plan.items[*place];
             let Trigger::When(predicate) = &item.trigger else { return None };
             Some(format!(
                 "its `{}` waits for `{predicate}`, which never happens",
@@ -137,7 +135,7 @@ impl Run {
         }
         let mut spec = self.spec.clone();
         spec.parameters[RULES] = vec![rule].into();
-        spec.checks = CheckSpec::none();
+        spec.checks = Checks::none();
         Ok(Self::of(definition, &spec)?.reason())
     }
 }

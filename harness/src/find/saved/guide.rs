@@ -5,7 +5,7 @@ use orrery_sim::{Duration, SimTime};
 
 use super::record::{Name, SavedFailure};
 use crate::find::adversary::dice::Dice;
-use crate::run::spec::RunSpec;
+use crate::run::spec::case::Case;
 
 /// A plan runs at most so many times faster or slower than it was saved.
 const LARGEST_SCALE: u64 = 10;
@@ -16,7 +16,7 @@ const RECOVERY: Duration = Duration::from_millis(500);
 
 #[derive(Clone)]
 pub(super) struct Guide {
-    pub spec: RunSpec,
+    pub spec: Case,
     pub saved: SavedFailure,
 }
 
@@ -29,9 +29,9 @@ impl Guide {
             message.content = message.content.replacen(&format!("{old:?}"), &format!("{new:?}"), 1);
         }
         for item in &mut guide.spec.plan.items {
-            let filter = match item.action.declared_mut() {
-                Some(Action::Hold(filter)) => filter,
-                Some(Action::Disturb(disturbance)) => &mut disturbance.filter,
+            let filter = match &mut item.action {
+                Action::Hold(filter) => filter,
+                Action::Disturb(disturbance) => &mut disturbance.filter,
                 _ => continue,
             };
             if filter.kind.as_deref() == Some(old) {
@@ -86,7 +86,7 @@ impl Guide {
         let mut follows_fault = true;
         for entry in &self.saved.events {
             let Name::Item(place) = entry.name else { continue };
-            let action = self.spec.plan.items.get(place).and_then(|item| item.action.declared());
+            let action = self.spec.plan.items.get(place).map(|item| &item.action);
             let is_request = matches!(action, Some(Action::Request { .. }));
             if is_request && follows_fault {
                 times.push(entry.at);
@@ -102,7 +102,7 @@ impl Guide {
     /// The same run, in which requests go to the leader. The plan names the node that led with the saved draws.
     pub(super) fn asking_leader(mut self) -> Self {
         for item in &mut self.spec.plan.items {
-            if let Some(Action::Request { to, .. }) = item.action.declared_mut() {
+            if let Action::Request { to, .. } = &mut item.action {
                 *to = Some(Target::Role(LEADER.into()));
             }
         }
@@ -127,7 +127,7 @@ impl Guide {
             if let Trigger::At(time) = &mut item.trigger {
                 change_time(time);
             }
-            if let Some(Action::Flap(flapping)) = item.action.declared_mut() {
+            if let Action::Flap(flapping) = &mut item.action {
                 change_time(&mut flapping.until);
             }
         }

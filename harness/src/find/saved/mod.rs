@@ -4,7 +4,7 @@
 //! shifts all of these. So a [`SavedFailure`] lists what happened by name, and [`SavedFailure::replay`] makes a plan in which
 //! the same happens to the present code.
 //!
-//! It also keeps its numbered plan, because the released `Action` names a message by number. The crate `orrery` gives
+//! It also keeps its numbered plan, because an `Action` names a message by number. The crate `orrery` gives
 //! property tests the file format, which this crate does not know.
 
 mod evidence;
@@ -18,16 +18,14 @@ mod service;
 mod story;
 mod way;
 
-use std::sync::Arc;
-
-use crate::compat::subject::Subject;
+use crate::find::subject::Subject;
 use crate::run::checks::checklist::Checklist;
 use crate::run::checks::replay_verdict::ReplayVerdict;
 use crate::run::histories::history::Judgement;
 use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
-use crate::run::spec::start_of_episode;
+use crate::run::spec::plan::start_of_episode;
 use crate::run::verdict::properties::PropertyKind;
 use crate::run::verdict::report::{Failure, FailureKind, Report, Verdict};
 
@@ -77,11 +75,12 @@ impl Replay {
     }
 
     /// Whether the run fails even if no progress is demanded of it. A shrunk run may be too short for any code to make progress.
-    pub fn violates_safety(&self, subject: &dyn Subject) -> bool {
-        let start = |definition: Arc<dyn Definition>| {
-            Runner::new(&*definition, &self.case, &RunOptions::default()).ok()
-        };
-        let Some(mut runner) = subject.definition().filter(|_| self.fails()).and_then(start) else {
+    pub fn violates_safety(&self, subject: &Subject) -> bool {
+        if !self.fails() {
+            return false;
+        }
+        let Ok(mut runner) = Runner::new(subject.definition(), &self.case, &RunOptions::default())
+        else {
             return false;
         };
         while runner.world().events() < self.report.events && runner.step() {}
@@ -102,26 +101,25 @@ impl SavedFailure {
     ///
     /// # Errors
     /// If the case cannot be run.
-    pub fn of(subject: &dyn Subject, case: &Case) -> Result<Option<Self>, CaseError> {
-        let Some(definition) = subject.definition() else { return Ok(None) };
-        Self::of_run(&*definition, &case.into())
+    pub fn of(subject: &Subject, case: &Case) -> Result<Option<Self>, CaseError> {
+        Self::of_run(subject.definition(), case)
     }
 
     /// Whether `failure` violates the same rule as the saved one.
     pub fn is_like(&self, failure: &Failure) -> bool {
-        self.has_rule_of(&failure.into())
+        self.has_rule_of(failure)
     }
 
     /// Replays the failure, which was saved with `case`, on the code of `subject`. The result is the same on every machine.
     ///
     /// # Errors
     /// If the case cannot be run.
-    pub fn replay(&self, subject: &dyn Subject, case: &Case) -> Result<Replay, CaseError> {
+    pub fn replay(&self, subject: &Subject, case: &Case) -> Result<Replay, CaseError> {
         let report = subject.run(case, &RunOptions::default())?;
         let is_same = report.digest == self.digest;
         let is_edited = case.plan.items.len() != self.items;
-        let fit = match (&report.violation, subject.definition()) {
-            (Some(failure), _) if report.verdict == Verdict::Fail && (is_same || is_edited) => {
+        let fit = match &report.violation {
+            Some(failure) if report.verdict == Verdict::Fail && (is_same || is_edited) => {
                 match (self.is_like(failure), is_same) {
                     (true, true) => Fit::Same,
                     (true, false) => Fit::Fails,
@@ -131,19 +129,18 @@ impl SavedFailure {
             _ if is_edited => {
                 Fit::DoesNotFit("its plan was edited; without `[saved]`, it runs as written".into())
             }
-            (_, None) => Fit::DoesNotFit(format!("runs of `{}` cannot be steered", subject.name())),
-            (_, Some(definition)) => return self.search(&*definition, case),
+            _ => return self.search(subject.definition(), case),
         };
         Ok(self.conclude(fit, case.clone(), report))
     }
 
     fn search(&self, definition: &dyn Definition, case: &Case) -> Result<Replay, CaseError> {
-        let (fit, run) = match Search::new(definition, self).run(&case.into()) {
+        let (fit, run) = match Search::new(definition, self).run(case) {
             Ok(evidence) => (evidence.fit, evidence.run),
             Err(Stop::Failure(fit, run)) => (fit, *run),
             Err(Stop::Error(error)) => return Err(error),
         };
-        Ok(self.conclude(fit, run.spec.to_case(), run.report))
+        Ok(self.conclude(fit, run.spec.clone(), run.report))
     }
 
     /// Makes the verdict of a replay, and gives it to the `report` of the run that shows it.
@@ -181,5 +178,12 @@ impl SavedFailure {
         };
         verdict.apply(&mut report, &mut vec![]);
         Replay { fit, case, report, verdict }
+    }
+}
+
+impl Replay {
+    /// Like `subject`, but its reports, sessions and recordings of [`case`](Self::case) have the verdict of this replay.
+    pub fn shown_by(&self, subject: &Subject) -> Subject {
+        subject.with_verdict(self.verdict.clone())
     }
 }

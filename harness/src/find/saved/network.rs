@@ -8,7 +8,7 @@ use orrery_sim::{Duration, NodeId, Order, Probability, TiePolicy};
 use serde_json::Value as Json;
 
 use super::record::{Label, Message, Name, SavedFailure, content};
-use crate::run::spec::RunSpec;
+use crate::run::spec::case::Case;
 
 type Link = (NodeId, NodeId);
 
@@ -28,7 +28,7 @@ pub(super) struct Network<'a> {
 }
 
 impl<'a> Network<'a> {
-    pub(super) fn new(saved: &'a SavedFailure, spec: &RunSpec) -> Self {
+    pub(super) fn new(saved: &'a SavedFailure, spec: &Case) -> Self {
         let mut network = Self::default();
         for message in &saved.messages {
             let MessageAddress { from, to, .. } = message.label.0;
@@ -41,7 +41,7 @@ impl<'a> Network<'a> {
                     .plan
                     .items
                     .get(place)
-                    .is_some_and(|it| !matches!(it.action.declared(), Some(Action::Request { .. })))
+                    .is_some_and(|it| !matches!(it.action, Action::Request { .. }))
             {
                 network.changes.push(entry.at);
             }
@@ -74,7 +74,7 @@ impl<'a> Network<'a> {
     /// The actions that replace the `drawn` delays of a message that is sent `now`. They do only what its link could have done.
     pub(super) fn steer(
         &mut self,
-        spec: &RunSpec,
+        spec: &Case,
         (message, saved): (MessageAddress, Option<&Message>),
         now: Duration,
         drawn: &[Duration],
@@ -123,13 +123,13 @@ impl<'a> Network<'a> {
 }
 
 /// Makes links lose, damage and duplicate nothing by chance, because no action could undo that.
-pub(super) fn make_reliable(spec: &mut RunSpec) {
+pub(super) fn make_reliable(spec: &mut Case) {
     let never = Probability::NEVER;
     for link in spec.links.overrides.values_mut().chain([&mut spec.links.default]) {
         (link.loss, link.corruption, link.duplicate, link.burst) = (never, never, never, None);
     }
     for item in &mut spec.plan.items {
-        if let Some(Action::Disturb(disturbance)) = item.action.declared_mut()
+        if let Action::Disturb(disturbance) = &mut item.action
             && !matches!(disturbance.fault, LinkFault::Delay(_) | LinkFault::Bandwidth(_))
         {
             disturbance.fault = LinkFault::Loss(never);

@@ -12,12 +12,11 @@ use super::migrate;
 use super::service::{self, Request};
 use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
-use crate::run::spec::case::{CaseError, Goal, RunOptions};
-use crate::run::spec::{PlanItem, RunSpec};
-use crate::run::verdict::finding::Finding;
+use crate::run::spec::case::{Case, CaseError, Goal, RunOptions};
+use crate::run::spec::plan::PlanItem;
 use crate::run::verdict::node_protocol::is_same_rule;
 use crate::run::verdict::properties::PropertyStatus;
-use crate::run::verdict::report::FailureKind;
+use crate::run::verdict::report::{Failure, FailureKind};
 
 /// Later events are saved only if the plan names them.
 const EVENTS: usize = 2_000;
@@ -174,9 +173,9 @@ impl SavedFailure {
     /// Runs `spec`, which must have no swarm, and lists what happens. `None` if the run does not fail.
     pub(super) fn of_run(
         definition: &dyn Definition,
-        spec: &RunSpec,
+        spec: &Case,
     ) -> Result<Option<Self>, CaseError> {
-        let mut runner = Runner::of(definition, spec, RunOptions::default())?;
+        let mut runner = Runner::new(definition, spec, &RunOptions::default())?;
         runner.trace();
         let items = &spec.plan.items;
         let last_named =
@@ -218,8 +217,8 @@ impl SavedFailure {
                 FailureKind::Goal => Some(failure.rule.clone()),
                 _ => violated.map(|result| result.name.clone()),
             },
-            found_by: failure.found_by,
-            rule: failure.rule,
+            found_by: failure.found_by.clone(),
+            rule: failure.rule.clone(),
             succeeded: Some(succeeded.into_iter().map(String::from).collect()),
             successes_for_goal: None,
             digest: report.digest,
@@ -249,12 +248,12 @@ impl SavedFailure {
     }
 
     /// Whether `finding` violates the same rule as the saved failure.
-    pub(super) fn has_rule_of(&self, finding: &Finding) -> bool {
+    pub(super) fn has_rule_of(&self, finding: &Failure) -> bool {
         is_same_rule(&self.found_by, &finding.found_by) && is_same_rule(&self.rule, &finding.rule)
     }
 
     /// The goal of `spec` that was missed.
-    pub(super) fn goal<'a>(&self, spec: &'a RunSpec) -> Option<&'a Goal> {
+    pub(super) fn goal<'a>(&self, spec: &'a Case) -> Option<&'a Goal> {
         if self.kind() != FailureKind::Goal {
             return None;
         }
@@ -262,13 +261,13 @@ impl SavedFailure {
     }
 
     /// The place in the plan of the item from which that goal counts.
-    pub(super) fn awaited_item(&self, spec: &RunSpec) -> Option<usize> {
+    pub(super) fn awaited_item(&self, spec: &Case) -> Option<usize> {
         let name = self.goal(spec)?.after.as_ref()?;
         spec.plan.items.iter().position(|item| item.name.as_ref() == Some(name))
     }
 
     /// The time from which that goal counted. `None` if the rule is no goal.
-    pub(super) fn goal_start(&self, spec: &RunSpec) -> Option<Duration> {
+    pub(super) fn goal_start(&self, spec: &Case) -> Option<Duration> {
         self.goal(spec)?;
         let item = self.awaited_item(spec).map(Name::Item);
         let entry = self.events.iter().find(|entry| Some(&entry.name) == item.as_ref());

@@ -22,17 +22,15 @@ use std::collections::BTreeSet;
 use orrery_sim::Duration;
 use orrery_sim::plan::Action;
 
-use super::Fit;
 use super::evidence::{Evidence, Run};
 use super::follow::{self, Attempt};
 use super::guide::Guide;
 use super::record::SavedFailure;
-use super::service;
 use super::way::{EarlyCrash, Way};
+use super::{Fit, service};
 use crate::find::adversary::dice::Dice;
 use crate::run::protocol::definition::Definition;
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::CaseError;
+use crate::run::spec::case::{Case, CaseError};
 use crate::run::verdict::report::FailureKind;
 
 /// The search near a saved run ends after so many runs, or so many events. Programs are slower.
@@ -96,7 +94,7 @@ impl<'a> Search<'a> {
     }
 
     /// Stops at the first failure. Without one, it returns what the fitted run shows about the saved rule.
-    pub(super) fn run(&mut self, spec: &RunSpec) -> Result<Evidence, Stop> {
+    pub(super) fn run(&mut self, spec: &Case) -> Result<Evidence, Stop> {
         let mut fitted = self.fit(&Guide { spec: spec.clone(), saved: self.saved.clone() })?;
         while let Some(guide) = self.find_renamed_kind(&fitted.guide)? {
             fitted = self.fit(&guide)?;
@@ -210,12 +208,8 @@ impl<'a> Search<'a> {
 
     /// If the saved run has a restart, adds one at each moment at which a node has told something before its sync.
     fn crash_before_syncs(&mut self, Candidate { guide, way, .. }: &Candidate) -> Result<(), Stop> {
-        let has_restart = guide
-            .spec
-            .plan
-            .items
-            .iter()
-            .any(|item| matches!(item.action.declared(), Some(Action::Restart(_))));
+        let has_restart =
+            guide.spec.plan.items.iter().any(|item| matches!(item.action, Action::Restart(_)));
         // A further fault could make correct code miss a goal.
         if !has_restart || guide.saved.goal(&guide.spec).is_some() {
             return Ok(());

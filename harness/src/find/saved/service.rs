@@ -13,9 +13,8 @@ use orrery_sim::{ClientId, Duration, NodeId, Protocol, SimTime, World};
 use super::record::SavedFailure;
 use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
-use crate::run::spec::PlanItem;
-use crate::run::spec::case::{CaseError, RunOptions};
-use crate::run::spec::{CheckSpec, RunSpec};
+use crate::run::spec::case::{Case, CaseError, Checks, RunOptions};
+use crate::run::spec::plan::PlanItem;
 use crate::run::verdict::report::FailureKind;
 
 /// So many requests are repeated for each node, within so many events in all.
@@ -64,7 +63,7 @@ pub(super) fn successes_since(world: &World<AnyNode>, start: SimTime) -> usize {
 
 /// The actions that end all faults.
 pub(super) fn repairs<O>(runner: &Runner) -> Vec<Action<O>> {
-    let nodes = runner.spec().nodes;
+    let nodes = runner.case().nodes;
     let may_restart = runner.definition().fault_model(nodes).families.contains(&Family::Restart);
     let mut actions = vec![Action::Calm];
     for node in NodeId::all(nodes) {
@@ -79,7 +78,7 @@ pub(super) fn repairs<O>(runner: &Runner) -> Vec<Action<O>> {
 
 /// The case of the `fitted` run, followed by the end of all faults and by the reads that it has not served. `None` if there are
 /// no such reads, or if the saved rule is not about the history. No write is repeated, because it would hide a lost one.
-pub(super) fn with_repeated_reads(saved: &SavedFailure, fitted: &Runner) -> Option<RunSpec> {
+pub(super) fn with_repeated_reads(saved: &SavedFailure, fitted: &Runner) -> Option<Case> {
     if !matches!(saved.kind(), FailureKind::Linearizability | FailureKind::History) {
         return None;
     }
@@ -89,7 +88,7 @@ pub(super) fn with_repeated_reads(saved: &SavedFailure, fitted: &Runner) -> Opti
     if unserved.is_empty() {
         return None;
     }
-    let mut spec = fitted.spec().clone();
+    let mut spec = fitted.case().clone();
     let end = if spec.stop_at == SimTime::MAX { fitted.world().now() } else { spec.stop_at };
     let rested = end.saturating_add(REST);
     let item = |at, action: Action<_>| PlanItem::new(Trigger::At(at), action.into());
@@ -111,7 +110,7 @@ pub(super) fn why_unserved(
 ) -> Result<Option<String>, CaseError> {
     let is_of_history = match saved.kind() {
         FailureKind::Linearizability | FailureKind::History => true,
-        FailureKind::Panic => fitted.spec().checks.judged().next().is_some(),
+        FailureKind::Panic => fitted.case().checks.judged().next().is_some(),
         _ => false,
     };
     let has_no_service = saved.succeeded.as_ref().is_some_and(Vec::is_empty);
@@ -133,7 +132,7 @@ pub(super) fn why_unserved(
         missing.retain(|kind| succeeded.iter().any(|it| it == kind));
     }
     // With more answers than nodes, some node has answered twice.
-    let nodes = fitted.spec().nodes as usize;
+    let nodes = fitted.case().nodes as usize;
     let mut answers = 0;
     for request in repetitions(&requests).take(REQUESTS * nodes + 2 * requests.len()) {
         match repeat(&mut runner, request, last_event) {
@@ -157,10 +156,10 @@ pub(super) fn why_unserved(
 /// The fitted run once more, followed by the end of all faults. Nothing checks it, because a check may expect unique values.
 fn after_faults(definition: &dyn Definition, fitted: &Runner) -> Result<Runner, CaseError> {
     let mut spec =
-        RunSpec { stop_at: SimTime::MAX, checks: CheckSpec::default(), ..fitted.spec().clone() };
+        Case { stop_at: SimTime::MAX, checks: Checks::default(), ..fitted.case().clone() };
     spec.checks.invariants = Some(vec![]);
-    spec.clients.until = spec.clients.until.min(fitted.spec().stop_at);
-    let mut runner = Runner::of(definition, &spec, RunOptions::default())?;
+    spec.clients.until = spec.clients.until.min(fitted.case().stop_at);
+    let mut runner = Runner::new(definition, &spec, &RunOptions::default())?;
     while runner.world().events() < fitted.world().events() && runner.step() {}
     for action in repairs(&runner) {
         runner.act(action);

@@ -1,6 +1,6 @@
 //! A failure that was saved without its events. The story in its file still shows whether the run has changed.
 
-use crate::compat::subject::Subject;
+use crate::find::subject::Subject;
 use crate::run::spec::case::{Case, CaseError};
 use crate::run::verdict::report::Verdict;
 use crate::view::trace::event_line;
@@ -16,7 +16,7 @@ impl Fit {
     #[doc(hidden)]
     pub fn of_story(
         about: &str,
-        subject: &dyn Subject,
+        subject: &Subject,
         case: &Case,
     ) -> Result<Option<Self>, CaseError> {
         let told: Vec<_> = about.lines().filter_map(stamp).collect();

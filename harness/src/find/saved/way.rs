@@ -7,7 +7,8 @@ use orrery_sim::plan::Action;
 
 use super::network::make_reliable;
 use crate::find::adversary::dice::Dice;
-use crate::run::spec::{PlanItem, RunSpec};
+use crate::run::spec::case::Case;
+use crate::run::spec::plan::PlanItem;
 
 #[derive(Clone, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a choice of its own")]
@@ -42,7 +43,7 @@ pub(super) struct EarlyCrash {
 
 impl Way {
     /// The ways that keep the seeds, the strictest first.
-    pub(super) fn close(spec: &RunSpec) -> Vec<Self> {
+    pub(super) fn close(spec: &Case) -> Vec<Self> {
         let steered =
             |(is_elastic, is_loose)| Self { steers: true, is_elastic, is_loose, ..Self::default() };
         let mut ways = vec![Self::default()];
@@ -62,7 +63,7 @@ impl Way {
     /// timeouts. A new seed in the middle draws the later ones again, and keeps those that fit.
     pub(super) fn near(
         &self,
-        spec: &RunSpec,
+        spec: &Case,
         (fitting, all): (usize, usize),
         dice: &mut Dice,
     ) -> Self {
@@ -86,15 +87,15 @@ impl Way {
     }
 
     /// The saved case with the changes of this way.
-    pub(super) fn applied(&self, spec: &RunSpec) -> RunSpec {
-        let mut spec = RunSpec { seed: self.seed.unwrap_or(spec.seed), ..spec.clone() };
+    pub(super) fn applied(&self, spec: &Case) -> Case {
+        let mut spec = Case { seed: self.seed.unwrap_or(spec.seed), ..spec.clone() };
         if self.steers {
             make_reliable(&mut spec);
         }
         for item in &mut spec.plan.items {
-            match item.action.declared_mut() {
-                Some(Action::Reseed(seed)) => *seed ^= self.seed.unwrap_or(0),
-                Some(Action::Crash { after_effects: Some(effects), .. }) => {
+            match &mut item.action {
+                Action::Reseed(seed) => *seed ^= self.seed.unwrap_or(0),
+                Action::Crash { after_effects: Some(effects), .. } => {
                     *effects = effects.saturating_add_signed(self.effects);
                 }
                 _ => {}

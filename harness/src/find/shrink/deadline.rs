@@ -27,7 +27,7 @@ pub enum Stop {
     Interrupt,
 }
 
-/// A time limit for [`shrink_until`](crate::compat::shrink::shrink_until). On Unix, the first `SIGINT` or `SIGTERM` during its life makes
+/// A time limit for [`shrink_until`](crate::find::shrink::shrink_until). On Unix, the first `SIGINT` or `SIGTERM` during its life makes
 /// it due, instead of ending the process.
 pub struct Deadline {
     started: Instant,

@@ -4,33 +4,33 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{
-    Action, ActionKind, Cut, DiskFault, EngineAction, NodeChange, Part, PartMut, Target, Trigger,
+    Action, ActionKind, Cut, DiskFault, NodeChange, Part, PartMut, Target, Trigger,
 };
 use orrery_sim::{Duration, NodeId, SimTime};
 use serde_json::Value as Json;
 
 use super::explicit::{NANOSECOND, nodes_of, time_of};
-use crate::run::spec::{PlanItem, PlanSpec, RunSpec, start_of_episode, starts_workload};
+use crate::run::spec::case::Case;
+use crate::run::spec::plan::{PlanItem, start_of_episode, starts_workload};
+use orrery_sim::plan::Plan;
 
 /// Whether an item is an operation of a client.
 pub(super) const fn is_operation(item: &PlanItem) -> bool {
-    matches!(item.action.declared(), Some(Action::Request { .. }))
+    matches!(item.action, Action::Request { .. })
 }
 
 /// Whether an item of an episode only decides what happens next.
 pub(super) fn only_steers(item: &PlanItem) -> bool {
-    item.action.declared() == Some(&start_of_episode())
+    item.action == start_of_episode()
         || matches!(
-            item.action.declared(),
-            Some(
-                Action::Deliver(_)
-                    | Action::Drop(_)
-                    | Action::Calm
-                    | Action::Moment
-                    | Action::Reseed(_)
-                    | Action::Fire { .. }
-                    | Action::Disk { fault: DiskFault::Answer, .. }
-            )
+            item.action,
+            Action::Deliver(_)
+                | Action::Drop(_)
+                | Action::Calm
+                | Action::Moment
+                | Action::Reseed(_)
+                | Action::Fire { .. }
+                | Action::Disk { fault: DiskFault::Answer, .. }
         )
 }
 
@@ -45,7 +45,7 @@ pub(super) fn takes_node_away(item: &PlanItem) -> bool {
 }
 
 /// The case without the items for which `is_out` is true, and without those that depend on them.
-pub(super) fn without(spec: &RunSpec, is_out: impl Fn(u32, &PlanItem) -> bool) -> RunSpec {
+pub(super) fn without(spec: &Case, is_out: impl Fn(u32, &PlanItem) -> bool) -> Case {
     let mut smaller = spec.clone();
     let plan = &spec.plan;
     let mut kept: Vec<(u32, &PlanItem)> = Vec::new();
@@ -66,7 +66,7 @@ pub(super) fn without(spec: &RunSpec, is_out: impl Fn(u32, &PlanItem) -> bool) -
         }
     }
     let (places, items) = kept.into_iter().map(|(place, item)| (place, item.clone())).unzip();
-    smaller.plan = PlanSpec { items, places, crash_limit: None };
+    smaller.plan = Plan { items, places, crash_limit: None };
     forget_names(&mut smaller);
     smaller
 }
@@ -86,7 +86,7 @@ fn mentioned(item: &PlanItem) -> Vec<&str> {
 }
 
 /// Removes item names to which nothing refers any more.
-fn forget_names(spec: &mut RunSpec) {
+fn forget_names(spec: &mut Case) {
     let mut spoken: BTreeSet<String> = BTreeSet::new();
     for item in &spec.plan.items {
         spoken.extend(mentioned(item).into_iter().map(String::from));
@@ -108,13 +108,13 @@ fn forget_names(spec: &mut RunSpec) {
     }
 }
 
-fn names_in(spec: &RunSpec, text: &str) -> Vec<String> {
+fn names_in(spec: &Case, text: &str) -> Vec<String> {
     let names = spec.plan.items.iter().filter_map(|item| item.name.clone());
     names.filter(|name| text.contains(&format!("{name}.node"))).collect()
 }
 
 /// Groups the items that belong together: a fault and its end. Each operation is a group of its own.
-pub(super) fn groups(plan: &PlanSpec) -> Vec<Vec<u32>> {
+pub(super) fn groups(plan: &Plan<Json>) -> Vec<Vec<u32>> {
     let mut groups = Vec::new();
     let mut is_taken = vec![false; plan.items.len()];
     for first in 0..plan.items.len() {
@@ -162,18 +162,17 @@ fn ends(begin: &PlanItem, later: &PlanItem) -> bool {
     let is_of_one = !later.action.parts().into_iter().any(|part| matches!(part, Part::Ended(_)));
     is_end
         && is_of_one
-        && kind.is_some()
-        && begin.action.traits().ended_by == kind
+        && begin.action.traits().ended_by == Some(kind)
         && nodes_of(&begin.action) == nodes_of(&later.action)
 }
 
 /// The later items that end the fault at `place`.
-fn ends_of(plan: &PlanSpec, place: usize) -> impl Iterator<Item = &PlanItem> {
+fn ends_of(plan: &Plan<Json>, place: usize) -> impl Iterator<Item = &PlanItem> {
     let begin = &plan.items[place];
     let end = begin.action.traits().ended_by;
-    let ends_all = move |later: &PlanItem| match later.action.declared() {
-        Some(Action::Heal(None) | Action::Release(None)) => later.action.kind() == end,
-        Some(Action::Calm) => !matches!(end, Some(ActionKind::Restart | ActionKind::Resume)),
+    let ends_all = move |later: &PlanItem| match later.action {
+        Action::Heal(None) | Action::Release(None) => Some(later.action.kind()) == end,
+        Action::Calm => !matches!(end, Some(ActionKind::Restart | ActionKind::Resume)),
         _ => false,
     };
     // Rounding moves items, so the order of the plan is not that of their times.
@@ -186,7 +185,7 @@ fn ends_of(plan: &PlanSpec, place: usize) -> impl Iterator<Item = &PlanItem> {
 }
 
 /// The addresses of the faults that are not over at `time`.
-pub(super) fn lasting(plan: &PlanSpec, time: SimTime) -> BTreeSet<u32> {
+pub(super) fn lasting(plan: &Plan<Json>, time: SimTime) -> BTreeSet<u32> {
     let is_over = |place: usize, begin: &PlanItem| {
         if begin.action.traits().ended_by.is_none() {
             return time_of(begin).is_none_or(|begun| begun < time);
@@ -201,7 +200,7 @@ pub(super) fn lasting(plan: &PlanSpec, time: SimTime) -> BTreeSet<u32> {
 }
 
 /// The addresses of the faults that surely have no end. An item that refers to a fault may end it, whatever its target.
-pub(super) fn endless(plan: &PlanSpec) -> BTreeSet<u32> {
+pub(super) fn endless(plan: &Plan<Json>) -> BTreeSet<u32> {
     let names: BTreeSet<&str> = plan.items.iter().flat_map(mentioned).collect();
     let mut endless = lasting(plan, SimTime::MAX);
     for (place, item) in plan.items.iter().enumerate() {
@@ -213,7 +212,7 @@ pub(super) fn endless(plan: &PlanSpec) -> BTreeSet<u32> {
 }
 
 /// How long the faults last in a run that stops at `end`, by their addresses. Only those count that have a time and can end.
-pub(super) fn lengths(plan: &PlanSpec, end: SimTime) -> BTreeMap<u32, Duration> {
+pub(super) fn lengths(plan: &Plan<Json>, end: SimTime) -> BTreeMap<u32, Duration> {
     let mut lengths = BTreeMap::new();
     for (place, item) in plan.items.iter().enumerate() {
         if let Some(begin) = time_of(item)
@@ -229,7 +228,7 @@ pub(super) fn lengths(plan: &PlanSpec, end: SimTime) -> BTreeMap<u32, Duration> 
 }
 
 /// The case without so much time after `start`. All that comes later keeps its distances.
-pub(super) fn without_time(spec: &RunSpec, start: SimTime, removed: Duration) -> RunSpec {
+pub(super) fn without_time(spec: &Case, start: SimTime, removed: Duration) -> Case {
     let advance = |time: &mut SimTime| {
         if *time > start && *time != SimTime::MAX {
             *time = start.saturating_add(time.since(start).saturating_sub(removed));
@@ -240,7 +239,7 @@ pub(super) fn without_time(spec: &RunSpec, start: SimTime, removed: Duration) ->
         if let Trigger::At(time) = &mut item.trigger {
             advance(time);
         }
-        if let Some(Action::Flap(flapping)) = item.action.declared_mut() {
+        if let Action::Flap(flapping) = &mut item.action {
             advance(&mut flapping.until);
         }
     }
@@ -250,7 +249,7 @@ pub(super) fn without_time(spec: &RunSpec, start: SimTime, removed: Duration) ->
 }
 
 /// The case with its end at `stop_at`, without later items.
-pub(super) fn until(spec: &RunSpec, stop_at: SimTime) -> RunSpec {
+pub(super) fn until(spec: &Case, stop_at: SimTime) -> Case {
     let is_late = |_: u32, item: &PlanItem| time_of(item).is_some_and(|time| stop_at < time);
     let mut shorter = without(spec, is_late);
     shorter.stop_at = stop_at;
@@ -265,7 +264,7 @@ pub(super) fn until(spec: &RunSpec, stop_at: SimTime) -> RunSpec {
 }
 
 /// The case with the nodes up to `n{count}` only, without actions on the others.
-pub(super) fn with_nodes(spec: &RunSpec, count: u32) -> RunSpec {
+pub(super) fn with_nodes(spec: &Case, count: u32) -> Case {
     let is_there = |id: &NodeId| id.0 <= count;
     let mut smaller = spec.clone();
     for item in &mut smaller.plan.items {
@@ -318,7 +317,7 @@ fn keep_nodes(cut: &mut Cut, count: u32) {
 }
 
 /// Whether an action is a cut that closes no links any more.
-pub(super) fn is_empty(action: &EngineAction<Json>) -> bool {
+pub(super) fn is_empty(action: &Action<Json>) -> bool {
     action.parts().into_iter().any(|part| match part {
         Part::Cut(Cut::Groups(groups)) => groups.is_empty(),
         Part::Cut(Cut::OneWay(one, other) | Cut::Between(one, other)) => {
@@ -329,7 +328,7 @@ pub(super) fn is_empty(action: &EngineAction<Json>) -> bool {
 }
 
 /// Whether items end or use only what began before them.
-pub(super) fn is_in_order(plan: &PlanSpec) -> bool {
+pub(super) fn is_in_order(plan: &Plan<Json>) -> bool {
     let begin_of = |name: &str| {
         let named = plan.items.iter().enumerate();
         let mut named = named.filter(|(_, item)| item.name.as_deref() == Some(name));
@@ -350,7 +349,7 @@ pub(super) fn is_in_order(plan: &PlanSpec) -> bool {
 }
 
 /// The largest number of nodes that the plan keeps down at one time.
-pub(super) fn down_at_once(spec: &RunSpec) -> usize {
+pub(super) fn down_at_once(spec: &Case) -> usize {
     let mut timed: Vec<(SimTime, usize)> = spec
         .plan
         .items
@@ -366,7 +365,7 @@ pub(super) fn down_at_once(spec: &RunSpec) -> usize {
         let nodes = nodes_of(action);
         if action.traits().node == NodeChange::Down {
             down.extend(nodes);
-        } else if action.kind() == Some(ActionKind::Restart) {
+        } else if action.kind() == ActionKind::Restart {
             down.retain(|id| !nodes.contains(id));
         }
         most = most.max(down.len());
@@ -376,8 +375,8 @@ pub(super) fn down_at_once(spec: &RunSpec) -> usize {
 
 /// The client of an operation; `None` for other items.
 pub(super) const fn client_of(item: &PlanItem) -> Option<orrery_sim::ClientId> {
-    match item.action.declared() {
-        Some(Action::Request { client, .. }) => Some(*client),
+    match &item.action {
+        Action::Request { client, .. } => Some(*client),
         _ => None,
     }
 }

@@ -25,7 +25,7 @@ use super::search::Search;
 use crate::find::adversary::campaign::Campaign;
 use crate::find::adversary::dice::Dice;
 use crate::find::adversary::{self, Arena, Script};
-use crate::run::spec::RunSpec;
+use crate::run::spec::case::Case;
 use crate::run::verdict::report::Report;
 use crate::support::panics;
 
@@ -48,12 +48,12 @@ const FINDS: usize = 3;
 /// Most failures need no more nodes.
 const FEW_NODES: u32 = 3;
 
-type Run = (RunSpec, Report);
+type Run = (Case, Report);
 
 impl Search<'_> {
     /// Shrinks the plan, and tries episodes if the run stays long. `first` is the first run, with its swarm drawn. Returns
     /// whether the result is such an episode.
-    pub(super) fn shrink_by_all_means(&mut self, first: &RunSpec) -> bool {
+    pub(super) fn shrink_by_all_means(&mut self, first: &Case) -> bool {
         if !self.bears_any_delay() || self.options.runs == 0 {
             self.shrink();
             return false;
@@ -113,8 +113,8 @@ impl Search<'_> {
         self.budget(MOST_HUNT_EVENTS).min(of_passes / 3)
     }
 
-    pub(super) fn arena(&self, spec: &RunSpec) -> Option<Arena> {
-        let definition = self.subject.definition()?;
+    pub(super) fn arena(&self, spec: &Case) -> Option<Arena> {
+        let definition = self.subject.definition();
         let arena = panics::catch(|| Arena::new(&*definition, spec, &mut Dice::new(spec.seed, 0)));
         let Ok(Ok(Some(mut arena))) = arena else { return None };
         arena.explains = false;
@@ -127,15 +127,15 @@ impl Search<'_> {
             return None;
         }
         let arena = self.arena(&self.best)?;
-        let failure = &self.report.finding()?;
+        let failure = &self.report.violation.as_ref()?;
         let script = panics::catch(|| adversary::transcribe(arena, &self.best, failure));
         let Ok(Ok(Some(script))) = script else { return None };
         self.reduced(script, events)
     }
 
     /// Another episode with the same failure, under the kinds of fault that the `first` run has. The hunt has so many `events`.
-    fn hunted(&self, first: &RunSpec, mut events: u64) -> Option<Run> {
-        let failure = &self.report.finding()?;
+    fn hunted(&self, first: &Case, mut events: u64) -> Option<Run> {
+        let failure = &self.report.violation.as_ref()?;
         // A rule of a checker program may rely on the requests of its scenario, so correct nodes could violate it with others.
         if self.is_rule_of_checker() {
             return None;
@@ -175,7 +175,7 @@ impl Search<'_> {
     }
 
     /// Each round has its own seed, and the methods take turns.
-    fn campaign(&self, first: &RunSpec, round: u64, campaign: &mut Campaign<'_>) -> Option<Script> {
+    fn campaign(&self, first: &Case, round: u64, campaign: &mut Campaign<'_>) -> Option<Script> {
         let mut nodes = self.best.nodes;
         // Only a control shows that the rule does not assume the number of nodes.
         if self.control.is_some() && round % 3 != 2 && !self.keeps_nodes() {
@@ -202,7 +202,7 @@ impl Search<'_> {
         };
         let mut report = self.fails(&spec);
         // Monitors that judge the end of a run expect a fair one, and would hide a wrong history.
-        if report.is_none() && self.report.finding()?.is_of_history() {
+        if report.is_none() && self.report.violation.as_ref()?.is_of_history() {
             spec.checks.invariants = Some(vec![]);
             report = self.fails(&spec);
         }

@@ -4,16 +4,17 @@
 use std::collections::BTreeSet;
 
 use orrery_sim::plan::{
-    Action, Cut, DiskFault, EngineAction, LinkFault, MessageFilter, Part, PartMut, Target, Trigger,
+    Action, Cut, DiskFault, LinkFault, MessageFilter, Part, PartMut, Target, Trigger,
 };
 use orrery_sim::{Duration, Law, NodeId};
 use serde_json::Value as Json;
 
-use super::Witnessed;
+use super::Witness;
 use super::edit::{is_empty, takes_node_away, without};
 use super::heal::Heal;
-use crate::run::spec::case::Clients;
-use crate::run::spec::{PlanItem, PlanSpec, RunSpec, starts_workload};
+use crate::run::spec::case::{Case, Clients};
+use crate::run::spec::plan::{PlanItem, starts_workload};
+use orrery_sim::plan::Plan;
 
 /// Which parts of a run are made explicit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,8 +28,8 @@ pub(super) struct Extent {
 }
 
 /// The explicit case of a run. It has all items of `heal`.
-pub(super) fn explicit(witness: &Witnessed, extent: Extent, heal: Option<&Heal>) -> RunSpec {
-    let mut spec = witness.spec.clone().with_plan_only();
+pub(super) fn explicit(witness: &Witness, extent: Extent, heal: Option<&Heal>) -> Case {
+    let mut spec = witness.case.clone().with_plan_only();
     spec.liveness = None;
     spec.token = String::new();
     let drawn = std::mem::take(&mut spec.plan);
@@ -64,7 +65,7 @@ pub(super) fn explicit(witness: &Witnessed, extent: Extent, heal: Option<&Heal>)
         spec.plan.crash_limit.clone_from(&drawn.crash_limit);
     }
     let (places, items) = items.into_iter().unzip();
-    spec.plan = PlanSpec { items, places, ..spec.plan };
+    spec.plan = Plan { items, places, ..spec.plan };
     // A cut between the node of an item and only that same node has lost a side.
     let is_emptied = |address: u32, item: &PlanItem| {
         let place = || (0..drawn.items.len()).find(|place| drawn.address(*place) == address);
@@ -78,7 +79,7 @@ pub(super) fn explicit(witness: &Witnessed, extent: Extent, heal: Option<&Heal>)
 }
 
 /// Whether the item at `place` was to take a node away, and has not.
-fn is_spared(witness: &Witnessed, place: usize, item: &PlanItem) -> bool {
+fn is_spared(witness: &Witness, place: usize, item: &PlanItem) -> bool {
     takes_node_away(item) && witness.happened.get(&place).is_some_and(|happened| !happened.changed)
 }
 
@@ -93,7 +94,7 @@ pub(super) const fn time_of(item: &PlanItem) -> Option<orrery_sim::SimTime> {
 }
 
 /// The operations that clients generated, as requests to the node that was asked first.
-pub(super) fn requests(witness: &Witnessed) -> impl Iterator<Item = PlanItem> + '_ {
+pub(super) fn requests(witness: &Witness) -> impl Iterator<Item = PlanItem> + '_ {
     witness.asked.iter().map(|asked| {
         let request = Action::Request {
             client: asked.client,
@@ -107,8 +108,8 @@ pub(super) fn requests(witness: &Witnessed) -> impl Iterator<Item = PlanItem> + 
 /// The item at `place`, at the time at which it happened. Returns `None` if it never happened, or if `effective` is set
 /// and it changed nothing, unless it `stays`.
 fn timed(
-    witness: &Witnessed,
-    plan: &PlanSpec,
+    witness: &Witness,
+    plan: &Plan<Json>,
     place: usize,
     effective: bool,
     stays: bool,
@@ -119,11 +120,11 @@ fn timed(
         return Some(item.clone());
     }
     let is_awaited = |name: &String| {
-        witness.spec.checks.goals.iter().any(|goal| goal.after.as_ref() == Some(name))
+        witness.case.checks.goals.iter().any(|goal| goal.after.as_ref() == Some(name))
     };
     // A release ends its hold even if that has kept nothing back.
-    let changes_later = item.action.traits().acts_later
-        || matches!(item.action.declared(), Some(Action::Release(Some(_))));
+    let changes_later =
+        item.action.traits().acts_later || matches!(item.action, Action::Release(Some(_)));
     let is_effective =
         stays || happened.changed || changes_later || item.name.as_ref().is_some_and(is_awaited);
     // The explicit plan has no crash limit, so a fault that the limit prevented would happen in it.
@@ -131,9 +132,7 @@ fn timed(
         return None;
     }
     // The items that followed a moment get its time and its node.
-    if matches!(item.action.declared(), Some(Action::Moment))
-        && !item.name.as_ref().is_some_and(is_awaited)
-    {
+    if matches!(item.action, Action::Moment) && !item.name.as_ref().is_some_and(is_awaited) {
         return None;
     }
     // A crash inside an event needs its triggering event.
@@ -168,9 +167,9 @@ fn timed(
 
 /// The action with `resolve` applied to its targets.
 pub(super) fn with_targets(
-    mut action: EngineAction<Json>,
+    mut action: Action<Json>,
     resolve: &impl Fn(&Target) -> Target,
-) -> EngineAction<Json> {
+) -> Action<Json> {
     for part in action.parts_mut() {
         match part {
             PartMut::Node(node) | PartMut::DownNode(node) => *node = resolve(node),
@@ -235,7 +234,7 @@ fn named_outright<'a>(targets: impl IntoIterator<Item = &'a Target>) -> bool {
 
 /// Whether an action makes random draws when it happens or while it lasts. Its place then matters, because it is the
 /// address of the draws.
-pub(crate) fn draws(action: &EngineAction<Json>) -> bool {
+pub fn draws(action: &Action<Json>) -> bool {
     let is_drawn = |cut: &Cut| match cut {
         Cut::Halves | Cut::Minority | Cut::Bridge(_) | Cut::Ring => true,
         Cut::Groups(_) | Cut::OneWay(..) | Cut::Isolate(_) | Cut::Between(..) => false,
@@ -253,7 +252,7 @@ pub(crate) fn draws(action: &EngineAction<Json>) -> bool {
 }
 
 /// The nodes that an action names.
-pub(super) fn nodes_of(action: &EngineAction<Json>) -> Vec<NodeId> {
+pub(super) fn nodes_of(action: &Action<Json>) -> Vec<NodeId> {
     let ends = action.message().into_iter().flat_map(|message| [message.from, message.to]);
     let targets = action.targets().filter_map(|target| match target {
         Target::Node(id) => Some(*id),

@@ -16,6 +16,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use serde_json::Value as Json;
+
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{CrashLimit, Item, Trigger};
 use orrery_sim::{Duration, SimTime};
@@ -23,10 +25,13 @@ use orrery_sim::{Duration, SimTime};
 use super::Knowledge;
 use super::edit::{self, down_at_once, lasting, lengths};
 use super::search::Search;
+use crate::find::witness::Witness;
 use crate::run::protocol::kernel;
-use crate::run::spec::{PlanItem, PlanSpec, RunSpec, start_of_episode};
+use crate::run::spec::case::Case;
+use crate::run::spec::plan::{PlanItem, start_of_episode};
 use crate::run::verdict::report::FailureKind;
 use crate::support::panics;
+use orrery_sim::plan::Plan;
 
 /// The run with a silent network has at most so many events more than twice those of the first run.
 const SILENT_EVENTS: u64 = 5_000;
@@ -49,7 +54,7 @@ pub(super) struct Limits {
 }
 
 /// The most nodes that are down at one time, without the items at these addresses.
-fn down_apart_from(spec: &RunSpec, addresses: &BTreeSet<u32>) -> usize {
+fn down_apart_from(spec: &Case, addresses: &BTreeSet<u32>) -> usize {
     if addresses.is_empty() {
         return down_at_once(spec);
     }
@@ -58,7 +63,7 @@ fn down_apart_from(spec: &RunSpec, addresses: &BTreeSet<u32>) -> usize {
 
 impl Search<'_> {
     /// Takes the limits from the `given` case, from the `first` run with its swarm drawn, and from the explicit run.
-    pub(super) fn set_limits(&mut self, given: &RunSpec, first: &RunSpec, knowledge: Knowledge) {
+    pub(super) fn set_limits(&mut self, given: &Case, first: &Case, knowledge: Knowledge) {
         let items = first.plan.items.iter().enumerate();
         let crashes = items.filter(|(_, item)| kernel::is_power_failure(item));
         let power_failure = crashes.map(|(place, _)| first.plan.address(place)).collect();
@@ -72,7 +77,7 @@ impl Search<'_> {
             longest: BTreeMap::new(),
             shortest: BTreeMap::new(),
         };
-        let stated = self.subject.definition().and_then(|it| it.test_settings().outages);
+        let stated = self.subject.definition().test_settings().outages;
         if stated.is_some() || !limits.bears_any_delay {
             let of_swarm = given.swarm.as_ref().map_or(Duration::ZERO, |swarm| swarm.outage);
             let outages = stated.unwrap_or(Duration::ZERO..of_swarm);
@@ -101,7 +106,7 @@ impl Search<'_> {
         self.limits.as_ref().is_some_and(|limits| limits.bears_any_delay)
     }
 
-    fn rule_bears_any_delay(&self, first: &RunSpec, knowledge: Knowledge) -> bool {
+    fn rule_bears_any_delay(&self, first: &Case, knowledge: Knowledge) -> bool {
         if self.is_goal || self.is_late_panic || self.subject.node_kind(first).has_own_tester() {
             return false;
         }
@@ -116,12 +121,12 @@ impl Search<'_> {
     /// Whether a checker program has found the failure. Its rule may rely on the plan of its scenario.
     pub(super) fn is_rule_of_checker(&self) -> bool {
         !self.best.parameters["checker"].is_null()
-            && self.report.finding().is_some_and(|it| it.kind == FailureKind::History)
+            && self.report.violation.as_ref().is_some_and(|it| it.kind == FailureKind::History)
     }
 
     /// Whether the nodes violate the rule without any request or fault, once no message arrives any more.
-    fn fails_in_silence(&self, first: &RunSpec) -> bool {
-        let Some(failure) = self.report.finding() else { return false };
+    fn fails_in_silence(&self, first: &Case) -> bool {
+        let Some(failure) = self.report.violation.as_ref() else { return false };
         // A control says more, and a history needs requests.
         if self.control.is_some() || self.has_steps || failure.is_of_history() {
             return false;
@@ -130,7 +135,7 @@ impl Search<'_> {
         let action = start_of_episode();
         let hold = Item { name: None, trigger: Trigger::At(start), within: None, action };
         let mut silent = self.best.clone();
-        silent.plan = PlanSpec { items: vec![hold.into()], ..PlanSpec::default() };
+        silent.plan = Plan { items: vec![hold.into()], ..Plan::default() };
         silent.clients.workload = None;
         silent.stop_at = first.stop_at.saturating_add(start.since(SimTime::ZERO));
         silent.event_budget = SILENT_EVENTS + 2 * self.report.events;
@@ -138,7 +143,7 @@ impl Search<'_> {
     }
 
     /// Whether a candidate has a size that nobody has promised, too many nodes down, or a fault that has lost its end and can prevent the goal.
-    pub(super) fn is_harsher(&self, candidate: &RunSpec) -> bool {
+    pub(super) fn is_harsher(&self, candidate: &Case) -> bool {
         let Some(limits) = &self.limits else { return false };
         if candidate.nodes != self.best.nodes && !limits.knowledge.allows_size(candidate.nodes) {
             return true;
@@ -152,7 +157,7 @@ impl Search<'_> {
         {
             return true;
         }
-        let endless = |spec: &RunSpec| lasting(&spec.plan, SimTime::MAX);
+        let endless = |spec: &Case| lasting(&spec.plan, SimTime::MAX);
         if (self.is_stall() || self.is_late_panic)
             && !endless(candidate).is_subset(&endless(&self.best))
         {
@@ -161,22 +166,21 @@ impl Search<'_> {
         self.outlives_heal(&candidate.plan)
     }
 
-    fn outlives_heal(&self, plan: &PlanSpec) -> bool {
+    fn outlives_heal(&self, plan: &Plan<Json>) -> bool {
         let Some(heal) = &self.heal else { return false };
         !heal.outliving(plan).is_subset(&heal.outliving(&self.best.plan))
     }
 
     /// Whether more nodes are down than the fault model allows for a cluster of this size.
-    fn exceeds_model(&self, spec: &RunSpec) -> bool {
-        let definition = self.subject.definition().and_then(|it| it.with(&spec.parameters).ok());
+    fn exceeds_model(&self, spec: &Case) -> bool {
+        let definition = self.subject.definition().with(&spec.parameters).ok();
         definition
             .is_some_and(|it| down_at_once(spec) > it.fault_model(spec.nodes).down_at_most as usize)
     }
 
     /// Whether nodes may lie, or only more than three of them can spare one. The thresholds of such a protocol can be unsafe in a smaller cluster.
     pub(super) fn needs_more_than_majority(&self) -> bool {
-        let definition =
-            self.subject.definition().and_then(|it| it.with(&self.best.parameters).ok());
+        let definition = self.subject.definition().with(&self.best.parameters).ok();
         let can_spare_one = |nodes| {
             let model = panics::catch(|| definition.as_ref().map(|it| it.fault_model(nodes)));
             matches!(model, Ok(Some(it)) if it.families.contains(&Family::Crash) && it.down_at_most > 0)
@@ -187,7 +191,7 @@ impl Search<'_> {
     }
 
     /// Whether the faults of a candidate keep their bounds, if its run stops at `end`.
-    pub(super) fn has_fair_lengths(&self, candidate: &RunSpec, end: SimTime) -> bool {
+    pub(super) fn has_fair_lengths(&self, candidate: &Case, end: SimTime) -> bool {
         let Some(Limits { longest, shortest, .. }) = &self.limits else { return true };
         if longest.is_empty() && shortest.is_empty() {
             return true;
@@ -203,13 +207,14 @@ impl Search<'_> {
     }
 
     /// The plan of `spec`, in which the items that wait for something have the times at which they happen.
-    fn as_happened(&self, spec: &RunSpec) -> Option<PlanSpec> {
+    fn as_happened(&self, spec: &Case) -> Option<Plan<Json>> {
         let mut plan = spec.plan.clone();
         if plan.items.iter().all(|item| matches!(item.trigger, Trigger::At(_) | Trigger::Behind(0)))
         {
             return Some(plan);
         }
-        let witness = panics::catch(|| self.subject.unexplained(spec)).ok()?.ok()?;
+        let witness =
+            panics::catch(|| Witness::unexplained(self.subject.definition(), spec)).ok()?.ok()?;
         for (place, item) in plan.items.iter_mut().enumerate() {
             if let Some(happened) = witness.happened.get(&place) {
                 item.trigger = Trigger::At(happened.time);
@@ -220,7 +225,7 @@ impl Search<'_> {
 
     /// Whether the run of `spec`, which has this digest, stays the same under the crash limit of the swarm. A plan does
     /// not show which nodes stop after a failed sync, or for how long they recover.
-    pub(super) fn keeps_to_crash_limit(&mut self, spec: &RunSpec, digest: &str) -> bool {
+    pub(super) fn keeps_to_crash_limit(&mut self, spec: &Case, digest: &str) -> bool {
         let Some(limited) = self.under_crash_limit(spec) else { return true };
         if self.is_spent() {
             return false;
@@ -230,7 +235,7 @@ impl Search<'_> {
     }
 
     /// `spec` with the crash limit of the swarm. `None` if it cannot exceed that.
-    pub(super) fn under_crash_limit(&self, spec: &RunSpec) -> Option<RunSpec> {
+    pub(super) fn under_crash_limit(&self, spec: &Case) -> Option<Case> {
         let faults = spec.plan.items.iter().filter(|item| edit::takes_node_away(item)).count();
         let has_groups = !self.subject.node_kind(spec).groups().is_empty();
         let can_exceed =
@@ -241,7 +246,7 @@ impl Search<'_> {
         Some(limited)
     }
 
-    pub(super) fn has_digest(&self, spec: &RunSpec, digest: &str) -> bool {
+    pub(super) fn has_digest(&self, spec: &Case, digest: &str) -> bool {
         self.run(spec).is_some_and(|report| report.digest == digest)
     }
 }

@@ -3,7 +3,7 @@
 //! They must agree in who found them (an invariant, a checker, a goal or a panic), in the rule, and in the words of the
 //! first fact. Numbers, ids, times, and text in brackets, quotes and backticks do not count.
 
-use crate::run::verdict::finding::Finding;
+use crate::run::verdict::report::Failure;
 
 /// What two failures must have in common to be the same: the checker that found them, the violated rule, and the class
 /// of their first fact.
@@ -23,22 +23,23 @@ pub struct Fingerprint {
 }
 
 impl Fingerprint {
-    pub(crate) fn of_finding(failure: &Finding) -> Self {
+    /// The fingerprint of a failure.
+    pub fn of(failure: &Failure) -> Self {
         let is_goal = failure.is_goal();
         let fact = failure.facts.first().filter(|_| !is_goal);
         Self {
             found_by: failure.found_by.clone(),
             rule: failure.rule.clone(),
-            class: fact.map_or_else(String::new, |fact| class(&fact.written)),
+            class: fact.map_or_else(String::new, |fact| class(fact)),
         }
     }
 }
 
 /// Whether two failures are the same. An incorrect history stays incorrect, even if a shorter one contradicts itself in
 /// another way.
-pub(in crate::find) fn are_same(one: &Finding, other: &Finding) -> bool {
+pub(in crate::find) fn are_same(one: &Failure, other: &Failure) -> bool {
     one.has_rule_of(other)
-        && (one.is_of_history() || Fingerprint::of_finding(one) == Fingerprint::of_finding(other))
+        && (one.is_of_history() || Fingerprint::of(one) == Fingerprint::of(other))
 }
 
 /// The plain words of a fact.

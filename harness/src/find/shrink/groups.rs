@@ -6,11 +6,11 @@ use orrery_sim::plan::{Cut, MessageFilter, PartMut, Target};
 
 use super::edit::with_nodes;
 use crate::run::protocol::definition::Definition;
-use crate::run::spec::RunSpec;
+use crate::run::spec::case::Case;
 use crate::run::spec::never::Never;
 
 /// Whether a check names this node or a later one. Without the node, it would be about another.
-pub(super) fn is_needed_by_check(spec: &RunSpec, id: NodeId) -> bool {
+pub(super) fn is_needed_by_check(spec: &Case, id: NodeId) -> bool {
     let rules = &spec.checks.never;
     let of_goals = spec.checks.goals.iter().filter_map(|goal| goal.when.clone());
     rules.iter().flat_map(Never::steps).chain(of_goals).any(|predicate| {
@@ -24,10 +24,10 @@ pub(super) fn is_needed_by_check(spec: &RunSpec, id: NodeId) -> bool {
 /// The case without the node `removed` of `group`. Ids in operations and predicates stay, so the result may not fail.
 pub(super) fn without_node(
     definition: &dyn Definition,
-    spec: &RunSpec,
+    spec: &Case,
     group: &NodeGroup,
     removed: NodeId,
-) -> RunSpec {
+) -> Case {
     // The node becomes the last one, which is then cut off.
     let renumber = |id: &mut NodeId| {
         if *id == removed {

@@ -6,14 +6,18 @@
 
 use std::collections::BTreeSet;
 
+use serde_json::Value as Json;
+
 use orrery_sim::SimTime;
 use orrery_sim::plan::{Action, Target, Trigger};
 
-use super::Witnessed;
+use super::Witness;
 use super::edit::{is_fault, is_operation, lasting, without};
 use super::explicit::{nodes_of, time_of};
 use crate::run::faults::swarm::shut_out_by;
-use crate::run::spec::{PlanItem, PlanSpec, RunSpec, starts_workload};
+use crate::run::spec::case::Case;
+use crate::run::spec::plan::{PlanItem, starts_workload};
+use orrery_sim::plan::Plan;
 
 /// The items that end the faults. They stay as they are while a run shrinks, even those that change nothing: without
 /// some other item, they may have to.
@@ -30,9 +34,9 @@ pub(super) struct Heal {
 
 impl Heal {
     /// `None` if the goal counts from the start of the run, from a fault or from an operation.
-    pub(super) fn before(goal: &str, witness: &Witnessed) -> Option<Self> {
-        let plan = &witness.spec.plan;
-        let goals = &witness.spec.checks.goals;
+    pub(super) fn before(goal: &str, witness: &Witness) -> Option<Self> {
+        let plan = &witness.case.plan;
+        let goals = &witness.case.checks.goals;
         let name = goals.iter().find(|candidate| candidate.name == goal)?.after.as_ref()?;
         let last = plan.items.iter().position(|item| item.name.as_ref() == Some(name))?;
         let awaited = &plan.items[last];
@@ -56,7 +60,7 @@ impl Heal {
     }
 
     /// Its time in `plan`.
-    pub(super) fn time(&self, plan: &PlanSpec) -> SimTime {
+    pub(super) fn time(&self, plan: &Plan<Json>) -> SimTime {
         let place = (0..plan.items.len()).find(|place| plan.address(*place) == self.awaited);
         place.and_then(|place| time_of(&plan.items[place])).unwrap_or(self.first_time)
     }
@@ -67,12 +71,12 @@ impl Heal {
     }
 
     /// The addresses of the earlier faults that outlive it in `plan`.
-    pub(super) fn outliving(&self, plan: &PlanSpec) -> BTreeSet<u32> {
+    pub(super) fn outliving(&self, plan: &Plan<Json>) -> BTreeSet<u32> {
         &lasting(plan, self.time(plan)) & &self.earlier
     }
 
     /// The case in which all nodes are healed, not only a core. `None` if a node would stay paused.
-    pub(super) fn of_all_nodes(&self, spec: &RunSpec) -> Option<RunSpec> {
+    pub(super) fn of_all_nodes(&self, spec: &Case) -> Option<Case> {
         let mut healed = spec.clone();
         for (place, item) in healed.plan.items.iter_mut().enumerate() {
             if !self.has(spec.plan.address(place)) {
@@ -80,7 +84,7 @@ impl Heal {
             }
             let Some(node) = shut_out_by(&item.action) else { continue };
             let pauses = |candidate: &PlanItem| {
-                matches!(candidate.action.declared(), Some(Action::Pause(_)))
+                matches!(candidate.action, Action::Pause(_))
                     && nodes_of(&candidate.action).iter().all(|id| *id == node)
             };
             if spec.plan.items.iter().any(pauses) {
@@ -92,7 +96,7 @@ impl Heal {
     }
 
     /// The case without the repairs that find nothing to repair in its run, `witness`.
-    pub(super) fn without_idle_repairs(&self, spec: &RunSpec, witness: &Witnessed) -> RunSpec {
+    pub(super) fn without_idle_repairs(&self, spec: &Case, witness: &Witness) -> Case {
         let idle = witness.happened.iter().filter(|(_, happened)| !happened.changed);
         let idle: BTreeSet<u32> = idle.map(|(place, _)| spec.plan.address(*place)).collect();
         without(spec, |address, item| {

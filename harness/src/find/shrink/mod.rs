@@ -10,7 +10,7 @@
 mod deadline;
 mod edit;
 mod episodes;
-pub(crate) mod explicit;
+mod explicit;
 mod fairness;
 mod fingerprint;
 mod groups;
@@ -24,19 +24,19 @@ mod values;
 use orrery_sim::SimTime;
 use serde::Serialize;
 
-use crate::find::witness::Witnessed;
-use crate::run::spec::case::{CaseError, Swarm};
-use crate::run::spec::{PlanItem, RunSpec, starts_workload};
+pub use crate::find::witness::Witness;
+use crate::run::spec::case::{Case, CaseError, Swarm};
+use crate::run::spec::plan::{PlanItem, starts_workload};
 use crate::run::verdict::report::{FailureKind, Report, Verdict};
 
-pub use crate::compat::shrink::Shrunk;
-use crate::compat::shrink::Tested;
+use crate::find::subject::Subject;
 use explicit::Extent;
 use search::{Control, Search};
 
-pub use crate::find::witness::{Asked, Happened, Witness};
+pub use crate::find::witness::{Asked, Happened};
 pub use crate::view::trace::event_line;
 pub use deadline::{Deadline, Stop, TIME_LIMIT};
+pub use explicit::draws;
 pub use fingerprint::Fingerprint;
 pub(super) use fingerprint::are_same;
 
@@ -102,12 +102,12 @@ pub struct Size {
 
 impl Size {
     /// The size of a case and its run.
-    pub(crate) fn of(spec: &RunSpec, report: &Report) -> Self {
+    pub(crate) fn of(spec: &Case, report: &Report) -> Self {
         Self::counted(spec, report, spec.is_episode())
     }
 
     /// The same. If the run `is_steered`, the items that only order its events do not count.
-    fn counted(spec: &RunSpec, report: &Report, is_steered: bool) -> Self {
+    fn counted(spec: &Case, report: &Report, is_steered: bool) -> Self {
         let operations = spec.plan.items.iter().filter(|item| edit::is_operation(item)).count();
         let mut items = spec.plan.items.len() - operations;
         if is_steered {
@@ -153,7 +153,7 @@ impl Size {
 }
 
 /// The number of items with which a swarm ends all faults, whether there were any or not.
-fn ends_of_faults(spec: &RunSpec) -> usize {
+fn ends_of_faults(spec: &Case) -> usize {
     let items = &spec.plan.items;
     let Some(quiet) = items.iter().find(|item| item.name.as_deref() == Some(Swarm::QUIET)) else {
         return 0;
@@ -163,42 +163,94 @@ fn ends_of_faults(spec: &RunSpec) -> usize {
     at_the_end.filter(|item| is_repair(item) && !starts_workload(item)).count()
 }
 
-/// Shrinks the failing run of `spec`, until `is_due` returns true.
-pub(crate) fn run(
-    subject: Tested<'_>,
-    spec: &RunSpec,
+/// The result of shrinking a failure.
+#[derive(Clone, Debug)]
+pub struct Shrunk {
+    /// The smallest case that was found.
+    pub case: Case,
+    /// The report of its run.
+    pub report: Report,
+    /// What all smaller runs have in common with the first failure.
+    pub fingerprint: Fingerprint,
+    /// The original size, with the items of the plan and the operations before the end.
+    pub before: Size,
+    /// The size of the smallest case.
+    pub after: Size,
+    /// How many runs were made.
+    pub runs: u64,
+    /// Whether the limit on runs was reached, so that a smaller case may exist.
+    pub is_spent: bool,
+    /// Whether each smaller run was repeated without the planted bugs, and then did not fail in this way.
+    pub has_control: bool,
+    /// Whether every item has a fixed time and node. Otherwise the failure disappeared when they were made explicit.
+    pub is_explicit: bool,
+}
+
+/// Shrinks the failing run of `case` as far as possible.
+///
+/// # Errors
+/// If the case cannot be run, or does not fail.
+pub fn shrink(
+    subject: &Subject,
+    case: &Case,
+    options: &ShrinkOptions<'_>,
+) -> Result<Shrunk, CaseError> {
+    shrink_until(subject, case, options, &|| false)
+}
+
+/// Like [`shrink`], but returns the smallest run so far once `is_due` returns true. It is asked between runs.
+///
+/// # Errors
+/// If the case cannot be run, or does not fail.
+pub fn shrink_until(
+    subject: &Subject,
+    case: &Case,
+    options: &ShrinkOptions<'_>,
+    is_due: &dyn Fn() -> bool,
+) -> Result<Shrunk, CaseError> {
+    shrink_with(subject, case, options, Knowledge::default(), is_due)
+}
+
+/// Like [`shrink_until`], with what the caller knows about the test.
+///
+/// # Errors
+/// If the case cannot be run, or does not fail.
+#[doc(hidden)]
+pub fn shrink_with(
+    subject: &Subject,
+    case: &Case,
     options: &ShrinkOptions<'_>,
     knowledge: Knowledge,
     is_due: &dyn Fn() -> bool,
 ) -> Result<Shrunk, CaseError> {
-    let witness = subject.unexplained(spec)?;
-    let failure = match (witness.report.finding(), witness.report.verdict) {
+    let witness = Witness::unexplained(subject.definition(), case)?;
+    let failure = match (witness.report.violation.as_ref(), witness.report.verdict) {
         (Some(failure), _) if failure.kind == FailureKind::Purity => {
-            let facts = failure.sentences().join("\n  ");
+            let facts = failure.facts.join("\n  ");
             return Err(CaseError(format!("only a reproducible run can be shrunk:\n  {facts}")));
         }
         (Some(failure), Verdict::Fail) => failure,
         (_, verdict) => {
             return Err(CaseError(format!(
                 "the run of seed {} ends {verdict}: only a failing one can be shrunk",
-                spec.seed
+                case.seed
             )));
         }
     };
-    let fingerprint = Fingerprint::of_finding(&failure);
+    let fingerprint = Fingerprint::of(failure);
     let is_goal = failure.is_goal();
     let control =
-        if knowledge.lacks_control { None } else { control(subject, spec, &fingerprint)? };
+        if knowledge.lacks_control { None } else { control(subject, case, &fingerprint)? };
     let mut search = Search::new(subject, &witness, fingerprint, is_goal, control, options);
-    search.runs += 1 + u64::from(!spec.bugs.is_empty());
+    search.runs += 1 + u64::from(!case.bugs.is_empty());
     let is_explicit = start(&mut search, &witness)?;
     let before = size(&witness, search.has_steps);
     // From here on there is a result.
     search.is_due = is_due;
-    let first = witness.spec.with_plan_only();
-    search.set_limits(spec, &first, knowledge);
+    let first = witness.case.with_plan_only();
+    search.set_limits(case, &first, knowledge);
     search.shorten();
-    search.examine_stall(spec);
+    search.examine_stall(case);
     search.only_causes();
     search.few_clients();
     let is_episode = search.shrink_by_all_means(&first);
@@ -206,7 +258,7 @@ pub(crate) fn run(
     let mut after =
         Size::counted(&search.best, &search.report, search.has_steps || search.best.is_episode());
     if search.best.clients.workload.is_some() {
-        after.operations += subject.unexplained(&search.best)?.asked.len();
+        after.operations += Witness::unexplained(subject.definition(), &search.best)?.asked.len();
     }
     Ok(Shrunk {
         before,
@@ -217,39 +269,37 @@ pub(crate) fn run(
         has_control: search.control.is_some(),
         is_explicit: is_explicit || is_episode,
         fingerprint: search.wanted,
-        case: search.best.to_case(),
+        case: search.best.clone(),
         report: search.report,
     })
 }
 
 /// The size of a run, including the operations that its clients drew.
-fn size(witness: &Witnessed, has_steps: bool) -> Size {
+fn size(witness: &Witness, has_steps: bool) -> Size {
     let size =
-        Size::counted(&witness.spec, &witness.report, has_steps || witness.spec.is_episode());
+        Size::counted(&witness.case, &witness.report, has_steps || witness.case.is_episode());
     Size { operations: size.operations + witness.asked.len(), ..size }
 }
 
 /// How the run ends without its planted bugs. `None` if they do not cause the failure.
 fn control(
-    subject: Tested<'_>,
-    spec: &RunSpec,
+    subject: &Subject,
+    spec: &Case,
     fingerprint: &Fingerprint,
 ) -> Result<Option<Control>, CaseError> {
     if spec.bugs.is_empty() {
         return Ok(None);
     }
-    let without = RunSpec { bugs: vec![], ..spec.clone() };
-    let report = subject.unexplained(&without)?.report;
+    let without = Case { bugs: vec![], ..spec.clone() };
+    let report = Witness::unexplained(subject.definition(), &without)?.report;
     Ok(match report.failing() {
         None => Some(Control::NoFailure),
-        Some(other) => {
-            (Fingerprint::of_finding(&other) != *fingerprint).then_some(Control::OtherFailure)
-        }
+        Some(other) => (Fingerprint::of(other) != *fingerprint).then_some(Control::OtherFailure),
     })
 }
 
 /// Finds the most explicit form of the run that still fails. Returns whether it is completely explicit.
-fn start(search: &mut Search<'_>, witness: &Witnessed) -> Result<bool, CaseError> {
+fn start(search: &mut Search<'_>, witness: &Witness) -> Result<bool, CaseError> {
     const EXTENTS: [Extent; 7] = [
         Extent { operations: true, moments: true, effective: true },
         Extent { operations: true, moments: true, effective: false },
@@ -262,7 +312,7 @@ fn start(search: &mut Search<'_>, witness: &Witnessed) -> Result<bool, CaseError
     if search.start_with_steps(witness) {
         return Ok(true);
     }
-    let keeps_workload = search.keeps_workload(&witness.spec);
+    let keeps_workload = search.keeps_workload(&witness.case);
     for planned in EXTENTS {
         // The end of a fault may change nothing only because of another fault, which shrinking removes.
         let effective = planned.effective && !search.is_late_panic;
@@ -276,7 +326,7 @@ fn start(search: &mut Search<'_>, witness: &Witnessed) -> Result<bool, CaseError
     }
     Err(CaseError(format!(
         "the failure of seed {} is gone once its swarm is written down as a plan; please report this scenario",
-        witness.spec.seed
+        witness.case.seed
     )))
 }
 

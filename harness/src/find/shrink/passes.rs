@@ -33,8 +33,12 @@ use super::explicit::time_of;
 use super::groups::{is_needed_by_check, without_node};
 use super::search::Search;
 use super::values::raise_loss;
-use crate::run::spec::{PlanItem, RunSpec};
+use crate::find::subject::Subject;
+use crate::find::witness::Witness;
+use crate::run::spec::case::Case;
+use crate::run::spec::plan::PlanItem;
 use crate::support::panics;
+use crate::view::session::why;
 
 impl Search<'_> {
     /// Repeats all passes until none of them finds a smaller run.
@@ -87,7 +91,7 @@ impl Search<'_> {
     /// Removes the items of the heal that change nothing. It is the last pass, so no fault can come to need them.
     fn fewer_repairs(&mut self) {
         let Some(heal) = &self.heal else { return };
-        let Ok(witness) = self.subject.witness(&self.best) else { return };
+        let Ok(witness) = Witness::of(self.subject.definition(), &self.best) else { return };
         let candidate = heal.without_idle_repairs(&self.best, &witness);
         self.runs += 2;
         if let Some(report) = self.fails(&candidate).filter(|_| self.passes_control(&candidate)) {
@@ -105,7 +109,7 @@ impl Search<'_> {
             }
             return;
         }
-        let Some(failure) = self.report.finding() else { return };
+        let Some(failure) = self.report.violation.as_ref() else { return };
         let failed = end_after(failure.time_ns);
         if failed < self.best.stop_at && !self.attempt(until(&self.best, failed)) {
             // A check of the whole history may need a longer run.
@@ -131,13 +135,13 @@ impl Search<'_> {
         if self.is_goal || self.is_spent() {
             return;
         }
-        let Some(event) = self.report.finding().map(|failure| failure.event) else {
+        let Some(event) = self.report.violation.as_ref().map(|failure| failure.event) else {
             return;
         };
         // The causes are the same without the check of the history, which a session would explain.
         let mut unchecked = self.best.clone();
         unchecked.checks.linearizable = None;
-        let causes = || self.subject.times_of_causes(&unchecked, event);
+        let causes = || times_of_causes(self.subject, &unchecked, event);
         let Ok(Some(times)) = panics::catch(causes) else { return };
         let is_late = |_, item: &PlanItem| {
             edit::is_operation(item) && time_of(item).is_some_and(|time| !times.contains(&time))
@@ -279,9 +283,8 @@ impl Search<'_> {
             if let Some(group) = self.subject.node_kind(&self.best).groups().of(id)
                 && group.count > 1
                 && !is_needed_by_check(&self.best, id)
-                && let Some(definition) = self.subject.definition()
             {
-                let mut candidate = without_node(&*definition, &self.best, group, id);
+                let mut candidate = without_node(self.subject.definition(), &self.best, group, id);
                 // Nodes with other ids draw other delays, so the failure may come later.
                 candidate.stop_at = candidate.stop_at.saturating_add(candidate.clients.timeout);
                 self.attempt_fewer_nodes(candidate);
@@ -289,7 +292,7 @@ impl Search<'_> {
         }
     }
 
-    fn attempt_fewer_nodes(&mut self, candidate: RunSpec) -> bool {
+    fn attempt_fewer_nodes(&mut self, candidate: Case) -> bool {
         let idle = without(&candidate, |_, _| true);
         let larger = (self.best.clone(), self.report.clone());
         if !self.attempt(candidate) {
@@ -330,11 +333,19 @@ impl Search<'_> {
     }
 
     /// Tries `change` on the best case. `change` returns `None` if there is nothing to change.
-    pub(super) fn try_change(&mut self, change: impl FnOnce(&mut RunSpec) -> Option<()>) -> bool {
+    pub(super) fn try_change(&mut self, change: impl FnOnce(&mut Case) -> Option<()>) -> bool {
         if self.is_spent() {
             return false;
         }
         let mut candidate = self.best.clone();
         change(&mut candidate).is_some() && self.attempt(candidate)
     }
+}
+
+/// The times of the causes of an event in the run of `case`.
+fn times_of_causes(subject: &Subject, case: &Case, event: u64) -> Option<BTreeSet<SimTime>> {
+    let session = subject.open(case).ok()?;
+    let cone = why::cone(session.as_ref(), event);
+    let time_of = |event: &u64| Some(session.marks().get(*event as usize - 1)?.time);
+    Some(cone.events.iter().filter_map(time_of).collect())
 }

@@ -13,8 +13,7 @@ use std::collections::BTreeSet;
 use orrery_sim::{Digest, SimTime};
 
 use crate::run::runner::Runner;
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::{Lasting, RunOptions};
+use crate::run::spec::case::{Case, Lasting, RunOptions};
 use crate::run::verdict::report::{FailureKind, Report, Verdict};
 use crate::support::panics;
 
@@ -25,8 +24,8 @@ use super::fingerprint::are_same;
 use super::heal::Heal;
 use super::stall::Stall;
 use super::steps::overtakes;
-use super::{Fingerprint, ShrinkOptions, Witnessed};
-use crate::compat::shrink::Tested;
+use super::{Fingerprint, ShrinkOptions, Witness};
+use crate::find::subject::Subject;
 
 /// How the first run ends without its planted bugs. A candidate must end no worse without them.
 #[derive(Clone, Copy)]
@@ -37,7 +36,7 @@ pub(super) enum Control {
 
 /// The smallest failing run so far, and the conditions for a smaller one.
 pub(super) struct Search<'a> {
-    pub subject: Tested<'a>,
+    pub subject: &'a Subject,
     pub options: &'a ShrinkOptions<'a>,
     pub is_due: &'a dyn Fn() -> bool,
     pub wanted: Fingerprint,
@@ -54,7 +53,7 @@ pub(super) struct Search<'a> {
     pub stall: Stall,
     /// The end of the faults, if a goal was missed after it.
     pub heal: Option<Heal>,
-    pub best: RunSpec,
+    pub best: Case,
     pub report: Report,
     pub runs: u64,
     /// The events of all candidates.
@@ -67,15 +66,15 @@ pub(super) struct Search<'a> {
 
 impl<'a> Search<'a> {
     pub(super) fn new(
-        subject: Tested<'a>,
-        witness: &Witnessed,
+        subject: &'a Subject,
+        witness: &Witness,
         wanted: Fingerprint,
         is_goal: bool,
         control: Option<Control>,
         options: &'a ShrinkOptions<'a>,
     ) -> Self {
-        let last = witness.spec.plan.items.iter().filter_map(time_of).max();
-        let failure = if control.is_none() { witness.report.finding() } else { None };
+        let last = witness.case.plan.items.iter().filter_map(time_of).max();
+        let failure = if control.is_none() { witness.report.violation.as_ref() } else { None };
         Self {
             is_late_panic: failure.zip(last).is_some_and(|(failure, last)| {
                 failure.kind == FailureKind::Panic && last.as_nanos() < failure.time_ns
@@ -90,7 +89,7 @@ impl<'a> Search<'a> {
             control,
             limits: None,
             stall: Stall::default(),
-            best: witness.spec.clone(),
+            best: witness.case.clone(),
             report: witness.report.clone(),
             runs: 0,
             events: Cell::new(0),
@@ -114,7 +113,7 @@ impl<'a> Search<'a> {
     }
 
     /// Removes the goals that were not missed, because a shorter run may not have the time to reach them.
-    pub(super) fn judge_only_what_failed(&self, spec: &mut RunSpec) {
+    pub(super) fn judge_only_what_failed(&self, spec: &mut Case) {
         let rule = &self.wanted.rule;
         spec.checks.goals.retain(|goal| self.is_goal && goal.name == *rule);
     }
@@ -134,13 +133,13 @@ impl<'a> Search<'a> {
 
     /// Whether the clients of `spec` must keep drawing operations. A goal that recurs needs that. So does a
     /// stall: stalled clients have made few requests, and these would not reach it in a run without faults either.
-    pub(super) fn keeps_workload(&self, spec: &RunSpec) -> bool {
+    pub(super) fn keeps_workload(&self, spec: &Case) -> bool {
         spec.checks.lasting(&self.wanted.rule) == Some(Lasting::Recurs)
             || self.is_stall() && spec.clients.workload.is_some()
     }
 
     /// Runs a candidate and keeps it if it fails in the same way as the first run.
-    pub(super) fn attempt(&mut self, candidate: RunSpec) -> bool {
+    pub(super) fn attempt(&mut self, candidate: Case) -> bool {
         if self.is_spent() || !is_in_order(&candidate.plan) || self.is_harsher(&candidate) {
             return false;
         }
@@ -173,9 +172,9 @@ impl<'a> Search<'a> {
     }
 
     /// Whether the planted bugs cause the failure of a candidate, if they caused the first one.
-    pub(super) fn passes_control(&self, candidate: &RunSpec) -> bool {
+    pub(super) fn passes_control(&self, candidate: &Case) -> bool {
         let Some(control) = self.control else { return true };
-        let without = RunSpec { bugs: vec![], ..candidate.clone() };
+        let without = Case { bugs: vec![], ..candidate.clone() };
         match control {
             Control::NoFailure => {
                 self.run(&without).is_some_and(|report| report.verdict != Verdict::Fail)
@@ -185,16 +184,14 @@ impl<'a> Search<'a> {
     }
 
     /// The report of a candidate. `None` if it cannot be run, or if its run could blame correct nodes.
-    pub(super) fn run(&self, spec: &RunSpec) -> Option<Report> {
+    pub(super) fn run(&self, spec: &Case) -> Option<Report> {
         // A property, a configuration or a model may rely on something that the candidate lacks, such as a node.
         panics::catch(|| self.run_or_panic(spec)).ok()?
     }
 
-    fn run_or_panic(&self, spec: &RunSpec) -> Option<Report> {
-        let Some(definition) = self.subject.definition() else {
-            return self.subject.run(spec).ok();
-        };
-        let mut runner = Runner::of(&*definition, spec, RunOptions::default()).ok()?;
+    fn run_or_panic(&self, spec: &Case) -> Option<Report> {
+        let definition = self.subject.definition();
+        let mut runner = Runner::new(&*definition, spec, &RunOptions::default()).ok()?;
         runner.skip_explanation();
         while runner.step() {
             if self.has_steps && overtakes(spec, runner.world()) {
@@ -203,9 +200,9 @@ impl<'a> Search<'a> {
         }
         self.events.update(|events| events + runner.world().events());
         // Monitors that judge the end of a run expect that its messages have arrived.
-        let has_unfair_end = self.has_steps && spec.is_episode() && runner.finding().is_none();
+        let has_unfair_end = self.has_steps && spec.is_episode() && runner.failure().is_none();
         let report = runner.conclude();
-        let kind = report.finding().map(|finding| finding.kind);
+        let kind = report.violation.as_ref().map(|finding| finding.kind);
         if has_unfair_end && kind == Some(FailureKind::Invariant) {
             return None;
         }
@@ -213,19 +210,20 @@ impl<'a> Search<'a> {
     }
 
     /// Runs a case. Returns its report if it fails in the same way as the first run.
-    pub(super) fn fails(&self, spec: &RunSpec) -> Option<Report> {
+    pub(super) fn fails(&self, spec: &Case) -> Option<Report> {
         let report = self.run(spec)?;
         let failure = report.failing()?;
-        are_same(&self.report.finding()?, &failure).then_some(report)
+        are_same(self.report.violation.as_ref()?, failure).then_some(report)
     }
 
     /// Explains the history of the best run. No candidate has an explanation.
     pub(super) fn explain(&mut self) {
-        if self.report.finding().is_some_and(|it| it.is_of_history())
-            && let Ok(Ok(report)) = panics::catch(|| self.subject.run(&self.best))
+        if self.report.violation.as_ref().is_some_and(|it| it.is_of_history())
+            && let Ok(Ok(report)) =
+                panics::catch(|| self.subject.run(&self.best, &RunOptions::default()))
             && let Some(failure) = report.failing()
         {
-            self.wanted = Fingerprint::of_finding(&failure);
+            self.wanted = Fingerprint::of(failure);
             self.report = report;
         }
     }

@@ -30,9 +30,10 @@ use orrery_sim::{Duration, SimTime};
 use super::edit::{groups, is_fault, is_operation, until, without, without_time};
 use super::explicit::{requests, time_of};
 use super::search::Search;
+use crate::find::witness::Witness;
 use crate::run::runner::Runner;
-use crate::run::spec::case::{RunOptions, Swarm};
-use crate::run::spec::{PlanItem, RunSpec, start_of_workload, starts_workload};
+use crate::run::spec::case::{Case, RunOptions, Swarm};
+use crate::run::spec::plan::{PlanItem, start_of_workload, starts_workload};
 use crate::support::panics;
 
 /// A pause is worth shortening if it takes more than one in so many parts of the time before the heal.
@@ -51,7 +52,7 @@ pub(super) struct Stall {
 
 impl Search<'_> {
     /// Finds out what may be removed from a stall of the `given` case.
-    pub(super) fn examine_stall(&mut self, given: &RunSpec) {
+    pub(super) fn examine_stall(&mut self, given: &Case) {
         if !self.is_stall() || self.is_spent() {
             return;
         }
@@ -109,22 +110,24 @@ impl Search<'_> {
         if self.best.clients.workload.is_none() || self.best.workload_start() >= heal {
             return true;
         }
-        let Ok(witness) = self.subject.unexplained(&self.best) else { return false };
+        let Ok(witness) = Witness::unexplained(self.subject.definition(), &self.best) else {
+            return false;
+        };
         let early = requests(&witness).filter(|item| is_before(item, heal));
         self.attempt(with_late_workload(&self.best, early.collect(), heal))
     }
 
     /// Whether a candidate reaches the goal without its faults, if the first run does. Otherwise it has another cause, such
     /// as a lock whose release was removed.
-    pub(super) fn still_needs_faults(&self, candidate: &RunSpec) -> bool {
+    pub(super) fn still_needs_faults(&self, candidate: &Case) -> bool {
         !self.stall.needs_faults || self.reaches_goal(&without_faults(candidate))
     }
 
-    fn reaches_goal(&self, spec: &RunSpec) -> bool {
-        let Some(definition) = self.subject.definition() else { return false };
+    fn reaches_goal(&self, spec: &Case) -> bool {
+        let definition = self.subject.definition();
         let must_last = spec.checks.lasting(&self.wanted.rule).is_some();
         let reaches = || {
-            let Ok(mut runner) = Runner::of(&*definition, spec, RunOptions::default()) else {
+            let Ok(mut runner) = Runner::new(&*definition, spec, &RunOptions::default()) else {
                 return false;
             };
             runner.skip_explanation();
@@ -136,7 +139,7 @@ impl Search<'_> {
                     return true;
                 }
             }
-            let has_failed = runner.finding().is_some();
+            let has_failed = runner.failure().is_some();
             !has_failed && runner.conclude().goals.iter().all(|goal| goal.reached_at_ns.is_some())
         };
         panics::catch(reaches).unwrap_or(false)
@@ -183,7 +186,7 @@ fn is_before(item: &PlanItem, end: SimTime) -> bool {
 }
 
 /// The addresses of the faults and their ends, apart from the item that the goal waits for.
-fn faults_of(spec: &RunSpec) -> BTreeSet<u32> {
+fn faults_of(spec: &Case) -> BTreeSet<u32> {
     let plan = &spec.plan;
     let mut begins = BTreeSet::new();
     let mut awaited = None;
@@ -198,20 +201,20 @@ fn faults_of(spec: &RunSpec) -> BTreeSet<u32> {
     faults.flatten().filter(|address| Some(*address) != awaited).collect()
 }
 
-fn without_faults(spec: &RunSpec) -> RunSpec {
+fn without_faults(spec: &Case) -> Case {
     let faults = faults_of(spec);
     without(spec, |address, _| faults.contains(&address))
 }
 
 /// The case without faults, and without operations before `heal`.
-fn idle_until(spec: &RunSpec, heal: SimTime) -> RunSpec {
+fn idle_until(spec: &Case, heal: SimTime) -> Case {
     let idle =
         without(&without_faults(spec), |_, item| is_operation(item) && is_before(item, heal));
     with_late_workload(&idle, vec![], heal.max(spec.workload_start()))
 }
 
 /// The case with these further `requests`, whose clients draw operations only from `start` on.
-fn with_late_workload(spec: &RunSpec, requests: Vec<PlanItem>, start: SimTime) -> RunSpec {
+fn with_late_workload(spec: &Case, requests: Vec<PlanItem>, start: SimTime) -> Case {
     let mut late = without(spec, |_, item| starts_workload(item));
     let plan = &mut late.plan;
     assert_eq!(plan.places.len(), plan.items.len(), "`without` gives each item an address");

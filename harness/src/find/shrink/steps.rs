@@ -14,11 +14,12 @@ use orrery_sim::plan::{Action, ActionKind, Item, Trigger};
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, Law, Order, SimTime, World};
 
-use super::Witnessed;
+use super::Witness;
 use super::edit::{until, without};
 use super::explicit::{Extent, NANOSECOND, explicit};
 use super::search::Search;
-use crate::run::spec::{PlanItem, RunSpec, start_of_episode};
+use crate::run::spec::case::Case;
+use crate::run::spec::plan::{PlanItem, start_of_episode};
 
 /// The time between two steps, if no other message can arrive.
 const WIDE_GAP: Duration = Duration::from_millis(1);
@@ -27,12 +28,12 @@ const NARROW_GAP: Duration = Duration::from_micros(1);
 
 impl Search<'_> {
     /// Starts with the steps of `witness` at distinct times. Returns false if it has no steps, or does not fail then.
-    pub(super) fn start_with_steps(&mut self, witness: &Witnessed) -> bool {
-        if !witness.spec.interventions.iter().any(is_step) {
+    pub(super) fn start_with_steps(&mut self, witness: &Witness) -> bool {
+        if !witness.case.interventions.iter().any(is_step) {
             return false;
         }
-        let mut candidates = if self.may_hold(&witness.spec) { held(witness) } else { vec![] };
-        let operations = !self.keeps_workload(&witness.spec);
+        let mut candidates = if self.may_hold(&witness.case) { held(witness) } else { vec![] };
+        let operations = !self.keeps_workload(&witness.case);
         for gap in [NARROW_GAP, NANOSECOND] {
             let extent = Extent { operations, moments: true, effective: false };
             candidates.push(explicit(&spaced(witness, gap).0, extent, self.heal.as_ref()));
@@ -49,8 +50,8 @@ impl Search<'_> {
     }
 
     /// Whether the steps are all that happens, and the messages that they do not deliver may take any time.
-    fn may_hold(&self, spec: &RunSpec) -> bool {
-        let definition = self.subject.definition().and_then(|it| it.with(&spec.parameters).ok());
+    fn may_hold(&self, spec: &Case) -> bool {
+        let definition = self.subject.definition().with(&spec.parameters).ok();
         let Some(definition) = definition else { return false };
         spec.only_interventions
             && !self.is_goal
@@ -64,11 +65,11 @@ const fn is_step(item: &PlanItem) -> bool {
 }
 
 /// The run as if each step came `gap` after the one before it. Also returns the time at which a next step would come.
-fn spaced(witness: &Witnessed, gap: Duration) -> (Witnessed, SimTime) {
+fn spaced(witness: &Witness, gap: Duration) -> (Witness, SimTime) {
     let mut spaced = witness.clone();
     let mut last = SimTime::ZERO;
     for (place, happened) in &mut spaced.happened {
-        let item = &mut spaced.spec.plan.items[*place];
+        let item = &mut spaced.case.plan.items[*place];
         if is_step(item) {
             last = last.max(happened.time).saturating_add(gap);
             happened.time = last;
@@ -77,7 +78,7 @@ fn spaced(witness: &Witnessed, gap: Duration) -> (Witnessed, SimTime) {
     }
     let end = last.saturating_add(gap);
     // The clients' own operations came after all steps.
-    if witness.spec.only_interventions {
+    if witness.case.only_interventions {
         for asked in &mut spaced.asked {
             asked.time = asked.time.max(end);
         }
@@ -86,18 +87,18 @@ fn spaced(witness: &Witnessed, gap: Duration) -> (Witnessed, SimTime) {
 }
 
 /// The steps alone, as episodes: only the messages that they deliver arrive. The most readable one comes first.
-fn held(witness: &Witnessed) -> Vec<RunSpec> {
+fn held(witness: &Witness) -> Vec<Case> {
     let with_gap = |gap| {
         let (mut spaced, end) = spaced(witness, gap);
         spaced.asked.clear();
         let extent = Extent { operations: true, moments: true, effective: false };
         let spec = until(&explicit(&spaced, extent, None), end);
         // `calm` would end the hold, and a held message suffers no fault of its link.
-        let mut spec = without(&spec, |_, item| item.action.declared() == Some(&Action::Calm));
+        let mut spec = without(&spec, |_, item| item.action == Action::Calm);
         let action = start_of_episode();
         let hold = Item { name: None, trigger: Trigger::Behind(0), within: None, action };
         spec.plan.items.insert(0, hold.into());
-        spec.plan.places.insert(0, witness.spec.plan.items.len() as u32);
+        spec.plan.places.insert(0, witness.case.plan.items.len() as u32);
         spec
     };
     // A crash cannot come before the end of a sync that takes no time.
@@ -107,7 +108,7 @@ fn held(witness: &Witnessed) -> Vec<RunSpec> {
 }
 
 /// Whether the last event lets a message overtake another on a link that keeps the order. The removal of a step can cause that.
-pub(super) fn overtakes(spec: &RunSpec, world: &World<AnyNode>) -> bool {
+pub(super) fn overtakes(spec: &Case, world: &World<AnyNode>) -> bool {
     let Event::Deed(outcome) = &world.last().event else { return false };
     let Some(message) = outcome.message else { return false };
     let delivers = matches!(outcome.kind(), Some(ActionKind::Deliver | ActionKind::Duplicate));

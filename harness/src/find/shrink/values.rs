@@ -8,7 +8,7 @@ use orrery_sim::{
 use super::edit::until;
 use super::explicit::constant;
 use super::search::Search;
-use crate::run::spec::RunSpec;
+use crate::run::spec::case::Case;
 
 /// Units to which times are rounded, largest first.
 const GRAINS: [Duration; 7] = [
@@ -109,7 +109,7 @@ impl Search<'_> {
             return;
         }
         for grain in GRAINS {
-            let all = |spec: &mut RunSpec| {
+            let all = |spec: &mut Case| {
                 places.iter().try_for_each(|place| round_item(spec, *place, grain))
             };
             if self.try_change(all) {
@@ -146,13 +146,11 @@ impl Search<'_> {
 
     fn plainer_item(&mut self, place: usize) {
         for _ in 0..HALVINGS {
-            if !self
-                .try_change(|spec| halve(spec.plan.items.get_mut(place)?.action.declared_mut()?))
-            {
+            if !self.try_change(|spec| halve(&mut spec.plan.items.get_mut(place)?.action)) {
                 break;
             }
         }
-        self.try_change(|spec| plain(spec.plan.items.get_mut(place)?.action.declared_mut()?));
+        self.try_change(|spec| plain(&mut spec.plan.items.get_mut(place)?.action));
     }
 }
 
@@ -167,7 +165,7 @@ fn reliable(link: &mut Link) {
 
 /// Turns rare or bursty loss on connections into frequent loss. Loss hits a message by its number, so a run with rare loss needs all operations before
 /// that message.
-pub(super) fn raise_loss(spec: &mut RunSpec) {
+pub(super) fn raise_loss(spec: &mut Case) {
     if !matches!(spec.links.default.order, Order::Connection(_)) {
         return;
     }
@@ -183,7 +181,7 @@ pub(super) fn raise_loss(spec: &mut RunSpec) {
 }
 
 /// Rounds all times of the item at `place`.
-fn round_item(spec: &mut RunSpec, place: usize, grain: Duration) -> Option<()> {
+fn round_item(spec: &mut Case, place: usize, grain: Duration) -> Option<()> {
     let stop_at = spec.stop_at;
     let item = spec.plan.items.get_mut(place)?;
     if let Trigger::At(time) = &mut item.trigger {

@@ -21,7 +21,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 
-use crate::compat::subject::Subject;
+use crate::find::subject::{Conclusion, Subject};
 use crate::run::spec::case::{Case, CaseError, RunOptions};
 
 use crate::view::report::progress::Answer;
@@ -61,7 +61,7 @@ pub struct SweepOptions<'a> {
 /// # Errors
 /// If the case cannot be run.
 pub fn sweep(
-    subject: &dyn Subject,
+    subject: &Subject,
     case: &Case,
     token: &(dyn Fn(u64) -> String + Sync),
     seeds: Range<u64>,
@@ -72,7 +72,7 @@ pub fn sweep(
 
 /// A sweep that is to be started or continued.
 pub struct Sweep<'a> {
-    subject: &'a dyn Subject,
+    subject: &'a Subject,
     case: &'a Case,
     options: &'a SweepOptions<'a>,
     header: SweepHeader,
@@ -85,7 +85,7 @@ pub struct Sweep<'a> {
 impl<'a> Sweep<'a> {
     /// The sweep of `case` over those of `seeds` that belong to `shard`.
     pub fn new(
-        subject: &'a dyn Subject,
+        subject: &'a Subject,
         case: &'a Case,
         seeds: Range<u64>,
         shard: Shard,
@@ -144,7 +144,7 @@ impl<'a> Sweep<'a> {
         self.header.digest = default_run.map_err(|error| ProgressError(error.0))?.digest;
         self.header.what = what;
         self.header.text = text;
-        let has_upgrades = self.case.new_version().is_some();
+        let has_upgrades = self.case.new_version.is_some();
         let is_outdated = |run: &Run| has_upgrades && !migrate::tells_of_new_version(run);
         let (header, totals) = (&self.header, &mut self.totals);
         let file =
@@ -214,7 +214,7 @@ impl<'a> Sweep<'a> {
             problem: None,
         };
         let order = Mutex::new(order);
-        let is_test = subject.definition().is_some_and(|it| it.is_property_test());
+        let is_test = subject.definition().is_property_test();
         let work = |_: rayon::BroadcastContext<'_>| {
             loop {
                 let place = next.fetch_add(1, Ordering::Relaxed);
@@ -225,8 +225,9 @@ impl<'a> Sweep<'a> {
                 let case = Case { seed, token: String::new(), ..case.clone() };
                 // Other programs are repeated in every run.
                 let check_purity = place == 0 && subject.node_kind(&case).has_slow_starts();
-                let run = subject.run_with_progress(&case, &RunOptions { check_purity });
-                let outcome = run.map(|(report, checklist, progress)| {
+                let run =
+                    subject.conclude(&case, &RunOptions { check_purity, ..RunOptions::default() });
+                let outcome = run.map(|Conclusion { report, checklist, progress, .. }| {
                     let of_faults = faults::results(&case, is_test, &report);
                     let status = progress.as_ref().map(|progress| progress.status);
                     let answers = Answer::of_run(&report, &checklist, progress);

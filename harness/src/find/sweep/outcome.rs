@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
-use crate::compat::subject::Subject;
+use crate::find::subject::Subject;
 use crate::run::checks::checklist::Checklist;
 use crate::run::spec::case::Case;
 use crate::run::verdict::report::{Failure, FailureKind, Report, Verdict};
@@ -70,15 +70,15 @@ pub struct Column {
 
 impl Column {
     /// All statistics of runs with these parameters: the engine's, the protocol's, and those of each part.
-    pub fn all(subject: &dyn Subject, parameters: &serde_json::Value) -> Vec<Self> {
+    pub fn all(subject: &Subject, parameters: &serde_json::Value) -> Vec<Self> {
         let column = |prefix: &str, known: &orrery_sim::registration::Statistic| Self {
             name: format!("{prefix}{}", known.name),
             scale: known.scale,
             unit: known.unit.into(),
         };
         let mut all: Vec<_> = subject.statistics().iter().map(|known| column("", known)).collect();
-        let divided = subject.definition().filter(|known| !known.part_statistics().is_empty());
-        if let Some(Ok(definition)) = divided.map(|known| known.with(parameters)) {
+        let has_parts = !subject.definition().part_statistics().is_empty();
+        if has_parts && let Ok(definition) = subject.definition().with(parameters) {
             for prefix in definition.parts().into_iter().map(|(part, _)| part + ".") {
                 all.extend(definition.part_statistics().iter().map(|known| column(&prefix, known)));
             }
@@ -89,7 +89,7 @@ impl Column {
 
 impl SweepHeader {
     /// The header for a sweep of `case`.
-    pub(super) fn of(subject: &dyn Subject, case: &Case, seeds: &Range<u64>, shard: Shard) -> Self {
+    pub(super) fn of(subject: &Subject, case: &Case, seeds: &Range<u64>, shard: Shard) -> Self {
         let chosen = &case.checks.statistics;
         let mut statistics = Column::all(subject, &case.parameters);
         statistics.retain(|known| chosen.is_empty() || chosen.contains(&known.name));
@@ -105,7 +105,7 @@ impl SweepHeader {
             shard,
             expected: case.expect,
             goals: case.checks.goals.iter().map(|goal| goal.name.clone()).collect(),
-            probes: subject.probes().iter().map(|name| (*name).to_string()).collect(),
+            probes: subject.definition().probes().iter().map(|name| (*name).to_string()).collect(),
             sometimes: case.checks.sometimes.clone(),
             harmless: case.checks.harmless.iter().map(|family| family.name().into()).collect(),
             statistics,
@@ -250,5 +250,5 @@ impl Outcome {
 /// A history has many rules, so its fact begins with the violated one.
 fn first_fact(failure: &Failure) -> String {
     let fact = failure.facts.first().cloned().unwrap_or_default();
-    if failure.kind() == FailureKind::History { format!("{}: {fact}", failure.rule) } else { fact }
+    if failure.kind == FailureKind::History { format!("{}: {fact}", failure.rule) } else { fact }
 }

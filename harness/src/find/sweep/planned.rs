@@ -67,7 +67,9 @@ pub fn run_with_faults(mut runner: Runner, case: &Case) -> (Report, Checklist, V
                 .push(PlannedFault { name: format!("the swarm's `{}`", family.name()), why_idle });
         }
     }
-    (runner.conclude(), runner.into_checklist(), faults)
+    let report = runner.conclude();
+    let (_, checklist) = runner.into_results();
+    (report, checklist, faults)
 }
 
 fn why_undone(item: &Item<Json>, case: &Case, undone: &[usize]) -> String {

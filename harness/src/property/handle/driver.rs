@@ -1,28 +1,27 @@
 //! Steers a runner, and keeps its actions as a plan. So an ordinary run can repeat it, for a story, the debugger or a search.
 
 use orrery_sim::erased::{AnyData, AnyNode};
-use orrery_sim::plan::{Action, EngineAction, EngineItem, Trigger};
+use orrery_sim::plan::{Action, Item, Trigger};
 use orrery_sim::{Duration, SimTime, World};
 
 use crate::property::build::event_budget;
 use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::{CaseError, RunOptions};
+use crate::run::spec::case::{Case, CaseError, RunOptions};
 
 pub(super) struct Driver {
     pub runner: Runner,
     /// The run without the actions.
-    start: RunSpec,
-    actions: Vec<EngineItem<AnyData>>,
+    start: Case,
+    actions: Vec<Item<AnyData>>,
     /// The time of the test. That of the world is the time of its last event, which can be earlier.
     now: SimTime,
 }
 
 impl Driver {
     /// Starts the nodes. `start` has no swarm.
-    pub(super) fn new(definition: &dyn Definition, start: RunSpec) -> Result<Self, CaseError> {
-        let runner = Runner::of(definition, &start, RunOptions::default())?;
+    pub(super) fn new(definition: &dyn Definition, start: Case) -> Result<Self, CaseError> {
+        let runner = Runner::new(definition, &start, &RunOptions::default())?;
         let mut driver = Self { runner, start, actions: vec![], now: SimTime::ZERO };
         driver.advance(Duration::ZERO);
         Ok(driver)
@@ -59,7 +58,7 @@ impl Driver {
     }
 
     /// Carries out an action, with its immediate consequences. Returns false if it finds no node to act on.
-    pub(super) fn act(&mut self, action: EngineAction<AnyData>) -> bool {
+    pub(super) fn act(&mut self, action: Action<AnyData>) -> bool {
         self.synchronize();
         if self.runner.has_ended_early() {
             return true;
@@ -70,7 +69,7 @@ impl Driver {
         if self.world().events() == events {
             return false;
         }
-        self.actions.push(EngineItem::new(Trigger::Behind(events), action));
+        self.actions.push(Item::new(Trigger::Behind(events), action));
         while self.world().is_interrupted() && self.runner.step() {}
         true
     }
@@ -80,16 +79,16 @@ impl Driver {
         if self.world().last().time == self.now || self.runner.has_ended_early() {
             return;
         }
-        self.actions.push(EngineItem::new(Trigger::At(self.now), Action::Moment.into()));
-        self.runner.continue_until(self.now, self.runner.spec().event_budget);
+        self.actions.push(Item::new(Trigger::At(self.now), Action::Moment.into()));
+        self.runner.continue_until(self.now, self.runner.case().event_budget);
         self.runner.idle_until(self.now);
         self.runner.act(Action::Moment);
     }
 
     /// The run so far, as a plan.
-    pub(super) fn spec(&self) -> Result<RunSpec, CaseError> {
-        let event_budget = self.runner.spec().event_budget;
-        let mut spec = RunSpec { stop_at: self.now, event_budget, ..self.start.clone() };
+    pub(super) fn spec(&self) -> Result<Case, CaseError> {
+        let event_budget = self.runner.case().event_budget;
+        let mut spec = Case { stop_at: self.now, event_budget, ..self.start.clone() };
         for action in &self.actions {
             let written = action.clone().try_map(|operation| serde_json::to_value(&operation));
             let unwritten = |error| CaseError(format!("an operation has no JSON: {error}"));
@@ -99,15 +98,15 @@ impl Driver {
     }
 
     /// The run of `spec` after as many events as this one has. `None` unless these events are the same.
-    pub(super) fn repeated(&self, spec: &RunSpec) -> Result<Option<Runner>, CaseError> {
-        let mut runner = Runner::of(self.runner.definition(), spec, RunOptions::default())?;
+    pub(super) fn repeated(&self, spec: &Case) -> Result<Option<Runner>, CaseError> {
+        let mut runner = Runner::new(self.runner.definition(), spec, &RunOptions::default())?;
         let events = self.world().events();
         runner.run_while(&|world| world.events() < events);
         Ok((runner.world().digest() == self.world().digest()).then_some(runner))
     }
 
     /// Replaces the run by the whole run of `spec`, which begins with it.
-    pub(super) fn finish_as(&mut self, spec: RunSpec) -> Result<(), CaseError> {
+    pub(super) fn finish_as(&mut self, spec: Case) -> Result<(), CaseError> {
         self.runner = self.repeated(&spec)?.ok_or_else(not_deterministic)?;
         self.runner.run_to_end();
         self.now = spec.stop_at;

@@ -7,18 +7,17 @@ use proptest::test_runner::TestCaseError;
 
 use super::search::INSTANT;
 use super::{TestRun, or_panic};
-use crate::compat::subject::Subject;
 use crate::find::counterexample::Counterexample;
 use crate::find::shrink::Deadline;
+use crate::find::subject::Subject;
 use crate::property::Viewer;
 use crate::property::failing::{message, summary};
 use crate::property::run::{Test, cargo_command};
 use crate::property::settings::Settings;
 use crate::run::protocol::definition::Testable;
 use crate::run::spec::case::{Case, CaseError, Swarm};
-use crate::run::spec::{PlanItem, RunSpec};
-use crate::run::verdict::finding::Finding;
-use crate::run::verdict::report::{FailureKind, Report, Verdict};
+use crate::run::spec::plan::PlanItem;
+use crate::run::verdict::report::{Failure, FailureKind, Report, Verdict};
 use crate::support::text::shell_path;
 
 impl<N: Testable> TestRun<N> {
@@ -72,7 +71,7 @@ impl<N: Testable> TestRun<N> {
         let quiet = self.now().saturating_add(INSTANT);
         let mut end_of_faults = PlanItem::new(Trigger::At(quiet), Action::Heal(None).into());
         end_of_faults.name = Some(Swarm::QUIET.into());
-        let test = RunSpec { stop_at: quiet.saturating_add(rest), ..RunSpec::from(&self.case) };
+        let test = Case { stop_at: quiet.saturating_add(rest), ..self.case.clone() };
         let mut spec = continuation.with_checks_of(&test);
         spec.plan.items.push(end_of_faults);
         self.driver.finish_as(spec)
@@ -122,22 +121,18 @@ impl<N: Testable> TestRun<N> {
         ];
         let runner = &mut self.driver.runner;
         let world = runner.world();
-        let finding = Finding::new(
-            FailureKind::Invariant,
-            "the test",
-            "an assertion or another panic",
-            facts,
-        );
-        runner.fail(finding.at(world.events(), world.now().as_nanos()));
+        let failure =
+            Failure::new(FailureKind::Invariant, "the test", "an assertion or another panic");
+        runner.fail(failure.with_facts(facts).at(world.events(), world.now().as_nanos()));
         runner.conclude()
     }
 
     fn message(&self, report: &Report) -> String {
-        let subject = &*self.subject;
+        let subject = &self.subject;
         let viewer = self.test.viewer.as_ref();
         let is_drawn = self.is_drawn;
         let told = self.spec().and_then(|spec| {
-            let case = spec.to_case();
+            let case = spec.clone();
             // A thread that panics cannot open the debugger, which sets a panic hook.
             let tell = || tell(subject, &case, report, viewer, is_drawn);
             let joined = std::thread::scope(|scope| scope.spawn(tell).join());
@@ -149,7 +144,7 @@ impl<N: Testable> TestRun<N> {
 
 /// The story of a run that has not passed, and what to do next. Shows it in the debugger, if that was requested.
 fn tell(
-    subject: &dyn Subject,
+    subject: &Subject,
     case: &Case,
     report: &Report,
     viewer: Option<&Viewer>,

@@ -2,7 +2,7 @@
 
 use orrery_sim::NodeId;
 use orrery_sim::erased::AnyData;
-use orrery_sim::plan::{Action, Cut, EngineAction, MessageFilter, Target};
+use orrery_sim::plan::{Action, Cut, MessageFilter, Target};
 
 use super::{NodeSelector, TestRun, or_panic};
 use crate::property::progress::tell_once;
@@ -89,7 +89,7 @@ impl<N: Testable> TestRun<N> {
     #[track_caller]
     pub fn inject(&mut self, action: Action<OperationOf<N>>) {
         let refusal = |_| "a request is no fault: use `request` or `invoke`";
-        let action: EngineAction<AnyData> = or_panic(action.try_map(|it| Err(refusal(it)))).into();
+        let action: Action<AnyData> = or_panic(action.try_map(|it| Err(refusal(it)))).into();
         or_panic(self.check_action(&action));
         self.act(action);
         self.expect_no_failure();
@@ -130,11 +130,11 @@ impl<N: Testable> TestRun<N> {
     }
 
     /// Returns an error if a plan could not have this action.
-    fn check_action(&self, action: &EngineAction<AnyData>) -> Result<(), String> {
+    fn check_action(&self, action: &Action<AnyData>) -> Result<(), String> {
         if let Some(name) = action.ended_item() {
             return Err(format!("the faults of a test have no names: write `None` for `{name}`"));
         }
-        if action.version().is_some() && self.case.new_version().is_none() {
+        if action.version().is_some() && self.case.new_version.is_none() {
             return Err(format!("`{}` needs `.upgrade_to` in the test", action.word()));
         }
         let mut nodes: Vec<NodeId> =

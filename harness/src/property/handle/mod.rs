@@ -11,17 +11,15 @@ mod search;
 mod selector;
 
 use std::fmt::Display;
-use std::sync::Arc;
 
 use orrery_sim::erased::{AnyData, AnyNode};
-use orrery_sim::plan::EngineAction;
+use orrery_sim::plan::Action;
 use orrery_sim::{Duration, Member, Node, NodeId, Protocol, SimTime, World, WorldRef};
 use serde::de::DeserializeOwned;
 
 use super::{PropertyTest, Seen};
-use crate::compat::subject::Subject;
+use crate::find::subject::Subject;
 use crate::run::protocol::definition::Testable;
-use crate::run::spec::RunSpec;
 use crate::run::spec::case::{Case, CaseError, Clients};
 use driver::Driver;
 use requests::Invocations;
@@ -65,7 +63,7 @@ pub use selector::NodeSelector;
 #[must_use = "nothing happens in a run unless the test drives it"]
 pub struct TestRun<N: Testable> {
     test: PropertyTest<N>,
-    subject: Arc<dyn Subject>,
+    subject: Subject,
     /// The case of the test's searches.
     case: Case,
     driver: Driver,
@@ -86,13 +84,13 @@ impl<N: Testable> PropertyTest<N> {
     #[track_caller]
     pub fn start(self, seed: u64) -> TestRun<N> {
         let (subject, case) = self.clone().built();
-        let definition = subject.definition().expect("a test has a definition");
+        let definition = subject.definition();
         let timeout = case.clients.patience;
         let clients = Clients { count: 0, workload: None, timeout, ..case.clients.clone() };
         let mut drawn = Case { seed, clients, liveness: None, ..case.clone() };
         definition.draw(&mut drawn);
 
-        let mut spec = RunSpec::from(&drawn).with_plan_only();
+        let mut spec = drawn.clone().with_plan_only();
         spec.take_moments();
         // Goals count from the end of the faults, which only `check` knows.
         spec.checks.goals.clear();
@@ -173,14 +171,13 @@ impl<N: Testable> TestRun<N> {
 
     /// Carries out an action. A violation is left to the caller.
     #[track_caller]
-    fn act(&mut self, action: impl Into<EngineAction<AnyData>>) {
-        let action = action.into();
+    fn act(&mut self, action: Action<AnyData>) {
         let word = action.word();
         assert!(self.driver.act(action), "`{word}` finds no node to act on");
     }
 
     /// The run so far, without the clients that it has not needed.
-    fn spec(&self) -> Result<RunSpec, CaseError> {
+    fn spec(&self) -> Result<Case, CaseError> {
         let mut spec = self.driver.spec()?;
         if spec.clients.workload.is_none() {
             spec.clients.count = self.invocations.clients();

@@ -4,8 +4,8 @@ use orrery_sim::plan::{Action, CrashLimit, Trigger};
 use orrery_sim::{Digest, Duration, SimTime};
 
 use super::{TestRun, or_panic};
-use crate::compat::subject::Subject;
 use crate::explore::Exploration;
+use crate::find::subject::Subject;
 use crate::property::Bounds;
 use crate::property::hunt::adaptive_case;
 use crate::property::progress::{Progress, tell};
@@ -16,7 +16,7 @@ use crate::run::faults::adaptive::Limits;
 use crate::run::protocol::definition::Testable;
 use crate::run::runner::{Attempt, Runner};
 use crate::run::spec::case::{Case, CaseError, RunOptions};
-use crate::run::spec::{PlanItem, RunSpec, start_of_workload, starts_workload};
+use crate::run::spec::plan::{PlanItem, start_of_workload, starts_workload};
 use crate::run::verdict::report::Verdict;
 use crate::view::events::words::counted;
 
@@ -28,7 +28,7 @@ const AIMED: u32 = 50;
 
 /// A scripted run, after which the test's clients begin to work.
 pub(super) struct Continuation {
-    spec: RunSpec,
+    spec: Case,
     /// The number of the script's events, and their digest.
     events: u64,
     digest: Digest,
@@ -38,7 +38,7 @@ pub(super) struct Continuation {
 
 impl Continuation {
     /// The script, with the checks and the end of `test`.
-    pub(super) fn with_checks_of(&self, test: &RunSpec) -> RunSpec {
+    pub(super) fn with_checks_of(&self, test: &Case) -> Case {
         let mut spec = self.spec.clone();
         spec.checks = test.checks.clone();
         for goal in &mut spec.checks.goals {
@@ -50,7 +50,7 @@ impl Continuation {
     }
 
     /// The script, and then the random faults and delays of `drawn`.
-    fn with_faults_of(&self, drawn: &RunSpec) -> RunSpec {
+    fn with_faults_of(&self, drawn: &Case) -> Case {
         let mut spec = self.with_checks_of(drawn);
         spec.clients.think = drawn.clients.think.clone();
         spec.clients.until = spec.clients.until.min(drawn.clients.until);
@@ -102,7 +102,7 @@ impl<N: Testable> TestRun<N> {
     pub fn explore(&mut self, mut bounds: Bounds) -> Exploration {
         let continuation = self.begin_search();
         let later = postponed(&self.case, self.now().since(SimTime::ZERO));
-        let case = continuation.with_checks_of(&RunSpec::from(&later)).to_case();
+        let case = continuation.with_checks_of(&later.clone()).clone();
         bounds.from = Some(continuation.events);
         let test = self.test.clone();
         let viewer = test.viewer.clone();
@@ -167,7 +167,7 @@ fn hunt(test: Test<'_>, continuation: &Continuation, budget: u64) -> Result<(), 
     let mut events = 0;
     let mut runs = 0;
     let mut seed = 0;
-    let stated = continuation.with_checks_of(&test.case.into()).checks;
+    let stated = continuation.with_checks_of(&test.case).checks;
     while events < budget {
         seed += 1;
         let start = |attempt| {
@@ -215,19 +215,19 @@ fn hunt(test: Test<'_>, continuation: &Continuation, budget: u64) -> Result<(), 
 
 /// The run that goes on with the faults that `seed` draws for `case`.
 fn start(
-    subject: &dyn Subject,
+    subject: &Subject,
     case: &Case,
     continuation: &Continuation,
     seed: u64,
     attempt: Attempt,
 ) -> Result<Runner, CaseError> {
-    let definition = subject.definition().expect("a test has a definition");
-    let mut spec = RunSpec { seed, ..case.into() };
+    let definition = subject.definition();
+    let mut spec = Case { seed, ..case.clone() };
     // Further faults would exceed the swarm of a test, or end an outage early.
     let settings = definition.test_settings();
     if seed.is_multiple_of(2) && !settings.has_own_swarm && !settings.has_shortest_outage() {
-        spec.aimed = spec.aimed.max(AIMED);
+        spec.set_aimed(spec.aimed().max(AIMED));
     }
-    let drawn = Runner::attempt(&*definition, &spec, RunOptions::default(), attempt)?;
-    Runner::of(&*definition, &continuation.with_faults_of(drawn.spec()), RunOptions::default())
+    let drawn = Runner::attempt(&*definition, &spec, &RunOptions::default(), attempt)?;
+    Runner::new(&*definition, &continuation.with_faults_of(drawn.case()), &RunOptions::default())
 }

@@ -15,8 +15,7 @@ use orrery_sim::random::{Domain, Randomness, StreamId};
 use orrery_sim::{ClientId, NodeId, Protocol, Sequence, Value};
 
 use crate::run::protocol::definition::Definition;
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::CaseError;
+use crate::run::spec::case::{Case, CaseError};
 use crate::run::verdict::properties::{PropertyKind, PropertyResult};
 
 /// So many operations of a workload show which kinds it has.
@@ -33,7 +32,7 @@ pub(crate) struct Kinds {
 }
 
 impl Kinds {
-    pub(crate) fn of(definition: &dyn Definition, spec: &RunSpec) -> Result<Self, CaseError> {
+    pub(crate) fn of(definition: &dyn Definition, spec: &Case) -> Result<Self, CaseError> {
         let mut all = Cow::Borrowed(definition.administrative());
         let mut listed = vec![];
         for request in &spec.checks.administration.requests {
@@ -57,9 +56,9 @@ impl Kinds {
     }
 
     /// Refuses a plan whose listed requests name a missing node. Shrinking could otherwise make a member of one, and stall the others.
-    fn check_nodes(&self, definition: &dyn Definition, spec: &RunSpec) -> Result<(), CaseError> {
+    fn check_nodes(&self, definition: &dyn Definition, spec: &Case) -> Result<(), CaseError> {
         for item in &spec.plan.items {
-            if let Some(Action::Request { operation, .. }) = item.action.declared()
+            if let Action::Request { operation, .. } = &item.action
                 && let Ok(read) = definition.operation(operation)
                 && self.listed.contains(&AnyProtocol::kind(&read).name)
                 && names_node_beyond(&Value::of(&read), spec.nodes)
@@ -162,7 +161,7 @@ pub(crate) fn advice(definition: &dyn Definition) -> &'static str {
 }
 
 /// The kinds of the plan's requests that no episode issues, because the clients' workload takes their place.
-pub(crate) fn left_out(definition: &dyn Definition, spec: &RunSpec) -> Vec<PropertyResult> {
+fn left_out(definition: &dyn Definition, spec: &Case) -> Vec<PropertyResult> {
     let generator = spec.clients.workload.as_ref().map(|it| definition.generator(it));
     let (Some(Ok(generator)), Ok(kinds)) = (generator, Kinds::of(definition, spec)) else {
         return vec![];
@@ -174,7 +173,7 @@ pub(crate) fn left_out(definition: &dyn Definition, spec: &RunSpec) -> Vec<Prope
     let reason = format!("the plan requests it, but no episode does. {}", advice(definition));
     let mut results = vec![];
     for item in &spec.plan.items {
-        if let Some(Action::Request { operation, .. }) = item.action.declared()
+        if let Action::Request { operation, .. } = &item.action
             && let Ok(kind) = kind_of(definition, operation)
             && known.insert(kind)
         {
@@ -182,4 +181,13 @@ pub(crate) fn left_out(definition: &dyn Definition, spec: &RunSpec) -> Vec<Prope
         }
     }
     results
+}
+
+impl Case {
+    /// The kinds of the plan's requests that the episodes of a hunt never issue, each with the reason.
+    #[doc(hidden)]
+    pub fn requests_left_out(&self, definition: &dyn Definition) -> Vec<PropertyResult> {
+        let configured = definition.with(&self.parameters);
+        configured.map_or(vec![], |configured| left_out(&*configured, self))
+    }
 }

@@ -9,7 +9,7 @@ use orrery_sim::erased::AnyProtocol;
 use crate::run::checks::administration::Kinds;
 use crate::run::histories::history::{Judgement, RecordWriter};
 use crate::run::protocol::definition::Definition;
-use crate::run::verdict::finding::Finding;
+use crate::run::verdict::report::Failure;
 
 /// Checks a whole history against the model with this name.
 pub(crate) type CheckLinearizable =
@@ -55,7 +55,7 @@ impl OnlineLinearizability {
         model: &str,
         history: &Sequence<HistoryEntry<AnyProtocol>>,
         administrative: &Kinds,
-    ) -> Option<Finding> {
+    ) -> Option<Failure> {
         if history.len() == self.taken {
             return None;
         }
@@ -70,7 +70,7 @@ impl OnlineLinearizability {
             return None;
         }
         match check(definition, model, &administrative.for_checkers(history)) {
-            Ok(Judgement::Violated(failure)) => Some(Finding::from(&*failure)),
+            Ok(Judgement::Violated(failure)) => Some(Failure::clone(&failure)),
             Ok(Judgement::Holds) => None,
             Ok(Judgement::Unknown(_)) | Err(_) => {
                 self.way = Way::Later;

@@ -8,7 +8,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::run::spec::RunSpec;
+use crate::run::spec::case::Case;
 use crate::run::verdict::node_protocol::is_same_rule;
 use crate::run::verdict::properties::{
     NEW_VERSION_RUNS, PropertyKind, PropertyResult, PropertyStatus, Recovery, history_name,
@@ -53,7 +53,7 @@ impl Checklist {
     pub(crate) const NO_RESULT: &str = "no run has a result for it";
 
     /// What `spec` names: invariants, checks of the history, goals and a new version. None of it is checked.
-    pub(crate) fn of_spec(spec: &RunSpec) -> Self {
+    pub fn of_case(spec: &Case) -> Self {
         let mut list = Self::default();
         for name in spec.checks.invariants.iter().flatten() {
             list.require(PropertyKind::Invariant, name, Self::NO_RESULT);

@@ -6,9 +6,11 @@ use orrery_check::linearizability::{Detail, Examined};
 pub use orrery_check::record::Record;
 use orrery_check::record::{self, Place, RecordKind};
 use orrery_check::subject::{Options, subject, subjects};
+use std::sync::Arc;
+
 use orrery_check::{
-    Budget, ClientNames, Clock, Entry, EntryKind, Finding, History, Model, ProcessId, kv,
-    linearizability,
+    Budget, ClientNames, Clock, Entry, EntryKind, Explanation, Finding, History, Model, ProcessId,
+    kv, linearizability,
 };
 use orrery_sim::client::{HistoryEntry, HistoryKind};
 use orrery_sim::{OperationId, Protocol, Sequence, Value};
@@ -196,6 +198,7 @@ fn judgement(examined: Examined, names: &dyn Fn() -> ClientNames) -> Judgement {
                 event: moment.and_then(|moment| moment.event).unwrap_or(0),
                 time_ns: moment.map_or(0, |moment| moment.time),
                 picture: Some(names.diagram(&explanation, &[])),
+                explanation: Some(Arc::new((Explanation::clone(&explanation), names))),
                 ..Failure::new(kind, explanation.rule, source)
             }))
         }

@@ -1,5 +1,6 @@
 //! Writes values for people. Counterexamples, figures and the debugger share this form.
 
+pub(crate) mod effect;
 pub(crate) mod readable;
 pub(crate) mod words;
 

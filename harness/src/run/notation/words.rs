@@ -8,8 +8,9 @@ use orrery_sim::journal::Change;
 use orrery_sim::step::{Outcome, Passage};
 use orrery_sim::{Labelled, Node, NodeId, Protocol, SimTime, World};
 
-use crate::compat::effect::{EffectKind, FAILED};
 use crate::run::notation::default_label;
+use crate::run::notation::effect::EffectKind::{Answer, Other, Send};
+use crate::run::notation::effect::{EffectRow, FAILED};
 use crate::run::notation::readable::with_quoted_values;
 use crate::support::panics;
 
@@ -59,59 +60,62 @@ impl<'a, P: Protocol> Words<'a, P> {
         if debug == empty || text == "-" && debug == "None" { debug } else { text }
     }
 
-    pub(crate) fn outcome(&self, outcome: &Outcome<P>) -> String {
+    pub(crate) fn outcome(&self, outcome: &Outcome<P>) -> EffectRow {
         match outcome {
             Outcome::Sent { message, payload, passage, .. } => {
                 let (label, passage) =
                     (self.of(Labelled::Message(payload)), passage_words(passage));
-                EffectKind::Send.line(&format!("{} {label} ({passage})", message.to))
+                Send.with(format!("{} {label} ({passage})", message.to))
             }
             Outcome::Forged { message, truth } => {
-                format!("lie to {}: the truth is {}", message.to, self.of(Labelled::Message(truth)))
+                let truth = self.of(Labelled::Message(truth));
+                Other.with(format!("lie to {}: the truth is {truth}", message.to))
             }
             Outcome::Withheld { message, payload, .. } => {
-                format!("withhold from {} {}", message.to, self.of(Labelled::Message(payload)))
+                let label = self.of(Labelled::Message(payload));
+                Other.with(format!("withhold from {} {label}", message.to))
             }
-            Outcome::Replayed { first, .. } => EffectKind::Send.line(&format!("{first} once more")),
-            Outcome::TimerSet { timer, due: Some(due) } => {
-                format!("timer {} due {due}", self.of(Labelled::Timer(timer)))
-            }
-            Outcome::TimerSet { timer, due: None } => {
-                format!(
-                    "timer {} never due: the clock stands still",
-                    self.of(Labelled::Timer(timer))
-                )
+            Outcome::Replayed { first, .. } => Send.with(format!("{first} once more")),
+            Outcome::TimerSet { timer, due } => {
+                let timer = self.of(Labelled::Timer(timer));
+                Other.with(match due {
+                    Some(due) => format!("timer {timer} due {due}"),
+                    None => format!("timer {timer} never due: the clock stands still"),
+                })
             }
             Outcome::Done(done) => self.effect(done),
             Outcome::Completed { operation, ending, was_awaited } => {
                 let late = if *was_awaited { "" } else { " (nobody waits for it)" };
-                EffectKind::Answer.line(&format!("{operation} {}{late}", self.ending(ending)))
+                Answer.with(format!("{operation} {}{late}", self.ending(ending)))
             }
-            Outcome::Waits(waiting) => format!("wait for the disk: {}", self.effect(waiting)),
-            Outcome::LostInCrash(lost) => format!("lost in the crash: {}", self.effect(lost)),
+            Outcome::Waits(waiting) => {
+                Other.with(format!("wait for the disk: {}", self.effect(waiting)))
+            }
+            Outcome::LostInCrash(lost) => {
+                Other.with(format!("lost in the crash: {}", self.effect(lost)))
+            }
         }
     }
 
-    pub(crate) fn effect(&self, effect: &Effect<P>) -> String {
+    pub(crate) fn effect(&self, effect: &Effect<P>) -> EffectRow {
         match effect {
             Effect::Send { to, message } => {
-                EffectKind::Send.line(&format!("{to} {}", self.of(Labelled::Message(message))))
+                Send.with(format!("{to} {}", self.of(Labelled::Message(message))))
             }
-            Effect::SetTimer { timer, deadline } => {
-                format!("timer {} at local {deadline:?}", self.of(Labelled::Timer(timer)))
-            }
+            Effect::SetTimer { timer, deadline } => Other
+                .with(format!("timer {} at local {deadline:?}", self.of(Labelled::Timer(timer)))),
             Effect::CancelTimer { timer } => {
-                format!("cancel timer {}", self.of(Labelled::Timer(timer)))
+                Other.with(format!("cancel timer {}", self.of(Labelled::Timer(timer))))
             }
             Effect::Write(change) => {
-                self::change(change, |record| self.of(Labelled::Record(record)))
+                Other.with(self::change(change, |record| self.of(Labelled::Record(record))))
             }
-            Effect::Sync { in_background: false } => String::from("sync, and wait for the disk"),
-            Effect::Sync { in_background: true } => String::from("sync in the background"),
-            Effect::Note(note) => format!("note {}", self.of(Labelled::Note(note))),
-            Effect::Stop => String::from("stop"),
+            Effect::Sync { in_background: false } => Other.with("sync, and wait for the disk"),
+            Effect::Sync { in_background: true } => Other.with("sync in the background"),
+            Effect::Note(note) => Other.with(format!("note {}", self.of(Labelled::Note(note)))),
+            Effect::Stop => Other.with("stop"),
             Effect::Complete { operation, ending } => {
-                EffectKind::Answer.line(&format!("{operation} {}", self.ending(ending)))
+                Answer.with(format!("{operation} {}", self.ending(ending)))
             }
         }
     }

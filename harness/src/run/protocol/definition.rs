@@ -527,7 +527,7 @@ impl<N: Testable> Membership<AnyNode> for AnyMembership<N> {
 
 impl<N: Testable> Definition for AnyDefinition<N> {
     fn with(&self, parameters: &Json) -> Result<Arc<dyn Definition>, String> {
-        let definition = self.0.with(&crate::compat::case::of_protocol(parameters))?;
+        let definition = self.0.with(parameters)?;
         Ok(Arc::new(Self(definition, self.1.clone())))
     }
     fn parameters(&self) -> Result<Json, String> {

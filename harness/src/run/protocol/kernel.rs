@@ -6,8 +6,8 @@
 use orrery_sim::buggify::Site;
 
 use super::definition::Definition;
-use crate::run::spec::PlanItem;
 use crate::run::spec::case::CaseError;
+use crate::run::spec::plan::PlanItem;
 pub use crate::support::panics::NodeFailure;
 
 /// The probe of an event in which the program has changed its disk.

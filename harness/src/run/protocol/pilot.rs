@@ -7,7 +7,7 @@ use serde_json::Value as Json;
 
 use orrery_sim::{Duration, NodeId};
 
-use crate::run::spec::RunSpec;
+use crate::run::spec::case::Case;
 
 /// The number of operations that a pilot generates for each of the first clients.
 pub(crate) const OPERATIONS: u64 = 8;
@@ -64,7 +64,7 @@ type Slot = Arc<OnceLock<Option<Arc<Pilot>>>>;
 pub(crate) struct Pilots(Arc<Mutex<BTreeMap<String, Slot>>>);
 
 impl Pilots {
-    pub(crate) fn slot(&self, spec: &RunSpec) -> Slot {
+    pub(crate) fn slot(&self, spec: &Case) -> Slot {
         let mut slots = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if slots.len() == REMEMBERED {
             slots.clear();

@@ -12,13 +12,13 @@ pub use orrery_sim::plan::Version;
 use crate::run::protocol::definition::Definition;
 use crate::run::protocol::host::{Host, REAL_TIME};
 pub use crate::run::protocol::versioned::Versioned;
-use crate::run::spec::case::CaseError;
+use crate::run::spec::case::{Case, CaseError};
+use crate::run::spec::plan::PlanItem;
 pub use crate::run::spec::settings::NewVersion;
-use crate::run::spec::{PlanItem, RunSpec};
 
-impl RunSpec {
+impl Case {
     /// The run in which all nodes start with the parameters of the new version, if there is one.
-    pub(crate) fn upgraded(&self) -> Option<Self> {
+    pub fn upgraded(&self) -> Option<Self> {
         let changes = self.new_version.clone()?.parameters;
         let mut parameters = self.parameters.clone();
         parameters.as_object_mut()?.extend(changes);
@@ -35,7 +35,7 @@ impl RunSpec {
 }
 
 /// The faults that all versions of `spec` tolerate. `old` has its initial parameters.
-pub(crate) fn fault_model(old: &dyn Definition, spec: &RunSpec) -> FaultModel {
+pub(crate) fn fault_model(old: &dyn Definition, spec: &Case) -> FaultModel {
     let mut model = old.fault_model(spec.nodes);
     if let Some(Ok(new)) = spec.upgraded().map(|spec| old.with(&spec.parameters))
         && new.set_up(spec.nodes).is_ok()
@@ -59,7 +59,7 @@ pub(crate) fn may_draw(definition: &dyn Definition, model: &FaultModel) -> bool 
 /// Refuses a new version that only the swarm could install, if the swarm may not.
 pub(crate) fn check_restarts(
     definition: &dyn Definition,
-    spec: &RunSpec,
+    spec: &Case,
     model: &FaultModel,
 ) -> Result<(), CaseError> {
     if spec.swarm.is_none() || spec.new_version.is_none() || may_draw(definition, model) {
@@ -77,7 +77,7 @@ pub(crate) fn check_restarts(
 }
 
 /// Refuses an upgrade in a case without a new version.
-pub(crate) fn check(spec: &RunSpec, item: &PlanItem) -> Result<(), CaseError> {
+pub(crate) fn check(spec: &Case, item: &PlanItem) -> Result<(), CaseError> {
     if item.action.version().is_some() && spec.new_version.is_none() {
         return Err(CaseError(format!(
             "`{}` needs a new version: add `new_version` to the scenario, or `.upgrade_to` to the test",
@@ -90,7 +90,7 @@ pub(crate) fn check(spec: &RunSpec, item: &PlanItem) -> Result<(), CaseError> {
 /// Gives `world` the new version of `spec`, if there is one, and returns its definition.
 pub(crate) fn set_up(
     old: &dyn Definition,
-    spec: &RunSpec,
+    spec: &Case,
     world: &mut World<AnyNode>,
 ) -> Result<Option<Arc<dyn Definition>>, CaseError> {
     let Some(mut upgraded) = spec.upgraded() else {
@@ -99,7 +99,7 @@ pub(crate) fn set_up(
     let wrong = |problem: String| CaseError(format!("`new_version`: {problem}"));
     let mut new = old.with(&upgraded.parameters).map_err(wrong)?;
     if let Some(host) = new.host() {
-        new = upgraded.edit_as_case(|case| host.prepare(case)).map_err(wrong)?;
+        new = host.prepare(&mut upgraded).map_err(wrong)?;
         if [spec, &upgraded].iter().any(|spec| spec.parameters[REAL_TIME] == true) {
             return Err(wrong(String::from(
                 "a program that runs in real time cannot be upgraded; add `--turns` for Python or Node.js, or use a library in both versions",

@@ -8,7 +8,7 @@ use crate::run::faults::adaptive::scales::{self, Scales};
 use crate::run::faults::adaptive::{Adaptation, Limits, LongTimeout};
 use crate::run::protocol::definition::Definition;
 use crate::run::protocol::pilot::Pilot;
-use crate::run::spec::RunSpec;
+use crate::run::spec::case::Case;
 use crate::run::spec::settings::Stated;
 
 /// A pilot is repeated so often at a longer scale, in which the nodes may get further and set longer timers.
@@ -17,11 +17,11 @@ const FURTHER_PILOTS: usize = 2;
 /// The case at the time scale that its seed draws. A case that is not adaptive stays as it is.
 pub(crate) fn adapted(
     definition: &dyn Definition,
-    spec: &RunSpec,
+    spec: &Case,
     limits: Limits,
-) -> (RunSpec, Option<Adaptation>) {
+) -> (Case, Option<Adaptation>) {
     let mut fixed = spec.clone();
-    let Some(stated) = fixed.adaptation.take() else { return (fixed, None) };
+    let Some(stated) = fixed.take_adaptation() else { return (fixed, None) };
     let Some(pilot) = pilot_at_own_scale(definition, &fixed, stated) else { return (fixed, None) };
     let scales = Scales::new(definition, &fixed, stated, &pilot);
     let outage = if limits == Limits::OfOwnScale { scales.shortest() } else { scales.draw() };
@@ -36,13 +36,10 @@ pub(crate) fn adapted(
 }
 
 /// The longest timeout of the nodes, if the swarm of `spec` cannot outlast it.
-pub(crate) fn timeout_beyond_swarm(
-    definition: &dyn Definition,
-    spec: &RunSpec,
-) -> Option<LongTimeout> {
+pub fn long_timeout(definition: &dyn Definition, spec: &Case) -> Option<LongTimeout> {
     let definition = &*definition.with(&spec.parameters).ok()?;
     let mut fixed = spec.clone();
-    let stated = fixed.adaptation.take();
+    let stated = fixed.take_adaptation();
     let swarm = fixed.swarm.as_ref()?;
     let families = definition.fault_model(spec.nodes).families;
     let occurs = |family| swarm.count(family) > 0 && families.contains(&family);
@@ -64,7 +61,7 @@ pub(crate) fn timeout_beyond_swarm(
 /// A pilot run that is long enough for the timeouts that it sees.
 fn pilot_at_own_scale(
     definition: &dyn Definition,
-    spec: &RunSpec,
+    spec: &Case,
     stated: Stated,
 ) -> Option<Arc<Pilot>> {
     let mut pilot = Pilot::of(definition, spec)?;

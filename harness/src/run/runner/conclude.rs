@@ -11,7 +11,7 @@ use crate::run::checks::administration;
 use crate::run::checks::checklist::Checklist;
 use crate::run::histories::history::{self, Judgement};
 use crate::run::protocol::upgrade;
-use crate::run::verdict::finding::Finding;
+use crate::run::verdict::failure::Failure;
 use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
 use crate::run::verdict::report::{self, FailureKind, Report, Verdict};
 
@@ -27,11 +27,11 @@ impl Runner {
         if early_end.is_none() {
             self.finish_monitors();
         }
-        let judgements = if self.finding.is_none() { self.judge_history() } else { vec![] };
-        if self.finding.is_none() && early_end.is_none() {
+        let judgements = if self.failure.is_none() { self.judge_history() } else { vec![] };
+        if self.failure.is_none() && early_end.is_none() {
             self.check_deadlines_at_end();
         }
-        if self.finding.is_none() && early_end.is_none() {
+        if self.failure.is_none() && early_end.is_none() {
             self.check_goals_reached();
         }
         self.check_triggers_fired();
@@ -44,8 +44,9 @@ impl Runner {
         if let Some(reason) = self.checklist.why_unknown() {
             let facts = [vec![reason], facts_of_limit, facts_of_doubt].concat();
             let source = "unknown never counts as pass";
-            let doubt = Finding::new(FailureKind::Undecided, "no verdict", source, facts);
-            self.set_finding(Some(doubt.at(self.world.events(), self.world.now().as_nanos())));
+            let doubt =
+                Failure::new(FailureKind::Undecided, "no verdict", source).with_facts(facts);
+            self.failure = Some(doubt.at(self.world.events(), self.world.now().as_nanos()));
         }
         let mut report = self.report(self.checklist.verdict());
         self.align_invariants(&mut report);
@@ -71,8 +72,9 @@ impl Runner {
         self.report(self.checklist.verdict()).reached_limit()
     }
 
-    pub(crate) fn into_checklist(self) -> Checklist {
-        self.checklist
+    /// The result of each property, and the checklist, of a concluded run.
+    pub(crate) fn into_results(self) -> (Vec<PropertyResult>, Checklist) {
+        (self.properties, self.checklist)
     }
 
     /// Repeats the calls of programs. A difference replaces any other failure, which could not be repeated.
@@ -84,12 +86,11 @@ impl Runner {
         let Some(failure) = versions.find_map(|version| version.host()?.verify(&self.world)) else {
             return vec![];
         };
-        let finding = Finding::from(&failure);
-        if finding.kind != FailureKind::Undecided {
-            self.set_finding(Some(finding));
+        if failure.kind != FailureKind::Undecided {
+            self.failure = Some(failure);
             return vec![];
         }
-        self.set_finding(None);
+        self.failure = None;
         self.violated.clear();
         if let Some(hosted) = &mut self.hosted {
             hosted.is_cut_short = true;
@@ -108,7 +109,7 @@ impl Runner {
         for host in versions.iter().flatten().filter_map(|version| version.host()) {
             match host.confirm(&self.world, self.failure(), checks_purity) {
                 Ok(None) => {}
-                Ok(Some(difference)) => self.set_finding(Some(Finding::from(&difference))),
+                Ok(Some(difference)) => self.failure = Some(difference),
                 Err(reason) => self.incomplete.push(reason),
             }
         }
@@ -130,7 +131,7 @@ impl Runner {
                 *result = result.kind.undecided(&result.name, reason);
             }
         }
-        self.set_finding(None);
+        self.failure = None;
         self.violated.clear();
         self.incomplete.insert(0, gap);
         facts
@@ -138,7 +139,7 @@ impl Runner {
 
     /// Why the run has ended before its time, if it has.
     const fn early_end(&self) -> Option<&'static str> {
-        if self.finding.is_some() {
+        if self.failure.is_some() {
             Some(STOPPED)
         } else if self.is_cut_short() {
             Some(CUT_SHORT)
@@ -190,7 +191,7 @@ impl Runner {
         for (index, judgement) in judgements.iter_mut().enumerate() {
             self.withdraw_ignored(index, judgement);
             if let Judgement::Violated(failure) = judgement {
-                self.add_finding(Finding::from(&**failure));
+                self.add_failure(Failure::clone(failure));
             }
         }
         judgements
@@ -226,8 +227,7 @@ impl Runner {
     fn misspelt_kind(&self) -> Option<String> {
         let sent: Vec<&str> = self.world.counters().messages().map(|(kind, _)| kind).collect();
         self.spec.plan.items.iter().find_map(|item| {
-            let (Action::Hold(filter) | Action::Disturb(Disturbance { filter, .. })) =
-                item.action.declared()?
+            let (Action::Hold(filter) | Action::Disturb(Disturbance { filter, .. })) = &item.action
             else {
                 return None;
             };
@@ -244,7 +244,7 @@ impl Runner {
 
     /// All that the user has named, and none of it checked.
     pub(crate) fn empty_checklist(&self) -> Checklist {
-        let mut list = Checklist::of_spec(&self.spec);
+        let mut list = Checklist::of_case(&self.spec);
         // A protocol brings invariants that a scenario may have no use for. In a property test, the user has written each.
         if self.definition.is_property_test() {
             for name in self.monitors.names() {
@@ -269,7 +269,7 @@ impl Runner {
         }
         list.merge(&named);
         list.slowest_recovery = self.slowest_recovery();
-        if self.finding.is_some() {
+        if self.failure.is_some() {
             list.record_failure();
         }
         if let Some(reason) = self.incomplete.first() {

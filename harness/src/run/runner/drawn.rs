@@ -4,20 +4,19 @@ use std::sync::Arc;
 
 use super::{Attempt, Runner, adaptation, setup};
 use crate::run::protocol::definition::Definition;
-use crate::run::spec::RunSpec;
 use crate::run::spec::case::{Case, CaseError, DrawnSwarm, RunOptions};
 
 /// A run whose random faults are items of its plan.
 pub(super) struct Drawn {
     /// The protocol with the drawn parameters.
     pub definition: Arc<dyn Definition>,
-    pub spec: RunSpec,
+    pub spec: Case,
     pub swarm: DrawnSwarm,
 }
 
 pub(super) fn draw(
     definition: &dyn Definition,
-    stated: &RunSpec,
+    stated: &Case,
     attempt: Attempt,
 ) -> Result<Drawn, CaseError> {
     let definition = definition.with(&stated.parameters).map_err(|error| {
@@ -38,12 +37,12 @@ pub(super) fn draw(
 /// # Errors
 /// If the case cannot be run.
 pub fn drawn_case(definition: &dyn Definition, case: &Case) -> Result<Case, CaseError> {
-    let (stated, options) = (RunSpec::from(case), RunOptions::default());
-    let first = Runner::attempt(definition, &stated, options, Attempt::First)?;
-    let attempt = first.choose_attempt(definition, &stated, options)?;
+    let (stated, options) = (case.clone(), RunOptions::default());
+    let first = Runner::attempt(definition, &stated, &options, Attempt::First)?;
+    let attempt = first.choose_attempt(definition, &stated, &options)?;
     let mut drawn = draw(definition, &stated, attempt)?;
     if let Some(swarm) = &mut drawn.spec.swarm {
         swarm.drawn = Some(drawn.swarm);
     }
-    Ok(drawn.spec.to_case())
+    Ok(drawn.spec.clone())
 }

@@ -19,9 +19,9 @@ use crate::run::checks::state_checks::Convergence;
 use crate::run::checks::{statistics, stuck};
 use crate::run::notation::words::Words;
 use crate::run::protocol::definition::{Definition, Watch};
-use crate::run::spec::case::{CaseError, Goal, Lasting};
-use crate::run::spec::{RunSpec, follows_faults};
-use crate::run::verdict::finding::Finding;
+use crate::run::spec::case::{Case, CaseError, Goal, Lasting};
+use crate::run::spec::checks::follows_faults;
+use crate::run::verdict::failure::Failure;
 use crate::run::verdict::properties::Recovery;
 use crate::run::verdict::report::{FailureKind, GoalReport};
 
@@ -62,7 +62,7 @@ impl GoalState {
     /// The initial state. A goal counts from the start of the run, unless it waits for an item of the plan.
     pub(super) fn new(
         definition: &dyn Definition,
-        spec: &RunSpec,
+        spec: &Case,
         goal: &Goal,
     ) -> Result<Self, CaseError> {
         let mut watch: Option<Box<dyn Watch>> = None;
@@ -76,7 +76,7 @@ impl GoalState {
                     definition.name()
                 )));
             };
-            watch.insert(closure).begin(&spec.to_case());
+            watch.insert(closure).begin(&spec);
         }
         Ok(Self {
             occurrences: Occurrences::default(),
@@ -390,7 +390,7 @@ impl Runner {
         if let Some((name, reason)) = first_missed
             && !self.are_goals_excused()
         {
-            self.add_finding(self.missed_goal(&name, reason));
+            self.add_failure(self.missed_goal(&name, reason));
             self.has_ended = true;
         }
     }
@@ -443,7 +443,7 @@ impl Runner {
             if let Some(reason) = state.missed_deadline(goal, self.spec.stop_at) {
                 state.reached = None;
                 let missed = self.missed_goal(&goal.name, reason);
-                self.set_finding(Some(missed));
+                self.failure = Some(missed);
                 return;
             }
         }
@@ -460,13 +460,13 @@ impl Runner {
         {
             let reason = state.why_not_reached(goal, self.spec.stop_at);
             let missed = self.missed_goal(&goal.name, reason);
-            self.set_finding(Some(missed));
+            self.failure = Some(missed);
         }
     }
 
     /// The failure for a missed goal. No single event is to blame, so its facts name the nodes and values that keep it false.
     /// If there are none, they describe where all nodes are stuck.
-    fn missed_goal(&self, name: &str, reason: String) -> Finding {
+    fn missed_goal(&self, name: &str, reason: String) -> Failure {
         let mut facts = vec![reason];
         let mut culprits = vec![];
         let mut of_lateness = vec![];
@@ -509,8 +509,9 @@ impl Runner {
                 facts.push(format!("the last milestone was {note}, on {} at {when}", last.node));
             }
         }
-        let finding = Finding::new(FailureKind::Goal, name, "a goal of the scenario", facts);
-        finding.at(self.world.events(), self.world.now().as_nanos())
+        let failure =
+            Failure::new(FailureKind::Goal, name, "a goal of the scenario").with_facts(facts);
+        failure.at(self.world.events(), self.world.now().as_nanos())
     }
 
     /// The longest time that a goal with a limit has taken after the random faults. `None` if the run has reached no such goal.
@@ -537,7 +538,7 @@ impl Runner {
 }
 
 /// The name of the plan's item that the last event has completed, if a goal waits for it.
-fn awaited_item<'a>(world: &World<AnyNode>, spec: &'a RunSpec) -> Option<&'a str> {
+fn awaited_item<'a>(world: &World<AnyNode>, spec: &'a Case) -> Option<&'a str> {
     let Event::Deed(outcome) = &world.last().event else { return None };
     let index = outcome.item?;
     let name = spec.plan.items[index].name.as_deref()?;

@@ -14,7 +14,7 @@ use orrery_sim::{Duration, NodeId, SimTime, Value, World};
 
 use crate::run::notation::readable::readable;
 use crate::run::spec::case::Goal;
-use crate::run::spec::follows_faults;
+use crate::run::spec::checks::follows_faults;
 
 /// A timer that was pending when the limit of a goal ended.
 #[derive(Clone)]

@@ -9,8 +9,6 @@ mod assertions;
 mod backlog;
 mod conclude;
 pub(crate) mod drawn;
-#[doc(hidden)]
-pub mod gauge;
 mod goals;
 mod ignored;
 mod lateness;
@@ -19,7 +17,6 @@ pub(crate) mod never_mistakes;
 mod observe;
 mod outages;
 mod pilot;
-mod released;
 mod repetition;
 mod results;
 pub(crate) mod sample;
@@ -40,31 +37,30 @@ use orrery_sim::{Conformance, Duration, Panel, Sequence, Violation, World};
 use crate::run::checks::administration::Kinds;
 use crate::run::checks::at_once::{CheckLinearizable, OnlineLinearizability};
 use crate::run::checks::checklist::Checklist;
-use crate::run::checks::linearizability;
 use crate::run::checks::never::sightings::Sightings;
 use crate::run::checks::oracles::Oracles;
 use crate::run::checks::state_checks::Cluster;
-use crate::run::checks::{never, state_checks, statistics};
+use crate::run::checks::{linearizability, never, state_checks, statistics};
 use crate::run::faults::swarm;
+use crate::run::histories::history::{Record, records};
 use crate::run::protocol::definition::{Definition, Watch};
 use crate::run::protocol::host::Hosted;
 use crate::run::protocol::upgrade;
-use crate::run::spec::case::{CaseError, RunOptions};
-use crate::run::spec::{PlanItem, RunSpec};
-use crate::run::verdict::finding::Finding;
+use crate::run::spec::case::{Case, CaseError, RunOptions};
+use crate::run::spec::options::{Gauge, Position};
+use crate::run::spec::plan::PlanItem;
+use crate::run::verdict::failure::Failure;
 use crate::run::verdict::properties::PropertyResult;
 use crate::run::verdict::report::{self, Report, Verdict};
 use crate::support::panics;
 
 use backlog::Backlog;
 use drawn::Drawn;
-use gauge::Position;
 use goals::GoalState;
 pub(crate) use ignored::Ignored;
 use lives::{Lives, Transition};
 pub(crate) use outages::Outage;
 use outages::Outages;
-use released::Released;
 use repetition::Allowances;
 pub(crate) use repetition::Attempt;
 use served::LastFault;
@@ -99,14 +95,14 @@ pub struct Runner {
     definition: Arc<dyn Definition>,
     /// The definition that upgrades install.
     new_version: Option<Arc<dyn Definition>>,
-    spec: Arc<RunSpec>,
-    released: Released,
+    spec: Arc<Case>,
     administrative: Kinds,
     world: World<AnyNode>,
     /// Present if the nodes are programs outside of the simulator.
     hosted: Option<Hosted>,
     /// Whether a test sets the end anew for each of its steps.
     is_driven: bool,
+    gauge: Option<Gauge>,
 
     // What observes each event.
     monitors: Box<dyn Panel>,
@@ -138,8 +134,7 @@ pub struct Runner {
     backlog: Option<Box<Backlog>>,
 
     // What the checks have found.
-    /// Only [`set_finding`](Self::set_finding) changes it.
-    finding: Option<Finding>,
+    failure: Option<Failure>,
     /// The violations that monitors have found, by the index of the monitor.
     violated: BTreeMap<usize, Violation>,
     ignored: Vec<Ignored>,
@@ -156,18 +151,18 @@ pub struct Runner {
 }
 
 orrery_sim::clone_by_fields! {
-    Runner: definition new_version spec released administrative world hosted is_driven monitors stretch membership conformance oracles
+    Runner: definition new_version spec administrative world hosted is_driven gauge monitors stretch membership conformance oracles
     goals trigger_fields time_after_goals allowances sometimes upgrades online check_linearizable notes last_note last_fault
-    transitions outages backlog finding violated ignored disabled_assertions incomplete has_ended has_panicked
+    transitions outages backlog failure violated ignored disabled_assertions incomplete has_ended has_panicked
     properties checklist
 }
 
 impl Runner {
-    /// Prepares one attempt at the run of `spec`, and draws its swarm. [`of`](Self::of) prepares the attempt that counts.
+    /// Prepares one attempt at the run of `spec`, and draws its swarm. [`new`](Self::new) prepares the attempt that counts.
     pub(crate) fn attempt(
         definition: &dyn Definition,
-        stated: &RunSpec,
-        options: RunOptions,
+        stated: &Case,
+        options: &RunOptions,
         attempt: Attempt,
     ) -> Result<Self, CaseError> {
         // The engine draws no faults. They become items of the plan here, so that they can be shown, saved and shrunk.
@@ -175,8 +170,7 @@ impl Runner {
         let (definition, spec) = setup::complete_plan(definition, spec)?;
         let allowances =
             if attempt == Attempt::First { Allowances::of(stated, &spec) } else { None };
-        let released = Released::default();
-        let mut world = setup::world(&*definition, &spec, &released, options)?;
+        let mut world = setup::world(&*definition, &spec, options)?;
 
         let conformance = setup::conformance(&*definition, &spec)?;
         let oracles =
@@ -206,15 +200,15 @@ impl Runner {
             membership: definition.membership(spec.nodes),
             conformance: conformance.map(OptionalCheck::new),
             oracles: oracles.map(OptionalCheck::new),
-            hosted: definition.host().map(|host| {
-                Hosted::new(host.begin(released.case(&spec), &mut world), options.check_purity)
-            }),
+            hosted: definition
+                .host()
+                .map(|host| Hosted::new(host.begin(&spec, &mut world), options.check_purity)),
             backlog: Backlog::of(spec.nodes).map(Box::new),
             definition,
             spec: Arc::new(spec),
-            released,
             world,
             is_driven: false,
+            gauge: options.gauge.clone(),
             online: OnlineLinearizability::default(),
             check_linearizable: linearizability::check_linearizable,
             notes: Sequence::new(),
@@ -222,7 +216,7 @@ impl Runner {
             last_fault: None,
             transitions: Sequence::new(),
             outages: Outages::default(),
-            finding: None,
+            failure: None,
             violated: BTreeMap::new(),
             ignored: vec![],
             disabled_assertions: None,
@@ -260,8 +254,10 @@ impl Runner {
             return false;
         }
         let events = self.world.events();
-        if events.is_multiple_of(gauge::INTERVAL) {
-            gauge::update(Position { now: self.world.now(), end: self.spec.stop_at, events });
+        if let Some(gauge) = &self.gauge
+            && events.is_multiple_of(Gauge::INTERVAL)
+        {
+            gauge.update(Position { now: self.world.now(), end: self.spec.stop_at, events });
         }
         if events >= self.stretch.end {
             self.look_ahead();
@@ -337,18 +333,18 @@ impl Runner {
     }
 
     /// Ends the run with this failure, unless it has one or ignores its rule.
-    pub(crate) fn fail(&mut self, finding: Finding) {
-        if self.ignore(&finding.rule, &finding.found_by) {
+    pub(crate) fn fail(&mut self, failure: Failure) {
+        if self.ignore(&failure.rule, &failure.found_by) {
             return;
         }
-        self.add_finding(finding);
+        self.add_failure(failure);
         self.has_ended = true;
     }
 
     /// Makes this the failure of the run, unless it has one.
-    fn add_finding(&mut self, finding: Finding) {
-        if self.finding.is_none() {
-            self.set_finding(Some(finding));
+    fn add_failure(&mut self, failure: Failure) {
+        if self.failure.is_none() {
+            self.failure = Some(failure);
         }
     }
 
@@ -360,7 +356,7 @@ impl Runner {
 
     /// Whether a failure or a limit has ended the run before its time. It must not be concluded yet.
     pub(crate) const fn has_ended_early(&self) -> bool {
-        self.finding.is_some() || self.is_cut_short()
+        self.failure.is_some() || self.is_cut_short()
     }
 
     /// Whether the run ended without a verdict, so that nothing is known about its rest.
@@ -378,13 +374,12 @@ impl Runner {
         Arc::clone(&self.definition)
     }
 
-    /// The specification, with its swarm drawn.
-    pub(crate) fn spec(&self) -> &RunSpec {
+    /// The case, with its swarm drawn.
+    pub fn case(&self) -> &Case {
         &self.spec
     }
 
-    fn spec_mut(&mut self) -> &mut RunSpec {
-        self.released.forget_case();
+    fn spec_mut(&mut self) -> &mut Case {
         Arc::make_mut(&mut self.spec)
     }
 
@@ -480,12 +475,37 @@ impl Runner {
         self.incomplete.push(reason);
     }
 
+    /// The interventions in its plan.
+    pub fn interventions(&self) -> &[PlanItem] {
+        &self.spec.interventions
+    }
+
+    /// Adds the interventions that the plan does not have yet: those after the first ones of `interventions`, which it
+    /// has already. They must happen after the last event or later.
+    ///
+    /// # Errors
+    /// If one of them refers to something that does not exist, or lies in the past.
+    pub fn intervene(&mut self, interventions: &[PlanItem]) -> Result<(), CaseError> {
+        let known = self.spec.interventions.len();
+        interventions.iter().skip(known).try_for_each(|item| self.add_item(item.clone()))
+    }
+
+    /// Runs `case`, and returns the invocations and responses of its clients.
+    pub(crate) fn history_of(
+        definition: &dyn Definition,
+        case: &Case,
+    ) -> Result<Vec<Record>, CaseError> {
+        let mut runner = Self::new(definition, case, &RunOptions::default())?;
+        while runner.step() {}
+        Ok(records(runner.world.history(), runner.administrative.all()))
+    }
+
     /// Adds one intervention.
     pub(crate) fn add_item(&mut self, item: PlanItem) -> Result<(), CaseError> {
         self.stop_deferring();
         upgrade::check(&self.spec, &item)?;
         let typed = typed_item(&*self.definition, &item)?;
-        self.world.add_engine_item(typed).map_err(|error| CaseError(error.to_string()))?;
+        self.world.add_item(typed).map_err(|error| CaseError(error.to_string()))?;
         let spec = self.spec_mut();
         spec.plan.items.push(item.clone());
         spec.interventions.push(item);
@@ -504,7 +524,7 @@ impl Runner {
 
     /// The statistics of the run so far.
     pub(crate) fn measure(&self) -> BTreeMap<String, report::Measured> {
-        statistics::measure(&*self.definition, &self.world, &self.notes, self.spec().clients.until)
+        statistics::measure(&*self.definition, &self.world, &self.notes, self.case().clients.until)
     }
 
     /// The approximate size of a copy in bytes.
@@ -513,8 +533,8 @@ impl Runner {
     }
 
     /// Why the run failed, if it has.
-    pub(crate) const fn finding(&self) -> Option<&Finding> {
-        self.finding.as_ref()
+    pub const fn failure(&self) -> Option<&Failure> {
+        self.failure.as_ref()
     }
 
     /// Whether the last event was a node's panic.

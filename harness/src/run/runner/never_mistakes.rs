@@ -12,8 +12,7 @@ use crate::run::checks::never::problem::Problem;
 use crate::run::checks::never::values::Operand;
 use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
-use crate::run::spec::CheckSpec;
-use crate::run::spec::case::{Case, RunOptions};
+use crate::run::spec::case::{Case, Checks, RunOptions};
 use crate::run::spec::motif::are_unordered;
 use crate::run::spec::never::Never;
 use crate::run::verdict::report::Verdict;
@@ -44,9 +43,9 @@ pub struct Mistake {
 impl Never {
     /// `case` with no other check, so that no invariant ends a run on its way to the motif.
     pub fn alone_in(&self, case: &Case) -> Case {
-        let administration = case.checks.administration();
+        let administration = case.checks.administration.clone();
         let never = vec![self.clone()];
-        let checks = CheckSpec { never, administration, ..CheckSpec::none() }.into();
+        let checks = Checks { never, administration, ..Checks::none() }.into();
         Case { checks, expect: Verdict::Pass, ..case.clone() }
     }
 

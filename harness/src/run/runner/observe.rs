@@ -12,7 +12,7 @@ use super::lives::Transition;
 use super::results::{CONFORMANCE, ORACLES};
 use super::served::LastFault;
 use crate::run::protocol::versioned::Unreadable;
-use crate::run::verdict::finding::Finding;
+use crate::run::verdict::failure::Failure;
 use crate::run::verdict::report::{FailureKind, LINEARIZABILITY, verbatim};
 use crate::support::panics;
 
@@ -46,7 +46,7 @@ impl Runner {
         let violations = self.monitors.after(self.world.last(), (&self.world).into());
         if !violations.is_empty() {
             self.record_violations(violations);
-            self.has_ended |= self.finding.is_some();
+            self.has_ended |= self.failure.is_some();
         }
         if self.conformance.is_some() {
             self.check_conformance();
@@ -81,7 +81,7 @@ impl Runner {
         }
         // This replaces any other failure, which a node that is not deterministic could not repeat.
         if let Some(impurity) = self.world.impurity() {
-            self.set_finding(Some(Finding::of_impurity(impurity, self.world.now().as_nanos())));
+            self.failure = Some(Failure::of_impurity(impurity, self.world.now().as_nanos()));
             self.has_ended = true;
         }
     }
@@ -113,7 +113,7 @@ impl Runner {
         let time_ns = self.world.now().as_nanos();
         for (index, violation) in self.without_ignored(violations) {
             self.violated.insert(index, violation.clone());
-            self.add_finding(Finding::of_violation(violation).at(event, time_ns));
+            self.add_failure(Failure::of_violation(violation).at(event, time_ns));
         }
     }
 
@@ -127,7 +127,7 @@ impl Runner {
             return;
         }
         let time_ns = self.world.now().as_nanos();
-        self.fail(Finding::of_violation(violation).at(self.world.events(), time_ns));
+        self.fail(Failure::of_violation(violation).at(self.world.events(), time_ns));
     }
 
     fn check_linearizability_online(&mut self) {
@@ -161,12 +161,13 @@ impl Runner {
             failure.facts.insert(0, format!("{node}{verb} at {}: {reason}", step.when()));
             ("a node never panics", failure.facts)
         };
-        let finding = Finding::new(FailureKind::Panic, rule, "the node's own code", facts);
-        let finding = finding.at(step.number, step.time.as_nanos());
+        let failure =
+            Failure::new(FailureKind::Panic, rule, "the node's own code").with_facts(facts);
+        let failure = failure.at(step.number, step.time.as_nanos());
         if self.ignore(rule, rule) {
             self.end_at_ignored_failure();
         } else {
-            self.set_finding(Some(finding));
+            self.failure = Some(failure);
         }
         self.has_panicked = true;
         self.has_ended = true;

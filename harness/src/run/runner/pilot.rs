@@ -17,9 +17,9 @@ use orrery_sim::{ClientId, Duration, Node, NodeId, Protocol, SimTime, Value, Wor
 use crate::run::protocol::definition::Definition;
 use crate::run::protocol::kernel;
 use crate::run::protocol::pilot::{Exchange, Flow, OPERATIONS, Pilot, Timeout};
-use crate::run::runner::{Runner, gauge};
-use crate::run::spec::case::{RunOptions, Swarm};
-use crate::run::spec::{CheckSpec, RunSpec, start_of_episode};
+use crate::run::runner::Runner;
+use crate::run::spec::case::{Case, Checks, RunOptions, Swarm};
+use crate::run::spec::plan::start_of_episode;
 
 /// The most events of the calm, and of the silence.
 const EVENTS: u64 = 5_000;
@@ -38,24 +38,23 @@ const ENTRIES: usize = 8;
 
 impl Pilot {
     /// The pilot of a case with a swarm. `None` if the case cannot be run, or if its nodes bring their own clock or faults.
-    pub(super) fn of(definition: &dyn Definition, spec: &RunSpec) -> Option<Arc<Self>> {
+    pub(super) fn of(definition: &dyn Definition, spec: &Case) -> Option<Arc<Self>> {
         let calm_until = spec.swarm.as_ref()?.until;
         let spec = without_faults(spec, calm_until);
         let slot = definition.test_settings().pilots.slot(&spec);
-        let run = || Self::run(definition, &spec, calm_until).map(Arc::new);
-        slot.get_or_init(|| gauge::hidden(run)).clone()
+        slot.get_or_init(|| Self::run(definition, &spec, calm_until).map(Arc::new)).clone()
     }
 
-    fn run(definition: &dyn Definition, spec: &RunSpec, calm_until: SimTime) -> Option<Self> {
+    fn run(definition: &dyn Definition, spec: &Case, calm_until: SimTime) -> Option<Self> {
         let kind = definition.node_kind();
         let is_real_time = match definition.host() {
-            Some(host) => host.hosting(&spec.to_case()).ok()?.is_real_time,
+            Some(host) => host.hosting(&spec).ok()?.is_real_time,
             None => false,
         };
         if is_real_time || kind.has_own_tester() {
             return None;
         }
-        let mut runner = Runner::of(definition, spec, RunOptions::default()).ok()?;
+        let mut runner = Runner::new(definition, spec, &RunOptions::default()).ok()?;
         runner.trace_effects();
         let is_slow = kind.has_slow_events() || kind.has_kernel();
         let events = if is_slow { EVENTS_OF_PROGRAMS } else { EVENTS };
@@ -84,7 +83,7 @@ impl Pilot {
         }
         let host = runner.definition().host();
         Some(Self {
-            operations: operations(runner.definition(), runner.spec()),
+            operations: operations(runner.definition(), runner.case()),
             judges_end: host.is_some_and(|it| it.needs_whole_runs() || it.workload().is_some()),
             ..observer.pilot
         })
@@ -104,9 +103,9 @@ impl Pilot {
 }
 
 /// The case of a pilot. It is the same for all seeds with one number of nodes, and with or without planted bugs.
-fn without_faults(spec: &RunSpec, calm_until: SimTime) -> RunSpec {
+fn without_faults(spec: &Case, calm_until: SimTime) -> Case {
     let end = SimTime::from_nanos(calm_until.as_nanos().saturating_mul(SILENCE));
-    let mut pilot = RunSpec {
+    let mut pilot = Case {
         seed: 0,
         nodes: spec.drawn_nodes(),
         bugs: vec![],
@@ -115,7 +114,7 @@ fn without_faults(spec: &RunSpec, calm_until: SimTime) -> RunSpec {
         liveness: None,
         stop_at: end,
         event_budget: u64::MAX,
-        checks: CheckSpec::none(),
+        checks: Checks::none(),
         narration: vec![],
         token: String::new(),
         ..spec.clone().with_plan_only()
@@ -125,7 +124,7 @@ fn without_faults(spec: &RunSpec, calm_until: SimTime) -> RunSpec {
 }
 
 /// Further operations of each client's workload, as a plan has them.
-fn operations(definition: &dyn Definition, spec: &RunSpec) -> Vec<Vec<Json>> {
+fn operations(definition: &dyn Definition, spec: &Case) -> Vec<Vec<Json>> {
     let workload = spec.clients.workload.as_ref();
     let Some(Ok(generator)) = workload.map(|workload| definition.generator(workload)) else {
         return vec![];

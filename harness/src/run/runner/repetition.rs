@@ -11,12 +11,12 @@
 
 use orrery_sim::{Duration, SimTime};
 
-use super::{Runner, gauge};
+use super::Runner;
 use crate::run::faults::adaptive::Limits;
 use crate::run::protocol::definition::Definition;
-use crate::run::spec::case::{CaseError, RunOptions};
-use crate::run::spec::{CheckSpec, RunSpec, follows_faults};
-use crate::run::verdict::finding::Finding;
+use crate::run::spec::case::{Case, CaseError, Checks, RunOptions};
+use crate::run::spec::checks::follows_faults;
+use crate::run::verdict::failure::Failure;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Attempt {
@@ -44,9 +44,9 @@ pub(super) struct Allowances {
 
 impl Allowances {
     /// `None` if `drawn` has no goals, or does not differ from `stated` in these ways.
-    pub(super) fn of(stated: &RunSpec, drawn: &RunSpec) -> Option<Self> {
+    pub(super) fn of(stated: &Case, drawn: &Case) -> Option<Self> {
         // Limits that Orrery has chosen itself may grow freely, since nobody has asked for them.
-        let has_stated_limits = stated.adaptation.is_some_and(|times| !times.leaves_limits);
+        let has_stated_limits = stated.adaptation().is_some_and(|times| !times.leaves_limits);
         let goals = stated.checks.goals.iter().zip(&drawn.checks.goals);
         let stated_limits: Vec<_> =
             goals
@@ -61,7 +61,7 @@ impl Allowances {
 }
 
 /// Whether the swarm has drawn the weight 0 for an operation of the stated mix.
-pub(super) fn lacks_operation(stated: &RunSpec, drawn: &RunSpec) -> bool {
+pub(super) fn lacks_operation(stated: &Case, drawn: &Case) -> bool {
     let (Some(stated), Some(drawn)) = (&stated.clients.workload, &drawn.clients.workload) else {
         return false;
     };
@@ -69,11 +69,14 @@ pub(super) fn lacks_operation(stated: &RunSpec, drawn: &RunSpec) -> bool {
 }
 
 impl Runner {
-    /// Prepares the run of `spec`. It may have to make a first attempt, to know which one counts.
-    pub(crate) fn of(
+    /// Prepares the run of `spec`, and draws its swarm. It may have to make a first attempt, to know which one counts.
+    ///
+    /// # Errors
+    /// If the case cannot be run: a message that says what is wrong and how to correct it.
+    pub fn new(
         definition: &dyn Definition,
-        spec: &RunSpec,
-        options: RunOptions,
+        spec: &Case,
+        options: &RunOptions,
     ) -> Result<Self, CaseError> {
         let first = Self::attempt(definition, spec, options, Attempt::First)?;
         match first.choose_attempt(definition, spec, options)? {
@@ -86,31 +89,29 @@ impl Runner {
     pub(super) fn choose_attempt(
         &self,
         definition: &dyn Definition,
-        spec: &RunSpec,
-        options: RunOptions,
+        spec: &Case,
+        options: &RunOptions,
     ) -> Result<Attempt, CaseError> {
         if self.allowances.is_none() || self.is_in_real_time() {
             return Ok(Attempt::First);
         }
         // An intervention must not change the events before it, so it has no say in the choice.
-        let undisturbed =
-            RunSpec { interventions: vec![], only_interventions: false, ..spec.clone() };
+        let undisturbed = Case { interventions: vec![], only_interventions: false, ..spec.clone() };
         // The display of progress leaves this trial out.
-        gauge::hidden(|| {
-            let mut trial = Self::attempt(definition, &undisturbed, options, Attempt::First)?;
-            trial.run_to_end();
-            trial.attempt_that_counts(definition, &undisturbed, options)
-        })
+        let options = &RunOptions { gauge: None, ..options.clone() };
+        let mut trial = Self::attempt(definition, &undisturbed, options, Attempt::First)?;
+        trial.run_to_end();
+        trial.attempt_that_counts(definition, &undisturbed, options)
     }
 
-    /// The run of `spec` at its end, before it is concluded. Unlike [`of`](Self::of), it makes most runs only once.
+    /// The run of `spec` at its end, before it is concluded. Unlike [`new`](Self::new), it makes most runs only once.
     pub(crate) fn at_end(
         definition: &dyn Definition,
-        spec: &RunSpec,
-        options: RunOptions,
+        spec: &Case,
+        options: &RunOptions,
     ) -> Result<Self, CaseError> {
         if !spec.interventions.is_empty() || spec.only_interventions {
-            let mut counted = Self::of(definition, spec, options)?;
+            let mut counted = Self::new(definition, spec, options)?;
             counted.run_to_end();
             return Ok(counted);
         }
@@ -123,8 +124,8 @@ impl Runner {
     pub(crate) fn into_counted(
         self,
         definition: &dyn Definition,
-        spec: &RunSpec,
-        options: RunOptions,
+        spec: &Case,
+        options: &RunOptions,
     ) -> Result<Self, CaseError> {
         if self.second_attempt().is_none() || self.is_in_real_time() {
             return Ok(self);
@@ -141,7 +142,7 @@ impl Runner {
     }
 
     /// Whether a goal that follows the faults has taken longer in this ended run than it may in `stated`.
-    pub(crate) fn exceeds_limits_of(&self, stated: &CheckSpec) -> bool {
+    pub(crate) fn exceeds_limits_of(&self, stated: &Checks) -> bool {
         let mut goals =
             self.goals.iter().zip(&stated.goals).filter(|(_, goal)| follows_faults(goal));
         goals.any(|(state, goal)| {
@@ -158,8 +159,8 @@ impl Runner {
     /// The attempt that the goals of this ended first one call for. `None` if they are in order.
     pub(crate) fn second_attempt(&self) -> Option<Attempt> {
         let allowances = self.allowances.as_ref()?;
-        let has_failed_by_goal = self.finding.as_ref().is_some_and(Finding::is_goal);
-        let is_whole = self.finding.is_none() && !self.is_cut_short();
+        let has_failed_by_goal = self.failure.as_ref().is_some_and(Failure::is_goal);
+        let is_whole = self.failure.is_none() && !self.is_cut_short();
         // Goals are excused if too few members are up for any progress. Other clients would not change that.
         if !(has_failed_by_goal || is_whole) || self.are_goals_excused() {
             return None;
@@ -169,8 +170,8 @@ impl Runner {
         let mut limits = None;
         let goals = self.goals.iter().zip(&self.spec.checks.goals);
         for ((state, goal), stated_limit) in goals.zip(&allowances.stated_limits) {
-            let is_missed = match &self.finding {
-                Some(finding) => finding.rule == goal.name,
+            let is_missed = match &self.failure {
+                Some(failure) => failure.rule == goal.name,
                 None => state.is_missed(goal, end),
             };
             let is_late = stated_limit.is_some_and(|limit| state.time_taken(end) > Some(limit));
@@ -192,12 +193,11 @@ impl Runner {
     fn attempt_that_counts(
         mut self,
         definition: &dyn Definition,
-        spec: &RunSpec,
-        options: RunOptions,
+        spec: &Case,
+        options: &RunOptions,
     ) -> Result<Attempt, CaseError> {
         let Some(second) = self.second_attempt() else { return Ok(Attempt::First) };
-        let failure = self.conclude().failing();
-        match failure {
+        match self.conclude().failing() {
             // A violation of safety counts, whatever the clients have done.
             Some(failure) if !failure.is_goal() => Ok(Attempt::First),
             // Even the grown limit was missed, which is a failure. The second attempt shows it better, if it fails too.

@@ -13,7 +13,7 @@ use crate::run::histories::history::Judgement;
 use crate::run::histories::vacuity::Operations;
 use crate::run::protocol::host::Host;
 use crate::run::spec::case::Goal;
-use crate::run::verdict::finding::Finding;
+use crate::run::verdict::failure::Failure;
 use crate::run::verdict::properties::{PropertyKind, PropertyResult, history_name};
 use crate::support::panics;
 
@@ -50,10 +50,10 @@ impl Runner {
         }
         results.extend(self.version_results());
         let swarm_draws_workload = self.spec.swarm.as_ref().is_some_and(|swarm| swarm.workload);
-        if swarm_draws_workload && self.spec.clients.workload.is_some() && self.finding.is_none() {
+        if swarm_draws_workload && self.spec.clients.workload.is_some() && self.failure.is_none() {
             results.extend(self.reads_and_writes_result());
         }
-        if self.finding.is_none() {
+        if self.failure.is_none() {
             results.extend(self.service_results());
             results.extend(self.administrative.results(self.world.history()));
         }
@@ -96,7 +96,7 @@ impl Runner {
         let mut results = vec![];
         for (index, name) in self.monitors.names().into_iter().enumerate() {
             // A host reports violations in the name of a monitor.
-            let host_failure = self.finding.as_ref().filter(|failure| failure.found_by == name);
+            let host_failure = self.failure.as_ref().filter(|failure| failure.found_by == name);
             results.push(if let Some(violation) = self.violated.get(&index) {
                 let violates_liveness =
                     self.monitors.liveness_rules().contains(&(index, violation.rule));
@@ -105,7 +105,7 @@ impl Runner {
                     ..kind.violated(name, &violation.facts.join("; "))
                 }
             } else if let Some(failure) = host_failure {
-                kind.violated(name, &failure.sentences().join("; "))
+                kind.violated(name, &failure.facts.join("; "))
             } else if let Some(Caveat::Undecided(reason)) = caveats.get(&index) {
                 kind.undecided(name, reason)
             } else if let Some(reason) = skipped.get(&index) {
@@ -169,12 +169,12 @@ impl Runner {
         early_end: Option<&str>,
     ) -> PropertyResult {
         let kind = PropertyKind::History;
-        let violated = |failure: &Finding| kind.violated(name, &failure.sentences().join("; "));
+        let violated = |failure: &Failure| kind.violated(name, &failure.facts.join("; "));
         match judgement {
             Some(Judgement::Violated(failure)) if !self.is_monitor(&failure.found_by) => {
-                violated(&Finding::from(&**failure))
+                violated(&Failure::clone(failure))
             }
-            Some(Judgement::Violated(_)) | None => match &self.finding {
+            Some(Judgement::Violated(_)) | None => match &self.failure {
                 // Linearizability comes first, and may have failed during the run.
                 Some(failure) if index == 0 && failure.is_of_history() => violated(failure),
                 _ => kind.not_checked(name, STOPPED),
@@ -228,9 +228,9 @@ impl Runner {
         let kind = PropertyKind::Goal;
         let name = &goal.name;
         let failure =
-            self.finding.as_ref().filter(|finding| finding.is_goal() && finding.rule == *name);
+            self.failure.as_ref().filter(|failure| failure.is_goal() && failure.rule == *name);
         if let Some(fact) = failure.and_then(|failure| failure.facts.first()) {
-            return kind.violated(name, &fact.written);
+            return kind.violated(name, fact);
         }
         let is_reached = state.reached_at().is_some();
         // The rest of a run cannot undo a goal that must come true only once. A lasting goal must also stay true or recur, so an early end

@@ -2,8 +2,7 @@
 
 use super::Runner;
 use crate::run::protocol::definition::Definition;
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::{CaseError, RunOptions};
+use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::run::verdict::report::{Report, Verdict};
 
 /// No further run begins after so many events.
@@ -14,16 +13,16 @@ const EVENTS_OF_PROGRAMS: u64 = 2_000;
 /// The first run that fails among those with the first few `seeds`. `record` gets each other run.
 pub(crate) fn failing_run(
     definition: &dyn Definition,
-    spec: &RunSpec,
+    spec: &Case,
     seeds: impl IntoIterator<Item = u64>,
     record: &mut dyn FnMut(&Runner),
-) -> Result<Option<(RunSpec, Report)>, CaseError> {
+) -> Result<Option<(Case, Report)>, CaseError> {
     let kind = definition.node_kind();
     let start = if kind.has_slow_starts() { kind.start_cost() } else { 0 };
     let mut left = if kind.has_slow_events() { EVENTS_OF_PROGRAMS } else { EVENTS };
     for seed in seeds {
-        let spec = RunSpec { seed, ..spec.clone() };
-        let mut runner = Runner::of(definition, &spec, RunOptions::default())?;
+        let spec = Case { seed, ..spec.clone() };
+        let mut runner = Runner::new(definition, &spec, &RunOptions::default())?;
         runner.run_to_end();
         let report = runner.conclude();
         if report.verdict == Verdict::Fail {

@@ -4,33 +4,30 @@ use std::sync::Arc;
 
 use orrery_sim::client::ClientSetup;
 use orrery_sim::erased::{AnyData, AnyNode, AnyProtocol};
-use orrery_sim::plan::EngineItem;
+use orrery_sim::plan::Item;
 use orrery_sim::predicate::{EventKind, Predicate};
 use orrery_sim::{Bugs, Conformance, Duration, NodeId, Panel, Setup, Topology, World};
 
-use super::released::Released;
 use super::repetition::{Attempt, lacks_operation};
 use crate::run::faults::swarm::{self, Limits, Names, Traffic};
 use crate::run::protocol::definition::Definition;
 use crate::run::protocol::pilot::Pilot;
-use crate::run::spec::case::{CaseError, RunOptions};
+use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::run::spec::never::Never;
-use crate::run::spec::{PlanItem, RunSpec};
+use crate::run::spec::plan::PlanItem;
 use crate::run::verdict::node_protocol::is_same_rule;
 
 /// The world of a case whose swarm is drawn, before its first event.
 pub(super) fn world(
     definition: &dyn Definition,
-    spec: &RunSpec,
-    released: &Released,
-    options: RunOptions,
+    spec: &Case,
+    options: &RunOptions,
 ) -> Result<World<AnyNode>, CaseError> {
-    let (setup, items) = set_up(definition, spec)?;
-    let mut world =
-        World::with_items(setup, items).map_err(|error| CaseError(error.to_string()))?;
+    let setup = set_up(definition, spec)?;
+    let mut world = World::new(setup).map_err(|error| CaseError(error.to_string()))?;
     world.set_groups(definition.groups());
     world.start_workload_at(spec.workload_start());
-    definition.prepare(released.case(spec), &mut world);
+    definition.prepare(spec, &mut world);
     if options.check_purity {
         world.check_purity();
     }
@@ -42,7 +39,7 @@ pub(super) fn world(
 }
 
 /// Tracing copies each payload, so it is on only if a check reads them.
-pub(super) fn checks_need_tracing(spec: &RunSpec) -> bool {
+pub(super) fn checks_need_tracing(spec: &Case) -> bool {
     let checks = &spec.checks;
     let mut predicates = checks.goals.iter().filter_map(|goal| goal.when.as_ref());
     checks.has_conformance
@@ -54,7 +51,7 @@ pub(super) fn checks_need_tracing(spec: &RunSpec) -> bool {
 /// The monitors of the invariants that the case names, or else of all.
 pub(super) fn monitors(
     definition: &dyn Definition,
-    spec: &RunSpec,
+    spec: &Case,
 ) -> Result<Box<dyn Panel>, CaseError> {
     let mut monitors = definition.monitors(spec.nodes);
     let Some(names) = &spec.checks.invariants else {
@@ -75,7 +72,7 @@ pub(super) fn monitors(
 /// The checker of the conformance rules, if the case asks for them.
 pub(super) fn conformance(
     definition: &dyn Definition,
-    spec: &RunSpec,
+    spec: &Case,
 ) -> Result<Option<Box<dyn Conformance>>, CaseError> {
     let none = || CaseError(format!("`{}` has no conformance rules", definition.name()));
     spec.checks.has_conformance.then(|| definition.conformance().ok_or_else(none)).transpose()
@@ -84,10 +81,10 @@ pub(super) fn conformance(
 /// The case with everything drawn that its seed decides before the run, and the definition for that run. `spec` has its time scale.
 pub(super) fn draw_spec(
     mut definition: Arc<dyn Definition>,
-    mut spec: RunSpec,
+    mut spec: Case,
     pilot: Option<&Pilot>,
     attempt: Attempt,
-) -> Result<(Arc<dyn Definition>, RunSpec), CaseError> {
+) -> Result<(Arc<dyn Definition>, Case), CaseError> {
     // A swarm can draw fewer nodes. What the scenario says about the others no longer applies.
     let nodes = spec.drawn_nodes();
     spec.nodes = nodes;
@@ -98,7 +95,7 @@ pub(super) fn draw_spec(
     }
     if spec.swarm.is_some() {
         let stated = spec.parameters.clone();
-        spec.edit_as_case(|case| definition.draw(case));
+        definition.draw(&mut spec);
         if spec.parameters != stated {
             definition = definition.with(&spec.parameters).map_err(CaseError)?;
         }
@@ -148,10 +145,10 @@ pub(super) fn draw_spec(
 /// Adds to a drawn case what the host of its programs needs, such as final reads, and then the interventions.
 pub(super) fn complete_plan(
     mut definition: Arc<dyn Definition>,
-    mut spec: RunSpec,
-) -> Result<(Arc<dyn Definition>, RunSpec), CaseError> {
+    mut spec: Case,
+) -> Result<(Arc<dyn Definition>, Case), CaseError> {
     if let Some(host) = definition.host() {
-        definition = spec.edit_as_case(|case| host.prepare(case)).map_err(CaseError)?;
+        definition = host.prepare(&mut spec).map_err(CaseError)?;
     }
     if spec.only_interventions {
         spec.plan.items.clear();
@@ -161,11 +158,8 @@ pub(super) fn complete_plan(
     Ok((definition, spec))
 }
 
-/// The inputs of a world, in the types of the protocol. The items of the plan stand beside the setup, which holds only released kinds.
-fn set_up(
-    definition: &dyn Definition,
-    spec: &RunSpec,
-) -> Result<(Setup<AnyProtocol>, Vec<EngineItem<AnyData>>), CaseError> {
+/// The inputs of a world, in the types of the protocol.
+fn set_up(definition: &dyn Definition, spec: &Case) -> Result<Setup<AnyProtocol>, CaseError> {
     let configs = definition.set_up(spec.nodes).map_err(CaseError)?;
     check_topology(definition, spec)?;
     let name = definition.name();
@@ -187,13 +181,13 @@ fn set_up(
     setup.plan.crash_limit.clone_from(&spec.plan.crash_limit);
     setup.plan.places.clone_from(&spec.plan.places);
     let items = spec.plan.items.iter().map(|item| typed_item(definition, item));
-    let items = items.collect::<Result<_, _>>()?;
+    setup.plan.items = items.collect::<Result<_, _>>()?;
     setup.clients = clients(definition, spec)?;
-    Ok((setup, items))
+    Ok(setup)
 }
 
 /// Refuses a topology that lacks a link over which the protocol sends.
-fn check_topology(definition: &dyn Definition, spec: &RunSpec) -> Result<(), CaseError> {
+fn check_topology(definition: &dyn Definition, spec: &Case) -> Result<(), CaseError> {
     let topology = spec.links.topology;
     if topology == Topology::Clique {
         return Ok(());
@@ -223,7 +217,7 @@ fn check_topology(definition: &dyn Definition, spec: &RunSpec) -> Result<(), Cas
 pub(super) fn typed_item(
     definition: &dyn Definition,
     item: &PlanItem,
-) -> Result<EngineItem<AnyData>, CaseError> {
+) -> Result<Item<AnyData>, CaseError> {
     item.clone().try_map(|operation| {
         let read = definition.operation(&operation);
         read.map_err(|error| CaseError(format!("an operation of `{}`: {error}", definition.name())))
@@ -232,7 +226,7 @@ pub(super) fn typed_item(
 
 fn clients(
     definition: &dyn Definition,
-    spec: &RunSpec,
+    spec: &Case,
 ) -> Result<ClientSetup<AnyProtocol>, CaseError> {
     let clients = &spec.clients;
     let generator = match &clients.workload {

@@ -3,7 +3,7 @@
 
 use orrery_sim::SimTime;
 use orrery_sim::erased::AnyData;
-use orrery_sim::plan::EngineAction;
+use orrery_sim::plan::Action;
 
 use super::Runner;
 use crate::run::histories::history::Judgement;
@@ -11,14 +11,14 @@ use crate::support::panics;
 
 impl Runner {
     /// Carries out an action as the next event, and checks that event.
-    pub(crate) fn act(&mut self, action: impl Into<EngineAction<AnyData>>) {
+    pub(crate) fn act(&mut self, action: Action<AnyData>) {
         if self.has_ended {
             return;
         }
         let action = action.into();
         self.stop_deferring();
         self.observe_programs();
-        match panics::catch_payload(|| self.world.carry_out(&action)) {
+        match panics::catch_payload(|| self.world.intervene(&action)) {
             Ok(Ok(true)) => self.observe_event(),
             Ok(Ok(false)) => {}
             Ok(Err(error)) => self.cut_short(error.to_string()),
@@ -72,7 +72,7 @@ impl Runner {
 
     /// Checks the history so far.
     pub(crate) fn check_history(&mut self) {
-        if self.finding.is_none() && (self.hosted.is_some() || !self.world.history().is_empty()) {
+        if self.failure.is_none() && (self.hosted.is_some() || !self.world.history().is_empty()) {
             self.judge_history_so_far();
         }
     }
@@ -91,11 +91,11 @@ impl Runner {
         if self.has_panicked {
             return;
         }
-        if self.finding.is_none() {
+        if self.failure.is_none() {
             self.finish_monitors();
         }
         self.check_history();
-        if self.finding.is_none() {
+        if self.failure.is_none() {
             self.check_goals_reached();
         }
     }

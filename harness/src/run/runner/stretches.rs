@@ -18,7 +18,7 @@
 use orrery_sim::World;
 use orrery_sim::erased::AnyNode;
 
-use super::{Runner, gauge};
+use super::Runner;
 use crate::support::panics;
 
 /// While no monitor has long data, they are asked again after so many events.
@@ -60,7 +60,12 @@ impl Runner {
     /// Begins the next stretch, for a caller that watches its events.
     #[cold]
     pub(super) fn look_ahead(&mut self) {
-        if self.begin_stretch() && !gauge::hidden(|| self.clone().passes_stretch(&|_| true)) {
+        if !self.begin_stretch() {
+            return;
+        }
+        // The copy runs ahead, which the display of progress must not show.
+        let mut copy = Self { gauge: None, ..self.clone() };
+        if !copy.passes_stretch(&|_| true) {
             self.catch_up();
         }
     }

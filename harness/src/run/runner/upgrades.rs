@@ -11,7 +11,7 @@ use orrery_sim::{NodeId, OperationId, Protocol, World};
 
 use crate::run::histories::reads::has_usual_name;
 use crate::run::histories::vacuity::Classes;
-use crate::run::spec::RunSpec;
+use crate::run::spec::case::Case;
 use crate::run::verdict::properties::{NEW_VERSION_RUNS, PropertyKind, PropertyResult};
 
 /// What the nodes have done while they ran one version.
@@ -31,7 +31,7 @@ struct Activity {
 
 impl Activity {
     /// Why the version has not shown that it serves clients who ask for the `expected` classes of operations.
-    fn why_unserved(&self, spec: &RunSpec, expected: Classes) -> Option<&'static str> {
+    fn why_unserved(&self, spec: &Case, expected: Classes) -> Option<&'static str> {
         // The other version can give the history all its reads. Then nothing shows that this one can read the data.
         let needs_both = spec.checks.judged().next().is_some() && spec.clients.workload.is_some();
         if self.has_got_request && self.served == 0 {
@@ -146,7 +146,7 @@ impl Upgrades {
     }
 
     /// Whether the new version has run and, under random upgrades, whether each version has served clients.
-    pub(super) fn results(&self, spec: &RunSpec) -> Vec<PropertyResult> {
+    pub(super) fn results(&self, spec: &Case) -> Vec<PropertyResult> {
         let kind = PropertyKind::NewVersion;
         let has_swarm = spec.swarm.is_some() && !spec.only_interventions;
         let mut runs = match self.why_new_is_untested(spec, has_swarm) {
@@ -177,7 +177,7 @@ impl Upgrades {
         results
     }
 
-    fn why_new_is_untested(&self, spec: &RunSpec, has_swarm: bool) -> Option<&'static str> {
+    fn why_new_is_untested(&self, spec: &Case, has_swarm: bool) -> Option<&'static str> {
         if self.new.installs == 0 {
             return Some(if has_swarm {
                 "no node was upgraded"

@@ -70,7 +70,7 @@ impl Never {
 
     /// Whether this rule has failed the run of `report`.
     pub fn is_violated_in(&self, report: &Report) -> bool {
-        report.finding().is_some_and(|failure| failure.rule == self.name())
+        report.violation.as_ref().is_some_and(|failure| failure.rule == self.name())
     }
 
     /// Its predicates, in order.

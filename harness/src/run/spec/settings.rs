@@ -13,7 +13,7 @@ pub struct Administration {
     pub members: Vec<String>,
 }
 
-/// The version that upgrades install. Swarms and hunts upgrade the nodes of a case that [has one](crate::Case::set_new_version).
+/// The version that upgrades install. Swarms and hunts upgrade the nodes of a case that [has one](crate::Case::new_version).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 #[non_exhaustive]

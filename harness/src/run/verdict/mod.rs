@@ -1,6 +1,7 @@
-//! The result of a run: its report, its finding, and what became of each property.
+//! The result of a run: its report, its failure, and what became of each property.
 
-pub(crate) mod finding;
+pub(crate) mod fact;
+pub(crate) mod failure;
 pub(crate) mod migrate;
 pub(crate) mod node_protocol;
 pub(crate) mod properties;

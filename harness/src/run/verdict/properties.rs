@@ -1,6 +1,6 @@
 //! The result of each property: held, violated or not checked.
 //!
-//! These results travel beside the `Report`, because that released struct cannot gain a field.
+//! They are no part of the `Report`, which recordings store.
 
 use std::collections::BTreeMap;
 

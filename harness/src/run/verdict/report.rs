@@ -5,17 +5,19 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use orrery_sim::Violation;
+use orrery_sim::groups::Groups;
 use orrery_sim::ledger::{Counters, Ledger, MessageCount, Probes, Tally};
 
-use crate::run::verdict::properties::{PropertyKind, PropertyResult};
-
+use crate::run::verdict::fact::Fact;
 #[doc(hidden)]
-pub use crate::compat::fact::{is_output, place_of_call, verbatim};
-pub(crate) use crate::compat::failure::LINEARIZABILITY;
-pub use crate::compat::failure::{GOAL_NOT_REACHED, HISTORY, PURITY, statement};
+pub use crate::run::verdict::fact::{is_output, place_of_call, verbatim};
+pub(crate) use crate::run::verdict::failure::LINEARIZABILITY;
+pub use crate::run::verdict::failure::{
+    Failure, FailureKind, GOAL_NOT_REACHED, HISTORY, PURITY, statement,
+};
 #[doc(hidden)]
 pub use crate::run::verdict::node_protocol::is_same_rule;
+use crate::run::verdict::properties::{PropertyKind, PropertyResult};
 
 /// The verdict of a run. Unknown never counts as pass.
 #[derive(
@@ -48,67 +50,6 @@ impl Verdict {
 impl fmt::Display for Verdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.pad(self.word())
-    }
-}
-
-/// The reason why a run did not pass.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Failure {
-    /// What found it, as text for people and files. Programs use [`Failure::kind`].
-    pub found_by: String,
-    /// The rule that was violated.
-    pub rule: String,
-    /// The source of the rule.
-    pub source: String,
-    /// The facts that conflict, each with node, term, index and time.
-    pub facts: Vec<String>,
-    /// The number of the event at which it was found.
-    pub event: u64,
-    /// The time of that event in nanoseconds.
-    pub time_ns: u64,
-    /// A drawing in text, if there is one.
-    pub picture: Option<String>,
-}
-
-/// What kind of check a run did not pass.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum FailureKind {
-    /// An invariant or a conformance rule is violated.
-    Invariant,
-    /// A goal was missed.
-    Goal,
-    /// The clients' history is not linearizable.
-    Linearizability,
-    /// The clients' history violates another rule.
-    History,
-    /// A node is not deterministic.
-    Purity,
-    /// A node panicked.
-    Panic,
-    /// The run has no verdict.
-    Undecided,
-}
-
-impl Failure {
-    /// Whether it is a missed goal, which shows only at the end of a run.
-    pub fn is_goal(&self) -> bool {
-        self.kind() == FailureKind::Goal
-    }
-
-    /// Whether it was found in the clients' history.
-    pub fn is_of_history(&self) -> bool {
-        matches!(self.kind(), FailureKind::Linearizability | FailureKind::History)
-    }
-
-    /// The failure for a violated invariant.
-    pub fn of_violation(violation: Violation, event: u64, time_ns: u64) -> Self {
-        Self {
-            facts: violation.facts,
-            event,
-            time_ns,
-            ..Self::new(FailureKind::Invariant, violation.rule, violation.source)
-        }
     }
 }
 
@@ -157,7 +98,7 @@ pub struct Report {
     pub messages: u64,
     /// The time of the last event, or the end of the run.
     pub sim_ns: u64,
-    /// For each checked invariant, whether it held. [`Subject::run_with_properties`](crate::Subject::run_with_properties)
+    /// For each checked invariant, whether it held. [`Subject::conclude`](crate::Subject::conclude)
     /// also lists those that were not checked.
     pub invariants: BTreeMap<String, bool>,
     /// Why the run did not pass.
@@ -176,6 +117,24 @@ pub struct Report {
 }
 
 impl Report {
+    /// The report for people: the facts of its failure call the nodes of groups by their names.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_names(&self, groups: &Groups) -> Self {
+        let mut report = self.clone();
+        for fact in report.violation.iter_mut().flat_map(|failure| &mut failure.facts) {
+            if !Fact::decode(fact).is_quotation {
+                *fact = groups.with_names(fact).into();
+            }
+        }
+        report
+    }
+
+    /// Why the run has failed, if that is its verdict.
+    pub(crate) fn failing(&self) -> Option<&Failure> {
+        self.violation.as_ref().filter(|_| self.verdict == Verdict::Fail)
+    }
+
     /// The results that a report alone shows, for a run of which nothing else is known.
     pub(crate) fn properties(&self) -> Vec<PropertyResult> {
         let failure = self.violation.as_ref();

@@ -5,8 +5,8 @@
 use std::collections::BTreeSet;
 
 use orrery_sim::plan::{
-    Action, ActionKind, Behaviour, DiskFault, EngineAction, EngineItem, LinkFault, MessageAddress,
-    MessageFilter, TERMINATE, Target, Version,
+    Action, ActionKind, Behaviour, DiskFault, Item, LinkFault, MessageAddress, MessageFilter,
+    Target, Version,
 };
 use orrery_sim::predicate::LEADER;
 use orrery_sim::step::{ActionOutcome, Event};
@@ -199,13 +199,7 @@ impl FaultKind {
     fn of<N: Node>(outcome: &ActionOutcome, world: &World<N>) -> Option<Self> {
         // A service is no bridge, although both sides reach it.
         let nodes = world.divided_nodes();
-        let Some(kind) = outcome.kind() else {
-            if outcome.word == TERMINATE {
-                return outcome.changed.then_some(Self::Terminate);
-            }
-            let version = Version::of_action(outcome.word)?;
-            return outcome.changed.then_some(Self::Install(version));
-        };
+        let kind = outcome.kind()?;
         // A new rate also counts if it has moved no timer.
         if let (ActionKind::ClockRate, Some(node)) = (kind, outcome.node) {
             return Some(Self::ClockRate(world.clock_state(node).ppb()));
@@ -213,12 +207,15 @@ impl FaultKind {
         if !outcome.changed {
             return None;
         }
-        let action = outcome.item.and_then(|item| world.items().get(item)?.action.declared());
+        let action =
+            outcome.item.and_then(|place| world.items().get(place)).map(|item| &item.action);
         Some(match (kind, action) {
             (ActionKind::Crash, _) if world.has_stopped_itself() => Self::Stop,
             (ActionKind::Crash, _) => Self::Crash,
             (ActionKind::Wipe, _) => Self::Wipe,
             (ActionKind::Restart, _) => Self::Restart,
+            (ActionKind::Upgrade | ActionKind::Rollback, _) => Self::Install(kind.version()?),
+            (ActionKind::Terminate, _) => Self::Terminate,
             (ActionKind::Pause, _) => Self::Pause,
             (ActionKind::Resume, _) => Self::Resume,
             (ActionKind::Cut | ActionKind::Flap, _) => {
@@ -299,16 +296,8 @@ impl FaultKind {
 }
 
 impl Lasting {
-    fn of<O>(item: &EngineItem<O>) -> Option<Self> {
-        #[deny(clippy::wildcard_enum_match_arm)]
-        #[expect(clippy::match_same_arms, reason = "a new kind needs an arm of its own")]
-        let declared = match &item.action {
-            EngineAction::Declared { 0: declared, .. } => declared,
-            // It is over at once. `FaultKind::of` knows each such kind by its word.
-            EngineAction::Install { .. } | EngineAction::Terminate(_) => return None,
-            _ => return None,
-        };
-        match declared {
+    fn of<O>(item: &Item<O>) -> Option<Self> {
+        match &item.action {
             Action::Cut(_) | Action::Flap(_) => Some(Self::Partition),
             Action::Clog(_) => Some(Self::Clog),
             Action::Disturb(it) => Some(Self::Disturbance(it.fault.clone())),

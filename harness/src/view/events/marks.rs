@@ -63,8 +63,7 @@ pub struct FaultWord(u8);
 
 /// Words for events that are drawn as faults but have no [`ActionKind`]. They are numbered after the actions. The last one
 /// stands for unknown words.
-const OTHERS: [&str; 8] =
-    ["sync", "refused", "connected", "disconnected", "upgrade", "rollback", "terminate", ""];
+const OTHERS: [&str; 5] = ["sync", "refused", "connected", "disconnected", ""];
 
 impl FaultWord {
     /// The fault with this word.

@@ -1,6 +1,6 @@
 //! The text by which a recording describes an event.
 //!
-//! The reader of recordings takes some details from this text (`compat/row.rs`), and must go on understanding the text of earlier
+//! The reader of recordings takes some details from this text (the end of this file), and must go on understanding the text of earlier
 //! releases. A stored recording has each kind of action. What people read is in `words`.
 
 use orrery_sim::plan::ActionKind;
@@ -9,7 +9,11 @@ use orrery_sim::{Labelled, NodeId, Protocol, Value};
 
 use crate::run::notation::words::Words;
 use crate::run::protocol::host::OUTPUT;
+use crate::view::events::fault::{Fault, FaultKind, Lasting, Links};
 use crate::view::events::row::{Row, RowKind};
+
+/// The title of a timer's event begins so.
+const TIMER: &str = "timer ";
 
 /// The detail of an action that had nothing to act on.
 pub(crate) const UNCHANGED: &str = "changed nothing";
@@ -35,8 +39,13 @@ pub(crate) fn event<P: Protocol>(
         Event::Timer { timer, is_waiting, .. } => {
             row.kind = RowKind::Timer;
             let waits = if *is_waiting { " (waits)" } else { "" };
-            let named = || Row::timer_title(&words.of(Labelled::Timer(timer)));
-            row.title = output::<P>(timer).unwrap_or_else(named) + waits;
+            if let Some(text) = output::<P>(timer) {
+                row.title = text + waits;
+            } else {
+                let name = words.of(Labelled::Timer(timer)) + waits;
+                row.title = Row::timer_title(&name);
+                row.timer = Some(name);
+            }
         }
         Event::Synced { is_waiting, .. } => {
             row.kind = RowKind::Synced;
@@ -85,7 +94,7 @@ fn output<P: Protocol>(timer: &P::Timer) -> Option<String> {
 
 /// The word of an action. A restart or an upgrade that fails gets a word of its own, because the node stays as it is.
 pub(crate) fn word(performed: &ActionOutcome) -> &'static str {
-    let installs = orrery_sim::plan::Version::of_action(performed.word).is_some();
+    let installs = performed.kind().and_then(ActionKind::version).is_some();
     if (installs || performed.kind() == Some(ActionKind::Restart)) && !performed.changed {
         "refused"
     } else {
@@ -131,4 +140,65 @@ pub(crate) fn sides(pairs: &[(NodeId, NodeId)]) -> String {
     }
     let one = |from: &NodeId| format!("{from}>{}", names(&of(*from)).replace(' ', ","));
     left.iter().map(one).collect::<Vec<_>>().join(" ")
+}
+
+impl Row {
+    /// Its title, in which a cut names its sides: `cut n1 n2 | n3`. The title itself, which recordings compare, has only the node that
+    /// is isolated or is a bridge.
+    pub fn title_with_sides(&self) -> String {
+        match (&self.kind, self.node) {
+            (RowKind::Fault { word, pairs }, Some(node)) if !pairs.is_empty() => {
+                let is_bridge = pairs.iter().all(|(from, to)| *from != node && *to != node);
+                let bridge =
+                    if is_bridge { format!(", with {node} as a bridge") } else { String::new() };
+                let whole = format!("{word} {}{bridge}", sides(pairs));
+                self.title.replacen(&format!("{word} {node}"), &whole, 1)
+            }
+            _ => self.title.clone(),
+        }
+    }
+
+    /// What the title of a fault says in brackets, such as the length of a clock's jump.
+    fn fault_detail(&self) -> Option<&str> {
+        self.title.split_once(" (")?.1.strip_suffix(')')
+    }
+
+    /// The rate that a fault gives to a clock, in parts per billion.
+    fn clock_rate(&self) -> Option<i64> {
+        self.fault_detail()?.split_once(" ppb")?.0.parse().ok()
+    }
+
+    /// The fault of a recorded row, among so many nodes. A recording has only the text, and no distributions or roles.
+    pub(crate) fn recorded_fault(&self, nodes: u32) -> Option<Fault> {
+        let RowKind::Fault { word, pairs } = &self.kind else { return None };
+        if self.fault_detail() == Some(UNCHANGED) {
+            return None;
+        }
+        let kind = match ActionKind::of_word(word)? {
+            ActionKind::Crash => FaultKind::Crash,
+            ActionKind::Restart => FaultKind::Restart,
+            ActionKind::Pause => FaultKind::Pause,
+            ActionKind::Resume => FaultKind::Resume,
+            ActionKind::Wipe => FaultKind::Wipe,
+            ActionKind::Calm => FaultKind::Calm,
+            ActionKind::ClockRate => FaultKind::ClockRate(self.clock_rate()?),
+            ActionKind::Cut | ActionKind::Flap => FaultKind::Cut(Links::of(pairs.clone(), nodes)?),
+            ActionKind::Heal if !pairs.is_empty() => {
+                FaultKind::Heal { ended: vec![Lasting::Partition], rest: None }
+            }
+            _ => return None,
+        };
+        // An action that has found no node waits for one.
+        (self.node.is_some() || !kind.is_of_node()).then(|| Fault::new(kind, self.node))
+    }
+
+    /// The title of the event in which a timer fires.
+    pub(crate) fn timer_title(timer: &str) -> String {
+        format!("{TIMER}{timer}")
+    }
+
+    /// The timer that a recorded event with this kind and title has fired.
+    pub(crate) fn recorded_timer(kind: &RowKind, title: &str) -> Option<String> {
+        if *kind == RowKind::Timer { title.strip_prefix(TIMER).map(String::from) } else { None }
+    }
 }

@@ -1,6 +1,7 @@
 //! One event as text.
 
-pub use crate::compat::effect::EffectKind;
+pub use crate::run::notation::effect::{EffectKind, EffectRow};
+use crate::run::verdict::failure::without_source;
 use orrery_sim::plan::MessageAddress;
 use orrery_sim::step::Arrival;
 use orrery_sim::{ClientId, NodeId, SimTime};
@@ -20,10 +21,12 @@ pub struct Row {
     pub kind: RowKind,
     /// The event in a few words: `AppendEntries`, `timer Election`, `crash`.
     pub title: String,
+    /// The timer that fires in it, as its title names it.
+    pub timer: Option<String>,
     /// The payload in one line, if there is one.
     pub payload: Option<String>,
-    /// The effects of the node's handler, each in one line, in order. Programs use [`effects_of`](Self::effects_of).
-    pub effects: Vec<String>,
+    /// The effects of the node's handler, in order.
+    pub effects: Vec<EffectRow>,
     /// The messages sent.
     pub sent: Vec<SentRow>,
     /// The notes reported, each in one line.
@@ -34,6 +37,44 @@ pub struct Row {
     pub narration: Vec<String>,
     /// The rule whose violation was found at this event.
     pub violation: Option<String>,
+}
+
+/// The label of a note that is a line of a traced program begins so.
+const PRINTED: &str = "print: ";
+
+impl Row {
+    /// The note for a line of a traced program.
+    #[doc(hidden)]
+    pub fn note_of_line(line: &str) -> String {
+        format!("{PRINTED}{line}")
+    }
+
+    /// The line in such a note.
+    #[doc(hidden)]
+    pub fn line_of_note(note: &str) -> Option<&str> {
+        note.strip_prefix(PRINTED)
+    }
+
+    /// The details of its effects of one kind.
+    pub fn effects_of(&self, kind: EffectKind) -> impl Iterator<Item = &str> {
+        let effects = self.effects.iter().filter(move |effect| effect.kind == kind);
+        effects.map(|effect| effect.detail.as_str())
+    }
+
+    /// Its effects, each as one line.
+    pub fn effect_lines(&self) -> Vec<String> {
+        self.effects.iter().map(ToString::to_string).collect()
+    }
+
+    /// Whether it is the output of a program in real time, which reaches the engine as a timer.
+    pub fn is_program_output(&self) -> bool {
+        self.kind == RowKind::Timer && self.timer.is_none()
+    }
+
+    /// Its [violation](Self::violation) without the source of the rule.
+    pub fn violated_rule(&self) -> Option<&str> {
+        self.violation.as_deref().map(without_source)
+    }
 }
 
 /// The kind of an event, for drawing.

@@ -24,7 +24,6 @@ use orrery_sim::groups::Groups;
 use orrery_sim::plan::{Action, Item, Trigger};
 use orrery_sim::{Node, NodeId, Sequence, Vocabulary};
 
-use crate::compat::history::history_of;
 use crate::explore::{self, Exploration, ExploreOptions};
 use crate::run::checks::replay_verdict::ReplayVerdict;
 use crate::run::histories::history::Record;
@@ -474,7 +473,7 @@ impl Session for LiveSession {
     }
 
     fn history(&self) -> Result<Vec<Record>, SessionError> {
-        let records = history_of(&*self.definition, &self.case);
+        let records = Runner::history_of(&*self.definition, &self.case);
         records.map_err(|error| SessionError(error.to_string()))
     }
 

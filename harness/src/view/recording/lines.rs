@@ -13,9 +13,10 @@ use orrery_sim::groups::Groups;
 use orrery_sim::plan::MessageAddress;
 use orrery_sim::{ClientId, Duration, NodeId, SimTime};
 
+use crate::run::spec::settings::NewVersion;
 use crate::run::verdict::report::{Measured, Report, Verdict};
 use crate::view::events::marks::{FaultWord, Mark, MarkKind};
-use crate::view::events::row::{Row, RowKind, SentRow};
+use crate::view::events::row::{EffectRow, Row, RowKind, SentRow};
 use crate::view::session::Header;
 use orrery_sim::step::Arrival;
 
@@ -46,6 +47,9 @@ pub struct RecordingHeader {
     pub overrides: Vec<String>,
     /// The protocol's parameters, defaults included.
     pub parameters: Json,
+    /// The version that upgrades install. Releases before 0.2.0 wrote it among the parameters.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub new_version: Option<NewVersion>,
     /// The token that reproduces the run.
     pub token: String,
     /// The verdict that the scenario expects.
@@ -206,6 +210,7 @@ impl<C> EventLine<C> {
             arrives: sent.arrives.map(SimTime::as_nanos),
             is_lost: sent.is_lost,
         };
+        let effects = row.effect_lines();
         Self {
             n: row.number,
             t: row.time.as_nanos(),
@@ -214,7 +219,7 @@ impl<C> EventLine<C> {
             event: row.title,
             kind: KindLine::of(row.kind),
             payload: row.payload,
-            effects: row.effects,
+            effects,
             sent: row.sent.into_iter().map(sent).collect(),
             notes: row.notes,
             role: row.new_role,
@@ -235,15 +240,17 @@ impl<C> EventLine<C> {
             arrives: sent.arrives.map(SimTime::from_nanos),
             is_lost: sent.is_lost,
         };
+        let kind = self.kind.into_kind()?;
         let row = Row {
             number: self.n,
             time: SimTime::from_nanos(self.t),
             cause: self.cause,
             node: self.node.map(|node| node.0),
-            kind: self.kind.into_kind()?,
+            timer: Row::recorded_timer(&kind, &self.event),
+            kind,
             title: self.event,
             payload: self.payload,
-            effects: self.effects,
+            effects: self.effects.into_iter().map(EffectRow::of_line).collect(),
             sent: self.sent.into_iter().map(sent).collect(),
             notes: self.notes,
             new_role: self.role,

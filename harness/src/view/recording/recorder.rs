@@ -145,6 +145,7 @@ impl Recorder {
             bugs: case.bugs.clone(),
             overrides: self.source.overrides.clone(),
             parameters: case.parameters.clone(),
+            new_version: case.new_version.clone(),
             token: case.token.clone(),
             expected: case.expect,
             drawn: drawn(case, self.runner.world().ledger()),

@@ -10,7 +10,7 @@ use serde::de::IgnoredAny;
 use orrery_sim::groups::Groups;
 use orrery_sim::{Sequence, SimTime};
 
-use crate::run::verdict::report::{Failure, Report, Verdict};
+use crate::run::verdict::report::{Failure, FailureKind, Report, Verdict};
 use crate::view::events::marks::Mark;
 use crate::view::events::row::Row;
 use crate::view::events::snapshot::WorldView;
@@ -209,14 +209,12 @@ impl RecordedSession {
         self.report = told.unwrap_or_else(|| {
             let report = unfinished(&self.recorded, &self.marks);
             let facts = problem.iter().map(ToString::to_string).collect();
+            let source = format!("the recording {}", word.unwrap_or("has no end"));
             let failure = Failure {
                 found_by: String::from("recording"),
-                rule: String::from("no verdict"),
-                source: format!("the recording {}", word.unwrap_or("has no end")),
                 facts,
-                event: report.events,
-                time_ns: report.sim_ns,
-                picture: None,
+                ..Failure::new(FailureKind::Undecided, "no verdict", &source)
+                    .at(report.events, report.sim_ns)
             };
             Report { violation: Some(failure), ..report }
         });

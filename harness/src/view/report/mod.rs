@@ -55,9 +55,8 @@ use orrery_sim::{Duration, SimTime};
 
 use crate::run::runner::Runner;
 use crate::run::runner::lives::Lives;
-use crate::run::verdict::finding::Finding;
 use crate::run::verdict::properties::PropertyResult;
-use crate::run::verdict::report::Report;
+use crate::run::verdict::report::{Failure, Report};
 use crate::support::text::one_line;
 use crate::support::wrap::hanging;
 use crate::view::events::describe::Describer;
@@ -159,7 +158,7 @@ pub(crate) struct Run<'a> {
     pub(crate) lives: Lives,
     pub(crate) ending: Ending,
     /// The violation of a rule of safety or of liveness, if there is one.
-    violation: Option<Finding>,
+    violation: Option<Failure>,
     /// The shortest timeout of each kind of unit, computed when a cause first needs it.
     shortest_timeouts: Vec<OnceCell<Option<Duration>>>,
 }
@@ -176,7 +175,7 @@ impl Ending {
     ///
     /// A long wait is a second, but between a twentieth and a half of the run: 3 s in a run of 60 s, and 0.5 s in a run of 1 s.
     fn as_planned(runner: &Runner) -> Self {
-        let time = runner.spec().stop_at;
+        let time = runner.case().stop_at;
         let length = time.as_nanos();
         let long = Duration::from_secs(1).as_nanos().clamp(length / 20, length / 2).max(1);
         Self { time, long: Duration::from_nanos(long) }
@@ -204,7 +203,7 @@ impl Narrative {
     /// Prepares to watch a run that has not begun.
     pub(crate) fn begin(mut runner: Runner, has_curves: bool) -> Self {
         let log = Log::new(&runner);
-        let spec = runner.spec();
+        let spec = runner.case();
         // If a person has changed the faults of a script, few of its sentences stay true. Units then tell the run better.
         let leaves_script = spec.only_interventions || !spec.interventions.is_empty();
         let prefers_units = leaves_script && log.has_own_units();
@@ -285,7 +284,7 @@ impl Narrative {
         page
     }
 
-    /// The released form of the answers on progress.
+    /// The answers on progress, as `--json` has them.
     pub fn progress(&self) -> Option<Progress> {
         if self.log.has_ended_early { None } else { Progress::of_whole(&self.runner) }
     }
@@ -306,7 +305,7 @@ impl Narrative {
             } else {
                 Ending::as_planned(&self.runner)
             },
-            violation: safety::violation(report).map(Finding::from),
+            violation: safety::violation(report).cloned(),
             shortest_timeouts: vec![OnceCell::new(); self.log.kinds.len()],
         }
     }
@@ -355,7 +354,7 @@ impl<'a> Run<'a> {
     /// The events that show the violation.
     pub(crate) fn cited_events(&self) -> Vec<u64> {
         let Some(violation) = &self.violation else { return vec![] };
-        let cited = violation.plain_facts().iter().flat_map(|fact| fact.events.iter().copied());
+        let cited = violation.cited_events();
         cited.chain([violation.event]).collect()
     }
 

@@ -11,7 +11,7 @@ use crate::view::report::progress::Answer;
 /// The failure of a run if it has violated a rule of either sort. A missed goal and a run without a verdict violate none.
 pub(crate) fn violation(report: &Report) -> Option<&Failure> {
     let failure = report.violation.as_ref()?;
-    match failure.kind() {
+    match failure.kind {
         FailureKind::Goal | FailureKind::Undecided => None,
         _ => Some(failure),
     }
@@ -64,7 +64,7 @@ impl Safety {
 
         let violated = violation(report).map(|failure| {
             // A panic or a node that is not deterministic has no result of its own.
-            let is_of_monitor = failure.kind() == FailureKind::Invariant;
+            let is_of_monitor = failure.kind == FailureKind::Invariant;
             if is_of_monitor && violates_liveness && !violates_safety {
                 RuleSort::Liveness
             } else {

@@ -16,7 +16,7 @@ impl Standing {
         let is_reached = |failure: &&Failure| !is_free || failure.event <= session.cursor();
         match (report.violation.as_ref().filter(is_reached), session.stall()) {
             _ if !is_free && !session.is_complete() => Self::Unknown,
-            (Some(failure), _) if failure.kind() == FailureKind::Undecided => Self::Unknown,
+            (Some(failure), _) if failure.kind == FailureKind::Undecided => Self::Unknown,
             (Some(_), Some(stall)) if stall.violates_liveness() => Self::Stalled(stall),
             // The stall of free play is that at the cursor, which knows no results.
             (Some(failure), _) if !failure.is_goal() => {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::plan::ActionKind;
 
-use crate::run::verdict::finding::Finding;
+use crate::run::verdict::report::Failure;
 use crate::view::events::marks::{Mark, MarkKind};
 use crate::view::session::Session;
 
@@ -73,11 +73,10 @@ pub fn is_fault(mark: &Mark) -> bool {
 pub fn grounds(session: &dyn Session, event: u64) -> BTreeMap<u64, &str> {
     let mut grounds = BTreeMap::new();
     let Some(failure) = &session.report().violation else { return grounds };
-    let finding = Finding::from(failure);
-    if finding.event != event || finding.is_goal() {
+    if failure.event != event || failure.is_goal() {
         return grounds;
     }
-    for (fact, written) in finding.plain_facts().iter().zip(failure.plain_facts()) {
+    for (fact, written) in failure.read_facts().iter().zip(failure.plain_facts()) {
         let earlier = fact.events.iter().filter(|number| (1..event).contains(*number));
         grounds.extend(earlier.map(|number| (*number, written.as_str())));
     }
@@ -87,9 +86,8 @@ pub fn grounds(session: &dyn Session, event: u64) -> BTreeMap<u64, &str> {
 /// The facts of the run's failure without their citations, each with the last event that it cites.
 #[doc(hidden)]
 pub fn facts(session: &dyn Session) -> Vec<(String, Option<u64>)> {
-    let finding = session.report().finding();
-    let facts = finding.iter().flat_map(Finding::plain_facts);
-    facts.map(|fact| (fact.text.clone(), fact.events.iter().max().copied())).collect()
+    let facts = session.report().violation.iter().flat_map(Failure::read_facts);
+    facts.map(|fact| (fact.text, fact.events.iter().max().copied())).collect()
 }
 
 /// Whether an action of the plan only brings about the next event.

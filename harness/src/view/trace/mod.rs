@@ -47,7 +47,6 @@ use orrery_sim::groups::Groups;
 use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
-use crate::run::verdict::finding::{Fact, Finding};
 use crate::run::verdict::report::{Failure, Report};
 use crate::view::events::row::EffectKind::Answer;
 use crate::view::events::row::Row;
@@ -165,10 +164,10 @@ impl Story {
             Ok::<_, CaseError>(runner)
         };
         let failure = report.violation.as_ref();
-        let finding = report.finding();
+        let finding = report.violation.as_ref();
         let last = last_event(report);
         let suspect = match &finding {
-            Some(finding) if extras == Extras::Doubt => Suspect::of_finding(finding, last),
+            Some(finding) if extras == Extras::Doubt => Suspect::of_failure(finding, last),
             _ => suspect::first(start()?, last),
         };
         let suspected = suspect.as_ref().map(|suspect| suspect.event);
@@ -176,7 +175,7 @@ impl Story {
         let kind = RunKind {
             is_shrunk: case.is_episode() || case.swarm.is_none() && lists_requests,
             is_episode: case.is_episode(),
-            is_stall: finding.as_ref().is_some_and(Finding::is_goal),
+            is_stall: finding.is_some_and(Failure::is_goal),
             has_workload: case.clients.workload.is_some(),
             is_narrated: extras == Extras::Narration,
             has_kernel: definition.node_kind().has_kernel(),
@@ -190,7 +189,7 @@ impl Story {
             trace.number_patterns();
             stuck_parts = StatePart::all(runner.world(), &trace);
         }
-        let slice = Slice::of(&trace, finding.as_ref(), evidence(&trace, failure, suspected));
+        let slice = Slice::of(&trace, finding, evidence(&trace, failure, suspected));
         let selection = Selection::new(&trace, &slice, kind, &stuck_parts);
         let relevance = Relevance::new(&trace, &slice);
 
@@ -249,10 +248,10 @@ impl Story {
 
 /// The event at which the story of a run ends.
 pub(crate) fn last_event(report: &Report) -> u64 {
-    match report.finding() {
+    match report.violation.as_ref() {
         Some(failure) if failure.event > 0 => {
             // A read can show a write that begins or fails later.
-            let cited = failure.plain_facts().iter().filter_map(Fact::event);
+            let cited = failure.read_facts().into_iter().filter_map(|fact| fact.event());
             cited.filter(|event| *event <= report.events).fold(failure.event, u64::max)
         }
         _ => report.events,
@@ -289,7 +288,7 @@ fn new_role(row: &Row) -> Option<String> {
 
 fn answers(row: &Row) -> Vec<String> {
     // An output of `()` says nothing.
-    let brief = |detail: &str| Answer.line(detail.strip_suffix(" -").unwrap_or(detail));
+    let brief = |detail: &str| Answer.with(detail.strip_suffix(" -").unwrap_or(detail)).to_string();
     row.effects_of(Answer).map(brief).collect()
 }
 

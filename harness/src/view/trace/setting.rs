@@ -21,11 +21,11 @@ pub(crate) fn setting(nodes: u32, parameters: &[String], is_episode: bool) -> St
 }
 
 /// The parameters of `case` that differ from the defaults, each as `name = value`. Programs see only their `config`.
-pub(crate) fn changed_parameters(definition: Option<&dyn Definition>, case: &Case) -> Vec<String> {
+pub(crate) fn changed_parameters(definition: &dyn Definition, case: &Case) -> Vec<String> {
     // The parameters of a test are the sizes of its groups, which the story shows anyway.
-    let Some(definition) = definition.filter(|definition| definition.groups().is_empty()) else {
+    if !definition.groups().is_empty() {
         return vec![];
-    };
+    }
     let Ok(given) = definition.with(&case.parameters) else { return vec![] };
     let values = given.parameters().unwrap_or_default();
     let mut changed = if given.node_kind().is_external() {
@@ -33,8 +33,8 @@ pub(crate) fn changed_parameters(definition: Option<&dyn Definition>, case: &Cas
     } else {
         differences("", &values, &definition.parameters().unwrap_or_default())
     };
-    if let Some(new) = case.new_version().filter(|new| !new.parameters.is_empty()) {
-        changed.extend(differences("new_version", &new.parameters.into(), &Json::Null));
+    if let Some(new) = case.new_version.as_ref().filter(|new| !new.parameters.is_empty()) {
+        changed.extend(differences("new_version", &new.parameters.clone().into(), &Json::Null));
     }
     changed
 }

@@ -23,7 +23,7 @@ use super::changes::Change;
 use super::event::{Event, Input};
 use super::replay::Trace;
 use super::scalars::{Scalars, words};
-use crate::run::verdict::finding::Finding;
+use crate::run::verdict::report::Failure;
 
 /// The length of a link to the event that sent the message, made the request, or wrote what a crash lost.
 const DIRECT: u32 = 1;
@@ -79,10 +79,10 @@ pub(super) struct Slice {
 }
 
 impl Slice {
-    pub(super) fn of(trace: &Trace, finding: Option<&Finding>, evidence: BTreeSet<u64>) -> Self {
+    pub(super) fn of(trace: &Trace, finding: Option<&Failure>, evidence: BTreeSet<u64>) -> Self {
         let mut waiting = waiting_operations(trace);
         // Any request without a result can be why a goal is missed. Another failure is about those that it cites.
-        if !finding.is_some_and(Finding::is_goal) {
+        if !finding.is_some_and(Failure::is_goal) {
             let cited = evidence.iter().filter_map(|number| trace.event(*number).request());
             let cited: BTreeSet<OperationId> = cited.collect();
             waiting.retain(|operation| cited.contains(operation));
@@ -150,9 +150,13 @@ fn distances(trace: &Trace, starts: Vec<Link>) -> BTreeMap<u64, u32> {
 }
 
 /// The words of the rule and of its facts. The quoted lines of a program say nothing about what is wrong, so they do not count.
-fn named_words(finding: &Finding) -> Scalars {
-    let facts = finding.plain_facts().iter().filter(|fact| !fact.is_quotation);
-    let texts = facts.map(|fact| &fact.text).chain([&finding.rule]);
+fn named_words(finding: &Failure) -> Scalars {
+    let facts = finding.read_facts();
+    let texts = facts
+        .iter()
+        .filter(|fact| !fact.is_quotation)
+        .map(|fact| &fact.text)
+        .chain([&finding.rule]);
     texts.flat_map(|text| words(text)).map(String::from).collect()
 }
 

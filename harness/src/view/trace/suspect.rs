@@ -2,7 +2,8 @@
 
 use crate::run::checks::oracles::{Oracles, Weight};
 use crate::run::runner::Runner;
-use crate::run::verdict::finding::{Fact, Finding};
+use crate::run::verdict::fact::Fact;
+use crate::run::verdict::report::Failure;
 
 /// A longer run has suspects that have nothing to do with its failure.
 const MAX_EVENTS: u64 = 3_000;
@@ -16,15 +17,15 @@ pub(super) struct Suspect {
 
 impl Suspect {
     /// The step that `finding` doubts in its first fact.
-    pub(super) fn of_finding(finding: &Finding, event: u64) -> Option<Self> {
-        Some(Self { event, fact: finding.facts.first()?.clone() })
+    pub(super) fn of_failure(finding: &Failure, event: u64) -> Option<Self> {
+        Some(Self { event, fact: Fact::decode(finding.facts.first()?) })
     }
 }
 
 /// The first suspect event up to `last`. `runner` is tracing, and has not begun.
 pub(super) fn first(mut runner: Runner, last: u64) -> Option<Suspect> {
     let is_episode = runner.case().is_episode();
-    let harmless = runner.case().checks.harmless_suspects();
+    let harmless = runner.case().checks.harmless_suspects.clone();
     // The fair end of an episode can be long, but its moves come first.
     if last > MAX_EVENTS && !is_episode {
         return None;
@@ -38,7 +39,7 @@ pub(super) fn first(mut runner: Runner, last: u64) -> Option<Suspect> {
         if let Some(alarm) =
             alarm.filter(|alarm| alarm.weight > Weight::Hint && !is_told(alarm.weight))
         {
-            return Suspect::of_finding(&alarm.failure(runner.world()), runner.world().events());
+            return Suspect::of_failure(&alarm.failure(runner.world()), runner.world().events());
         }
         if !is_episode {
             oracles.remember_state(runner.world());

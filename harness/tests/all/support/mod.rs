@@ -255,6 +255,7 @@ pub(crate) fn case(seed: u64) -> Case {
         seed,
         nodes: 3,
         parameters: serde_json::json!({}),
+        new_version: None,
         bugs: vec![],
         tie: TiePolicy::Fifo,
         links: Links { default: Link { latency, ..Link::default() }, ..Links::default() },

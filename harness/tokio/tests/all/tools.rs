@@ -69,7 +69,7 @@ const GREETINGS: Program = program!(|host| {
 fn assert_greeted(session: &dyn Session) {
     let rows = (1..=session.events()).filter_map(|event| session.row(event));
     let logged: Vec<_> =
-        rows.filter(|row| row.effects.iter().any(|it| it.starts_with("print "))).collect();
+        rows.filter(|row| row.effect_lines().iter().any(|it| it.starts_with("print "))).collect();
     assert_eq!(logged.len(), 3, "{logged:#?}");
     assert_has(logged[1].payload.as_deref().unwrap(), &["hello 1"]);
     assert_eq!(logged[1].effects, [r#"print INFO all::tools: greeted line="hello 1""#]);

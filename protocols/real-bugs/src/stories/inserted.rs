@@ -10,7 +10,7 @@ fn measure_story(cli: &Cli, arguments: &Why, output: &mut Output) -> Result<Exit
     let report = session.report();
     if std::env::var("ORRERY_MEASURE").unwrap() == "story" {
         // A terminal of 80 by 24 also has the command and the next prompt.
-        let found = Counterexample::of(&*resolved.subject, &resolved.case, report)?;
+        let found = Counterexample::of(&resolved.subject, &resolved.case, report)?;
         let page = found.page(Style::screen(80, 22));
         let screen = format!("{page}\n  step it:  orrery tui {} --at violation\n", arguments.which.what);
         output.json(&json!({ "verdict": report.verdict, "screen": screen, "rows": found.rows() }))?;

@@ -14,7 +14,7 @@ use crate::{Result, caspaxos, keyspace, oplog};
 pub struct Version {
     pub name: &'static str,
     pub is_correct: bool,
-    pub subject: Arc<dyn Subject>,
+    pub subject: Subject,
     pub case: Case,
 }
 
@@ -65,7 +65,7 @@ pub fn all() -> Vec<Version> {
 impl Version {
     /// Hunts on one core. A failure that is not of the history, such as a panic, is an error.
     pub fn hunt(&self, seed: u64, events: u64, methods: &[Method]) -> Result<Option<Find>> {
-        let definition = self.subject.definition().ok_or("the test has no definition")?;
+        let definition = self.subject.definition();
         let worlds = |_| Ok(self.case.clone());
         let mut search = Search::new(&*definition, &worlds).seed(seed).events(events).jobs(1);
         if !methods.is_empty() {

@@ -34,8 +34,8 @@ pub(crate) fn starts_from_base(document: &Tree) -> bool {
     document.at("format").is_none()
 }
 
-pub(super) fn base_of(subject: Option<&dyn Subject>) -> Option<&'static Base> {
-    subject?.definition()?.base().filter(|base| !base.scenario.is_empty())
+pub(super) fn base_of(subject: Option<&Subject>) -> Option<&'static Base> {
+    subject?.definition().base().filter(|base| !base.scenario.is_empty())
 }
 
 /// Copies from the base the values that overrides reach into, such as `clients.mix` for `clients.mix.put`. So an override changes
@@ -43,7 +43,7 @@ pub(super) fn base_of(subject: Option<&dyn Subject>) -> Option<&'static Base> {
 pub(crate) fn inherit_before(
     overrides: &[Override],
     document: &mut Tree,
-    subject: Option<&dyn Subject>,
+    subject: Option<&Subject>,
 ) {
     let paths = overrides.iter().map(|change| change.key.split('.').collect::<Vec<_>>());
     let mut deep = paths.filter(|path| path.len() > 2 && INHERITED.contains(&path[0])).peekable();
@@ -74,7 +74,7 @@ pub(super) fn is_random(document: &Tree) -> bool {
 }
 
 /// The whole scenario whose values `document` changes.
-fn setting(document: &Tree, subject: Option<&dyn Subject>) -> Tree {
+fn setting(document: &Tree, subject: Option<&Subject>) -> Tree {
     let random =
         if is_random(document) { subject.and_then(|it| random(document, it)) } else { None };
     let mut base = random.unwrap_or_else(|| usual(subject));
@@ -83,7 +83,7 @@ fn setting(document: &Tree, subject: Option<&dyn Subject>) -> Tree {
 }
 
 /// Whether the random faults of `document` come with goals that its runs leave out.
-pub(super) fn leaves_out_goals(document: &Tree, subject: &dyn Subject) -> bool {
+pub(super) fn leaves_out_goals(document: &Tree, subject: &Subject) -> bool {
     starts_from_base(document)
         && is_random(document)
         && base_of(Some(subject)).is_some()
@@ -95,7 +95,7 @@ pub(super) fn leaves_out_goals(document: &Tree, subject: &dyn Subject) -> bool {
 /// Adds each key of the base that `document` lacks, also inside its tables.
 pub(super) fn inherit(
     document: &mut Tree,
-    subject: Option<&dyn Subject>,
+    subject: Option<&Subject>,
     last_fault: Duration,
     problems: &mut Problems,
 ) {
@@ -122,7 +122,7 @@ pub(super) fn inherit(
 }
 
 /// Gives a file without clients `count` of the base's clients.
-pub(super) fn add_clients(document: &mut Tree, count: Tree, subject: Option<&dyn Subject>) {
+pub(super) fn add_clients(document: &mut Tree, count: Tree, subject: Option<&Subject>) {
     let mut base = usual(subject);
     leave_out_conflicts(&mut base, &plain(document), subject);
     if let Some(clients) = base.remove("clients") {
@@ -132,12 +132,12 @@ pub(super) fn add_clients(document: &mut Tree, count: Tree, subject: Option<&dyn
 }
 
 /// The document of the protocol's base.
-pub(super) fn usual(subject: Option<&dyn Subject>) -> Tree {
+pub(super) fn usual(subject: Option<&Subject>) -> Tree {
     parse("the protocol's base", base_of(subject).map_or(PLAIN, |base| base.scenario))
 }
 
 /// The document of the built-in scenario with the protocol's random faults.
-pub(super) fn chaos(document: &Tree, subject: &dyn Subject) -> Option<Tree> {
+pub(super) fn chaos(document: &Tree, subject: &Subject) -> Option<Tree> {
     let scenario = chaos_scenario(document, subject.name())?;
     Some(plain(&parse(scenario.name(), scenario.text())))
 }
@@ -160,7 +160,7 @@ pub(super) fn parse(name: &str, text: &str) -> Tree {
 }
 
 /// The setting for random faults, without what the keys of `document` make false.
-fn random(document: &Tree, subject: &dyn Subject) -> Option<Tree> {
+fn random(document: &Tree, subject: &Subject) -> Option<Tree> {
     base_of(Some(subject))?;
     let mut base = chaos(document, subject)?;
     let end = |tree: &Tree| tree.at("stop_at").and_then(Tree::as_duration);
@@ -206,7 +206,7 @@ fn differs(own: &Tree, usual: Option<&Tree>) -> bool {
 }
 
 /// Removes the keys of `base` that the file replaces by other keys.
-pub(super) fn leave_out_conflicts(base: &mut Tree, document: &Tree, subject: Option<&dyn Subject>) {
+pub(super) fn leave_out_conflicts(base: &mut Tree, document: &Tree, subject: Option<&Subject>) {
     for (own, replaced) in [("geography", "link.latency"), ("clients.rate", "clients.think")] {
         if document.at(own).is_some() {
             base.remove(replaced);
@@ -224,7 +224,7 @@ pub(super) fn leave_out_conflicts(base: &mut Tree, document: &Tree, subject: Opt
         base.set("clients.keys", base.made(&json!(nodes.unwrap_or(0).max(2))));
     }
     // Parts and groups determine the number of nodes.
-    let definition = subject.and_then(Subject::definition);
+    let definition = subject.map(Subject::definition);
     if definition.is_some_and(|it| !it.part_statistics().is_empty() || !it.groups().is_empty()) {
         base.remove("nodes");
     }

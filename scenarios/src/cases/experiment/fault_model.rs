@@ -48,7 +48,7 @@ impl Scenario {
         }
         let registry = builtin_registry();
         let case = self.case(&registry, None, overrides, &[]).ok()?;
-        let definition = registry.get(&case.protocol)?.definition()?;
+        let definition = registry.get(&case.protocol)?.definition();
         let model = model_of(&case, &*definition)?;
 
         let has_too_many_down = most_nodes_away(&case, &*definition)? > model.down_at_most;

@@ -45,7 +45,7 @@ pub(crate) const AT_WORK_KEY: &str = "at_work";
 /// Adds the protocol's base to a document without knobs, and turns its short faults into items of its plan.
 pub(crate) fn complete(
     document: &mut Tree,
-    subject: Option<&dyn Subject>,
+    subject: Option<&Subject>,
     origin: Origin,
     problems: &mut Problems,
 ) {

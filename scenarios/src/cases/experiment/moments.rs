@@ -15,8 +15,8 @@ use crate::scenario::Scenario;
 use crate::tree::Tree;
 use crate::usual::normal;
 
-fn moments_of(subject: Option<&dyn Subject>) -> Vec<&'static Moment> {
-    let base = subject.and_then(|subject| subject.definition()?.base());
+fn moments_of(subject: Option<&Subject>) -> Vec<&'static Moment> {
+    let base = subject.and_then(|subject| subject.definition().base());
     base.into_iter().flat_map(Base::moments).collect()
 }
 
@@ -30,7 +30,7 @@ fn named(moments: &[&'static Moment], word: &str) -> Option<&'static Moment> {
 pub(super) fn predicate(
     text: &str,
     tree: &Tree,
-    subject: Option<&dyn Subject>,
+    subject: Option<&Subject>,
     nodes: Option<u32>,
 ) -> Planned<String> {
     let moments = moments_of(subject);
@@ -56,7 +56,7 @@ pub(super) fn predicate(
 }
 
 /// The role that `role` means at the beginning of a fault. A bank of `commit` has another one from its vote to the decision.
-pub(super) fn role_at(begin: &Begin, role: String, subject: Option<&dyn Subject>) -> String {
+pub(super) fn role_at(begin: &Begin, role: String, subject: Option<&Subject>) -> String {
     let Begin::Event(text) = begin else { return role };
     let moment = named(&moments_of(subject), text);
     let has_voted = moment.is_some_and(|it| !["prepare", "aborted"].contains(&it.name));
@@ -74,7 +74,7 @@ impl Scenario {
         &self,
         case: &Case,
         overrides: &[Override],
-        subject: &dyn Subject,
+        subject: &Subject,
     ) -> Result<(), ScenarioErrors> {
         let moments = moments_of(Some(subject));
         let faults = fault::read_all(&self.document_with(overrides), &mut Problems::default());
@@ -105,7 +105,7 @@ impl Scenario {
 /// The names of the moments that come in the run of `case`. `None` if it cannot be made.
 fn reached_in(
     case: &Case,
-    subject: &dyn Subject,
+    subject: &Subject,
     moments: &[&'static Moment],
 ) -> Option<Vec<&'static str>> {
     let name_of = |moment: &Moment| format!("moment_{}", moment.name);
@@ -117,7 +117,7 @@ fn reached_in(
         let name = Some(name_of(moment));
         case.interventions.push(Item { name, trigger, within: None, action: Action::Moment });
     }
-    let definition = subject.definition()?;
+    let definition = subject.definition();
     let mut runner = Runner::new(&*definition, &case, &RunOptions::default()).ok()?;
     while runner.step() {}
     let world = runner.world();

@@ -90,7 +90,7 @@ impl Scenario {
         let named = Named::find(word)?;
         // A user's own protocol can have such a name too, such as `lock`.
         let subject = registry.get(word).or_else(|| registry.get(named.protocol()))?;
-        if subject.name() != named.protocol() || !is_builtin(&**subject) {
+        if subject.name() != named.protocol() || !is_builtin(subject) {
             return None;
         }
         // With `protocol = "mutex"` and `parameters.algorithm = "raymond"`, the base is that of `raymond`.
@@ -141,7 +141,7 @@ impl Scenario {
     }
 }
 
-fn is_builtin(subject: &dyn Subject) -> bool {
+fn is_builtin(subject: &Subject) -> bool {
     builtin_registry()
         .get(subject.name())
         .is_some_and(|builtin| builtin.summary() == subject.summary())
@@ -192,7 +192,7 @@ pub(crate) struct StatedHistory {
 }
 
 /// `None` if the protocol has no base.
-pub(crate) fn history_of_base(subject: &dyn Subject) -> Option<StatedHistory> {
+pub(crate) fn history_of_base(subject: &Subject) -> Option<StatedHistory> {
     if let Some(base) = base_of(Some(subject)) {
         return Some(StatedHistory {
             check: base.history.map(|model| json!({ "linearizable": model })),

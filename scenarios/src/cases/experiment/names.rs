@@ -32,7 +32,7 @@ const THREE_PHASE: &str = "3pc";
 
 /// The built-in protocols whose base has a setting.
 static BUILTIN: LazyLock<Vec<(&str, &Base)>> = LazyLock::new(|| {
-    builtin_registry().all().filter_map(|it| Some((it.name(), base_of(Some(&**it))?))).collect()
+    builtin_registry().all().filter_map(|it| Some((it.name(), base_of(Some(it))?))).collect()
 });
 
 /// The protocols that come with Orrery, if this build has them.

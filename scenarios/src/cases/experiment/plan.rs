@@ -43,7 +43,7 @@ enum Trigger {
 pub(super) fn add(
     document: &mut Tree,
     faults: &[Fault],
-    subject: Option<&dyn Subject>,
+    subject: Option<&Subject>,
     origin: Origin,
     problems: &mut Problems,
 ) {
@@ -131,7 +131,7 @@ fn end_after(faults: &[Fault], document: &mut Tree, problems: &mut Problems) -> 
     None
 }
 
-fn at_work(document: &Tree, subject: Option<&dyn Subject>, end: Duration) -> Trigger {
+fn at_work(document: &Tree, subject: Option<&Subject>, end: Duration) -> Trigger {
     let base = base_of(subject);
     if let Some(predicate) = base.and_then(|base| base.at_work) {
         return Trigger::When(predicate.into());

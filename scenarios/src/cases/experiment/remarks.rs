@@ -20,7 +20,7 @@ impl Scenario {
         &self,
         case: &Case,
         overrides: &[Override],
-        subject: &dyn Subject,
+        subject: &Subject,
         is_idle: bool,
     ) -> Vec<String> {
         let mut remarks = vec![];
@@ -36,9 +36,7 @@ impl Scenario {
         if overrides.iter().any(Override::sets_end) {
             remarks.extend(quiet_end(case));
         }
-        if case.swarm.is_some()
-            && subject.definition().is_some_and(|it| tolerates_no_faults(case, &*it))
-        {
+        if case.swarm.is_some() && tolerates_no_faults(case, subject.definition()) {
             remarks.push(String::from(
                 "random faults, because the protocol's fault model allows no crash, pause, partition, loss or delay",
             ));
@@ -70,7 +68,7 @@ fn quiet_end(case: &Case) -> Option<String> {
     Some(format!("{what} after {end}, because they end then. `--set {key}=TIME` moves that"))
 }
 
-fn idle(case: &Case, document: &Tree, subject: &dyn Subject) -> String {
+fn idle(case: &Case, document: &Tree, subject: &Subject) -> String {
     let fact = "nothing happened: no client made a request, and no node sent a message";
     if case.clients.workload.is_some() {
         return format!("{fact}. Add --clients 2");

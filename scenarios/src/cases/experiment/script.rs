@@ -24,7 +24,7 @@ impl Scenario {
 
     /// The goals in a user's file are always checks.
     fn has_own_story(&self) -> bool {
-        !self.is_as_released() && is_builtin(self.name(), self.text())
+        !self.is_literal() && is_builtin(self.name(), self.text())
     }
 
     /// Whether it has goals, and a run with these overrides leaves them out.
@@ -95,7 +95,7 @@ impl Scenario {
         &self,
         document: &mut Tree,
         overrides: &[Override],
-        subject: Option<&dyn Subject>,
+        subject: Option<&Subject>,
     ) {
         if self.drops_goals(overrides) {
             document.remove("check.goals");

@@ -68,7 +68,7 @@ pub(super) fn copy_misnamed(document: &mut Tree) {
 }
 
 /// Applies an override of the short key for `path`.
-pub(crate) fn set(document: &mut Tree, path: &str, value: Tree, subject: Option<&dyn Subject>) {
+pub(crate) fn set(document: &mut Tree, path: &str, value: Tree, subject: Option<&Subject>) {
     if path == "clients.count" && document.at("clients").is_none() && !starts_from_base(document) {
         return add_clients(document, value, subject);
     }

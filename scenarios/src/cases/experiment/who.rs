@@ -21,7 +21,7 @@ const NO_EFFECT: &str = "it has no effect";
 
 /// What the words for nodes mean in a scenario.
 pub(super) struct Who<'a> {
-    pub subject: Option<&'a dyn Subject>,
+    pub subject: Option<&'a Subject>,
     pub nodes: Option<u32>,
     pub groups: Groups,
     /// The node or role that an empty list means.

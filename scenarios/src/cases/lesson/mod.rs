@@ -274,7 +274,7 @@ impl Lesson {
         let Written { value: name, tree } = &self.run.scenario;
         if catalogue.names().any(|known| known == name) {
             // A task may be to make a goal fail.
-            return catalogue.load(name).map(Scenario::into_released);
+            return catalogue.load(name).map(Scenario::into_literal);
         }
         let path = Path::new(&self.name).with_file_name(name);
         if !path.is_file() {

@@ -1,6 +1,6 @@
 //! Finds the places of a lesson's steps in its run, and the correct answers there.
 
-use std::sync::{Arc, OnceLock};
+use std::sync::OnceLock;
 
 use orrery_harness::case::{Checks, Goal};
 use orrery_harness::{Case, CaseError, Registry, RunOptions, Session, Subject};
@@ -26,7 +26,7 @@ pub struct Prepared {
     pub case: Case,
     /// The place of each step.
     pub stops: Vec<Stop>,
-    pub(super) subject: Arc<dyn Subject>,
+    pub(super) subject: Subject,
     /// The run that solves the task; `None` if it has errors, which [`Prepared::check_task`] reports.
     pub(super) solution: Option<Case>,
     pub(super) task_start: OnceLock<u64>,
@@ -73,9 +73,9 @@ impl Lesson {
             let message = format!("there is no protocol `{}`", case.protocol);
             return Err(self.error(Problem::nowhere(message)));
         };
-        self.use_words_of(&*subject)?;
+        self.use_words_of(&subject)?;
         let failed = |error: CaseError| self.error(Problem::nowhere(error.to_string()));
-        let survey = Survey::new(&*subject, &case, self.predicates()).map_err(failed)?;
+        let survey = Survey::new(&subject, &case, self.predicates()).map_err(failed)?;
         let (mut problems, mut stops, mut here) = (Problems::default(), Vec::new(), 0);
         let mut steps = Vec::with_capacity(self.steps.len());
         for step in &self.steps {
@@ -107,7 +107,7 @@ impl Lesson {
     }
 
     /// Checks that the lesson only uses names that the protocol has.
-    fn use_words_of(&mut self, subject: &dyn Subject) -> Result<(), ScenarioErrors> {
+    fn use_words_of(&mut self, subject: &Subject) -> Result<(), ScenarioErrors> {
         let vocabulary = subject.vocabulary();
         let mut problems = Problems::default();
         for Written { value, tree } in self.written() {
@@ -155,7 +155,7 @@ impl Prepared {
 
 /// The events at which each of `predicates` is reached in the run of `case`; `None` for those that are not.
 pub(super) fn reached(
-    subject: &dyn Subject,
+    subject: &Subject,
     case: &Case,
     predicates: &[Predicate],
 ) -> Result<Vec<Option<u64>>, CaseError> {
@@ -167,12 +167,12 @@ pub(super) fn reached(
     };
     let goals: Vec<Goal> = predicates.iter().enumerate().map(goal).collect();
     let mut checks = Checks { goals, ..Checks::default() };
-    checks.set_administration(case.checks.administration());
+    checks.administration = case.checks.administration.clone();
     // Invariants and conformance rules are kept, because a violation ends the run.
-    checks.set_invariants(case.checks.invariants());
-    case.checks.never().into_iter().for_each(|rule| checks.add_never(rule));
-    if case.checks.has_conformance() {
-        checks.add_conformance();
+    checks.invariants = case.checks.invariants.clone();
+    case.checks.never.clone().into_iter().for_each(|rule| checks.add_never(rule));
+    if case.checks.has_conformance {
+        checks.has_conformance = true;
     }
     let report = subject.run(&Case { checks, ..case.clone() }, &RunOptions::default())?;
     let event = |place: usize| {
@@ -186,7 +186,7 @@ type Found<T> = Result<T, Box<Problem>>;
 
 /// A run in which places are searched.
 struct Survey<'s> {
-    subject: &'s dyn Subject,
+    subject: &'s Subject,
     case: &'s Case,
     /// The whole run.
     session: Box<dyn Session>,
@@ -195,7 +195,7 @@ struct Survey<'s> {
 
 impl<'s> Survey<'s> {
     fn new(
-        subject: &'s dyn Subject,
+        subject: &'s Subject,
         case: &'s Case,
         predicates: Vec<Predicate>,
     ) -> Result<Self, CaseError> {

@@ -49,7 +49,7 @@ pub enum Attempt {
 #[derive(Clone, Copy)]
 pub struct Conditions<'a> {
     /// The protocol.
-    pub subject: &'a dyn Subject,
+    pub subject: &'a Subject,
     /// The run that is to be changed.
     pub given: &'a Case,
     /// The largest number of interventions.
@@ -138,7 +138,7 @@ impl Prepared {
     pub(super) fn conditions(&self) -> Conditions<'_> {
         let task = &self.lesson.task;
         Conditions {
-            subject: &*self.subject,
+            subject: &self.subject,
             given: &self.case,
             most: task.most,
             when: task.aim.when.as_ref().map(|when| &when.value),

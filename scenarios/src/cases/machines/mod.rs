@@ -15,7 +15,7 @@ const USUAL_SYNC: &str = r#"{ uniform = "1ms..20ms" }"#;
 /// Gives the syncs of machines their usual time, unless the document states one.
 pub(crate) fn add_usual_sync(
     document: &mut Tree,
-    subject: Option<&dyn Subject>,
+    subject: Option<&Subject>,
     problems: &mut Problems,
 ) {
     if subject.is_some_and(|subject| has_slow_syncs(subject.name()))

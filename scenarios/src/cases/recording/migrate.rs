@@ -9,7 +9,7 @@ use crate::tree::Tree;
 pub(super) fn as_read_by(engine: &str, scenario: Scenario) -> Scenario {
     match engine.split('+').next() {
         Some("0.1.0" | "0.1.1" | "0.1.2" | "0.1.3" | "0.1.4" | "0.1.5") => {
-            scenario.into_released().with_origin(Origin::OtherRecordingOf01)
+            scenario.into_literal().with_origin(Origin::OtherRecordingOf01)
         }
         Some("0.1.6") => scenario.with_origin(Origin::RecordingOf016),
         Some("0.1.7") => scenario.with_origin(Origin::RecordingOf017),

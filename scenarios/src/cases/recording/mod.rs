@@ -40,8 +40,8 @@ pub fn recorded_scenario(header: &RecordingHeader, text: &str) -> Result<Scenari
 pub fn recorded_swarm(case: &Case, registry: &Registry) -> Option<RecordedSwarm> {
     case.swarm.as_ref()?;
     let subject = registry.get(&case.protocol)?;
-    let mut drawn = drawn_case(&*subject.definition()?, case).ok()?;
-    if property_test::case_of(&**subject).is_some() {
+    let mut drawn = drawn_case(subject.definition(), case).ok()?;
+    if property_test::case_of(subject).is_some() {
         drawn = property_test::for_file(&drawn);
     }
     let swarm = drawn.swarm.as_ref()?;
@@ -76,7 +76,7 @@ pub(crate) fn with_recorded_swarm(
         swarm.until = SimTime::ZERO.saturating_add(recorded.until);
         swarm.drawn = Some(DrawnSwarm { time_after_goals: recorded.time_after_goals });
     }
-    case.set_initial_parameters(drawn.initial_parameters().into_owned());
+    case.parameters = drawn.parameters;
     case.checks.goals = drawn.checks.goals;
     Ok(Case {
         nodes: drawn.nodes,

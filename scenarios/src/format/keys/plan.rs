@@ -25,9 +25,6 @@ tables! {
         // These do not follow from the parts of an action. The first two replace those that do.
         "clock": CLOCK_ACTION.schema(),
         "disk": DISK_ACTION.schema(),
-        "upgrade": described("target", "The node restarts on its journal as `new_version`. A node that is down stays down."),
-        "rollback": described("target", "The node restarts on its journal as the old version. A node that is down stays down."),
-        "terminate": described("target", "The programs of a `linux` machine get SIGTERM, are killed after `grace`, and start again."),
         "mend": described("target", "Repairs the node's disk."),
         "sync": described("target", "The node's disk answers its earliest open sync now."),
     };

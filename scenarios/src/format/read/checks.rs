@@ -41,26 +41,28 @@ pub(super) fn checks(
             .filter(|it| problems.is_empty() || it.complete_parameters(parameters, nodes).is_ok())
             .map(|it| it.invariants_with(parameters, nodes));
         let chosen = names(always, "`always`", "invariant", known.as_deref(), problems);
-        checks.set_invariants(Some(chosen));
+        checks.invariants = Some(chosen);
     }
     if let Some(tree) = fields.get("conformance")
         && boolean(tree, problems) == Some(true)
     {
-        checks.add_conformance();
-        if let Some(subject) = subject.filter(|subject| !subject.has_conformance_rules()) {
+        checks.has_conformance = true;
+        if let Some(subject) =
+            subject.filter(|subject| !subject.definition().conformance().is_some())
+        {
             let help = "leave this out; CONTRIBUTING.md lists the protocols that have rules";
             let problem = tree.problem(format!("`{}` has no conformance rules", subject.name()));
             problems.push(problem.help(help));
         }
     }
     if fields.get("oracles").and_then(|tree| boolean(tree, problems)) == Some(true) {
-        checks.add_oracles();
+        checks.has_oracles = true;
     }
     if let Some(kinds) = fields.get("harmless_suspects") {
         let trees = list(kinds, "`harmless_suspects`", problems).iter();
         trees
             .filter_map(|tree| suspect(tree, problems))
-            .for_each(|kind| checks.add_harmless_suspect(kind));
+            .for_each(|kind| checks.harmless_suspects.push(kind.into()));
     }
     add_ignored(fields.get("ignore"), &mut checks, problems);
     for check in super::state_checks::all(&mut fields, around.parts.groups(), problems) {
@@ -75,7 +77,7 @@ pub(super) fn checks(
         let of_test =
             subject.and_then(case_of).map(|test| test.checks.sometimes).unwrap_or_default();
         let of_test: Vec<&str> = of_test.iter().map(String::as_str).collect();
-        let known = subject.map(|subject| [subject.probes(), &of_test].concat());
+        let known = subject.map(|subject| [subject.definition().probes(), &of_test].concat());
         checks.sometimes = names(sometimes, "`sometimes`", "probe", known.as_deref(), problems);
     }
     if let Some(harmless) = fields.get("harmless") {
@@ -147,22 +149,22 @@ pub(super) fn inherit(case: &mut Case, check: Option<&Tree>, test: &Checks) {
     if lacks("history") {
         checks.linearizable.clone_from(&test.linearizable);
     }
-    for check in test.state_checks() {
+    for check in test.state_checks.clone() {
         if lacks(super::state_checks::key(&check)) {
             checks.add_state_check(check);
         }
     }
-    if lacks("oracles") && test.has_oracles() {
-        checks.add_oracles();
+    if lacks("oracles") && test.has_oracles {
+        checks.has_oracles = true;
     }
     if lacks("harmless_suspects") {
-        test.harmless_suspects().iter().for_each(|kind| checks.add_harmless_suspect(kind));
+        test.harmless_suspects.iter().for_each(|kind| checks.harmless_suspects.push(kind.into()));
     }
     if lacks("goals") && case.swarm.is_some() {
         checks.goals.extend_from_slice(&test.goals);
         for goal in &test.goals {
             if let Some(fields) = test.converging(&goal.name) {
-                checks.set_converging(&goal.name, fields);
+                checks.set_converging(&goal.name, fields.to_vec());
             }
             if let Some(lasting) = test.lasting(&goal.name) {
                 checks.set_lasting(&goal.name, lasting);
@@ -220,7 +222,7 @@ pub(super) fn names(
 fn history_checks(
     tree: &Tree,
     checks: &mut Checks,
-    subject: Option<&dyn Subject>,
+    subject: Option<&Subject>,
     problems: &mut Problems,
 ) {
     let Some(mut fields) = Fields::of(tree, "`history`", problems) else { return };
@@ -254,10 +256,10 @@ fn history_checks(
 /// The name of a model for linearizability.
 pub(super) fn linearizable_model(
     tree: &Tree,
-    subject: Option<&dyn Subject>,
+    subject: Option<&Subject>,
     problems: &mut Problems,
 ) -> Option<String> {
-    let declared = subject.map(Subject::models).unwrap_or_default();
+    let declared = subject.map(|subject| subject.definition().models()).unwrap_or_default();
     let models: Vec<&str> = MODELS.into_iter().chain(declared.iter().map(String::as_str)).collect();
     known(tree, "model", &models, problems)
 }
@@ -295,7 +297,7 @@ fn goal(
         problems.push(tree.problem("this goal has no name").help(help));
     }
     // A property test recognizes its own goals by their names.
-    let watch = || around.subject?.definition()?.watch(name?);
+    let watch = || around.subject?.definition().watch(name?);
     if when.is_none() && !converges && watch().is_none() {
         let help = "write what must happen, as in `when = \"note Elected\"`";
         problems.push(tree.problem("this goal does not say `when` it is reached").help(help));
@@ -374,10 +376,8 @@ pub(super) fn notes(
 fn add_ignored(tree: Option<&Tree>, checks: &mut Checks, problems: &mut Problems) {
     let Some(tree) = tree else { return };
     let rules = list(tree, "`ignore`", problems).iter();
-    checks.set_ignored(
-        rules
-            .filter_map(|rule| text(rule, problems))
-            .map(|rule| current_rule_name(rule).into())
-            .collect(),
-    );
+    checks.ignored = rules
+        .filter_map(|rule| text(rule, problems))
+        .map(|rule| current_rule_name(rule).into())
+        .collect();
 }

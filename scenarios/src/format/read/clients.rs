@@ -27,7 +27,7 @@ pub(super) fn clients(
     tree: Option<&Tree>,
     nodes: Option<u32>,
     parts: &Parts,
-    subject: Option<&dyn Subject>,
+    subject: Option<&Subject>,
     problems: &mut Problems,
 ) -> Clients {
     let mut clients = Clients::default();
@@ -106,7 +106,7 @@ fn think(fields: &mut Fields<'_>, count: u32, problems: &mut Problems) -> Option
 fn workload(
     fields: &mut Fields<'_>,
     clients: &Tree,
-    subject: Option<&dyn Subject>,
+    subject: Option<&Subject>,
     problems: &mut Problems,
 ) -> Option<Workload> {
     let keys = fields.get("keys");
@@ -143,7 +143,9 @@ fn workload(
         problems.push(mix.problem("the clients have nothing to request").help(help));
     }
     let workload = Workload { keys: keys?, mix: shares };
-    if let Some(Err(message)) = subject.map(|subject| subject.check_workload(&workload)) {
+    if let Some(Err(message)) =
+        subject.map(|subject| subject.definition().generator(&workload).map(drop))
+    {
         // The protocol's error message names the operation. If the table has this key, the error points
         // at it.
         let rejection = Rejection::of(&message);

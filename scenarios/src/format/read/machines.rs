@@ -1,7 +1,7 @@
 //! Reads `clocks` and `disk`, and checks what only Linux machines have.
 
 use orrery_harness::subject::Subject;
-use orrery_sim::plan::TERMINATE;
+use orrery_sim::plan::ActionKind;
 use orrery_sim::{Clock, Correction, DamageBudget, Disk, Duration, WallClock};
 
 use crate::error::{Problem, Problems};
@@ -90,13 +90,15 @@ fn wall(tree: &Tree, problems: &mut Problems) -> Option<WallClock> {
 /// Refuses the action `terminate` for nodes that are no Linux machines.
 pub(super) fn check_terminations(
     plan: &Written<'_>,
-    subject: Option<&dyn Subject>,
+    subject: Option<&Subject>,
     problems: &mut Problems,
 ) {
     if subject.is_none_or(|subject| subject.name() == "linux") {
         return;
     }
-    for entry in plan.iter().filter_map(|(_, tree)| tree.as_table()?.get(TERMINATE)) {
+    for entry in
+        plan.iter().filter_map(|(_, tree)| tree.as_table()?.get(ActionKind::Terminate.word()))
+    {
         let problem = Problem::at(&entry.key_place, "only the machines of `linux` get signals");
         problems.push(problem.help("write `crash`, and `restart` in a later item"));
     }

@@ -73,7 +73,7 @@ pub(crate) struct Surroundings<'a> {
     pub nodes: Option<u32>,
     pub parts: &'a Parts,
     pub clients: u32,
-    pub subject: Option<&'a dyn Subject>,
+    pub subject: Option<&'a Subject>,
     /// The items of the plan by name.
     pub items: BTreeMap<String, Named>,
     /// The other item names that are accepted.
@@ -228,7 +228,7 @@ fn missing(key: &str, help: &str) -> Problem {
 pub(crate) fn case(
     document: &Tree,
     plan_file: Option<&PlanFile>,
-    subject: Option<&dyn Subject>,
+    subject: Option<&Subject>,
     problems: &mut Problems,
 ) -> Option<Case> {
     let header = header(document, problems);
@@ -263,7 +263,7 @@ pub(crate) fn case(
     let entry = document.as_table().and_then(|table| table.get("parameters"));
     let parts = match entry {
         Some(entry) => Parts::of(&entry.value, subject),
-        None => subject.and_then(|subject| Parts::of_groups(&*subject.definition()?)),
+        None => subject.and_then(|subject| Parts::of_groups(subject.definition())),
     };
     // The parameters may define the nodes. Until they can be read, errors about nodes could be false.
     if let Some(entry) = entry
@@ -334,16 +334,17 @@ pub(crate) fn case(
     let around = Surroundings { items: plans.mentioned, ..around };
     let check = fields.get("check");
     let mut checks = checks::checks(check, &parameters, &around, problems);
-    let of_test = || Some(crate::property_test::case_of(subject?)?.checks.administration());
+    let of_test = || Some(crate::property_test::case_of(subject?)?.checks.administration.clone());
     let administration = (fields.get("administration"))
         .map_or_else(of_test, |tree| administration::administration(tree, &around, problems));
-    checks.set_administration(administration.unwrap_or_default());
+    checks.administration = administration.unwrap_or_default();
     fields.get("play").and_then(|tree| play::play(tree, &around, problems));
     let expect = checks::expect(fields.get("expect"), problems);
     let narration = checks::notes(fields.get("notes"), &around, problems);
     let declared = remaining_keys(subject);
     fields.finish_with(&declared, || subject.map(parameter_names).unwrap_or_default(), problems);
     let mut case = Case {
+        new_version,
         scenario: String::new(),
         title: header.title,
         protocol: header.protocol,
@@ -370,9 +371,6 @@ pub(crate) fn case(
         token: String::new(),
     };
     swarm::fit_outage(&mut case, document, subject);
-    if let Some(version) = new_version {
-        case.set_new_version(&version);
-    }
     if let Some(test) = subject.and_then(crate::property_test::case_of) {
         checks::inherit(&mut case, check, &test.checks);
     }
@@ -380,7 +378,7 @@ pub(crate) fn case(
 }
 
 /// The keys that a document can still have when it is read.
-fn remaining_keys(subject: Option<&dyn Subject>) -> Vec<&'static str> {
+fn remaining_keys(subject: Option<&Subject>) -> Vec<&'static str> {
     let mut names = keys::SCENARIO.names.clone();
     names.retain(|key| !["saved", "compare"].contains(key));
     // A protocol that takes these has them among its parameters by now.
@@ -391,11 +389,7 @@ fn remaining_keys(subject: Option<&dyn Subject>) -> Vec<&'static str> {
 }
 
 /// Reads `bugs`: the planted bugs of every run.
-fn bugs(
-    tree: Option<&Tree>,
-    subject: Option<&dyn Subject>,
-    problems: &mut Problems,
-) -> Vec<String> {
+fn bugs(tree: Option<&Tree>, subject: Option<&Subject>, problems: &mut Problems) -> Vec<String> {
     let known: Option<Vec<&str>> =
         subject.map(|subject| subject.bugs().iter().map(|bug| bug.id).collect());
     tree.map_or_else(Vec::new, |tree| {

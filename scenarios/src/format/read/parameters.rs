@@ -14,7 +14,7 @@ use crate::tree::{Entry, Table, Tree, Value};
 pub(super) fn parameters(
     entry: Option<&Entry>,
     nodes: Option<(u32, &Tree)>,
-    subject: Option<&dyn Subject>,
+    subject: Option<&Subject>,
     problems: &mut Problems,
 ) -> Json {
     let empty = Json::Object(serde_json::Map::new());
@@ -47,15 +47,15 @@ pub(super) fn parameters(
 }
 
 /// The names of the parameters that a protocol has.
-pub(crate) fn parameter_names(subject: &dyn Subject) -> Vec<String> {
-    let schema = subject.parameters_schema();
+pub(crate) fn parameter_names(subject: &Subject) -> Vec<String> {
+    let schema = subject.definition().parameters_schema();
     let properties = schema.get("properties").and_then(Json::as_object);
     properties.map(|properties| properties.keys().cloned().collect()).unwrap_or_default()
 }
 
 /// The errors that single parameters cause, each at its own key. A parameter causes an error if the table has that error,
 /// the parameter alone has it too, and the defaults do not.
-fn one_by_one(table: &Table, subject: &dyn Subject, nodes: u32) -> Vec<Problem> {
+fn one_by_one(table: &Table, subject: &Subject, nodes: u32) -> Vec<Problem> {
     let names = parameter_names(subject);
     let (mut left, unknown): (Vec<&Entry>, Vec<&Entry>) =
         table.0.iter().partition(|entry| names.is_empty() || names.contains(&entry.key));

@@ -18,11 +18,9 @@ impl Parts {
     pub(super) const NONE: &Self = &Self(Vec::new(), Groups::NONE);
 
     /// The parts that the parameters describe; `None` if the protocol is unknown or cannot read them.
-    pub(super) fn of(parameters: &Tree, subject: Option<&dyn Subject>) -> Option<Self> {
+    pub(super) fn of(parameters: &Tree, subject: Option<&Subject>) -> Option<Self> {
         let (subject, mut json) = (subject?, parameters.to_json());
-        let Some(definition) = subject.definition() else {
-            return Some(Self(Vec::new(), Groups::NONE));
-        };
+        let definition = subject.definition();
         // An unknown parameter is reported once, and not again for each name of a part.
         let known = super::parameter_names(subject);
         json.as_object_mut()?.retain(|key, _| known.contains(key));

@@ -97,7 +97,7 @@ pub(super) fn swarm(
 }
 
 /// Gives the swarm of `case` the outages that suit its nodes, unless the `document` states them.
-pub(super) fn fit_outage(case: &mut Case, document: &Tree, subject: Option<&dyn Subject>) {
+pub(super) fn fit_outage(case: &mut Case, document: &Tree, subject: Option<&Subject>) {
     if case.swarm.is_none() || document.at("swarm.outage").is_some() {
         return;
     }

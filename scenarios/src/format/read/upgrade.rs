@@ -20,12 +20,12 @@ pub(super) fn new_version(
     fields: &mut Fields<'_>,
     plan: &Written<'_>,
     nodes: Option<(u32, &Tree)>,
-    subject: Option<&dyn Subject>,
+    subject: Option<&Subject>,
     problems: &mut Problems,
 ) -> Option<NewVersion> {
     let rollbacks = fields.get("swarm").and_then(|tree| tree.as_table()?.get(ROLLBACKS));
     let Some(entry) = fields.entry("new_version") else {
-        let mut upgrades = plan.iter().filter(|(item, _)| item.action.installed().is_some());
+        let mut upgrades = plan.iter().filter(|(item, _)| item.action.version().is_some());
         let upgrade = upgrades.find_map(|(item, tree)| tree.as_table()?.get(item.action.word()));
         if let Some(Entry { key, key_place, .. }) = upgrade.or(rollbacks) {
             let message = format!("`{key}` needs a new version, but the scenario has none");

@@ -2,9 +2,7 @@
 
 use serde_json::Value as Json;
 
-use orrery_sim::plan::{
-    Action, Cut, DiskFault, EngineAction, Flapping, LinkFault, MessageFilter, Part, Target,
-};
+use orrery_sim::plan::{Action, Cut, DiskFault, Flapping, LinkFault, MessageFilter, Part, Target};
 
 use super::case::bandwidth;
 use super::{
@@ -43,7 +41,6 @@ pub(crate) fn action(action: &Action<Json>) -> (&'static str, String) {
         Action::Disk { node: whose, fault: DiskFault::Mend } => return ("mend", node(whose)),
         Action::Disk { node: whose, fault: DiskFault::Answer } => return ("sync", node(whose)),
         Action::Disk { node: whose, fault } => return ("disk", disk(whose, *fault)),
-        _ if let Some(action) = action.undeclared() => return (action.word(), undeclared(&action)),
         _ => {}
     }
     let names = action.kind().declaration().parts.iter().map(|text| text.name);
@@ -55,16 +52,6 @@ pub(crate) fn action(action: &Action<Json>) -> (&'static str, String) {
         parts => table(parts),
     };
     (action.word(), value)
-}
-
-/// The value of an action of no declared kind. `read/actions` and `keys/plan.rs` need its word too.
-#[deny(clippy::wildcard_enum_match_arm)]
-fn undeclared(action: &EngineAction<Json>) -> String {
-    match action {
-        EngineAction::Install { node: whose, .. } | EngineAction::Terminate(whose) => node(whose),
-        EngineAction::Declared { .. } => unreachable!("a declared kind is written by its parts"),
-        _ => unreachable!("`{}` has no form in files", action.word()),
-    }
 }
 
 /// The value of a part; `None` if the file omits it.

@@ -11,8 +11,10 @@ use orrery_sim::{
 };
 use serde_json::Value as Json;
 
-use super::{action, burst, drift, duration, json, law, list, probability, quoted, table, time};
-use super::{signed_duration, trigger};
+use super::{
+    action, burst, drift, duration, json, law, list, probability, quoted, signed_duration, table,
+    time, trigger,
+};
 use crate::expression::mentions_knob;
 use crate::folders::RELATIVE_FOLDERS;
 use crate::keys::{self, CHECK, SCENARIO, declare::Keys};
@@ -55,14 +57,14 @@ pub(crate) fn scenario_with(case: &Case, words: &Words<'_>, further: Vec<String>
     if words.has_relative_folders {
         lines.push(SCENARIO.line(RELATIVE_FOLDERS, true));
     }
-    let parameters = case.initial_parameters();
+    let parameters = &case.parameters;
     if parameters.as_object().is_some_and(|parameters| !parameters.is_empty()) {
         lines.push(SCENARIO.line("parameters", json(&parameters)));
     }
     // Shrinking may have removed all upgrades.
-    let is_used = case.plan.items.iter().any(|item| item.action.installed().is_some());
-    if let Some(new) = case.new_version().filter(|_| is_used) {
-        lines.push(SCENARIO.line("new_version", json(&new.parameters.into())));
+    let is_used = case.plan.items.iter().any(|item| item.action.version().is_some());
+    if let Some(new) = case.new_version.as_ref().filter(|_| is_used) {
+        lines.push(SCENARIO.line("new_version", json(&new.parameters.clone().into())));
     }
     if case.tie == TiePolicy::Shuffled {
         lines.push(SCENARIO.line("tie", quoted("shuffled")));
@@ -272,7 +274,7 @@ fn clients(clients: &Clients) -> String {
 }
 
 fn administration(checks: &Checks) -> Option<String> {
-    let administration = checks.administration();
+    let administration = checks.administration.clone();
     let mut entries = vec![];
     if !administration.requests.is_empty() {
         entries.push(("requests", list(administration.requests.iter().map(json))));
@@ -316,17 +318,17 @@ pub(crate) fn item(item: &Item<Json>) -> Vec<(&'static str, String)> {
 fn checks(case: &Case) -> String {
     let checks = &case.checks;
     let names = |names: &[String]| list(names.iter().map(|name| quoted(name)));
-    let always = checks.invariants().map_or_else(|| quoted("all"), |always| names(&always));
+    let always = checks.invariants.clone().map_or_else(|| quoted("all"), |always| names(&always));
     let mut lines = vec![String::from("\n[check]"), CHECK.line("always", always)];
-    lines.extend(checks.has_conformance().then(|| CHECK.line("conformance", true)));
-    lines.extend(checks.has_oracles().then(|| CHECK.line("oracles", true)));
-    let suspects = Some(checks.harmless_suspects()).filter(|kinds| !kinds.is_empty());
+    lines.extend(checks.has_conformance.then(|| CHECK.line("conformance", true)));
+    lines.extend(checks.has_oracles.then(|| CHECK.line("oracles", true)));
+    let suspects = Some(checks.harmless_suspects.clone()).filter(|kinds| !kinds.is_empty());
     lines.extend(suspects.map(|kinds| CHECK.line("harmless_suspects", names(&kinds))));
-    let ignored = Some(checks.ignored()).filter(|rules| !rules.is_empty());
+    let ignored = Some(checks.ignored.clone()).filter(|rules| !rules.is_empty());
     lines.extend(ignored.map(|rules| CHECK.line("ignore", names(&rules))));
-    state_checks(checks.state_checks(), &mut lines);
+    state_checks(checks.state_checks.clone(), &mut lines);
     // A run that was shrunk for another failure may lack a node or client that a rule names.
-    let mut never = checks.never();
+    let mut never = checks.never.clone();
     never.retain(|rule| Never::parse(rule.text(), None, case.nodes, case.clients.count).is_ok());
     let never: Vec<_> = never.iter().map(|rule| quoted(rule.text())).collect();
     rows(&CHECK, "never", &never, &mut lines);

@@ -33,7 +33,7 @@ pub(crate) fn swarm(case: &Case, moments: &[Predicate]) -> Option<String> {
     if !moments.is_empty() {
         entries.push(("moments", list(moments.iter().map(|moment| quoted(&moment.to_string())))));
     }
-    if case.new_version().is_some_and(|version| version.is_one_way) {
+    if case.new_version.as_ref().is_some_and(|version| version.is_one_way) {
         entries.push(("rollbacks", "false".into()));
     }
     Some(SWARM.write(&entries))

@@ -159,7 +159,7 @@ impl Worlds {
         let goals_of_members =
             of_protocol(protocol).flat_map(|world| world.goals_of_members).collect();
         let declared = declared(protocol);
-        let schema = registry.get(protocol).map(|subject| subject.parameters_schema());
+        let schema = registry.get(protocol).map(|subject| subject.definition().parameters_schema());
         let changes = Changes::new(protocol, &schema.unwrap_or_default(), &declared);
         Ok(Some(Self {
             scenarios,
@@ -209,7 +209,7 @@ impl Worlds {
         let (scenario, entry) = &self.scenarios[self.draw_place(draw)];
         let mut case = self.draw_in(scenario, entry, draw)?;
         if let Some(subject) = self.registry.get(&case.protocol) {
-            scenario.adapt_for_hunt(&mut case, &**subject);
+            scenario.adapt_for_hunt(&mut case, subject);
         }
         Ok(case)
     }
@@ -302,7 +302,7 @@ impl Worlds {
             return scenario.case(&self.registry, None, &overrides, &self.bugs);
         }
         // The sizes that a hunt draws itself leave no script, so its seeds keep their worlds and their goals.
-        scenario.clone().into_released().case(&self.registry, None, &overrides, &self.bugs)
+        scenario.clone().into_literal().case(&self.registry, None, &overrides, &self.bugs)
     }
 }
 
@@ -318,7 +318,7 @@ fn with_general_goals(mut case: Case, plain: &Case) -> Case {
 
 /// Whether the plan asks for other members, another leader, or the like.
 fn is_administered(case: &Case, registry: &Registry) -> bool {
-    let definition = registry.get(&case.protocol).and_then(|subject| subject.definition());
+    let definition = registry.get(&case.protocol).map(|subject| subject.definition());
     let names = definition.map_or(&[][..], |definition| definition.administrative());
     case.plan.items.iter().any(|item| {
         matches!(&item.action, Action::Request { operation, .. } if names.iter().any(|name| operation.get(name).is_some()))
@@ -434,7 +434,7 @@ mod tests {
         assert_eq!(named.find(|name| registry.get(name).is_none()), None);
         let scenarios: Vec<Scenario> = catalogue.list().collect();
         for subject in registry.all().filter(|subject| !subject.runs_programs()) {
-            let (name, schema) = (subject.name(), subject.parameters_schema());
+            let (name, schema) = (subject.name(), subject.definition().parameters_schema());
             let worlds = Worlds::among(name, &scenarios, &registry, &[], &[]).unwrap().expect(name);
             let cases = samples(&worlds, &mut problems);
             let mut fixed: BTreeSet<String> =

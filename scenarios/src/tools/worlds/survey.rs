@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use orrery_harness::Case;
 use orrery_harness::hunt::Survey;
-use orrery_harness::swarm::node_count;
 
 use super::{NODES, Worlds, stream};
 use crate::compare::COMPARE;
@@ -90,7 +89,7 @@ impl Worlds {
             sized[place].nodes =
                 set.and_then(|it| it.value.parse().ok()).unwrap_or(cases[place].nodes);
             sized[place].seed = seed;
-            let nodes = node_count(&sized[place]);
+            let nodes = sized[place].drawn_nodes();
             let tried = tries.entry((place, nodes)).or_default();
             if survey.has_nodes(nodes) || *tried == TRIES {
                 continue;
@@ -98,7 +97,7 @@ impl Worlds {
             *tried += 1;
             let Ok(world) = self.draw(seed).map(|world| Case { seed, ..world }) else { continue };
             // The protocol may have refused the first draws.
-            if !survey.has_nodes(node_count(&world)) {
+            if !survey.has_nodes(world.drawn_nodes()) {
                 survey.visit(&self.name(place), &world);
             }
         }

@@ -100,7 +100,7 @@ fn check(case: &Case, told: &[(u64, String)]) -> Result<usize, String> {
         }
     }
     let count = open.len();
-    let definition = registry().get(&case.protocol).unwrap().definition().unwrap();
+    let definition = registry().get(&case.protocol).unwrap().shared_definition();
     let mut runner = Runner::new(&*definition, case, &RunOptions::default()).unwrap();
     while runner.step() {
         let world = runner.world();

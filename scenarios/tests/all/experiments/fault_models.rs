@@ -103,6 +103,6 @@ fn the_sweep_of_a_name_draws_the_faults_of_its_model() {
     let set = overrides(&["random_faults=true"]);
     let case = load("durability").case(&registry(), None, &set, &[]).unwrap();
     let remarks =
-        load("durability").unchecked(&case, &set, &**registry().get("durability").unwrap(), false);
+        load("durability").unchecked(&case, &set, registry().get("durability").unwrap(), false);
     assert!(remarks[0].starts_with("random faults, because"), "{remarks:?}");
 }

@@ -18,6 +18,7 @@ use orrery_scenarios::{Catalogue, Override, Scenario, Token, registry};
 use orrery_sim::Predicate;
 
 use crate::support::{case, case_of, case_with, load, run};
+use orrery_harness::subject::Conclusion;
 
 /// The name that runs each protocol's base, with the scenario that has its random faults.
 fn bases() -> Vec<(String, String)> {
@@ -25,10 +26,7 @@ fn bases() -> Vec<(String, String)> {
     let registry = registry();
     let mut bases = vec![];
     for subject in registry.all() {
-        if subject
-            .definition()
-            .is_some_and(|it| it.base().is_some_and(|base| !base.scenario.is_empty()))
-        {
+        if subject.definition().base().is_some_and(|base| !base.scenario.is_empty()) {
             let protocol = subject.name();
             let base = catalogue.base(protocol).expect(protocol);
             let chaos = catalogue.chaos(protocol).expect(protocol);
@@ -55,7 +53,8 @@ fn story(case: &Case) -> Vec<(u64, String)> {
 fn progress(name: &str, settings: &[&str]) -> Progress {
     let case = case(name, settings);
     let subject = registry().get(&case.protocol).unwrap().clone();
-    let (report, _, progress) = subject.run_with_progress(&case, &RunOptions::default()).unwrap();
+    let Conclusion { report, progress, .. } =
+        subject.conclude(&case, &RunOptions::default()).unwrap();
     assert_eq!(report.verdict, Verdict::Pass, "{name} {settings:?}: {:?}", report.violation);
     progress.unwrap()
 }
@@ -88,7 +87,7 @@ fn the_runs_of_the_bases_come_to_their_golden_digests() {
 #[test]
 fn the_sentences_of_a_base_use_the_names_of_its_protocol() {
     let registry = registry();
-    let bases = registry.all().filter_map(|it| Some((it, it.definition()?.base()?)));
+    let bases = registry.all().filter_map(|it| Some((it, it.definition().base()?)));
     for (subject, base) in bases {
         for when in base.sentences.iter().map(|it| it.when).chain(base.at_work) {
             let predicate =

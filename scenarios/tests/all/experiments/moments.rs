@@ -77,7 +77,7 @@ fn the_table_has_every_moment_of_its_protocols() {
     let mut tested = BTreeSet::new();
     let mut declared = BTreeSet::new();
     for &(name, moment, ..) in MOMENTS {
-        let definition = registry().get(&case(name, &[]).protocol).unwrap().definition().unwrap();
+        let definition = registry().get(&case(name, &[]).protocol).unwrap().shared_definition();
         let protocol = definition.name();
         tested.insert((protocol, moment));
         declared.extend(definition.base().unwrap().moments().map(|it| (protocol, it.name)));

@@ -9,6 +9,7 @@ use orrery_sim::{Effect, Value};
 
 use super::overrides;
 use crate::support::{case_of, run};
+use orrery_harness::subject::Conclusion;
 
 const COMMON: &str = "format = 1\nstop_at = '3s'\nlink = { latency = '5ms' }\n";
 
@@ -81,14 +82,15 @@ impl Told {
     fn of(text: &str) -> Self {
         let case = case_of(&format!("{COMMON}{text}")).unwrap();
         let subject = registry().get(&case.protocol).unwrap().clone();
-        let (report, properties, narrative) = subject.run_told(&case, false).unwrap();
-        let page = narrative.unwrap().page(&report, &properties, (10_000, 200));
+        let (report, properties, narrative) =
+            subject.narrate(&case, &RunOptions::default(), false).unwrap();
+        let page = narrative.page(&report, &properties, (10_000, 200));
         let on_progress = page.answers.iter().filter(|it| it.question != Question::Safe);
         let answers: Answers = on_progress.map(|it| (it.question, it.answer)).collect();
-        let (.., progress) = subject.run_with_progress(&case, &RunOptions::default()).unwrap();
+        let Conclusion { progress, .. } = subject.conclude(&case, &RunOptions::default()).unwrap();
         assert_eq!(progress.map(|it| it.answers).unwrap_or_default(), answers);
 
-        let definition = subject.definition().unwrap();
+        let definition = subject.definition();
         let mut runner = Runner::new(&*definition, &case, &RunOptions::default()).unwrap();
         runner.trace();
         let mut facts = vec![];
@@ -262,7 +264,7 @@ fn each_moment_comes() {
         let scenario = Scenario::from_text("x.toml", &format!("{COMMON}{text}")).unwrap();
         let case = |set: &[&str]| scenario.case(&registry(), None, &overrides(set), &[]).unwrap();
         let subject = registry().get(&case(&[]).protocol).unwrap().clone();
-        let base = subject.definition().unwrap().base().unwrap();
+        let base = subject.definition().base().unwrap();
         assert!(base.moments().count() > 1, "{text}");
         for moment in base.moments() {
             let report = run(&case(&[&format!("faults.crash=n1@{}", moment.name)]));

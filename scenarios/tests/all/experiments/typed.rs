@@ -16,7 +16,7 @@ use crate::support::{case, case_of, load, run};
 type Deed = (u64, &'static str, u32);
 
 fn deeds(case: &Case) -> (BTreeSet<Deed>, Verdict) {
-    let definition = registry().get(&case.protocol).unwrap().definition().unwrap();
+    let definition = registry().get(&case.protocol).unwrap().shared_definition();
     let mut runner = Runner::new(&*definition, case, &RunOptions::default()).unwrap();
     let mut deeds = BTreeSet::new();
     while runner.step() {
@@ -205,7 +205,7 @@ fn a_moment_that_never_comes_is_an_error() {
     let check = |fault: &str| {
         let settings = [fault, "duration=1s"];
         let subject = registry().get("commit").unwrap().clone();
-        load("2pc").check_moments(&case("2pc", &settings), &overrides(&settings), &*subject)
+        load("2pc").check_moments(&case("2pc", &settings), &overrides(&settings), &subject)
     };
     assert!(check("faults.crash=coordinator@voted").is_ok());
     let error = check("faults.crash=coordinator@precommit").unwrap_err().plain();
@@ -252,7 +252,7 @@ fn goals_stay_or_are_named_as_not_checked() {
         let settings = ["random_faults=true", change];
         let case = case("paxos", &settings);
         let subject = registry().get("paxos").unwrap().clone();
-        let remarks = load("paxos").unchecked(&case, &overrides(&settings), &*subject, false);
+        let remarks = load("paxos").unchecked(&case, &overrides(&settings), &subject, false);
         assert_eq!(!case.checks.goals.is_empty(), stays, "{change}");
         assert_eq!(remarks.iter().any(|it| it.contains("goals")), !stays, "{change}");
     }

@@ -19,7 +19,7 @@ fn the_example_of_the_design_is_a_case() {
     assert_eq!(case.clients.count, 2);
     assert_eq!(case.clients.think, Law::Exponential(ms(40)));
     assert_eq!(case.clients.workload.unwrap().mix["get"], 6);
-    assert_eq!(case.checks.always, None);
+    assert_eq!(case.checks.invariants, None);
     assert_eq!(case.checks.linearizable.as_deref(), Some("kv"));
     assert_eq!(case.parameters["heartbeat"], "50ms");
     let [crash, restart] = case.plan.items.as_slice() else { panic!("two items") };

@@ -5,7 +5,7 @@ use orrery_scenarios::{Override, Scenario, Token};
 use orrery_sim::SimTime;
 use serde_json::json;
 
-use crate::format::paper::{Paper, registry};
+use crate::format::paper::{paper, registry};
 
 const HEAD: &str = "format = 1\ntitle = \"t\"\nnodes = 5\nstop_at = \"1s\"\n";
 
@@ -71,7 +71,7 @@ fn tokens_name_what_was_chosen() {
 
 #[test]
 fn another_protocol_does_not_inherit_parameters() {
-    let registry = registry().with(std::sync::Arc::new(Paper("chain")));
+    let registry = registry().with(paper("chain"));
     let scenario = Scenario::from_text("x.toml", &two()).expect("it is right");
     let case = |set: &str| {
         let case = scenario.case(&registry, None, &[set.parse().expect("an override")], &[]);

@@ -1,20 +1,65 @@
 //! A protocol without code, for tests of the format alone.
 
-use std::ops::Range;
+use orrery_sim::ledger::Family;
 use std::sync::Arc;
 
-use orrery_harness::determinism::Trace;
-use orrery_harness::recording::{Line, Source};
-use orrery_harness::subject::CaseError;
-use orrery_harness::{Case, Registry, Report, RunOptions, Session, Subject};
+use orrery_harness::{Case, Definition, Registry, Subject, defined};
 use orrery_scenarios::{Override, Scenario, ScenarioErrors};
 use orrery_sim::buggify::Site;
-use orrery_sim::registration::{Statistic, Workload};
-use orrery_sim::{Bug, Difficulty, DurationRange, NodeId};
+use orrery_sim::client::Generator;
+use orrery_sim::registration::{FaultModel, Statistic, Workload};
+use orrery_sim::{
+    Bug, Context, Difficulty, DurationRange, Monitor, Monitors, Node, NodeId, Panel, Start, Step,
+    Violation, WorldRef, protocol,
+};
+use serde::Serialize;
 use serde_json::{Value as Json, json};
 
-/// A protocol that can be described but not run.
-pub(crate) struct Paper(pub &'static str);
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Silence;
+
+protocol!(Silence { Config = (), Message = () });
+
+#[derive(Clone, Serialize)]
+struct Idle;
+
+impl Node for Idle {
+    type Protocol = Silence;
+
+    fn on_start(_start: Start<'_, Silence>, _ctx: &mut Context<'_, Silence>) -> Self {
+        Self
+    }
+
+    fn on_message(&mut self, _from: NodeId, _message: (), _ctx: &mut Context<'_, Silence>) {}
+}
+
+#[derive(Clone, Serialize)]
+struct Named(&'static str);
+
+impl Monitor<Idle> for Named {
+    fn name(&self) -> &'static str {
+        self.0
+    }
+
+    fn after(
+        &mut self,
+        _step: &Step<Silence>,
+        _world: WorldRef<'_, Idle>,
+    ) -> Result<(), Violation> {
+        Ok(())
+    }
+}
+
+struct Paper {
+    name: &'static str,
+    parameters: Json,
+}
+
+/// A protocol with some names of Raft, whose nodes do nothing.
+pub(crate) fn paper(name: &'static str) -> Subject {
+    let parameters = json!({ "election_timeout": "150ms..300ms", "heartbeat": "50ms" });
+    defined::<Idle>(Arc::new(Paper { name, parameters }))
+}
 
 const BUGS: &[Bug] = &[Bug {
     id: "R1",
@@ -25,9 +70,9 @@ const BUGS: &[Bug] = &[Bug {
     found_by: &[],
 }];
 
-impl Subject for Paper {
+impl Definition<Idle> for Paper {
     fn name(&self) -> &'static str {
-        self.0
+        self.name
     }
     fn summary(&self) -> &'static str {
         "Raft on paper"
@@ -41,17 +86,22 @@ impl Subject for Paper {
     fn sites(&self) -> &'static [Site] {
         &[Site { name: "early-snapshot", about: "" }]
     }
-    fn statistics(&self) -> Vec<Statistic> {
-        vec![Statistic { name: "election_time", scale: 1, unit: "", about: "" }]
+    fn statistics(&self) -> &'static [Statistic] {
+        &[Statistic { name: "election_time", scale: 1, unit: "", about: "" }]
     }
-    fn invariants(&self) -> Vec<&'static str> {
-        vec!["Election Safety", "Log Matching"]
+    fn monitors(&self, _nodes: u32) -> Box<dyn Panel<Idle>> {
+        let monitors = ["Election Safety", "Log Matching"]
+            .map(|name| Box::new(Named(name)) as Box<dyn Monitor<Idle>>);
+        Box::new(monitors.into_iter().collect::<Monitors<Idle>>())
+    }
+    fn parameters(&self) -> Result<Json, String> {
+        Ok(self.parameters.clone())
     }
     fn parameters_schema(&self) -> Json {
         json!({ "type": "object", "properties": { "election_timeout": {}, "heartbeat": {} } })
     }
-    fn complete_parameters(&self, parameters: &Json, _nodes: u32) -> Result<Json, String> {
-        let mut complete = json!({ "election_timeout": "150ms..300ms", "heartbeat": "50ms" });
+    fn with(&self, parameters: &Json) -> Result<Arc<dyn Definition<Idle>>, String> {
+        let mut complete = self.parameters.clone();
         for (key, value) in parameters.as_object().into_iter().flatten() {
             if complete.get(key).is_none() {
                 return Err(format!("unknown field `{key}`"));
@@ -61,46 +111,34 @@ impl Subject for Paper {
             }
             complete[key] = value.clone();
         }
-        Ok(complete)
+        Ok(Arc::new(Self { name: self.name, parameters: complete }))
     }
-    fn check_operation(&self, operation: &Json) -> Result<(), String> {
+    fn operation(&self, operation: &Json) -> Result<(), String> {
         let is_known = operation.get("Put").is_some() || operation.get("Get").is_some();
         is_known
             .then_some(())
             .ok_or_else(|| "this is not an operation: write `Put` or `Get`".into())
     }
-    fn check_workload(&self, workload: &Workload) -> Result<(), String> {
+    fn generator(&self, workload: &Workload) -> Result<Generator<()>, String> {
         match workload.mix.keys().find(|key| !["put", "get", "cas"].contains(&key.as_str())) {
-            None => Ok(()),
+            None => Ok(Arc::new(|_, _, _| None)),
             Some(key) => Err(format!("there is no operation `{key}`: there are put, get and cas")),
         }
     }
-    fn entries(&self, _parameters: &Json, nodes: u32) -> Vec<NodeId> {
-        NodeId::all(nodes).collect()
+    fn set_up(&self, nodes: u32) -> Result<Vec<()>, String> {
+        Ok(vec![(); nodes as usize])
     }
-    fn run(&self, _case: &Case, _options: &RunOptions) -> Result<Report, CaseError> {
-        Err(CaseError("it is on paper".into()))
+    fn fault_model(&self, nodes: u32) -> FaultModel {
+        let families = Family::ALL.to_vec();
+        FaultModel { families, down_at_most: nodes, drift_ppb: 0, bears_harsh: false }
     }
-    fn trace(&self, _case: &Case, _events: Range<u64>) -> Result<Trace, CaseError> {
-        Err(CaseError("it is on paper".into()))
-    }
-    fn open(&self, _case: &Case) -> Result<Box<dyn Session>, CaseError> {
-        Err(CaseError("it is on paper".into()))
-    }
-    fn record(
-        &self,
-        _case: &Case,
-        _source: &Source,
-    ) -> Result<Box<dyn Iterator<Item = Line>>, CaseError> {
-        Err(CaseError("it is on paper".into()))
-    }
-    fn history(&self, _case: &Case) -> Result<Vec<orrery_harness::history::Record>, CaseError> {
-        Err(CaseError("it is on paper".into()))
+    fn is_core(&self, _nodes: u32, _set: &[NodeId]) -> bool {
+        true
     }
 }
 
 pub(crate) fn registry() -> Registry {
-    Registry::default().with(Arc::new(Paper("raft")))
+    Registry::default().with(paper("raft"))
 }
 
 /// The case of a text with `--set` of each of `set`.

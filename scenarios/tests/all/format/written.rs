@@ -239,7 +239,9 @@ fn values() -> impl Strategy<Value = Values> {
 
 /// An action of any kind.
 fn action() -> impl Strategy<Value = Action<Json>> {
-    (select(ActionKind::ALL.to_vec()), values().boxed()).prop_map(|(kind, values)| {
+    // A planned restart needs a new version or a Linux machine, which the protocol of these tests lacks.
+    let kinds = ActionKind::ALL.iter().copied().filter(|kind| !kind.is_planned_restart());
+    (select(kinds.collect::<Vec<_>>()), values().boxed()).prop_map(|(kind, values)| {
         let mut action = kind.example::<Json>();
         let values = values.clone();
         for part in action.parts_mut() {

@@ -145,7 +145,7 @@ fn invariants() -> BTreeSet<String> {
     };
     let common = [json!(false), json!(true), json!(1)];
     for subject in registry.all() {
-        let schema = subject.parameters_schema();
+        let schema = subject.definition().parameters_schema();
         add(subject.name(), &json!({}), 4);
         for (key, _) in schema["properties"].as_object().into_iter().flatten() {
             for value in variants(&schema).into_iter().chain(&common) {
@@ -170,7 +170,7 @@ fn every_invariant_holds_in_some_run_and_has_a_way_to_fail() {
     let names = |kinds: &[&str]| of_kinds(kinds).map(|it| it.name()).collect::<BTreeSet<_>>();
     let mut held = names(&["never", "program"]);
     for mut case in holding_cases() {
-        case.checks.always = None;
+        case.checks.invariants = None;
         let report = run::start(&case).unwrap().finish();
         assert_eq!(report.verdict, Verdict::Pass, "{}", report.token);
         held.extend(report.invariants.keys().map(|name| format!("{}: {name}", case.protocol)));
@@ -225,7 +225,7 @@ fn assertions_let_a_run_that_teaches_a_harm_go_on() {
         [("raft/unsynced-leader R6", "planted bug"), ("raft/lying-disk", "lying-sync")]
     {
         let mut case = run::case(text).unwrap();
-        case.checks.always = None;
+        case.checks.invariants = None;
         let mut runner = run::start(&case).unwrap();
         while runner.step() {}
         let report = runner.conclude();
@@ -242,7 +242,7 @@ fn assertions_let_a_run_that_teaches_a_harm_go_on() {
 fn assertions_alone_give_no_pass_to_a_run_that_skips_its_invariants() {
     for text in ["compute/mapreduce stop_at=1ms", "learning/all-reduce stop_at=1ms"] {
         let mut case = run::case(text).unwrap();
-        case.checks.always = None;
+        case.checks.invariants = None;
         case.plan.items.clear();
         assert_eq!(run::start(&case).unwrap().finish().verdict, Verdict::Unknown, "{text}");
     }

@@ -28,12 +28,11 @@ pub(super) fn case(text: &str) -> Result<Case, String> {
 /// The case with these invariants as its only checks.
 pub(super) fn checking(case: Case, invariants: &[&str]) -> Case {
     let always = Some(invariants.iter().map(|name| String::from(*name)).collect());
-    Case { checks: Checks { always, ..Checks::default() }, ..case }
+    Case { checks: Checks { invariants: always, ..Checks::default() }, ..case }
 }
 
 pub(super) fn start(case: &Case) -> Result<Runner, String> {
-    let definition = registry().get(&case.protocol).and_then(|subject| subject.definition());
-    let definition = definition.ok_or("the protocol has no definition")?;
+    let definition = registry().get(&case.protocol).unwrap().shared_definition();
     Runner::new(&*definition, case, &RunOptions::default()).map_err(|error| error.0)
 }
 

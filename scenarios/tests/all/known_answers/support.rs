@@ -15,7 +15,7 @@ const Z: f64 = 4.5;
 pub(crate) fn measure(name: &str, settings: &[&str], bug: Option<&str>, runs: u64) -> SweepReport {
     let mut case = case_with(name, Some(0), settings, bug.as_slice());
     if bug.is_some() {
-        case.checks.always = Some(vec![]);
+        case.checks.invariants = Some(vec![]);
     }
     let report = sweep(&case, 0..runs);
     assert!(report.as_expected, "{name}: {:?} {:?}", report.failures, report.problems);

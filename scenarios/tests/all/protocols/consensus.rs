@@ -12,8 +12,8 @@ use orrery_sim::testing::{crash, node};
 use crate::scripts::{Run, case};
 
 fn start(case: &Case) -> Runner {
-    let definition = registry().get(&case.protocol).unwrap().definition().unwrap();
-    Runner::new(&*definition, case, &RunOptions { check_purity: true }).unwrap()
+    let definition = registry().get(&case.protocol).unwrap().shared_definition();
+    Runner::new(&*definition, case, &RunOptions::PURITY).unwrap()
 }
 
 /// The nodes that the first violation of a script names.

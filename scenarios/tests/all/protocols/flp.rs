@@ -10,7 +10,7 @@ use orrery_sim::{NodeId, Setup, SimTime, World};
 /// assumes.
 #[test]
 fn the_monitor_notices_that_the_outcome_is_settled() {
-    let flp = registry().get("flp").unwrap().definition().unwrap();
+    let flp = registry().get("flp").unwrap().shared_definition();
     let mut configs = flp.set_up(4).unwrap();
     configs[..3]
         .fill(AnyConfig::new::<Member>(Parameters { inputs: [1; 3], ..Parameters::default() }));

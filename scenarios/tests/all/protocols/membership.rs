@@ -17,7 +17,7 @@ fn disorder(script: &Case) -> (usize, usize) {
     let (mut wrong, mut received) = (0, 0);
     for seed in 0..10 {
         let mut case = Case { seed, ..script.clone() };
-        case.checks.always = Some(vec![]);
+        case.checks.invariants = Some(vec![]);
         let mut runner = start(&case, false);
         runner.trace();
         let mut held: BTreeMap<NodeId, BTreeMap<NodeId, Opinion>> = BTreeMap::new();

@@ -23,8 +23,8 @@ fn read<Row: DeserializeOwned>(name: &str) -> BTreeMap<String, Vec<Row>> {
 }
 
 pub(crate) fn start(case: &Case, check_purity: bool) -> Runner {
-    let definition = registry().get(&case.protocol).unwrap().definition().unwrap();
-    Runner::new(&*definition, case, &RunOptions { check_purity }).unwrap()
+    let definition = registry().get(&case.protocol).unwrap().shared_definition();
+    Runner::new(&*definition, case, &RunOptions { check_purity, ..RunOptions::default() }).unwrap()
 }
 
 /// All scenarios with random faults, and one scenario of each protocol that has none.
@@ -86,7 +86,7 @@ struct Configuration {
 #[test]
 fn parameters_that_make_no_sense_are_refused() {
     for (protocol, rows) in read::<Configuration>("parameters.toml") {
-        let definition = registry().get(&protocol).expect(&protocol).definition().unwrap();
+        let definition = registry().get(&protocol).expect(&protocol).shared_definition();
         for row in rows {
             let found = definition.with(&row.parameters).expect(&protocol).set_up(row.nodes).err();
             match (&found, &row.error) {
@@ -104,6 +104,6 @@ fn unknown_parameters_and_operations_are_refused() {
         let name = subject.name();
         let error = subject.complete_parameters(&json!({ "misspelt": 1 }), 5).expect_err(name);
         assert!(error.contains("misspelt"), "{name}: {error}");
-        subject.check_workload(&workload).expect_err(name);
+        subject.definition().generator(&workload).map(drop).expect_err(name);
     }
 }

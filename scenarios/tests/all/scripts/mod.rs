@@ -96,7 +96,7 @@ fn breaks_unlisted_rule(case: &Case, run: &Run) -> bool {
     let registry = registry();
     let bugs = registry.get(&case.protocol).unwrap().bugs().iter();
     let mut listed = bugs.filter(|bug| case.bugs.contains(&bug.id.into())).flat_map(|it| it.breaks);
-    let failure = run.report.violation.as_ref().filter(|it| it.kind() == FailureKind::Invariant);
+    let failure = run.report.violation.as_ref().filter(|it| it.kind == FailureKind::Invariant);
     !case.bugs.is_empty() && failure.is_some_and(|it| !listed.any(|rule| *rule == it.rule))
 }
 

@@ -38,7 +38,7 @@ pub(crate) struct Run {
 impl Run {
     /// Runs `case` to its end, and keeps the matches of the predicates `events`.
     pub(crate) fn new(case: &Case, events: &[&str]) -> Result<Self, String> {
-        let definition = registry().get(&case.protocol).unwrap().definition().unwrap();
+        let definition = registry().get(&case.protocol).unwrap().shared_definition();
         let mut runner =
             Runner::new(&*definition, case, &RunOptions::default()).map_err(|error| error.0)?;
         let (mut watched, mut trace) = (vec![], vec![]);

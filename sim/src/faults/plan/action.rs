@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Action, ActionKind, Family, Part, Target, Traits};
+use super::{Action, ActionKind, Family, Part, Target, Traits, Version};
 
 /// How a byzantine node deviates from its protocol. It never sends messages in another node's name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -111,21 +111,56 @@ impl ActionKind {
     pub const fn traits(self) -> Traits {
         self.declaration().traits
     }
-}
 
-impl<O> Action<O> {
-    /// Its word in plans and stories.
-    pub const fn word(&self) -> &'static str {
-        match self.installed() {
-            Some((_, version)) => version.action(),
-            None if self.is_termination() => super::TERMINATE,
-            None => self.kind().word(),
+    /// The version that it installs, if it is an upgrade or a rollback.
+    pub const fn version(self) -> Option<Version> {
+        match self {
+            Self::Upgrade => Some(Version::New),
+            Self::Rollback => Some(Version::Old),
+            _ => None,
         }
     }
 
+    /// Whether it ends the node's program and starts it again by itself. The ledger counts that as a crash.
+    pub const fn is_planned_restart(self) -> bool {
+        matches!(self, Self::Upgrade | Self::Rollback | Self::Terminate)
+    }
+}
+
+impl<O> Action<O> {
+    /// An upgrade or a rollback. A node that is up crashes, and restarts at once on its journal as `version`. A node that is down
+    /// runs `version` when it restarts.
+    pub const fn install(node: Target, version: Version) -> Self {
+        match version {
+            Version::Old => Self::Rollback(node),
+            Version::New => Self::Upgrade(node),
+        }
+    }
+
+    /// Its word in plans and stories.
+    pub const fn word(&self) -> &'static str {
+        self.kind().word()
+    }
+
+    /// How its kind differs from most kinds.
+    pub const fn traits(&self) -> Traits {
+        self.kind().traits()
+    }
+
+    /// The version that it installs, if it is an upgrade or a rollback.
+    pub const fn version(&self) -> Option<Version> {
+        self.kind().version()
+    }
+
+    /// The number of effects before the crash, if this is a crash inside an event.
+    pub const fn crashes_after(&self) -> Option<u32> {
+        let Self::Crash { after_effects, .. } = self else { return None };
+        *after_effects
+    }
+
     /// The targets that it names, in the order in which they are written.
-    pub fn targets(&self) -> Vec<&Target> {
-        self.parts().into_iter().flat_map(Part::targets).collect()
+    pub fn targets(&self) -> impl Iterator<Item = &Target> {
+        self.parts().into_iter().flat_map(Part::targets)
     }
 
     /// The item that it ends, if it names one.

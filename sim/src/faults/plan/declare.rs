@@ -89,6 +89,7 @@ macro_rules! actions {
     )+) => {
         /// An action on a run.
         #[derive(Clone, Debug, PartialEq, Eq)]
+        #[non_exhaustive]
         pub enum Action<O> {
             $($(#[doc = $about])+ $kind $(($one_type))? $({$($(#[doc = $part_about])+ $part: $type,)+})?,)+
         }

@@ -244,7 +244,7 @@ actions! {
         node: Target as Node = N1,
         /// The name of the timer's kind.
         timer: String as Timer = String::from("Election"),
-    } => Some(crate::faults::compat::family_of_fire(timer.as_str())), is_told: false;
+    } => Some(Family::Intervention), is_told: false;
 
     /// The client invokes this operation as soon as it has no other operation open.
     "request" Request {
@@ -297,4 +297,22 @@ actions! {
     /// Marks a moment and changes nothing.
     /// Other items can follow it, and act on the node at which its trigger matched.
     "moment" Moment => Some(Family::Moment), is_told: false;
+
+    /// The node restarts on its journal as `new_version`. A node that is down stays down.
+    "upgrade" Upgrade(
+        /// Which node.
+        node: Target as Node = N1
+    ) => Some(Family::Crash);
+
+    /// The node restarts on its journal as the old version. A node that is down stays down.
+    "rollback" Rollback(
+        /// Which node.
+        node: Target as Node = N1
+    ) => Some(Family::Crash);
+
+    /// The programs of a `linux` machine get SIGTERM, are killed after `grace`, and start again.
+    "terminate" Terminate(
+        /// Which node.
+        node: Target as Node = N1
+    ) => Some(Family::Crash);
 }

@@ -5,7 +5,6 @@ mod action;
 mod declare;
 mod declared;
 mod disturbance;
-mod engine;
 mod family;
 mod part;
 mod reach;
@@ -23,7 +22,6 @@ pub use action::{Behaviour, DiskFault};
 pub use declare::{Declaration, NodeChange, PartText, Traits};
 pub use declared::{Action, ActionKind, Family};
 pub use disturbance::{Disturbance, LinkFault, MessageFilter};
-pub use engine::{EngineAction, EngineItem, TERMINATE};
 pub use family::{Drawn, FamilyTraits, Group, Strikes};
 pub use part::{Part, PartMut};
 pub use reach::{Cut, Flapping};
@@ -83,6 +81,20 @@ pub struct Item<O> {
 }
 
 impl<O> Item<O> {
+    /// An item without a name, which waits for its trigger until the end of the run.
+    pub const fn new(trigger: Trigger, action: Action<O>) -> Self {
+        Self { name: None, trigger, within: None, action }
+    }
+
+    /// Converts its operation with `read`.
+    ///
+    /// # Errors
+    /// The error of `read`.
+    pub fn try_map<T, E>(self, read: impl FnOnce(O) -> Result<T, E>) -> Result<Item<T>, E> {
+        let Self { name, trigger, within, action } = self;
+        Ok(Item { name, trigger, within, action: action.try_map(read)? })
+    }
+
     /// The event directly after which it happens, if that is its trigger.
     pub const fn behind(&self) -> Option<u64> {
         match self.trigger {

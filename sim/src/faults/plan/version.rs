@@ -19,11 +19,6 @@ impl Version {
         }
     }
 
-    /// The version that the action with this word installs.
-    pub fn of_action(word: &str) -> Option<Self> {
-        [Self::Old, Self::New].into_iter().find(|version| version.action() == word)
-    }
-
     /// The version to which a node can change from this one.
     #[must_use]
     pub const fn other(self) -> Self {

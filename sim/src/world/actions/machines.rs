@@ -1,6 +1,6 @@
 //! What only nodes with a simulated operating system do: end on a signal, and start again by themselves.
 
-use crate::faults::plan::TERMINATE;
+use crate::faults::plan::ActionKind;
 use crate::nodes::node::Node;
 use crate::support::id::NodeId;
 use crate::time::queue::QueueError;
@@ -16,14 +16,14 @@ impl<N: Node> World<N> {
         item: Option<usize>,
         id: NodeId,
     ) -> Result<ActionOutcome, QueueError> {
-        let done = outcome(TERMINATE, Some(id));
+        let done = outcome(ActionKind::Terminate.word(), Some(id));
         let Some(node) = self.node(id) else { return Ok(ActionOutcome { changed: false, ..done }) };
         let Some(timer) = node.termination_timer() else {
             let detail = String::from("takes no signal");
             return Ok(ActionOutcome { detail, changed: false, ..done });
         };
         if self.must_spare(item, id) {
-            return Ok(spared(TERMINATE, id));
+            return Ok(spared(ActionKind::Terminate.word(), id));
         }
         let incarnation = self.nodes[id.index()].incarnation;
         self.schedule_forced(item, QueuedEvent::Fire { node: id, incarnation, timer })?;

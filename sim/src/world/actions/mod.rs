@@ -17,7 +17,7 @@ pub(super) mod targets;
 pub(super) mod upgrades;
 
 use crate::faults::ledger::{Family, Strikes};
-use crate::faults::plan::{Action, EngineAction, EngineItem, Item, Trigger};
+use crate::faults::plan::{Action, Item, Trigger, Version};
 use crate::nodes::node::{Node, Protocol};
 use crate::support::id::NodeId;
 use crate::support::text::plural;
@@ -38,18 +38,6 @@ impl<N: Node> World<N> {
     pub fn intervene(
         &mut self,
         action: &Action<<N::Protocol as Protocol>::Operation>,
-    ) -> Result<bool, QueueError> {
-        self.carry_out(&action.clone().into())
-    }
-
-    /// Like [`intervene`](Self::intervene), for an action of any kind.
-    ///
-    /// # Errors
-    /// As there.
-    #[doc(hidden)]
-    pub fn carry_out(
-        &mut self,
-        action: &EngineAction<<N::Protocol as Protocol>::Operation>,
     ) -> Result<bool, QueueError> {
         if !self.finds_target(action) {
             return Ok(false);
@@ -74,17 +62,6 @@ impl<N: Node> World<N> {
         &mut self,
         item: Item<<N::Protocol as Protocol>::Operation>,
     ) -> Result<(), SetupError> {
-        self.add_engine_item(item.into())
-    }
-
-    /// Like [`add_item`](Self::add_item), for an item of any kind.
-    ///
-    /// # Errors
-    /// As there.
-    pub fn add_engine_item(
-        &mut self,
-        item: EngineItem<<N::Protocol as Protocol>::Operation>,
-    ) -> Result<(), SetupError> {
         let now = self.step.number;
         let Some(event) = item.behind().filter(|event| now <= *event) else {
             return Err(SetupError::TooLate(now));
@@ -107,7 +84,7 @@ impl<N: Node> World<N> {
 
     /// The items of the plan. [`ActionOutcome::item`] is a place among them.
     #[doc(hidden)]
-    pub fn items(&self) -> &[EngineItem<<N::Protocol as Protocol>::Operation>] {
+    pub fn items(&self) -> &[Item<<N::Protocol as Protocol>::Operation>] {
         self.plan.borrowed_items()
     }
 
@@ -194,30 +171,11 @@ impl<N: Node> World<N> {
     fn execute(
         &mut self,
         item: Option<usize>,
-        action: &EngineAction<<N::Protocol as Protocol>::Operation>,
+        action: &Action<<N::Protocol as Protocol>::Operation>,
     ) -> Result<bool, QueueError> {
         if let Some(spared) = self.spared_by_group(item, action) {
             return self.count_and_finish(item, None, Some(spared));
         }
-        #[deny(clippy::wildcard_enum_match_arm)]
-        let outcome = match action {
-            EngineAction::Declared(action) => return self.execute_declared(item, action),
-            EngineAction::Install { node, version } => {
-                self.resolve(node).map(|id| self.do_install(item, id, *version))
-            }
-            EngineAction::Terminate(node) => {
-                self.resolve(node).map(|id| self.do_terminate(item, id)).transpose()?
-            }
-        };
-        self.count_and_finish(item, action.family(), outcome)
-    }
-
-    /// [`World::execute`] for the kinds of [`Action`].
-    fn execute_declared(
-        &mut self,
-        item: Option<usize>,
-        action: &Action<<N::Protocol as Protocol>::Operation>,
-    ) -> Result<bool, QueueError> {
         let outcome = match action {
             Action::Crash { node, .. } => {
                 self.resolve(node).map(|id| self.do_crash(item, id)).transpose()?
@@ -284,6 +242,15 @@ impl<N: Node> World<N> {
                 Some(id) => Some(self.do_clock_rate(id, *ppb)?),
                 None => None,
             },
+            Action::Upgrade(node) => {
+                self.resolve(node).map(|id| self.do_install(item, id, Version::New))
+            }
+            Action::Rollback(node) => {
+                self.resolve(node).map(|id| self.do_install(item, id, Version::Old))
+            }
+            Action::Terminate(node) => {
+                self.resolve(node).map(|id| self.do_terminate(item, id)).transpose()?
+            }
         };
         self.count_and_finish(item, action.family(), outcome)
     }

@@ -2,7 +2,7 @@
 
 use crate::faults::groups::Groups;
 use crate::faults::ledger::Family;
-use crate::faults::plan::{CrashLimit, EngineAction, EngineItem, Trigger};
+use crate::faults::plan::{Action, CrashLimit, Item, Trigger};
 use crate::nodes::node::Node;
 use crate::randomness::probability::Probability;
 use crate::support::id::NodeId;
@@ -54,14 +54,17 @@ impl<N: Node> World<N> {
     pub(in crate::world) fn spared_by_group<O>(
         &self,
         item: Option<usize>,
-        action: &EngineAction<O>,
+        action: &Action<O>,
     ) -> Option<ActionOutcome> {
         if self.groups().is_empty() || self.limit_of(item).is_none() {
             return None;
         }
-        let EngineAction::Declared(declared) = action else { return None };
+        // A group that never crashes is still upgraded.
+        if action.kind().is_planned_restart() {
+            return None;
+        }
         let id = self.resolve(action.targets().next()?)?;
-        if self.groups().tolerates(id, declared.family()?) {
+        if self.groups().tolerates(id, action.family()?) {
             return None;
         }
         let detail = String::from("spared: its group does not have this fault");
@@ -98,7 +101,7 @@ impl<N: Node> World<N> {
     pub(in crate::world) fn must_spare(&self, item: Option<usize>, id: NodeId) -> bool {
         let recovers = |slot: &NodeSlot<N>| slot.node.as_ref().is_some_and(Node::is_recovering);
         let is_down = |slot: &&NodeSlot<N>| slot.node.is_none() || recovers(slot);
-        let is_aimed = |item: &EngineItem<_>| matches!(item.trigger, Trigger::When(_));
+        let is_aimed = |item: &Item<_>| matches!(item.trigger, Trigger::When(_));
         let spares_all = |limit: &CrashLimit| {
             let items = self.plan.items();
             let drawn = items.get(limit.items.clone()).unwrap_or_default();

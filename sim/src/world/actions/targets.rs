@@ -1,6 +1,6 @@
 //! Finds the nodes on which an action acts, at the moment of the action.
 
-use crate::faults::plan::{Action, Cut, EngineAction, Target};
+use crate::faults::plan::{Action, Cut, Target};
 use crate::faults::predicate::LEADER;
 use crate::nodes::node::Node;
 use crate::randomness::random::Draw;
@@ -11,11 +11,11 @@ use crate::world::actions::shapes::{self, Pairs};
 
 impl<N: Node> World<N> {
     /// Whether the action has a node to act on.
-    pub(in crate::world) fn finds_target<O>(&self, action: &EngineAction<O>) -> bool {
-        match action.declared() {
-            Some(Action::Restart(node)) => self.resolve_down(node).is_some(),
+    pub(in crate::world) fn finds_target<O>(&self, action: &Action<O>) -> bool {
+        match action {
+            Action::Restart(node) => self.resolve_down(node).is_some(),
             // These are most of a hunt's actions, and listing their parts would allocate.
-            Some(Action::Deliver(_) | Action::Duplicate(_)) => true,
+            Action::Deliver(_) | Action::Duplicate(_) => true,
             _ => action.targets().all(|target| self.resolve(target).is_some()),
         }
     }

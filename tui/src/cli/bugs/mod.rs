@@ -9,7 +9,7 @@ mod table;
 #[cfg(all(test, feature = "builtin"))]
 mod tests;
 
-use orrery_harness::report::{Failure, FailureKind};
+use orrery_harness::report::FailureKind;
 use orrery_harness::{Report, RunOptions, Verdict};
 use orrery_sim::suggest::closest;
 use orrery_sim::{Bug, Difficulty};
@@ -164,7 +164,7 @@ fn caught(cli: &Cli, token: &str, bug: &Bug) -> Result<Result<Report, String>, C
 
 /// A planted bug counts as caught only by an invariant, a checker or a goal, and never by a panic.
 fn is_caught(report: &Report) -> bool {
-    let kind = report.violation.as_ref().map(Failure::kind);
+    let kind = report.violation.as_ref().map(|failure| failure.kind);
     report.verdict == Verdict::Fail
         && !matches!(kind, Some(FailureKind::Panic | FailureKind::Purity))
 }

@@ -270,7 +270,7 @@ fn go_on(
 ) -> Result<(), CliError> {
     let from = search.from + search.tried;
     let seeds = from..from + CHUNK.min(limit - search.tried);
-    let subject = resolved.subject.as_ref();
+    let subject = &resolved.subject;
     let progress = || bar.inc(1);
     let found = search::first(subject, &resolved.case, seeds, 0, &is_caught, &progress)?;
     search.tried += found.tried;

@@ -91,7 +91,7 @@ pub(super) fn compare(
             progress: &|done, _| bar.set_position(before + done),
         };
         let token = |seed: u64| resolved.token(seed);
-        let sweep = Sweep::new(&*resolved.subject, &case, seeds.clone(), Shard::WHOLE, &options);
+        let sweep = Sweep::new(&resolved.subject, &case, seeds.clone(), Shard::WHOLE, &options);
         let results = sweep.results(&token, plotted.first().map(|statistic| &*statistic.name))?;
         let name = match &arguments.vary {
             None => entry.clone(),
@@ -217,7 +217,7 @@ fn row(
     report: SweepReport,
 ) -> Row {
     // The statistics of parts come last. They are many, so the table has only those that the scenario names.
-    let mut known = Column::all(&*resolved.subject, &resolved.case.parameters);
+    let mut known = Column::all(&resolved.subject, &resolved.case.parameters);
     match chosen {
         [] => known.truncate(resolved.subject.statistics().len()),
         _ => known.retain(|statistic| chosen.contains(&statistic.name)),

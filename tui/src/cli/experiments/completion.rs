@@ -61,7 +61,7 @@ impl Interpreter {
     /// What is known about the run of these words. No program is started for this.
     fn run(&self, words: &[&str]) -> Option<Run<'_>> {
         let scenario = self.cli.catalogue.load(words.first()?).ok()?;
-        let subject = &**self.cli.registry.get(scenario.protocol())?;
+        let subject = self.cli.registry.get(scenario.protocol())?;
         let typed = words.windows(2).find(|pair| pair[0] == "--nodes");
         let nodes = typed
             .and_then(|pair| pair[1].parse().ok())
@@ -90,7 +90,7 @@ fn plain<T: ToString>(texts: impl IntoIterator<Item = T>, end: &str) -> Offers {
 /// The run whose flags are completed.
 struct Run<'a> {
     scenario: Scenario,
-    subject: &'a dyn Subject,
+    subject: &'a Subject,
     nodes: u32,
 }
 
@@ -118,7 +118,7 @@ impl Run<'_> {
     }
 
     fn base(&self) -> Option<&'static Base> {
-        self.subject.definition()?.base()
+        self.subject.definition().base()
     }
 
     fn nodes(&self) -> impl Iterator<Item = NodeId> {
@@ -148,7 +148,7 @@ impl Run<'_> {
         let knobs = self.scenario.knobs().into_iter();
         let mut offers: Offers =
             knobs.map(|(key, value)| (format!("{key}="), format!("by default {value}"))).collect();
-        let schema = self.subject.parameters_schema();
+        let schema = self.subject.definition().parameters_schema();
         for (key, parameter) in schema["properties"].as_object().into_iter().flatten() {
             let text = format!("{key}=");
             if offers.iter().all(|(knob, _)| *knob != text) {

@@ -6,7 +6,6 @@ mod report;
 
 use std::ops::{ControlFlow, Range};
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::time::Duration;
 
 use orrery_harness::hunt::{Coverage, Finding, Found, Method, Search, Suspect, Violated};
@@ -37,7 +36,7 @@ const EXAMPLES: usize = 5;
 
 /// What is searched.
 struct Ground {
-    subject: Arc<dyn Subject>,
+    subject: Subject,
     worlds: Worlds,
     seed: u64,
     /// The scenario as `run` takes it, and other seeds that must give its verdict.
@@ -52,7 +51,7 @@ impl Ground {
     fn draw(&self, seed: u64) -> Result<Case, CaseError> {
         let case = self.worlds.draw(seed).map_err(|errors| CaseError(errors.plain()))?;
         Ok(match &self.question {
-            Some(rule) => question::with_faults(&*self.subject, rule.alone_in(&case)),
+            Some(rule) => question::with_faults(&self.subject, rule.alone_in(&case)),
             None => case,
         })
     }
@@ -106,7 +105,7 @@ pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<E
     }
     let mut outcome = find_failures(cli, &ground, arguments, &|| started.elapsed(), output)?;
     if outcome.found.is_empty() {
-        let example = |it: Suspect<'_>| it.example(&*ground.subject, &|seed| ground.draw(seed));
+        let example = |it: Suspect<'_>| it.example(&ground.subject, &|seed| ground.draw(seed));
         let most = if arguments.quiet { 0 } else { EXAMPLES };
         let listed = listed_suspects(&outcome.coverage, arguments).take(most);
         outcome.examples = listed.map(example).collect::<Result<_, _>>()?;
@@ -186,7 +185,7 @@ fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
         let worlds = Worlds::of_name(&base, &cli.catalogue, &cli.registry, &set, &which.bugs)?;
         let subject = cli.registry.get(base.protocol()).expect("its worlds have this protocol");
         Ground {
-            subject: Arc::clone(subject),
+            subject: subject.clone(),
             worlds,
             seed: which.seed.unwrap_or(1),
             plain: None,
@@ -256,9 +255,7 @@ fn search(
     so_far: &Outcome,
     elapsed: &dyn Fn() -> Duration,
 ) -> Result<(Coverage, Option<Found>), CliError> {
-    let name = ground.subject.name();
     let definition = ground.subject.definition();
-    let definition = definition.ok_or_else(|| CaseError(format!("`{name}` cannot be hunted")))?;
     let is_first = so_far.found.is_empty();
     let shard = sweep::shard(arguments.shard, arguments.quiet || !is_first)?;
     let time = arguments.time.map(|time| Duration::from_nanos(time.as_nanos()));
@@ -333,7 +330,7 @@ fn shrink(
         "found: {}. Shrinking it",
         found.failure().map_or("a failure", |failure| &failure.rule)
     ));
-    let finding = found.shrink_until(&*ground.subject, &|| deadline.is_due());
+    let finding = found.shrink_until(&ground.subject, &|| deadline.is_due());
     bar.finish_and_clear();
     let finding = finding?;
     let is_told = !(arguments.json || arguments.quiet);

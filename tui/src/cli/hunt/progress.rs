@@ -67,7 +67,7 @@ impl<'a> Progress<'a> {
         let path = arguments.progress.as_deref();
         // `--vary` can give the worlds different programs.
         let worlds = (0..WORLDS).filter_map(|seed| ground.worlds.draw(seed).ok());
-        let program = path.map_or(Ok(None), |_| fingerprint::of(cli, &*ground.subject, worlds))?;
+        let program = path.map_or(Ok(None), |_| fingerprint::of(cli, &ground.subject, worlds))?;
         let mut file = File { orrery_hunt: FORMAT, hunt, program, coverage: Coverage::default() };
         let mut reserved = NewFiles::default();
         let locked = path.map(|path| lock(path, &mut reserved)).transpose()?.flatten();

@@ -25,7 +25,7 @@ pub(super) fn hunt(
     output: &mut Output,
 ) -> Result<Exit, CliError> {
     let cases = (0..WORLDS).map(|seed| ground.draw(seed)).collect::<Result<Vec<_>, _>>()?;
-    let rule = &question::parse(text, &*ground.subject, &cases)?;
+    let rule = &question::parse(text, &ground.subject, &cases)?;
     ground.question = Some(rule.clone());
     if let Some((case, _)) = &mut ground.plain {
         *case = rule.alone_in(case);
@@ -37,12 +37,12 @@ pub(super) fn hunt(
     }
     // The search may still meet the field, but nobody should wait for its end to learn of a typing error.
     let samples = if ground.subject.runs_programs() { &cases[..1] } else { &cases[..] };
-    if let Some(mistake) = question::mistakes(rule, &*ground.subject, samples)?.first() {
+    if let Some(mistake) = question::mistakes(rule, &ground.subject, samples)?.first() {
         question::warn(mistake);
     }
     let (coverage, found) = search(cli, &ground, arguments, &Outcome::default(), elapsed)?;
     let deadline = Deadline::after(TIME_LIMIT);
-    let finding = found.map(|found| found.shrink_until(&*ground.subject, &|| deadline.is_due()));
+    let finding = found.map(|found| found.shrink_until(&ground.subject, &|| deadline.is_due()));
     let example = finding.transpose()?.map(|finding| {
         Example::save(cli, finding.counterexample().clone(), rule, arguments.out.as_deref())
     });

@@ -116,7 +116,7 @@ pub(super) fn json(
     let find = |saved| FindJson {
         failure: FailureJson::of(saved),
         after_events: saved.coverage.events(),
-        also_violates: saved.finding.case.checks.ignored(),
+        also_violates: saved.finding.case.checks.ignored.clone(),
     };
     let is_cut_short = !found.is_empty() && !arguments.keep_going;
     output.json(&Json {
@@ -255,8 +255,8 @@ fn suspects(
 fn not_checked(ground: &Ground, outcome: &Outcome) -> Vec<PropertyResult> {
     let cases = ground.worlds.as_written();
     let mut results = outcome.violated.left_out(&outcome.coverage, &cases);
-    if let (Some(definition), [case]) = (ground.subject.definition(), &cases[..]) {
-        results.extend(case.requests_left_out(&*definition));
+    if let [case] = &cases[..] {
+        results.extend(case.requests_left_out(ground.subject.definition()));
     }
     results
 }
@@ -322,8 +322,10 @@ fn nothing(
 }
 
 fn unreached(ground: &Ground, coverage: &Coverage) -> Unreached {
-    let of_probes =
-        orrery_sim::Vocabulary { probes: ground.subject.probes(), ..orrery_sim::Vocabulary::EMPTY };
+    let of_probes = orrery_sim::Vocabulary {
+        probes: ground.subject.definition().probes(),
+        ..orrery_sim::Vocabulary::EMPTY
+    };
     coverage.unreached(&ground.subject.vocabulary().unwrap_or(of_probes))
 }
 

@@ -56,7 +56,7 @@ impl Options {
             let text = "only `compare --vary` draws several statistics: give --plot one";
             return Err(CliError::Input(text.into()));
         }
-        let all = runs.into_iter().flat_map(|run| Column::all(&*run.subject, &run.case.parameters));
+        let all = runs.into_iter().flat_map(|run| Column::all(&run.subject, &run.case.parameters));
         let known: BTreeMap<_, _> = all.map(|column| (column.name.clone(), column)).collect();
         let find = |name: &str| {
             let found = known.values().find(|column| column.name.eq_ignore_ascii_case(name));

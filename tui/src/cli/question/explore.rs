@@ -24,11 +24,11 @@ pub(in crate::cli) fn explore(
     arguments: &Explore,
     output: &mut Output,
 ) -> Result<Exit, CliError> {
-    let rule = super::parse(text, &*resolved.subject, std::slice::from_ref(&resolved.case))?;
+    let rule = super::parse(text, &resolved.subject, std::slice::from_ref(&resolved.case))?;
     let rule = &rule.starting_at(arguments.from.unwrap_or(0));
     resolved.case = rule.alone_in(&resolved.case);
-    let samples = faults::samples(&*resolved.subject, &resolved.case);
-    let mistakes = super::mistakes(rule, &*resolved.subject, &samples)?;
+    let samples = faults::samples(&resolved.subject, &resolved.case);
+    let mistakes = super::mistakes(rule, &resolved.subject, &samples)?;
     let question = Question { cli, resolved: &resolved, rule, arguments, mistakes };
     question.answer()?.print(arguments.json, arguments.quiet, output)
 }
@@ -79,7 +79,7 @@ impl<'a> Question<'a> {
     }
 
     fn exclusion(&self, options: &ExploreOptions<'_>) -> Option<Exclusion> {
-        exclusion(self.rule, &*self.resolved.subject.definition()?, &self.resolved.case, options)
+        exclusion(self.rule, self.resolved.subject.definition(), &self.resolved.case, options)
     }
 
     fn found(&self, case: &Case, report: &Report, extent: String) -> Result<Answer<'a>, CliError> {
@@ -104,9 +104,8 @@ impl<'a> Question<'a> {
     /// Unless bounds are given, an ordinary run may have what no exploration has.
     fn without_search(&self, exclusion: &Exclusion) -> Result<Answer<'a>, CliError> {
         let Resolved { subject, case, .. } = self.resolved;
-        if !has_bounds(self.arguments)
-            && let Some(definition) = subject.definition()
-        {
+        if !has_bounds(self.arguments) {
+            let definition = subject.definition();
             let first_state = ExploreOptions { depth: Some(0), ..self.options(None) };
             let mut explored =
                 explore_steps_with(&*definition, case, &first_state, &resources(self.arguments))?;
@@ -153,9 +152,7 @@ impl<'a> Question<'a> {
             if gap.is_some() {
                 return true;
             }
-            subject
-                .definition()
-                .is_none_or(|it| mistake.remains(&*it, case, &options, &resources(self.arguments)))
+            mistake.remains(subject.definition(), case, &options, &resources(self.arguments))
         };
         let mut doubts = self.mistakes.iter().find(remains).map(told).unwrap_or_default();
         doubts.extend(self.exclusion(&options).as_ref().map(advised));
@@ -216,7 +213,7 @@ fn example(
     case: &Case,
     report: &Report,
 ) -> Result<Example, CliError> {
-    let subject = &*resolved.subject;
+    let subject = &resolved.subject;
     let out = arguments.out.as_deref();
     if crate::cli::explore::saves_plan(arguments) {
         let named = Case { token: resolved.token(case.seed), ..case.clone() };

@@ -9,7 +9,7 @@ use orrery_sim::{Probability, SimTime};
 const SEEDS: u64 = 12;
 
 /// The cases whose runs show which names and values exist.
-pub(super) fn samples(subject: &dyn Subject, case: &Case) -> Vec<Case> {
+pub(super) fn samples(subject: &Subject, case: &Case) -> Vec<Case> {
     let mut cases = vec![case.clone()];
     if !subject.runs_programs() {
         let faulty = with_faults(subject, case.clone());
@@ -20,11 +20,11 @@ pub(super) fn samples(subject: &dyn Subject, case: &Case) -> Vec<Case> {
 
 /// Gives a scenario without a swarm the faults that `explore` would choose: those that the protocol claims to tolerate. A hunt has
 /// only the faults of its scenario, but a question is about the protocol. A program claims none.
-pub(in crate::cli) fn with_faults(subject: &dyn Subject, case: Case) -> Case {
+pub(in crate::cli) fn with_faults(subject: &Subject, case: Case) -> Case {
     if case.swarm.is_some() || case.only_interventions || subject.runs_programs() {
         return case;
     }
-    let Some(Ok(definition)) = subject.definition().map(|it| it.with(&case.parameters)) else {
+    let Ok(definition) = subject.definition().with(&case.parameters) else {
         return case;
     };
     let mut swarm = Swarm::new(SimTime::ZERO, SimTime::from_nanos(case.stop_at.as_nanos() / 2));

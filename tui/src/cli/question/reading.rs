@@ -17,7 +17,7 @@ const FURTHER: usize = 3;
 /// The rule that `text` never happens in these cases.
 pub(in crate::cli) fn parse(
     text: &str,
-    subject: &dyn Subject,
+    subject: &Subject,
     cases: &[Case],
 ) -> Result<Never, CliError> {
     let groups = cases.first().map(|case| subject.groups(case)).unwrap_or_default();
@@ -27,7 +27,7 @@ pub(in crate::cli) fn parse(
             vocabulary: subject.vocabulary().unwrap_or_default(),
             error_in: &|text| rule(text, subject, cases).err(),
             operation_answered: &|name| {
-                operation_answered(name, &*subject.definition()?, cases.get(..1)?)
+                operation_answered(name, subject.definition(), cases.get(..1)?)
             },
         };
         let correction = corrector.correct(&text).and_then(|text| finished(&text, subject, cases));
@@ -46,7 +46,7 @@ fn is_followed(help: &str, correction: &str) -> bool {
     correction.split(' ').any(|word| help == format!("did you mean `{word}`?"))
 }
 
-fn rule(text: &str, subject: &dyn Subject, cases: &[Case]) -> Result<Never, PredicateError> {
+fn rule(text: &str, subject: &Subject, cases: &[Case]) -> Result<Never, PredicateError> {
     let nodes = cases.iter().map(|case| case.nodes).max().unwrap_or(0);
     let clients = cases.iter().map(|case| case.clients.count).max().unwrap_or(0);
     Never::parse(text, subject.vocabulary().as_ref(), nodes, clients)
@@ -55,7 +55,7 @@ fn rule(text: &str, subject: &dyn Subject, cases: &[Case]) -> Result<Never, Pred
 /// The names and values of `rule` that runs of `cases` lack. One that the nodes cannot have is an error.
 pub(in crate::cli) fn mistakes(
     rule: &Never,
-    subject: &dyn Subject,
+    subject: &Subject,
     cases: &[Case],
 ) -> Result<Vec<Mistake>, CliError> {
     let mut mistakes = mistakes_in(rule, subject, cases);
@@ -73,12 +73,12 @@ pub(in crate::cli) fn mistakes(
     Ok(mistakes)
 }
 
-fn mistakes_in(rule: &Never, subject: &dyn Subject, cases: &[Case]) -> Vec<Mistake> {
-    subject.definition().map(|definition| rule.mistakes(&*definition, cases)).unwrap_or_default()
+fn mistakes_in(rule: &Never, subject: &Subject, cases: &[Case]) -> Vec<Mistake> {
+    rule.mistakes(subject.definition(), cases)
 }
 
 /// A corrected question with its other mistakes corrected too. `None` if it stays wrong.
-fn finished(text: &str, subject: &dyn Subject, cases: &[Case]) -> Option<String> {
+fn finished(text: &str, subject: &Subject, cases: &[Case]) -> Option<String> {
     let mut text = text.to_string();
     for _ in 0..=FURTHER {
         let mistakes = mistakes_in(&rule(&text, subject, cases).ok()?, subject, cases);

@@ -133,7 +133,7 @@ pub(in crate::cli) fn twin(
     let description = Description::read(folder).ok()?;
     let (scenario, overrides) = description.parse().ok()?;
     let case = scenario.case(registry, None, &overrides, &description.bugs).ok()?;
-    let definition = registry.get(&case.protocol)?.definition()?;
+    let definition = registry.get(&case.protocol)?.shared_definition();
     let runner = orrery_real::merge(&*definition, &case, folder).ok()?.runner;
     let recorder = Recorder::of(runner.clone(), &Source::default());
     Some((Box::new(LiveSession::of(definition, &runner.case().clone(), runner)), recorder))
@@ -166,8 +166,7 @@ impl Description {
         if NODES < resolved.case.nodes {
             return Err(invalid(format!("a real cluster has at most {NODES} nodes")));
         }
-        let definition = resolved.subject.definition();
-        let definition = definition.ok_or_else(|| invalid("this runs only in the simulator"))?;
+        let definition = resolved.subject.shared_definition();
         let mut service = Service::of_case(&*definition, &resolved.case)?;
         if let Some(bytes) = self.log_limit {
             service.limit_logs(bytes);

@@ -115,7 +115,7 @@ fn run(resolved: &Resolved, arguments: &Sweep, is_silent: bool) -> Result<SweepR
         failures_shown: arguments.failures.unwrap_or(1),
         progress: &|done, _| bar.set_position(done),
     };
-    let (subject, case) = (resolved.subject.as_ref(), &resolved.case);
+    let (subject, case) = (&resolved.subject, &resolved.case);
     let sweep = engine::Sweep::new(subject, case, seeds, Shard::WHOLE, &options);
     Ok(interrupt::results(sweep, resolved, None, &bar)?)
 }

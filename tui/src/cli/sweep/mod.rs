@@ -57,8 +57,7 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
         failures_shown: arguments.failures.unwrap_or(10),
         progress: &heard,
     };
-    let mut sweep =
-        engine::Sweep::new(resolved.subject.as_ref(), &resolved.case, seeds, shard, &options);
+    let mut sweep = engine::Sweep::new(&resolved.subject, &resolved.case, seeds, shard, &options);
     if let Some(path) = &arguments.progress {
         sweep = resumed(cli, sweep, &resolved, arguments, path)?;
     }
@@ -172,7 +171,7 @@ fn counterexample(
     if report.verdict != Verdict::Fail {
         return Ok(None);
     }
-    Ok(Some(Counterexample::of(&*resolved.subject, &case, &report)?))
+    Ok(Some(Counterexample::of(&resolved.subject, &case, &report)?))
 }
 
 /// Other seeds can miss a saved failure. So its sweep passes only if its replay does too.
@@ -206,7 +205,7 @@ fn resumed<'a>(
     let is_silent = arguments.json || arguments.quiet;
     let sweep = sweep.continued_by(typed_arguments(arguments, resolved));
     let token = Token::of(&resolved.scenario, 0, &resolved.overrides, &resolved.bugs);
-    let program = fingerprint::of(cli, &*resolved.subject, [resolved.case.clone()])?;
+    let program = fingerprint::of(cli, &resolved.subject, [resolved.case.clone()])?;
     let sweep = sweep.of_program(program).kept_in(
         path,
         token.without_seed(),

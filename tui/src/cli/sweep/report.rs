@@ -66,7 +66,7 @@ pub(super) fn print(
             let mut remarks = resolved.unchecked(is_idle);
             if report.as_expected {
                 let Resolved { scenario, case, overrides, subject, .. } = resolved;
-                remarks.extend(scenario.untested_timeout(case, overrides, &**subject));
+                remarks.extend(scenario.untested_timeout(case, overrides, subject));
             }
             crate::cli::summary::unchecked(&remarks, output)?;
         }
@@ -288,7 +288,7 @@ fn statistics(
             continue;
         }
         let name = match (protocol, known.name.as_str(), known.unit.as_str()) {
-            // These released names suggest all messages, and blocked transactions.
+            // These names, which scripts read from `--json`, suggest all messages, and blocked transactions.
             (Some("commit"), "messages", _) => String::from("messages (of commits)"),
             (Some("commit"), "blocked", _) => String::from("blocked (by locks)"),
             (_, name, "") => name.to_string(),

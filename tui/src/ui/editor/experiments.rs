@@ -1,7 +1,5 @@
 //! What the editor needs from the command line, which a program or a browser may lack.
 
-use std::sync::Arc;
-
 use orrery_harness::{Case, Subject};
 use orrery_scenarios::{Override, Scenario};
 
@@ -22,7 +20,7 @@ pub(crate) struct Experiment {
     pub scenario: Scenario,
     pub overrides: Vec<Override>,
     pub bugs: Vec<String>,
-    pub subject: Arc<dyn Subject>,
+    pub subject: Subject,
     pub case: Case,
     /// What the user must know about it.
     pub remark: Option<String>,

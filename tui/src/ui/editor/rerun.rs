@@ -49,9 +49,9 @@ impl Model {
         let previous = self.source().ok_or("this run has no scenario")?.clone();
         let before = Some(self.branches.here().id());
         let source = Source { scenario, overrides, bugs, before, ..previous };
-        let session = source.begin(&*subject, &case)?;
+        let session = source.begin(&subject, &case)?;
         // To find the last event of a time, the next one must be made. So a hidden run is begun twice.
-        let unmade = self.prediction.is_on.then(|| source.begin(&*subject, &case)).transpose()?;
+        let unmade = self.prediction.is_on.then(|| source.begin(&subject, &case)).transpose()?;
         let time = self.session().view().time;
         self.prediction.aim = None;
         let root = self.add_root(source.arguments(case.seed), session, source);

@@ -1,8 +1,7 @@
 //! The list that `i` opens. Up and down choose the verb, left and right its node. Each verb also has a letter.
 
 use orrery_sim::NodeId;
-use orrery_sim::plan::Action as Intervention;
-use orrery_sim::plan::{Target, Version};
+use orrery_sim::plan::{Action as Intervention, Target, Version};
 
 use super::interventions::{self, intervention};
 use super::menu::{Entry, Menu, Then};
@@ -23,7 +22,7 @@ impl Model {
 
     /// The version of a node at the cursor; `None` if the run has only one.
     pub(in crate::ui) fn version(&self, node: NodeId) -> Option<Version> {
-        let declared = || self.session().case()?.new_version().map(|_| Version::Old);
+        let declared = || self.session().case()?.new_version.as_ref().map(|_| Version::Old);
         self.index().version(node, self.cursor()).or_else(declared)
     }
 
@@ -113,7 +112,7 @@ impl Model {
             Intervention::Wipe(_) => 'w',
             Intervention::Release(_) => 'e',
             Intervention::Reseed(_) => 's',
-            _ if action.installed().is_some() => 'v',
+            _ if action.version().is_some() => 'v',
             _ => return None,
         })
     }
@@ -149,7 +148,7 @@ impl Model {
 /// The single node on which an entry acts.
 fn target(entry: &Entry) -> Option<NodeId> {
     let Then::Do(action) = &entry.then else { return None };
-    match action.targets()[..] {
+    match action.targets().collect::<Vec<_>>()[..] {
         [Target::Node(node)] => Some(*node),
         _ => None,
     }

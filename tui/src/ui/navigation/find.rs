@@ -148,11 +148,12 @@ fn contains(row: &Row, text: &str) -> bool {
         _ => None,
     };
     let single = [&client, &row.payload, &row.new_role, &row.violation];
+    let effects = row.effect_lines();
     let mut all = single
         .into_iter()
         .flatten()
         .chain([&row.title])
-        .chain(&row.effects)
+        .chain(&effects)
         .chain(&row.notes)
         .chain(&row.narration);
     // A node must be named completely, so that n1 does not match n12.

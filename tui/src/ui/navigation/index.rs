@@ -186,7 +186,8 @@ impl Index {
             lane.push((number, now));
         }
         if let (MarkKind::Fault(word), Some(node)) = (mark.kind, mark.node) {
-            self.installs.extend(Version::of_action(word.word()).map(|it| (number, node, it)));
+            let version = word.kind().and_then(ActionKind::version);
+            self.installs.extend(version.map(|version| (number, node, version)));
         }
         self.line_of.push(self.lines.len());
         self.lines.push(DiagramLine { event: number, is_lost: false });

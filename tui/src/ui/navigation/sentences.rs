@@ -112,7 +112,7 @@ impl Model {
     /// The same wherever the cursor is.
     pub(in crate::ui) fn violation_event(&self) -> Option<u64> {
         let failure = self.session().report().violation.as_ref()?;
-        if failure.is_goal() || failure.kind() == FailureKind::Undecided {
+        if failure.is_goal() || failure.kind == FailureKind::Undecided {
             return None;
         }
         self.resolve(Place::Violation).ok()

@@ -124,11 +124,7 @@ fn effect(model: &Model, theme: &Theme) -> Vec<Line> {
 fn results(branch: &Branch, theme: &Theme) -> Vec<(String, Line)> {
     let session = &*branch.session;
     let numbers = branch.source.as_ref().zip(session.case()).and_then(|(source, case)| {
-        Some(source.scenario.numbers(
-            &**source.registry.get(&case.protocol)?,
-            case,
-            session.report(),
-        ))
+        Some(source.scenario.numbers(source.registry.get(&case.protocol)?, case, session.report()))
     });
     let (sign, tone, ending) = words::ending(session, theme);
     let failure = session.report().violation.as_ref().filter(|failure| !failure.is_goal());

@@ -87,7 +87,7 @@ fn happening(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     if row.effects.is_empty() && is_handled {
         lines.push(Line::of(Tone::Faint, "it had no effects"));
     }
-    for (place, effect) in row.effects.iter().enumerate() {
+    for (place, effect) in row.effect_lines().iter().enumerate() {
         lines.push(labelled(if place == 0 { "did" } else { "" }, effect));
     }
     lines.extend(consequences(model, row));

@@ -50,7 +50,7 @@ fn message_lines(message: &MessageDetails, theme: &Theme, width: usize) -> Vec<L
     if let Some(role) = &row.new_role {
         add("new role", role);
     }
-    for (index, effect) in row.effects.iter().enumerate() {
+    for (index, effect) in row.effect_lines().iter().enumerate() {
         add(if index == 0 { "effects" } else { "" }, effect);
     }
     lines

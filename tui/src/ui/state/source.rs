@@ -37,7 +37,7 @@ impl Source {
     /// Begins the run of a case of this scenario.
     pub(in crate::ui) fn begin(
         &self,
-        subject: &dyn Subject,
+        subject: &Subject,
         case: &Case,
     ) -> Result<Box<dyn Session>, String> {
         let session = subject.begin(case).map_err(|error| error.to_string())?;
@@ -152,7 +152,7 @@ impl Model {
         let subject =
             source.registry.get(&case.protocol).ok_or("this program lacks the protocol")?;
         let fitted = source.scenario.fit(subject, case).map_err(|error| error.to_string())?;
-        let session = source.begin(&*fitted.subject, &fitted.case)?;
+        let session = source.begin(&fitted.subject, &fitted.case)?;
         let root = self.add_root(format!("{} {}", setting.label, next.label), session, source);
         self.turn_to(root);
         self.go_to_started();

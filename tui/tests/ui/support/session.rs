@@ -1,9 +1,10 @@
 //! The runs in the tests. In one, five nodes elect a leader, serve two clients, are partitioned, crash and violate a
 //! rule. In another, a token is passed around a ring.
 
+use orrery_harness::session::EffectKind;
 use std::collections::BTreeMap;
 
-use orrery_harness::report::{Failure, GoalReport, Verdict};
+use orrery_harness::report::{Failure, FailureKind, GoalReport, Verdict};
 use orrery_harness::session::{Row, RowKind};
 use orrery_sim::ClientId;
 use orrery_sim::plan::MessageAddress;
@@ -20,7 +21,7 @@ fn election(story: &mut Story, micros: u64, id: u32, term: i128, lost: &[u32]) -
         node.state = state(term, Some(id), &[], 0);
         node.journal.push(format!("HardState {{ term: t{term}, voted_for: n{id} }}"));
         row.new_role = Some("candidate".into());
-        row.effects.push("write HardState; sync".into());
+        row.effects.push(EffectKind::Other.with("write HardState; sync"));
         for other in (1..=5).filter(|other| *other != id) {
             let arrives =
                 (!lost.contains(&other)).then_some(micros + 1_000 + u64::from(other) * 211);
@@ -90,18 +91,10 @@ pub(crate) fn split_brain() -> FakeSession {
                 reason: Some("c1.2 was never answered".into()),
             },
         ];
-        report.violation = Some(Failure {
-            found_by: "StateMachineSafety".into(),
-            rule: "StateMachineSafety".into(),
-            source: "Raft, figure 3".into(),
-            facts: vec![
-                "n1 applied put x 2 at i2 in t1".into(),
-                "n4 applied put x 3 at i2 in t2".into(),
-            ],
-            event: 48,
-            time_ns: 330_000_000,
-            picture: None,
-        });
+        let facts =
+            vec!["n1 applied put x 2 at i2 in t1".into(), "n4 applied put x 3 at i2 in t2".into()];
+        let failure = Failure::new(FailureKind::Invariant, "StateMachineSafety", "Raft, figure 3");
+        report.violation = Some(failure.with_facts(facts).at(48, 330_000_000));
     })
 }
 
@@ -114,7 +107,7 @@ fn first_leader(story: &mut Story) {
         grant(story, 1, to, 1);
     }
     story.arrive((2, 1), Arrival::Handled, |_, row| {
-        row.effects.push("nothing yet: 2 of 5 votes".into());
+        row.effects.push(EffectKind::Other.with("nothing yet: 2 of 5 votes"));
     });
     story.arrive((3, 1), Arrival::Handled, |story, row| {
         lead(story, row, 1, 1);

@@ -1,5 +1,6 @@
 //! Sessions written by hand, event by event.
 
+use orrery_harness::session::EffectKind;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -141,6 +142,7 @@ impl Story {
             node,
             kind,
             title: title.into(),
+            timer: title.strip_prefix("timer ").map(String::from),
             payload: None,
             effects: Vec::new(),
             sent: Vec::new(),
@@ -169,7 +171,7 @@ impl Story {
             node.role = "follower".into();
             node.state = state(0, None, &[], 0);
             node.timers = vec![("Election".into(), Some(SimTime::from_nanos(150_000_000)))];
-            row.effects = vec!["set timer Election in 150ms".into()];
+            row.effects = vec![EffectKind::Other.with("set timer Election in 150ms")];
         })
     }
 
@@ -188,7 +190,7 @@ impl Story {
         self.sent_at.insert((from, to, *number), row.number);
         let kind: String = text.split(' ').next().unwrap_or_default().into();
         let arrives = arrives.map(|micros| SimTime::from_nanos(micros * 1_000));
-        row.effects.push(format!("send {text} to {to}"));
+        row.effects.push(EffectKind::Send.with(format!("{text} to {to}")));
         row.sent.push(SentRow { message, kind: kind.clone(), arrives, is_lost: arrives.is_none() });
         if arrives.is_some() {
             let flight = FlightView { message, kind, payload: text.into(), arrives };

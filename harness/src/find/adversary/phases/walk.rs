@@ -378,7 +378,7 @@ impl<'a> Walk<'a> {
         if self.game.successes_since(first_entry) > 0 {
             self.game.episode.runner.check_history();
         }
-        if let Some(failure) = self.game.episode.runner.finding().cloned() {
+        if let Some(failure) = self.game.episode.runner.failure().cloned() {
             // This ends the run, and so the walk.
             return self.game.episode.runner.fail(failure);
         }
@@ -391,7 +391,7 @@ impl<'a> Walk<'a> {
 
     /// Discards what has happened since `original`, unless it has failed.
     pub(super) fn return_to(&mut self, original: Episode) {
-        if self.game.episode.runner.finding().is_some() {
+        if self.game.episode.runner.failure().is_some() {
             return;
         }
         let events = original.runner.world().events();

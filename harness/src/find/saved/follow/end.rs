@@ -12,11 +12,9 @@ use crate::find::saved::guide::LEADER;
 use crate::find::saved::record::Name;
 use crate::find::saved::service;
 use crate::run::protocol::definition::Definition;
-use crate::run::spec::PlanItem;
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::{CaseError, Swarm};
-use crate::run::verdict::finding::Finding;
-use crate::run::verdict::report::FailureKind;
+use crate::run::spec::case::{Case, CaseError, Swarm};
+use crate::run::spec::plan::PlanItem;
+use crate::run::verdict::report::{Failure, FailureKind};
 
 /// An end without faults has at most so many events for each of its seconds.
 const EVENTS_PER_SECOND: u64 = 1_000;
@@ -26,10 +24,10 @@ const FINAL_READS: Duration = Duration::from_secs(1);
 /// The result of following the saved events in one way.
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(in crate::find::saved) struct Attempt {
-    pub spec: RunSpec,
+    pub spec: Case,
     pub events: u64,
     /// A failure that correct code would not have in this run.
-    pub failure: Option<Finding>,
+    pub failure: Option<Failure>,
     /// The number of saved events before the first that differs.
     pub fitting: usize,
     /// The number of saved events that differ.
@@ -58,7 +56,7 @@ pub(in crate::find::saved) struct Attempt {
 /// Adds the reads with which a workload ends. Its check needs them from several nodes, and shrinking has left only one.
 pub(super) fn plan_final_reads(
     definition: &dyn Definition,
-    spec: &mut RunSpec,
+    spec: &mut Case,
     ending: Duration,
 ) -> Result<(), CaseError> {
     if spec.clients.count == 0 {
@@ -67,7 +65,7 @@ pub(super) fn plan_final_reads(
     let definition = definition.with(&spec.parameters).map_err(CaseError)?;
     let at = spec.stop_at.saturating_add(ending.saturating_sub(FINAL_READS));
     let Some(host) = definition.host() else { return Ok(()) };
-    let case = spec.to_case();
+    let case = spec.clone();
     let is_asked = |node: &NodeId| match &case.clients.entries {
         Some(entries) if !entries.is_empty() => entries.contains(node),
         _ => true,
@@ -87,7 +85,7 @@ pub(super) fn plan_final_reads(
 
 impl Follower<'_> {
     /// Runs to the end of the saved `spec`, and further if the way says so. Returns the time of that end.
-    pub(super) fn finish(&mut self, spec: &RunSpec) -> SimTime {
+    pub(super) fn finish(&mut self, spec: &Case) -> SimTime {
         let mut end = if self.is_timed {
             self.horizon
         } else {
@@ -133,7 +131,7 @@ impl Follower<'_> {
         let has_leader = self.world().up().any(|(_, node)| node.role() == LEADER);
         let stop_at = end.max(self.world().now());
         Attempt {
-            spec: RunSpec { interventions: vec![], stop_at, ..self.runner.spec().clone() },
+            spec: Case { interventions: vec![], stop_at, ..self.runner.case().clone() },
             events: self.world().events(),
             failure,
             serves_all: service::requests(self.world()).iter().all(|it| it.has_succeeded),
@@ -152,8 +150,8 @@ impl Follower<'_> {
     }
 
     /// A violation of safety, or a failure of the saved rule at an end that is fair to correct code.
-    fn failure(&mut self, end: SimTime) -> Option<Finding> {
-        if let Some(failure) = self.runner.finding().filter(|failure| !failure.is_goal()) {
+    fn failure(&mut self, end: SimTime) -> Option<Failure> {
+        if let Some(failure) = self.runner.failure().filter(|failure| !failure.is_goal()) {
             return Some(failure.clone());
         }
         match self.saved.kind() {
@@ -162,7 +160,7 @@ impl Follower<'_> {
             FailureKind::Invariant if self.has_rested() => self.runner.check_end(),
             _ => return None,
         }
-        self.runner.finding().filter(|failure| self.saved.has_rule_of(failure)).cloned()
+        self.runner.failure().filter(|failure| self.saved.has_rule_of(failure)).cloned()
     }
 
     fn is_healed(&self) -> bool {
@@ -178,7 +176,7 @@ impl Follower<'_> {
 
     /// Whether correct code must reach the saved goal in this run too.
     fn is_fair_to_goal(&self, end: SimTime) -> bool {
-        let spec = self.runner.spec();
+        let spec = self.runner.case();
         let Some(start) = self.goal_start else { return false };
         let is_fault =
             |item: &PlanItem| item.action.family().is_some_and(|it| it != Family::Intervention);
@@ -188,10 +186,8 @@ impl Follower<'_> {
             Some(item) if matches!(item.name.as_deref(), Some(Swarm::QUIET | RESTED)) => true,
             _ if self.saved.successes_for_goal.is_none() => false,
             Some(item) => {
-                matches!(
-                    item.action.declared(),
-                    Some(Action::Heal(_) | Action::Calm | Action::Restart(_))
-                ) && self.is_healed()
+                matches!(item.action, Action::Heal(_) | Action::Calm | Action::Restart(_))
+                    && self.is_healed()
             }
             None => !spec.plan.items.iter().any(is_fault),
         };

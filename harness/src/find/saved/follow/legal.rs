@@ -1,6 +1,6 @@
 //! Keeps a steered run within the order of its links and the fault model of its protocol.
 
-use orrery_sim::plan::{Action, ActionKind, EngineAction, MessageAddress, Target};
+use orrery_sim::plan::{Action, ActionKind, MessageAddress, Target};
 use orrery_sim::step::{Arrival, Event};
 use orrery_sim::{Node, NodeId, Order};
 use serde_json::Value as Json;
@@ -9,15 +9,15 @@ use super::Follower;
 
 impl Follower<'_> {
     /// Makes way for `action` on links that keep the order. The plan does not know new messages, which are still held back.
-    pub(super) fn keep_order(&mut self, action: &EngineAction<Json>) {
+    pub(super) fn keep_order(&mut self, action: &Action<Json>) {
         let kept: Vec<MessageAddress> =
             self.world().kept_back().map(|(address, _)| address).collect();
         for other in kept {
-            let order = self.runner.spec().links.law(other.from, other.to).order;
+            let order = self.runner.case().links.law(other.from, other.to).order;
             let is_end =
                 |target: &Target| [other.from, other.to].map(Target::Node).contains(target);
-            match action.declared() {
-                Some(Action::Deliver(next) | Action::Duplicate(next))
+            match action {
+                Action::Deliver(next) | Action::Duplicate(next)
                     if order != Order::Free
                         && (other.from, other.to) == (next.from, next.to)
                         && other < *next =>
@@ -40,14 +40,14 @@ impl Follower<'_> {
     pub(super) fn may_arrive_next(&self, message: MessageAddress) -> bool {
         let MessageAddress { from, to, .. } = message;
         let mut held = self.world().kept_back().map(|(address, _)| address);
-        self.runner.spec().links.law(from, to).order == Order::Free
+        self.runner.case().links.law(from, to).order == Order::Free
             || !held.any(|other| (other.from, other.to) == (from, to) && other < message)
     }
 
     /// Whether the last event delivered a message that was held back for too long, or took down one node too many.
     pub(super) fn is_beyond_model(&self) -> bool {
         let (world, spec, definition) =
-            (self.world(), self.runner.spec(), self.runner.definition());
+            (self.world(), self.runner.case(), self.runner.definition());
         match &world.last().event {
             Event::Arrive { message, arrival: Arrival::Handled, .. } => {
                 let age = self.sent.get(message).map(|sent| world.now().since(*sent));
@@ -70,13 +70,7 @@ impl Follower<'_> {
 }
 
 /// Whether an action breaks the connections of its nodes.
-#[deny(clippy::wildcard_enum_match_arm)]
-fn disconnects(action: &EngineAction<Json>) -> bool {
-    match action {
-        EngineAction::Declared { 0: action, .. } => {
-            matches!(action, Action::Restart(_) | Action::Disconnect(_))
-        }
-        EngineAction::Install { .. } | EngineAction::Terminate(_) => true,
-        _ => false,
-    }
+const fn disconnects(action: &Action<Json>) -> bool {
+    matches!(action, Action::Restart(_) | Action::Disconnect(_))
+        || action.kind().is_planned_restart()
 }

@@ -32,8 +32,8 @@ use super::record::{Entry, Label, Name, SavedFailure, delays, is_numbered};
 use super::way::Way;
 use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
-use crate::run::spec::case::{CaseError, RunOptions};
-use crate::run::spec::{PlanItem, RunSpec};
+use crate::run::spec::case::{Case, CaseError, RunOptions};
+use crate::run::spec::plan::PlanItem;
 
 pub(super) use end::Attempt;
 use exposure::Exposure;
@@ -98,14 +98,14 @@ pub(super) fn attempt(
     Ok(follower.into_attempt(end))
 }
 
-const fn sequel(spec: &RunSpec) -> Duration {
+const fn sequel(spec: &Case) -> Duration {
     Duration::from_nanos(spec.stop_at.as_nanos() / 2).saturating_add(SEQUEL)
 }
 
 impl<'a> Follower<'a> {
     fn new(
         definition: &dyn Definition,
-        mut spec: RunSpec,
+        mut spec: Case,
         saved: &'a SavedFailure,
         way: &'a Way,
     ) -> Result<Self, CaseError> {
@@ -133,7 +133,7 @@ impl<'a> Follower<'a> {
         } else {
             horizon.saturating_add(ending.unwrap_or(Duration::ZERO))
         };
-        let mut runner = Runner::of(definition, &spec, RunOptions::default())?;
+        let mut runner = Runner::new(definition, &spec, &RunOptions::default())?;
         runner.trace();
         Ok(Self {
             saved,
@@ -175,7 +175,7 @@ impl<'a> Follower<'a> {
     }
 
     fn after_sync(&self) -> SimTime {
-        let mean = self.runner.spec().disk.sync.mean().unwrap_or(SEQUEL);
+        let mean = self.runner.case().disk.sync.mean().unwrap_or(SEQUEL);
         self.world()
             .now()
             .saturating_add(Duration::from_nanos(mean.as_nanos().saturating_mul(SYNCS)))
@@ -285,7 +285,7 @@ impl<'a> Follower<'a> {
             let Some(address) = self.network.addresses.get(&label) else { return };
             *message = *address;
         }
-        if self.runner.spec().links.all().any(|link| link.order != Order::Free) {
+        if self.runner.case().links.all().any(|link| link.order != Order::Free) {
             self.keep_order(&item.action);
         }
         if let Err(CaseError(why)) = self.add(item) {
@@ -347,7 +347,7 @@ impl<'a> Follower<'a> {
             };
             if self.steers {
                 actions.extend(self.network.steer(
-                    self.runner.spec(),
+                    self.runner.case(),
                     (*message, saved),
                     now,
                     &drawn,
@@ -365,16 +365,15 @@ impl<'a> Follower<'a> {
 }
 
 /// Takes the numbered items out of the plan. Returns them by their saved places, and the saved places of the items that remain.
-fn take_numbered(spec: &mut RunSpec) -> (BTreeMap<usize, PlanItem>, Vec<usize>) {
+fn take_numbered(spec: &mut Case) -> (BTreeMap<usize, PlanItem>, Vec<usize>) {
     let is_episode = spec.is_episode();
     let plan = std::mem::take(&mut spec.plan);
     let mut numbered = BTreeMap::new();
     let mut places = vec![];
     for (place, mut item) in plan.items.iter().cloned().enumerate() {
         // In an episode, a fault or a request with a time must keep its place among the deliveries, even if these come later.
-        let is_step = is_episode
-            && matches!(item.trigger, Trigger::At(_))
-            && item.action.declared() != Some(&Action::Moment);
+        let is_step =
+            is_episode && matches!(item.trigger, Trigger::At(_)) && item.action != Action::Moment;
         if (is_numbered(&item) || is_step) && !is_needed_at_start(&item, &plan.items) {
             numbered.insert(place, item.clone());
             if item.behind().is_some() {

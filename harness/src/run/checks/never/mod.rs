@@ -19,8 +19,7 @@ use orrery_sim::{Monitor, Panel, Predicate, World};
 
 use crate::run::checks::state_checks::Joined;
 use crate::run::protocol::definition::Definition;
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::CaseError;
+use crate::run::spec::case::{Case, CaseError};
 
 use fields::Field;
 pub(crate) use given::words_in;
@@ -34,7 +33,7 @@ pub(crate) const SAMPLE_EVENTS: u64 = 20_000;
 pub(crate) fn add(
     others: Box<dyn Panel>,
     definition: &dyn Definition,
-    spec: &RunSpec,
+    spec: &Case,
     world: &World<AnyNode>,
 ) -> Result<Box<dyn Panel>, CaseError> {
     let mut monitors: Vec<Box<dyn Monitor<AnyNode>>> = vec![];
@@ -60,7 +59,7 @@ pub(crate) fn add(
 /// Refuses a goal or a trigger of `spec` that reads a field which the nodes cannot have. `world` has had no event.
 pub(crate) fn validate_goals_and_triggers(
     definition: &dyn Definition,
-    spec: &RunSpec,
+    spec: &Case,
     world: &World<AnyNode>,
 ) -> Result<(), CaseError> {
     if !has_fixed_fields(definition, spec) {
@@ -82,7 +81,7 @@ pub(crate) fn validate_goals_and_triggers(
 }
 
 /// The predicates at which items of the plan happen.
-pub(crate) fn triggers(spec: &RunSpec) -> impl Iterator<Item = &Predicate> {
+pub(crate) fn triggers(spec: &Case) -> impl Iterator<Item = &Predicate> {
     spec.plan.items.iter().filter_map(|item| match &item.trigger {
         Trigger::When(predicate) => Some(predicate),
         Trigger::At(_) | Trigger::After { .. } | Trigger::Behind(_) => None,
@@ -90,7 +89,7 @@ pub(crate) fn triggers(spec: &RunSpec) -> impl Iterator<Item = &Predicate> {
 }
 
 /// Whether the nodes show all their fields from the start. A program or a new version may show a field only later.
-fn has_fixed_fields(definition: &dyn Definition, spec: &RunSpec) -> bool {
+fn has_fixed_fields(definition: &dyn Definition, spec: &Case) -> bool {
     definition.node_kind().has_typed_state() && spec.new_version.is_none()
 }
 

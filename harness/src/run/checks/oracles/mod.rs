@@ -15,8 +15,7 @@ mod state;
 use orrery_sim::erased::AnyNode;
 use orrery_sim::{NodeId, World};
 
-use crate::run::verdict::finding::Finding;
-use crate::run::verdict::report::FailureKind;
+use crate::run::verdict::report::{Failure, FailureKind};
 
 use durability::Durability;
 use epochs::Epochs;
@@ -70,7 +69,7 @@ impl Oracle {
     }
 
     /// The oracle whose verdict this is.
-    pub(crate) fn of_failure(failure: &Finding) -> Option<Self> {
+    pub(crate) fn of_failure(failure: &Failure) -> Option<Self> {
         Self::ALL.iter().copied().find(|oracle| oracle.rule() == Some(&failure.rule))
     }
 }
@@ -103,7 +102,7 @@ impl Alarm {
     }
 
     /// The alarm as the failure of the last event. The rule of a suspect is its kind.
-    pub(crate) fn failure(&self, world: &World<AnyNode>) -> Finding {
+    pub(crate) fn failure(&self, world: &World<AnyNode>) -> Failure {
         let kind = self.kind();
         let rule = self.oracle.rule().filter(|_| self.weight == Weight::Verdict).unwrap_or(&kind);
         let facts = vec![
@@ -112,7 +111,8 @@ impl Alarm {
                 "if the protocol intends this, the test's author can declare `{kind}` harmless"
             ),
         ];
-        let finding = Finding::new(FailureKind::Invariant, rule, "docs/test/hunting.md", facts);
+        let finding =
+            Failure::new(FailureKind::Invariant, rule, "docs/test/hunting.md").with_facts(facts);
         finding.at(world.events(), world.now().as_nanos())
     }
 }
@@ -164,7 +164,7 @@ impl Oracles {
     }
 
     /// Like [`observe`](Self::observe), but looks only for verdicts. Its memory does not grow with the run.
-    pub(crate) fn verdict(&mut self, world: &World<AnyNode>) -> Option<Finding> {
+    pub(crate) fn verdict(&mut self, world: &World<AnyNode>) -> Option<Failure> {
         let mut alarms =
             self.durability.observe(world, &mut |oracle, _, _| oracle == Oracle::Checkpoint);
         alarms.extend(self.epochs.observe(world));

@@ -7,7 +7,7 @@ use super::fields;
 use super::members::Cluster;
 use crate::run::faults::swarm;
 use crate::run::protocol::definition::Watch;
-use crate::run::spec::RunSpec;
+use crate::run::spec::case::Case;
 
 /// Watches for a state in which the members that are up have equal fields.
 #[derive(Clone)]
@@ -21,7 +21,7 @@ pub(crate) struct Convergence {
 }
 
 impl Convergence {
-    pub(crate) fn new(paths: &[String], spec: &RunSpec) -> Self {
+    pub(crate) fn new(paths: &[String], spec: &Case) -> Self {
         Self {
             paths: paths.to_vec(),
             members: spec.checks.administration.members.clone(),

@@ -41,8 +41,7 @@ use orrery_sim::erased::AnyNode;
 use orrery_sim::{Digest, Monitor, Panel, Value, World};
 
 use crate::run::protocol::definition::Definition;
-use crate::run::spec::RunSpec;
-use crate::run::spec::case::CaseError;
+use crate::run::spec::case::{Case, CaseError};
 use crate::run::spec::state_check::{LogFields, StateCheck};
 use crate::support::names::constant;
 use crate::support::panics;
@@ -171,7 +170,7 @@ impl StateCheck {
 /// Adds the monitors for the state checks of `spec` to those of its protocol. `world` has had no event.
 pub(crate) fn add(
     of_protocol: Box<dyn Panel>,
-    spec: &RunSpec,
+    spec: &Case,
     world: &World<AnyNode>,
     definition: &Arc<dyn Definition>,
 ) -> Result<Box<dyn Panel>, CaseError> {
@@ -214,7 +213,7 @@ pub(crate) fn add(
 }
 
 /// Refuses fields of members or of convergence that no node has at its start. `world` has had no event.
-pub(crate) fn validate_goals(spec: &RunSpec, world: &World<AnyNode>) -> Result<(), CaseError> {
+pub(crate) fn validate_goals(spec: &Case, world: &World<AnyNode>) -> Result<(), CaseError> {
     let members = &spec.checks.administration.members;
     let converging = &spec.checks.converging;
     if (members.is_empty() && converging.is_empty()) || spec.new_version.is_some() {
@@ -239,7 +238,7 @@ pub(crate) fn validate_goals(spec: &RunSpec, world: &World<AnyNode>) -> Result<(
 }
 
 /// A copy of the world in which the nodes have started. `None` if that fails, which the run itself reports.
-fn after_start(world: &World<AnyNode>, spec: &RunSpec) -> Option<World<AnyNode>> {
+fn after_start(world: &World<AnyNode>, spec: &Case) -> Option<World<AnyNode>> {
     let mut copy = world.clone();
     let mut starts = 0;
     // Actions of the plan can come first, such as the hold of a hunt's episode.

@@ -20,9 +20,10 @@ use orrery_sim::{Duration, Law};
 use crate::run::faults::swarm::purpose;
 use crate::run::protocol::definition::{Definition, NodeKind};
 use crate::run::protocol::pilot::Pilot;
-use crate::run::spec::case::Swarm;
+use crate::run::spec::case::{Case, Swarm};
+use crate::run::spec::checks::follows_faults;
+use crate::run::spec::plan::start_of_workload;
 use crate::run::spec::settings::Stated;
-use crate::run::spec::{RunSpec, follows_faults, start_of_workload};
 
 /// The factor from one scale to the next.
 const STEP: u64 = 4;
@@ -54,7 +55,7 @@ fn times(duration: Duration, numerator: u64, denominator: u64) -> Duration {
 }
 
 pub(crate) struct Scales<'a> {
-    spec: &'a RunSpec,
+    spec: &'a Case,
     swarm: &'a Swarm,
     stated: Stated,
     pilot: &'a Pilot,
@@ -67,7 +68,7 @@ impl<'a> Scales<'a> {
     /// Panics if `spec` has no swarm.
     pub(crate) fn new(
         definition: &dyn Definition,
-        spec: &'a RunSpec,
+        spec: &'a Case,
         stated: Stated,
         pilot: &'a Pilot,
     ) -> Self {
@@ -263,7 +264,7 @@ impl<'a> Scales<'a> {
     }
 
     /// The case at a scale.
-    pub(crate) fn spec_with(&self, outage: Duration) -> RunSpec {
+    pub(crate) fn spec_with(&self, outage: Duration) -> Case {
         assert!(outage >= self.swarm.outage, "no scale is shorter than the swarm's own");
         let longer = |time: Duration| times(time, outage.as_nanos(), self.swarm.outage.as_nanos());
         let (fault_time, recovery) = self.lengths(outage);
@@ -306,7 +307,7 @@ impl<'a> Scales<'a> {
     /// What has grown with the scale must then not make the nodes late. With a limit of 60 s, a client pauses for about
     /// 600 ms, and repeats a request after at most 6 s. Such clients make many requests, so they begin only 180 s before the
     /// faults end.
-    pub(crate) fn keep_stated_limits(&self, scaled: &mut RunSpec) -> Option<Duration> {
+    pub(crate) fn keep_stated_limits(&self, scaled: &mut Case) -> Option<Duration> {
         let mut shortest: Option<Duration> = None;
         for (goal, stated) in scaled.checks.goals.iter_mut().zip(&self.spec.checks.goals) {
             if follows_faults(goal)

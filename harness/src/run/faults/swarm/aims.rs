@@ -107,7 +107,7 @@ impl Faults<'_> {
         let families: Vec<Family> =
             FAMILIES.into_iter().filter(|candidate| self.bears(*candidate)).collect();
         let draw = &mut self.stream(Family::Moment);
-        let most = u64::from(self.spec.aimed);
+        let most = u64::from(self.spec.aimed());
         let rounds = most.div_ceil(ROUND);
         let mut number = 0;
         for round in parts((self.swarm.from, self.swarm.until), rounds) {

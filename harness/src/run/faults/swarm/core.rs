@@ -6,16 +6,16 @@ use serde_json::Value as Json;
 
 use orrery_sim::NodeId;
 use orrery_sim::ledger::Family;
-use orrery_sim::plan::{Action, Cut, EngineAction, Item, Target, Trigger};
+use orrery_sim::plan::{Action, Cut, Item, Target, Trigger};
 use orrery_sim::random::{Draw, Randomness};
 
 use super::{Limits, purpose, stream};
-use crate::run::spec::case::{CaseError, Liveness, Swarm};
-use crate::run::spec::{PlanItem, RunSpec};
+use crate::run::spec::case::{Case, CaseError, Liveness, Swarm};
+use crate::run::spec::plan::PlanItem;
 
 /// Heals a core of the case's nodes at the end of the faults, and keeps all others out.
 pub(super) fn heal(
-    spec: &mut RunSpec,
+    spec: &mut Case,
     liveness: Liveness,
     limits: &Limits<'_>,
     randomness: &Randomness,
@@ -47,11 +47,10 @@ pub(super) fn heal(
 }
 
 /// The nodes that the plan of a drawn or shrunk case keeps out of the core; none if it heals all nodes.
-pub(crate) fn outside(spec: &RunSpec) -> Vec<NodeId> {
+pub(crate) fn outside(spec: &Case) -> Vec<NodeId> {
     let items = &spec.plan.items;
     let is_end = |item: &&PlanItem| {
-        item.name.as_deref() == Some(Swarm::QUIET)
-            && item.action.declared() == Some(&Action::Release(None))
+        item.name.as_deref() == Some(Swarm::QUIET) && item.action == Action::Release(None)
     };
     let Some(end) = items.iter().find(is_end) else { return vec![] };
     let at_the_end = items.iter().filter(|item| item.trigger == end.trigger);
@@ -59,8 +58,8 @@ pub(crate) fn outside(spec: &RunSpec) -> Vec<NodeId> {
 }
 
 /// The node that an action keeps out of a core, if it is a crash or the partition of one node in both directions.
-pub(crate) fn shut_out_by(action: &EngineAction<Json>) -> Option<NodeId> {
-    let targets = match action.declared()? {
+pub(crate) fn shut_out_by(action: &Action<Json>) -> Option<NodeId> {
+    let targets = match action {
         Action::Crash { node, .. } => std::slice::from_ref(node),
         Action::Cut(Cut::Between(side, _)) => side.as_slice(),
         _ => return None,

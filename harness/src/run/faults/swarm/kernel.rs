@@ -67,9 +67,7 @@ impl Faults<'_> {
     /// Aims those crashes that the swarm allows and has not drawn. Its items begin at `first`.
     pub(super) fn remaining_crashes_at_disk_calls(&mut self, first: usize) {
         let items = self.spec.plan.items[first..].iter();
-        let drawn = items
-            .filter(|item| matches!(item.action.declared(), Some(Action::Crash { .. })))
-            .count()
+        let drawn = items.filter(|item| matches!(item.action, Action::Crash { .. })).count()
             + usize::from(self.power_failure.is_some());
         let left = u64::from(self.swarm.count(Family::Crash)).saturating_sub(drawn as u64);
         let draw = &mut stream(self.randomness, purpose::DISK_CALLS);

@@ -17,15 +17,16 @@ mod upgrades;
 use orrery_sim::buggify::Site;
 use orrery_sim::groups::{Groups, NodeGroup};
 use orrery_sim::ledger::{Family, Group};
-use orrery_sim::plan::{Action, CrashLimit, EngineAction, Item, Target, Trigger};
+use orrery_sim::plan::{Action, CrashLimit, Item, Target, Trigger};
 use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
 use orrery_sim::registration::FaultModel;
 use orrery_sim::{Clock, Duration, DurationRange, NodeId, Probability, SimTime};
 
+use crate::run::protocol::kernel::POWER_FAILURE;
 use crate::run::protocol::node_kind::FewRuns;
-use crate::run::spec::PlanItem;
-use crate::run::spec::case::{CaseError, Swarm};
-use crate::run::spec::{PlanSpec, RunSpec};
+use crate::run::spec::case::{Case, CaseError, Swarm};
+use crate::run::spec::plan::PlanItem;
+use orrery_sim::plan::Plan;
 
 pub(crate) use self::core::{outside, shut_out_by};
 #[doc(inline)]
@@ -64,9 +65,15 @@ pub struct Limits<'a> {
     pub sites: &'a [Site],
 }
 
-impl RunSpec {
+impl Case {
+    /// Whether its swarm has drawn a power failure of all machines.
+    pub fn has_power_failure(&self) -> bool {
+        let mut names = self.plan.items.iter().filter_map(|item| item.name.as_ref());
+        self.swarm.is_some() && names.any(|name| name.starts_with(POWER_FAILURE))
+    }
+
     /// The number of nodes under its seed.
-    pub(crate) fn drawn_nodes(&self) -> u32 {
+    pub fn drawn_nodes(&self) -> u32 {
         let least = self.swarm.as_ref().and_then(|it| it.nodes_at_least).unwrap_or(self.nodes);
         let span = self.nodes.saturating_sub(least);
         let draw = stream(&Randomness::new(self.seed), purpose::NODES).below(u64::from(span) + 1);
@@ -74,16 +81,25 @@ impl RunSpec {
     }
 }
 
+/// Draws the swarm of a case: plan items, clocks, crash outcomes, workload, and the end of the faults. `case` must have
+/// [its drawn number](Case::drawn_nodes) of nodes.
+///
+/// # Errors
+/// If the case demands more than the protocol claims to tolerate.
+pub fn draw(case: &Case, limits: &Limits<'_>) -> Result<Case, CaseError> {
+    draw_with(case, limits, &Names::default(), &Groups::NONE, true, None)
+}
+
 /// [`draw`], for a protocol that declares names from which the moments of aimed faults follow. Without `upgrades`, it
 /// installs no new version. With `traffic`, some faults meet requests.
 pub(crate) fn draw_with(
-    spec: &RunSpec,
+    spec: &Case,
     limits: &Limits<'_>,
     names: &Names,
     groups: &Groups,
     upgrades: bool,
     traffic: Option<Traffic<'_>>,
-) -> Result<RunSpec, CaseError> {
+) -> Result<Case, CaseError> {
     let mut drawn = spec.clone();
     let randomness = Randomness::new(spec.seed);
     if let Some(swarm) = &spec.swarm {
@@ -113,7 +129,7 @@ pub(crate) fn draw_with(
             faults.meet_requests(traffic);
         }
         faults.sites(limits.sites);
-        if spec.aimed > 0 {
+        if spec.aimed() > 0 {
             faults.aim(&Moments::new(chosen, names)?);
         }
         if upgrades {
@@ -155,7 +171,7 @@ fn share(draw: &mut Draw<'_>, most: Probability) -> Probability {
 /// Draws faults into a case.
 struct Faults<'a> {
     swarm: &'a Swarm,
-    spec: &'a mut RunSpec,
+    spec: &'a mut Case,
     model: &'a FaultModel,
     groups: &'a Groups,
     randomness: &'a Randomness,
@@ -330,12 +346,7 @@ impl Faults<'_> {
     }
 
     /// Adds an item to the plan. If no node has the role at that time, the fault is skipped rather than delayed.
-    fn push(
-        &mut self,
-        name: Option<String>,
-        trigger: Trigger,
-        action: impl Into<EngineAction<serde_json::Value>>,
-    ) {
+    fn push(&mut self, name: Option<String>, trigger: Trigger, action: Action<serde_json::Value>) {
         let mut item = PlanItem::new(trigger, action.into());
         item.name = name;
         item.within = Some(Duration::ZERO);
@@ -345,7 +356,7 @@ impl Faults<'_> {
 
 /// Ends all faults, so that the run continues without any. If the protocol does not tolerate restarts, no node is
 /// restarted. Otherwise the family of restarts would be reported as never effective.
-fn quieten(plan: &mut PlanSpec, at: SimTime, nodes: u32, restarts: bool) {
+fn quieten(plan: &mut Plan<serde_json::Value>, at: SimTime, nodes: u32, restarts: bool) {
     let mut push = |name: Option<&str>, action| {
         let (name, trigger) = (name.map(String::from), Trigger::At(at));
         plan.items.push(Item { name, trigger, within: None, action }.into());

@@ -1,6 +1,6 @@
 //! Rolling upgrades and rollbacks.
 
-use orrery_sim::plan::{EngineAction, Target, Trigger, Version};
+use orrery_sim::plan::{Action, Target, Trigger, Version};
 use orrery_sim::{Duration, DurationRange, NodeId};
 
 use super::{Faults, purpose, stream};
@@ -22,7 +22,7 @@ impl Faults<'_> {
             for _ in 0..count {
                 let node = left.swap_remove(draw.below(left.len() as u64) as usize);
                 versions[node.index()] = version;
-                actions.push(EngineAction::Install { node: Target::Node(node), version });
+                actions.push(Action::install(Target::Node(node), version));
             }
         }
         // Some upgrades take all the time of the faults, and some are over within one timeout.

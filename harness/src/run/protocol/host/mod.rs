@@ -11,7 +11,6 @@ use orrery_sim::{Duration, NodeId, OperationId, Sequence, SimTime, World};
 
 use crate::run::histories::history::Judgement;
 use crate::run::protocol::definition::Definition;
-use crate::run::spec::RunSpec;
 use crate::run::spec::case::Case;
 use crate::run::verdict::report::{Failure, Report, Verdict};
 
@@ -245,7 +244,7 @@ impl Hosted {
     pub(crate) fn between_events(
         &mut self,
         definition: &dyn Definition,
-        spec: &RunSpec,
+        spec: &Case,
         world: &mut World<AnyNode>,
     ) -> Result<bool, String> {
         self.observe(definition, world);

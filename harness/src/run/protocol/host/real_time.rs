@@ -9,7 +9,6 @@ use orrery_sim::erased::{AnyNode, AnyTimer};
 use orrery_sim::queue::QueueError;
 use orrery_sim::{NodeId, SimTime, World};
 
-use crate::run::spec::RunSpec;
 use crate::run::spec::case::Case;
 
 /// Programs that run in real time.
@@ -60,7 +59,7 @@ impl Tape {
         let mut interrupts = vec![];
         let world = &mut world.clone();
         // If the queue overflows, it does so again when the tape is played, and that run reports it.
-        let _ = run(world, &case.into(), outside, &mut interrupts);
+        let _ = run(world, case, outside, &mut interrupts);
         let cut = why_cut(world, outside).map(|why| (world.events(), why));
         Self { interrupts: interrupts.into(), cut }
     }
@@ -86,7 +85,7 @@ fn why_cut(world: &World<AnyNode>, outside: &dyn Outside) -> Option<String> {
 
 fn run(
     world: &mut World<AnyNode>,
-    spec: &RunSpec,
+    spec: &Case,
     outside: &mut dyn Outside,
     interrupts: &mut Vec<Interrupt>,
 ) -> Result<(), QueueError> {
@@ -123,7 +122,7 @@ fn run(
 }
 
 /// Whether nothing that is judged can happen any more, so that nobody needs to wait for the end.
-pub(super) fn is_decided(world: &World<AnyNode>, spec: &RunSpec) -> bool {
+pub(super) fn is_decided(world: &World<AnyNode>, spec: &Case) -> bool {
     spec.clients.until <= world.now()
         && spec.checks.goals.is_empty()
         && spec.checks.never.is_empty()

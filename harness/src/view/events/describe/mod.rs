@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use orrery_sim::context::Effect;
 use orrery_sim::journal::{Change, Journal};
-use orrery_sim::plan::{Action, EngineAction, Item, Part, Target};
+use orrery_sim::plan::{Action, Item, Part, Target};
 use orrery_sim::predicate::{EventFacts, LEADER, Occurrences};
 use orrery_sim::step::{ActionOutcome, Event, Outcome};
 use orrery_sim::world::{DiskCondition, facts};
@@ -180,6 +180,7 @@ pub(crate) fn row_in<N: Node>(world: &World<N>, told: Told, words: &Words<'_, N:
         node: step.event.node(),
         kind: RowKind::Start,
         title: String::new(),
+        timer: None,
         payload: None,
         effects: step.outcomes.iter().map(|outcome| words.outcome(outcome)).collect(),
         sent: step.outcomes.iter().filter_map(sent).collect(),
@@ -196,7 +197,7 @@ pub(crate) fn row_in<N: Node>(world: &World<N>, told: Told, words: &Words<'_, N:
         row.title = title;
     }
     let printed = step.handled_by.and_then(|id| world.node(id)).map_or("", Node::printed);
-    row.effects.extend(printed.lines().map(|line| EffectKind::Print.line(line)));
+    row.effects.extend(printed.lines().map(|line| EffectKind::Print.with(line)));
     row
 }
 
@@ -228,13 +229,11 @@ pub fn intervention<O>(item: &Item<O>) -> String {
 
 /// An action in a few words: `crash n2`.
 pub fn action<O>(action: &Action<O>) -> String {
-    let undeclared = action.undeclared();
-    let named = undeclared.as_ref().map_or_else(|| action.parts(), EngineAction::parts);
     let mut parts = vec![action.word().to_string()];
     parts.extend(action.message().map(|message| message.to_string()));
     parts.extend(action.targets().into_iter().map(target));
     parts.extend(action.ended_item().map(String::from));
-    parts.extend(named.into_iter().filter_map(|part| match part {
+    parts.extend(action.parts().into_iter().filter_map(|part| match part {
         Part::Later(by) => Some(format!("by {by}")),
         Part::Timer(timer) => Some(timer.clone()),
         Part::Client(client) => Some(client.to_string()),
@@ -260,7 +259,7 @@ fn sent<P: Protocol>(outcome: &Outcome<P>) -> Option<SentRow> {
 
 /// An effect in one line.
 pub fn effect<P: Protocol>(effect: &Effect<P>) -> String {
-    Words::VALUES.effect(effect)
+    Words::VALUES.effect(effect).to_string()
 }
 
 /// A change to a journal in one line.

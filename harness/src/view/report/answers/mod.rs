@@ -25,9 +25,9 @@ use super::safety::Safety;
 use super::units::{Unit, distinct};
 use super::{Explained, Run};
 use crate::run::runner::Ignored;
-use crate::run::verdict::finding::{Fact, Finding};
+use crate::run::verdict::fact::Fact;
 use crate::run::verdict::properties::{PropertyResult, PropertyStatus};
-use crate::run::verdict::report::{FailureKind, Report};
+use crate::run::verdict::report::{Failure, FailureKind, Report};
 use crate::view::events::messages::Fate;
 use crate::view::events::words::{capitalised, counted, grouped, inflected, listed, seconds};
 
@@ -89,7 +89,7 @@ impl Run<'_> {
     ///
     /// The finding of a run is that of its first violated monitor. If the last check finds both a request without a grant and a lost
     /// write, in that order, then the finding is about liveness, and the facts of the lost write are in its result.
-    fn facts_of_safety(&self, finding: &Finding, properties: &[PropertyResult]) -> Vec<String> {
+    fn facts_of_safety(&self, finding: &Failure, properties: &[PropertyResult]) -> Vec<String> {
         let mut violated =
             properties.iter().filter(|result| result.status == PropertyStatus::Violated);
         let is_finding_of_liveness = finding.kind == FailureKind::Invariant
@@ -114,8 +114,8 @@ impl Run<'_> {
     }
 
     /// The facts of a violation, with times in place of the numbers of events.
-    fn facts(&self, finding: &Finding) -> Vec<String> {
-        let facts = finding.plain_facts();
+    fn facts(&self, finding: &Failure) -> Vec<String> {
+        let facts = finding.read_facts();
         let texts: Vec<String> = facts.iter().map(|fact| self.fact_with_time(fact)).collect();
         // Two facts of a monitor conflict: "n1 leads term 2, but n2 leads term 2". A checker of histories narrates in steps.
         let is_conflict = facts.len() == 2 && facts.iter().all(|fact| !fact.is_narration);

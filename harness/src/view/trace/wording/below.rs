@@ -2,7 +2,7 @@
 //! `*` for a sentence of the scenario, and `^` for the doubt of an oracle.
 
 use super::Writer;
-use crate::run::verdict::finding::Fact;
+use crate::run::verdict::fact::Fact;
 use crate::support::text::one_line;
 use crate::support::traceback;
 use crate::view::events::row::{EffectKind, Row};

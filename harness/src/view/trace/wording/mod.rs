@@ -32,7 +32,7 @@ use super::suspect::Suspect;
 use super::value::shortened;
 use super::{Notation, RunKind, answers};
 use crate::run::notation::words::Words;
-use crate::run::verdict::finding::Fact;
+use crate::run::verdict::fact::Fact;
 use crate::support::text::one_line;
 use crate::support::wrap::clipped;
 use lists::Parts;

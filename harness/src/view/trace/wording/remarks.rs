@@ -81,7 +81,7 @@ impl Writer<'_> {
             Effect::Write(Write::Append(_)) if self.kind.is_traced => None,
             Effect::Sync { .. } => Some(String::from("sync")),
             Effect::Write(_) | Effect::Send { .. } | Effect::Complete { .. } => {
-                Some(self.words.effect(effect))
+                Some(self.words.effect(effect).to_string())
             }
             Effect::SetTimer { .. }
             | Effect::CancelTimer { .. }

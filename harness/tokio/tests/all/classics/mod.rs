@@ -31,7 +31,7 @@ struct Config {
 /// The search of `.check()`, which would then shrink a failure for minutes. Returns the violated rule.
 fn search<N: Testable>(test: PropertyTest<N>, seed: u64, events: u64) -> Option<String> {
     let (subject, mut case) = test.built();
-    let definition = subject.definition().unwrap();
+    let definition = subject.definition();
     case.make_adaptive(definition.test_settings().stated().unwrap());
     let worlds = |_| Ok(case.clone());
     let mut survey = Survey::default();

@@ -74,7 +74,7 @@ fn a_session_shows_what_was_printed_and_steps_back() {
     let (subject, case) = tickets(true).faults(faults::none()).built();
     let mut session = subject.open(&case).unwrap();
     let mut effects =
-        (1..=20).filter_map(|event| session.row(event)).flat_map(|row| row.effects.clone());
+        (1..=20).filter_map(|event| session.row(event)).flat_map(|row| row.effect_lines());
     assert!(effects.any(|effect| effect == "print sold 1"));
     let mut state_at = |event| {
         session.seek(event).unwrap();

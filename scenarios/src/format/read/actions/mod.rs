@@ -10,7 +10,7 @@ use std::sync::LazyLock;
 
 use serde_json::Value as Json;
 
-use orrery_sim::plan::{Action, ActionKind, EngineAction, Part, Version};
+use orrery_sim::plan::{Action, ActionKind, Part};
 use orrery_sim::text::joined;
 
 use crate::error::{Problem, Problems};
@@ -26,20 +26,11 @@ pub(super) use parts::operation;
 type Read = fn(&Tree, &Surroundings<'_>, &mut Problems) -> Option<Action<Json>>;
 
 /// Keys that are not read part by part.
-const OTHERS: [(&str, Read); 7] = [
+const OTHERS: [(&str, Read); 4] = [
     ("clock", machines::clock),
     ("disk", machines::disk),
     ("mend", machines::mend),
     ("sync", machines::sync),
-    ("upgrade", |tree, around, problems| {
-        Some(Action::install(target::target(tree, around, problems)?, Version::New))
-    }),
-    ("rollback", |tree, around, problems| {
-        Some(Action::install(target::target(tree, around, problems)?, Version::Old))
-    }),
-    ("terminate", |tree, around, problems| {
-        Some(EngineAction::Terminate(target::target(tree, around, problems)?).into())
-    }),
 ];
 
 /// The keys of plan items that are actions.

@@ -2,7 +2,6 @@
 
 use serde_json::{Value as Json, json};
 
-use orrery_harness::Subject;
 use orrery_sim::plan::{Action, ActionKind, Behaviour, PartMut, PartText, Target};
 
 use crate::error::Problems;
@@ -181,7 +180,9 @@ pub(in crate::format::read) fn operation(
         return None;
     }
     let json = tree.to_json();
-    if let Some(Err(message)) = around.subject.map(|subject| subject.check_operation(&json)) {
+    if let Some(Err(message)) =
+        around.subject.map(|subject| subject.definition().operation(&json).map(drop))
+    {
         problems.push(explained(tree, &message));
     }
     Some(json)
@@ -190,7 +191,7 @@ pub(in crate::format::read) fn operation(
 /// Reads the name of a site of the protocol.
 fn site(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Option<String> {
     let name = text(tree, problems)?;
-    let known = around.subject.map(Subject::sites);
+    let known = around.subject.map(|subject| subject.definition().sites());
     if let Some(known) = known.filter(|known| known.iter().all(|known| known.name != name)) {
         let names: Vec<&str> = known.iter().map(|site| site.name).collect();
         let hint = match names.as_slice() {

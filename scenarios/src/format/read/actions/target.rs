@@ -73,7 +73,7 @@ pub(super) fn target(
     if around.has_drawn_items && written == LEADER {
         return Some(Target::Role(LEADER.into()));
     }
-    let base = around.subject.and_then(|subject| subject.definition()?.base());
+    let base = around.subject.and_then(|subject| subject.definition().base());
     let aliases = base.map_or(&[][..], |base| base.aliases);
     if let Some((_, meaning)) = aliases.iter().find(|it| it.0.eq_ignore_ascii_case(written)) {
         return target(&tree.made(&(*meaning).into()), around, problems);

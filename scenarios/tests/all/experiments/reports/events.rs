@@ -140,7 +140,7 @@ impl Fact {
 
 impl Run {
     pub(super) fn of(case: &Case) -> Self {
-        let definition = registry().get(&case.protocol).unwrap().definition().unwrap();
+        let definition = registry().get(&case.protocol).unwrap().shared_definition();
         let mut runner = Runner::new(&*definition, case, &RunOptions::default()).unwrap();
         runner.trace();
         let planned = case.stop_at.as_nanos();

@@ -48,7 +48,7 @@ impl Fault {
         if !deed.changed && kind != ActionKind::ClockRate {
             return None;
         }
-        let action = deed.item.and_then(|item| world.items()[item].action.declared());
+        let action = deed.item.map(|item| &world.items()[item].action);
         let (what, amount) = match (kind, action) {
             (ActionKind::Crash, _) => ("crash", String::new()),
             (ActionKind::Wipe, _) => ("wipe", String::new()),
@@ -61,7 +61,7 @@ impl Fault {
             }
             (_, Some(Action::Heal(name))) => {
                 let named = world.items().iter().filter(|it| name.is_none() || it.name == *name);
-                let actions = named.filter_map(|it| it.action.declared());
+                let actions = named.map(|it| &it.action);
                 ("repair", actions.map(|it| kind_and_amount(it).0).collect())
             }
             (ActionKind::ClockJump | ActionKind::Disturb, Some(action)) => kind_and_amount(action),

@@ -19,8 +19,9 @@ fn experiment(name: &str, seed: u64, options: &[&str]) -> Case {
 /// The story on a screen, in one line.
 fn story(case: &Case) -> String {
     let subject = registry().get(&case.protocol).unwrap().clone();
-    let (report, properties, narrative) = subject.run_told(case, false).unwrap();
-    let page = narrative.unwrap().page(&report, &properties, SCREEN);
+    let (report, properties, narrative) =
+        subject.narrate(case, &RunOptions::default(), false).unwrap();
+    let page = narrative.page(&report, &properties, SCREEN);
     page.story.iter().flat_map(|(_, row)| row.split_whitespace()).collect::<Vec<_>>().join(" ")
 }
 
@@ -112,7 +113,7 @@ fn the_leaders_of_different_shards_are_no_rivals() {
 
 /// The time and the node of the first handler whose effects differ between the two cases.
 fn first_difference(one: &Case, other: &Case) -> Option<String> {
-    let definition = registry().get(&one.protocol).unwrap().definition().unwrap();
+    let definition = registry().get(&one.protocol).unwrap().shared_definition();
     let [mut one, mut other] =
         [one, other].map(|case| Runner::new(&*definition, case, &RunOptions::default()).unwrap());
     one.trace();

@@ -32,6 +32,7 @@ use super::drawn::options;
 use super::overrides;
 use crate::support::{case, load};
 use events::Run;
+use orrery_harness::subject::Conclusion;
 use units::Unit;
 
 /// The last three declare no units.
@@ -134,8 +135,9 @@ struct Experiment {
 impl Experiment {
     fn of(case: &Case) -> Self {
         let subject = registry().get(&case.protocol).unwrap().clone();
-        let (report, properties, narrative) = subject.run_told(case, false).unwrap();
-        let narrative = narrative.unwrap();
+        let (report, properties, narrative) =
+            subject.narrate(case, &RunOptions::default(), false).unwrap();
+        let narrative = narrative;
         let pages = HEIGHTS.map(|rows| narrative.page(&report, &properties, (WIDTH, rows)));
         let mut texts: Vec<Text> = pages.iter().map(Text::of).collect();
         texts.dedup();
@@ -225,7 +227,8 @@ fn check(case: &Case) -> Checked {
         experiment.check(text).map_err(whole)?;
     }
     let subject = registry().get(&case.protocol).unwrap().clone();
-    let (report, _, progress) = subject.run_with_progress(case, &RunOptions::default()).unwrap();
+    let Conclusion { report, progress, .. } =
+        subject.conclude(case, &RunOptions::default()).unwrap();
     if report.verdict != Verdict::Fail {
         let answers = progress.map(|progress| progress.answers).unwrap_or_default();
         ensure!(
@@ -306,9 +309,10 @@ fn only_a_violation_of_safety_is_called_unsafe() {
     ] {
         let case = case(name, &[fault]);
         let subject = registry().get(&case.protocol).unwrap().clone();
-        let (report, properties, narrative) = subject.run_told(&case, false).unwrap();
+        let (report, properties, narrative) =
+            subject.narrate(&case, &RunOptions::default(), false).unwrap();
         assert_eq!(report.verdict, Verdict::Fail, "{name}");
-        let explained = narrative.unwrap().answers(&report, &properties);
+        let explained = narrative.answers(&report, &properties);
         let answers: Answers = explained.iter().map(|one| (one.question, one.answer)).collect();
         assert_eq!(answers[&Question::Safe], safe, "{name}");
         assert_eq!(answers.contains_key(&Question::Live), safe != Answer::No, "{name}");

@@ -1,5 +1,6 @@
 //! Each base reports a result, whose numbers and names are those of the raw events. No narration prints a Rust value.
 
+use orrery_harness::RunOptions;
 use std::collections::BTreeSet;
 
 use orrery_harness::{Case, Mark};
@@ -40,8 +41,9 @@ const EXPECTATIONS: [(&str, Expectation); 16] = [
 
 fn result(case: &Case) -> String {
     let subject = registry().get(&case.protocol).unwrap().clone();
-    let (report, properties, narrative) = subject.run_told(case, false).unwrap();
-    narrative.unwrap().page(&report, &properties, (WIDTH, 200)).result
+    let (report, properties, narrative) =
+        subject.narrate(case, &RunOptions::default(), false).unwrap();
+    narrative.page(&report, &properties, (WIDTH, 200)).result
 }
 
 /// Whether `text` has `phrase`, with no further digit at either end. Capitals and the commas of numbers are ignored.

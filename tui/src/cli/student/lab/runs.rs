@@ -127,7 +127,7 @@ fn trials(
                     || started.elapsed().as_secs() > 60 * RUN_MINUTES
             };
             let trial = resolve(cli, lab, part, seed)
-                .and_then(|it| Ok(Trial::until(&*it.subject, part, &it.case, &is_due)?));
+                .and_then(|it| Ok(Trial::until(&it.subject, part, &it.case, &is_due)?));
             let mut done = done.lock().expect("no run holds the lock");
             let mut events = 0;
             done.insert(seed, trial);
@@ -161,7 +161,7 @@ pub(super) fn explain(
     is_silent: bool,
 ) -> Result<(), CliError> {
     let mut resolved = resolve(cli, lab, outcome.part, outcome.runs - 1)?;
-    let subject = &*resolved.subject;
+    let subject = &resolved.subject;
     let mut text = resolved.scenario.text().to_string();
     let mut case = resolved.case.clone();
     let path = file_of(&lab.folder(), outcome.part);

@@ -51,7 +51,7 @@ pub(super) fn event(model: &Model, row: &Row, theme: &Theme) -> Line {
         return Line::of(Tone::Title, arrival(message, label, fate));
     }
     let mut row = Row { violation: None, title: row.title_with_sides(), ..row.clone() };
-    if let Some(timer) = row.timer() {
+    if let Some(timer) = &row.timer {
         row.title = format!("timeout: {timer}");
     }
     words::row_line(&row, model.session().header().nodes, theme, false)

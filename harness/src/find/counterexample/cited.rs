@@ -1,11 +1,11 @@
-//! The methods of a counterexample that take facts as text.
+//! Counterexamples with facts that no check of the run has found, such as those of a grader.
 
 use orrery_sim::EventTime;
 
-use crate::compat::subject::Subject;
 use crate::find::counterexample::Counterexample;
+use crate::find::subject::Subject;
 use crate::run::spec::case::{Case, CaseError};
-use crate::run::verdict::finding::Fact;
+use crate::run::verdict::fact::Fact;
 use crate::run::verdict::report::{Failure, FailureKind, Report};
 use crate::support::text::one_line;
 use crate::view::trace::Entry;
@@ -17,7 +17,7 @@ impl Counterexample {
     /// If the case cannot be run.
     #[doc(hidden)]
     pub fn around(
-        subject: &dyn Subject,
+        subject: &Subject,
         case: &Case,
         report: &Report,
         events: &[EventTime],

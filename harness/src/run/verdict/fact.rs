@@ -1,4 +1,4 @@
-//! How a [`Fact`] is written in the released `Failure::facts`, which monitors fill and stored files keep.
+//! Reads the sentences in `Failure::facts`. They are text, because users' monitors write them and stored files keep them.
 //!
 //! - An event is cited as `EventTime` prints it: `0.456000s (#87)`. The checker of histories ends a sentence with `(#87).`
 //! - A text in double quotes is a value, and cites nothing.
@@ -9,8 +9,6 @@
 
 use std::borrow::Cow;
 use std::ops::Range;
-
-use crate::run::verdict::finding::Fact;
 
 const OUTPUT: &str = "output: ";
 
@@ -23,6 +21,23 @@ const QUOTATIONS: [&str; 6] = [
     "it wrote: ",
     "it wrote, without a line break: ",
 ];
+
+/// One fact of a failure.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Fact {
+    /// The whole sentence, with its times and events.
+    pub written: String,
+    /// Its words. A fact about one event has neither its time nor its number here.
+    pub text: String,
+    /// The events that it is about.
+    pub events: Vec<u64>,
+    /// Whether it is a line of a program.
+    pub is_quotation: bool,
+    /// Whether it is the checker's sentence about one operation.
+    pub is_narration: bool,
+    /// If `text` has lost the time of its event: the number of its bytes that came after that time.
+    pub after_time: Option<usize>,
+}
 
 impl Fact {
     pub(crate) fn decode(written: &str) -> Self {
@@ -47,6 +62,23 @@ impl Fact {
             after_time,
             events,
         }
+    }
+
+    /// Its words, with `time` in the place of the time that they have lost.
+    pub(crate) fn text_at(&self, time: &str) -> String {
+        let Some(after) = self.after_time else { return self.text.clone() };
+        match self.text.len().checked_sub(after) {
+            Some(place @ 1..) => {
+                format!("{} at {time}{}", &self.text[..place], &self.text[place..])
+            }
+            // The time came first.
+            _ => format!("at {time}, {}", self.text),
+        }
+    }
+
+    /// Its event, if it is about exactly one.
+    pub(crate) fn event(&self) -> Option<u64> {
+        if let [event] = self.events[..] { Some(event) } else { None }
     }
 }
 
