@@ -61,6 +61,12 @@ set_environment() {
   export MALLOC_CONF=thp:always,metadata_thp:always
 }
 
+# `in_evidence COMMAND [ARGUMENT..]` runs cargo in the workspace `evidence`. In the root's target folder it finds most dependencies built.
+# It builds our own crates again, because cargo gives a crate another hash outside of its workspace.
+in_evidence() {
+  cargo "$1" --locked --manifest-path evidence/Cargo.toml --target-dir "$target" "${@:2}"
+}
+
 # `install_from_conda FOLDER PROGRAM PACKAGE` installs a package into a folder below `target`, unless the program is there.
 install_from_conda() {
   [ -x "$target/$1/bin/$2" ] || micromamba create --quiet --yes --prefix "$target/$1" --channel conda-forge "$3"

@@ -342,16 +342,12 @@ fn every_link_leads_somewhere() {
 }
 
 /// The folders at the top of the repository.
-const FOLDERS: &str = ".cargo .ci .github check course docs examples explore harness maelstrom \
-    process protocols registry sandbox scenarios sim systems tui";
+const FOLDERS: &str = ".cargo .ci .github check course docs evidence examples explore harness \
+    process protocols scenarios sim tui";
 
-/// These only look like paths of the repository: a pattern, an installed folder, a reader's file and a scenario.
-const NOT_PATHS: [&str; 4] = [
-    "scenarios/catalogue/FAMILY/NAME.toml",
-    "tui/web/node_modules",
-    "scenarios/first.toml",
-    "maelstrom/broadcast",
-];
+/// These only look like paths of the repository: a pattern, an installed folder and a reader's file.
+const NOT_PATHS: [&str; 3] =
+    ["scenarios/catalogue/FAMILY/NAME.toml", "tui/web/node_modules", "scenarios/first.toml"];
 
 /// The paths in backticks that begin with a folder of the repository, and do not exist.
 fn missing_paths(text: &str) -> Vec<&str> {
