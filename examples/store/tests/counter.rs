@@ -62,7 +62,7 @@ fn without_sync() {
 
 // docs/test/journal.md shows the file up to here. What follows tests that page.
 
-mod support;
+use crate::support;
 
 /// The handlers that the page shows for a sync in the background.
 mod in_background {

@@ -33,6 +33,10 @@ mod schema;
 mod scripts;
 mod settings;
 mod shrunk;
+// For its unit test. The crate `systems` has no test program of its own.
+#[allow(dead_code, reason = "the test does not call every method")]
+#[path = "../../../protocols/systems/src/service/slab.rs"]
+mod slab;
 mod starters;
 mod state_checks;
 mod support;

@@ -1,14 +1,8 @@
 //! Checks that the steps in docs/test/first-protocol.md work, and so does the node in README.md.
 
-// The tests of the protocol at the end of the page and that of the README, which are slow.
-#[cfg(feature = "thorough")]
-#[path = "../src/protocol.rs"]
-mod protocol;
-#[cfg(feature = "thorough")]
-mod readme;
-mod support;
-
 use std::process::Command;
+
+use crate::support;
 
 const PAGE: &str = include_str!("../../../docs/test/first-protocol.md");
 
