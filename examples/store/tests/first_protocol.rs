@@ -1,0 +1,105 @@
+//! Checks that the steps in docs/test/first-protocol.md work, and so does the node in README.md.
+
+use std::process::Command;
+
+use crate::support;
+
+const PAGE: &str = include_str!("../../../docs/test/first-protocol.md");
+
+/// The page's fenced code blocks in this language.
+fn blocks(language: &str) -> Vec<&'static str> {
+    let inside = PAGE.split("```").skip(1).step_by(2);
+    inside.filter_map(|block| block.strip_prefix(language)?.strip_prefix('\n')).collect()
+}
+
+#[test]
+fn the_commands_end_as_the_page_says() {
+    let blocks = blocks("sh");
+    let commands = blocks.iter().flat_map(|block| block.lines());
+    let runs: Vec<&str> = commands.filter_map(|line| line.strip_prefix("cargo run -- ")).collect();
+    assert_eq!(runs.len(), 4, "{runs:?}");
+    for arguments in runs.iter().filter(|arguments| !arguments.starts_with("tui ")) {
+        let output = Command::new(env!("CARGO_BIN_EXE_store"))
+            .current_dir(env!("CARGO_MANIFEST_DIR"))
+            .args(arguments.split(' '))
+            .output()
+            .unwrap();
+        assert_eq!(output.status.code(), Some(0), "{arguments}");
+    }
+}
+
+#[test]
+fn the_claim_of_the_page_fails_for_the_starter() {
+    #[allow(
+        unnameable_test_items,
+        dead_code,
+        reason = "its own test is slow, and does not run here"
+    )]
+    #[path = "../../../scenarios/starters/protocol/src/protocol.rs"]
+    mod starter;
+
+    assert!(starter::test().find(0..3).unwrap().is_none());
+    let failing = starter::test()
+        .always("all know the same", |w| {
+            let first = w.up().next();
+            !w.is_quiet() || w.up().all(|node| Some(node) == first)
+        })
+        .find_by_checking(1)
+        .unwrap()
+        .expect("nobody tells a backup what it missed while it was down");
+    assert!(failing.summary().starts_with("all know the same"), "{failing}");
+    support::check_story("test/first-protocol.md", "the starter", failing.counterexample());
+}
+
+#[test]
+fn the_patch_of_the_page_makes_this_protocol_of_the_starter() {
+    let blocks = blocks("sh");
+    let patch = blocks.iter().find_map(|block| block.strip_prefix("patch -p1 <<'END'\n")).unwrap();
+    let mut protocol = include_str!("../../../scenarios/starters/protocol/src/protocol.rs")
+        .replace("{name}", "store");
+    for hunk in patch.trim_end().trim_end_matches("END").split("\n@@ ").skip(1) {
+        let lines = hunk.lines().skip(1);
+        let side = |other: char| {
+            let kept = lines.clone().filter(|line| !line.starts_with(other));
+            kept.map(|line| format!("{}\n", &line[1..])).collect::<String>()
+        };
+        let (old, new) = (side('+'), side('-'));
+        assert_eq!(protocol.matches(&old).count(), 1, "{old}");
+        protocol = protocol.replace(&old, &new);
+    }
+    let protocol = format!("{protocol}\n{}", self::blocks("rust")[0]);
+    assert!(protocol == include_str!("../src/protocol.rs"), "src/protocol.rs differs");
+}
+
+#[test]
+fn the_other_files_are_those_of_the_starter() {
+    let files = orrery::scenarios::starter_protocol("store");
+    for (path, text) in [
+        ("src/main.rs", include_str!("../src/main.rs")),
+        ("scenarios/first.toml", include_str!("../scenarios/first.toml")),
+    ] {
+        assert!(files.contains(&(path.into(), text.into())), "{path} differs");
+    }
+}
+
+#[test]
+fn the_commands_work_on_the_test() {
+    for (arguments, code, text) in [
+        ("list", 0, "store"),
+        ("sweep store --seeds 0..2", 0, "no backup is ahead"),
+        ("hunt store --events 500 --jobs 1", 3, "nothing found"),
+        ("export edn store", 0, "c1.1"),
+    ] {
+        let output =
+            Command::new(env!("CARGO_BIN_EXE_store")).args(arguments.split(' ')).output().unwrap();
+        assert_eq!(output.status.code(), Some(code), "{arguments}");
+        assert!(String::from_utf8_lossy(&output.stdout).contains(text), "{arguments}");
+    }
+}
+
+#[test]
+fn the_readme_shows_the_node_that_is_tested() {
+    let (_comment, code) = include_str!("readme/mod.rs").split_once("\n\n").unwrap();
+    let block = format!("```rust\n{code}```");
+    assert!(include_str!("../../../README.md").contains(&block), "README.md lacks:\n{block}");
+}
