@@ -75,6 +75,8 @@
 //! assert_eq!(judged.report.strongest_kept, ["strong-snapshot-isolation"]);
 //! # Ok::<(), orrery_check::file::FileError>(())
 //! ```
+//!
+//! Only the paths that Orrery's manual shows are stable. The other public items serve its other crates, and can change in any release.
 
 /// The README. Its example is tested here.
 #[cfg(doctest)]

@@ -72,6 +72,8 @@
 //! );
 //! # Ok::<(), orrery_explore::Refusal>(())
 //! ```
+//!
+//! Only the paths that Orrery's manual shows are stable. The other public items serve its other crates, and can change in any release.
 
 /// The README. Its example is tested here.
 #[cfg(doctest)]

@@ -6,6 +6,8 @@
 //!
 //! [`property`] begins with a short example, and has all properties, faults and environments.
 //! The other modules run, judge, shrink, record and replay any [`Node`](orrery_sim::Node).
+//!
+//! Only the paths that Orrery's manual shows are stable. The other public items serve its other crates, and can change in any release.
 
 #![forbid(unsafe_code)]
 // The lint does not accept an `expect` at a narrower place. `support/panics.rs` and `property/watchdog.rs` say why they

@@ -45,6 +45,8 @@
 //! - [`conformance`]: rules that each single step of a node obeys.
 //! - [`quorum`]: the arithmetic of majorities.
 //! - [`replicated`]: what all replicated logs have in common, and their common invariants.
+//!
+//! Only the paths that Orrery's manual shows are stable. The other public items serve its other crates, and can change in any release.
 
 #![forbid(unsafe_code)]
 

@@ -1,5 +1,7 @@
 //! Scenarios: their file format with its errors and its schema, the catalogue, and the tokens that
 //! repeat a run.
+//!
+//! Only the paths that Orrery's manual shows are stable. The other public items serve its other crates, and can change in any release.
 
 #![forbid(unsafe_code)]
 

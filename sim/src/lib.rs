@@ -47,6 +47,8 @@
 //! println!("{} events, digest {}", world.events(), world.digest());
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
+//!
+//! Only the paths that Orrery's manual shows are stable. The other public items serve its other crates, and can change in any release.
 
 #![forbid(unsafe_code)]
 #![expect(

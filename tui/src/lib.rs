@@ -116,19 +116,18 @@
 
 mod arguments;
 
-// The hidden modules are the inside of the program. They are public for the tests and for the lab in a browser.
 #[cfg(feature = "cli")]
-#[doc(hidden)]
-pub mod cli;
+mod cli;
 mod compat;
-#[doc(hidden)]
-pub mod export;
+mod export;
+pub mod harness;
 #[doc(hidden)]
 pub mod internal;
+pub mod scenarios;
+pub mod sim;
 #[cfg(not(target_family = "wasm"))]
 mod terminal;
-#[doc(hidden)]
-pub mod ui;
+mod ui;
 
 #[cfg(not(target_family = "wasm"))]
 use orrery_harness::{
@@ -139,79 +138,11 @@ use orrery_harness::{
 #[cfg(feature = "cli")]
 #[doc(inline)]
 pub use cli::{Cli, CommandLine};
-#[cfg(not(doc))]
-pub use orrery_harness as harness;
 #[doc(inline)]
 pub use orrery_harness::node;
 #[cfg(feature = "real")]
 #[doc(inline)]
 pub use orrery_real as real;
-#[cfg(not(doc))]
-pub use orrery_scenarios as scenarios;
-#[cfg(not(doc))]
-pub use orrery_sim as sim;
-
-// Programs get the whole of these three crates. The documentation shows what users need of them.
-
-/// Scenario files, their catalogue, and the tokens of runs. This is the crate `orrery-scenarios`.
-#[cfg(doc)]
-pub mod scenarios {
-    #[cfg(feature = "builtin")]
-    pub use orrery_scenarios::registry;
-    pub use orrery_scenarios::{
-        Catalogue, Override, OverrideError, PlanFile, PlanFileError, Resolved, Scenario,
-        ScenarioError, ScenarioErrors, Token, TokenError, WriteError, write_case,
-    };
-}
-
-/// What nodes, monitors and registrations need of the engine. The other items of the crate `orrery-sim` are its internals.
-#[cfg(doc)]
-pub mod sim {
-    pub use orrery_sim::{
-        Bandwidth, Bug, Burst, Changes, ClientId, Clock, Context, Data, Difficulty, Disk, Duration,
-        DurationRange, Interval, Journal, JournalRef, Labelled, Law, Link, Links, LocalTime,
-        Member, Monitor, Node, NodeId, NodeSummary, OperationId, Order, PerNode, Position,
-        Predicate, Probability, Protocol, Registration, Replayed, SimTime, Sketch, Start,
-        Summarize, Topology, Value, Violation, Vocabulary, WallClock, WallTime, WorldRef, buggify,
-        figure, foreign, plan, registration, testing,
-    };
-}
-
-/// Registering a protocol, and the results of runs and searches. The other items of the crate `orrery-harness` are its internals.
-#[cfg(doc)]
-pub mod harness {
-    #[doc(inline)]
-    pub use orrery_harness::check;
-    pub use orrery_harness::{
-        Case, CaseError, Registry, Report, RunOptions, Subject, Testable, Verdict, registered,
-        registered_with, servable, servable_as,
-    };
-
-    /// The types of a node's protocol.
-    pub mod definition {
-        pub use orrery_harness::definition::{ConfigOf, OperationOf};
-    }
-
-    /// The results of an exploration.
-    pub mod explore {
-        pub use orrery_harness::explore::{Counterexample, Exploration};
-    }
-
-    /// The results of a hunt.
-    pub mod hunt {
-        pub use orrery_harness::hunt::{Coverage, Finding, Method, Oracle, Suspect};
-    }
-
-    /// The types of property tests that are not in the [prelude](crate::prelude).
-    pub mod property {
-        pub use orrery_harness::property::{Answered, Answers, Failing, Held};
-    }
-
-    /// The result of a sweep.
-    pub mod sweep {
-        pub use orrery_harness::sweep::SweepReport;
-    }
-}
 
 /// Everything that a property test needs apart from its own protocol: `use orrery::prelude::*`.
 pub mod prelude {

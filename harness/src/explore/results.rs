@@ -37,8 +37,8 @@ pub struct Explored {
     pub properties: Vec<PropertyResult>,
     /// What runs of the scenario have and the explored orders lack.
     pub left_out: Vec<&'static str>,
-    /// The bounds of the search; absent if a `Subject` has explored by itself.
-    pub bounds: Option<SearchBounds>,
+    /// The bounds of the search.
+    pub bounds: SearchBounds,
     /// The kinds of faults within the bounds that the protocol does not claim to tolerate.
     pub outside_fault_model: Vec<&'static str>,
     /// Whether it has visited all states within the bounds.
@@ -179,7 +179,7 @@ impl Evidence<'_> {
             exploration,
             properties,
             left_out: self.left_out(),
-            bounds: Some(SearchBounds { operations, ..SearchBounds::of(options) }),
+            bounds: SearchBounds { operations, ..SearchBounds::of(options) },
             outside_fault_model: options.faults.outside(&model),
             is_complete: self.gap().is_none(),
             attempts: Vec::new(),

@@ -131,9 +131,8 @@ impl Rising<'_> {
         }
         let largest = self.raise_from(bounds)?;
         let adds_to_unlimited = largest.is_complete
-            && largest
-                .bounds
-                .is_some_and(|it| it.faults != bounds.faults || it.operations > bounds.operations);
+            && (largest.bounds.faults != bounds.faults
+                || largest.bounds.operations > bounds.operations);
         let prefers_unlimited = match largest.exploration.verdict {
             _ if largest.ends_search() => false,
             Verdict::Pass if adds_to_unlimited => false,
@@ -160,7 +159,7 @@ impl Rising<'_> {
     fn why_no_fault(&self, explored: &Explored) -> Result<Option<&'static str>, CaseError> {
         let Search { definition, spec, .. } = self.search;
         let has_fault = |bounds: SearchBounds| bounds.faults != Faults::default();
-        if explored.bounds.is_some_and(has_fault) {
+        if has_fault(explored.bounds) {
             return Ok(None);
         }
         if allowed_faults(definition, spec)? == Faults::default() {
@@ -256,7 +255,7 @@ impl Rising<'_> {
         }
         self.search.follows_incomplete |= !explored.is_complete;
         self.attempts.push(Attempt {
-            bounds: explored.bounds.unwrap_or(bounds),
+            bounds: explored.bounds,
             states: explored.exploration.states,
             is_complete: explored.is_complete,
         });

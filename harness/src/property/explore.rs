@@ -188,7 +188,7 @@ fn summary(explored: &Explored, bounds: Bounds) -> String {
         }
     }
     let states = counted(explored.exploration.states, "state");
-    let within = explored.bounds.map(|bounds| format!(" with {bounds}")).unwrap_or_default();
+    let within = format!(" with {}", explored.bounds);
     format!("no violation in {states}{within}\n  that excludes {}", joined(&excluded, "and"))
 }
 

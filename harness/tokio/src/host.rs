@@ -3,9 +3,9 @@
 use std::fmt;
 use std::rc::Rc;
 
-use orrery::sim::erased::AnyData;
-use orrery::sim::groups::Groups;
-use orrery::sim::{Data, Ending, NodeId, OperationId};
+use orrery::internal::sim::erased::AnyData;
+use orrery::internal::sim::groups::Groups;
+use orrery::internal::sim::{Data, Ending, NodeId, OperationId};
 use orrery_kernel::{Boot, Effect, wakeups};
 use tokio::sync::mpsc;
 

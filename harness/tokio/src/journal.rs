@@ -2,7 +2,7 @@
 
 use std::io::{self, ErrorKind};
 
-use orrery::sim::journal::DiskError;
+use orrery::internal::sim::journal::DiskError;
 use orrery_kernel::wire::{Bytes, Record};
 use tokio::sync::oneshot;
 

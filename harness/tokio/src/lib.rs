@@ -20,8 +20,8 @@ mod runtime;
 mod stack;
 mod upgrade;
 
-use orrery::harness::Testable;
-use orrery::harness::property::{Adapter, PropertyTest, secs};
+use orrery::internal::harness::Testable;
+use orrery::internal::harness::property::{Adapter, PropertyTest, secs};
 use orrery::prelude::{Just, prop_oneof};
 
 pub use app::{App, FileSystem};
@@ -51,7 +51,7 @@ pub type Result<T = (), E = Error> = std::result::Result<T, E>;
 
 /// An [`App`] as a node of Orrery. It dereferences to the app's [`View`](App::View). TCP needs links that are connections,
 /// which [`sweep`] sees to.
-pub type Hosted<A> = orrery::sim::Replayed<Process<A>>;
+pub type Hosted<A> = orrery::internal::sim::Replayed<Process<A>>;
 
 const HANG: &str = "The node's thread is blocked, or it computes without an `.await`. All tasks of a node share this thread, \
     and no time passes until they wait.\n\

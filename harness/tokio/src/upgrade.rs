@@ -1,7 +1,7 @@
 //! Two programs as the versions of one node.
 
-use orrery::harness::upgrade::Versioned;
-use orrery::sim::NodeId;
+use orrery::internal::harness::upgrade::Versioned;
+use orrery::internal::sim::NodeId;
 use serde::Serialize;
 
 use crate::{App, FileSystem, Host, Result};

@@ -1,4 +1,6 @@
 #![doc = include_str!("../README.md")]
+//!
+//! Only the paths that this page shows are stable. The other public items serve Orrery's other crates, and can change in any release.
 
 mod clock;
 #[cfg(feature = "wasmtime")]

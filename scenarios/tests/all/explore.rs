@@ -224,7 +224,7 @@ fn rising_bounds_stay_within_the_fault_model() {
 fn rising_bounds_give_the_largest_complete_search_or_the_first_failure() {
     let case = case("two-phase-commit/commit", &["nodes=2"]);
     let largest = rising(&case, 12_000);
-    let bounds = largest.bounds.unwrap();
+    let bounds = largest.bounds;
     assert_eq!((largest.exploration.verdict, bounds.faults.crashes), (Verdict::Pass, 1));
     let options = ExploreOptions { timers: bounds.timers, ..one_timer(bounds.faults) };
     let again = within(&case, &options, &Resources::default());

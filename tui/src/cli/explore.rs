@@ -279,9 +279,8 @@ fn heading(
         grouped(*transitions),
         in_seconds(wall_ns, 3)
     ))?;
-    if let Some(bounds) = explored.bounds {
-        output.line(format!("  Bounds: {bounds}."))?;
-    }
+    let bounds = explored.bounds;
+    output.line(format!("  Bounds: {bounds}."))?;
     if let Some(leader) = explored.elected {
         output.line(format!(
             "  The search starts after {leader} is elected: the election has too many orders."

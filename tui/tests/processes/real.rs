@@ -15,7 +15,7 @@ use std::time::Duration;
 
 use orrery::real::Client;
 use orrery::sim::Ending;
-use orrery::sim::random::{Domain, Randomness, StreamId};
+use orrery_sim::random::{Domain, Randomness, StreamId};
 use serde_json::json;
 
 use crate::processes::support::{Folder, blocks};

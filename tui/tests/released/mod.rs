@@ -8,11 +8,11 @@ mod tokens;
 use std::path::Path;
 use std::rc::Rc;
 
-use orrery::ui::Files;
-use orrery::ui::action::Action;
-use orrery::ui::keep::Keeper;
-use orrery::ui::model::{Model, Settings};
-use orrery::ui::update::update;
+use orrery::internal::ui::Files;
+use orrery::internal::ui::action::Action;
+use orrery::internal::ui::keep::Keeper;
+use orrery::internal::ui::model::{Model, Settings};
+use orrery::internal::ui::update::update;
 use orrery_harness::{Case, Registry, RunOptions, Verdict};
 use orrery_scenarios::{Catalogue, PlanFile, Scenario, Token, registry};
 use orrery_sim::plan::Item;

@@ -2,9 +2,9 @@
 
 use crate::ui::support::screens::{keys, open};
 use crate::ui::support::session::{nothing, split_brain};
-use orrery::ui::action::{Action, Pane};
-use orrery::ui::model::Model;
-use orrery::ui::update::{Command, update};
+use orrery::internal::ui::action::{Action, Pane};
+use orrery::internal::ui::model::Model;
+use orrery::internal::ui::update::{Command, update};
 use orrery_sim::NodeId;
 
 fn model() -> Model {

@@ -5,13 +5,13 @@ use std::io;
 
 use crate::ui::support::screens::{keys, open, screen, text};
 use crate::ui::support::session::split_brain;
-use orrery::ui::app::{Console, Input, drive};
-use orrery::ui::key::Key;
-use orrery::ui::model::Settings;
-use orrery::ui::picker::Picker;
-use orrery::ui::theme::Tone;
-use orrery::ui::update::Command;
-use orrery::ui::{Files, Options, PickerEntry, UiError, choose, run};
+use orrery::internal::ui::app::{Console, Input, drive};
+use orrery::internal::ui::key::Key;
+use orrery::internal::ui::model::Settings;
+use orrery::internal::ui::picker::Picker;
+use orrery::internal::ui::theme::Tone;
+use orrery::internal::ui::update::Command;
+use orrery::internal::ui::{Files, Options, PickerEntry, UiError, choose, run};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use orrery::export::{Format, export};
-use orrery::ui::model::{Model, Settings};
+use orrery::internal::export::{Format, export};
+use orrery::internal::ui::model::{Model, Settings};
 use orrery_harness::figure::{Figure, Layout, NodeFigure};
 use orrery_harness::recording::{self, RecordedSession, Source};
 use orrery_scenarios::{Catalogue, Override, registry};

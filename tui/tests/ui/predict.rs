@@ -1,8 +1,8 @@
 //! A run whose future is hidden from a class.
 
-use orrery::ui::action::Action;
-use orrery::ui::model::{Model, Settings};
-use orrery::ui::update::update;
+use orrery::internal::ui::action::Action;
+use orrery::internal::ui::model::{Model, Settings};
+use orrery::internal::ui::update::update;
 
 use crate::ui::support::live::{make_all, session};
 use crate::ui::support::screens::{keys, screen};

@@ -2,10 +2,10 @@
 
 use crate::ui::support::screens::{draw, keys, open, screen, styles};
 use crate::ui::support::session::{nothing, ring, split_brain};
-use orrery::ui::PickerEntry;
-use orrery::ui::model::{Model, Settings};
-use orrery::ui::picker::Picker;
-use orrery::ui::theme::ThemeName;
+use orrery::internal::ui::PickerEntry;
+use orrery::internal::ui::model::{Model, Settings};
+use orrery::internal::ui::picker::Picker;
+use orrery::internal::ui::theme::ThemeName;
 
 const FULL: (u16, u16) = (120, 40);
 const LEAST_FULL: (u16, u16) = (120, 36);

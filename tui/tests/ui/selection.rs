@@ -3,15 +3,15 @@
 use std::rc::Rc;
 
 use orrery::internal::drawn_messages;
-use orrery::ui::Files;
-use orrery::ui::action::{Action, Pane};
-use orrery::ui::app::App as _;
-use orrery::ui::key::Key;
-use orrery::ui::keys::{Context, KEYS};
-use orrery::ui::model::Model;
-use orrery::ui::mouse::{Gesture, Mouse};
-use orrery::ui::update::Command;
-use orrery::ui::view::arrangement_now;
+use orrery::internal::ui::Files;
+use orrery::internal::ui::action::{Action, Pane};
+use orrery::internal::ui::app::App as _;
+use orrery::internal::ui::key::Key;
+use orrery::internal::ui::keys::{Context, KEYS};
+use orrery::internal::ui::model::Model;
+use orrery::internal::ui::mouse::{Gesture, Mouse};
+use orrery::internal::ui::update::Command;
+use orrery::internal::ui::view::arrangement_now;
 use orrery_harness::session::RowKind;
 use orrery_sim::NodeId;
 use orrery_sim::plan::{Action as Intervention, MessageAddress};

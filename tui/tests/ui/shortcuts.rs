@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
-use orrery::export::Format;
-use orrery::ui::Files;
-use orrery::ui::model::Model;
+use orrery::internal::export::Format;
+use orrery::internal::ui::Files;
+use orrery::internal::ui::model::Model;
 
 use super::support::live::{begun, opened, status};
 use super::support::screens::{keys, screen};

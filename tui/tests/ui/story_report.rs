@@ -1,10 +1,10 @@
 //! The story view of an experiment: the lines of its report, its timeline, the messages of a unit, and an epidemic.
 
-use orrery::ui::action::Action;
-use orrery::ui::app::App as _;
-use orrery::ui::model::Model;
-use orrery::ui::mouse::{Gesture, Mouse};
-use orrery::ui::theme::ThemeName;
+use orrery::internal::ui::action::Action;
+use orrery::internal::ui::app::App as _;
+use orrery::internal::ui::model::Model;
+use orrery::internal::ui::mouse::{Gesture, Mouse};
+use orrery::internal::ui::theme::ThemeName;
 use orrery_sim::SimTime;
 
 use super::free_play::assert_shows;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use orrery::ui::model::Model;
+use orrery::internal::ui::model::Model;
 
 use super::story_screen::line_with;
 use super::support::live::{make_all, opened};

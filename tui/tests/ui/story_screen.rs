@@ -1,9 +1,9 @@
 //! What the story view draws for scripts and counterexamples: animations, partitions, logs and violations.
 
-use orrery::ui::Place;
-use orrery::ui::action::Action;
-use orrery::ui::app::App as _;
-use orrery::ui::model::{Model, Settings};
+use orrery::internal::ui::Place;
+use orrery::internal::ui::action::Action;
+use orrery::internal::ui::app::App as _;
+use orrery::internal::ui::model::{Model, Settings};
 use orrery_scenarios::{Scenario, registry};
 
 use super::free_play::assert_shows;

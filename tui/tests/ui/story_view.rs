@@ -1,7 +1,7 @@
 //! The story view, and the user as the network.
 
-use orrery::ui::Place;
-use orrery::ui::model::Model;
+use orrery::internal::ui::Place;
+use orrery::internal::ui::model::Model;
 use orrery_scenarios::{Catalogue, registry};
 use orrery_sim::NodeId;
 use orrery_sim::plan::{Action, Target};

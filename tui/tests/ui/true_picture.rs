@@ -3,10 +3,10 @@
 //! The picture is made from the log of messages and the units of the report. These checks read the rows of the session
 //! and the world at the cursor instead.
 
+use orrery::internal::ui::model::Model;
+use orrery::internal::ui::theme::{Theme, Tone};
+use orrery::internal::ui::view::arrangement_now;
 use orrery::internal::{Arrow, DrawnMessage, Meaning, MilestoneKind, Scene, drawn_messages};
-use orrery::ui::model::Model;
-use orrery::ui::theme::{Theme, Tone};
-use orrery::ui::view::arrangement_now;
 use orrery_harness::internal::Fate;
 use orrery_harness::session::RowKind;
 use orrery_harness::timeline::{Bar, TrackKind};

@@ -1,10 +1,10 @@
 //! What the user did in the page. Nodes are numbers from 1.
 
-use orrery::harness::play::Request;
-use orrery::scenarios::lesson::Answer;
-use orrery::sim::plan::{Action, Cut, Target};
-use orrery::sim::{Duration, NodeId};
-use orrery::ui::model::Model;
+use orrery::internal::harness::play::Request;
+use orrery::internal::scenarios::lesson::Answer;
+use orrery::internal::sim::plan::{Action, Cut, Target};
+use orrery::internal::sim::{Duration, NodeId};
+use orrery::internal::ui::model::Model;
 use serde::Deserialize;
 use serde_json::Value as Json;
 

@@ -2,11 +2,11 @@
 
 use std::cell::LazyCell;
 
-use orrery::harness::Registry;
-use orrery::scenarios::lesson::Lesson;
-use orrery::scenarios::topics::{Entry, Index};
-use orrery::scenarios::{Catalogue, registry};
-use orrery::ui::Place;
+use orrery::internal::harness::Registry;
+use orrery::internal::scenarios::lesson::Lesson;
+use orrery::internal::scenarios::topics::{Entry, Index};
+use orrery::internal::scenarios::{Catalogue, registry};
+use orrery::internal::ui::Place;
 use orrery_course::Assignment;
 use serde::Deserialize;
 use serde_json::{Value as Json, json};

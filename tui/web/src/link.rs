@@ -2,12 +2,14 @@
 
 use std::sync::{Arc, LazyLock};
 
-use orrery::harness::standing::Standing;
-use orrery::harness::{Case, Registry, Session, Subject};
-use orrery::scenarios::internal::{Expansion, expand, for_stored_overrides};
-use orrery::scenarios::lesson::Lesson;
-use orrery::scenarios::{Catalogue, Override, PlanFile, Resolved, Scenario, Token, TokenError};
-use orrery::ui::Place;
+use orrery::internal::harness::standing::Standing;
+use orrery::internal::harness::{Case, Registry, Session, Subject};
+use orrery::internal::scenarios::internal::{Expansion, expand, for_stored_overrides};
+use orrery::internal::scenarios::lesson::Lesson;
+use orrery::internal::scenarios::{
+    Catalogue, Override, PlanFile, Resolved, Scenario, Token, TokenError,
+};
+use orrery::internal::ui::Place;
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 

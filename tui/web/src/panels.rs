@@ -2,21 +2,21 @@
 
 use std::collections::BTreeSet;
 
-use orrery::export::page;
-use orrery::harness::MarkKind;
-use orrery::harness::figure::Figure;
-use orrery::harness::figure::chart::{scaled, seconds};
-use orrery::harness::marks::FaultWord;
-use orrery::harness::play::Request;
-use orrery::harness::session::OperationView;
-use orrery::harness::standing::Standing;
-use orrery::harness::timeline::{Track, TrackKind};
-use orrery::sim::figure::Tone;
-use orrery::sim::plan::{ActionKind, Item};
-use orrery::sim::{NodeId, Value};
-use orrery::ui::Sentence;
-use orrery::ui::menu::Then;
-use orrery::ui::model::Model;
+use orrery::internal::export::page;
+use orrery::internal::harness::MarkKind;
+use orrery::internal::harness::figure::Figure;
+use orrery::internal::harness::figure::chart::{scaled, seconds};
+use orrery::internal::harness::marks::FaultWord;
+use orrery::internal::harness::play::Request;
+use orrery::internal::harness::session::OperationView;
+use orrery::internal::harness::standing::Standing;
+use orrery::internal::harness::timeline::{Track, TrackKind};
+use orrery::internal::sim::figure::Tone;
+use orrery::internal::sim::plan::{ActionKind, Item};
+use orrery::internal::sim::{NodeId, Value};
+use orrery::internal::ui::Sentence;
+use orrery::internal::ui::menu::Then;
+use orrery::internal::ui::model::Model;
 use serde_json::{Value as Json, json};
 
 use crate::{picture, tones};

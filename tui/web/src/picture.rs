@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery::harness::figure::{Figure, NodeFigure};
-use orrery::harness::marks::leads;
-use orrery::harness::session::{NodeView, RowKind};
-use orrery::sim::figure::{Sketch, Slot, Stage, Strip, TURN};
-use orrery::sim::plan::{Action, Item};
-use orrery::sim::{NodeId, Vocabulary};
-use orrery::ui::model::Model;
+use orrery::internal::harness::figure::{Figure, NodeFigure};
+use orrery::internal::harness::marks::leads;
+use orrery::internal::harness::session::{NodeView, RowKind};
+use orrery::internal::sim::figure::{Sketch, Slot, Stage, Strip, TURN};
+use orrery::internal::sim::plan::{Action, Item};
+use orrery::internal::sim::{NodeId, Vocabulary};
+use orrery::internal::ui::model::Model;
 use serde_json::{Value as Json, json};
 
 use crate::tones::{self, cell};

@@ -5,14 +5,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use orrery::harness::MarkKind;
-use orrery::harness::fault::FaultKind;
-use orrery::harness::internal::{Fate, MessageLog};
-use orrery::harness::session::{FlightView, Row, RowKind};
-use orrery::sim::plan::MessageAddress;
-use orrery::sim::{ClientId, NodeId, SimTime};
-use orrery::ui::index::Lane;
-use orrery::ui::model::Model;
+use orrery::internal::harness::MarkKind;
+use orrery::internal::harness::fault::FaultKind;
+use orrery::internal::harness::internal::{Fate, MessageLog};
+use orrery::internal::harness::session::{FlightView, Row, RowKind};
+use orrery::internal::sim::plan::MessageAddress;
+use orrery::internal::sim::{ClientId, NodeId, SimTime};
+use orrery::internal::ui::index::Lane;
+use orrery::internal::ui::model::Model;
 use serde_json::{Value as Json, json};
 
 use crate::tones;

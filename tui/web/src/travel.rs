@@ -1,9 +1,9 @@
 //! Moves the cursor for the page's controls.
 
-use orrery::harness::MarkKind;
-use orrery::sim::SimTime;
-use orrery::ui::Place;
-use orrery::ui::model::Model;
+use orrery::internal::harness::MarkKind;
+use orrery::internal::sim::SimTime;
+use orrery::internal::ui::Place;
+use orrery::internal::ui::model::Model;
 
 use crate::traffic::rows;
 

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use orrery::harness::Registry;
-use orrery::harness::session::EffectKind;
-use orrery::scenarios::{Catalogue, Token};
-use orrery::sim::text::plural;
+use orrery::internal::harness::Registry;
+use orrery::internal::harness::session::EffectKind;
+use orrery::internal::scenarios::{Catalogue, Token};
+use orrery::internal::sim::text::plural;
 use orrery_course::files::Files;
 use orrery_course::{
     Assignment, Failure, Language, Marker, Options, Outcome, Requirement, Submission, evaluate, zip,

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::sync::Arc;
 
-use orrery::harness::property::kernel::NodeFailure;
-use orrery::sim::erased::AnyData;
-use orrery::sim::groups::{Groups, NodeGroup};
-use orrery::sim::journal::DiskError;
-use orrery::sim::{ClientId, Ending, NodeId, OperationId, Position};
+use orrery::internal::harness::property::kernel::NodeFailure;
+use orrery::internal::sim::erased::AnyData;
+use orrery::internal::sim::groups::{Groups, NodeGroup};
+use orrery::internal::sim::journal::DiskError;
+use orrery::internal::sim::{ClientId, Ending, NodeId, OperationId, Position};
 use orrery_kernel::wire::{Bytes, Flow, Inode, Item, Packet, Payload, Record, Scope};
 use orrery_kernel::{Boot, Clocks, Content, Effect, Entry, Input, Receipt, Recovered, Tree};
 

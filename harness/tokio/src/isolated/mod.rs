@@ -19,8 +19,8 @@ mod threads;
 mod value;
 pub(crate) mod view;
 
-use orrery::harness::property::{Adapter, PropertyTest};
-use orrery::sim::{Data, Member, Replayed};
+use orrery::internal::harness::property::{Adapter, PropertyTest};
+use orrery::internal::sim::{Data, Member, Replayed};
 use orrery_kernel::wire::Wire;
 use serde::de::DeserializeOwned;
 

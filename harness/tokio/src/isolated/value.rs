@@ -2,8 +2,8 @@
 
 use std::any::type_name;
 
-use orrery::sim::Data;
-use orrery::sim::erased::AnyData;
+use orrery::internal::sim::Data;
+use orrery::internal::sim::erased::AnyData;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 

@@ -25,7 +25,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
-use orrery::sim::NodeId;
+use orrery::internal::sim::NodeId;
 use orrery_kernel::{Boot, Clocks, Input, draw_delay, earlier};
 use tokio::runtime::Builder;
 use tokio::task::LocalSet;

@@ -123,14 +123,14 @@ impl<'a> Question<'a> {
         let mut remarks = self.doubts(explored);
         let mut excluded = None;
         if remarks.is_empty() {
-            excluded = explored.bounds;
+            excluded = Some(explored.bounds);
             let unfinished =
                 explored.attempts.iter().find(|it| !it.is_complete && it.bounds.timers.is_some());
             remarks.extend(unfinished.map(|attempt| {
                 format!("With {}, the search is incomplete: raise `--budget`.", attempt.bounds)
             }));
         } else {
-            remarks.extend(explored.bounds.map(|bounds| format!("Bounds: {bounds}.")));
+            remarks.push(format!("Bounds: {}.", explored.bounds));
         }
         if !explored.left_out.is_empty() {
             remarks.push(format!("Only runs have {}.", explored.left_out.join(", ")));
@@ -144,7 +144,7 @@ impl<'a> Question<'a> {
     fn doubts(&self, explored: &Explored) -> Vec<String> {
         let Resolved { subject, case, .. } = self.resolved;
         let gap = gap(self.rule, explored);
-        let mut options = self.options(explored.bounds);
+        let mut options = self.options(Some(explored.bounds));
         options.states =
             options.states.max(u32::try_from(explored.exploration.states).unwrap_or(u32::MAX));
         let remains = |mistake: &&Mistake| {

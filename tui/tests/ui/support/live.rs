@@ -1,8 +1,8 @@
 //! The debugger on a live run.
 
-use orrery::ui::action::Action;
-use orrery::ui::model::{Model, Settings};
-use orrery::ui::update::update;
+use orrery::internal::ui::action::Action;
+use orrery::internal::ui::model::{Model, Settings};
+use orrery::internal::ui::update::update;
 use orrery_harness::Session;
 use orrery_scenarios::{Catalogue, registry};
 

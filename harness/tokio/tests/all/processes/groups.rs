@@ -4,8 +4,8 @@ use std::fs::File;
 use std::io::Write;
 use std::net::TcpListener;
 
-use orrery::harness::Testable;
-use orrery::harness::property::faults::Faults;
+use orrery::internal::harness::Testable;
+use orrery::internal::harness::property::faults::Faults;
 use orrery_tokio::prelude::*;
 use tokio::io::AsyncReadExt;
 use tokio::net::TcpStream;
