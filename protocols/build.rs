@@ -14,7 +14,8 @@ fn main() -> io::Result<()> {
             }
         } else if Path::new(&path).extension() == Some("rs".as_ref()) && !path.contains("/.") {
             let text = fs::read_to_string(&path)?;
-            if text.contains("bug!(") || path.contains("/bugs") || path.ends_with("/variants.rs") {
+            if text.contains("bug!(") || text.contains("bugs! {") || path.ends_with("/variants.rs")
+            {
                 files.push((format!("protocols/{path}"), text));
             }
         }

@@ -17,7 +17,6 @@ const SHARED: &[&str] = &[
     "kv",
     "number",
     "permutation",
-    "planted",
     "quorum",
     "replicated",
     "undisturbed",

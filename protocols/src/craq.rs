@@ -40,8 +40,8 @@ use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::registration::{FaultModel, Membership, NoteEntry, Statistic, Workload};
 use orrery_sim::{
-    Bug, Context, Difficulty, Monitor, NodeId, OperationId, Registration, Topology, Vocabulary,
-    WorldRef,
+    Bug, Context, Monitor, NodeId, OperationId, Registration, Topology, Vocabulary, WorldRef, bug,
+    bugs,
 };
 
 use crate::chain::message::{Message, Query};
@@ -49,7 +49,6 @@ use crate::chain::{
     self, Chain, Config, Note, Parameters, Place, STATISTICS, Server, Station, invariants,
 };
 use crate::kv::{self, Operation, Output, Reply, Store};
-use crate::planted::bug;
 
 /// The versions of the keys, which a server keeps in addition to its state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -234,25 +233,15 @@ fn answer(
 use Q11 as READS_DIRTY_VERSION;
 use Q12 as FREES_AWAITED_VERSION;
 
-/// A server answers with a dirty version.
-pub const Q11: Bug = Bug {
-    id: "Q11",
-    summary: "a server answers a query with its newest version, clean or dirty",
-    breaks: &["Clean Versions", "linearizability"],
-    source: "Terrace & Freedman 2009, §2.3: if the latest version is dirty, ask the tail",
-    difficulty: Difficulty::Easy,
-    found_by: &["replication/craq-dirty-read", "replication/craq-chaos"],
-};
-
-/// A server frees a version that a query still needs.
-pub const Q12: Bug = Bug {
-    id: "Q12",
-    summary: "a server frees an old version although the tail's answer that names it is still on its way",
-    breaks: &["linearizability"],
-    source: "Terrace & Freedman 2009, §2.3, read as it stands; protocol-bugs-list",
-    difficulty: Difficulty::Medium,
-    found_by: &["replication/craq-dirty-read", "replication/craq-chaos"],
-};
+bugs! {
+    Q11: Easy, "a server answers a query with its newest version, clean or dirty",
+        breaks ["Clean Versions", "linearizability"]
+        of "Terrace & Freedman 2009, §2.3: if the latest version is dirty, ask the tail",
+        found by ["replication/craq-dirty-read", "replication/craq-chaos"];
+    Q12: Medium, "a server frees an old version although the tail's answer that names it is still on its way",
+        breaks ["linearizability"] of "Terrace & Freedman 2009, §2.3, read as it stands; protocol-bugs-list",
+        found by ["replication/craq-dirty-read", "replication/craq-chaos"];
+}
 
 /// The registration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

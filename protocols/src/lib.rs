@@ -84,7 +84,7 @@ pub mod viewstamped;
 #[doc(hidden)]
 pub use shared::assertion;
 pub use shared::{bank, clocks, conformance, figure, kit, kv, quorum, replicated};
-use shared::{neighbours, number, permutation, planted, undisturbed};
+use shared::{neighbours, number, permutation, undisturbed};
 
 /// What only Orrery's other crates need. Nothing here is promised: it can change or go in any release.
 #[doc(hidden)]

@@ -8,7 +8,7 @@
 //! then lose everything.
 //!
 //! It teaches one thing: answers must not be counted if the network may duplicate messages. So `n1` keeps a *set* of
-//! the nodes that have not answered, and not the number of those that have. The bug [`H1`] counts.
+//! the nodes that have not answered, and not the number of those that have. The bug `H1` counts.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,17 +17,13 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_sim::client::Generator;
-use orrery_sim::figure::{Combine, Tone};
+use orrery_sim::figure::{Cell, Combine, Tone};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{
-    Bug, Context, Difficulty, Duration, Labelled, Monitor, Node, NodeId, OperationId, Protocol,
-    Registration, Results, Sketch, Start, Step, Topology, Violation, Vocabulary, WorldRef,
-    of_count,
+    Bug, Context, Duration, EventTime, Labelled, Monitor, Node, NodeId, OperationId, Protocol,
+    Registration, Results, Sketch, Start, Step, Topology, Violation, Vocabulary, WorldRef, bug,
+    bugs, of_count, protocol,
 };
-
-use crate::figure::listed;
-use crate::kit::FirstEvents;
-use crate::planted::bug;
 
 /// Who greets.
 const GREETER: NodeId = NodeId(1);
@@ -102,15 +98,14 @@ pub enum Output {
     AllAnswered,
 }
 
-impl Protocol for Ping {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Resend;
-    type Record = ();
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(Ping {
+    Config = Parameters,
+    Message = Message,
+    Timer = Resend,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// A greeting in progress.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -182,6 +177,16 @@ impl Node for Peer {
     }
 }
 
+/// A cell of the sketch with the first five items.
+fn listed(tone: Tone, items: impl IntoIterator<Item: ToString>) -> Cell {
+    let mut words: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
+    if words.len() > 5 {
+        words.truncate(5);
+        words.push(String::from(".."));
+    }
+    Cell::or_dash((!words.is_empty()).then(|| tone.on(words.join(" "))))
+}
+
 impl Peer {
     /// Pings all other nodes. If a client retries a greeting that is in progress, it simply continues to wait.
     fn greet(&mut self, id: OperationId, ctx: &mut Context<'_, Ping>) {
@@ -233,15 +238,12 @@ impl Peer {
 
 use H1 as COUNTS_SECOND_PONG;
 
-/// Counts every pong, so that a node which answers twice replaces one that never answered.
-pub const H1: Bug = Bug {
-    id: "H1",
-    summary: "counts the second pong of a node as an answer of another",
-    breaks: &["One Answer Each"],
-    source: "end-to-end argument: a network that may duplicate messages cannot be counted on",
-    difficulty: Difficulty::Easy,
-    found_by: &["ping/lossy"],
-};
+bugs! {
+    H1: Easy, "counts the second pong of a node as an answer of another",
+        breaks ["One Answer Each"]
+        of "end-to-end argument: a network that may duplicate messages cannot be counted on",
+        found by ["ping/lossy"];
+}
 
 /// One Answer Each: `n1` counts at most one answer to a greeting from each node.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -249,7 +251,9 @@ pub struct OneAnswerEach {
     /// The restart count of `n1` to which this refers. After a crash, it starts a new greeting.
     incarnation: u32,
     counted: BTreeSet<(OperationId, NodeId)>,
-    events: FirstEvents<(OperationId, NodeId)>,
+    /// When each answer was counted. The explorer compares monitors by their serialized form, in which times must not count.
+    #[serde(skip)]
+    times: BTreeMap<(OperationId, NodeId), EventTime>,
 }
 
 impl Monitor<Peer> for OneAnswerEach {
@@ -264,7 +268,7 @@ impl Monitor<Peer> for OneAnswerEach {
                 Note::Greeted { greeting } => {
                     // A client's late retry starts this greeting again, and then each node may answer again.
                     self.counted.retain(|(counted, _)| counted != greeting);
-                    self.events.retain(|(counted, _)| counted != greeting);
+                    self.times.retain(|(counted, _), _| counted != greeting);
                     continue;
                 }
             };
@@ -272,14 +276,15 @@ impl Monitor<Peer> for OneAnswerEach {
                 *self = Self { incarnation: world.incarnation(GREETER), ..Self::default() };
             }
             let answer = (*greeting, *by);
-            self.events.record(answer, step.when());
+            let first = *self.times.entry(answer).or_insert(step.when());
             if !self.counted.insert(answer) {
-                let first = format!("{GREETER} had counted an answer of {by} to {greeting}");
                 return Err(Violation {
                     rule: "One Answer Each",
                     source: "Ping, module documentation",
                     facts: vec![
-                        self.events.cite(&answer, first),
+                        format!(
+                            "{GREETER} had counted an answer of {by} to {greeting}, at {first}"
+                        ),
                         format!("{GREETER} counted another one at {}", step.when()),
                     ],
                     nodes: vec![GREETER, *by],

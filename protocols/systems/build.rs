@@ -14,7 +14,7 @@ fn main() -> io::Result<()> {
             }
         } else if Path::new(&path).extension() == Some("rs".as_ref()) && !path.contains("/.") {
             let text = fs::read_to_string(&path)?;
-            if text.contains("bug!(") || text.contains("easy_bugs!") || path.contains("/bugs") {
+            if text.contains("bug!(") || text.contains("bugs! {") {
                 files.push((format!("protocols/systems/{path}"), text));
             }
         }

@@ -364,7 +364,7 @@ fn every_planted_bug_is_a_statement_with_a_name_of_its_own() {
         }
     }
     for (file, text) in orrery_scenarios::bug_files() {
-        if text.contains(".bug(&") && !file.ends_with("/planted.rs") {
+        if text.contains(".bug(&") {
             problems.push(format!("{file} has `.bug(` in place of `bug!`"));
         }
     }

@@ -40,12 +40,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, Serializer};
 
 use orrery_sim::{
-    Bug, Context, Difficulty, Duration, Labelled, Node, NodeId, OperationId, Protocol, Sketch,
-    Start,
+    Context, Duration, Labelled, Node, NodeId, OperationId, Protocol, Sketch, Start, bug, bugs,
+    protocol,
 };
 
 use crate::kv::{Operation, Output};
-use crate::planted::bug;
 use crate::quorum::majority;
 
 pub use invariants::{MajorityHolds, OneValuePerTag, OrderOfTags, TagsIncrease};
@@ -54,15 +53,15 @@ pub use invariants::{MajorityHolds, OneValuePerTag, OrderOfTags, TagsIncrease};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Abd;
 
-impl Protocol for Abd {
-    type Config = Settings;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(Abd {
+    Config = Settings,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -593,32 +592,16 @@ use Q1 as NO_WRITE_BACK;
 use Q2 as TAG_WITHOUT_WRITER;
 use Q3 as WRITES_WITHOUT_QUERY;
 
-/// Reads skip the write-back.
-pub const Q1: Bug = Bug {
-    id: "Q1",
-    summary: "a read returns what it found and does not write it back to a majority",
-    breaks: &["Order of Tags", "linearizability"],
-    source: "ABD, section 3: readers must write, or a later read may return an older value",
-    difficulty: Difficulty::Easy,
-    found_by: &["replication/read-inversion", "replication/abd-chaos"],
-};
-
-/// Tags do not contain the writer.
-pub const Q2: Bug = Bug {
-    id: "Q2",
-    summary: "a tag is a number without the writer's id, so two writes may share a tag",
-    breaks: &["One Value per Tag", "Order of Tags", "linearizability"],
-    source: "LS, section 3: tags are pairs, ordered lexicographically",
-    difficulty: Difficulty::Easy,
-    found_by: &["replication/concurrent-writers", "replication/abd-chaos"],
-};
-
-/// A writer does not ask for the highest tag although there are others.
-pub const Q3: Bug = Bug {
-    id: "Q3",
-    summary: "one of several writers uses its own next number without querying the highest tag",
-    breaks: &["Order of Tags", "linearizability"],
-    source: "LS, section 3: a write begins with a query phase",
-    difficulty: Difficulty::Easy,
-    found_by: &["replication/blind-write", "replication/abd-chaos"],
-};
+bugs! {
+    Q1: Easy, "a read returns what it found and does not write it back to a majority",
+        breaks ["Order of Tags", "linearizability"]
+        of "ABD, section 3: readers must write, or a later read may return an older value",
+        found by ["replication/read-inversion", "replication/abd-chaos"];
+    Q2: Easy, "a tag is a number without the writer's id, so two writes may share a tag",
+        breaks ["One Value per Tag", "Order of Tags", "linearizability"]
+        of "LS, section 3: tags are pairs, ordered lexicographically",
+        found by ["replication/concurrent-writers", "replication/abd-chaos"];
+    Q3: Easy, "one of several writers uses its own next number without querying the highest tag",
+        breaks ["Order of Tags", "linearizability"] of "LS, section 3: a write begins with a query phase",
+        found by ["replication/blind-write", "replication/abd-chaos"];
+}

@@ -4,13 +4,12 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use orrery_sim::NodeId;
+use orrery_sim::{NodeId, bug};
 
 use super::Ctx;
 use super::bugs::CAUSAL_SKIPS_GAP;
 use super::messages::{Id, Stamp};
 use crate::clocks::VectorClock;
-use crate::planted::bug;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Causal {

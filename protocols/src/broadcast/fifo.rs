@@ -4,13 +4,12 @@ use std::collections::BTreeSet;
 
 use serde::Serialize;
 
-use orrery_sim::NodeId;
+use orrery_sim::{NodeId, bug};
 
 use super::Ctx;
 use super::bugs::FIFO_SKIPS_GAP;
 use super::messages::Id;
 use crate::clocks::VectorClock;
-use crate::planted::bug;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Fifo {

@@ -7,14 +7,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use orrery_sim::NodeId;
+use orrery_sim::{NodeId, bug};
 
 use super::Ctx;
 use super::bugs::MAJORITY_OF_ACKS;
 use super::messages::{Id, Message, Stamp};
 use super::process::Outbox;
 use crate::clocks::VectorClock;
-use crate::planted::bug;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Lamport {

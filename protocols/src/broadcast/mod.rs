@@ -32,7 +32,7 @@ use strum::VariantNames;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
-use orrery_sim::{Bug, Duration, Monitor, Protocol, Registration, Topology, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Duration, Monitor, Registration, Topology, Vocabulary, WorldRef, protocol};
 
 use self::bugs::{C19, C35, C36, C37, C38, C39, C40, C41};
 use self::messages::{Id, Message, Note, Operation, Transmit};
@@ -120,15 +120,14 @@ pub struct Parameters {
     pub send_time: Duration,
 }
 
-impl Protocol for Broadcast {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Transmit;
-    type Record = ();
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Id;
-}
+protocol!(Broadcast {
+    Config = Parameters,
+    Message = Message,
+    Timer = Transmit,
+    Note = Note,
+    Operation = Operation,
+    Output = Id,
+});
 
 impl Registration for Broadcast {
     type Node = Process;

@@ -4,9 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use orrery_sim::NodeId;
-
-use crate::planted::bug;
+use orrery_sim::{NodeId, bug};
 
 use super::Ctx;
 use super::bugs::SKIPS_POSITION;

@@ -91,6 +91,7 @@ use serde::Serialize;
 
 use orrery_sim::{
     Context, Duration, Labelled, Node, NodeId, OperationId, Position, Protocol, Sketch, Start,
+    protocol,
 };
 
 use crate::kv::{Command, Operation, Output};
@@ -111,15 +112,15 @@ pub const MASTER: NodeId = NodeId(1);
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Chain;
 
-impl Protocol for Chain {
-    type Config = Config;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(Chain {
+    Config = Config,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// The configuration of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

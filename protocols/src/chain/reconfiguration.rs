@@ -1,9 +1,8 @@
 //! Failures and the extension of the chain (§3) from the point of view of a server.
 
-use orrery_sim::Context;
+use orrery_sim::{Context, bug};
 
 use crate::craq::Versions;
-use crate::planted::bug;
 
 use super::bugs::{EARLY_NEW_TAIL, NO_RESEND_TO_SUCCESSOR};
 use super::configuration::{Configuration, Member, Place};

@@ -1,10 +1,9 @@
 //! Updates and queries (§2), and the acknowledgements that empty `Sent` (§3).
 
-use orrery_sim::{Context, NodeId, OperationId};
+use orrery_sim::{Context, NodeId, OperationId, bug};
 
 use crate::craq;
 use crate::kv::{Command, Reply};
-use crate::planted::bug;
 
 use super::bugs::HEAD_ANSWERS;
 use super::configuration::{Member, Place};

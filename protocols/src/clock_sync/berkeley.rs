@@ -3,9 +3,7 @@
 
 use std::mem::take;
 
-use orrery_sim::{Duration, NodeId};
-
-use crate::planted::bug;
+use orrery_sim::{Duration, NodeId, bug};
 
 use super::bugs::AVERAGES_FAULTY_CLOCK;
 use super::clock::{Estimate, mean, nanos};

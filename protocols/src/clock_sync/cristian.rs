@@ -1,6 +1,6 @@
 //! Reading a remote clock (Cristian, "Probabilistic Clock Synchronization", 1989).
 
-use crate::planted::bug;
+use orrery_sim::bug;
 
 use super::Ctx;
 use super::bugs::IGNORES_ROUND_TRIP;

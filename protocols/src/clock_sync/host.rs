@@ -6,9 +6,7 @@ use serde::Serialize;
 use strum::VariantNames;
 
 use orrery_sim::figure::{Cell, Combine};
-use orrery_sim::{Duration, Labelled, Node, NodeId, Sketch, Start, WallTime};
-
-use crate::planted::bug;
+use orrery_sim::{Duration, Labelled, Node, NodeId, Sketch, Start, WallTime, bug};
 
 use super::bugs::SETS_CLOCK_BACK;
 use super::clock::{Clock, Estimate, shown};

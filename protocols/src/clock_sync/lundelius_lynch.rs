@@ -3,9 +3,7 @@
 //! If delays are uncertain by ε, it brings n clocks within ε(1 − 1/n) of each other. No algorithm guarantees less. The
 //! paper has one round and no drift. Here each round repeats it on the hardware clocks.
 
-use orrery_sim::NodeId;
-
-use crate::planted::bug;
+use orrery_sim::{NodeId, bug};
 
 use super::Ctx;
 use super::bugs::OMITS_OWN_CLOCK;

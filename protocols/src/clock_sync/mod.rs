@@ -22,7 +22,7 @@ use strum::VariantNames;
 
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
-use orrery_sim::{Bug, Duration, Monitor, Protocol, Registration, Topology, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Duration, Monitor, Registration, Topology, Vocabulary, WorldRef, protocol};
 
 use self::bugs::{C42, C43, C44, C45, C46};
 use self::host::{Host, Message, Note, Timer};
@@ -101,15 +101,7 @@ impl Parameters {
     }
 }
 
-impl Protocol for ClockSync {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(ClockSync { Config = Parameters, Message = Message, Timer = Timer, Note = Note });
 
 impl Registration for ClockSync {
     type Node = Host;

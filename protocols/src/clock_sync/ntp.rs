@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 
 use serde::Serialize;
 
-use crate::planted::bug;
+use orrery_sim::bug;
 
 use super::Ctx;
 use super::bugs::IGNORES_SERVER_DELAY;

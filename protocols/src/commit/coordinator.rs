@@ -4,10 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use orrery_sim::{NodeId, OperationId, Start};
+use orrery_sim::{NodeId, OperationId, Start, bug};
 
 use crate::bank::{Operation, Output, Posting, TxId, home};
-use crate::planted::bug;
 
 use super::bugs::{
     FORGETS_BEFORE_ACKS, MISSING_VOTE_IS_YES, REUSES_TRANSACTION_IDS, UNFORCED_COLLECTING,

@@ -89,7 +89,7 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use orrery_sim::{Duration, NodeId, OperationId, Protocol};
+use orrery_sim::{Duration, NodeId, OperationId, protocol};
 
 use crate::bank::{Operation, Output, Posting, TxId};
 
@@ -106,15 +106,15 @@ pub use work::{Work, Worked};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Commit;
 
-impl Protocol for Commit {
-    type Config = Settings;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(Commit {
+    Config = Settings,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// The outcome of a transaction.
 #[derive(

@@ -5,10 +5,9 @@ use std::num::NonZeroU32;
 
 use serde::Serialize;
 
-use orrery_sim::{DurationRange, NodeId, OperationId, Start};
+use orrery_sim::{DurationRange, NodeId, OperationId, Start, bug};
 
 use crate::bank::{Bank, Posting, TxId, home};
-use crate::planted::bug;
 
 use super::bugs::{
     ABORTS_WHILE_COMMITTABLE, ABORTS_WHILE_UNCERTAIN, CHECKPOINT_OMITS_IN_DOUBT,

@@ -19,10 +19,9 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use orrery_sim::{NodeId, Start};
+use orrery_sim::{NodeId, Start, bug};
 
 use crate::bank::{Output, TxId};
-use crate::planted::bug;
 
 use super::bugs::PROPOSES_UNHEARD_YES;
 use super::context::Ctx;

@@ -10,10 +10,9 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use orrery_sim::{Duration, NodeId, OperationId};
+use orrery_sim::{Duration, NodeId, OperationId, bug};
 
 use crate::bank::TxId;
-use crate::planted::bug;
 
 use super::bugs::SKIPS_PRE_COMMIT;
 use super::context::Ctx;

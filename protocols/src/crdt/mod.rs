@@ -49,7 +49,6 @@ mod replica;
 mod state;
 mod variants;
 
-pub use bugs::{BUGS, G10, G11, G12, G13, G14, G15, G16};
 pub use dot::{Dot, ReplicaId, Versions};
 pub use invariants::{Convergence, Meaning, StatesOnlyGrow};
 pub use meaning::{Made, meaning};

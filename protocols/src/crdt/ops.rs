@@ -6,9 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use orrery_sim::{Context, NodeId};
-
-use crate::planted::bug;
+use orrery_sim::{Context, NodeId, bug};
 
 use super::bugs::{APPLIES_DUPLICATE, IGNORES_DEPENDENCIES};
 use super::dot::{Dot, Versions};

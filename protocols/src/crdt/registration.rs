@@ -8,7 +8,7 @@ use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::random::Draw;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
-use orrery_sim::{Bug, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Monitor, NodeId, Registration, Vocabulary, WorldRef, protocol};
 
 use crate::kit::check_positive;
 
@@ -22,15 +22,14 @@ use super::replica::Replica;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Crdt;
 
-impl Protocol for Crdt {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = ();
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(Crdt {
+    Config = Parameters,
+    Message = Message,
+    Timer = Timer,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// All faults of messages, clocks and memory. There are no disks.
 const FAMILIES: [Family; 16] = [

@@ -3,11 +3,10 @@
 use serde::Serialize;
 
 use orrery_sim::{
-    Context, Duration, DurationRange, Labelled, Node, NodeId, OperationId, Sketch, Start,
+    Context, Duration, DurationRange, Labelled, Node, NodeId, OperationId, Sketch, Start, bug,
 };
 
 use crate::neighbours;
-use crate::planted::bug;
 
 use super::bugs::{ADDS_COUNTS, OWN_WRITE_WINS_TIE, REMOVES_UNSEEN, REUSES_REPLICA_ID};
 use super::deltas::Deltas;

@@ -5,11 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Serialize;
 
 use orrery_sim::figure::{Cell, Combine};
-use orrery_sim::{Bug, Context, Difficulty, Labelled, Node, NodeId, Sketch, Start};
+use orrery_sim::{Context, Labelled, Node, NodeId, Sketch, Start, bug, bugs};
 
 use super::{Deadlock, Parameters};
 use crate::kit::{label, successor};
-use crate::planted::bug;
 
 type Ctx<'a> = Context<'a, Deadlock>;
 
@@ -185,19 +184,11 @@ impl Process {
 use C28 as ACCEPTS_STALE_PROBE;
 use C29 as PROBES_ONE_EDGE;
 
-pub(super) const C28: Bug = Bug {
-    id: "C28",
-    summary: "Chandy-Misra-Haas accepts a probe from a process whose request it has answered",
-    breaks: &["No Phantom Deadlock"],
-    source: "Chandy, Misra and Haas 1983",
-    difficulty: Difficulty::Easy,
-    found_by: &["deadlock/phantom", "deadlock/chaos"],
-};
-
-pub(super) const C29: Bug = Bug {
-    id: "C29",
-    summary: "Chandy-Misra-Haas sends a probe along only one of several outgoing edges",
-    breaks: &["Every Cycle Detected"],
-    found_by: &["deadlock/chaos"],
-    ..C28
-};
+bugs! {
+    C28: Easy, "Chandy-Misra-Haas accepts a probe from a process whose request it has answered",
+        breaks ["No Phantom Deadlock"] of "Chandy, Misra and Haas 1983",
+        found by ["deadlock/phantom", "deadlock/chaos"];
+    C29: Easy, "Chandy-Misra-Haas sends a probe along only one of several outgoing edges",
+        breaks ["Every Cycle Detected"] of "Chandy, Misra and Haas 1983",
+        found by ["deadlock/chaos"];
+}

@@ -17,8 +17,8 @@ use strum::VariantNames;
 use orrery_sim::internal::{Results, of_nodes, seconds};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Duration, DurationRange, Monitor, NodeId, Protocol, Registration, Step, Topology,
-    Vocabulary, WorldRef,
+    Bug, Duration, DurationRange, Monitor, NodeId, Registration, Step, Topology, Vocabulary,
+    WorldRef, protocol,
 };
 
 use crate::kit::{
@@ -66,15 +66,7 @@ impl Default for Parameters {
     }
 }
 
-impl Protocol for Deadlock {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Deadlock { Config = Parameters, Message = Message, Timer = Timer, Note = Note });
 
 impl Registration for Deadlock {
     type Node = Process;

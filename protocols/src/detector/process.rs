@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use orrery_sim::{Context, Duration, Labelled, LocalTime, Node, NodeId, Protocol, Sketch, Start};
-
-use crate::planted::bug;
+use orrery_sim::{
+    Context, Duration, Labelled, LocalTime, Node, NodeId, Protocol, Sketch, Start, bug, protocol,
+};
 
 use super::bugs::{
     COUNTS_OLD_HEARTBEAT, IGNORES_OWN_PAUSE, LEARNS_FROM_OUTAGE, NO_DEVIATION_FLOOR,
@@ -103,15 +103,13 @@ pub enum Note {
     },
 }
 
-impl Protocol for Detector {
-    type Config = Settings;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Detector {
+    Config = Settings,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+});
 
 /// What is known of another process.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

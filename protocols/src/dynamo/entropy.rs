@@ -2,9 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use orrery_sim::{Context, Digest, LocalTime, NodeId};
-
-use crate::planted::bug;
+use orrery_sim::{Context, Digest, LocalTime, NodeId, bug};
 
 use super::bugs::DROPS_TOMBSTONES_EARLY;
 use super::message::Message;

@@ -1,8 +1,6 @@
 //! Keeping copies (§4.5) and hints (§4.6).
 
-use orrery_sim::{Context, NodeId, OperationId};
-
-use crate::planted::bug;
+use orrery_sim::{Context, NodeId, OperationId, bug};
 
 use super::bugs::REPAIR_OVERWRITES;
 use super::message::Message;

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use orrery_sim::{
     ClientId, Context, Digest, Duration, Labelled, LocalTime, Node, NodeId, OperationId, Protocol,
-    Sketch, Start,
+    Sketch, Start, protocol,
 };
 
 use super::message::Message;
@@ -149,15 +149,15 @@ pub enum Output {
     Written,
 }
 
-impl Protocol for Dynamo {
-    type Config = Settings;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(Dynamo {
+    Config = Settings,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// The phase of an operation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -4,9 +4,7 @@
 //! the textbooks' form with three kinds of message. That form does not halt the lower processes first, so an old leader
 //! stays in office until the new one's announcement reaches it. Heartbeats detect the crash of a leader.
 
-use orrery_sim::{Bug, Difficulty, NodeId};
-
-use crate::planted::bug;
+use orrery_sim::{NodeId, bug, bugs};
 
 use super::Ctx;
 use super::process::{Message, Process, Role, Timer};
@@ -71,11 +69,8 @@ pub(super) fn on_timer(process: &mut Process, timer: Timer, ctx: &mut Ctx<'_>) {
 
 use C9 as LEADER_NEVER_YIELDS;
 
-pub(super) const C9: Bug = Bug {
-    id: "C9",
-    summary: "a leader of the bully algorithm ignores the announcement of a higher process",
-    breaks: &["One Leader"],
-    source: "Garcia-Molina 1982",
-    difficulty: Difficulty::Easy,
-    found_by: &["election/bully-crash", "election/bully-chaos"],
-};
+bugs! {
+    C9: Easy, "a leader of the bully algorithm ignores the announcement of a higher process",
+        breaks ["One Leader"] of "Garcia-Molina 1982",
+        found by ["election/bully-crash", "election/bully-chaos"];
+}

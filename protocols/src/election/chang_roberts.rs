@@ -3,12 +3,11 @@
 //! **Source:** E. Chang and R. Roberts, *An Improved Algorithm for Decentralized Extrema-Finding in Circular
 //! Configurations of Processes*, CACM 1979.
 
-use orrery_sim::{Bug, Difficulty};
+use orrery_sim::{bug, bugs};
 
 use super::Ctx;
 use super::process::{Message, Note, Process, Role};
 use crate::kit::successor;
-use crate::planted::bug;
 
 pub(super) fn send(id: u64, ctx: &mut Ctx<'_>) {
     ctx.send(successor(ctx.id(), ctx.node_count()), Message::Election { id });
@@ -33,11 +32,8 @@ pub(super) fn on_election(process: &mut Process, id: u64, ctx: &mut Ctx<'_>) {
 
 use C8 as FORWARDS_LOWER_IDS;
 
-pub(super) const C8: Bug = Bug {
-    id: "C8",
-    summary: "Chang-Roberts also forwards ids that are lower than the process's own",
-    breaks: &["Highest Id Wins"],
-    source: "Chang and Roberts 1979",
-    difficulty: Difficulty::Easy,
-    found_by: &["election/ring", "election/chaos"],
-};
+bugs! {
+    C8: Easy, "Chang-Roberts also forwards ids that are lower than the process's own",
+        breaks ["Highest Id Wins"] of "Chang and Roberts 1979",
+        found by ["election/ring", "election/chaos"];
+}

@@ -5,12 +5,11 @@
 
 use serde::Serialize;
 
-use orrery_sim::{Bug, Difficulty};
+use orrery_sim::{bug, bugs};
 
 use super::Ctx;
 use super::process::{Message, Note, Process, Role};
 use crate::kit::{predecessor, successor};
-use crate::planted::bug;
 
 /// Messages carry their direction, because both neighbours are the same process on a ring of two.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -80,11 +79,8 @@ pub(super) fn on_reply(process: &mut Process, id: u64, direction: Direction, ctx
 
 use C23 as COMPARES_AT_LAST_HOP;
 
-pub(super) const C23: Bug = Bug {
-    id: "C23",
-    summary: "Hirschberg-Sinclair compares ids only at the last hop of a probe",
-    breaks: &["Highest Id Wins"],
-    source: "Hirschberg and Sinclair 1980",
-    difficulty: Difficulty::Easy,
-    found_by: &["election/hirschberg-sinclair"],
-};
+bugs! {
+    C23: Easy, "Hirschberg-Sinclair compares ids only at the last hop of a probe",
+        breaks ["Highest Id Wins"] of "Hirschberg and Sinclair 1980",
+        found by ["election/hirschberg-sinclair"];
+}

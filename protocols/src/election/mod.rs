@@ -23,7 +23,7 @@ use orrery_sim::base::Base;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Duration, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary, WorldRef,
+    Bug, Context, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
 
 use crate::kit::{check_durations, check_nodes, count, only_delays, sent, time};
@@ -91,15 +91,7 @@ impl Default for Parameters {
     }
 }
 
-impl Protocol for Election {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Election { Config = Parameters, Message = Message, Timer = Timer, Note = Note });
 
 impl Registration for Election {
     type Node = Process;

@@ -2,9 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use orrery_sim::{Context, NodeId};
-
-use crate::planted::bug;
+use orrery_sim::{Context, NodeId, bug};
 
 use super::bugs::PICKS_FIRST_VALUE;
 use super::message::Vote;

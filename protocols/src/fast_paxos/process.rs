@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use orrery_sim::{
     Context, DurationRange, Labelled, Node, NodeId, OperationId, Position, Protocol, Sketch, Start,
+    protocol,
 };
 
 use super::acceptor::Acceptor;
@@ -19,15 +20,15 @@ use super::round::{Kind, Round, Sizes};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FastPaxos;
 
-impl Protocol for FastPaxos {
-    type Config = Settings;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(FastPaxos {
+    Config = Settings,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// What a client requests. In a scenario: `{ Propose = { value = "red" } }`.
 #[derive(

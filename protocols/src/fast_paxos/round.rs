@@ -4,9 +4,7 @@ use std::fmt;
 
 use serde::Serialize;
 
-use orrery_sim::{Context, NodeId};
-
-use crate::planted::bug;
+use orrery_sim::{Context, NodeId, bug};
 
 use super::bugs::MAJORITY_IS_FAST_QUORUM;
 use super::process::FastPaxos;

@@ -8,7 +8,7 @@ use orrery_sim::internal::{Results, nodes_by, of_nodes};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, EventTime, Labelled, Monitor, Node, NodeId, Protocol, Registration, Sketch,
-    Start, Step, Topology, Violation, Vocabulary, WorldRef,
+    Start, Step, Topology, Violation, Vocabulary, WorldRef, protocol,
 };
 
 use super::configuration::Configuration;
@@ -95,15 +95,7 @@ pub enum Note {
     },
 }
 
-impl Protocol for Flp {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = ();
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Flp { Config = Parameters, Message = Message, Note = Note });
 
 /// One node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -3,9 +3,7 @@
 use std::collections::BTreeMap;
 use std::mem;
 
-use orrery_sim::{Context, NodeId};
-
-use crate::planted::bug;
+use orrery_sim::{Context, NodeId, bug};
 
 use super::bugs::{ONE_PROMISE_SHORT, PROPOSES_WITHOUT_PROMISES, TRUSTS_OWN_SLOTS};
 use super::message::{Command, Message, PValue, Snapshot};

@@ -13,10 +13,9 @@
 //! no higher ballot to others. The leader counts that time from before it asked them, by a clock that may run faster
 //! than theirs.
 
-use orrery_sim::{ClientId, Context, LocalTime, NodeId, OperationId};
+use orrery_sim::{ClientId, Context, LocalTime, NodeId, OperationId, bug};
 
 use crate::kv::{self, Operation};
-use crate::planted::bug;
 
 use super::bugs::LEASE_BY_WALL_CLOCK;
 use super::message::{Command, Message};

@@ -9,7 +9,7 @@ use orrery_sim::journal::Damaged;
 use orrery_sim::random::Draw;
 use orrery_sim::{
     Context, Duration, DurationRange, Labelled, LocalTime, Node, NodeId, OperationId, Position,
-    Protocol, Sketch, Start,
+    Protocol, Sketch, Start, protocol,
 };
 
 use crate::kv::{Administered, Output, Store};
@@ -28,15 +28,15 @@ use super::slots::Slots;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MultiPaxos;
 
-impl Protocol for MultiPaxos {
-    type Config = Settings;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = Administered<Administration>;
-    type Output = Output;
-}
+protocol!(MultiPaxos {
+    Config = Settings,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+    Operation = Administered<Administration>,
+    Output = Output,
+});
 
 /// What a process keeps to.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -7,9 +7,7 @@ use std::collections::VecDeque;
 use serde::Serialize;
 
 use orrery_sim::figure::Cell;
-use orrery_sim::{Bug, Difficulty, NodeId, Sketch, Start};
-
-use crate::planted::bug;
+use orrery_sim::{NodeId, Sketch, Start, bug, bugs};
 
 use super::process::{Note, Phase, Rules, Wire};
 use super::{Ctx, FIRST, Mutex};
@@ -80,11 +78,8 @@ impl Rules for Central {
 
 use C20 as FORGETS_NEXT_HOLDER;
 
-pub(super) const C20: Bug = Bug {
-    id: "C20",
-    summary: "the central server marks the lock as free when it passes it to a waiting client",
-    breaks: &["Mutual Exclusion"],
-    source: "Coulouris et al., the central server algorithm",
-    difficulty: Difficulty::Easy,
-    found_by: &["mutex/central"],
-};
+bugs! {
+    C20: Easy, "the central server marks the lock as free when it passes it to a waiting client",
+        breaks ["Mutual Exclusion"] of "Coulouris et al., the central server algorithm",
+        found by ["mutex/central"];
+}

@@ -10,9 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Serialize;
 
 use orrery_sim::figure::Cell;
-use orrery_sim::{Bug, Difficulty, NodeId, Sketch, Start};
-
-use crate::planted::bug;
+use orrery_sim::{NodeId, Sketch, Start, bug, bugs};
 
 use super::process::{Phase, Rules, Stamp, Wire};
 use super::{Ctx, Mutex};
@@ -140,11 +138,8 @@ impl Rules for Lamport {
 
 use C3 as NO_FIFO_CHANNELS;
 
-pub(super) const C3: Bug = Bug {
-    id: "C3",
-    summary: "Lamport's algorithm handles messages as they arrive, without restoring FIFO order",
-    breaks: &["Mutual Exclusion", "Timestamp Order", "Every Request Granted"],
-    source: "Lamport 1978",
-    difficulty: Difficulty::Easy,
-    found_by: &["mutex/lamport"],
-};
+bugs! {
+    C3: Easy, "Lamport's algorithm handles messages as they arrive, without restoring FIFO order",
+        breaks ["Mutual Exclusion", "Timestamp Order", "Every Request Granted"] of "Lamport 1978",
+        found by ["mutex/lamport"];
+}

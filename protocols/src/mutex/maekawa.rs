@@ -9,9 +9,7 @@ use std::collections::{BTreeSet, VecDeque};
 use serde::Serialize;
 
 use orrery_sim::figure::Cell;
-use orrery_sim::{Bug, Difficulty, NodeId, Sketch, Start};
-
-use crate::planted::bug;
+use orrery_sim::{NodeId, Sketch, Start, bug, bugs};
 
 use super::process::{Note, Phase, Rules, Stamp, Wire};
 use super::{Ctx, Mutex};
@@ -194,11 +192,8 @@ impl Rules for Maekawa {
 
 use C5 as NO_INQUIRE;
 
-pub(super) const C5: Bug = Bug {
-    id: "C5",
-    summary: "Maekawa's algorithm sends no Inquire, so no lock is relinquished",
-    breaks: &["Every Request Granted"],
-    source: "Maekawa 1985",
-    difficulty: Difficulty::Easy,
-    found_by: &["mutex/maekawa", "mutex/chaos"],
-};
+bugs! {
+    C5: Easy, "Maekawa's algorithm sends no Inquire, so no lock is relinquished",
+        breaks ["Every Request Granted"] of "Maekawa 1985",
+        found by ["mutex/maekawa", "mutex/chaos"];
+}

@@ -23,8 +23,8 @@ use strum::VariantNames;
 
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Duration, DurationRange, Monitor, NodeId, Protocol, Registration, Topology,
-    Vocabulary, WorldRef,
+    Bug, Context, Duration, DurationRange, Monitor, NodeId, Registration, Topology, Vocabulary,
+    WorldRef, protocol,
 };
 
 use crate::kit::{check_durations, check_nodes, count, only_delays, time};
@@ -122,15 +122,7 @@ impl Parameters {
     }
 }
 
-impl Protocol for Mutex {
-    type Config = Parameters;
-    type Message = Wire;
-    type Timer = Timer;
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Mutex { Config = Parameters, Message = Wire, Timer = Timer, Note = Note });
 
 impl Registration for Mutex {
     type Node = Process;

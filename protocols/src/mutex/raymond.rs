@@ -8,9 +8,7 @@ use std::collections::VecDeque;
 use serde::Serialize;
 
 use orrery_sim::figure::{Cell, Tone};
-use orrery_sim::{Bug, Difficulty, NodeId, Sketch, Start};
-
-use crate::planted::bug;
+use orrery_sim::{NodeId, Sketch, Start, bug, bugs};
 
 use super::process::{Phase, Rules, Wire};
 use super::{Ctx, FIRST, Mutex};
@@ -102,11 +100,7 @@ impl Rules for Raymond {
 
 use C21 as TOKEN_NOT_ASKED_BACK;
 
-pub(super) const C21: Bug = Bug {
-    id: "C21",
-    summary: "Raymond's algorithm passes the token on and does not ask for it back for the rest of the queue",
-    breaks: &["Every Request Granted"],
-    source: "Raymond 1989",
-    difficulty: Difficulty::Easy,
-    found_by: &["mutex/raymond"],
-};
+bugs! {
+    C21: Easy, "Raymond's algorithm passes the token on and does not ask for it back for the rest of the queue",
+        breaks ["Every Request Granted"] of "Raymond 1989", found by ["mutex/raymond"];
+}

@@ -7,9 +7,7 @@ use std::collections::BTreeSet;
 use serde::Serialize;
 
 use orrery_sim::figure::Cell;
-use orrery_sim::{Bug, Difficulty, NodeId, Sketch, Start};
-
-use crate::planted::bug;
+use orrery_sim::{NodeId, Sketch, Start, bug, bugs};
 
 use super::process::{Note, Phase, Rules, Stamp, Wire};
 use super::{Ctx, Mutex};
@@ -98,18 +96,11 @@ impl Rules for RicartAgrawala {
 use C1 as NO_TIE_BREAK;
 use C2 as REPLIES_WHILE_CRITICAL;
 
-pub(super) const C1: Bug = Bug {
-    id: "C1",
-    summary: "Ricart-Agrawala does not break ties between equal sequence numbers by id",
-    breaks: &["Mutual Exclusion", "Timestamp Order"],
-    source: "Ricart and Agrawala 1981",
-    difficulty: Difficulty::Easy,
-    found_by: &["mutex/ricart-agrawala"],
-};
-
-pub(super) const C2: Bug = Bug {
-    id: "C2",
-    summary: "Ricart-Agrawala replies to requests from within the critical section",
-    breaks: &["Mutual Exclusion"],
-    ..C1
-};
+bugs! {
+    C1: Easy, "Ricart-Agrawala does not break ties between equal sequence numbers by id",
+        breaks ["Mutual Exclusion", "Timestamp Order"] of "Ricart and Agrawala 1981",
+        found by ["mutex/ricart-agrawala"];
+    C2: Easy, "Ricart-Agrawala replies to requests from within the critical section",
+        breaks ["Mutual Exclusion"] of "Ricart and Agrawala 1981",
+        found by ["mutex/ricart-agrawala"];
+}

@@ -9,9 +9,7 @@ use std::fmt;
 use serde::Serialize;
 
 use orrery_sim::figure::{Cell, Tone};
-use orrery_sim::{Bug, Difficulty, NodeId, Sketch, Start};
-
-use crate::planted::bug;
+use orrery_sim::{NodeId, Sketch, Start, bug, bugs};
 
 use super::process::{Note, Phase, Rules, Wire};
 use super::{Ctx, FIRST, Mutex};
@@ -124,18 +122,11 @@ impl Rules for SuzukiKasami {
 use C4 as NEW_TOKEN_AT_RESTART;
 use C22 as DROPS_REQUEST_WHILE_CRITICAL;
 
-pub(super) const C4: Bug = Bug {
-    id: "C4",
-    summary: "the first holder of the Suzuki-Kasami token creates another one when it restarts",
-    breaks: &["One Token", "Mutual Exclusion"],
-    source: "Suzuki and Kasami 1985",
-    difficulty: Difficulty::Easy,
-    found_by: &["mutex/suzuki-kasami"],
-};
-
-pub(super) const C22: Bug = Bug {
-    id: "C22",
-    summary: "Suzuki-Kasami drops requests that arrive during the critical section",
-    breaks: &["Every Request Granted"],
-    ..C4
-};
+bugs! {
+    C4: Easy, "the first holder of the Suzuki-Kasami token creates another one when it restarts",
+        breaks ["One Token", "Mutual Exclusion"] of "Suzuki and Kasami 1985",
+        found by ["mutex/suzuki-kasami"];
+    C22: Easy, "Suzuki-Kasami drops requests that arrive during the critical section",
+        breaks ["Every Request Granted"] of "Suzuki and Kasami 1985",
+        found by ["mutex/suzuki-kasami"];
+}

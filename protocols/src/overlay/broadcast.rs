@@ -1,9 +1,7 @@
 //! Broadcast trees (Plumtree, §3.2 to §3.4): eager links carry broadcasts, lazy links announce them, and links change
 //! between the two kinds.
 
-use orrery_sim::{Context, NodeId, OperationId};
-
-use crate::planted::bug;
+use orrery_sim::{Context, NodeId, OperationId, bug};
 
 use super::bugs::NO_GRAFT_TIMER;
 use super::message::Message;

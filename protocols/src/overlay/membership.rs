@@ -1,8 +1,6 @@
 //! The active view (HyParView, §4.2 and §4.3, algorithm 1): joining, replacing failed peers, and keeping links mutual.
 
-use orrery_sim::{Context, Duration, NodeId};
-
-use crate::planted::bug;
+use orrery_sim::{Context, Duration, NodeId, bug};
 
 use super::bugs::KEEPS_ONE_SIDED_LINK;
 use super::message::Message;

@@ -5,7 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use orrery_sim::{Context, Duration, Labelled, Node, NodeId, OperationId, Protocol, Sketch, Start};
+use orrery_sim::{
+    Context, Duration, Labelled, Node, NodeId, OperationId, Protocol, Sketch, Start, protocol,
+};
 
 use super::message::Message;
 use super::views::Views;
@@ -105,15 +107,14 @@ pub enum Output {
     Sent,
 }
 
-impl Protocol for Overlay {
-    type Config = Settings;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = ();
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(Overlay {
+    Config = Settings,
+    Message = Message,
+    Timer = Timer,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// A broadcast that was delivered.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

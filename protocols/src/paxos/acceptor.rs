@@ -2,9 +2,7 @@
 
 use serde::Serialize;
 
-use orrery_sim::{Context, NodeId};
-
-use crate::planted::bug;
+use orrery_sim::{Context, NodeId, bug};
 
 use super::ballot::{Ballot, Proposal};
 use super::bugs::{

@@ -5,9 +5,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use orrery_sim::{Context, NodeId};
-
-use crate::planted::bug;
+use orrery_sim::{Context, NodeId, bug};
 
 use super::ballot::{Ballot, Proposal};
 use super::bugs::{COUNTS_ACROSS_BALLOTS, COUNTS_DUPLICATES, MAJORITY_OF_PROMISES};

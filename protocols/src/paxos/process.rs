@@ -8,9 +8,9 @@ use orrery_sim::added::Added;
 use orrery_sim::journal::Damaged;
 use orrery_sim::{
     Context, DurationRange, Labelled, Node, NodeId, OperationId, Position, Protocol, Sketch, Start,
+    bug, protocol,
 };
 
-use crate::planted::bug;
 use crate::quorum::majority;
 
 use super::acceptor::Acceptor;
@@ -25,15 +25,15 @@ use super::registration::QUORUM;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Paxos;
 
-impl Protocol for Paxos {
-    type Config = Settings;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(Paxos {
+    Config = Settings,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// What a client requests. In a scenario: `{ Propose = { value = "red" } }`.
 #[derive(

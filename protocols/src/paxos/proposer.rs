@@ -2,9 +2,7 @@
 
 use serde::Serialize;
 
-use orrery_sim::{Context, NodeId, OperationId};
-
-use crate::planted::bug;
+use orrery_sim::{Context, NodeId, OperationId, bug};
 
 use super::ballot::{Ballot, Proposal};
 use super::bugs::{

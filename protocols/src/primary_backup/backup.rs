@@ -1,8 +1,6 @@
 //! How a backup handles a primary's updates.
 
-use orrery_sim::{Context, NodeId};
-
-use crate::planted::bug;
+use orrery_sim::{Context, NodeId, bug};
 
 use super::bugs::ACCEPTS_OLD_EPOCH;
 use super::log::Index;

@@ -73,7 +73,7 @@ use std::sync::LazyLock;
 use serde::Serialize;
 
 use orrery_sim::{
-    Context, Duration, Labelled, Law, Node, NodeId, OperationId, Protocol, Sketch, Start,
+    Context, Duration, Labelled, Law, Node, NodeId, OperationId, Protocol, Sketch, Start, protocol,
 };
 
 use crate::kv::{Command, Operation, Output, Store};
@@ -93,15 +93,15 @@ pub const VIEW_SERVICE: NodeId = NodeId(1);
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PrimaryBackup;
 
-impl Protocol for PrimaryBackup {
-    type Config = Config;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(PrimaryBackup {
+    Config = Config,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// The configuration of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -4,10 +4,9 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use serde::Serialize;
 
-use orrery_sim::{Context, Duration, LocalTime, NodeId, OperationId, Position};
+use orrery_sim::{Context, Duration, LocalTime, NodeId, OperationId, Position, bug};
 
 use crate::kv::{Operation, Reply, Request};
-use crate::planted::bug;
 
 use super::bugs::ANSWERS_BEFORE_BACKUPS;
 use super::log::{Entry, Index};

@@ -4,10 +4,9 @@ use std::collections::VecDeque;
 
 use serde::Serialize;
 
-use orrery_sim::{Context, Duration, LocalTime, NodeId, Position, Start};
+use orrery_sim::{Context, Duration, LocalTime, NodeId, Position, Start, bug};
 
 use crate::kv::{Operation, Request, Store};
-use crate::planted::bug;
 
 use super::bugs::TRUNCATES_AT_RESTART;
 use super::log::{Index, Log};

@@ -12,9 +12,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use orrery_sim::{Context, LocalTime, NodeId};
-
-use crate::planted::bug;
+use orrery_sim::{Context, LocalTime, NodeId, bug};
 
 use super::bugs::NO_CHECK_QUORUM;
 use super::sites::RESIGNATION;

@@ -4,9 +4,8 @@
 
 use std::mem;
 
-use orrery_sim::{Context, DurationRange, NodeId};
+use orrery_sim::{Context, DurationRange, NodeId, bug};
 
-use crate::planted::bug;
 use crate::quorum::majority;
 
 use super::bugs::{

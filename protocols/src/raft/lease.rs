@@ -17,9 +17,7 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
 use orrery_sim::text::quotient;
-use orrery_sim::{Context, Duration, LocalTime};
-
-use crate::planted::bug;
+use orrery_sim::{Context, Duration, LocalTime, bug};
 
 use super::bugs::{IGNORES_DRIFT, LEASE_AFTER_TRANSFER, LEASE_FROM_RESPONSE};
 use super::{Raft, Reads, Role, Round, Server};

@@ -5,10 +5,9 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use orrery_sim::{Context, LocalTime, NodeId, OperationId};
+use orrery_sim::{Context, LocalTime, NodeId, OperationId, bug};
 
 use crate::kv::Output;
-use crate::planted::bug;
 
 use super::administration::Request;
 use super::bugs::{EARLY_CHANGE, SKIPS_JOINT};

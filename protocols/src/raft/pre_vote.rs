@@ -9,9 +9,7 @@
 //! from which the asking server continues. Otherwise, a server with a long log in a low term and one with a short log
 //! in a high term would refuse each other forever.
 
-use orrery_sim::{Context, NodeId};
-
-use crate::planted::bug;
+use orrery_sim::{Context, NodeId, bug};
 
 use super::bugs::DROPS_STALE_PRE_VOTE;
 use super::message::{PreVote, PreVoteResponse};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use orrery_sim::{Duration, DurationRange, NodeId, Protocol};
+use orrery_sim::{Duration, DurationRange, NodeId, protocol};
 
 use crate::kv::{Command, Output};
 
@@ -14,15 +14,15 @@ use super::{Configuration, DriftBound, Entry, Index, Message, Operation, Reads, 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Raft;
 
-impl Protocol for Raft {
-    type Config = Config;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(Raft {
+    Config = Config,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// The configuration of a server.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -2,9 +2,7 @@
 
 use smallvec::SmallVec;
 
-use orrery_sim::{Context, NodeId};
-
-use crate::planted::bug;
+use orrery_sim::{Context, NodeId, bug};
 
 use super::bugs::{
     COUNTS_LEARNERS, HALF_IS_QUORUM, IGNORES_INHERITED_CONFIGURATION, IGNORES_OLD_VOTERS,

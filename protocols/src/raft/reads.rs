@@ -10,10 +10,9 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use orrery_sim::{Context, NodeId, OperationId};
+use orrery_sim::{Context, NodeId, OperationId, bug};
 
 use crate::kv::Operation;
-use crate::planted::bug;
 
 use super::bugs::{CONFIRMS_STALE_ROUND, COUNTS_OLD_ROUND, EARLY_READ_INDEX, UNCONFIRMED_READ};
 use super::message::ReadIndexResponse;

@@ -2,10 +2,9 @@
 //!
 //! To read figure 2 alone, skip each `bug!` statement and each call of `extensions`.
 
-use orrery_sim::{Context, NodeId, OperationId, Position};
+use orrery_sim::{Context, NodeId, OperationId, Position, bug};
 
 use crate::kv::{Command, Operation, Request};
-use crate::planted::bug;
 
 use super::bugs::{
     ACK_BEFORE_SYNC, ALWAYS_TRUNCATES, COMMITS_OLD_TERM, COMMITS_UNVERIFIED, COUNTS_UNSYNCED_COPY,

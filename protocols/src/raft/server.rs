@@ -7,11 +7,10 @@ use serde::Serialize;
 
 use orrery_sim::random::Draw;
 use orrery_sim::{
-    ClientId, Context, Labelled, LocalTime, Node, NodeId, OperationId, Position, Sketch, Start,
+    ClientId, Context, Labelled, LocalTime, Node, NodeId, OperationId, Position, Sketch, Start, bug,
 };
 
 use crate::kv::{Administered, Store};
-use crate::planted::bug;
 use crate::replicated::{Milestone, Replica};
 
 use super::bugs::TERM_NOT_DURABLE;

@@ -2,10 +2,9 @@
 //! Otherwise, a retry could take effect on only some of them. So a leader decides by its own clock, and all servers
 //! follow its log entry.
 
-use orrery_sim::{ClientId, Context};
+use orrery_sim::{ClientId, Context, bug};
 
 use crate::kv::{Command, Execution};
-use crate::planted::bug;
 
 use super::bugs::{EXECUTES_RETRY, EXPIRES_BY_OWN_CLOCK};
 use super::{Payload, Raft, Server};

@@ -5,10 +5,9 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use orrery_sim::{Context, NodeId};
+use orrery_sim::{Context, NodeId, bug};
 
 use crate::kv::{Piece, Store};
-use crate::planted::bug;
 
 use super::bugs::{
     IGNORES_SNAPSHOT_CONFIGURATION, KEEPS_CONFLICTING_LOG, REINSTALLS_SNAPSHOT,

@@ -4,10 +4,9 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use orrery_sim::{Context, NodeId, Start};
+use orrery_sim::{Context, NodeId, Start, bug};
 
 use crate::bank::{Posting, home};
-use crate::planted::bug;
 
 use super::bugs::ALWAYS_COMPENSATES;
 use super::{Message, Note, Record, Saga, StepId};

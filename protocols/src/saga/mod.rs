@@ -52,6 +52,7 @@ use serde::Serialize;
 
 use orrery_sim::{
     Context, Duration, Labelled, Node, NodeId, OperationId, Position, Protocol, Sketch, Start,
+    protocol,
 };
 
 use crate::bank::{Operation, Output, Posting, TxId};
@@ -67,15 +68,15 @@ pub const COMPONENT: NodeId = NodeId(1);
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Saga;
 
-impl Protocol for Saga {
-    type Config = Settings;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(Saga {
+    Config = Settings,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// The settings that all nodes share.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

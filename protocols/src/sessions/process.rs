@@ -2,7 +2,9 @@
 
 use serde::Serialize;
 
-use orrery_sim::{Context, Duration, Labelled, Law, Node, NodeId, Protocol, Sketch, Start};
+use orrery_sim::{
+    Context, Duration, Labelled, Law, Node, NodeId, Protocol, Sketch, Start, protocol,
+};
 
 use crate::clocks::Hybrid;
 
@@ -81,15 +83,7 @@ pub enum Note {
     },
 }
 
-impl Protocol for Sessions {
-    type Config = Settings;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Sessions { Config = Settings, Message = Message, Timer = Timer, Note = Note });
 
 /// The role of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -4,10 +4,9 @@ use std::fmt;
 
 use serde::Serialize;
 
-use orrery_sim::{Context, NodeId};
+use orrery_sim::{Context, NodeId, bug};
 
 use crate::clocks::{Hybrid, Lamport, VectorClock};
-use crate::planted::bug;
 
 use super::bugs::{HYBRID_IGNORES_PHYSICAL_TIME, HYBRID_IGNORES_STAMP, LAMPORT_IGNORES_STAMP};
 use super::process::{Note, Sessions};

@@ -4,10 +4,9 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use orrery_sim::{Context, NodeId};
+use orrery_sim::{Context, NodeId, bug};
 
 use crate::clocks::Hybrid;
-use crate::planted::bug;
 
 use super::bugs::IGNORES_SESSION_TOKEN;
 use super::message::{Body, Entry};

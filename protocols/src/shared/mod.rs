@@ -11,7 +11,6 @@ pub mod kv;
 pub(crate) mod neighbours;
 pub(crate) mod number;
 pub(crate) mod permutation;
-pub(crate) mod planted;
 pub mod quorum;
 pub mod replicated;
 pub(crate) mod undisturbed;

@@ -3,9 +3,7 @@
 //! **Source:** K. M. Chandy and L. Lamport, *Distributed Snapshots: Determining Global States of Distributed Systems*,
 //! TOCS 1985.
 
-use orrery_sim::{Bug, Difficulty, Duration, NodeId};
-
-use crate::planted::bug;
+use orrery_sim::{Duration, NodeId, bug, bugs};
 
 use super::Ctx;
 use super::bank::{Bank, Message, Timer};
@@ -38,14 +36,11 @@ pub(super) fn on_transfer(bank: &mut Bank, from: NodeId, ctx: &Ctx<'_>) -> bool 
 use C6 as LATE_MARKERS;
 use C7 as NO_CHANNEL_STATE;
 
-pub(super) const C6: Bug = Bug {
-    id: "C6",
-    summary: "Chandy-Lamport sends its markers late, after transfers that follow the recording",
-    breaks: &["Conservation of Money", "Consistent Snapshot"],
-    source: "Chandy and Lamport 1985",
-    difficulty: Difficulty::Easy,
-    found_by: &["snapshot/bank", "snapshot/chaos"],
-};
-
-pub(super) const C7: Bug =
-    Bug { id: "C7", summary: "Chandy-Lamport does not record the state of channels", ..C6 };
+bugs! {
+    C6: Easy, "Chandy-Lamport sends its markers late, after transfers that follow the recording",
+        breaks ["Conservation of Money", "Consistent Snapshot"] of "Chandy and Lamport 1985",
+        found by ["snapshot/bank", "snapshot/chaos"];
+    C7: Easy, "Chandy-Lamport does not record the state of channels",
+        breaks ["Conservation of Money", "Consistent Snapshot"] of "Chandy and Lamport 1985",
+        found by ["snapshot/bank", "snapshot/chaos"];
+}

@@ -4,9 +4,7 @@
 //! state of a channel from the histories of both ends. Here a control message announces the number of white messages
 //! instead. It also makes a bank record if no red transfer reaches it.
 
-use orrery_sim::{Bug, Difficulty, NodeId};
-
-use crate::planted::bug;
+use orrery_sim::{NodeId, bug, bugs};
 
 use super::Ctx;
 use super::bank::{Bank, Message};
@@ -46,17 +44,11 @@ pub(super) fn on_transfer(bank: &mut Bank, from: NodeId, is_red: bool, ctx: &mut
 use C24 as RED_BEFORE_RECORDING;
 use C25 as CLOSES_CHANNEL_EARLY;
 
-pub(super) const C24: Bug = Bug {
-    id: "C24",
-    summary: "Lai-Yang accepts a red transfer without recording first",
-    breaks: &["Conservation of Money", "Consistent Snapshot"],
-    source: "Lai and Yang 1987",
-    difficulty: Difficulty::Easy,
-    found_by: &["snapshot/lai-yang"],
-};
-
-pub(super) const C25: Bug = Bug {
-    id: "C25",
-    summary: "Lai-Yang does not wait for white transfers that were overtaken",
-    ..C24
-};
+bugs! {
+    C24: Easy, "Lai-Yang accepts a red transfer without recording first",
+        breaks ["Conservation of Money", "Consistent Snapshot"] of "Lai and Yang 1987",
+        found by ["snapshot/lai-yang"];
+    C25: Easy, "Lai-Yang does not wait for white transfers that were overtaken",
+        breaks ["Conservation of Money", "Consistent Snapshot"] of "Lai and Yang 1987",
+        found by ["snapshot/lai-yang"];
+}

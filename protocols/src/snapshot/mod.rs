@@ -17,8 +17,8 @@ use strum::VariantNames;
 
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Duration, DurationRange, Monitor, NodeId, Protocol, Registration, Vocabulary,
-    WorldRef,
+    Bug, Context, Duration, DurationRange, Monitor, NodeId, Registration, Vocabulary, WorldRef,
+    protocol,
 };
 
 use crate::kit::{check_durations, check_nodes, count, only_delays, sent};
@@ -89,15 +89,7 @@ impl Default for Parameters {
     }
 }
 
-impl Protocol for Snapshot {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Snapshot { Config = Parameters, Message = Message, Timer = Timer, Note = Note });
 
 impl Registration for Snapshot {
     type Node = Bank;

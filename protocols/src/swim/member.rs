@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use orrery_sim::{Context, Duration, Labelled, LocalTime, Node, NodeId, Protocol, Sketch, Start};
-
-use crate::planted::bug;
+use orrery_sim::{
+    Context, Duration, Labelled, LocalTime, Node, NodeId, Protocol, Sketch, Start, bug, protocol,
+};
 
 use super::bugs::REUSES_INCARNATIONS;
 use super::dissemination::News;
@@ -117,15 +117,13 @@ pub enum Note {
     },
 }
 
-impl Protocol for Swim {
-    type Config = Settings;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Swim {
+    Config = Settings,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+});
 
 /// The ping of the current period.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -2,9 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use orrery_sim::{Context, Duration, NodeId};
-
-use crate::planted::bug;
+use orrery_sim::{Context, Duration, NodeId, bug};
 
 use super::bugs::NO_INDIRECT_PING;
 use super::lifeguard::rounds;

@@ -2,9 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use orrery_sim::{Context, NodeId};
-
-use crate::planted::bug;
+use orrery_sim::{Context, NodeId, bug};
 
 use super::bugs::{ALIVE_BEATS_SUSPECT, FIXED_SUSPICION_TIMEOUT, FORGETS_FAILED_MEMBERS};
 use super::lifeguard::{rounds, shortened};

@@ -6,9 +6,7 @@
 
 use serde::Serialize;
 
-use orrery_sim::{Bug, Difficulty, NodeId, Sketch};
-
-use crate::planted::bug;
+use orrery_sim::{NodeId, Sketch, bug, bugs};
 
 use super::process::{Message, Note};
 use super::{Ctx, INITIATOR};
@@ -52,11 +50,8 @@ impl DijkstraScholten {
 
 use C27 as LEAVES_BEFORE_CHILDREN;
 
-pub(super) const C27: Bug = Bug {
-    id: "C27",
-    summary: "a passive process leaves the Dijkstra-Scholten tree before its children do",
-    breaks: &["No False Termination"],
-    source: "Dijkstra and Scholten 1980",
-    difficulty: Difficulty::Easy,
-    found_by: &["termination/dijkstra-scholten"],
-};
+bugs! {
+    C27: Easy, "a passive process leaves the Dijkstra-Scholten tree before its children do",
+        breaks ["No False Termination"] of "Dijkstra and Scholten 1980",
+        found by ["termination/dijkstra-scholten"];
+}

@@ -16,8 +16,8 @@ use serde::{Deserialize, Serialize};
 use orrery_sim::internal::{Results, of_nodes, seconds};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Duration, DurationRange, Monitor, NodeId, Protocol, Registration, Step, Topology,
-    Vocabulary, WorldRef,
+    Bug, Context, Duration, DurationRange, Monitor, NodeId, Registration, Step, Topology,
+    Vocabulary, WorldRef, protocol,
 };
 
 use crate::kit::{Eventually, Facts, Invariant, check_durations, count, only_delays, sent, time};
@@ -62,15 +62,7 @@ impl Default for Parameters {
     }
 }
 
-impl Protocol for Termination {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Compute;
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Termination { Config = Parameters, Message = Message, Timer = Compute, Note = Note });
 
 impl Registration for Termination {
     type Node = Process;

@@ -6,12 +6,11 @@
 use serde::Serialize;
 
 use orrery_sim::figure::{Cell, Tone};
-use orrery_sim::{Bug, Difficulty, Sketch};
+use orrery_sim::{Sketch, bug, bugs};
 
 use super::process::{Message, Note};
 use super::{Ctx, INITIATOR};
 use crate::kit::predecessor;
-use crate::planted::bug;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, strum::Display)]
 #[serde(rename_all = "lowercase")]
@@ -84,18 +83,10 @@ impl Safra {
 use C18 as IGNORES_MESSAGE_COUNT;
 use C26 as STAYS_WHITE;
 
-pub(super) const C18: Bug = Bug {
-    id: "C18",
-    summary: "Safra's algorithm ignores the count of messages in transit",
-    breaks: &["No False Termination"],
-    source: "Dijkstra 1987, EWD 998",
-    difficulty: Difficulty::Easy,
-    found_by: &["termination/safra", "termination/chaos"],
-};
-
-pub(super) const C26: Bug = Bug {
-    id: "C26",
-    summary: "a process of Safra's algorithm stays white when it receives a message",
-    found_by: &["termination/chaos"],
-    ..C18
-};
+bugs! {
+    C18: Easy, "Safra's algorithm ignores the count of messages in transit",
+        breaks ["No False Termination"] of "Dijkstra 1987, EWD 998",
+        found by ["termination/safra", "termination/chaos"];
+    C26: Easy, "a process of Safra's algorithm stays white when it receives a message",
+        breaks ["No False Termination"] of "Dijkstra 1987, EWD 998", found by ["termination/chaos"];
+}

@@ -18,7 +18,7 @@ use strum::VariantNames;
 use orrery_sim::base::Base;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Statistic};
-use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary};
+use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, protocol};
 
 use crate::kit::{check_durations, check_nodes, require};
 
@@ -49,15 +49,12 @@ impl Default for Parameters {
     }
 }
 
-impl Protocol for TwoPhaseCommit {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Timeout;
-    type Record = Record;
-    type Note = ();
-    type Operation = ();
-    type Output = ();
-}
+protocol!(TwoPhaseCommit {
+    Config = Parameters,
+    Message = Message,
+    Timer = Timeout,
+    Record = Record,
+});
 
 impl Registration for TwoPhaseCommit {
     type Node = Site;

@@ -15,9 +15,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use orrery_sim::{Context, Duration, Labelled, Node, NodeId, Position, Sketch, Start};
-
-use crate::planted::bug;
+use orrery_sim::{Context, Duration, Labelled, Node, NodeId, Position, Sketch, Start, bug};
 
 use super::TwoPhaseCommit;
 use super::bugs::{ABORTS_AFTER_RESTART, ABORTS_ON_TIMEOUT, MAJORITY_COMMITS};

@@ -1,8 +1,6 @@
 //! Recovery (§4.3). A crash loses everything, because there is no disk.
 
-use orrery_sim::{Context, NodeId, Sequence};
-
-use crate::planted::bug;
+use orrery_sim::{Context, NodeId, Sequence, bug};
 
 use super::bugs::RECOVERS_WITHOUT_PRIMARY;
 use super::crash_vector::{consistent, merge};

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use orrery_sim::{
     Context, Duration, DurationRange, Labelled, Node, NodeId, OperationId, Protocol, Sequence,
-    Sketch, Start,
+    Sketch, Start, protocol,
 };
 
 use crate::kv::{Command, Operation, Output, Store};
@@ -19,15 +19,14 @@ use super::numbers::{OpNumber, ViewNumber};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Vr;
 
-impl Protocol for Vr {
-    type Config = Settings;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = ();
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(Vr {
+    Config = Settings,
+    Message = Message,
+    Timer = Timer,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// The settings of a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -11,14 +11,13 @@ pub(crate) use orrery_protocols::figure::{author, few, listed, when};
 pub(crate) use orrery_protocols::kit::{
     Facts, FirstEvents, Invariant, count, label, sent, successor, time,
 };
-pub(crate) use orrery_protocols::{bug, easy_bugs};
 pub(crate) use orrery_sim::borrowed::Records;
 pub(crate) use orrery_sim::figure::{Cell, Combine, Slot, Stage, Tone};
 pub(crate) use orrery_sim::registration::{NoteEntry, Statistic};
 pub(crate) use orrery_sim::{
     Bug, Context, Duration, DurationRange, Labelled, Law, LocalTime, Millionths, Monitor, Node,
     NodeId, Probability, Protocol, Registration, Sketch, Start, Step, Topology, Vocabulary,
-    WorldRef,
+    WorldRef, bug, bugs, protocol,
 };
 
 pub(crate) use crate::backoff::Backoff;

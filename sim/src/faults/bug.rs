@@ -53,6 +53,54 @@ pub struct Bug {
     pub found_by: &'static [&'static str],
 }
 
+/// Declares planted bugs: one constant of the type [`Bug`] for each, named by its id.
+///
+/// ```
+/// orrery_sim::bugs! {
+///     L1: Easy, "the server grants a lock that is taken",
+///         breaks ["Mutual Exclusion"] of "Lamport 1978", found by ["lock/contention"];
+/// }
+/// assert_eq!(L1.id, "L1");
+/// ```
+///
+/// The id is followed by the [`Difficulty`] and the summary, and `of` by the source.
+#[macro_export]
+macro_rules! bugs {
+    ($(
+        $id:ident: $difficulty:ident, $summary:literal,
+        breaks $breaks:tt of $source:literal, found by $found_by:tt;
+    )+) => {
+        $(pub(crate) const $id: $crate::Bug = $crate::Bug {
+            id: stringify!($id),
+            summary: $summary,
+            breaks: &$breaks,
+            source: $source,
+            difficulty: $crate::Difficulty::$difficulty,
+            found_by: &$found_by,
+        };)+
+    };
+}
+
+/// Runs a statement only if the run has this planted bug.
+///
+/// It follows the rule that it violates, and deleting it leaves correct code:
+///
+/// ```text
+/// let mut log_ok = is_up_to_date(candidate, own);
+/// bug!(ctx, LONGER_LOG_WINS, log_ok = own.1 <= candidate.1);
+/// ```
+///
+/// A bug that skips or replaces an effect stands directly before it, because an effect cannot be taken back.
+// Patches that a build script applies would leave the source cleaner, but they would cost build time, and give wrong line numbers.
+#[macro_export]
+macro_rules! bug {
+    ($ctx:expr, $bug:ident, $statement:expr $(,)?) => {
+        if $ctx.bug(&$bug) {
+            $statement;
+        }
+    };
+}
+
 /// The bugs of one run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Bugs(BTreeSet<&'static str>);

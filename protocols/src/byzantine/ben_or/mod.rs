@@ -11,7 +11,7 @@ use strum::VariantNames;
 
 use orrery_sim::internal::{Results, nodes_by, of_count, of_nodes};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
-use orrery_sim::{Bug, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol};
 
 use self::process::{Message, Note, Process};
 use crate::byzantine::bugs::{C50, C51};
@@ -84,15 +84,7 @@ fn validity(
     ]
 }
 
-impl Protocol for BenOr {
-    type Config = Config;
-    type Message = Message;
-    type Timer = ();
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(BenOr { Config = Config, Message = Message, Note = Note });
 
 impl Registration for BenOr {
     type Node = Process;

@@ -6,11 +6,10 @@ use serde::Serialize;
 use strum::VariantNames;
 
 use orrery_sim::figure::{Cell, Combine, Slot, Stage, Tone};
-use orrery_sim::{Context, Labelled, Node, NodeId, Sketch, Start};
+use orrery_sim::{Context, Labelled, Node, NodeId, Sketch, Start, bug};
 
 use super::{BenOr, Config};
 use crate::byzantine::bugs::{DECIDES_TOO_EARLY, NEVER_ADOPTS};
-use crate::planted::bug;
 
 type Ctx<'a> = Context<'a, BenOr>;
 

@@ -7,13 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use orrery_sim::NodeId;
+use orrery_sim::{NodeId, bug};
 
 use super::log::Log;
 use super::messages::{Command, HotStuffMessage, Message, Note, Phase, Qc};
 use super::service::{Turn, Wishes};
 use crate::byzantine::bugs::{VOTES_AGAINST_LOCK, VOTES_TWICE_IN_PHASE};
-use crate::planted::bug;
 
 /// What a replica has received and done in one view.
 #[derive(Clone, Debug, Default, Serialize)]

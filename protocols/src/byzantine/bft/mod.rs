@@ -29,7 +29,7 @@ use orrery_sim::client::Generator;
 use orrery_sim::internal::Results;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{
-    Bug, Duration, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary, WorldRef,
+    Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
 
 use self::messages::{KINDS, Message, Note, Operation, Timeout};
@@ -130,15 +130,14 @@ impl Config {
     }
 }
 
-impl Protocol for Bft {
-    type Config = Config;
-    type Message = Message;
-    type Timer = Timeout;
-    type Record = ();
-    type Note = Note;
-    type Operation = Operation;
-    type Output = usize;
-}
+protocol!(Bft {
+    Config = Config,
+    Message = Message,
+    Timer = Timeout,
+    Note = Note,
+    Operation = Operation,
+    Output = usize,
+});
 
 impl Registration for Bft {
     type Node = Replica;

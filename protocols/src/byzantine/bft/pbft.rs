@@ -5,13 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use orrery_sim::NodeId;
+use orrery_sim::{NodeId, bug};
 
 use super::log::Log;
 use super::messages::{Command, Message, Note, PbftMessage, Proof};
 use super::service::{Turn, Wishes};
 use crate::byzantine::bugs::{CHECKPOINT_WITHOUT_QUORUM, IGNORES_DIGEST, ONE_COMMIT_SHORT};
-use crate::planted::bug;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 enum Status {

@@ -4,13 +4,12 @@ use std::collections::{BTreeMap, VecDeque};
 
 use serde::Serialize;
 
-use orrery_sim::{Context, NodeId};
+use orrery_sim::{Context, NodeId, bug};
 
 use super::log::Log;
 use super::messages::{ClientMessage, Command, Message, Note, Timeout};
 use super::{Bft, Config};
 use crate::byzantine::bugs::BELIEVES_FIRST_REPLY;
-use crate::planted::bug;
 
 /// The timeout doubles at most this often.
 const MOST_DOUBLINGS: u32 = 10;

@@ -2,13 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use orrery_sim::NodeId;
+use orrery_sim::{NodeId, bug};
 
 use super::messages::{Command, Message, Note, PbftMessage, Proof};
 use super::pbft::Pbft;
 use super::service::Turn;
 use crate::byzantine::bugs::{OMITS_PREPARED, UNCHECKED_NEW_VIEW};
-use crate::planted::bug;
 
 type Proofs = BTreeMap<NodeId, Proof>;
 

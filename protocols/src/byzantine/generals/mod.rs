@@ -15,7 +15,7 @@ use orrery_sim::internal::{counted, nodes_by, of_count, of_nodes};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Duration, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary, WorldRef,
+    Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
 
 use self::general::{General, Message, Note, Operation, Order, Round};
@@ -173,15 +173,14 @@ fn ic2(given: &mut Given, node: NodeId, note: &Note, world: WorldRef<'_, General
     vec![]
 }
 
-impl Protocol for Generals {
-    type Config = Config;
-    type Message = Message;
-    type Timer = Round;
-    type Record = ();
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Order;
-}
+protocol!(Generals {
+    Config = Config,
+    Message = Message,
+    Timer = Round,
+    Note = Note,
+    Operation = Operation,
+    Output = Order,
+});
 
 impl Registration for Generals {
     type Node = General;

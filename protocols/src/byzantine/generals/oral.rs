@@ -1,11 +1,10 @@
 //! The oral message algorithm OM(m), which takes m + 1 rounds. Each path names one of its recursive calls.
 
-use orrery_sim::NodeId;
+use orrery_sim::{NodeId, bug};
 
 use super::general::{General, Order};
 use super::{COMMANDER, Ctx};
 use crate::byzantine::bugs::FLAT_MAJORITY;
-use crate::planted::bug;
 
 /// The number of messages that each lieutenant receives: 1 + (n − 2) + (n − 2)(n − 3) + ..., one term per round.
 pub(super) fn paths(nodes: u32, rounds: usize) -> usize {

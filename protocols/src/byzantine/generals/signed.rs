@@ -1,11 +1,10 @@
 //! The signed message algorithm SM(m), and Dolev-Strong, which relays at most two orders.
 
-use orrery_sim::NodeId;
+use orrery_sim::{NodeId, bug};
 
 use super::general::{General, Message, Note, Order};
 use super::{Algorithm, COMMANDER, Ctx, Lies};
 use crate::byzantine::bugs::{TOO_FEW_SIGNATURES, UNVERIFIED_SIGNATURES};
-use crate::planted::bug;
 
 impl General {
     /// An order needs r valid signatures in round r. In round m + 1 one of them is that of a loyal general, who has told

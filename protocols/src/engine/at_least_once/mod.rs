@@ -23,11 +23,9 @@ use orrery_sim::internal::{counted, of_count};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Difficulty, Duration, Labelled, Monitor, Node, NodeId, Protocol, Registration,
-    Sketch, Start, Step, Topology, Violation, Vocabulary, WorldRef,
+    Bug, Context, Duration, Labelled, Monitor, Node, NodeId, Protocol, Registration, Sketch, Start,
+    Step, Topology, Violation, Vocabulary, WorldRef, bug, bugs, protocol,
 };
-
-use crate::planted::bug;
 
 use super::{SCALE, mean};
 
@@ -118,15 +116,7 @@ pub enum Note {
     },
 }
 
-impl Protocol for AtLeastOnce {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Resend;
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(AtLeastOnce { Config = Parameters, Message = Message, Timer = Resend, Note = Note });
 
 /// Repeats each message until it is acknowledged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -299,25 +289,15 @@ impl Sender {
 use A1 as SILENCE_IS_ACK;
 use A2 as ONE_RETRY_TOO_MANY;
 
-/// The sender treats silence as an acknowledgement.
-pub const A1: Bug = Bug {
-    id: "A1",
-    summary: "the sender treats silence as an acknowledgement and continues",
-    breaks: &["At Least Once"],
-    source: "Saltzer, Reed and Clark 1984: only the other end can say that a message arrived",
-    difficulty: Difficulty::Easy,
-    found_by: &["engine/at-least-once"],
-};
-
-/// The sender retries once more than its budget allows.
-pub const A2: Bug = Bug {
-    id: "A2",
-    summary: "the sender counts its first retry as the first attempt, and retries once too often",
-    breaks: &["Retry Limit"],
-    source: "at-least-once delivery, module documentation",
-    difficulty: Difficulty::Easy,
-    found_by: &["engine/retry-limit"],
-};
+bugs! {
+    A1: Easy, "the sender treats silence as an acknowledgement and continues",
+        breaks ["At Least Once"]
+        of "Saltzer, Reed and Clark 1984: only the other end can say that a message arrived",
+        found by ["engine/at-least-once"];
+    A2: Easy, "the sender counts its first retry as the first attempt, and retries once too often",
+        breaks ["Retry Limit"] of "at-least-once delivery, module documentation",
+        found by ["engine/retry-limit"];
+}
 
 /// The sender, if it is up.
 fn sender(world: WorldRef<'_, Party>) -> Option<&Sender> {

@@ -23,11 +23,9 @@ use orrery_sim::internal::{Results, of_count};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Difficulty, Duration, EventTime, Labelled, Monitor, Node, NodeId, Protocol,
-    Registration, Sketch, Start, Step, Topology, Violation, Vocabulary, WallTime, WorldRef,
+    Bug, Context, Duration, EventTime, Labelled, Monitor, Node, NodeId, Protocol, Registration,
+    Sketch, Start, Step, Topology, Violation, Vocabulary, WallTime, WorldRef, bug, bugs, protocol,
 };
-
-use crate::planted::bug;
 
 use super::mean;
 
@@ -85,15 +83,7 @@ pub enum Note {
     },
 }
 
-impl Protocol for CommitWait {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = ();
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(CommitWait { Config = Parameters, Message = Message, Note = Note });
 
 /// A transaction that waits until it may commit.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -179,15 +169,11 @@ impl Server {
 
 use X1 as NO_COMMIT_WAIT;
 
-/// A transaction commits without waiting until its timestamp has passed.
-pub const X1: Bug = Bug {
-    id: "X1",
-    summary: "a transaction commits as soon as it has its timestamp, without waiting for that to pass",
-    breaks: &["External Consistency"],
-    source: "Corbett et al. 2012, section 4.1.2, Commit Wait",
-    difficulty: Difficulty::Easy,
-    found_by: &["engine/commit-wait"],
-};
+bugs! {
+    X1: Easy, "a transaction commits as soon as it has its timestamp, without waiting for that to pass",
+        breaks ["External Consistency"] of "Corbett et al. 2012, section 4.1.2, Commit Wait",
+        found by ["engine/commit-wait"];
+}
 
 /// External Consistency: a transaction that begins after another has committed has the later timestamp.
 #[derive(Clone, Debug, Default, Serialize)]

@@ -24,11 +24,9 @@ use strum::VariantNames;
 use orrery_sim::internal::Results;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Difficulty, Duration, Labelled, Law, LocalTime, Monitor, Node, NodeId,
-    Probability, Protocol, Registration, Sketch, Start, Topology, Vocabulary, WorldRef,
+    Bug, Context, Duration, Labelled, Law, LocalTime, Monitor, Node, NodeId, Probability, Protocol,
+    Registration, Sketch, Start, Topology, Vocabulary, WorldRef, bug, bugs, protocol,
 };
-
-use crate::planted::bug;
 
 use super::{SCALE, Shape, Times, mean};
 
@@ -137,15 +135,7 @@ pub enum Note {
     },
 }
 
-impl Protocol for Queue {
-    type Config = Config;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Queue { Config = Config, Message = Message, Timer = Timer, Note = Note });
 
 /// A job, as the dispatcher knows it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -383,35 +373,21 @@ use J1 as WAIT_NOT_MEASURED;
 use J2 as LAST_COME_FIRST_SERVED;
 use J3 as FREE_SERVER_IDLES;
 
-/// Waiting times are not measured. Load testing tools often make this mistake.
-pub const J1: Bug = Bug {
-    id: "J1",
-    summary: "a job's clock starts when a server takes it, so its wait is not measured",
-    breaks: &["Little's Law"],
-    source: "Little 1961; Tene calls the mistake coordinated omission",
-    difficulty: Difficulty::Easy,
-    found_by: &["engine/queue"],
-};
-
-/// The last job is served first. The mean wait stays the same, but its variance does not.
-pub const J2: Bug = Bug {
-    id: "J2",
-    summary: "the job that came last is served first",
-    breaks: &["First Come, First Served"],
-    source: "Kingman 1962: the order of service changes the variance of the wait, not its mean",
-    difficulty: Difficulty::Easy,
-    found_by: &["engine/queue"],
-};
-
-/// A wakeup is lost: a free server ignores waiting jobs.
-pub const J3: Bug = Bug {
-    id: "J3",
-    summary: "a server that becomes free takes no job before the next one arrives",
-    breaks: &["No Idle Server"],
-    source: "Lozi et al., The Linux scheduler: a decade of wasted cores, EuroSys 2016",
-    difficulty: Difficulty::Easy,
-    found_by: &["engine/queue"],
-};
+bugs! {
+    // Waiting times are not measured. Load testing tools often make this mistake.
+    J1: Easy, "a job's clock starts when a server takes it, so its wait is not measured",
+        breaks ["Little's Law"] of "Little 1961; Tene calls the mistake coordinated omission",
+        found by ["engine/queue"];
+    // The last job is served first. The mean wait stays the same, but its variance does not.
+    J2: Easy, "the job that came last is served first",
+        breaks ["First Come, First Served"]
+        of "Kingman 1962: the order of service changes the variance of the wait, not its mean",
+        found by ["engine/queue"];
+    J3: Easy, "a server that becomes free takes no job before the next one arrives",
+        breaks ["No Idle Server"]
+        of "Lozi et al., The Linux scheduler: a decade of wasted cores, EuroSys 2016",
+        found by ["engine/queue"];
+}
 
 /// The statistics, in the order of [`Registration::statistics`].
 const STATISTICS: &[Statistic] = &[

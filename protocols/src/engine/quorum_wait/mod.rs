@@ -24,11 +24,9 @@ use orrery_sim::internal::{Results, counted, of_count};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Difficulty, Labelled, LocalTime, Monitor, Node, NodeId, Protocol, Registration,
-    Sketch, Start, Step, Topology, Violation, Vocabulary, WorldRef,
+    Bug, Context, Labelled, LocalTime, Monitor, Node, NodeId, Protocol, Registration, Sketch,
+    Start, Step, Topology, Violation, Vocabulary, WorldRef, bug, bugs, protocol,
 };
-
-use crate::planted::bug;
 
 use super::{SCALE, mean};
 
@@ -82,15 +80,7 @@ pub enum Note {
     },
 }
 
-impl Protocol for QuorumWait {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = ();
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(QuorumWait { Config = Parameters, Message = Message, Note = Note });
 
 /// Asks, and waits.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -227,15 +217,12 @@ impl Coordinator {
 
 use W1 as COUNTS_LATE_ANSWER;
 
-/// A response to an earlier round counts in the current one.
-pub const W1: Bug = Bug {
-    id: "W1",
-    summary: "an answer of an earlier round counts in the round that is under way",
-    breaks: &["Quorum"],
-    source: "Attiya, Bar-Noy and Dolev 1995, section 3: answers carry the number of their request",
-    difficulty: Difficulty::Easy,
-    found_by: &["engine/quorum-wait"],
-};
+bugs! {
+    W1: Easy, "an answer of an earlier round counts in the round that is under way",
+        breaks ["Quorum"]
+        of "Attiya, Bar-Noy and Dolev 1995, section 3: answers carry the number of their request",
+        found by ["engine/quorum-wait"];
+}
 
 /// Quorum: when a round is complete, a quorum of replicas has received its request.
 #[derive(Clone, Debug, Serialize)]

@@ -20,11 +20,9 @@ use strum::VariantNames;
 use orrery_sim::internal::{counted, of_count, of_mean};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Difficulty, Labelled, Monitor, Node, NodeId, Probability, Protocol, Registration,
-    Sketch, Start, Step, Topology, Violation, Vocabulary, WorldRef,
+    Bug, Context, Labelled, Monitor, Node, NodeId, Probability, Protocol, Registration, Sketch,
+    Start, Step, Topology, Violation, Vocabulary, WorldRef, bug, bugs, protocol,
 };
-
-use crate::planted::bug;
 
 use super::{SCALE, mean};
 
@@ -79,15 +77,7 @@ pub enum Note {
     },
 }
 
-impl Protocol for RetryLayers {
-    type Config = Config;
-    type Message = Message;
-    type Timer = ();
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(RetryLayers { Config = Config, Message = Message, Note = Note });
 
 /// The configuration of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -200,15 +190,11 @@ impl Layer {
 
 use L1 as EXTRA_RETRY_PER_LAYER;
 
-/// Each layer retries once too often.
-pub const L1: Bug = Bug {
-    id: "L1",
-    summary: "each layer retries once more than it may",
-    breaks: &["Amplification"],
-    source: "Brooker 2019: retries of a stack of services multiply",
-    difficulty: Difficulty::Easy,
-    found_by: &["engine/retry-layers"],
-};
+bugs! {
+    L1: Easy, "each layer retries once more than it may",
+        breaks ["Amplification"] of "Brooker 2019: retries of a stack of services multiply",
+        found by ["engine/retry-layers"];
+}
 
 /// Amplification: a request causes at most (1 + *r*)^*k* calls at the last node, for *k* layers.
 #[derive(Clone, Debug, Serialize)]

@@ -32,7 +32,6 @@ mod parameters;
 mod registration;
 mod site;
 
-pub use bugs::{BUGS, G19};
 pub use invariants::{Agreement, MassConservation};
 pub use message::{Mass, Message, Timer};
 pub use parameters::{Method, Order, Parameters, Settings, Values};

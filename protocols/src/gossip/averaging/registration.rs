@@ -5,7 +5,7 @@ use strum::VariantNames;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Duration, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary, WorldRef,
+    Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
 
 use super::bugs::BUGS;
@@ -18,15 +18,7 @@ use super::site::{ONE, Site};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Averaging;
 
-impl Protocol for Averaging {
-    type Config = Settings;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = ();
-    type Note = ();
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Averaging { Config = Settings, Message = Message, Timer = Timer });
 
 /// Faults that only delay. No fault may lose, duplicate or forget a mass.
 const FAMILIES: [Family; 8] = [

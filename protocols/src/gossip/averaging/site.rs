@@ -2,11 +2,10 @@
 
 use serde::Serialize;
 
-use orrery_sim::{Context, Duration, Labelled, Law, LocalTime, Node, NodeId, Sketch, Start};
+use orrery_sim::{Context, Duration, Labelled, Law, LocalTime, Node, NodeId, Sketch, Start, bug};
 
 use crate::neighbours;
 use crate::permutation::{mix, permuted, restored};
-use crate::planted::bug;
 
 use super::bugs::ANSWERS_WHILE_BUSY;
 use super::message::{Mass, Message, Timer};

@@ -1,9 +1,8 @@
 //! Anti-entropy (Demers, section 1.3): a site compares its database with that of a random other, in one of four ways.
 
-use orrery_sim::{Context, Duration, NodeId};
+use orrery_sim::{Context, Duration, NodeId, bug};
 
 use crate::gossip::rumor::Mode;
-use crate::planted::bug;
 
 use super::bugs::{COUNT_AS_CHECKSUM, TREE_OMITS_DELETIONS};
 use super::entry::{Entries, Entry, hash, hash_key};

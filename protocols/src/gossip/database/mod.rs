@@ -53,7 +53,6 @@ mod site;
 mod space;
 mod units;
 
-pub use bugs::{BUGS, G7, G8, G9};
 pub use entry::{Entry, Item, Timestamp};
 pub use invariants::{Convergence, NewerWins, Updates};
 pub use message::{Means, Message, Note, Timer};

@@ -8,7 +8,7 @@ use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
-use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef, protocol};
 
 use crate::assertion::journal_assertions;
 use crate::kit::check_positive;
@@ -37,15 +37,15 @@ pub enum Record {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Database;
 
-impl Protocol for Database {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(Database {
+    Config = Parameters,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// The name of an added parameter.
 pub(super) const FANOUT: &str = "fanout";

@@ -6,12 +6,11 @@ use serde::Serialize;
 
 use orrery_sim::added::Added;
 use orrery_sim::{
-    Context, Duration, DurationRange, Labelled, Node, NodeId, OperationId, Sketch, Start,
+    Context, Duration, DurationRange, Labelled, Node, NodeId, OperationId, Sketch, Start, bug,
 };
 
 use crate::kv::{Operation, Output};
 use crate::neighbours;
-use crate::planted::bug;
 
 use super::bugs::NO_DORMANT_CERTIFICATES;
 use super::entry::{Entries, Entry, Item, Timestamp};

@@ -40,7 +40,6 @@ mod registration;
 mod rules;
 mod site;
 
-pub use bugs::{BUGS, G5, G6};
 pub use invariants::{Causes, EverybodyLearns, LossOfInterest};
 pub use message::{Message, Note, Timer};
 pub use parameters::{Counting, Feedback, Knowledge, Mode, Parameters, Removal, Settings};

@@ -5,7 +5,7 @@ use strum::VariantNames;
 use orrery_sim::internal::{Results, counted, of_count};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
-use orrery_sim::{Bug, Duration, Monitor, NodeId, Protocol, Registration, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef, protocol};
 
 use super::bugs::BUGS;
 use super::invariants::{Causes, EverybodyLearns, LossOfInterest};
@@ -41,15 +41,7 @@ const FAMILIES: [Family; 16] = [
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Rumor;
 
-impl Protocol for Rumor {
-    type Config = Settings;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Rumor { Config = Settings, Message = Message, Timer = Timer, Note = Note });
 
 impl Registration for Rumor {
     type Node = Site;

@@ -2,10 +2,9 @@
 
 use std::mem;
 
-use orrery_sim::{Context, NodeId};
+use orrery_sim::{Context, NodeId, bug};
 
 use crate::neighbours;
-use crate::planted::bug;
 
 use super::bugs::{COUNTER_NOT_RESET, PARTNERS_IN_TURN};
 use super::message::{Message, Note};

@@ -1,6 +1,5 @@
 //! Parts that many protocols share: invariants made of functions, statistics, and checks of parameters.
 
-mod bugs;
 mod events;
 pub(crate) mod invariant;
 

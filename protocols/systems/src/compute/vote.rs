@@ -14,8 +14,8 @@ const WINDOW: usize = 3;
 
 use Y14 as COUNTS_HOST_TWICE;
 
-easy_bugs! {
-    Y14: "the server counts two results of one host as two votes",
+bugs! {
+    Y14: Easy, "the server counts two results of one host as two votes",
         breaks ["Quorum of Hosts"] of "Anderson 2004", found by ["compute/vote-chaos"];
 }
 
@@ -25,15 +25,13 @@ pub struct Voting;
 
 type Ctx<'a> = Context<'a, Voting>;
 
-impl Protocol for Voting {
-    type Config = Arc<Parameters>;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Decision;
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Voting {
+    Config = Arc<Parameters>,
+    Message = Message,
+    Timer = Timer,
+    Record = Decision,
+    Note = Note,
+});
 
 /// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

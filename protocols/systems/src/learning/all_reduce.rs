@@ -14,8 +14,8 @@ use super::RETRY;
 
 use Y63 as ADDS_CHUNK_TWICE;
 
-easy_bugs! {
-    Y63: "a worker adds a repeated chunk again",
+bugs! {
+    Y63: Easy, "a worker adds a repeated chunk again",
         breaks ["Exact Sum"] of "Patarasuk and Yuan 2009", found by ["learning/all-reduce-chaos"];
 }
 
@@ -25,15 +25,13 @@ pub struct AllReduce;
 
 type Ctx<'a> = Context<'a, AllReduce>;
 
-impl Protocol for AllReduce {
-    type Config = Arc<Parameters>;
-    type Message = Message;
-    type Timer = Retry;
-    type Record = Vec<u64>;
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(AllReduce {
+    Config = Arc<Parameters>,
+    Message = Message,
+    Timer = Retry,
+    Record = Vec<u64>,
+    Note = Note,
+});
 
 /// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

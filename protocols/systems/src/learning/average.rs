@@ -21,14 +21,14 @@ pub(super) use Y10 as COUNTS_UPDATE_TWICE;
 pub(super) use Y62 as ACCEPTS_STALE_UPDATE;
 pub(super) use Y65 as DROPOUT_UPLOADS_DATA;
 
-easy_bugs! {
-    Y10: "the server counts a repeated update of a client twice",
+bugs! {
+    Y10: Easy, "the server counts a repeated update of a client twice",
         breaks ["Exact Average"] of "McMahan et al. 2017, algorithm 1",
         found by ["learning/average-chaos"];
-    Y62: "the server accepts an update of an earlier round",
+    Y62: Easy, "the server accepts an update of an earlier round",
         breaks ["Exact Average"] of "McMahan et al. 2017, algorithm 1",
         found by ["learning/average-chaos"];
-    Y65: "a client that cannot finish a round sends its examples to the server",
+    Y65: Easy, "a client that cannot finish a round sends its examples to the server",
         breaks ["Raw Data Stays Local"] of "McMahan et al. 2017",
         found by ["learning/average", "learning/average-chaos"];
 }
@@ -37,15 +37,13 @@ easy_bugs! {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FederatedAveraging;
 
-impl Protocol for FederatedAveraging {
-    type Config = Arc<Config>;
-    type Message = Message;
-    type Timer = Retry;
-    type Record = Checkpoint;
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(FederatedAveraging {
+    Config = Arc<Config>,
+    Message = Message,
+    Timer = Retry,
+    Record = Checkpoint,
+    Note = Note,
+});
 
 /// The data of a client.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

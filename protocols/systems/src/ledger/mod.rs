@@ -28,13 +28,13 @@ use C16 as MOST_BLOCKS_WIN;
 use C17 as KEEPS_UNFUNDED_PAYMENTS;
 use Y64 as KEEPS_UNDONE_REWARD;
 
-easy_bugs! {
-    C16: "a miner follows the chain with the most blocks, not the one with the most work",
+bugs! {
+    C16: Easy, "a miner follows the chain with the most blocks, not the one with the most work",
         breaks ["Most Work"] of "Nakamoto 2008, section 4", found by ["ledger/chaos"];
-    C17: "after a reorganisation, the mempool keeps payments that spend coins of the old branch",
+    C17: Easy, "after a reorganisation, the mempool keeps payments that spend coins of the old branch",
         breaks ["No Double Spend"] of "Nakamoto 2008, section 5",
         found by ["ledger/reorganisation", "ledger/chaos"];
-    Y64: "a reorganisation does not take back the reward of a block that it undoes",
+    Y64: Easy, "a reorganisation does not take back the reward of a block that it undoes",
         breaks ["Money Conserved"] of "Nakamoto 2008, section 6",
         found by ["ledger/reorganisation", "ledger/chaos"];
 }
@@ -45,15 +45,7 @@ pub struct Ledger;
 
 type Ctx<'a> = Context<'a, Ledger>;
 
-impl Protocol for Ledger {
-    type Config = Arc<Parameters>;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Ledger { Config = Arc<Parameters>, Message = Message, Timer = Timer, Note = Note });
 
 impl Registration for Ledger {
     type Node = Miner;

@@ -5,10 +5,9 @@ use std::collections::BTreeSet;
 
 use serde::Serialize;
 
-use orrery_protocols::bug;
 use orrery_protocols::figure::author;
 use orrery_sim::figure::{Combine, MOST, Tone};
-use orrery_sim::{Context, Duration, Kind, Labelled, Node, NodeId, Sketch, Start};
+use orrery_sim::{Context, Duration, Kind, Labelled, Node, NodeId, Sketch, Start, bug, bugs};
 
 use super::scheme::{Scheme, owners, ring};
 use super::{CONTROLLER, Parameters, Placement};
@@ -17,12 +16,12 @@ use Y84 as DELETES_KEYS_WHEN_SENT;
 use Y85 as STORES_LATE_BATCH;
 use Y86 as HASH_CHANGES_WITH_SIZE;
 
-orrery_protocols::easy_bugs! {
-    Y84: "a server deletes keys when it sends them to their new server, before they are stored there",
+bugs! {
+    Y84: Easy, "a server deletes keys when it sends them to their new server, before they are stored there",
         breaks ["No Key Lost"] of "DeCandia et al. 2007", found by ["placement/ring"];
-    Y85: "a server stores a late batch of keys from an earlier epoch",
+    Y85: Easy, "a server stores a late batch of keys from an earlier epoch",
         breaks ["Keys At Their Owners"] of "Kleppmann 2017", found by ["placement/chaos"];
-    Y86: "the hash function of a placement changes with the number of servers",
+    Y86: Easy, "the hash function of a placement changes with the number of servers",
         breaks ["Minimal Movement"] of "Karger et al. 1997", found by ["placement/ring"];
 }
 

@@ -15,7 +15,7 @@ use orrery_sim::internal::{Results, number};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Millionths, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary, WorldRef,
+    Bug, Millionths, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
 
 use crate::numbers::{BILLION, check_range, decimal, ratio};
@@ -58,15 +58,13 @@ impl Parameters {
     }
 }
 
-impl Protocol for Placement {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = host::Retry;
-    type Record = Record;
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Placement {
+    Config = Parameters,
+    Message = Message,
+    Timer = host::Retry,
+    Record = Record,
+    Note = Note,
+});
 
 impl Registration for Placement {
     type Node = Host;

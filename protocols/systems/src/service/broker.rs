@@ -7,8 +7,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use serde::Serialize;
 
-use orrery_protocols::bug;
-use orrery_sim::Duration;
+use orrery_sim::{Duration, bug};
 
 use super::bugs::{ACK_BEFORE_PERSIST, FORGETS_PACKET_IDS, REDELIVERS_WITH_NEW_KEY};
 use super::figure::Row;

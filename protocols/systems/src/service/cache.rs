@@ -7,9 +7,8 @@ use std::collections::{BTreeMap, VecDeque};
 
 use serde::Serialize;
 
-use orrery_protocols::bug;
 use orrery_protocols::figure::few;
-use orrery_sim::{Duration, Law, LocalTime};
+use orrery_sim::{Duration, Law, LocalTime, bug};
 
 use super::bugs::{AGE_BY_WALL_CLOCK, CACHES_PURGED_VERSION};
 use super::eviction::{Contents, Eviction, Stored};

@@ -10,9 +10,8 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use orrery_protocols::bug;
 use orrery_sim::measure::Padding;
-use orrery_sim::{Duration, LocalTime, NodeId};
+use orrery_sim::{Duration, LocalTime, NodeId, bug};
 
 use super::agenda::Alarm;
 use super::bugs::{RETRY_WITHOUT_KEY, UNLIMITED_RETRIES};

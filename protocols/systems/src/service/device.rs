@@ -12,9 +12,8 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use orrery_protocols::bug;
 use orrery_sim::figure::{Cell, Tone};
-use orrery_sim::{Duration, Law, LocalTime, NodeId, Probability};
+use orrery_sim::{Duration, Law, LocalTime, NodeId, Probability, bug};
 
 use super::bugs::{DELETES_READING_WHEN_SENT, ROLLBACK_NOT_DURABLE};
 use super::compose::{Address, NODES_MAX};

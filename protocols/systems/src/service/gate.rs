@@ -5,8 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use serde::Serialize;
 
-use orrery_protocols::bug;
-use orrery_sim::{Duration, LocalTime};
+use orrery_sim::{Duration, LocalTime, bug};
 
 use super::bugs::BUCKET_OVERFILLS;
 use super::figure::Row;

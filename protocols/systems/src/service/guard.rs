@@ -7,8 +7,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use orrery_protocols::bug;
-use orrery_sim::{Duration, LocalTime, WallTime};
+use orrery_sim::{Duration, LocalTime, WallTime, bug};
 
 use super::bugs::{FORGETS_NONCE_EARLY, TRUSTS_EXPIRED_ANSWER};
 use super::figure::Row;

@@ -58,7 +58,7 @@ use strum::VariantNames;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary, WorldRef,
+    Bug, Context, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
 
 use compose::{Config, Kind};
@@ -82,15 +82,13 @@ pub struct Parameters {
     pub parts: Vec<Json>,
 }
 
-impl Protocol for Service {
-    type Config = Config;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Service {
+    Config = Config,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+});
 
 impl Registration for Service {
     type Node = Member;

@@ -3,7 +3,7 @@
 
 use serde::{Serialize, Serializer};
 
-use orrery_protocols::bug;
+use orrery_sim::bug;
 
 use super::bugs::NO_FALLBACK_WHILE_OPEN;
 use super::keys::Keys;

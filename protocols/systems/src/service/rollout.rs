@@ -9,8 +9,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use orrery_protocols::bug;
-use orrery_sim::{Duration, NodeId};
+use orrery_sim::{Duration, NodeId, bug};
 
 use super::bugs::SILENCE_IS_HEALTHY;
 use super::figure::Row;

@@ -7,8 +7,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use orrery_protocols::bug;
-use orrery_sim::{Duration, LocalTime, NodeId};
+use orrery_sim::{Duration, LocalTime, NodeId, bug};
 
 use super::autoscaler::Autoscaler;
 use super::bugs::HALF_OPEN_PASSES_ALL;

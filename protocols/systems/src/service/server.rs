@@ -5,8 +5,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use orrery_protocols::bug;
-use orrery_sim::{Duration, Law, Probability};
+use orrery_sim::{Duration, Law, Probability, bug};
 
 use super::authority::{self, Authority};
 use super::bugs::{LEAKS_WORKER, NO_DEADLINE_AFTER_QUEUE};

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use orrery_protocols::bug;
+use orrery_sim::bug;
 
 use super::bugs::STALE_STOCK_CHECK;
 use super::compose::{Address, Directory, Kind};

@@ -9,7 +9,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_protocols::bug;
 use orrery_protocols::figure::listed;
 use orrery_protocols::kit::{Facts, Invariant};
 use orrery_sim::figure::{Combine, Tone};
@@ -17,7 +16,7 @@ use orrery_sim::internal::{of_count, seconds};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Duration, Law, Millionths, Monitor, Node, NodeId, Probability, Protocol,
-    Registration, Sketch, Start, Step, Topology, Vocabulary, WorldRef,
+    Registration, Sketch, Start, Step, Topology, Vocabulary, WorldRef, bug, protocol,
 };
 
 use super::bugs::{COUNTS_UNFINISHED_COPY, Y48};
@@ -145,15 +144,7 @@ pub struct Machine {
     failures: u32,
 }
 
-impl Protocol for Durability {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Durability { Config = Parameters, Message = Message, Timer = Timer, Note = Note });
 
 impl Node for Machine {
     type Protocol = Durability;

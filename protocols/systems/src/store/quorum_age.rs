@@ -9,7 +9,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_protocols::bug;
 use orrery_protocols::figure::listed;
 use orrery_protocols::kit::{Facts, Invariant, only_delays};
 use orrery_sim::figure::{Cell, Combine, Tone};
@@ -17,7 +16,7 @@ use orrery_sim::internal::{Results, counted, of_count};
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Monitor, Node, NodeId, Protocol, Registration, Sketch, Start, Step, Topology,
-    Vocabulary, WorldRef,
+    Vocabulary, WorldRef, bug, protocol,
 };
 
 use super::bugs::{FIRST_ANSWER_WINS, Y47};
@@ -90,15 +89,7 @@ pub struct Replica {
     stale: u32,
 }
 
-impl Protocol for QuorumAge {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = ();
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(QuorumAge { Config = Parameters, Message = Message, Note = Note });
 
 impl Node for Replica {
     type Protocol = QuorumAge;

@@ -24,11 +24,11 @@ const WORDS: [&str; 12] =
 use Y2 as NO_ATOMIC_RENAME;
 use Y3 as LOST_MAPS_STAY_DONE;
 
-easy_bugs! {
-    Y2: "every execution of a reduce task adds to the output, without an atomic rename",
+bugs! {
+    Y2: Easy, "every execution of a reduce task adds to the output, without an atomic rename",
         breaks ["Sequential Output"] of "Dean and Ghemawat 2004, 3.3",
         found by ["compute/mapreduce-chaos"];
-    Y3: "the master does not run the completed map tasks of a lost worker again",
+    Y3: Easy, "the master does not run the completed map tasks of a lost worker again",
         breaks ["Sequential Output"] of "Dean and Ghemawat 2004, 3.3",
         found by ["compute/lost-worker", "compute/mapreduce-chaos"];
 }
@@ -39,15 +39,13 @@ pub struct MapReduce;
 
 type Ctx<'a> = Context<'a, MapReduce>;
 
-impl Protocol for MapReduce {
-    type Config = Arc<Parameters>;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = File;
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(MapReduce {
+    Config = Arc<Parameters>,
+    Message = Message,
+    Timer = Timer,
+    Record = File,
+    Note = Note,
+});
 
 /// The number of backup executions of a late task. `true` is 1, and `false` is 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

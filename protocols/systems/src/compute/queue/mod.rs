@@ -23,11 +23,11 @@ const STORE: NodeId = NodeId(2);
 use Y60 as IGNORES_FENCING_TOKEN;
 use Y61 as ACK_BEFORE_RESULT;
 
-easy_bugs! {
-    Y60: "the store accepts a write with an old fencing token",
+bugs! {
+    Y60: Easy, "the store accepts a write with an old fencing token",
         breaks ["Effect Once"] of "Kleppmann 2017, chapter 8",
         found by ["compute/fencing", "compute/queue-chaos"];
-    Y61: "a worker acknowledges a job before its result is stored",
+    Y61: Easy, "a worker acknowledges a job before its result is stored",
         breaks ["No Job Lost"] of "at-least-once delivery", found by ["compute/queue-chaos"];
 }
 
@@ -37,15 +37,13 @@ pub struct WorkQueue;
 
 type Ctx<'a> = Context<'a, WorkQueue>;
 
-impl Protocol for WorkQueue {
-    type Config = Arc<Parameters>;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(WorkQueue {
+    Config = Arc<Parameters>,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+});
 
 /// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

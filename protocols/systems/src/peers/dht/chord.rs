@@ -8,10 +8,9 @@
 
 use serde::Serialize;
 
-use orrery_protocols::bug;
 use orrery_protocols::figure::{author, listed};
 use orrery_sim::figure::{Cell, Combine, Tone};
-use orrery_sim::{Duration, LocalTime, NodeId, Sketch};
+use orrery_sim::{Duration, LocalTime, NodeId, Sketch, bug, bugs};
 
 use super::calls::Calls;
 use super::directory::Contact;
@@ -24,12 +23,12 @@ use C10 as JOINS_WITH_ONE_SUCCESSOR;
 use Y80 as NO_PREDECESSOR_CHECK;
 use Y81 as IGNORES_WRAPAROUND;
 
-orrery_protocols::easy_bugs! {
-    C10: "a node joins Chord with one successor, as published, and does not copy its successor list first",
+bugs! {
+    C10: Easy, "a node joins Chord with one successor, as published, and does not copy its successor list first",
         breaks ["One Ordered Ring"] of "Zave 2012", found by ["peers/chord-join"];
-    Y80: "a Chord node never checks whether its predecessor is alive",
+    Y80: Easy, "a Chord node never checks whether its predecessor is alive",
         breaks ["Ideal Ring"] of "Zave 2017", found by ["peers/chord-join"];
-    Y81: "a Chord node compares identifiers as on a line, and answers wrongly where the ring wraps",
+    Y81: Easy, "a Chord node compares identifiers as on a line, and answers wrongly where the ring wraps",
         breaks ["Correct Owner"] of "Stoica et al. 2001", found by ["peers/chord"];
 }
 

@@ -7,10 +7,9 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use orrery_protocols::bug;
 use orrery_protocols::figure::{few, listed};
 use orrery_sim::figure::{Combine, Tone};
-use orrery_sim::{LocalTime, NodeId, Sketch};
+use orrery_sim::{LocalTime, NodeId, Sketch, bug, bugs};
 
 use super::calls::Calls;
 use super::directory::Contact;
@@ -22,10 +21,10 @@ use super::{Ctx, Parameters};
 use C11 as EVICTS_LIVE_CONTACT;
 use Y82 as LOOKUP_ENDS_EARLY;
 
-orrery_protocols::easy_bugs! {
-    C11: "a full Kademlia bucket evicts its oldest contact for a newcomer, although that contact is alive",
+bugs! {
+    C11: Easy, "a full Kademlia bucket evicts its oldest contact for a newcomer, although that contact is alive",
         breaks ["Live Contacts Stay"] of "Maymounkov and Mazières 2002", found by ["peers/kademlia"];
-    Y82: "a Kademlia look-up ends when the closest node has answered, and does not wait for the k closest",
+    Y82: Easy, "a Kademlia look-up ends when the closest node has answered, and does not wait for the k closest",
         breaks ["Closest Nodes"] of "Maymounkov and Mazières 2002", found by ["peers/kademlia"];
 }
 

@@ -22,7 +22,7 @@ use orrery_sim::base::Base;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Duration, Monitor, Protocol, Registration, Topology, Vocabulary, WorldRef,
+    Bug, Context, Duration, Monitor, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
 
 use crate::numbers::check_range;
@@ -137,16 +137,14 @@ impl Parameters {
     }
 }
 
-impl Protocol for Dht {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Timer;
-    /// The number from which `n1` derives all identifiers.
-    type Record = u64;
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Dht {
+    Config = Parameters,
+    Message = Message,
+    Timer = Timer,
+    // The number from which `n1` derives all identifiers.
+    Record = u64,
+    Note = Note,
+});
 
 impl Registration for Dht {
     type Node = Peer;

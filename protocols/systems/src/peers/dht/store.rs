@@ -12,8 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use orrery_protocols::bug;
-use orrery_sim::NodeId;
+use orrery_sim::{NodeId, bug, bugs};
 
 use super::calls::Calls;
 use super::directory::Contact;
@@ -23,8 +22,8 @@ use super::{Ctx, Parameters};
 
 use Y87 as DELETES_VALUE_WHEN_SENT;
 
-orrery_protocols::easy_bugs! {
-    Y87: "a node of a hash table deletes a value when it sends it to its owners, before they have stored it",
+bugs! {
+    Y87: Easy, "a node of a hash table deletes a value when it sends it to its owners, before they have stored it",
         breaks ["Copied Before Deleted"] of "Stoica et al. 2001", found by ["peers/chord-join"];
 }
 

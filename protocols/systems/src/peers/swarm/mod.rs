@@ -18,7 +18,7 @@ use orrery_sim::internal::{Results, of_count, of_nodes, seconds};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Duration, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary, WorldRef,
+    Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
 
 use crate::numbers::{BILLION, check_range, decimal_in, ratio};
@@ -120,16 +120,14 @@ impl Parameters {
     }
 }
 
-impl Protocol for Swarm {
-    type Config = (Parameters, plan::Uploads);
-    type Message = Message;
-    type Timer = Timer;
-    /// A piece and its content.
-    type Record = (u32, u64);
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Swarm {
+    Config = (Parameters, plan::Uploads),
+    Message = Message,
+    Timer = Timer,
+    // A piece and its content.
+    Record = (u32, u64),
+    Note = Note,
+});
 
 impl Registration for Swarm {
     type Node = Peer;

@@ -5,12 +5,13 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use orrery_protocols::assertion::{Turn, differs};
-use orrery_protocols::bug;
 use orrery_protocols::figure::few;
 use orrery_protocols::kit::Facts;
 use orrery_sim::figure::{Combine, Slot, Stage, Tone};
 use orrery_sim::random::Draw;
-use orrery_sim::{Context, Duration, Labelled, Node, NodeId, Sketch, Start, Step, WorldRef};
+use orrery_sim::{
+    Context, Duration, Labelled, Node, NodeId, Sketch, Start, Step, WorldRef, bug, bugs,
+};
 
 use super::torrent::{Torrent, one_of};
 use super::{Parameters, Strategy, Swarm, plan::Uploads};
@@ -18,8 +19,8 @@ use crate::placement::hash;
 
 use Y83 as UNCHECKED_PIECE;
 
-orrery_protocols::easy_bugs! {
-    Y83: "a peer of a swarm stores a piece without checking its hash",
+bugs! {
+    Y83: Easy, "a peer of a swarm stores a piece without checking its hash",
         breaks ["Genuine Pieces"] of "Cohen 2003", found by ["peers/swarm-chaos"];
 }
 

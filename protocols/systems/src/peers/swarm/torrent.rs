@@ -13,10 +13,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use orrery_protocols::bug;
 use orrery_protocols::figure::listed;
 use orrery_sim::figure::{Cell, Tone};
-use orrery_sim::{Duration, DurationRange, NodeId, Sketch};
+use orrery_sim::{Duration, DurationRange, NodeId, Sketch, bug, bugs};
 
 use super::peer::{Ctx, Message, Note, Timer};
 use super::{Parameters, Pick};
@@ -24,8 +23,8 @@ use crate::peers::sample;
 
 use Y88 as SERVES_CHOKED_PEER;
 
-orrery_protocols::easy_bugs! {
-    Y88: "a BitTorrent peer still serves the request of a neighbour that it has choked",
+bugs! {
+    Y88: Easy, "a BitTorrent peer still serves the request of a neighbour that it has choked",
         breaks ["Choked Peers Wait"] of "Cohen 2003", found by ["peers/swarm-chaos"];
 }
 

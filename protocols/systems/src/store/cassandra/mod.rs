@@ -104,15 +104,15 @@ impl Parameters {
     }
 }
 
-impl Protocol for Cassandra {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = wire::Output;
-}
+protocol!(Cassandra {
+    Config = Parameters,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+    Operation = Operation,
+    Output = wire::Output,
+});
 
 impl Registration for Cassandra {
     type Node = Server;

@@ -1,7 +1,6 @@
 //! Elections: Raft's rules, with a dry run first.
 
-use orrery_protocols::bug;
-use orrery_sim::{DurationRange, NodeId};
+use orrery_sim::{DurationRange, NodeId, bug};
 
 use crate::store::{bugs::VOTES_FOR_STALE_LOG, include};
 

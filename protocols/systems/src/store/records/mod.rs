@@ -29,7 +29,7 @@ use orrery_sim::internal::Results;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{
-    Bug, Context, Duration, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary, WorldRef,
+    Bug, Context, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
 
 use super::{SUCCEEDED, bugs, check_periods, crash_recovery, kinds, succeeded};
@@ -129,16 +129,15 @@ fn checksum(text: &str) -> u64 {
     text.bytes().chain([0]).fold(0, stir)
 }
 
-impl Protocol for Records {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = Operation;
-    /// The note `Read` has the entries that a read found.
-    type Output = ();
-}
+// Operations have no output: the note `Read` has the entries that a read found.
+protocol!(Records {
+    Config = Parameters,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+    Operation = Operation,
+});
 
 impl Registration for Records {
     type Node = Server;

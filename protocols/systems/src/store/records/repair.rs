@@ -1,7 +1,6 @@
 //! Moves every record to its owners. One rule re-replicates, hands hints over, backs up and restores.
 
-use orrery_protocols::bug;
-use orrery_sim::NodeId;
+use orrery_sim::{NodeId, bug};
 
 use crate::store::bugs::{BACKUP_LEAVES_REGION, DROPS_SPARE_WHEN_SENT};
 

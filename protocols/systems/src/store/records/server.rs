@@ -5,10 +5,9 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use orrery_protocols::bug;
 use orrery_protocols::figure::{self, listed};
 use orrery_sim::figure::{Cell, Combine, Tone};
-use orrery_sim::{Labelled, Node, NodeId, OperationId, Sketch, Start};
+use orrery_sim::{Labelled, Node, NodeId, OperationId, Sketch, Start, bug};
 
 use crate::store::{
     bugs::{HINT_LEAVES_REGION, READS_ACROSS_REGIONS},

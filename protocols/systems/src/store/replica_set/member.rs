@@ -2,11 +2,10 @@
 
 use serde::Serialize;
 
-use orrery_protocols::bug;
 use orrery_protocols::figure::{self, Facts, stage};
 use orrery_protocols::kv::{Command, Operation, Reply, Request, Store};
 use orrery_sim::figure::{Cell, Combine, Slot, Stage, Tone};
-use orrery_sim::{Context, Labelled, Node, NodeId, OperationId, Sketch, Start};
+use orrery_sim::{Context, Labelled, Node, NodeId, OperationId, Sketch, Start, bug};
 
 use crate::store::bugs::UNCONFIRMED_PRIMARY_READ;
 use crate::store::oplog::invariants::Replica;

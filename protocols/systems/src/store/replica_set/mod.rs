@@ -14,7 +14,7 @@ use orrery_protocols::kv::{self, Command, Operation, Output, service};
 use orrery_sim::client::{Generator, HistoryKind};
 use orrery_sim::internal::Results;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
-use orrery_sim::{Bug, Duration, Monitor, Protocol, Registration, Topology, Vocabulary, WorldRef};
+use orrery_sim::{Bug, Duration, Monitor, Registration, Topology, Vocabulary, WorldRef, protocol};
 
 use super::oplog::invariants::{self, Replica};
 use super::oplog::{self, Host, Message, Record, Timer};
@@ -74,15 +74,15 @@ impl Default for Parameters {
     }
 }
 
-impl Protocol for ReplicaSet {
-    type Config = Parameters;
-    type Message = Message<Command>;
-    type Timer = Timer;
-    type Record = Record<Command>;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(ReplicaSet {
+    Config = Parameters,
+    Message = Message<Command>,
+    Timer = Timer,
+    Record = Record<Command>,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 impl Host for ReplicaSet {
     type Command = Command;

@@ -4,8 +4,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use orrery_protocols::bug;
-use orrery_sim::{Duration, DurationRange, LocalTime, NodeId, OperationId, WallTime};
+use orrery_sim::{Duration, DurationRange, LocalTime, NodeId, OperationId, WallTime, bug};
 
 use crate::store::bugs::REVEALS_COMMIT_EARLY;
 

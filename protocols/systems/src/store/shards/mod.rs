@@ -29,8 +29,8 @@ use orrery_sim::ledger::Family;
 use orrery_sim::random::Draw;
 use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
 use orrery_sim::{
-    Bug, Context, Duration, Monitor, NodeId, Protocol, Registration, Sequence, Topology,
-    Vocabulary, WorldRef,
+    Bug, Context, Duration, Monitor, NodeId, Registration, Sequence, Topology, Vocabulary,
+    WorldRef, protocol,
 };
 
 use super::oplog::{self, Host, invariants};
@@ -89,15 +89,15 @@ impl Parameters {
     }
 }
 
-impl Protocol for Shards {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = oplog::Record<Command>;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(Shards {
+    Config = Parameters,
+    Message = Message,
+    Timer = Timer,
+    Record = oplog::Record<Command>,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 impl Host for Shards {
     type Command = Command;

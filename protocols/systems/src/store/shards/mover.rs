@@ -3,8 +3,7 @@
 
 use std::sync::Arc;
 
-use orrery_protocols::bug;
-use orrery_sim::OperationId;
+use orrery_sim::{OperationId, bug};
 
 use crate::store::bugs::MOVES_LOCKED_SHARD;
 

@@ -5,8 +5,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use orrery_protocols::bug;
-use orrery_sim::{OperationId, Sequence, WallTime};
+use orrery_sim::{OperationId, Sequence, WallTime, bug};
 
 use crate::store::bugs::{NO_READ_LOCKS, READ_IGNORES_PREPARED};
 
