@@ -38,7 +38,9 @@ use serde::Serialize;
 
 use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
-use orrery_sim::registration::{FaultModel, Membership, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{
+    FaultModel, Measurements, Membership, NoteEntry, Statistic, Workload,
+};
 use orrery_sim::{
     Bug, Context, Monitor, NodeId, OperationId, Registration, Topology, Vocabulary, WorldRef, bug,
     bugs,
@@ -273,7 +275,7 @@ impl Registration for Craq {
         invariants::all(nodes)
     }
 
-    fn statistics(world: WorldRef<'_, Station>, notes: &[NoteEntry<Chain>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Station>, notes: &[NoteEntry<Chain>]) -> Measurements {
         chain::of_run(world, notes)
     }
 

@@ -18,11 +18,11 @@ use strum::VariantNames;
 
 use orrery_sim::client::Generator;
 use orrery_sim::figure::{Cell, Combine, Tone};
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{
-    Bug, Context, Duration, EventTime, Labelled, Monitor, Node, NodeId, OperationId, Protocol,
-    Registration, Results, Sketch, Start, Step, Topology, Violation, Vocabulary, WorldRef, bug,
-    bugs, of_count, protocol,
+    Bug, Context, Duration, EventTime, Labelled, Monitor, Node, NodeId, OperationId, Registration,
+    Results, Sketch, Start, Step, Topology, Violation, Vocabulary, WorldRef, bug, bugs, of_count,
+    protocol,
 };
 
 /// Who greets.
@@ -333,9 +333,9 @@ impl Registration for Ping {
         vec![Box::new(OneAnswerEach::default())]
     }
 
-    fn statistics(_world: WorldRef<'_, Peer>, notes: &[NoteEntry<Ping>]) -> Vec<Option<i64>> {
+    fn measure(_world: WorldRef<'_, Peer>, notes: &[NoteEntry<Ping>]) -> Measurements {
         let greeted = notes.iter().filter(|entry| matches!(entry.note, Note::Greeted { .. }));
-        vec![i64::try_from(greeted.count()).ok()]
+        vec![("greetings", i64::try_from(greeted.count()).ok())]
     }
 
     fn describe_outcome(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Ping>]) -> Vec<String> {

@@ -40,8 +40,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize, Serializer};
 
 use orrery_sim::{
-    Context, Duration, Labelled, Node, NodeId, OperationId, Protocol, Sketch, Start, bug, bugs,
-    protocol,
+    Context, Duration, Labelled, Node, NodeId, OperationId, Sketch, Start, bug, bugs, protocol,
 };
 
 use crate::kv::{Operation, Output};

@@ -8,29 +8,18 @@ use orrery_sim::base::Base;
 use orrery_sim::client::{Generator, HistoryKind};
 use orrery_sim::internal::{Results, of_count, of_mean};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
-use crate::kit::check_positive;
+use crate::kit::{check_positive, time};
 use crate::kv::{self, Operation};
 use crate::quorum::majority;
 
 use super::{Abd, Message, Note, Parameters, Process, Q1, Q2, Q3, Settings, Timer, invariants};
 
-/// The statistics, in the order of [`Registration::statistics`].
 const STATISTICS: &[Statistic] = &[
-    Statistic {
-        name: "read_time",
-        scale: 1_000_000,
-        unit: "ms",
-        about: "mean time of the reads that were answered",
-    },
-    Statistic {
-        name: "write_time",
-        scale: 1_000_000,
-        unit: "ms",
-        about: "mean time of the writes that were answered",
-    },
+    time("read_time", "mean time of the reads that were answered"),
+    time("write_time", "mean time of the writes that were answered"),
     Statistic::ELECTIONS,
 ];
 
@@ -99,10 +88,10 @@ impl Registration for Abd {
         invariants::all(nodes, parameters.replicas.unwrap_or(nodes))
     }
 
-    fn statistics(world: WorldRef<'_, Process>, _notes: &[NoteEntry<Abd>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Process>, _notes: &[NoteEntry<Abd>]) -> Measurements {
         let [reads, writes] = mean_times(world);
         // There are no elections.
-        vec![reads, writes, Some(0)]
+        vec![("read_time", reads), ("write_time", writes), ("elections", Some(0))]
     }
 
     fn describe_outcome(world: WorldRef<'_, Process>, notes: &[NoteEntry<Abd>]) -> Vec<String> {

@@ -31,8 +31,10 @@ use strum::VariantNames;
 
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, Registration, Topology, Vocabulary, WorldRef, protocol};
+
+use crate::kit::time;
 
 use self::bugs::{C19, C35, C36, C37, C38, C39, C40, C41};
 use self::messages::{Id, Message, Note, Operation, Transmit};
@@ -153,12 +155,7 @@ impl Registration for Broadcast {
             unit: "",
             about: "messages between different processes, per broadcast",
         },
-        Statistic {
-            name: "delivery_time",
-            scale: 1_000_000,
-            unit: "ms",
-            about: "the mean time from a broadcast to its last delivery",
-        },
+        time("delivery_time", "the mean time from a broadcast to its last delivery"),
     ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
@@ -175,7 +172,7 @@ impl Registration for Broadcast {
         properties.into_iter().map(invariants::monitor).collect()
     }
 
-    fn statistics(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Measurements {
         let (mut began, mut took) = (BTreeMap::new(), BTreeMap::new());
         for entry in notes {
             let (Note::Broadcast { id } | Note::HeldBack { id } | Note::Delivered { id }) =
@@ -187,8 +184,8 @@ impl Registration for Broadcast {
         }
         let mean = |sum: u64, count: usize| sum.checked_div(count as u64).map(u64::cast_signed);
         vec![
-            mean(world.counters().total().sent * 1_000, began.len()),
-            mean(took.values().sum(), took.len()),
+            ("messages_per_broadcast", mean(world.counters().total().sent * 1_000, began.len())),
+            ("delivery_time", mean(took.values().sum(), took.len())),
         ]
     }
 

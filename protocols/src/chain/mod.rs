@@ -90,8 +90,7 @@ mod variants;
 use serde::Serialize;
 
 use orrery_sim::{
-    Context, Duration, Labelled, Node, NodeId, OperationId, Position, Protocol, Sketch, Start,
-    protocol,
+    Context, Duration, Labelled, Node, NodeId, OperationId, Position, Sketch, Start, protocol,
 };
 
 use crate::kv::{Command, Operation, Output};

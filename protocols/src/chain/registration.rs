@@ -7,7 +7,9 @@ use strum::VariantNames;
 use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, Membership, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{
+    FaultModel, Measurements, Membership, NoteEntry, Statistic, Workload,
+};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
 use crate::kit::check_positive;
@@ -214,7 +216,7 @@ impl Registration for Chain {
         invariants::all(nodes)
     }
 
-    fn statistics(world: WorldRef<'_, Station>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Station>, notes: &[NoteEntry<Self>]) -> Measurements {
         statistics::of_run(world, notes)
     }
 

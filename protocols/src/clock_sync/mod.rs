@@ -21,8 +21,10 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{Bug, Duration, Monitor, Registration, Topology, Vocabulary, WorldRef, protocol};
+
+use crate::kit::time;
 
 use self::bugs::{C42, C43, C44, C45, C46};
 use self::host::{Host, Message, Note, Timer};
@@ -119,18 +121,14 @@ impl Registration for ClockSync {
     const BUGS: &'static [Bug] = &[C42, C43, C44, C45, C46];
     const PROBES: &'static [&'static str] = &["stale-message"];
     const STATISTICS: &'static [Statistic] = &[
-        Statistic {
-            name: "error",
-            scale: 1_000_000,
-            unit: "ms",
-            about: "the largest final distance from the server, or between two clocks if there is none",
-        },
-        Statistic {
-            name: "bound",
-            scale: 1_000_000,
-            unit: "ms",
-            about: "the largest error that the algorithm allows, if it bounds all these distances",
-        },
+        time(
+            "error",
+            "the largest final distance from the server, or between two clocks if there is none",
+        ),
+        time(
+            "bound",
+            "the largest error that the algorithm allows, if it bounds all these distances",
+        ),
     ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
@@ -164,16 +162,15 @@ impl Registration for ClockSync {
         invariants::monitors()
     }
 
-    fn statistics(world: WorldRef<'_, Host>, _notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Host>, _notes: &[NoteEntry<Self>]) -> Measurements {
         let distances = world.up().flat_map(|(one, _)| {
             world.up().filter_map(move |(other, _)| invariants::distance(one, other, world))
         });
         let larger = |a: Option<i64>, b: Option<i64>| Some(a?.max(b?));
         let (error, bound) = distances.reduce(|a, b| (a.0.max(b.0), larger(a.1, b.1))).unzip();
         // Whole microseconds hide the rounding of the algorithms' divisions.
-        [error, bound.flatten()]
-            .map(|nanos| nanos.map(|nanos| (nanos + 500) / 1_000 * 1_000))
-            .to_vec()
+        let rounded = |nanos: i64| (nanos + 500) / 1_000 * 1_000;
+        vec![("error", error.map(rounded)), ("bound", bound.flatten().map(rounded))]
     }
 
     fn describe_outcome(world: WorldRef<'_, Host>, notes: &[NoteEntry<Self>]) -> Vec<String> {

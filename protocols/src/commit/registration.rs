@@ -10,7 +10,7 @@ use orrery_sim::buggify;
 use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, of_mean};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{
     Bug, Conformance, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef,
 };
@@ -278,7 +278,7 @@ impl Registration for Commit {
         Some(crate::conformance::checker::<Site>())
     }
 
-    fn statistics(world: WorldRef<'_, Site>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Site>, notes: &[NoteEntry<Self>]) -> Measurements {
         statistics::of_run(world, notes)
     }
 

@@ -3,21 +3,14 @@
 use std::collections::BTreeMap;
 
 use orrery_sim::ledger::WriteCount;
-use orrery_sim::registration::{NoteEntry, Statistic};
+use orrery_sim::registration::{Measurements, NoteEntry, Statistic};
 use orrery_sim::{NodeId, OperationId, SimTime, WorldRef};
+
+use crate::kit::{count, time};
 
 use super::message::WORK;
 use super::{Commit, Note, Outcome, Record, Settings, Site};
 
-const fn count(name: &'static str, about: &'static str) -> Statistic {
-    Statistic { name, scale: 1, unit: "", about }
-}
-
-const fn millis(name: &'static str, about: &'static str) -> Statistic {
-    Statistic { name, scale: 1_000_000, unit: "ms", about }
-}
-
-/// The statistics, in the order of [`of_run`].
 pub(super) const STATISTICS: &[Statistic] = &[
     count("commits", "transactions that committed"),
     count("aborts", "transactions that aborted after votes were asked for"),
@@ -29,15 +22,15 @@ pub(super) const STATISTICS: &[Statistic] = &[
     count("lazy_coordinator", "lazy writes of all coordinators together"),
     count("lazy_participants", "lazy writes of all participants together"),
     count("lazy_acceptors", "Paxos Commit: lazy writes of all acceptors together"),
-    millis(
+    time(
         "delays_participants",
         "mean time from the start of a commit until all participants know the outcome: with 1 ms links, the number of message delays",
     ),
-    millis(
+    time(
         "delays_coordinator",
         "mean time from the start of a commit until the coordinator knows the outcome: with 1 ms links, the number of message delays",
     ),
-    millis("in_doubt", "the longest time that a participant was uncertain"),
+    time("in_doubt", "the longest time that a participant was uncertain"),
     count("blocked", "how often work had to wait for locks"),
     count("damage", "heuristic decisions that turned out wrong"),
 ];
@@ -114,7 +107,7 @@ fn beside_participant(world: WorldRef<'_, Site>, id: NodeId, settings: &Settings
 }
 
 /// The values of [`STATISTICS`].
-pub(super) fn of_run(world: WorldRef<'_, Site>, notes: &[NoteEntry<Commit>]) -> Vec<Option<i64>> {
+pub(super) fn of_run(world: WorldRef<'_, Site>, notes: &[NoteEntry<Commit>]) -> Measurements {
     let settings = world.config(NodeId(1));
     let is_participant = |id: NodeId| settings.participants.contains(&id);
     // The decision of a node with both roles counts as that of the coordinator.
@@ -165,20 +158,20 @@ pub(super) fn of_run(world: WorldRef<'_, Site>, notes: &[NoteEntry<Commit>]) -> 
     let Writes { coordinators, participants, acceptors } = Writes::of_run(world, settings);
     let number = |value: u64| i64::try_from(value).ok();
     vec![
-        number(outcomes(Outcome::Commit).count() as u64),
-        number(outcomes(Outcome::Abort).count() as u64),
-        number(sent),
-        number(coordinators.forced + participants.forced + acceptors.forced),
-        number(coordinators.forced),
-        number(participants.forced),
-        number(acceptors.forced),
-        number(coordinators.lazy),
-        number(participants.lazy),
-        number(acceptors.lazy),
-        mean(transactions.values().filter_map(|seen| seen.delay(true))),
-        mean(transactions.values().filter_map(|seen| seen.delay(false))),
-        in_doubt.and_then(number),
-        Some(blocked),
-        Some(damage),
+        ("commits", number(outcomes(Outcome::Commit).count() as u64)),
+        ("aborts", number(outcomes(Outcome::Abort).count() as u64)),
+        ("messages", number(sent)),
+        ("forced", number(coordinators.forced + participants.forced + acceptors.forced)),
+        ("forced_coordinator", number(coordinators.forced)),
+        ("forced_participants", number(participants.forced)),
+        ("forced_acceptors", number(acceptors.forced)),
+        ("lazy_coordinator", number(coordinators.lazy)),
+        ("lazy_participants", number(participants.lazy)),
+        ("lazy_acceptors", number(acceptors.lazy)),
+        ("delays_participants", mean(transactions.values().filter_map(|seen| seen.delay(true)))),
+        ("delays_coordinator", mean(transactions.values().filter_map(|seen| seen.delay(false)))),
+        ("in_doubt", in_doubt.and_then(number)),
+        ("blocked", Some(blocked)),
+        ("damage", Some(damage)),
     ]
 }

@@ -37,4 +37,4 @@ bugs! {
 }
 
 /// All of them, in order.
-pub const BUGS: &[Bug] = &[G10, G11, G12, G13, G14, G15, G16];
+pub(super) const BUGS: &[Bug] = &[G10, G11, G12, G13, G14, G15, G16];

@@ -7,10 +7,10 @@ use std::sync::Arc;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::random::Draw;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Monitor, NodeId, Registration, Vocabulary, WorldRef, protocol};
 
-use crate::kit::check_positive;
+use crate::kit::{check_positive, count};
 
 use super::bugs::BUGS;
 use super::invariants::{Convergence, Meaning, StatesOnlyGrow};
@@ -72,12 +72,8 @@ impl Registration for Crdt {
     const BUGS: &'static [Bug] = BUGS;
     const PROBES: &'static [&'static str] =
         &["delta", "delta-without-base", "op-again", "op-too-early", "whole-state"];
-    const STATISTICS: &'static [Statistic] = &[Statistic {
-        name: "merges",
-        scale: 1,
-        unit: "",
-        about: "how often a replica learned something from another",
-    }];
+    const STATISTICS: &'static [Statistic] =
+        &[count("merges", "how often a replica learned something from another")];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if nodes < 2 {
@@ -109,9 +105,9 @@ impl Registration for Crdt {
         all
     }
 
-    fn statistics(_world: WorldRef<'_, Replica>, notes: &[NoteEntry<Crdt>]) -> Vec<Option<i64>> {
+    fn measure(_world: WorldRef<'_, Replica>, notes: &[NoteEntry<Crdt>]) -> Measurements {
         let merges = notes.iter().filter(|entry| matches!(entry.note, Note::Merged { .. }));
-        vec![Some((merges.count() as u64).cast_signed())]
+        vec![("merges", Some((merges.count() as u64).cast_signed()))]
     }
 
     fn describe_outcome(world: WorldRef<'_, Replica>, notes: &[NoteEntry<Crdt>]) -> Vec<String> {

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_sim::internal::{Results, of_nodes, seconds};
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Duration, DurationRange, Monitor, NodeId, Registration, Step, Topology, Vocabulary,
     WorldRef, protocol,
@@ -119,9 +119,12 @@ impl Registration for Deadlock {
         ]
     }
 
-    fn statistics(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Measurements {
         let detections = notes.iter().filter(|entry| entry.note == Note::Deadlocked);
-        vec![sent(world, &["Probe"]), detections.count().try_into().ok()]
+        vec![
+            ("probe_messages", sent(world, &["Probe"])),
+            ("detections", detections.count().try_into().ok()),
+        ]
     }
 
     fn describe_outcome(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<String> {

@@ -3,44 +3,26 @@
 
 use std::collections::BTreeMap;
 
-use orrery_sim::registration::{NoteEntry, Statistic};
+use orrery_sim::registration::{Measurements, NoteEntry, Statistic};
 use orrery_sim::{NodeId, SimTime, WorldRef};
+
+use crate::kit::{BILLION, count, decimal, time};
 
 use super::process::{Detector, Note, Process};
 
 /// In the order of [`of`].
 pub(super) const STATISTICS: &[Statistic] = &[
-    Statistic {
-        name: "detection_time",
-        scale: 1_000_000,
-        unit: "ms",
-        about: "T_D: time from the first permanent crash to its permanent suspicion, averaged over the live observers",
-    },
-    Statistic {
-        name: "mistakes",
-        scale: 1,
-        unit: "",
-        about: "how often a live process was suspected and then heard from again",
-    },
-    Statistic {
-        name: "mistake_rate",
-        scale: PARTS,
-        unit: "",
-        about: "mistakes per heartbeat that was sent",
-    },
-    Statistic {
-        name: "mistake_duration",
-        scale: 1_000_000,
-        unit: "ms",
-        about: "T_M: the mean duration of a mistake",
-    },
+    time(
+        "detection_time",
+        "T_D: time from the first permanent crash to its permanent suspicion, averaged over the live observers",
+    ),
+    count("mistakes", "how often a live process was suspected and then heard from again"),
+    decimal("mistake_rate", "mistakes per heartbeat that was sent"),
+    time("mistake_duration", "T_M: the mean duration of a mistake"),
 ];
 
-/// The denominator of rates.
-const PARTS: u64 = 1_000_000_000;
-
 /// The values of a run that ended.
-pub(super) fn of(world: WorldRef<'_, Process>, notes: &[NoteEntry<Detector>]) -> Vec<Option<i64>> {
+pub(super) fn of(world: WorldRef<'_, Process>, notes: &[NoteEntry<Detector>]) -> Measurements {
     let mut since: BTreeMap<(NodeId, NodeId), SimTime> = BTreeMap::new();
     let (mut mistakes, mut lasted) = (0_u64, 0_u128);
     for entry in notes {
@@ -57,16 +39,16 @@ pub(super) fn of(world: WorldRef<'_, Process>, notes: &[NoteEntry<Detector>]) ->
         }
     }
     let sent: u64 = world.counters().messages().map(|(_, count)| count.sent).sum();
-    let rate = u128::from(mistakes) * u128::from(PARTS);
+    let rate = u128::from(mistakes) * u128::from(BILLION);
     let ratio = |sum: u128, count: u64| {
         let ratio = sum.checked_div(u128::from(count))?;
         i64::try_from(ratio).ok()
     };
     vec![
-        detection_time(world, &since),
-        i64::try_from(mistakes).ok(),
-        ratio(rate, sent),
-        ratio(lasted, mistakes),
+        ("detection_time", detection_time(world, &since)),
+        ("mistakes", i64::try_from(mistakes).ok()),
+        ("mistake_rate", ratio(rate, sent)),
+        ("mistake_duration", ratio(lasted, mistakes)),
     ]
 }
 

@@ -10,10 +10,10 @@ use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, counted, of_count, of_nodes};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
-use crate::kit::check_positive;
+use crate::kit::{check_positive, count};
 
 use super::message::Message;
 use super::server::{Dynamo, Note, Operation, Server, Settings, Timer};
@@ -122,21 +122,10 @@ impl Parameters {
     }
 }
 
-/// The statistics, in the order of [`Registration::statistics`].
 const STATISTICS: &[Statistic] = &[
-    Statistic {
-        name: "siblings",
-        scale: 1,
-        unit: "",
-        about: "the most siblings that a read found",
-    },
-    Statistic {
-        name: "hints",
-        scale: 1,
-        unit: "",
-        about: "hints that are still to be handed over at the end",
-    },
-    Statistic { name: "collected", scale: 1, unit: "", about: "removals of tombstones" },
+    count("siblings", "the most siblings that a read found"),
+    count("hints", "hints that are still to be handed over at the end"),
+    count("collected", "removals of tombstones"),
 ];
 
 /// The kinds of operations that a workload may name.
@@ -185,7 +174,7 @@ impl Registration for Dynamo {
         settings.map_or_else(|_| vec![], |settings| invariants::all(&settings, nodes))
     }
 
-    fn statistics(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Measurements {
         let (mut siblings, mut collected) = (None, 0_i64);
         for entry in notes {
             match &entry.note {
@@ -197,7 +186,11 @@ impl Registration for Dynamo {
             }
         }
         let hints = world.up().map(|(_, server)| server.store().hints.len()).sum::<usize>();
-        vec![siblings, i64::try_from(hints).ok(), Some(collected)]
+        vec![
+            ("siblings", siblings),
+            ("hints", i64::try_from(hints).ok()),
+            ("collected", Some(collected)),
+        ]
     }
 
     fn describe_outcome(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<String> {

@@ -6,8 +6,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use orrery_sim::{
-    ClientId, Context, Digest, Duration, Labelled, LocalTime, Node, NodeId, OperationId, Protocol,
-    Sketch, Start, protocol,
+    ClientId, Context, Digest, Duration, Labelled, LocalTime, Node, NodeId, OperationId, Sketch,
+    Start, protocol,
 };
 
 use super::message::Message;

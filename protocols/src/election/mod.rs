@@ -21,7 +21,7 @@ use strum::VariantNames;
 
 use orrery_sim::base::Base;
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
@@ -152,13 +152,13 @@ impl Registration for Election {
         matches!(note, Note::Elected { .. })
     }
 
-    fn statistics(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Measurements {
         let elected = notes.iter().find(|entry| Self::is_measured(&entry.note));
         vec![
-            sent(world, &["Election", "Probe", "Reply"]),
-            sent(world, &["Answer"]),
-            sent(world, &["Coordinator"]),
-            elected.and_then(|entry| entry.time.as_nanos().try_into().ok()),
+            ("election_messages", sent(world, &["Election", "Probe", "Reply"])),
+            ("answer_messages", sent(world, &["Answer"])),
+            ("coordinator_messages", sent(world, &["Coordinator"])),
+            ("election_time", elected.and_then(|entry| entry.time.as_nanos().try_into().ok())),
         ]
     }
 

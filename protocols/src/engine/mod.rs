@@ -18,9 +18,6 @@ mod times;
 
 pub use times::{Shape, Times};
 
-/// The factor for means of plain numbers, which keeps nine decimals.
-const SCALE: u64 = 1_000_000_000;
-
 /// `sum / count` in units of 1 / `factor`, rounded down; `None` if there is no mean.
 fn mean(sum: u128, count: u64, factor: u64) -> Option<i64> {
     let scaled = sum.checked_mul(u128::from(factor))?;

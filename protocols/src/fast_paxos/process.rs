@@ -6,8 +6,7 @@ use std::collections::VecDeque;
 use serde::{Deserialize, Serialize};
 
 use orrery_sim::{
-    Context, DurationRange, Labelled, Node, NodeId, OperationId, Position, Protocol, Sketch, Start,
-    protocol,
+    Context, DurationRange, Labelled, Node, NodeId, OperationId, Position, Sketch, Start, protocol,
 };
 
 use super::acceptor::Acceptor;

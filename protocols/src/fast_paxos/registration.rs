@@ -8,10 +8,12 @@ use strum::VariantNames;
 
 use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, rough};
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{
     Bug, Duration, DurationRange, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef,
 };
+
+use crate::kit::{count, measurements, time};
 
 use super::message::Message;
 use super::process::{FastPaxos, Note, Operation, Process, Settings, Timer};
@@ -37,20 +39,13 @@ const PROBES: &[&str] = &[
 ];
 
 const STATISTICS: &[Statistic] = &[
-    Statistic {
-        name: "first_learned",
-        scale: 1_000_000,
-        unit: "ms",
-        about: "from the start of the run until the first learner knows what was chosen",
-    },
-    Statistic {
-        name: "fast",
-        scale: 1,
-        unit: "",
-        about: "1 if that was chosen in a fast round, 0 if in a classic one",
-    },
-    Statistic { name: "collisions", scale: 1, unit: "", about: "fast rounds that collided" },
-    Statistic { name: "rounds", scale: 1, unit: "", about: "rounds that were begun" },
+    time(
+        "first_learned",
+        "from the start of the run until the first learner knows what was chosen",
+    ),
+    count("fast", "1 if that was chosen in a fast round, 0 if in a classic one"),
+    count("collisions", "fast rounds that collided"),
+    count("rounds", "rounds that were begun"),
 ];
 
 /// The parameters that a scenario may set.
@@ -140,7 +135,7 @@ impl Registration for FastPaxos {
         invariants::all(nodes, parameters.sizes(nodes))
     }
 
-    fn statistics(_world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(_world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Measurements {
         let (mut learned, mut fast, mut collisions, mut rounds) = (None, None, 0, 0);
         for entry in notes {
             match &entry.note {
@@ -153,8 +148,12 @@ impl Registration for FastPaxos {
                 Note::Joined { .. } | Note::Picked { .. } | Note::Voted { .. } => {}
             }
         }
-        let values = [learned, fast, Some(collisions), Some(rounds)];
-        values.into_iter().map(|value| value.and_then(|value| i64::try_from(value).ok())).collect()
+        measurements([
+            ("first_learned", learned),
+            ("fast", fast),
+            ("collisions", Some(collisions)),
+            ("rounds", Some(rounds)),
+        ])
     }
 
     fn describe_outcome(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<String> {

@@ -5,11 +5,13 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_sim::internal::{Results, nodes_by, of_nodes};
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, EventTime, Labelled, Monitor, Node, NodeId, Protocol, Registration, Sketch,
-    Start, Step, Topology, Violation, Vocabulary, WorldRef, protocol,
+    Bug, Context, EventTime, Labelled, Monitor, Node, NodeId, Registration, Sketch, Start, Step,
+    Topology, Violation, Vocabulary, WorldRef, protocol,
 };
+
+use crate::kit::{count, measurements};
 
 use super::configuration::Configuration;
 use super::consensus::{Content, PROCESSES, Process, Sends};
@@ -306,25 +308,10 @@ impl Registration for Flp {
     const BUGS: &'static [Bug] = &[];
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] = &[
-        Statistic { name: "steps", scale: 1, unit: "", about: "steps that processes took" },
-        Statistic {
-            name: "open_steps",
-            scale: 1,
-            unit: "",
-            about: "steps after which either value could still be decided",
-        },
-        Statistic {
-            name: "postponed",
-            scale: 1,
-            unit: "",
-            about: "turns for which the scheduler had to let another step happen first",
-        },
-        Statistic {
-            name: "longest_wait",
-            scale: 1,
-            unit: "",
-            about: "the most steps that any message waited",
-        },
+        count("steps", "steps that processes took"),
+        count("open_steps", "steps after which either value could still be decided"),
+        count("postponed", "turns for which the scheduler had to let another step happen first"),
+        count("longest_wait", "the most steps that any message waited"),
     ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
@@ -353,15 +340,19 @@ impl Registration for Flp {
         vec![Box::new(Bivalent::default()), Box::new(Fair), Box::new(consensus)]
     }
 
-    fn statistics(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Measurements {
         let Some(Member::Scheduler(scheduler)) = world.node(SCHEDULER) else { return vec![] };
         let ended = notes.iter().find_map(|entry| match entry.note {
             Note::Released { steps } | Note::Lost { steps } | Note::Halted { steps } => Some(steps),
             Note::Postponed { .. } | Note::Decided { .. } => None,
         });
         let open = ended.unwrap_or(scheduler.steps);
-        let values = [scheduler.steps, open, scheduler.postponed, scheduler.longest_wait];
-        values.into_iter().map(|value| i64::try_from(value).ok()).collect()
+        measurements([
+            ("steps", Some(scheduler.steps)),
+            ("open_steps", Some(open)),
+            ("postponed", Some(scheduler.postponed)),
+            ("longest_wait", Some(scheduler.longest_wait)),
+        ])
     }
 
     fn describe_outcome(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Vec<String> {

@@ -10,7 +10,9 @@ use orrery_sim::base::Base;
 use orrery_sim::buggify::Site;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, Membership, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{
+    FaultModel, Measurements, Membership, NoteEntry, Statistic, Workload,
+};
 use orrery_sim::{
     Bug, Conformance, Duration, DurationRange, Monitor, NodeId, Registration, Summarize, Topology,
     Vocabulary, WorldRef,
@@ -224,7 +226,7 @@ impl Registration for MultiPaxos {
         !matches!(note, Note::Performed { .. })
     }
 
-    fn statistics(_world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(_world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Measurements {
         statistics::of_run(notes)
     }
 

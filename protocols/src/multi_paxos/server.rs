@@ -9,7 +9,7 @@ use orrery_sim::journal::Damaged;
 use orrery_sim::random::Draw;
 use orrery_sim::{
     Context, Duration, DurationRange, Labelled, LocalTime, Node, NodeId, OperationId, Position,
-    Protocol, Sketch, Start, protocol,
+    Sketch, Start, protocol,
 };
 
 use crate::kv::{Administered, Output, Store};

@@ -1,47 +1,23 @@
 //! What a run is measured by.
 
-use orrery_sim::registration::{NoteEntry, Statistic};
+use orrery_sim::registration::{Measurements, NoteEntry, Statistic};
+
+use crate::kit::{count, measurements, time};
 
 use super::server::{MultiPaxos, Note};
 
-/// The statistics, in the order of [`of_run`].
 pub(super) const STATISTICS: &[Statistic] = &[
-    Statistic {
-        name: "election_time",
-        scale: 1_000_000,
-        unit: "ms",
-        about: "from the start of the run to the first leader",
-    },
-    Statistic { name: "leader_changes", scale: 1, unit: "", about: "ballots adopted" },
-    Statistic {
-        name: "rounds",
-        scale: 1,
-        unit: "",
-        about: "the highest round of a ballot that anybody sent a scout for",
-    },
-    Statistic {
-        name: "chosen",
-        scale: 1,
-        unit: "",
-        about: "the highest slot in which a leader knew a command to be chosen",
-    },
-    Statistic {
-        name: "gaps_filled",
-        scale: 1,
-        unit: "",
-        about: "no-ops that new leaders proposed for gaps",
-    },
-    Statistic {
-        name: "snapshots_installed",
-        scale: 1,
-        unit: "",
-        about: "snapshots installed during catch-up and restarts",
-    },
+    time("election_time", "from the start of the run to the first leader"),
+    count("leader_changes", "ballots adopted"),
+    count("rounds", "the highest round of a ballot that anybody sent a scout for"),
+    count("chosen", "the highest slot in which a leader knew a command to be chosen"),
+    count("gaps_filled", "no-ops that new leaders proposed for gaps"),
+    count("snapshots_installed", "snapshots installed during catch-up and restarts"),
     Statistic::ELECTIONS,
 ];
 
 /// The values of [`STATISTICS`].
-pub(super) fn of_run(notes: &[NoteEntry<MultiPaxos>]) -> Vec<Option<i64>> {
+pub(super) fn of_run(notes: &[NoteEntry<MultiPaxos>]) -> Measurements {
     let mut first_leader = None;
     let (mut changes, mut rounds, mut chosen, mut gaps, mut installed) =
         (0_u64, 0, 0, 0_u64, 0_u64);
@@ -63,8 +39,13 @@ pub(super) fn of_run(notes: &[NoteEntry<MultiPaxos>]) -> Vec<Option<i64>> {
             | Note::DiskLost => {}
         }
     }
-    let elections = changes.saturating_sub(1);
-    let counts = [changes, rounds, chosen, gaps, installed, elections].map(Some);
-    let values = [first_leader].into_iter().chain(counts);
-    values.map(|value| value.and_then(|value| i64::try_from(value).ok())).collect()
+    measurements([
+        ("election_time", first_leader),
+        ("leader_changes", Some(changes)),
+        ("rounds", Some(rounds)),
+        ("chosen", Some(chosen)),
+        ("gaps_filled", Some(gaps)),
+        ("snapshots_installed", Some(installed)),
+        ("elections", Some(changes.saturating_sub(1))),
+    ])
 }

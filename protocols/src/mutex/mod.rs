@@ -21,7 +21,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Duration, DurationRange, Monitor, NodeId, Registration, Topology, Vocabulary,
     WorldRef, protocol,
@@ -206,7 +206,7 @@ impl Registration for Mutex {
         !matches!(note, Note::Deferred { .. })
     }
 
-    fn statistics(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Measurements {
         let (mut requested, mut last_exit) = (BTreeMap::new(), None);
         let (mut waits, mut delays) = (vec![], vec![]);
         for entry in notes {
@@ -224,10 +224,13 @@ impl Registration for Mutex {
         }
         let ratio = |sum: u128, count: usize| i64::try_from(sum.checked_div(count as u128)?).ok();
         vec![
-            waits.len().try_into().ok(),
-            ratio(u128::from(world.counters().total().sent) * 1_000_000, waits.len()),
-            ratio(delays.iter().sum(), delays.len()),
-            ratio(waits.iter().sum(), waits.len()),
+            ("entries", waits.len().try_into().ok()),
+            (
+                "messages_per_entry",
+                ratio(u128::from(world.counters().total().sent) * 1_000_000, waits.len()),
+            ),
+            ("synchronisation_delay", ratio(delays.iter().sum(), delays.len())),
+            ("waiting_time", ratio(waits.iter().sum(), waits.len())),
         ]
     }
 

@@ -5,9 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use orrery_sim::{
-    Context, Duration, Labelled, Node, NodeId, OperationId, Protocol, Sketch, Start, protocol,
-};
+use orrery_sim::{Context, Duration, Labelled, Node, NodeId, OperationId, Sketch, Start, protocol};
 
 use super::message::Message;
 use super::views::Views;

@@ -9,7 +9,7 @@ use strum::VariantNames;
 use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, counted, of_count};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
 use crate::kit::check_positive;
@@ -133,7 +133,6 @@ impl Parameters {
     }
 }
 
-/// The statistics, in the order of [`Registration::statistics`].
 const STATISTICS: &[Statistic] = &[
     Statistic {
         name: "reliability",
@@ -188,7 +187,7 @@ impl Registration for Overlay {
         parameters.settings().map_or_else(|_| vec![], |settings| invariants::all(&settings, nodes))
     }
 
-    fn statistics(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Self>]) -> Measurements {
         let (mut broadcasts, mut delivered, mut last_hop) = (0_u64, 0_u64, None);
         for entry in notes {
             match &entry.note {
@@ -209,9 +208,9 @@ impl Registration for Overlay {
         };
         let elsewhere = delivered.saturating_sub(broadcasts);
         vec![
-            parts(delivered, broadcasts * u64::from(world.node_count())),
-            parts(payloads, elsewhere).map(|redundancy| redundancy - 1_000_000),
-            last_hop,
+            ("reliability", parts(delivered, broadcasts * u64::from(world.node_count()))),
+            ("redundancy", parts(payloads, elsewhere).map(|redundancy| redundancy - 1_000_000)),
+            ("last_hop", last_hop),
         ]
     }
 

@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 use orrery_sim::added::Added;
 use orrery_sim::journal::Damaged;
 use orrery_sim::{
-    Context, DurationRange, Labelled, Node, NodeId, OperationId, Position, Protocol, Sketch, Start,
-    bug, protocol,
+    Context, DurationRange, Labelled, Node, NodeId, OperationId, Position, Sketch, Start, bug,
+    protocol,
 };
 
 use crate::quorum::majority;

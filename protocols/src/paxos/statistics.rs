@@ -2,42 +2,29 @@
 
 use std::collections::BTreeSet;
 
-use orrery_sim::registration::{NoteEntry, Statistic};
+use orrery_sim::registration::{Measurements, NoteEntry, Statistic};
+
+use crate::kit::{count, measurements, time};
 
 use super::process::{Note, Paxos};
 
-/// The statistics, in the order of [`of_run`].
 pub(super) const STATISTICS: &[Statistic] = &[
-    Statistic {
-        name: "first_learned",
-        scale: 1_000_000,
-        unit: "ms",
-        about: "from the start of the run until the first learner knows what was chosen",
-    },
-    Statistic {
-        name: "last_learned",
-        scale: 1_000_000,
-        unit: "ms",
-        about: "from the start of the run to the last time that a learner learned the value",
-    },
-    Statistic { name: "ballots", scale: 1, unit: "", about: "how often a proposer began phase 1" },
-    Statistic {
-        name: "proposals",
-        scale: 1,
-        unit: "",
-        about: "how often a proposer began phase 2",
-    },
-    Statistic {
-        name: "gave_way",
-        scale: 1,
-        unit: "",
-        about: "how often a proposer abandoned its number",
-    },
-    Statistic { name: "round", scale: 1, unit: "", about: "the highest round that was tried" },
+    time(
+        "first_learned",
+        "from the start of the run until the first learner knows what was chosen",
+    ),
+    time(
+        "last_learned",
+        "from the start of the run to the last time that a learner learned the value",
+    ),
+    count("ballots", "how often a proposer began phase 1"),
+    count("proposals", "how often a proposer began phase 2"),
+    count("gave_way", "how often a proposer abandoned its number"),
+    count("round", "the highest round that was tried"),
 ];
 
 /// The values of [`STATISTICS`].
-pub(super) fn of_run(notes: &[NoteEntry<Paxos>]) -> Vec<Option<i64>> {
+pub(super) fn of_run(notes: &[NoteEntry<Paxos>]) -> Measurements {
     let (mut first, mut last) = (None, None);
     let (mut ballots, mut proposals, mut gave_way, mut round) = (0, 0, 0, 0);
     let mut learners = BTreeSet::new();
@@ -58,6 +45,12 @@ pub(super) fn of_run(notes: &[NoteEntry<Paxos>]) -> Vec<Option<i64>> {
             Note::Promised { .. } | Note::Accepted { .. } | Note::LostDisk => {}
         }
     }
-    let values = [first, last, Some(ballots), Some(proposals), Some(gave_way), Some(round)];
-    values.into_iter().map(|value| value.and_then(|value| i64::try_from(value).ok())).collect()
+    measurements([
+        ("first_learned", first),
+        ("last_learned", last),
+        ("ballots", Some(ballots)),
+        ("proposals", Some(proposals)),
+        ("gave_way", Some(gave_way)),
+        ("round", Some(round)),
+    ])
 }

@@ -73,7 +73,7 @@ use std::sync::LazyLock;
 use serde::Serialize;
 
 use orrery_sim::{
-    Context, Duration, Labelled, Law, Node, NodeId, OperationId, Protocol, Sketch, Start, protocol,
+    Context, Duration, Labelled, Law, Node, NodeId, OperationId, Sketch, Start, protocol,
 };
 
 use crate::kv::{Command, Operation, Output, Store};

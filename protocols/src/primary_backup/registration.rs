@@ -6,7 +6,7 @@ use strum::VariantNames;
 
 use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, of_nodes, seconds};
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
 use crate::chain;
@@ -143,7 +143,7 @@ impl Registration for PrimaryBackup {
         invariants::all(nodes)
     }
 
-    fn statistics(world: WorldRef<'_, Party>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Party>, notes: &[NoteEntry<Self>]) -> Measurements {
         statistics::of_run(world, notes)
     }
 

@@ -1,24 +1,19 @@
 //! The statistics of a run (vRS §5.1).
 
 use orrery_sim::WorldRef;
-use orrery_sim::registration::{NoteEntry, Statistic};
+use orrery_sim::registration::{Measurements, NoteEntry, Statistic};
 
+use crate::kit::count;
 use crate::kv::service::{OUTAGE, QUERY_LATENCY, THROUGHPUT, UPDATE_LATENCY, of_service};
 
 use super::{Note, Party, PrimaryBackup};
 
-/// The statistics, in the order of [`of_run`].
 pub(super) const STATISTICS: &[Statistic] = &[
     THROUGHPUT,
     UPDATE_LATENCY,
     QUERY_LATENCY,
     OUTAGE,
-    Statistic {
-        name: "views",
-        scale: 1,
-        unit: "",
-        about: "how often the view service changed the view",
-    },
+    count("views", "how often the view service changed the view"),
     Statistic::ELECTIONS,
 ];
 
@@ -26,7 +21,7 @@ pub(super) const STATISTICS: &[Statistic] = &[
 pub(super) fn of_run(
     world: WorldRef<'_, Party>,
     notes: &[NoteEntry<PrimaryBackup>],
-) -> Vec<Option<i64>> {
+) -> Measurements {
     let is_change = |entry: &&NoteEntry<PrimaryBackup>| match entry.note {
         Note::ViewChanged { .. } => true,
         Note::Entered { .. }
@@ -41,7 +36,7 @@ pub(super) fn of_run(
         | Note::NoLease { .. } => false,
     };
     let views = i64::try_from(notes.iter().filter(is_change).count()).ok();
-    let mut values = of_service(world).to_vec();
-    values.extend([views; 2]);
+    let mut values = of_service(world);
+    values.extend([("views", views), ("elections", views)]);
     values
 }

@@ -4,51 +4,26 @@ use std::collections::BTreeMap;
 
 use orrery_sim::WorldRef;
 use orrery_sim::client::HistoryKind;
-use orrery_sim::registration::{NoteEntry, Statistic};
+use orrery_sim::registration::{Measurements, NoteEntry, Statistic};
 
+use crate::kit::{count, measurements, time};
 use crate::kv::{Administered, Operation};
 
 use super::{Index, Note, Raft, Server, Term};
 
-/// The statistics, in the order of [`of_run`].
 pub(super) const STATISTICS: &[Statistic] = &[
-    Statistic {
-        name: "split",
-        scale: 1,
-        unit: "",
-        about: "1 if the first election ended without a winner, 0 if it had one",
-    },
-    Statistic {
-        name: "election_time",
-        scale: 1_000_000,
-        unit: "ms",
-        about: "from the start of the run to the first leader",
-    },
-    Statistic { name: "leader_changes", scale: 1, unit: "", about: "elections won" },
-    Statistic {
-        name: "terms",
-        scale: 1,
-        unit: "",
-        about: "the highest term in which a server stood for election",
-    },
-    Statistic { name: "committed", scale: 1, unit: "", about: "the highest committed index" },
-    Statistic {
-        name: "failover_time",
-        scale: 1_000_000,
-        unit: "ms",
-        about: "from the last crash of a leader to the election of the next",
-    },
-    Statistic {
-        name: "write_time",
-        scale: 1_000_000,
-        unit: "ms",
-        about: "mean time from a client's write to its answer",
-    },
+    count("split", "1 if the first election ended without a winner, 0 if it had one"),
+    time("election_time", "from the start of the run to the first leader"),
+    count("leader_changes", "elections won"),
+    count("terms", "the highest term in which a server stood for election"),
+    count("committed", "the highest committed index"),
+    time("failover_time", "from the last crash of a leader to the election of the next"),
+    time("write_time", "mean time from a client's write to its answer"),
     Statistic::ELECTIONS,
 ];
 
 /// The values of [`STATISTICS`].
-pub(super) fn of_run(world: WorldRef<'_, Server>, notes: &[NoteEntry<Raft>]) -> Vec<Option<i64>> {
+pub(super) fn of_run(world: WorldRef<'_, Server>, notes: &[NoteEntry<Raft>]) -> Measurements {
     let mut first_term: Option<Term> = None;
     let mut highest_term = Term(0);
     let mut was_first_term_won = false;
@@ -81,17 +56,16 @@ pub(super) fn of_run(world: WorldRef<'_, Server>, notes: &[NoteEntry<Raft>]) -> 
         }
     }
     let split = first_term.map(|_| u64::from(!was_first_term_won));
-    let values = [
-        split,
-        first_leader,
-        Some(elections),
-        Some(highest_term.0),
-        Some(committed.0),
-        failover_time(world, notes),
-        write_time(world),
-        Some(elections.saturating_sub(1)),
-    ];
-    values.into_iter().map(|value| value.and_then(|value| i64::try_from(value).ok())).collect()
+    measurements([
+        ("split", split),
+        ("election_time", first_leader),
+        ("leader_changes", Some(elections)),
+        ("terms", Some(highest_term.0)),
+        ("committed", Some(committed.0)),
+        ("failover_time", failover_time(world, notes)),
+        ("write_time", write_time(world)),
+        ("elections", Some(elections.saturating_sub(1))),
+    ])
 }
 
 /// From the last crash of a leader to the next election, in nanoseconds. A leader that crashed after it had a successor

@@ -51,8 +51,7 @@ mod registration;
 use serde::Serialize;
 
 use orrery_sim::{
-    Context, Duration, Labelled, Node, NodeId, OperationId, Position, Protocol, Sketch, Start,
-    protocol,
+    Context, Duration, Labelled, Node, NodeId, OperationId, Position, Sketch, Start, protocol,
 };
 
 use crate::bank::{Operation, Output, Posting, TxId};

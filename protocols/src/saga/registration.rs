@@ -7,7 +7,7 @@ use strum::VariantNames;
 use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, of_count};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
 use crate::assertion::journal_assertions;
@@ -112,12 +112,12 @@ impl Registration for Saga {
         ]
     }
 
-    fn statistics(_world: WorldRef<'_, Site>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(_world: WorldRef<'_, Site>, notes: &[NoteEntry<Self>]) -> Measurements {
         let ended = |wanted| {
             let is_it = |entry: &&NoteEntry<Self>| matches!(entry.note, Note::Ended { is_whole, .. } if is_whole == wanted);
             i64::try_from(notes.iter().filter(is_it).count()).ok()
         };
-        vec![ended(true), ended(false)]
+        vec![("whole", ended(true)), ("compensated", ended(false))]
     }
 
     fn describe_outcome(world: WorldRef<'_, Site>, notes: &[NoteEntry<Self>]) -> Vec<String> {

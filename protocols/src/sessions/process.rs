@@ -2,9 +2,7 @@
 
 use serde::Serialize;
 
-use orrery_sim::{
-    Context, Duration, Labelled, Law, Node, NodeId, Protocol, Sketch, Start, protocol,
-};
+use orrery_sim::{Context, Duration, Labelled, Law, Node, NodeId, Sketch, Start, protocol};
 
 use crate::clocks::Hybrid;
 

@@ -5,10 +5,12 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Duration, Law, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef,
 };
+
+use crate::kit::{count, time};
 
 use super::process::{Note, Process, Sessions, Settings, Timer};
 use super::{bugs, invariants};
@@ -46,32 +48,14 @@ impl Default for Parameters {
     }
 }
 
-/// The statistics, in the order of [`Registration::statistics`].
 const STATISTICS: &[Statistic] = &[
-    Statistic {
-        name: "waits",
-        scale: 1,
-        unit: "",
-        about: "reads that had to wait for their follower",
-    },
-    Statistic {
-        name: "read_time",
-        scale: 1_000_000,
-        unit: "ms",
-        about: "mean time from the start of a read to its answer",
-    },
-    Statistic {
-        name: "hybrid_lead",
-        scale: 1_000_000,
-        unit: "ms",
-        about: "l - pt: the most by which a hybrid clock was ahead of its node's wall clock",
-    },
-    Statistic {
-        name: "hybrid_count",
-        scale: 1,
-        unit: "",
-        about: "c: the highest counter that a hybrid clock reached",
-    },
+    count("waits", "reads that had to wait for their follower"),
+    time("read_time", "mean time from the start of a read to its answer"),
+    time(
+        "hybrid_lead",
+        "l - pt: the most by which a hybrid clock was ahead of its node's wall clock",
+    ),
+    count("hybrid_count", "c: the highest counter that a hybrid clock reached"),
 ];
 
 impl Registration for Sessions {
@@ -120,7 +104,7 @@ impl Registration for Sessions {
         invariants::all()
     }
 
-    fn statistics(_world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(_world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Measurements {
         let (mut waits, mut count, mut lead) = (0_i64, None, None);
         let (mut asked, mut reads, mut waited) = (std::collections::BTreeMap::new(), 0_u64, 0_u64);
         for entry in notes {
@@ -142,7 +126,12 @@ impl Registration for Sessions {
             }
         }
         let mean = waited.checked_div(reads).and_then(|mean| i64::try_from(mean).ok());
-        vec![Some(waits), mean, lead, count]
+        vec![
+            ("waits", Some(waits)),
+            ("read_time", mean),
+            ("hybrid_lead", lead),
+            ("hybrid_count", count),
+        ]
     }
 
     fn describe_outcome(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<String> {

@@ -15,7 +15,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Duration, DurationRange, Monitor, NodeId, Registration, Vocabulary, WorldRef,
     protocol,
@@ -133,15 +133,15 @@ impl Registration for Snapshot {
         matches!(note, Note::Collected { .. })
     }
 
-    fn statistics(world: WorldRef<'_, Bank>, _notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Bank>, _notes: &[NoteEntry<Self>]) -> Measurements {
         let sum = world
             .node(INITIATOR)
             .map(|bank| bank.sum)
             .filter(|sum| sum.banks == world.node_count());
         vec![
-            sent(world, &["Marker", "Control"]),
-            sum.and_then(|sum| (sum.balances + sum.in_transit).try_into().ok()),
-            sum.and_then(|sum| sum.in_transit.try_into().ok()),
+            ("markers", sent(world, &["Marker", "Control"])),
+            ("recorded_total", sum.and_then(|sum| (sum.balances + sum.in_transit).try_into().ok())),
+            ("in_transit", sum.and_then(|sum| sum.in_transit.try_into().ok())),
         ]
     }
 

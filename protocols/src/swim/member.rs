@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use orrery_sim::{
-    Context, Duration, Labelled, LocalTime, Node, NodeId, Protocol, Sketch, Start, bug, protocol,
+    Context, Duration, Labelled, LocalTime, Node, NodeId, Sketch, Start, bug, protocol,
 };
 
 use super::bugs::REUSES_INCARNATIONS;

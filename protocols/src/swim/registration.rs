@@ -6,7 +6,7 @@ use strum::VariantNames;
 
 use orrery_sim::base::Base;
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Conformance, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef,
 };
@@ -160,7 +160,7 @@ impl Registration for Swim {
         Some(crate::conformance::checker::<Member>())
     }
 
-    fn statistics(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Measurements {
         statistics::of(world, notes)
     }
 

@@ -3,8 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use orrery_sim::registration::{NoteEntry, Statistic};
+use orrery_sim::registration::{Measurements, NoteEntry, Statistic};
 use orrery_sim::{NodeId, SimTime, WorldRef};
+
+use crate::kit::{BILLION, count, decimal, time};
 
 use super::member::{Member, Note, Settings, Swim};
 
@@ -16,41 +18,29 @@ pub(super) const STATISTICS: &[Statistic] = &[
         unit: "periods",
         about: "from the last crash to the end of the first period in which a ping of the crashed member failed, including that period",
     },
-    Statistic {
-        name: "false_positive",
-        scale: PARTS,
-        unit: "",
-        about: "share of the probes of live members that fail, before the first permanent crash",
-    },
-    Statistic {
-        name: "known_to_all",
-        scale: 1_000_000,
-        unit: "ms",
-        about: "from that crash until the last live member declares the member failed",
-    },
-    Statistic {
-        name: "wrong_confirmations",
-        scale: 1,
-        unit: "",
-        about: "how often a member that was never down was declared failed",
-    },
+    decimal(
+        "false_positive",
+        "share of the probes of live members that fail, before the first permanent crash",
+    ),
+    time("known_to_all", "from that crash until the last live member declares the member failed"),
+    count("wrong_confirmations", "how often a member that was never down was declared failed"),
 ];
 
-/// False positives are counted in parts of this.
-const PARTS: u64 = 1_000_000_000;
-
 /// The values of a run that ended.
-pub(super) fn of(world: WorldRef<'_, Member>, notes: &[NoteEntry<Swim>]) -> Vec<Option<i64>> {
+pub(super) fn of(world: WorldRef<'_, Member>, notes: &[NoteEntry<Swim>]) -> Measurements {
     let down = NodeId::all(world.node_count()).filter(|id| world.node(*id).is_none());
     let crash = down.filter_map(|id| Some((world.last_crash(id)?, id))).min();
     let wrong = notes.iter().filter(|entry| {
         matches!(entry.note, Note::Confirms { member, .. } if world.last_crash(member).is_none())
     });
     vec![
-        crash.and_then(|crash| first_detection(crash, world.config(NodeId(1)), notes)),
-        false_positive(crash.map(|(time, _)| time), world, notes),
-        crash.and_then(|crash| known_to_all(crash, world, notes)),
-        i64::try_from(wrong.count()).ok(),
+        (
+            "first_detection",
+            crash.and_then(|crash| first_detection(crash, world.config(NodeId(1)), notes)),
+        ),
+        ("false_positive", false_positive(crash.map(|(time, _)| time), world, notes)),
+        ("known_to_all", crash.and_then(|crash| known_to_all(crash, world, notes))),
+        ("wrong_confirmations", i64::try_from(wrong.count()).ok()),
     ]
 }
 
@@ -81,7 +71,7 @@ fn false_positive(
         Some(crash) => probes_before(crash, world)?,
     };
     let failed = u128::try_from(failed.count()).ok()?;
-    let parts = (failed * u128::from(PARTS)).checked_div(u128::from(probes))?;
+    let parts = (failed * u128::from(BILLION)).checked_div(u128::from(probes))?;
     i64::try_from(parts).ok()
 }
 

@@ -14,7 +14,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use orrery_sim::internal::{Results, of_nodes, seconds};
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Duration, DurationRange, Monitor, NodeId, Registration, Step, Topology,
     Vocabulary, WorldRef, protocol,
@@ -107,11 +107,15 @@ impl Registration for Termination {
         ]
     }
 
-    fn statistics(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Measurements {
         let last = |note| notes.iter().rfind(|entry| entry.note == note).map(|entry| entry.time);
         let delay =
             || last(Note::Terminated)?.since(last(Note::Passive)?).as_nanos().try_into().ok();
-        vec![sent(world, &["Work"]), sent(world, &["Signal", "Token"]), delay()]
+        vec![
+            ("basic_messages", sent(world, &["Work"])),
+            ("control_messages", sent(world, &["Signal", "Token"])),
+            ("detection_delay", delay()),
+        ]
     }
 
     fn describe_outcome(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<String> {

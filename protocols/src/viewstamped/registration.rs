@@ -8,12 +8,12 @@ use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::internal::Results;
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{
     Bug, Duration, DurationRange, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef,
 };
 
-use crate::kit::check_positive;
+use crate::kit::{check_positive, count, measurements, time};
 use crate::kv::{self, Operation};
 use crate::quorum::majority;
 
@@ -71,27 +71,14 @@ impl Parameters {
     }
 }
 
-/// The statistics, in the order of [`Registration::statistics`].
 const STATISTICS: &[Statistic] = &[
-    Statistic {
-        name: "view_changes",
-        scale: 1,
-        unit: "",
-        about: "views that began after the first",
-    },
-    Statistic {
-        name: "recoveries",
-        scale: 1,
-        unit: "",
-        about: "replicas that recovered their state",
-    },
-    Statistic {
-        name: "recovery_time",
-        scale: 1_000_000,
-        unit: "ms",
-        about: "the longest time from a replica's recovery request until it had recovered",
-    },
-    Statistic { name: "committed", scale: 1, unit: "", about: "the highest committed op-number" },
+    count("view_changes", "views that began after the first"),
+    count("recoveries", "replicas that recovered their state"),
+    time(
+        "recovery_time",
+        "the longest time from a replica's recovery request until it had recovered",
+    ),
+    count("committed", "the highest committed op-number"),
     Statistic::ELECTIONS,
 ];
 
@@ -134,7 +121,7 @@ impl Registration for Vr {
         invariants::all(nodes)
     }
 
-    fn statistics(world: WorldRef<'_, Replica>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Replica>, notes: &[NoteEntry<Self>]) -> Measurements {
         let (mut views, mut recoveries, mut committed) = (0_u64, 0_u64, 0);
         let mut asked = vec![None; world.node_count() as usize];
         let mut longest = None;
@@ -151,8 +138,13 @@ impl Registration for Vr {
                 Note::ViewChange { .. } | Note::Follows { .. } | Note::Executed { .. } => {}
             }
         }
-        let values = [Some(views), Some(recoveries), longest, Some(committed), Some(views)];
-        values.into_iter().map(|value| value.and_then(|value| i64::try_from(value).ok())).collect()
+        measurements([
+            ("view_changes", Some(views)),
+            ("recoveries", Some(recoveries)),
+            ("recovery_time", longest),
+            ("committed", Some(committed)),
+            ("elections", Some(views)),
+        ])
     }
 
     fn describe_outcome(world: WorldRef<'_, Replica>, notes: &[NoteEntry<Self>]) -> Vec<String> {

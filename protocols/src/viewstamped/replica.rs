@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use orrery_sim::{
-    Context, Duration, DurationRange, Labelled, Node, NodeId, OperationId, Protocol, Sequence,
-    Sketch, Start, protocol,
+    Context, Duration, DurationRange, Labelled, Node, NodeId, OperationId, Sequence, Sketch, Start,
+    protocol,
 };
 
 use crate::kv::{Command, Operation, Output, Store};

@@ -3,11 +3,8 @@
 use std::fmt;
 use std::ops::RangeInclusive;
 
-use orrery_sim::registration::Statistic;
+use orrery_protocols::kit::BILLION;
 use orrery_sim::{Context, Probability, Protocol};
-
-/// The scale of a [`decimal`] statistic, and of parts per billion.
-pub(crate) const BILLION: u64 = 1_000_000_000;
 
 /// Refuses a setting outside of `range`.
 pub(crate) fn check_range<T: Copy + fmt::Display + PartialOrd>(
@@ -25,20 +22,6 @@ pub(crate) fn check_range<T: Copy + fmt::Display + PartialOrd>(
 /// Draws whether an event of this probability happens.
 pub(crate) fn happens<P: Protocol>(probability: Probability, ctx: &mut Context<'_, P>) -> bool {
     !probability.is_never() && probability.holds(ctx.below(1 << 32) as u32)
-}
-
-/// A statistic with nine decimal places and no unit.
-pub(crate) const fn decimal(name: &'static str, about: &'static str) -> Statistic {
-    decimal_in(name, "", about)
-}
-
-/// A statistic that is measured in billionths of `unit`.
-pub(crate) const fn decimal_in(
-    name: &'static str,
-    unit: &'static str,
-    about: &'static str,
-) -> Statistic {
-    Statistic { name, scale: BILLION, unit, about }
 }
 
 /// `part / whole` in billionths, rounded to the nearest. `None` if `whole` is 0 or the result does not fit.

@@ -9,19 +9,20 @@ pub(crate) use strum::VariantNames;
 pub(crate) use orrery_protocols::assertion::{differs, journal_assertions};
 pub(crate) use orrery_protocols::figure::{author, few, listed, when};
 pub(crate) use orrery_protocols::kit::{
-    Facts, FirstEvents, Invariant, count, label, sent, successor, time,
+    BILLION, Facts, FirstEvents, Invariant, count, decimal, decimal_in, label, sent, successor,
+    time,
 };
 pub(crate) use orrery_sim::borrowed::Records;
 pub(crate) use orrery_sim::figure::{Cell, Combine, Slot, Stage, Tone};
-pub(crate) use orrery_sim::registration::{NoteEntry, Statistic};
+pub(crate) use orrery_sim::registration::{Measurements, NoteEntry, Statistic};
 pub(crate) use orrery_sim::{
     Bug, Context, Duration, DurationRange, Labelled, Law, LocalTime, Millionths, Monitor, Node,
-    NodeId, Probability, Protocol, Registration, Sketch, Start, Step, Topology, Vocabulary,
-    WorldRef, bug, bugs, protocol,
+    NodeId, Probability, Registration, Sketch, Start, Step, Topology, Vocabulary, WorldRef, bug,
+    bugs, protocol,
 };
 
 pub(crate) use crate::backoff::Backoff;
-pub(crate) use crate::numbers::{BILLION, check_range, decimal, decimal_in, happens, ratio};
+pub(crate) use crate::numbers::{check_range, happens, ratio};
 
 /// The bounds of a setting that is the length of a timer.
 pub(crate) const TIMER: RangeInclusive<Duration> =

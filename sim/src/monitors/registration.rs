@@ -154,13 +154,21 @@ pub trait Registration: Send + Sync + 'static {
         None
     }
 
-    /// The values of [`Registration::STATISTICS`] for a finished run, in the same order; `None` for a statistic that
-    /// does not apply to the run.
-    fn statistics(
+    /// The values of [`Registration::STATISTICS`] for a finished run, by their names.
+    fn measure(
         _world: WorldRef<'_, Self::Node>,
         _notes: &[NoteEntry<ProtocolOf<Self>>],
-    ) -> Vec<Option<i64>> {
+    ) -> Measurements {
         vec![]
+    }
+
+    /// The same values in the order of [`Registration::STATISTICS`]. A protocol implements either this or
+    /// [`measure`](Self::measure).
+    fn statistics(
+        world: WorldRef<'_, Self::Node>,
+        notes: &[NoteEntry<ProtocolOf<Self>>],
+    ) -> Vec<Option<i64>> {
+        Statistic::values(Self::STATISTICS, &Self::measure(world, notes))
     }
 
     /// The main result of a finished run, which its report prints after `Result`: a few sentences without their final periods,
@@ -192,7 +200,7 @@ pub trait Registration: Send + Sync + 'static {
         vec![]
     }
 
-    /// Whether [`Registration::statistics`] or [`Registration::describe_outcome`] uses this note. Other notes are not kept,
+    /// Whether [`Registration::measure`] or [`Registration::describe_outcome`] uses this note. Other notes are not kept,
     /// which saves memory, because most notes accompany single operations.
     fn is_measured(_note: &<ProtocolOf<Self> as Protocol>::Note) -> bool {
         true
@@ -286,6 +294,9 @@ pub struct NoteEntry<P: Protocol> {
     pub note: P::Note,
 }
 
+/// The names of statistics with their values. A statistic that does not apply to a run is `None`, or is left out.
+pub type Measurements = Vec<(&'static str, Option<i64>)>;
+
 /// One integer per run, on a stated scale.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Statistic {
@@ -337,6 +348,17 @@ impl Statistic {
         unit: "",
         about: "changes of leader or membership, not counting the first",
     };
+
+    /// The value of each `declared` statistic, in that order.
+    pub fn values(declared: &[Self], measured: &[(&str, Option<i64>)]) -> Vec<Option<i64>> {
+        let mut values = vec![None; declared.len()];
+        for (name, value) in measured {
+            let index = declared.iter().position(|statistic| statistic.name == *name);
+            let Some(index) = index else { panic!("the statistic `{name}` is not declared") };
+            values[index] = *value;
+        }
+        values
+    }
 }
 
 /// The operations that clients invoke on their own, as a scenario describes them.

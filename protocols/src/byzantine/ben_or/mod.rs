@@ -10,13 +10,13 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_sim::internal::{Results, nodes_by, of_count, of_nodes};
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{Bug, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol};
 
 use self::process::{Message, Note, Process};
 use crate::byzantine::bugs::{C50, C51};
 use crate::byzantine::{asynchrony, traitors};
-use crate::kit::{Facts, FirstEvents, Invariant};
+use crate::kit::{Facts, FirstEvents, Invariant, count};
 
 /// Ben-Or's randomised consensus: the protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -101,12 +101,7 @@ impl Registration for BenOr {
     });
     const BUGS: &'static [Bug] = &[C50, C51];
     const PROBES: &'static [&'static str] = &[];
-    const STATISTICS: &'static [Statistic] = &[Statistic {
-        name: "rounds",
-        scale: 1,
-        unit: "",
-        about: "the round of the first decision",
-    }];
+    const STATISTICS: &'static [Statistic] = &[count("rounds", "the round of the first decision")];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         let traitors = traitors(parameters.traitors, None, nodes)?;
@@ -149,11 +144,14 @@ impl Registration for BenOr {
         ]
     }
 
-    fn statistics(_world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
-        vec![notes.iter().find_map(|entry| match entry.note {
-            Note::Decided { round, .. } => round.try_into().ok(),
-            Note::Flipped { .. } => None,
-        })]
+    fn measure(_world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Measurements {
+        vec![(
+            "rounds",
+            notes.iter().find_map(|entry| match entry.note {
+                Note::Decided { round, .. } => round.try_into().ok(),
+                Note::Flipped { .. } => None,
+            }),
+        )]
     }
 
     fn describe_outcome(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<String> {

@@ -27,7 +27,7 @@ use strum::VariantNames;
 use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::internal::Results;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{
     Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
@@ -36,6 +36,7 @@ use self::messages::{KINDS, Message, Note, Operation, Timeout};
 use self::replica::Replica;
 use crate::byzantine::bugs::{C12, C13, C14, C15, C52, C53, C54, C55};
 use crate::byzantine::{asynchrony, traitors};
+use crate::kit::{count, measurements, time};
 
 /// PBFT and `HotStuff`: the protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -163,18 +164,8 @@ impl Registration for Bft {
             unit: "",
             about: "messages per completed request, without the request and its replies",
         },
-        Statistic {
-            name: "commit_time",
-            scale: 1_000_000,
-            unit: "ms",
-            about: "the mean time from a loyal leader's proposal to its last execution",
-        },
-        Statistic {
-            name: "view",
-            scale: 1,
-            unit: "",
-            about: "the highest view that a loyal replica entered",
-        },
+        time("commit_time", "the mean time from a loyal leader's proposal to its last execution"),
+        count("view", "the highest view that a loyal replica entered"),
     ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
@@ -210,7 +201,7 @@ impl Registration for Bft {
         invariants::monitors(parameters.algorithm)
     }
 
-    fn statistics(world: WorldRef<'_, Replica>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Replica>, notes: &[NoteEntry<Self>]) -> Measurements {
         let (mut proposed, mut took, mut highest) = (BTreeMap::new(), BTreeMap::new(), 0);
         for entry in notes {
             match entry.note {
@@ -231,7 +222,11 @@ impl Registration for Bft {
         let messages: u64 = between_replicas.map(|(_, count)| count.sent).sum();
         let per_request = (messages * 1_000).checked_div(counters.completed);
         let time = took.values().sum::<u64>().checked_div(took.len() as u64);
-        [per_request, time, Some(highest)].map(|value| value.map(u64::cast_signed)).to_vec()
+        measurements([
+            ("messages_per_request", per_request),
+            ("commit_time", time),
+            ("view", Some(highest)),
+        ])
     }
 
     fn describe_outcome(world: WorldRef<'_, Replica>, notes: &[NoteEntry<Self>]) -> Vec<String> {

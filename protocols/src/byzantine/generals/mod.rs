@@ -13,7 +13,7 @@ use strum::VariantNames;
 
 use orrery_sim::internal::{counted, nodes_by, of_count, of_nodes};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
@@ -21,7 +21,7 @@ use orrery_sim::{
 use self::general::{General, Message, Note, Operation, Order, Round};
 use crate::byzantine::bugs::{C47, C48, C49};
 use crate::byzantine::traitors;
-use crate::kit::{Facts, FirstEvents, Invariant};
+use crate::kit::{Facts, FirstEvents, Invariant, time};
 use crate::undisturbed::require;
 
 type Ctx<'a> = orrery_sim::Context<'a, Generals>;
@@ -198,12 +198,8 @@ impl Registration for Generals {
     });
     const BUGS: &'static [Bug] = &[C47, C48, C49];
     const PROBES: &'static [&'static str] = &[];
-    const STATISTICS: &'static [Statistic] = &[Statistic {
-        name: "decision_time",
-        scale: 1_000_000,
-        unit: "ms",
-        about: "when the last loyal lieutenant decided",
-    }];
+    const STATISTICS: &'static [Statistic] =
+        &[time("decision_time", "when the last loyal lieutenant decided")];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         let traitors = traitors(parameters.traitors, parameters.first_traitor, nodes)?;
@@ -244,9 +240,9 @@ impl Registration for Generals {
         ]
     }
 
-    fn statistics(_world: WorldRef<'_, General>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(_world: WorldRef<'_, General>, notes: &[NoteEntry<Self>]) -> Measurements {
         let last = notes.iter().rfind(|entry| matches!(entry.note, Note::Decided { .. }));
-        vec![last.map(|entry| entry.time.as_nanos().cast_signed())]
+        vec![("decision_time", last.map(|entry| entry.time.as_nanos().cast_signed()))]
     }
 
     fn describe_outcome(world: WorldRef<'_, General>, notes: &[NoteEntry<Self>]) -> Vec<String> {

@@ -21,13 +21,15 @@ use strum::VariantNames;
 
 use orrery_sim::internal::{counted, of_count};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Duration, Labelled, Monitor, Node, NodeId, Protocol, Registration, Sketch, Start,
-    Step, Topology, Violation, Vocabulary, WorldRef, bug, bugs, protocol,
+    Bug, Context, Duration, Labelled, Monitor, Node, NodeId, Registration, Sketch, Start, Step,
+    Topology, Violation, Vocabulary, WorldRef, bug, bugs, protocol,
 };
 
-use super::{SCALE, mean};
+use crate::kit::{BILLION, decimal};
+
+use super::mean;
 
 /// Who sends.
 const SENDER: NodeId = NodeId(1);
@@ -393,26 +395,13 @@ impl Monitor<Party> for RetryLimit {
     }
 }
 
-/// The statistics, in the order of [`Registration::statistics`].
 const STATISTICS: &[Statistic] = &[
-    Statistic {
-        name: "sends",
-        scale: SCALE,
-        unit: "",
-        about: "how often a message was sent, on average",
-    },
-    Statistic {
-        name: "deliveries",
-        scale: SCALE,
-        unit: "",
-        about: "how often a message was delivered, on average",
-    },
-    Statistic {
-        name: "acknowledged",
-        scale: SCALE,
-        unit: "",
-        about: "share of the messages that were acknowledged before their retries were spent",
-    },
+    decimal("sends", "how often a message was sent, on average"),
+    decimal("deliveries", "how often a message was delivered, on average"),
+    decimal(
+        "acknowledged",
+        "share of the messages that were acknowledged before their retries were spent",
+    ),
 ];
 
 impl Registration for AtLeastOnce {
@@ -457,18 +446,19 @@ impl Registration for AtLeastOnce {
     }
 
     /// No values for a run that ended before its last message, which would be counted incompletely.
-    fn statistics(
-        world: WorldRef<'_, Party>,
-        _notes: &[NoteEntry<AtLeastOnce>],
-    ) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Party>, _notes: &[NoteEntry<AtLeastOnce>]) -> Measurements {
         let (Some(sender), Some(receiver)) = (sender(world), receiver(world)) else {
             return vec![];
         };
         if !sender.is_finished() {
             return vec![];
         }
-        let per_message = |sum: u64| mean(u128::from(sum), sender.config.messages, SCALE);
-        [sender.sends, receiver.deliveries, sender.acknowledged].map(per_message).to_vec()
+        let per_message = |sum: u64| mean(u128::from(sum), sender.config.messages, BILLION);
+        vec![
+            ("sends", per_message(sender.sends)),
+            ("deliveries", per_message(receiver.deliveries)),
+            ("acknowledged", per_message(sender.acknowledged)),
+        ]
     }
 
     fn describe_outcome(

@@ -21,11 +21,13 @@ use strum::VariantNames;
 
 use orrery_sim::internal::{Results, of_count};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Duration, EventTime, Labelled, Monitor, Node, NodeId, Protocol, Registration,
-    Sketch, Start, Step, Topology, Violation, Vocabulary, WallTime, WorldRef, bug, bugs, protocol,
+    Bug, Context, Duration, EventTime, Labelled, Monitor, Node, NodeId, Registration, Sketch,
+    Start, Step, Topology, Violation, Vocabulary, WallTime, WorldRef, bug, bugs, protocol,
 };
+
+use crate::kit::decimal_in;
 
 use super::mean;
 
@@ -239,12 +241,8 @@ impl Registration for CommitWait {
     });
     const BUGS: &'static [Bug] = &[X1];
     const PROBES: &'static [&'static str] = &["begun-already"];
-    const STATISTICS: &'static [Statistic] = &[Statistic {
-        name: "wait",
-        scale: 1_000_000_000,
-        unit: "s",
-        about: "mean time from a transaction's timestamp to its commit",
-    }];
+    const STATISTICS: &'static [Statistic] =
+        &[decimal_in("wait", "s", "mean time from a transaction's timestamp to its commit")];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if parameters.transactions == 0 {
@@ -264,7 +262,7 @@ impl Registration for CommitWait {
         vec![Box::new(ExternalConsistency::default())]
     }
 
-    fn statistics(_world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(_world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Measurements {
         let (mut waited, mut count, mut began) = (0, 0, None);
         for entry in notes {
             match entry.note {
@@ -275,7 +273,7 @@ impl Registration for CommitWait {
                 }
             }
         }
-        vec![mean(u128::from(waited), count, 1)]
+        vec![("wait", mean(u128::from(waited), count, 1))]
     }
 
     fn describe_outcome(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<String> {

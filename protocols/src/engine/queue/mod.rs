@@ -22,20 +22,20 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_sim::internal::Results;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Duration, Labelled, Law, LocalTime, Monitor, Node, NodeId, Probability, Protocol,
+    Bug, Context, Duration, Labelled, Law, LocalTime, Monitor, Node, NodeId, Probability,
     Registration, Sketch, Start, Topology, Vocabulary, WorldRef, bug, bugs, protocol,
 };
 
-use super::{SCALE, Shape, Times, mean};
+use crate::kit::{BILLION, decimal, decimal_in};
+
+use super::{Shape, Times, mean};
 
 pub use invariants::{FirstComeFirstServed, LittlesLaw, NoIdleServer};
 
 /// Where jobs arrive.
 const DISPATCHER: NodeId = NodeId(1);
-/// Parts per billion in one.
-const BILLION: u64 = 1_000_000_000;
 
 /// The protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -389,32 +389,22 @@ bugs! {
         found by ["engine/queue"];
 }
 
-/// The statistics, in the order of [`Registration::statistics`].
 const STATISTICS: &[Statistic] = &[
-    Statistic {
-        name: "wait",
-        scale: SCALE,
-        unit: "s",
-        about: "mean time from a job's arrival until a server takes it, after the warm-up: Wq",
-    },
-    Statistic {
-        name: "sojourn",
-        scale: SCALE,
-        unit: "s",
-        about: "mean time from a job's arrival until it is done, after the warm-up: W",
-    },
-    Statistic {
-        name: "in_system",
-        scale: SCALE,
-        unit: "",
-        about: "mean over time of the jobs that wait or are served, from the end of the warm-up to the last arrival: L",
-    },
-    Statistic {
-        name: "late",
-        scale: SCALE,
-        unit: "",
-        about: "share of the jobs after the warm-up that waited longer than `threshold`",
-    },
+    decimal_in(
+        "wait",
+        "s",
+        "mean time from a job's arrival until a server takes it, after the warm-up: Wq",
+    ),
+    decimal_in(
+        "sojourn",
+        "s",
+        "mean time from a job's arrival until it is done, after the warm-up: W",
+    ),
+    decimal(
+        "in_system",
+        "mean over time of the jobs that wait or are served, from the end of the warm-up to the last arrival: L",
+    ),
+    decimal("late", "share of the jobs after the warm-up that waited longer than `threshold`"),
     Statistic {
         name: "area",
         scale: 1,
@@ -504,19 +494,19 @@ impl Registration for Queue {
         ]
     }
 
-    fn statistics(world: WorldRef<'_, Station>, _notes: &[NoteEntry<Queue>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Station>, _notes: &[NoteEntry<Queue>]) -> Measurements {
         let Some(Station::Dispatcher(dispatcher)) = world.node(DISPATCHER) else { return vec![] };
         let Measures { counted, wait, sojourn, late, .. } = dispatcher.measures;
         let measures = &dispatcher.measures;
         let in_system =
-            measures.window.and_then(|(length, area)| mean(area, length.as_nanos(), SCALE));
+            measures.window.and_then(|(length, area)| mean(area, length.as_nanos(), BILLION));
         vec![
-            mean(wait, counted, 1),
-            mean(sojourn, counted, 1),
-            in_system,
-            mean(u128::from(late), counted, SCALE),
-            i64::try_from(measures.area).ok(),
-            i64::try_from(measures.sojourn_of_all).ok(),
+            ("wait", mean(wait, counted, 1)),
+            ("sojourn", mean(sojourn, counted, 1)),
+            ("in_system", in_system),
+            ("late", mean(u128::from(late), counted, BILLION)),
+            ("area", i64::try_from(measures.area).ok()),
+            ("sojourn_sum", i64::try_from(measures.sojourn_of_all).ok()),
         ]
     }
 

@@ -22,13 +22,15 @@ use strum::VariantNames;
 
 use orrery_sim::internal::{Results, counted, of_count};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Labelled, LocalTime, Monitor, Node, NodeId, Protocol, Registration, Sketch,
-    Start, Step, Topology, Violation, Vocabulary, WorldRef, bug, bugs, protocol,
+    Bug, Context, Labelled, LocalTime, Monitor, Node, NodeId, Registration, Sketch, Start, Step,
+    Topology, Violation, Vocabulary, WorldRef, bug, bugs, protocol,
 };
 
-use super::{SCALE, mean};
+use crate::kit::decimal_in;
+
+use super::mean;
 
 /// Who asks.
 const COORDINATOR: NodeId = NodeId(1);
@@ -299,12 +301,8 @@ impl Registration for QuorumWait {
     });
     const BUGS: &'static [Bug] = &[W1];
     const PROBES: &'static [&'static str] = &["late-answer"];
-    const STATISTICS: &'static [Statistic] = &[Statistic {
-        name: "wait",
-        scale: SCALE,
-        unit: "s",
-        about: "mean time from a round's requests to its quorum",
-    }];
+    const STATISTICS: &'static [Statistic] =
+        &[decimal_in("wait", "s", "mean time from a round's requests to its quorum")];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         let Parameters { quorum, own: local, rounds } = *parameters;
@@ -334,12 +332,9 @@ impl Registration for QuorumWait {
         vec![Box::new(Quorum { needed, done: 0, known: vec![0; nodes as usize - 1] })]
     }
 
-    fn statistics(
-        world: WorldRef<'_, Member>,
-        _notes: &[NoteEntry<QuorumWait>],
-    ) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Member>, _notes: &[NoteEntry<QuorumWait>]) -> Measurements {
         match world.node(COORDINATOR) {
-            Some(Member::Coordinator(it)) => vec![mean(it.waited, it.done, 1)],
+            Some(Member::Coordinator(it)) => vec![("wait", mean(it.waited, it.done, 1))],
             Some(Member::Replica(_)) | None => vec![],
         }
     }

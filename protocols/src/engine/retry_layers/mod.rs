@@ -18,13 +18,15 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_sim::internal::{counted, of_count, of_mean};
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Labelled, Monitor, Node, NodeId, Probability, Protocol, Registration, Sketch,
-    Start, Step, Topology, Violation, Vocabulary, WorldRef, bug, bugs, protocol,
+    Bug, Context, Labelled, Monitor, Node, NodeId, Probability, Registration, Sketch, Start, Step,
+    Topology, Violation, Vocabulary, WorldRef, bug, bugs, protocol,
 };
 
-use super::{SCALE, mean};
+use crate::kit::{BILLION, decimal};
+
+use super::mean;
 
 /// The node that begins each request.
 const TOP: NodeId = NodeId(1);
@@ -261,18 +263,8 @@ impl Registration for RetryLayers {
     const BUGS: &'static [Bug] = &[L1];
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] = &[
-        Statistic {
-            name: "calls",
-            scale: SCALE,
-            unit: "",
-            about: "mean number of calls that reach the last node for one request",
-        },
-        Statistic {
-            name: "succeeded",
-            scale: SCALE,
-            unit: "",
-            about: "share of the requests that succeeded",
-        },
+        decimal("calls", "mean number of calls that reach the last node for one request"),
+        decimal("succeeded", "share of the requests that succeeded"),
     ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
@@ -306,10 +298,7 @@ impl Registration for RetryLayers {
     }
 
     /// No values for a run that ended before its last request, which would be counted incompletely.
-    fn statistics(
-        world: WorldRef<'_, Layer>,
-        _notes: &[NoteEntry<RetryLayers>],
-    ) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Layer>, _notes: &[NoteEntry<RetryLayers>]) -> Measurements {
         let (Some(top), Some(last)) = (world.node(TOP), world.node(NodeId(world.node_count())))
         else {
             return vec![];
@@ -317,7 +306,8 @@ impl Registration for RetryLayers {
         if top.done < top.config.parameters.requests {
             return vec![];
         }
-        [last.calls, top.succeeded].map(|sum| mean(u128::from(sum), top.done, SCALE)).to_vec()
+        let per_request = |sum: u64| mean(u128::from(sum), top.done, BILLION);
+        vec![("calls", per_request(last.calls)), ("succeeded", per_request(top.succeeded))]
     }
 
     fn describe_outcome(

@@ -12,4 +12,4 @@ bugs! {
 }
 
 /// All of them.
-pub const BUGS: &[Bug] = &[G19];
+pub(super) const BUGS: &[Bug] = &[G19];

@@ -3,10 +3,12 @@
 use strum::VariantNames;
 
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
+
+use crate::kit::{BILLION, count, decimal};
 
 use super::bugs::BUGS;
 use super::invariants::{Agreement, MassConservation};
@@ -32,8 +34,6 @@ const FAMILIES: [Family; 8] = [
     Family::ClockJump,
 ];
 
-/// The factor for means of plain numbers.
-const SCALE: u64 = 1_000_000_000;
 /// The unit in which ratios are computed.
 const FINE: u64 = 1_000_000_000_000_000;
 
@@ -77,7 +77,7 @@ impl Registration for Averaging {
         vec![Box::new(MassConservation::new(method, nodes)), Box::new(Agreement::new(settings))]
     }
 
-    fn statistics(world: WorldRef<'_, Site>, _notes: &[NoteEntry<Averaging>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Site>, _notes: &[NoteEntry<Averaging>]) -> Measurements {
         let sites = u128::from(world.node_count());
         let total: u128 = world.up().map(|(_, site)| u128::from(site.initial)).sum();
         let part = |weight: u64| u128::from(weight) * total / (sites * u128::from(ONE));
@@ -93,11 +93,11 @@ impl Registration for Averaging {
         let ratio = left(before, after);
         let cycles = world.config(NodeId(1)).cycles;
         let exchanges: u64 = world.up().map(|(_, site)| site.exchanges).sum();
-        let in_billionths = |ratio: u128| i64::try_from(ratio / u128::from(FINE / SCALE)).ok();
+        let in_billionths = |ratio: u128| i64::try_from(ratio / u128::from(FINE / BILLION)).ok();
         vec![
-            ratio.and_then(in_billionths),
-            ratio.map(|ratio| root(ratio, cycles)).and_then(in_billionths),
-            Some(exchanges.cast_signed()),
+            ("reduction", ratio.and_then(in_billionths)),
+            ("factor", ratio.map(|ratio| root(ratio, cycles)).and_then(in_billionths)),
+            ("exchanges", Some(exchanges.cast_signed())),
         ]
     }
 
@@ -139,24 +139,11 @@ fn root(ratio: u128, power: u64) -> u128 {
     low
 }
 
-/// The statistics, in the order of [`Registration::statistics`].
 const STATISTICS: &[Statistic] = &[
-    Statistic {
-        name: "reduction",
-        scale: SCALE,
-        unit: "",
-        about: "final variance divided by initial variance; in push-sum, of each sum against its weight times the mean",
-    },
-    Statistic {
-        name: "factor",
-        scale: SCALE,
-        unit: "",
-        about: "the same ratio per cycle: its nth root for n cycles",
-    },
-    Statistic {
-        name: "exchanges",
-        scale: 1,
-        unit: "",
-        about: "exchanges that were begun, in pairwise averaging",
-    },
+    decimal(
+        "reduction",
+        "final variance divided by initial variance; in push-sum, of each sum against its weight times the mean",
+    ),
+    decimal("factor", "the same ratio per cycle: its nth root for n cycles"),
+    count("exchanges", "exchanges that were begun, in pairwise averaging"),
 ];

@@ -21,4 +21,4 @@ bugs! {
 }
 
 /// All of them, in order.
-pub const BUGS: &[Bug] = &[G7, G8, G9];
+pub(super) const BUGS: &[Bug] = &[G7, G8, G9];

@@ -7,11 +7,11 @@ use orrery_sim::added::Added;
 use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef, protocol};
 
 use crate::assertion::journal_assertions;
-use crate::kit::check_positive;
+use crate::kit::{BILLION, check_positive, count, decimal, time};
 use crate::kv::{self, Operation, Output};
 
 use super::bugs::BUGS;
@@ -49,9 +49,6 @@ protocol!(Database {
 
 /// The name of an added parameter.
 pub(super) const FANOUT: &str = "fanout";
-
-/// The factor for means of plain numbers.
-const SCALE: u64 = 1_000_000_000;
 
 impl Registration for Database {
     type Node = Site;
@@ -131,20 +128,25 @@ impl Registration for Database {
         ]
     }
 
-    fn statistics(world: WorldRef<'_, Site>, notes: &[NoteEntry<Database>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Site>, notes: &[NoteEntry<Database>]) -> Measurements {
         let sum = |count: fn(&Site) -> u64| world.up().map(|(_, site)| count(site)).sum::<u64>();
         let comparisons = sum(|site| site.comparisons);
-        let distance = u128::from(sum(|site| site.distance)) * u128::from(SCALE);
+        let distance = u128::from(sum(|site| site.distance)) * u128::from(BILLION);
         let repaired = notes
             .iter()
             .filter(|entry| matches!(&entry.note, Note::Adopted { by: Means::AntiEntropy, .. }));
         vec![
-            spread(notes),
-            Some((repaired.count() as u64).cast_signed()),
-            Some(sum(|site| site.entries_sent).cast_signed()),
-            Some(sum(|site| site.letters).cast_signed()),
-            Some(comparisons.cast_signed()),
-            distance.checked_div(u128::from(comparisons)).and_then(|mean| i64::try_from(mean).ok()),
+            ("spread", spread(notes)),
+            ("repaired", Some((repaired.count() as u64).cast_signed())),
+            ("entries_sent", Some(sum(|site| site.entries_sent).cast_signed())),
+            ("letters", Some(sum(|site| site.letters).cast_signed())),
+            ("comparisons", Some(comparisons.cast_signed())),
+            (
+                "distance",
+                distance
+                    .checked_div(u128::from(comparisons))
+                    .and_then(|mean| i64::try_from(mean).ok()),
+            ),
         ]
     }
 
@@ -183,32 +185,11 @@ fn spread(notes: &[NoteEntry<Database>]) -> Option<i64> {
     Some(last?.time.since(began).as_nanos().cast_signed())
 }
 
-/// The statistics, in the order of [`Registration::statistics`].
 const STATISTICS: &[Statistic] = &[
-    Statistic {
-        name: "spread",
-        scale: 1_000_000,
-        unit: "ms",
-        about: "from the first update of the run to the last site that took it",
-    },
-    Statistic {
-        name: "repaired",
-        scale: 1,
-        unit: "",
-        about: "how often a site had an update from anti-entropy",
-    },
-    Statistic {
-        name: "entries_sent",
-        scale: 1,
-        unit: "",
-        about: "entries of the database in all messages",
-    },
-    Statistic { name: "letters", scale: 1, unit: "", about: "direct mail" },
-    Statistic { name: "comparisons", scale: 1, unit: "", about: "comparisons of two sites" },
-    Statistic {
-        name: "distance",
-        scale: SCALE,
-        unit: "",
-        about: "mean distance of partners in comparisons",
-    },
+    time("spread", "from the first update of the run to the last site that took it"),
+    count("repaired", "how often a site had an update from anti-entropy"),
+    count("entries_sent", "entries of the database in all messages"),
+    count("letters", "direct mail"),
+    count("comparisons", "comparisons of two sites"),
+    decimal("distance", "mean distance of partners in comparisons"),
 ];

@@ -15,4 +15,4 @@ bugs! {
 }
 
 /// All of them, in order.
-pub const BUGS: &[Bug] = &[G5, G6];
+pub(super) const BUGS: &[Bug] = &[G5, G6];

@@ -4,17 +4,16 @@ use strum::VariantNames;
 
 use orrery_sim::internal::{Results, counted, of_count};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef, protocol};
+
+use crate::kit::{BILLION, decimal, decimal_in};
 
 use super::bugs::BUGS;
 use super::invariants::{Causes, EverybodyLearns, LossOfInterest};
 use super::message::{Message, Note, Timer};
 use super::parameters::{Feedback, Mode, Parameters, Removal, Settings};
 use super::site::{Site, State};
-
-/// The factor for means of plain numbers, which keeps nine decimals.
-const SCALE: u64 = 1_000_000_000;
 
 /// All faults that delay, lose, duplicate or damage messages, or stop a site temporarily. There is no journal. A
 /// restarted site does not know the update, and the origin starts again.
@@ -95,8 +94,8 @@ impl Registration for Rumor {
         monitors
     }
 
-    fn statistics(world: WorldRef<'_, Site>, _notes: &[NoteEntry<Rumor>]) -> Vec<Option<i64>> {
-        Tally::of(world).statistics()
+    fn measure(world: WorldRef<'_, Site>, _notes: &[NoteEntry<Rumor>]) -> Measurements {
+        Tally::of(world).measure()
     }
 
     fn describe_outcome(world: WorldRef<'_, Site>, notes: &[NoteEntry<Rumor>]) -> Vec<String> {
@@ -135,38 +134,25 @@ impl Registration for Rumor {
     }
 }
 
-/// The statistics, in the order of [`Tally::statistics`].
 const STATISTICS: &[Statistic] = &[
-    Statistic {
-        name: "residue",
-        scale: SCALE,
-        unit: "",
-        about: "share of the sites that the update never reached: s",
-    },
-    Statistic {
-        name: "traffic",
-        scale: SCALE,
-        unit: "",
-        about: "updates sent, needed or not, per site: m",
-    },
+    decimal("residue", "share of the sites that the update never reached: s"),
+    decimal("traffic", "updates sent, needed or not, per site: m"),
     Statistic {
         name: "t_last",
         scale: 1,
         unit: "cycles",
         about: "the last cycle in which a site learned the update",
     },
-    Statistic {
-        name: "t_first_mean",
-        scale: SCALE,
-        unit: "cycles",
-        about: "mean cycle of the update's first arrival, over the sites that it reached, counting the origin as 0",
-    },
-    Statistic {
-        name: "t_useful_mean",
-        scale: SCALE,
-        unit: "cycles",
-        about: "sum of the cycles of all needed updates over the sites reached: the average of the paper's tables",
-    },
+    decimal_in(
+        "t_first_mean",
+        "cycles",
+        "mean cycle of the update's first arrival, over the sites that it reached, counting the origin as 0",
+    ),
+    decimal_in(
+        "t_useful_mean",
+        "cycles",
+        "sum of the cycles of all needed updates over the sites reached: the average of the paper's tables",
+    ),
     Statistic {
         name: "completion",
         scale: 1,
@@ -207,22 +193,22 @@ impl Tally {
     }
 
     /// No values while the update is still being spread, because the residue would be too large.
-    fn statistics(&self) -> Vec<Option<i64>> {
+    fn measure(&self) -> Measurements {
         if 0 < self.infective && !self.is_simple {
-            return vec![None; STATISTICS.len()];
+            return vec![];
         }
         let ratio = |sum: u64, count: u64| {
-            let scaled = (u128::from(sum) * u128::from(SCALE)).checked_div(u128::from(count))?;
+            let scaled = (u128::from(sum) * u128::from(BILLION)).checked_div(u128::from(count))?;
             i64::try_from(scaled).ok()
         };
         let missed = self.sites - self.reached;
         vec![
-            ratio(missed, self.sites),
-            ratio(self.sent, self.sites),
-            Some(self.last.cast_signed()),
-            ratio(self.first_sum, self.reached),
-            ratio(self.useful_sum, self.reached),
-            (missed == 0).then_some(self.last.cast_signed()),
+            ("residue", ratio(missed, self.sites)),
+            ("traffic", ratio(self.sent, self.sites)),
+            ("t_last", Some(self.last.cast_signed())),
+            ("t_first_mean", ratio(self.first_sum, self.reached)),
+            ("t_useful_mean", ratio(self.useful_sum, self.reached)),
+            ("completion", (missed == 0).then_some(self.last.cast_signed())),
         ]
     }
 }

@@ -16,11 +16,6 @@ impl<K: Ord> FirstEvents<K> {
         self.0.entry(what).or_insert(when);
     }
 
-    /// Forgets the events of all that `is_kept` refuses.
-    pub(crate) fn retain(&mut self, is_kept: impl Fn(&K) -> bool) {
-        self.0.retain(|what, _| is_kept(what));
-    }
-
     /// The `fact`, followed by the event of `what` if that is known.
     pub fn cite(&self, what: &K, fact: String) -> String {
         match self.0.get(what) {

@@ -6,12 +6,15 @@ pub(crate) mod invariant;
 use std::fmt::Display;
 
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, Statistic};
 use orrery_sim::{Duration, Labelled, Node, NodeId, Protocol, WorldRef};
 
 pub use crate::undisturbed::{require, require_elapsed};
 pub use events::FirstEvents;
 pub use invariant::{Eventually, Facts, Invariant, require_idle};
+
+/// The scale of a [`decimal`] statistic, and of parts per billion.
+pub const BILLION: u64 = 1_000_000_000;
 
 /// The asynchronous model without failures: everything may be late, and nothing is lost.
 pub fn only_delays(nodes: u32) -> FaultModel {
@@ -43,6 +46,24 @@ pub const fn count(name: &'static str, about: &'static str) -> Statistic {
 /// A statistic that is measured in nanoseconds and shown in milliseconds.
 pub const fn time(name: &'static str, about: &'static str) -> Statistic {
     Statistic { name, scale: 1_000_000, unit: "ms", about }
+}
+
+/// A statistic with nine decimal places and no unit.
+pub const fn decimal(name: &'static str, about: &'static str) -> Statistic {
+    decimal_in(name, "", about)
+}
+
+/// A statistic that is measured in billionths of `unit`.
+pub const fn decimal_in(name: &'static str, unit: &'static str, about: &'static str) -> Statistic {
+    Statistic { name, scale: BILLION, unit, about }
+}
+
+/// Measurements from values of another integer type. A value that does not fit does not apply.
+pub fn measurements<T: TryInto<i64>>(
+    values: impl IntoIterator<Item = (&'static str, Option<T>)>,
+) -> Measurements {
+    let signed = |value: Option<T>| value?.try_into().ok();
+    values.into_iter().map(|(name, value)| (name, signed(value))).collect()
 }
 
 /// How many messages of these kinds were sent.

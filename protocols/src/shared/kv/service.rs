@@ -3,8 +3,10 @@
 use std::collections::BTreeMap;
 
 use orrery_sim::client::HistoryKind;
-use orrery_sim::registration::Statistic;
+use orrery_sim::registration::{Measurements, Statistic};
 use orrery_sim::{Node, OperationId, Protocol, SimTime, WorldRef};
+
+use crate::kit::time;
 
 use super::Operation;
 
@@ -19,26 +21,13 @@ pub const THROUGHPUT: Statistic = Statistic {
     about: "operations answered per second of the run",
 };
 /// What an update takes.
-pub const UPDATE_LATENCY: Statistic = Statistic {
-    name: "update_latency",
-    scale: 1_000_000,
-    unit: "ms",
-    about: "mean time from an update's invocation to its answer",
-};
+pub const UPDATE_LATENCY: Statistic =
+    time("update_latency", "mean time from an update's invocation to its answer");
 /// What a query takes.
-pub const QUERY_LATENCY: Statistic = Statistic {
-    name: "query_latency",
-    scale: 1_000_000,
-    unit: "ms",
-    about: "mean time from a query's invocation to its answer",
-};
+pub const QUERY_LATENCY: Statistic =
+    time("query_latency", "mean time from a query's invocation to its answer");
 /// How long nobody is served.
-pub const OUTAGE: Statistic = Statistic {
-    name: "outage",
-    scale: 1_000_000,
-    unit: "ms",
-    about: "the longest time between two answers in a row",
-};
+pub const OUTAGE: Statistic = time("outage", "the longest time between two answers in a row");
 
 /// A mean in the making.
 #[derive(Clone, Copy, Default)]
@@ -60,7 +49,7 @@ impl Sum {
 }
 
 /// The values of [`THROUGHPUT`], [`UPDATE_LATENCY`], [`QUERY_LATENCY`] and [`OUTAGE`].
-pub fn of_service<N>(world: WorldRef<'_, N>) -> [Option<i64>; 4]
+pub fn of_service<N>(world: WorldRef<'_, N>) -> Measurements
 where
     N: Node<Protocol: Protocol<Operation = Operation>>,
 {
@@ -90,10 +79,10 @@ where
     let answered = u128::from(updates.count + queries.count);
     let second = u128::from(1_000_000_000 * MILLI);
     let throughput = (answered * second).checked_div(u128::from(world.now().as_nanos()));
-    [
-        throughput.and_then(|value| i64::try_from(value).ok()),
-        updates.mean(),
-        queries.mean(),
-        outage.and_then(|nanos| i64::try_from(nanos).ok()),
+    vec![
+        ("throughput", throughput.and_then(|value| i64::try_from(value).ok())),
+        ("update_latency", updates.mean()),
+        ("query_latency", queries.mean()),
+        ("outage", outage.and_then(|nanos| i64::try_from(nanos).ok())),
     ]
 }

@@ -155,12 +155,15 @@ impl Registration for Voting {
         false
     }
 
-    fn statistics(world: WorldRef<'_, Host>, _: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Host>, _: &[NoteEntry<Self>]) -> Measurements {
         let decisions = world.journal(SERVER).records();
         let units = decisions.len();
         let wrong = decisions.filter(|Decision(unit, value)| *value != square(*unit)).count();
         let copies = sent(world, &["Compute"]).and_then(|copies| copies.try_into().ok());
-        vec![ratio(wrong, units), copies.and_then(|copies| ratio(copies, units))]
+        vec![
+            ("accepted_wrong", ratio(wrong, units)),
+            ("copies", copies.and_then(|copies| ratio(copies, units))),
+        ]
     }
 
     fn describe_outcome(world: WorldRef<'_, Host>, notes: &[NoteEntry<Self>]) -> Vec<String> {

@@ -123,15 +123,24 @@ impl Registration for AllReduce {
         ]
     }
 
-    fn statistics(world: WorldRef<'_, Worker>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Worker>, notes: &[NoteEntry<Self>]) -> Measurements {
         let workers = || world.up().map(|(_, worker)| worker);
         let sent: usize = workers().map(|worker| worker.values_sent).sum();
         let is_done =
             workers().filter(|worker| worker.is_done()).count() == world.node_count() as usize;
         vec![
-            workers().map(|worker| worker.received).max().and_then(|most| most.try_into().ok()),
-            ratio(sent, workers().map(|worker| worker.values.len()).sum()),
-            notes.last().filter(|_| is_done).and_then(|last| last.time.as_nanos().try_into().ok()),
+            (
+                "steps",
+                workers().map(|worker| worker.received).max().and_then(|most| most.try_into().ok()),
+            ),
+            ("traffic", ratio(sent, workers().map(|worker| worker.values.len()).sum())),
+            (
+                "completion",
+                notes
+                    .last()
+                    .filter(|_| is_done)
+                    .and_then(|last| last.time.as_nanos().try_into().ok()),
+            ),
         ]
     }
 

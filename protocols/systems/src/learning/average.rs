@@ -274,19 +274,25 @@ impl Registration for FederatedAveraging {
         matches!(note, Note::Finished { .. })
     }
 
-    fn statistics(world: WorldRef<'_, Learner>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
-        let mut all = match notes.last().map(|entry| &entry.note) {
+    fn measure(world: WorldRef<'_, Learner>, notes: &[NoteEntry<Self>]) -> Measurements {
+        let (fixed_point, rounds) = match notes.last().map(|entry| &entry.note) {
             Some(Note::Finished { rounds, model, has_converged }) => {
                 let intercept = (model.0[0] + 500_000) / 1_000_000;
-                vec![has_converged.then_some(intercept), Some((*rounds).into())]
+                (has_converged.then_some(intercept), Some((*rounds).into()))
             }
-            _ => vec![None; 2],
+            _ => (None, None),
         };
         let server = world.node(SERVER);
-        all.extend([0, 1].map(|which| ratio(server?.losses()[which].0, Millionths::ONE.0)));
-        all.push(server.and_then(|it| ratio(it.done.reports, it.done.round)));
-        all.push(sent(world, &["Upload"]));
-        all
+        let [loss, central_loss] =
+            [0, 1].map(|which| ratio(server?.losses()[which].0, Millionths::ONE.0));
+        vec![
+            ("fixed_point", fixed_point),
+            ("rounds", rounds),
+            ("loss", loss),
+            ("central_loss", central_loss),
+            ("reports", server.and_then(|it| ratio(it.done.reports, it.done.round))),
+            ("uploads", sent(world, &["Upload"])),
+        ]
     }
 
     fn describe_outcome(world: WorldRef<'_, Learner>, notes: &[NoteEntry<Self>]) -> Vec<String> {

@@ -83,7 +83,7 @@ impl Registration for Ledger {
         invariants::all()
     }
 
-    fn statistics(world: WorldRef<'_, Miner>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Miner>, notes: &[NoteEntry<Self>]) -> Measurements {
         let parameters = world.config(MERCHANT);
         let blocks = parameters.blocks as usize;
         let (mut found, mut forked, mut deepest, mut reversed, mut is_over) = (0, 0, 0, 0, false);
@@ -107,12 +107,15 @@ impl Registration for Ledger {
         let revenue = under(Strategy::Selfish)
             .and_then(|chain| chain.mined_by(ATTACKER, parameters.warm_up(), blocks));
         vec![
-            under(Strategy::Honest).and_then(|_| ratio(forked, blocks)),
-            under(Strategy::DoubleSpend)
-                .map(|chain| (chain.mined_by(ATTACKER, 0, 1) == Some(1)).into()),
-            revenue.and_then(|revenue| ratio(revenue, blocks)),
-            deepest.try_into().ok(),
-            Some(reversed),
+            ("forked", under(Strategy::Honest).and_then(|_| ratio(forked, blocks))),
+            (
+                "overtaken",
+                under(Strategy::DoubleSpend)
+                    .map(|chain| (chain.mined_by(ATTACKER, 0, 1) == Some(1)).into()),
+            ),
+            ("revenue", revenue.and_then(|revenue| ratio(revenue, blocks))),
+            ("deepest", deepest.try_into().ok()),
+            ("reversed", Some(reversed)),
         ]
     }
 

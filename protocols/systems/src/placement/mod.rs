@@ -10,15 +10,15 @@ mod scheme;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use orrery_protocols::kit::only_delays;
+use orrery_protocols::kit::{BILLION, decimal, only_delays};
 use orrery_sim::internal::{Results, number};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Millionths, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
 
-use crate::numbers::{BILLION, check_range, decimal, ratio};
+use crate::numbers::{check_range, ratio};
 
 use host::{Host, Message, Note, Record};
 use scheme::Scheme;
@@ -108,8 +108,8 @@ impl Registration for Placement {
         invariants::of(parameters.scheme)
     }
 
-    fn statistics(world: WorldRef<'_, Host>, _notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
-        measure(world).map_or_else(|| vec![None; 4], Vec::from)
+    fn measure(world: WorldRef<'_, Host>, _notes: &[NoteEntry<Self>]) -> Measurements {
+        measure(world).unwrap_or_default()
     }
 
     fn describe_outcome(world: WorldRef<'_, Host>, notes: &[NoteEntry<Self>]) -> Vec<String> {
@@ -134,7 +134,7 @@ impl Registration for Placement {
 }
 
 /// The statistics, from the keys that the servers received in each epoch. `None` until both epochs have ended.
-fn measure(world: WorldRef<'_, Host>) -> Option<[Option<i64>; 4]> {
+fn measure(world: WorldRef<'_, Host>) -> Option<Measurements> {
     let parameters = world.config(CONTROLLER);
     world
         .node(CONTROLLER)
@@ -149,5 +149,10 @@ fn measure(world: WorldRef<'_, Host>) -> Option<[Option<i64>; 4]> {
     let (square, scale) = (sum(1).pow(2), u128::from(BILLION));
     let variance = ((u128::from(servers) * sum(2) - square) * scale).checked_div(square)?;
     let moved = ratio(received.iter().map(|counts| counts[1]).sum(), keys);
-    Some([(variance * scale).isqrt().try_into().ok(), variance.try_into().ok(), peak, moved])
+    Some(vec![
+        ("spread", (variance * scale).isqrt().try_into().ok()),
+        ("variance", variance.try_into().ok()),
+        ("peak", peak),
+        ("moved", moved),
+    ])
 }

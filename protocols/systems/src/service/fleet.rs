@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_protocols::kit::Facts;
+use orrery_protocols::kit::{Facts, measurements};
+use orrery_sim::registration::Measurements;
 use orrery_sim::{NodeId, Step};
 
 use super::compose::Settings;
@@ -90,7 +91,7 @@ pub(super) fn weights(world: World<'_>) -> impl Fn(RequestId) -> u128 {
 }
 
 /// `readings`, `buffered`, `rolled_back` and `dead`.
-pub(super) fn measure(world: World<'_>) -> [Option<u128>; 4] {
+pub(super) fn measure(world: World<'_>) -> Measurements {
     let (weight, mut taken) = (weights(world), None);
     let (mut devices, mut rolled_back, mut dead) = (0, 0, 0);
     for (source, _, flash) in all(world) {
@@ -101,5 +102,10 @@ pub(super) fn measure(world: World<'_>) -> [Option<u128>; 4] {
         dead += flash.dead();
     }
     let released: u128 = released(world).map(|(id, _)| weight(id)).sum();
-    [taken, taken.map(|taken| taken - released), ratio(rolled_back, devices), ratio(dead, devices)]
+    measurements([
+        ("readings", taken),
+        ("buffered", taken.map(|taken| taken - released)),
+        ("rolled_back", ratio(rolled_back, devices)),
+        ("dead", ratio(dead, devices)),
+    ])
 }

@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use orrery_protocols::kit::{BILLION, decimal, decimal_in, measurements};
 use orrery_sim::registration::Statistic;
 use orrery_sim::{Duration, LocalTime, NodeId, Position};
 
@@ -11,7 +12,7 @@ use super::compose::{Part, Settings};
 use super::keys::{MILLION, UNLIMITED};
 use super::node::{Member, State};
 use super::tally::{Histogram, percentile};
-use crate::numbers::{BILLION, decimal, decimal_in, ratio};
+use crate::numbers::ratio;
 
 pub(super) const ONE: u128 = BILLION as u128;
 
@@ -211,24 +212,31 @@ pub(super) fn measure(world: World<'_>) -> Vec<Vec<Option<i64>>> {
         let incoming = links.iter().find(|((_, to), _)| *to == index);
         let is_disk = bottleneck == Some(Resource::Disk(index));
         let values = [
-            sum(|node| node.utilisation).map(mean),
-            sum(|node| Some(node.blocked / node.workers?)).map(mean),
-            sum(|node| Some(node.throughput)),
-            sum(queue),
-            time(50),
-            time(95),
-            time(99),
-            Some((is_disk || bottleneck == Some(Resource::Workers(index))).into()),
-            disk,
-            link,
-            disk.map(|_| is_disk.into()),
-            link.map(|_| {
-                matches!(bottleneck, Some(Resource::Link(from, _)) if from == index).into()
-            }),
-            incoming
-                .map(|_| matches!(bottleneck, Some(Resource::Link(_, to)) if to == index).into()),
+            ("utilisation", sum(|node| node.utilisation).map(mean)),
+            ("blocked", sum(|node| Some(node.blocked / node.workers?)).map(mean)),
+            ("throughput", sum(|node| Some(node.throughput))),
+            ("queue", sum(queue)),
+            ("p50", time(50)),
+            ("p95", time(95)),
+            ("p99", time(99)),
+            ("bottleneck", Some((is_disk || bottleneck == Some(Resource::Workers(index))).into())),
+            ("disk", disk),
+            ("link", link),
+            ("bottleneck_disk", disk.map(|_| is_disk.into())),
+            (
+                "bottleneck_from",
+                link.map(|_| {
+                    matches!(bottleneck, Some(Resource::Link(from, _)) if from == index).into()
+                }),
+            ),
+            (
+                "bottleneck_to",
+                incoming.map(|_| {
+                    matches!(bottleneck, Some(Resource::Link(_, to)) if to == index).into()
+                }),
+            ),
         ];
-        values.into_iter().map(|value| value?.try_into().ok()).collect()
+        Statistic::values(ALL, &measurements(values))
     };
     means.iter().enumerate().map(row).collect()
 }

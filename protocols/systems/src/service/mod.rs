@@ -56,7 +56,7 @@ use serde_json::Value as Json;
 use strum::VariantNames;
 
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
@@ -125,7 +125,7 @@ impl Registration for Service {
         false
     }
 
-    fn statistics(world: World<'_>, _notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: World<'_>, _notes: &[NoteEntry<Self>]) -> Measurements {
         statistics::measure(world)
     }
 

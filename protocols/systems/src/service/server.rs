@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
+use orrery_protocols::kit::BILLION;
 use orrery_sim::{Duration, Law, Probability, bug};
 
 use super::authority::{self, Authority};
@@ -19,7 +20,6 @@ use super::offload::{self, Offload};
 use super::slab::Slab;
 use super::store::{self, Store};
 use super::wire::{Answer, Note, Record, Status, Timer};
-use crate::numbers::BILLION;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Order {

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use orrery_protocols::kit::count;
-use orrery_sim::registration::Statistic;
+use orrery_protocols::kit::{count, decimal, decimal_in, measurements};
+use orrery_sim::registration::{Measurements, Statistic};
 use orrery_sim::{Duration, NodeId};
 
 use super::compose::Kind;
@@ -13,7 +13,7 @@ use super::source::Source;
 use super::tally::{Tally, percentile};
 use super::wire::{Record, RequestId};
 use super::{World, fleet, meter};
-use crate::numbers::{decimal, decimal_in, ratio};
+use crate::numbers::ratio;
 
 pub(super) const ALL: &[Statistic] = &[
     decimal_in("latency", "s", "mean time from a successful request to its reply, at the source"),
@@ -57,12 +57,20 @@ pub(super) const ALL: &[Statistic] = &[
 ];
 
 /// The values of [`ALL`].
-pub(super) fn measure(world: World<'_>) -> Vec<Option<i64>> {
-    let values = of_requests(world).into_iter().chain(of_routes(world));
-    let values =
-        values.chain(of_stores(world)).chain(of_others(world)).chain(fleet::measure(world));
-    let values = values.chain([sampled(world, Kind::Server), meter::goodput(world)]);
-    values.map(|value| i64::try_from(value?).ok()).collect()
+pub(super) fn measure(world: World<'_>) -> Measurements {
+    let others = measurements([
+        ("offloaded", sampled(world, Kind::Server)),
+        ("goodput", meter::goodput(world)),
+    ]);
+    [
+        of_requests(world),
+        of_routes(world),
+        of_stores(world),
+        of_others(world),
+        fleet::measure(world),
+        others,
+    ]
+    .concat()
 }
 
 pub(super) fn has(world: World<'_>, kind: Kind) -> bool {
@@ -106,7 +114,7 @@ fn sampled(world: World<'_>, kind: Kind) -> Option<u128> {
     ratio(marked, all)
 }
 
-fn of_requests(world: World<'_>) -> [Option<u128>; 10] {
+fn of_requests(world: World<'_>) -> Measurements {
     let measured = sources(world).filter(|(_, source)| source.settings.is_measured);
     let measured: Vec<_> = measured.map(|(id, source)| (source, open(world, id, source))).collect();
     let mut tallies: Vec<&Tally> = measured.iter().map(|(source, _)| &source.tally).collect();
@@ -121,31 +129,44 @@ fn of_requests(world: World<'_>) -> [Option<u128>; 10] {
         let has_collapsed = source.tally.ok < source.failed_late;
         if open.is_stuck || has_collapsed { Some(false) } else { source.is_healthy }
     };
-    [
-        sum(|tally| tally.latency).checked_div(ok),
-        percentile(tallies.iter().map(|tally| &tally.histogram), 99),
-        sum(|tally| tally.sojourn).checked_div(ok),
-        tallies.iter().filter_map(|tally| tally.elapsed()).max().map(|time| time.as_nanos().into()),
-        ratio(ok, requests),
-        ratio(sum(|tally| tally.refused.into()), requests),
-        ratio(slow + unanswered(|open| open.slow), requests).filter(|_| has_limit),
-        sampled(world, Kind::Cache),
-        sampled(world, Kind::Function),
-        measured.iter().filter_map(is_healthy).min().map(u128::from),
-    ]
+    measurements([
+        ("latency", sum(|tally| tally.latency).checked_div(ok)),
+        ("p99", percentile(tallies.iter().map(|tally| &tally.histogram), 99)),
+        ("sojourn", sum(|tally| tally.sojourn).checked_div(ok)),
+        (
+            "elapsed",
+            tallies
+                .iter()
+                .filter_map(|tally| tally.elapsed())
+                .max()
+                .map(|time| time.as_nanos().into()),
+        ),
+        ("succeeded", ratio(ok, requests)),
+        ("refused", ratio(sum(|tally| tally.refused.into()), requests)),
+        ("slow_share", ratio(slow + unanswered(|open| open.slow), requests).filter(|_| has_limit)),
+        ("hit_ratio", sampled(world, Kind::Cache)),
+        ("cold", sampled(world, Kind::Function)),
+        ("recovered", measured.iter().filter_map(is_healthy).min().map(u128::from)),
+    ])
 }
 
-fn of_routes(world: World<'_>) -> [Option<u128>; 4] {
+fn of_routes(world: World<'_>) -> Measurements {
     let routes = || world.up().flat_map(|(_, member)| &member.calls.routes);
     let sum = |of: fn(&Route) -> u128| routes().map(of).sum::<u128>();
     let has_sizes = routes().any(|route| 0 < route.policy.tariff.sends);
     let bytes = Some(sum(Route::bytes)).filter(|bytes| 0 < *bytes || has_sizes);
-    [
-        ratio(sum(|route| route.extra.into()), sum(|route| route.calls.into())),
-        routes().flat_map(|route| &route.autoscaler).map(|autoscaler| autoscaler.peak.into()).max(),
-        bytes,
-        bytes.map(|_| sum(Route::cost)),
-    ]
+    measurements([
+        ("extra", ratio(sum(|route| route.extra.into()), sum(|route| route.calls.into()))),
+        (
+            "peak_servers",
+            routes()
+                .flat_map(|route| &route.autoscaler)
+                .map(|autoscaler| autoscaler.peak.into())
+                .max(),
+        ),
+        ("moved", bytes),
+        ("cost", bytes.map(|_| sum(Route::cost))),
+    ])
 }
 
 /// The requests that a store or broker has on its disk.
@@ -161,9 +182,9 @@ pub(super) fn confirmed(id: NodeId, source: &Source) -> impl Iterator<Item = Req
     source.confirmed.iter().map(move |number| RequestId { source: id, number: *number })
 }
 
-fn of_stores(world: World<'_>) -> [Option<u128>; 3] {
+fn of_stores(world: World<'_>) -> Measurements {
     if !has(world, Kind::Store) {
-        return [None; 3];
+        return vec![];
     }
     let (mut applied, mut duplicates, mut anywhere) = (0, 0, BTreeSet::new());
     let weight = fleet::weights(world);
@@ -180,10 +201,14 @@ fn of_stores(world: World<'_>) -> [Option<u128>; 3] {
     let readings = fleet::released(world).filter(|(_, device)| device.keeper.is_some());
     let writes = writes.chain(readings.map(|(id, _)| id));
     let lost = writes.filter(|write| !anywhere.contains(write)).map(weight).sum();
-    [applied, duplicates, lost].map(Some)
+    measurements([
+        ("applied", Some(applied)),
+        ("duplicates", Some(duplicates)),
+        ("lost", Some(lost)),
+    ])
 }
 
-fn of_others(world: World<'_>) -> [Option<u128>; 5] {
+fn of_others(world: World<'_>) -> Measurements {
     let mut issued: u64 = sources(world).map(|(_, source)| source.issued).sum();
     let (mut wasted, mut worked, mut jobs, mut updated, mut devices) = (0, 0, 0, 0, 0);
     let (mut worst_window, mut intrusions) = (None, None);
@@ -208,11 +233,11 @@ fn of_others(world: World<'_>) -> [Option<u128>; 5] {
             _ => {}
         }
     }
-    [
-        ratio(wasted, worked),
-        ratio(jobs, issued),
-        worst_window.map(u128::from),
-        intrusions.map(u128::from),
-        ratio(updated, devices),
-    ]
+    measurements([
+        ("wasted", ratio(wasted, worked)),
+        ("jobs", ratio(jobs, issued)),
+        ("worst_window", worst_window.map(u128::from)),
+        ("intrusions", intrusions.map(u128::from)),
+        ("updated", ratio(updated, devices)),
+    ])
 }

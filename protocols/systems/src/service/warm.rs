@@ -9,6 +9,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use orrery_protocols::kit::BILLION;
 use orrery_sim::{Duration, LocalTime, WallTime};
 
 use super::Ctx;
@@ -17,7 +18,6 @@ use super::eviction::{Contents, Eviction, Stored};
 use super::keys::MILLION;
 use super::policy::{Balance, Policy};
 use super::popularity::Popularity;
-use crate::numbers::BILLION;
 
 /// The most requests that are replayed.
 const HISTORY_MAX: u64 = 20_000_000;

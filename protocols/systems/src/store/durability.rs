@@ -10,17 +10,17 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_protocols::figure::listed;
-use orrery_protocols::kit::{Facts, Invariant};
+use orrery_protocols::kit::{BILLION, Facts, Invariant, decimal_in};
 use orrery_sim::figure::{Combine, Tone};
 use orrery_sim::internal::{of_count, seconds};
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Duration, Law, Millionths, Monitor, Node, NodeId, Probability, Protocol,
-    Registration, Sketch, Start, Step, Topology, Vocabulary, WorldRef, bug, protocol,
+    Bug, Context, Duration, Law, Millionths, Monitor, Node, NodeId, Probability, Registration,
+    Sketch, Start, Step, Topology, Vocabulary, WorldRef, bug, protocol,
 };
 
 use super::bugs::{COUNTS_UNFINISHED_COPY, Y48};
-use crate::numbers::{BILLION, check_range, decimal_in};
+use crate::numbers::check_range;
 
 const MASTER: NodeId = NodeId(1);
 
@@ -261,8 +261,8 @@ impl Registration for Durability {
         matches!(note, Note::Lost(_))
     }
 
-    fn statistics(_: WorldRef<'_, Machine>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
-        vec![notes.first().and_then(|lost| lost.time.as_nanos().try_into().ok())]
+    fn measure(_: WorldRef<'_, Machine>, notes: &[NoteEntry<Self>]) -> Measurements {
+        vec![("lifetime", notes.first().and_then(|lost| lost.time.as_nanos().try_into().ok()))]
     }
 
     fn describe_outcome(world: WorldRef<'_, Machine>, notes: &[NoteEntry<Self>]) -> Vec<String> {

@@ -11,14 +11,14 @@ pub mod replica_set;
 pub mod ring;
 pub mod shards;
 
-use orrery_protocols::kit::check_durations;
+use orrery_protocols::kit::{check_durations, decimal};
 use orrery_sim::client::HistoryKind;
 use orrery_sim::ledger::Family;
 use orrery_sim::random::Draw;
 use orrery_sim::registration::{FaultModel, Statistic, Workload};
 use orrery_sim::{Duration, Node, NodeId, WorldRef};
 
-use crate::numbers::{decimal, ratio_down};
+use crate::numbers::ratio_down;
 
 const SUCCEEDED: Statistic = decimal("succeeded", "operations that succeeded, of those that ended");
 

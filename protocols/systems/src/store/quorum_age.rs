@@ -10,17 +10,17 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_protocols::figure::listed;
-use orrery_protocols::kit::{Facts, Invariant, only_delays};
+use orrery_protocols::kit::{Facts, Invariant, decimal, only_delays};
 use orrery_sim::figure::{Cell, Combine, Tone};
 use orrery_sim::internal::{Results, counted, of_count};
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Monitor, Node, NodeId, Protocol, Registration, Sketch, Start, Step, Topology,
-    Vocabulary, WorldRef, bug, protocol,
+    Bug, Context, Monitor, Node, NodeId, Registration, Sketch, Start, Step, Topology, Vocabulary,
+    WorldRef, bug, protocol,
 };
 
 use super::bugs::{FIRST_ANSWER_WINS, Y47};
-use crate::numbers::{check_range, decimal, ratio_down};
+use crate::numbers::{check_range, ratio_down};
 
 const CLIENT: NodeId = NodeId(1);
 
@@ -220,8 +220,11 @@ impl Registration for QuorumAge {
         false
     }
 
-    fn statistics(world: WorldRef<'_, Replica>, _: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
-        vec![world.node(CLIENT).and_then(|it| ratio_down(it.stale as usize, it.reads as usize))]
+    fn measure(world: WorldRef<'_, Replica>, _: &[NoteEntry<Self>]) -> Measurements {
+        vec![(
+            "stale",
+            world.node(CLIENT).and_then(|it| ratio_down(it.stale as usize, it.reads as usize)),
+        )]
     }
 
     fn describe_outcome(world: WorldRef<'_, Replica>, notes: &[NoteEntry<Self>]) -> Vec<String> {

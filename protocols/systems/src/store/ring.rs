@@ -4,11 +4,12 @@
 
 use orrery_protocols::dynamo::{Dynamo, Operation, Parameters, Server, Settings};
 use orrery_protocols::internal::StaleReads;
+use orrery_protocols::kit::decimal;
 use orrery_sim::client::Generator;
-use orrery_sim::registration::{NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Monitor, Registration, Topology, Vocabulary, WorldRef};
 
-use crate::numbers::{decimal, ratio_down};
+use crate::numbers::ratio_down;
 
 /// The registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,9 +41,9 @@ impl Registration for Ring {
         Dynamo::monitors(parameters, nodes)
     }
 
-    fn statistics(world: WorldRef<'_, Server>, notes: &[NoteEntry<Dynamo>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Server>, notes: &[NoteEntry<Dynamo>]) -> Measurements {
         let StaleReads { stale, reads, .. } = StaleReads::of(notes);
-        vec![ratio_down(stale, reads), super::succeeded(world)]
+        vec![("stale", ratio_down(stale, reads)), ("succeeded", super::succeeded(world))]
     }
 
     fn describe_outcome(world: WorldRef<'_, Server>, notes: &[NoteEntry<Dynamo>]) -> Vec<String> {

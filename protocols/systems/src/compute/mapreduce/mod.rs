@@ -265,15 +265,15 @@ impl Registration for MapReduce {
         Some(world.node(MASTER).is_some() && 1 < world.up().count())
     }
 
-    fn statistics(_: WorldRef<'_, Machine>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(_: WorldRef<'_, Machine>, notes: &[NoteEntry<Self>]) -> Measurements {
         let count = |is_counted: fn(&Note) -> bool| {
             notes.iter().filter(|entry| is_counted(&entry.note)).count().try_into().ok()
         };
         let end = notes.iter().find(|entry| entry.note == Note::Finished);
         vec![
-            end.and_then(|entry| entry.time.as_nanos().try_into().ok()),
-            count(|note| matches!(note, Note::Backup { .. })),
-            count(|note| matches!(note, Note::Rerun { .. })),
+            ("makespan", end.and_then(|entry| entry.time.as_nanos().try_into().ok())),
+            ("backup_tasks", count(|note| matches!(note, Note::Backup { .. }))),
+            ("reruns", count(|note| matches!(note, Note::Rerun { .. }))),
         ]
     }
 

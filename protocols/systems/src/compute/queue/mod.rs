@@ -119,12 +119,16 @@ impl Registration for WorkQueue {
         matches!(note, Note::Fenced { .. })
     }
 
-    fn statistics(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
-        let Some(Member::Queue(queue)) = world.node(QUEUE) else { return vec![None; 3] };
+    fn measure(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Measurements {
+        let Some(Member::Queue(queue)) = world.node(QUEUE) else { return vec![] };
         let leases = queue.jobs.iter().map(|job| job.token as usize).sum();
         let parked = queue.jobs.iter().filter(|job| job.state == State::Parked).count();
         let jobs = queue.jobs.len();
-        vec![ratio(leases, jobs), ratio(parked, jobs), notes.len().try_into().ok()]
+        vec![
+            ("deliveries", ratio(leases, jobs)),
+            ("parked", ratio(parked, jobs)),
+            ("fenced", notes.len().try_into().ok()),
+        ]
     }
 
     fn describe_outcome(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Vec<String> {

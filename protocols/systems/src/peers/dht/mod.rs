@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 use orrery_protocols::kit::{check_durations, only_delays};
 use orrery_sim::base::Base;
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Duration, Monitor, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
@@ -205,7 +205,7 @@ impl Registration for Dht {
         invariants::of(parameters)
     }
 
-    fn statistics(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Self>]) -> Measurements {
         statistics::measure(world, notes)
     }
 

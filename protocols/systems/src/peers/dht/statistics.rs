@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use orrery_protocols::kit::time;
+use orrery_protocols::kit::{decimal, time};
 use orrery_sim::WorldRef;
 use orrery_sim::internal::{Results, counted, of_nodes};
-use orrery_sim::registration::{NoteEntry, Statistic};
+use orrery_sim::registration::{Measurements, NoteEntry, Statistic};
 
 use super::Dht;
 use super::peer::{Note, Peer};
-use crate::numbers::{decimal, ratio};
+use crate::numbers::ratio;
 
 pub(super) const ALL: &[Statistic] = &[
     decimal("hops", "mean path length of a look-up"),
@@ -20,7 +20,7 @@ pub(super) const ALL: &[Statistic] = &[
     decimal("lost", "share of the values that were put and have no copy"),
 ];
 
-pub(super) fn measure(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Dht>]) -> Vec<Option<i64>> {
+pub(super) fn measure(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Dht>]) -> Measurements {
     let [mut lookups, mut all_hops, mut nanos, mut got, mut missed, mut joins, mut moved] = [0; 7];
     let mut copies = BTreeMap::new();
     for entry in notes {
@@ -42,12 +42,12 @@ pub(super) fn measure(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Dht>]) -> Ve
         copies.entry(*key).and_modify(|count| *count += 1);
     }
     vec![
-        ratio(all_hops, lookups),
-        nanos.checked_div(lookups).and_then(|mean| mean.try_into().ok()),
-        ratio(got, got + missed),
-        ratio(moved, joins * copies.len() as u128),
-        ratio(copies.values().sum(), copies.len()),
-        ratio(copies.values().filter(|count| **count == 0).count(), copies.len()),
+        ("hops", ratio(all_hops, lookups)),
+        ("lookup_time", nanos.checked_div(lookups).and_then(|mean| mean.try_into().ok())),
+        ("found", ratio(got, got + missed)),
+        ("moved", ratio(moved, joins * copies.len() as u128)),
+        ("copies", ratio(copies.values().sum(), copies.len())),
+        ("lost", ratio(copies.values().filter(|count| **count == 0).count(), copies.len())),
     ]
 }
 

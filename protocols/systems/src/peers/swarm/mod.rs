@@ -13,15 +13,15 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use orrery_protocols::assertion::assertion;
-use orrery_protocols::kit::{Invariant, only_delays, require, time};
+use orrery_protocols::kit::{BILLION, Invariant, decimal_in, only_delays, require, time};
 use orrery_sim::internal::{Results, of_count, of_nodes, seconds};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
 
-use crate::numbers::{BILLION, check_range, decimal_in, ratio};
+use crate::numbers::{check_range, ratio};
 use crate::prelude::TIMER;
 use peer::{Message, Note, Peer, Timer, UPLOAD};
 
@@ -194,7 +194,7 @@ impl Registration for Swarm {
         *note == Note::Completed
     }
 
-    fn statistics(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Self>]) -> Measurements {
         let is_seed = |id| world.node(id).is_some_and(Peer::is_complete);
         let last = notes.last().filter(|_| NodeId::all(world.node_count()).all(is_seed));
         let (parameters, nodes) = (world.config(NodeId(1)).0, world.node_count());
@@ -207,11 +207,14 @@ impl Registration for Swarm {
         };
         let bound = parameters.lower_bound(nodes);
         vec![
-            last.and_then(|last| ratio(last.time.as_nanos(), unit)),
-            bound,
-            mean(false, unit),
-            mean(true, unit),
-            mean(true, BILLION).zip(mean(false, BILLION)).map(|(rider, sharer)| rider - sharer),
+            ("completion", last.and_then(|last| ratio(last.time.as_nanos(), unit))),
+            ("lower_bound", bound),
+            ("sharer_time", mean(false, unit)),
+            ("rider_time", mean(true, unit)),
+            (
+                "rider_delay",
+                mean(true, BILLION).zip(mean(false, BILLION)).map(|(rider, sharer)| rider - sharer),
+            ),
         ]
     }
 

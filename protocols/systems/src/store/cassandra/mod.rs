@@ -155,7 +155,7 @@ impl Registration for Cassandra {
         invariants::all(parameters)
     }
 
-    fn statistics(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Measurements {
         let (mut newest, mut before) = (BTreeMap::new(), BTreeMap::new());
         let (mut reads, mut stale, mut lost, mut handoffs, mut repairs) = (0, 0, 0, 0, 0);
         for entry in notes {
@@ -177,7 +177,13 @@ impl Registration for Cassandra {
                 _ => {}
             }
         }
-        vec![ratio(stale, reads), succeeded(world), Some(lost), Some(handoffs), Some(repairs)]
+        vec![
+            ("stale", ratio(stale, reads)),
+            ("succeeded", succeeded(world)),
+            ("lost", Some(lost)),
+            ("handoffs", Some(handoffs)),
+            ("read_repairs", Some(repairs)),
+        ]
     }
 
     fn describe_outcome(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<String> {

@@ -23,17 +23,17 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_protocols::kit::{count, time};
+use orrery_protocols::kit::{count, decimal, time};
 use orrery_sim::client::Generator;
 use orrery_sim::internal::Results;
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{
     Bug, Context, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
 
 use super::{SUCCEEDED, bugs, check_periods, crash_recovery, kinds, succeeded};
-use crate::numbers::{check_range, decimal, ratio_down};
+use crate::numbers::{check_range, ratio_down};
 use server::Server;
 use wire::{Entries, Message, Note, Operation, Purpose, Record, Timer};
 
@@ -189,7 +189,7 @@ impl Registration for Records {
         invariants::all(parameters)
     }
 
-    fn statistics(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Measurements {
         let parameters = world.config(NodeId(1));
         let (mut records, mut kept, mut death) = (BTreeMap::<_, Entries>::new(), vec![], None);
         for entry in notes {
@@ -215,15 +215,18 @@ impl Registration for Records {
         });
         let number = |count: usize| i64::try_from(count).ok();
         vec![
-            number(records.len()),
-            number(kept.iter().filter(|copy| !copy.1).count()),
-            number(made(Purpose::Hint).count()),
-            number(made(Purpose::Backup).count()),
-            ratio_down(made(Purpose::Repair).count(), records.len()),
-            repair_time.and_then(|time| time.as_nanos().try_into().ok()),
-            number(missing.sum()),
-            ratio_down(records.keys().filter(|key| is_gone(key)).count(), records.len()),
-            succeeded(world),
+            ("records", number(records.len())),
+            ("exported", number(kept.iter().filter(|copy| !copy.1).count())),
+            ("hints", number(made(Purpose::Hint).count())),
+            ("backups", number(made(Purpose::Backup).count())),
+            ("recopied", ratio_down(made(Purpose::Repair).count(), records.len())),
+            ("repair_time", repair_time.and_then(|time| time.as_nanos().try_into().ok())),
+            ("missing", number(missing.sum())),
+            (
+                "unreadable",
+                ratio_down(records.keys().filter(|key| is_gone(key)).count(), records.len()),
+            ),
+            ("succeeded", succeeded(world)),
         ]
     }
 

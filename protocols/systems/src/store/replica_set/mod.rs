@@ -13,7 +13,7 @@ use orrery_protocols::kit::count;
 use orrery_protocols::kv::{self, Command, Operation, Output, service};
 use orrery_sim::client::{Generator, HistoryKind};
 use orrery_sim::internal::Results;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, Registration, Topology, Vocabulary, WorldRef, protocol};
 
 use super::oplog::invariants::{self, Replica};
@@ -148,7 +148,7 @@ impl Registration for ReplicaSet {
         vec![invariants::committed_entries_survive(), invariants::journal()]
     }
 
-    fn statistics(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Measurements {
         let (mut rolled_back, mut primaries) = (0, 0_i64);
         for entry in notes {
             match entry.note {
@@ -157,8 +157,13 @@ impl Registration for ReplicaSet {
                 _ => {}
             }
         }
-        let values = [lost(world), rolled_back.try_into().ok(), Some((primaries - 1).max(0))];
-        values.into_iter().chain(service::of_service(world)).collect()
+        let mut values = service::of_service(world);
+        values.extend([
+            ("lost", lost(world)),
+            ("rolled_back", rolled_back.try_into().ok()),
+            ("elections", Some((primaries - 1).max(0))),
+        ]);
+        values
     }
 
     fn describe_outcome(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Vec<String> {

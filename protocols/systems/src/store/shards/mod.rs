@@ -27,7 +27,7 @@ use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, of_count};
 use orrery_sim::ledger::Family;
 use orrery_sim::random::Draw;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{
     Bug, Context, Duration, Monitor, NodeId, Registration, Sequence, Topology, Vocabulary,
     WorldRef, protocol,
@@ -174,7 +174,7 @@ impl Registration for Shards {
         vec![invariants::committed_entries_survive(), shards, invariants::journal()]
     }
 
-    fn statistics(_: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(_: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Measurements {
         let (mut waits, mut pauses, mut aborts, mut moves) = (vec![], vec![], 0, 0);
         let mut frozen = vec![];
         for entry in notes {
@@ -194,7 +194,13 @@ impl Registration for Shards {
             let sum: u128 = all.iter().map(|time| u128::from(time.as_nanos())).sum();
             sum.checked_div(all.len() as u128)?.try_into().ok()
         };
-        vec![waits.len().try_into().ok(), Some(aborts), mean(&waits), Some(moves), mean(&pauses)]
+        vec![
+            ("commits", waits.len().try_into().ok()),
+            ("aborts", Some(aborts)),
+            ("commit_wait", mean(&waits)),
+            ("moves", Some(moves)),
+            ("frozen", mean(&pauses)),
+        ]
     }
 
     fn describe_outcome(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<String> {
