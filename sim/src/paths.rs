@@ -7,8 +7,6 @@ pub use crate::faults::{bug, buggify, ledger, plan, predicate, vocabulary};
 #[doc(hidden)]
 pub use crate::monitors::{base, election, units};
 pub use crate::monitors::{monitor, registration};
-#[doc(hidden)]
-pub use crate::nodes::added;
 pub use crate::nodes::{alone, client, context, figure, foreign, node, replayed};
 pub use crate::randomness::{law, probability, random};
 pub use crate::support::{data, digest, id, measure, sequence, value};

@@ -9,7 +9,6 @@
 //! | `Failure`, whose facts are text | `Finding`, `Fact` (`harness/src/run/verdict/finding.rs`) | `harness/src/compat/failure.rs`, `fact.rs` |
 //! | `Action`, `Item` | `EngineAction`, `EngineItem` (`sim/src/faults/plan/engine.rs`) | `sim/src/faults/compat.rs` |
 //! | `Subject` | `Definition`; the shrinker asks through `Tested` | `harness/src/registered.rs`, `harness/src/compat/shrink.rs` |
-//! | a protocol's `Parameters` | `Added`, for later parameters (`sim/src/nodes/added.rs`) | `harness/src/run/protocol/added.rs` |
 //! | `Row` | the engine's `Step` | `harness/src/view/events/describe`, and back in `harness/src/compat/row.rs` |
 //!
 //! The *core* is `run`, `explore`, and `adversary`, `hunt`, `saved` and `shrink` in `find`. The test of layers forbids it to import

@@ -175,6 +175,9 @@ pub struct Settings {
     pub resend: Duration,
     /// Three-phase commit: the time within which every live node answers.
     pub round: Duration,
+    /// The participants that vote no on every transaction. Each of them shows this in its own state.
+    #[serde(skip)]
+    pub votes_no: Vec<NodeId>,
 }
 
 impl Settings {

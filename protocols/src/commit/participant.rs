@@ -108,7 +108,7 @@ impl Participant {
             votes: BTreeMap::new(),
             terminations: BTreeMap::new(),
             tallies: BTreeMap::new(),
-            votes_no: false,
+            votes_no: settings.votes_no.contains(&start.id),
         };
         for record in start.journal.records() {
             participant.replay(record);

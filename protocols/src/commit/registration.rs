@@ -4,7 +4,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_sim::added::Added;
 use orrery_sim::base::Base;
 use orrery_sim::buggify;
 use orrery_sim::client::Generator;
@@ -45,9 +44,6 @@ const PROBES: &[&str] = &[
     // Paxos Commit: an acceptor had promised a higher ballot.
     "ballot-refused",
 ];
-
-/// The name of an added parameter.
-pub(super) const VOTES_NO: &str = "votes_no";
 
 /// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -91,6 +87,9 @@ pub struct Parameters {
     pub resend: Duration,
     /// Three-phase commit: every live node answers within this time. At least two message delays and a forced write.
     pub round: Duration,
+    /// The participants that vote no on every transaction.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub votes_no: Option<Vec<NodeId>>,
 }
 
 impl Default for Parameters {
@@ -114,6 +113,7 @@ impl Default for Parameters {
             inquiry: Duration::from_millis(500),
             resend: Duration::from_millis(200),
             round: Duration::from_millis(100),
+            votes_no: None,
         }
     }
 }
@@ -188,6 +188,7 @@ impl Parameters {
             inquiry: self.inquiry,
             resend: self.resend,
             round: self.round,
+            votes_no: self.votes_no.clone().unwrap_or_default(),
         })
     }
 
@@ -236,24 +237,17 @@ impl Registration for Commit {
     const PROBES: &'static [&'static str] = PROBES;
     const SITES: &'static [buggify::Site] = super::sites::SITES;
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
-    const ADDED_NODES: &'static [(&'static str, &'static str)] =
-        &[(VOTES_NO, "The participants that vote no on every transaction.")];
-
-    fn check_added(parameters: &Parameters, nodes: u32, added: &Added) -> Result<(), String> {
-        let Some(named) = added.nodes.get(VOTES_NO) else { return Ok(()) };
-        check_nodes(VOTES_NO, named, nodes)?;
-        let participants = parameters.settings(nodes)?.participants;
-        match named.iter().find(|id| !participants.contains(id)) {
-            Some(id) => Err(format!(
-                "`votes_no` names {id}, which has no vote: name a participant, such as {}",
-                participants[0]
-            )),
-            None => Ok(()),
-        }
-    }
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
-        Ok(vec![parameters.settings(nodes)?; nodes as usize])
+        let settings = parameters.settings(nodes)?;
+        check_nodes("votes_no", &settings.votes_no, nodes)?;
+        if let Some(id) = settings.votes_no.iter().find(|id| !settings.participants.contains(id)) {
+            return Err(format!(
+                "`votes_no` names {id}, which has no vote: name a participant, such as {}",
+                settings.participants[0]
+            ));
+        }
+        Ok(vec![settings; nodes as usize])
     }
 
     /// In plain two-phase commit, participants talk only to their coordinator.

@@ -2,7 +2,6 @@
 
 use serde::Serialize;
 
-use orrery_sim::added::Added;
 use orrery_sim::{Context, Labelled, Node, NodeId, OperationId, Position, Sketch, Start};
 
 use crate::bank::Operation;
@@ -12,7 +11,6 @@ use super::coordinator::Coordinator;
 use super::message::{State, Vote};
 use super::participant::Participant;
 use super::paxos_commit::{Acceptor, Leader};
-use super::registration::VOTES_NO;
 use super::{Commit, Form, Message, Outcome, Settings, Timer};
 
 /// A node, which may have several roles at once: coordinator, participant and acceptor.
@@ -50,12 +48,6 @@ impl Node for Site {
         let mut site = Self { settings, log, coordinator, participant, acceptor, leader };
         site.settle(ctx);
         site
-    }
-
-    fn apply_added(&mut self, id: NodeId, added: &Added) {
-        if let Some(participant) = &mut self.participant {
-            participant.votes_no = added.nodes.get(VOTES_NO).is_some_and(|all| all.contains(&id));
-        }
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Context<'_, Commit>) {

@@ -2,33 +2,24 @@
 
 use orrery_sim::NodeId;
 
+use crate::kit::text_of_each;
+
 use super::acceptor::Acceptor;
+use super::registration::Parameters;
 use super::{Ballot, Proposal, Record};
-
-const PROMISED: &str = "promised";
-const ACCEPTED: &str = "accepted";
-
-pub(super) const PARAMETERS: &[(&str, &str)] = &[
-    (
-        PROMISED,
-        "The ballot that each node has promised at the start, such as `2.n1`, or `-` for none.",
-    ),
-    (
-        ACCEPTED,
-        "The proposal that each node has accepted at the start, such as `red at 1.n1`, or `-` for none.",
-    ),
-];
 
 /// The journal of each node.
 pub(super) fn records(
+    parameters: &Parameters,
     nodes: u32,
     acceptors: &[NodeId],
-    given: &dyn Fn(&str, NodeId) -> Option<String>,
 ) -> Result<Vec<Vec<Record>>, String> {
+    let acceptances = text_of_each("accepted", parameters.accepted.as_deref(), nodes)?;
+    let promises = text_of_each("promised", parameters.promised.as_deref(), nodes)?;
     let mut states = vec![];
     for id in NodeId::all(nodes) {
-        let accepted = given(ACCEPTED, id).map(|text| proposal(&text, nodes)).transpose()?;
-        let promised = given(PROMISED, id).map(|text| ballot(&text, nodes)).transpose()?;
+        let accepted = acceptances[id.index()].map(|text| proposal(text, nodes)).transpose()?;
+        let promised = promises[id.index()].map(|text| ballot(text, nodes)).transpose()?;
         let implied = accepted.as_ref().map(|proposal| proposal.ballot);
         let promised = promised.or(implied);
         if promised < implied {

@@ -4,7 +4,6 @@ use std::collections::VecDeque;
 
 use serde::{Deserialize, Serialize};
 
-use orrery_sim::added::Added;
 use orrery_sim::journal::Damaged;
 use orrery_sim::{
     Context, DurationRange, Labelled, Node, NodeId, OperationId, Position, Sketch, Start, bug,
@@ -19,7 +18,6 @@ use super::bugs::VOTES_WITHOUT_DISK;
 use super::learner::Learner;
 use super::message::Message;
 use super::proposer::{Phase, Proposer};
-use super::registration::QUORUM;
 
 /// The protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -79,6 +77,9 @@ pub struct Settings {
     pub nacks: bool,
     /// Whether a process that has learned the value answers clients from memory.
     pub remembers: bool,
+    /// The size of a quorum, if the scenario sets it. A process shows it as a field of its own, which predicates name.
+    #[serde(skip)]
+    pub quorum: Option<u32>,
 }
 
 /// The nodes that an acceptor notifies when it accepts a proposal (§2.3).
@@ -207,10 +208,6 @@ impl Node for Process {
         process
     }
 
-    fn apply_added(&mut self, _id: NodeId, added: &Added) {
-        self.quorum = added.counts.get(QUORUM).copied();
-    }
-
     fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Context<'_, Paxos>) {
         match message {
             Message::Prepare { ballot } => self.handle_prepare(from, ballot, ctx),
@@ -314,8 +311,8 @@ impl Process {
             proposer: is_proposer.then(|| Proposer::new(tried)),
             acceptor: is_acceptor.then_some(acceptor),
             learner: is_learner.then(Learner::default),
+            quorum: settings.quorum,
             settings,
-            quorum: None,
             written: start.journal.written(),
             forced: start.journal.synced(),
             durable: start.journal.synced(),

@@ -6,7 +6,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_sim::added::Added;
 use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
@@ -33,9 +32,6 @@ const PROBES: &[&str] = &[
     // An acceptor reported a value, which binds the proposer.
     "value-reported",
 ];
-
-/// The name of an added parameter.
-pub(super) const QUORUM: &str = "quorum";
 
 /// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -64,6 +60,15 @@ pub struct Parameters {
     /// Whether a process that knows the chosen value answers clients from memory. Otherwise every
     /// request starts a ballot, which creates contention.
     pub remembers: bool,
+    /// The ballot that each node has promised at the start, such as `2.n1`, or `-` for none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub promised: Option<Vec<String>>,
+    /// The proposal that each node has accepted at the start, such as `red at 1.n1`, or `-` for none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub accepted: Option<Vec<String>>,
+    /// How many acceptors each phase needs; a majority if absent. With fewer, two values can be chosen.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub quorum: Option<u32>,
 }
 
 impl Default for Parameters {
@@ -80,6 +85,9 @@ impl Default for Parameters {
             backoff: millis(0, 100),
             nacks: true,
             remembers: true,
+            promised: None,
+            accepted: None,
+            quorum: None,
         }
     }
 }
@@ -92,12 +100,12 @@ fn listed(list: Option<&Vec<NodeId>>, nodes: u32) -> Vec<NodeId> {
     )
 }
 
-/// How many of these acceptors each phase needs.
-fn quorum(acceptors: &[NodeId], added: &Added) -> u32 {
-    added.counts.get(QUORUM).copied().unwrap_or_else(|| majority(acceptors.len() as u32))
-}
-
 impl Parameters {
+    /// How many of these acceptors each phase needs.
+    fn quorum_of(&self, acceptors: &[NodeId]) -> u32 {
+        self.quorum.unwrap_or_else(|| majority(acceptors.len() as u32))
+    }
+
     fn check(&self, nodes: u32) -> Result<(), String> {
         let lists = [
             ("proposers", &self.proposers),
@@ -124,6 +132,14 @@ impl Parameters {
         if self.timeout.min == Duration::ZERO {
             return Err(String::from(
                 "`timeout` begins at 0s: it needs a positive time, as in `100ms..200ms`",
+            ));
+        }
+        let acceptors = listed(self.acceptors.as_ref(), nodes);
+        let size = self.quorum_of(&acceptors) as usize;
+        let most = acceptors.len();
+        if size == 0 || size > most {
+            return Err(format!(
+                "`quorum` is {size}: it must be from 1 to the number of acceptors, which is {most}"
             ));
         }
         Ok(())
@@ -157,30 +173,16 @@ impl Registration for Paxos {
     ];
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
-    const GIVEN: &'static [(&'static str, &'static str)] = given::PARAMETERS;
-    const ADDED_COUNTS: &'static [(&'static str, &'static str)] = &[(
-        QUORUM,
-        "How many acceptors each phase needs; a majority if absent. With fewer, two values can be chosen.",
-    )];
 
-    fn check_added(parameters: &Parameters, nodes: u32, added: &Added) -> Result<(), String> {
-        let acceptors = listed(parameters.acceptors.as_ref(), nodes);
-        let size = quorum(&acceptors, added) as usize;
-        let most = acceptors.len();
-        if size == 0 || size > most {
-            return Err(format!(
-                "`quorum` is {size}: it must be from 1 to the number of acceptors, which is {most}"
-            ));
+    fn given_parameter(parameters: &Parameters) -> Option<&'static str> {
+        if parameters.accepted.is_some() {
+            return Some("accepted");
         }
-        Ok(())
+        parameters.promised.is_some().then_some("promised")
     }
 
-    fn given_records(
-        parameters: &Parameters,
-        nodes: u32,
-        given: &dyn Fn(&str, NodeId) -> Option<String>,
-    ) -> Result<Vec<Vec<Record>>, String> {
-        given::records(nodes, &listed(parameters.acceptors.as_ref(), nodes), given)
+    fn given_records(parameters: &Parameters, nodes: u32) -> Result<Vec<Vec<Record>>, String> {
+        given::records(parameters, nodes, &listed(parameters.acceptors.as_ref(), nodes))
     }
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
@@ -196,6 +198,7 @@ impl Registration for Paxos {
             backoff: parameters.backoff,
             nacks: parameters.nacks,
             remembers: parameters.remembers,
+            quorum: parameters.quorum,
         };
         Ok(NodeId::all(nodes).map(settings).collect())
     }
@@ -238,36 +241,29 @@ impl Registration for Paxos {
         listed(parameters.proposers.as_ref(), nodes)
     }
 
-    fn fault_model(parameters: &Parameters, nodes: u32) -> FaultModel {
-        Self::fault_model_with(parameters, nodes, &Added::default())
-    }
-
-    fn is_core(parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {
-        Self::is_core_with(parameters, nodes, set, &Added::default())
-    }
-
     /// Any faults but those of a disk that loses part of what it had promised to keep, and nodes
     /// that lie. A disk that is lost as a whole is borne: its process stays out.
-    fn fault_model_with(parameters: &Parameters, nodes: u32, added: &Added) -> FaultModel {
+    fn fault_model(parameters: &Parameters, nodes: u32) -> FaultModel {
         let acceptors = listed(parameters.acceptors.as_ref(), nodes);
         let mut families = Family::CRASH_RECOVERY.to_vec();
         families.push(Family::Amnesia);
         FaultModel {
             families,
-            down_at_most: (acceptors.len() as u32).saturating_sub(quorum(&acceptors, added)),
+            down_at_most: (acceptors.len() as u32).saturating_sub(parameters.quorum_of(&acceptors)),
             drift_ppb: 100_000_000,
             bears_harsh: false,
         }
     }
 
     /// A quorum of the acceptors, and a proposer that may propose.
-    fn is_core_with(parameters: &Parameters, nodes: u32, set: &[NodeId], added: &Added) -> bool {
+    fn is_core(parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {
         let acceptors = listed(parameters.acceptors.as_ref(), nodes);
         let able = set.iter().filter(|id| acceptors.contains(id)).count();
         let proposers = match parameters.distinguished {
             Some(only) => vec![only],
             None => listed(parameters.proposers.as_ref(), nodes),
         };
-        able >= quorum(&acceptors, added) as usize && set.iter().any(|id| proposers.contains(id))
+        able >= parameters.quorum_of(&acceptors) as usize
+            && set.iter().any(|id| proposers.contains(id))
     }
 }

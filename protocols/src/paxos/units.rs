@@ -3,7 +3,6 @@
 use orrery_sim::Node;
 use orrery_sim::units::{Fact, Key, Moment, Need, Purpose, Taken, Topic, UnitKind, UnitStep};
 
-use super::registration::QUORUM;
 use super::{Ballot, Message, Note, Paxos, Process, Proposal};
 
 pub(super) const UNITS: &[UnitKind] = &[
@@ -77,10 +76,11 @@ fn ballot(fact: &Fact<'_>) -> Option<Taken> {
             OVERTAKEN.of(key(*ballot)).text(format!("{}.{}", to.round, to.proposer))
         }
         Note::Accepted { proposal } => {
-            let acceptors = fact.config::<Paxos>()?.acceptors.len();
-            let mut taken = about(&CHOSEN, proposal.ballot, proposal).among(acceptors);
-            if let Some(size) = fact.added().and_then(|added| added.counts.get(QUORUM)) {
-                taken.quorum = *size;
+            let settings = fact.config::<Paxos>()?;
+            let mut taken =
+                about(&CHOSEN, proposal.ballot, proposal).among(settings.acceptors.len());
+            if let Some(size) = settings.quorum {
+                taken.quorum = size;
             }
             taken
         }

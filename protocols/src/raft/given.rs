@@ -6,17 +6,10 @@ use crate::kv::Command;
 
 use super::{Config, Entry, Index, Record, Term};
 
-pub(super) const VOTES: &str = "votes";
-
-pub(super) const PARAMETERS: &[(&str, &str)] = &[(
-    VOTES,
-    "Whom each server has voted for in its initial term, such as `n2`, or `-` for nobody.",
-)];
-
 /// The journal of server `id`, which has given this vote. Without a vote, the server writes its term and log itself.
 pub(super) fn records(
     id: NodeId,
-    vote: Option<String>,
+    vote: Option<&str>,
     configs: &[Config],
 ) -> Result<Vec<Record>, String> {
     let Some(vote) = vote else { return Ok(vec![]) };

@@ -16,6 +16,7 @@ use orrery_sim::{
     Vocabulary, WorldRef,
 };
 
+use crate::kit::text_of_each;
 use crate::kv::{self, Administration};
 use crate::quorum::majority;
 
@@ -112,6 +113,9 @@ pub struct Parameters {
     pub terms: Option<Vec<u64>>,
     /// The first election timeout of each server. Servers that are not listed draw theirs.
     pub first_timeouts: Option<Vec<Duration>>,
+    /// Whom each server has voted for in its initial term, such as `n2`, or `-` for nobody.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub votes: Option<Vec<String>>,
 }
 
 impl Default for Parameters {
@@ -138,6 +142,7 @@ impl Default for Parameters {
             logs: None,
             terms: None,
             first_timeouts: None,
+            votes: None,
         }
     }
 }
@@ -273,15 +278,15 @@ impl Registration for Raft {
     const SITES: &'static [Site] = sites::SITES;
     const SUMMARIZE: Option<Summarize<Server>> = Some(invariants::summarize);
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
-    const GIVEN: &'static [(&'static str, &'static str)] = given::PARAMETERS;
 
-    fn given_records(
-        parameters: &Parameters,
-        nodes: u32,
-        given: &dyn Fn(&str, NodeId) -> Option<String>,
-    ) -> Result<Vec<Vec<Record>>, String> {
+    fn given_parameter(parameters: &Parameters) -> Option<&'static str> {
+        parameters.votes.is_some().then_some("votes")
+    }
+
+    fn given_records(parameters: &Parameters, nodes: u32) -> Result<Vec<Vec<Record>>, String> {
+        let votes = text_of_each("votes", parameters.votes.as_deref(), nodes)?;
         let configs = Self::set_up(parameters, nodes)?;
-        NodeId::all(nodes).map(|id| given::records(id, given(given::VOTES, id), &configs)).collect()
+        NodeId::all(nodes).map(|id| given::records(id, votes[id.index()], &configs)).collect()
     }
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {

@@ -16,7 +16,6 @@ use crate::monitors::base::{Base, Wait};
 use crate::monitors::monitor::{Conformance, Monitor, Summarize};
 use crate::monitors::world_ref::WorldRef;
 use crate::network::Topology;
-use crate::nodes::added::Added;
 use crate::nodes::client::Generator;
 use crate::nodes::node::{Node, Protocol};
 use crate::support::id::NodeId;
@@ -73,60 +72,23 @@ pub trait Registration: Send + Sync + 'static {
     /// are called after every event. All monitors of the protocol must keep the promise described at [`Summarize`].
     const SUMMARIZE: Option<Summarize<Self::Node>> = None;
 
-    /// Further parameters that say what the disks hold at the start, each with its description. A scenario sets one to a list
-    /// of texts, one for each node from `n1` on.
+    /// The name of a parameter that is set and puts records on the disks before the run. A real cluster refuses it.
     #[doc(hidden)]
-    const GIVEN: &'static [(&'static str, &'static str)] = &[];
+    fn given_parameter(_parameters: &Self::Parameters) -> Option<&'static str> {
+        None
+    }
 
-    /// The records on each node's disk at the start, if a scenario sets any of [`GIVEN`](Self::GIVEN). `given` returns a node's
-    /// text for one of them.
+    /// The records on each node's disk at the start. It is called only if there is a
+    /// [`given_parameter`](Self::given_parameter).
     ///
     /// # Errors
-    /// If a text is wrong: a message that says how to correct it.
+    /// If the parameters are wrong: a message that says how to correct them.
     #[doc(hidden)]
     fn given_records(
         _parameters: &Self::Parameters,
         _nodes: u32,
-        _given: &dyn Fn(&str, NodeId) -> Option<String>,
     ) -> Result<Vec<Records<Self>>, String> {
         Ok(vec![])
-    }
-
-    /// Further parameters that are numbers, each with its description. Nodes get them by [`Node::apply_added`].
-    #[doc(hidden)]
-    const ADDED_COUNTS: &'static [(&'static str, &'static str)] = &[];
-    /// The same for lists of nodes.
-    #[doc(hidden)]
-    const ADDED_NODES: &'static [(&'static str, &'static str)] = &[];
-
-    /// Checks the added parameters, after [`set_up`](Self::set_up) has accepted the others.
-    ///
-    /// # Errors
-    /// A message that says what is wrong and how to correct it.
-    #[doc(hidden)]
-    fn check_added(
-        _parameters: &Self::Parameters,
-        _nodes: u32,
-        _added: &Added,
-    ) -> Result<(), String> {
-        Ok(())
-    }
-
-    /// [`fault_model`](Self::fault_model) with the added parameters.
-    #[doc(hidden)]
-    fn fault_model_with(parameters: &Self::Parameters, nodes: u32, _added: &Added) -> FaultModel {
-        Self::fault_model(parameters, nodes)
-    }
-
-    /// [`is_core`](Self::is_core) with the added parameters.
-    #[doc(hidden)]
-    fn is_core_with(
-        parameters: &Self::Parameters,
-        nodes: u32,
-        set: &[NodeId],
-        _added: &Added,
-    ) -> bool {
-        Self::is_core(parameters, nodes, set)
     }
 
     /// Makes the nodes' configurations from the parameters.

@@ -29,7 +29,6 @@
 use std::borrow::Cow;
 use std::ops::RangeInclusive;
 
-use crate::nodes::added::Added;
 use crate::nodes::erased::{AnyConfig, AnyData, AnyMessage, AnyNode};
 use crate::nodes::node::{Node, Protocol};
 use crate::support::data::Data;
@@ -552,10 +551,5 @@ impl<'a> Fact<'a> {
     /// The node's configuration.
     pub fn config<P: Protocol>(&self) -> Option<&'a P::Config> {
         self.config.try_get::<P>()
-    }
-
-    /// The added parameters, if any is set.
-    pub fn added(&self) -> Option<&'a Added> {
-        self.config.added()
     }
 }

@@ -1,6 +1,5 @@
 //! What a protocol implements and may use, its clients, and the wrappers around nodes.
 
-pub mod added;
 pub mod alone;
 pub(crate) mod borrowed;
 pub(crate) mod call;

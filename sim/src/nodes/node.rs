@@ -4,7 +4,6 @@
 
 use serde::Serialize;
 
-use crate::nodes::added::Added;
 use crate::nodes::borrowed::JournalRef;
 use crate::nodes::call::Call;
 use crate::nodes::context::Context;
@@ -248,10 +247,6 @@ pub trait Node: Sized + Serialize + 'static {
     ) -> Option<String> {
         Self::label(data)
     }
-
-    /// Gives the node `id` the added parameters of its protocol, right after each start. It is not called if none is set.
-    #[doc(hidden)]
-    fn apply_added(&mut self, _id: NodeId, _added: &Added) {}
 
     /// What the last handler printed. It is shown at its event, and is no part of the run's digest.
     #[expect(clippy::unnecessary_literal_bound, reason = "other nodes return text that they own")]

@@ -154,7 +154,7 @@ fn a_wrong_given_state_is_refused() {
     for (scenario, setting, part) in [
         ("raft/small", r#"votes=["n4"]"#, "n1 to n3"),
         ("raft/small", r#"votes=["n1"]"#, "it has no term"),
-        ("raft/small", "votes=[1]", "a list of texts"),
+        ("raft/small", "votes=[1]", "expected a string"),
         ("paxos/play", r#"promised=["0.n1"]"#, "is no ballot"),
         ("paxos/play", r#"promised=["-","-","-","-"]"#, "lists 4 nodes"),
         ("paxos/play", r#"accepted=["a at 1.n1","b at 1.n1"]"#, "a ballot has one value"),

@@ -7,7 +7,6 @@ use std::sync::Arc;
 use serde::de::DeserializeOwned;
 use serde_json::Value as Json;
 
-use orrery_sim::added::Added;
 use orrery_sim::base::{Base, Wait};
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::buggify::Site;
@@ -25,9 +24,7 @@ use orrery_sim::{
 use crate::run::histories::history::Judgement;
 use crate::run::histories::model::Judge;
 use crate::run::notation::Notation;
-use crate::run::protocol::added;
 pub use crate::run::protocol::codec::{Codec, Transferable};
-use crate::run::protocol::given::Given;
 use crate::run::protocol::host::Host;
 #[doc(hidden)]
 pub use crate::run::protocol::info::ProtocolInfo;
@@ -137,7 +134,7 @@ pub trait Definition<N: Node = AnyNode>: Send + Sync + 'static {
     fn resize_group(&self, parameters: &mut Json, group: &str, count: u32) {
         parameters[group] = count.into();
     }
-    /// Gives the configuration of each node the type of its group, and the added parameters.
+    /// Gives the configuration of each node the type of its group.
     #[doc(hidden)]
     fn assign_types(&self, _configs: &mut [AnyConfig]) {}
     /// As [`Registration::monitors`].
@@ -335,7 +332,7 @@ pub(crate) fn read<O: DeserializeOwned>(written: &Json) -> Result<O, String> {
 pub(crate) type Judges<N> = Vec<Arc<dyn Judge<<N as Node>::Protocol>>>;
 
 /// A registered protocol with its parameters.
-struct DefinitionOf<R: Registration>(R::Parameters, Judges<R::Node>, Option<Codec>, Given, Added);
+struct DefinitionOf<R: Registration>(R::Parameters, Judges<R::Node>, Option<Codec>);
 
 /// The protocol registered by `R`, with its default parameters.
 pub fn definition<R: Registration>() -> Arc<dyn Definition<R::Node>> {
@@ -348,15 +345,21 @@ pub(crate) fn definition_with<R: Registration>(
     codec: Option<Codec>,
 ) -> Arc<dyn Definition<R::Node>> {
     let parameters = R::Parameters::default();
-    Arc::new(DefinitionOf::<R>(parameters, models, codec, Given::default(), Added::default()))
+    Arc::new(DefinitionOf::<R>(parameters, models, codec))
 }
 
 impl<R: Registration> DefinitionOf<R> {
-    fn with_parameters(&self, mut parameters: Json) -> Result<Self, String> {
-        let given = Given::take::<R>(&mut parameters)?;
-        let added = added::take::<R>(&mut parameters)?;
+    fn with_parameters(&self, parameters: Json) -> Result<Self, String> {
         let read = serde_json::from_value(parameters).map_err(|error| error.to_string())?;
-        Ok(Self(read, self.1.clone(), self.2, given, added))
+        Ok(Self(read, self.1.clone(), self.2))
+    }
+
+    fn given_records(&self, nodes: u32) -> Result<Vec<Vec<AnyData>>, String> {
+        if R::given_parameter(&self.0).is_none() {
+            return Ok(vec![]);
+        }
+        let disks = R::given_records(&self.0, nodes)?.into_iter();
+        Ok(disks.map(|records| records.into_iter().map(AnyData::new).collect()).collect())
     }
 }
 
@@ -375,11 +378,10 @@ impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
         let defaults = R::Parameters::default();
         let mut own = written(&self.0)?;
         optional::mark_nulls(&mut own, &written(&defaults)?);
-        Ok(added::add_to(&self.4, self.3.add_to(own)))
+        Ok(own)
     }
     fn parameters_schema(&self) -> Json {
-        let own = schemars::schema_for!(R::Parameters).to_value();
-        added::add_to_schema::<R>(Given::add_to_schema::<R>(own))
+        schemars::schema_for!(R::Parameters).to_value()
     }
     fn name(&self) -> &'static str {
         R::NAME
@@ -394,22 +396,15 @@ impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
         ProtocolInfo::of::<R>(&self.0)
     }
     fn set_up(&self, nodes: u32) -> Result<Vec<ConfigOf<R::Node>>, String> {
-        self.3.records::<R>(&self.0, nodes)?;
-        let configs = R::set_up(&self.0, nodes)?;
-        R::check_added(&self.0, nodes, &self.4)?;
-        Ok(configs)
-    }
-    fn assign_types(&self, configs: &mut [AnyConfig]) {
-        for config in configs {
-            config.set_added(&self.4);
-        }
+        self.given_records(nodes)?;
+        R::set_up(&self.0, nodes)
     }
     fn given_parameter(&self) -> Option<&'static str> {
-        self.3.first_name()
+        R::given_parameter(&self.0)
     }
     fn prepare(&self, case: &Case, world: &mut World<AnyNode>) {
         // `set_up` has reported any error.
-        let disks = self.3.records::<R>(&self.0, case.nodes).unwrap_or_default();
+        let disks = self.given_records(case.nodes).unwrap_or_default();
         for (id, records) in NodeId::all(case.nodes).zip(disks) {
             world.give_records(id, records);
         }
@@ -453,13 +448,13 @@ impl<R: Registration> Definition<R::Node> for DefinitionOf<R> {
         R::entries(&self.0, nodes)
     }
     fn fault_model(&self, nodes: u32) -> FaultModel {
-        R::fault_model_with(&self.0, nodes, &self.4)
+        R::fault_model(&self.0, nodes)
     }
     fn message_lifetime(&self) -> Option<Duration> {
         R::message_lifetime(&self.0)
     }
     fn is_core(&self, nodes: u32, set: &[NodeId]) -> bool {
-        R::is_core_with(&self.0, nodes, set, &self.4)
+        R::is_core(&self.0, nodes, set)
     }
     fn parts(&self) -> Vec<(String, u32)> {
         R::parts(&self.0)

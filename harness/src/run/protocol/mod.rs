@@ -1,9 +1,7 @@
 //! What the harness knows about a protocol and its nodes.
 
-pub(crate) mod added;
 pub(crate) mod codec;
 pub mod definition;
-pub(crate) mod given;
 pub mod host;
 pub(crate) mod info;
 pub mod kernel;

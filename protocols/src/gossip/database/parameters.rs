@@ -67,6 +67,9 @@ pub struct Parameters {
     pub space: Space,
     /// With a `space`, a partner at distance *d* is chosen with a probability proportional to 1 / *d*^`exponent`.
     pub exponent: u32,
+    /// To how many different sites a site sends its rumors in each cycle; 1 if absent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub fanout: Option<u32>,
 }
 
 impl Default for Parameters {
@@ -85,6 +88,7 @@ impl Default for Parameters {
             retention: 2,
             space: Space::Uniform,
             exponent: 2,
+            fanout: None,
         }
     }
 }

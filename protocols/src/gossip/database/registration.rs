@@ -3,7 +3,6 @@
 use serde::Serialize;
 use strum::VariantNames;
 
-use orrery_sim::added::Added;
 use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
@@ -47,9 +46,6 @@ protocol!(Database {
     Output = Output,
 });
 
-/// The name of an added parameter.
-pub(super) const FANOUT: &str = "fanout";
-
 impl Registration for Database {
     type Node = Site;
     type Parameters = Parameters;
@@ -68,26 +64,6 @@ impl Registration for Database {
     const BUGS: &'static [Bug] = BUGS;
     const PROBES: &'static [&'static str] = &["checksums-differ", "reactivated"];
     const STATISTICS: &'static [Statistic] = STATISTICS;
-    const ADDED_COUNTS: &'static [(&'static str, &'static str)] = &[(
-        FANOUT,
-        "To how many different sites a site sends its rumors in each cycle; 1 if absent.",
-    )];
-
-    fn check_added(parameters: &Parameters, nodes: u32, added: &Added) -> Result<(), String> {
-        let Some(&fanout) = added.counts.get(FANOUT) else { return Ok(()) };
-        if fanout == 0 || fanout >= nodes {
-            return Err(format!(
-                "`fanout` is {fanout}: with {nodes} sites it must be from 1 to {}",
-                nodes - 1
-            ));
-        }
-        if ![parameters.distribute, parameters.redistribute].contains(&Distribution::Rumor) {
-            return Err(String::from(
-                "`fanout` applies only to rumors: set `distribute` to `rumor`",
-            ));
-        }
-        Ok(())
-    }
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if nodes < 2 {
@@ -111,6 +87,19 @@ impl Registration for Database {
             return Err(String::from(
                 "updates would never spread: set `distribute` or `anti_entropy`",
             ));
+        }
+        if let Some(fanout) = parameters.fanout {
+            if fanout == 0 || fanout >= nodes {
+                return Err(format!(
+                    "`fanout` is {fanout}: with {nodes} sites it must be from 1 to {}",
+                    nodes - 1
+                ));
+            }
+            if !tells.contains(&Distribution::Rumor) {
+                return Err(String::from(
+                    "`fanout` applies only to rumors: set `distribute` to `rumor`",
+                ));
+            }
         }
         Ok(vec![parameters.clone(); nodes as usize])
     }

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use orrery_sim::added::Added;
 use orrery_sim::{
     Context, Duration, DurationRange, Labelled, Node, NodeId, OperationId, Sketch, Start, bug,
 };
@@ -16,7 +15,7 @@ use super::bugs::NO_DORMANT_CERTIFICATES;
 use super::entry::{Entries, Entry, Item, Timestamp};
 use super::message::{Means, Message, Note, Timer};
 use super::parameters::{Distribution, Parameters};
-use super::registration::{Database, FANOUT, Record};
+use super::registration::{Database, Record};
 
 /// One site.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -36,9 +35,6 @@ pub struct Site {
     /// The number of direct mail messages that it sent.
     pub letters: u64,
     pub(super) settings: Parameters,
-    /// To how many sites it sends its rumors in a cycle, if the scenario sets that.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    fanout: Option<u32>,
 }
 
 impl Node for Site {
@@ -46,10 +42,6 @@ impl Node for Site {
 
     fn on_start(start: Start<'_, Database>, ctx: &mut Context<'_, Database>) -> Self {
         Self::recover(&start, ctx)
-    }
-
-    fn apply_added(&mut self, _id: NodeId, added: &Added) {
-        self.fanout = added.counts.get(FANOUT).copied();
     }
 
     fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Context<'_, Database>) {
@@ -122,7 +114,6 @@ impl Site {
             distance: 0,
             letters: 0,
             settings: start.config.clone(),
-            fanout: None,
         };
         site.expire(ctx);
         if let Some(period) = site.settings.anti_entropy {
@@ -215,7 +206,7 @@ impl Site {
         }
         let is_hot = |(key, _): &(&String, &Entry)| self.hot.contains_key(*key);
         let entries: Entries = owned(self.entries.iter().filter(is_hot));
-        let fanout = self.fanout.unwrap_or(1);
+        let fanout = self.settings.fanout.unwrap_or(1);
         for partner in self.settings.space.partners(fanout, self.settings.exponent, ctx) {
             self.entries_sent += entries.len() as u64;
             ctx.send(partner, Message::Rumors { entries: entries.clone() });

@@ -100,6 +100,26 @@ pub fn check_nodes(key: &str, named: &[NodeId], nodes: u32) -> Result<(), String
     Ok(())
 }
 
+/// The text of each node in a parameter that lists one for each from `n1` on. It is `None` for `-`, and after the end of the list.
+///
+/// # Errors
+/// If the list is longer than there are nodes.
+pub(crate) fn text_of_each<'a>(
+    key: &str,
+    list: Option<&'a [String]>,
+    nodes: u32,
+) -> Result<Vec<Option<&'a str>>, String> {
+    let list = list.unwrap_or_default();
+    if list.len() > nodes as usize {
+        return Err(format!(
+            "`{key}` lists {} nodes, and there are {nodes}: raise `nodes` or shorten the list",
+            list.len()
+        ));
+    }
+    let text = |id: NodeId| list.get(id.index()).map(String::as_str).filter(|text| *text != "-");
+    Ok(NodeId::all(nodes).map(text).collect())
+}
+
 /// Refuses durations whose multiples could overflow a clock.
 ///
 /// # Errors

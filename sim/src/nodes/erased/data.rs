@@ -6,7 +6,6 @@ use std::sync::Arc;
 
 use serde::{Serialize, Serializer};
 
-use crate::nodes::added::Added;
 use crate::nodes::context::Context;
 use crate::nodes::figure::Labelled;
 use crate::nodes::node::{Node, Protocol, Start};
@@ -141,7 +140,6 @@ pub struct AnyConfig {
     maker: &'static Maker,
     /// The groups, if the node is a [`Member`](super::Member).
     roster: Option<Arc<Roster>>,
-    added: Option<Arc<Added>>,
 }
 
 impl AnyConfig {
@@ -150,17 +148,7 @@ impl AnyConfig {
     where
         N: Node + Clone + Send + Sync,
     {
-        Self { data: AnyData::new(config), maker: MakerOf::<N>::MAKER, roster: None, added: None }
-    }
-
-    /// Sets the parameters that the protocol's own configuration cannot hold.
-    #[doc(hidden)]
-    pub fn set_added(&mut self, added: &Added) {
-        self.added = (*added != Added::default()).then(|| Arc::new(added.clone()));
-    }
-
-    pub(crate) fn added(&self) -> Option<&Added> {
-        self.added.as_deref()
+        Self { data: AnyData::new(config), maker: MakerOf::<N>::MAKER, roster: None }
     }
 
     /// The configuration with its type restored. Panics if it belongs to another protocol.
@@ -189,7 +177,7 @@ impl AnyConfig {
 
 impl PartialEq for AnyConfig {
     fn eq(&self, other: &Self) -> bool {
-        self.data == other.data && self.added == other.added
+        self.data == other.data
     }
 }
 

@@ -424,10 +424,7 @@ fn start_with<N: Node + Clone + Send + Sync>(
     let start = Start { id, config: config.get::<N>(), incarnation, journal: journal.known() };
     let mut timers = Vec::new();
     let mut typed = typed(ctx, &mut timers);
-    let mut node = on_start(start, &mut typed);
-    if let Some(added) = config.added() {
-        node.apply_added(id, added);
-    }
+    let node = on_start(start, &mut typed);
     let (written, fault_flags) = typed.results();
     ctx.take_results(written, fault_flags);
     AnyNode(Arc::new(Box::new(TypedNode { node, timers })))
