@@ -7,7 +7,8 @@ use serde::Serialize;
 use orrery_sim::Duration;
 
 use super::message::Level;
-use super::process::{Law, Settings};
+use super::process::Law;
+use super::registration::Parameters;
 use super::tail::{self, MILLION};
 
 /// ln 10 in millionths.
@@ -67,7 +68,7 @@ pub struct Estimate {
 
 impl Estimate {
     /// The estimate before there are enough intervals, based on the settings of the sender.
-    pub fn first(settings: &Settings) -> Self {
+    pub fn first(settings: &Parameters) -> Self {
         let quarter = Duration::from_nanos(settings.interval.as_nanos() / 4);
         Self { mean: settings.interval, deviation: quarter }
     }

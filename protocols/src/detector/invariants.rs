@@ -21,7 +21,8 @@ use crate::undisturbed::Undisturbed;
 
 use super::estimate::Estimate;
 use super::message::Stamp;
-use super::process::{Detector, Kind, Note, Peer, Process, Record, Settings, Timer};
+use super::process::{Detector, Kind, Note, Peer, Process, Record, Timer};
+use super::registration::Parameters;
 
 /// The monitor rounds to nanoseconds at other places than the processes. Smaller differences are ignored.
 const NOTHING: Duration = Duration::from_micros(1);
@@ -30,7 +31,7 @@ const NOTHING: Duration = Duration::from_micros(1);
 type Finding = (&'static str, String);
 
 /// All monitors, for a run of `nodes` processes.
-pub fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {
+pub fn all(settings: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {
     vec![Box::new(DueSuspicion::new(settings, nodes)), journal_assertions(journal)]
 }
 
@@ -71,13 +72,13 @@ const BOUNDED_DETECTION: &str = "Bounded Detection";
 /// A suspicion happens exactly when it is due, and for no other reason.
 #[derive(Clone, Debug, Serialize)]
 pub struct DueSuspicion {
-    settings: Settings,
+    settings: Parameters,
     books: BTreeMap<NodeId, Book>,
     undisturbed: Undisturbed,
 }
 
 impl DueSuspicion {
-    fn new(settings: &Settings, nodes: u32) -> Self {
+    fn new(settings: &Parameters, nodes: u32) -> Self {
         let undisturbed = Undisturbed::new(nodes);
         Self { settings: settings.clone(), books: BTreeMap::new(), undisturbed }
     }

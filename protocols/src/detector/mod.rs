@@ -70,5 +70,5 @@ mod tail;
 
 pub use estimate::Estimate;
 pub use message::{Level, Message, Stamp};
-pub use process::{Detector, Kind, Law, Note, Process, Record, Settings, Timer};
+pub use process::{Detector, Kind, Law, Note, Process, Record, Timer};
 pub use registration::Parameters;

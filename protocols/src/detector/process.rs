@@ -15,6 +15,7 @@ use super::bugs::{
 };
 use super::estimate::{Estimate, Window};
 use super::message::{Level, Message, Stamp};
+use super::registration::Parameters;
 
 /// Failure detectors by heartbeats, and their registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,33 +39,6 @@ pub enum Law {
     Normal,
     /// Exponential, by the mean alone, as in Cassandra.
     Exponential,
-}
-
-/// The settings of a process. [`Parameters`](super::Parameters) explains the fields.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Settings {
-    /// Fixed or accrual.
-    pub kind: Kind,
-    /// Time between two heartbeats of a process.
-    pub interval: Duration,
-    /// Whether all send together.
-    pub aligned: bool,
-    /// Heartbeat: the silence after which a process is suspected.
-    pub timeout: Duration,
-    /// Heartbeat: the increase of the timeout after each mistake.
-    pub growth: Duration,
-    /// φ: the level at which a process is suspected.
-    pub threshold: u32,
-    /// The assumed distribution of intervals.
-    pub law: Law,
-    /// WS: the number of intervals to remember.
-    pub window: u32,
-    /// The deviation is no less than this.
-    pub least_deviation: Duration,
-    /// A longer interval is an outage.
-    pub outage: Duration,
-    /// A process whose own heartbeat is this late was paused.
-    pub own_pause: Duration,
 }
 
 /// The restart count, which a process must not forget.
@@ -104,7 +78,7 @@ pub enum Note {
 }
 
 protocol!(Detector {
-    Config = Settings,
+    Config = Parameters,
     Message = Message,
     Timer = Timer,
     Record = Record,
@@ -131,7 +105,7 @@ impl Peer {
     }
 
     /// How long it may be silent.
-    fn patience(&self, settings: &Settings, ctx: &Context<'_, Detector>) -> Duration {
+    fn patience(&self, settings: &Parameters, ctx: &Context<'_, Detector>) -> Duration {
         match settings.kind {
             Kind::Heartbeat => {
                 let mut mistakes = u64::from(self.mistakes);
@@ -143,7 +117,7 @@ impl Peer {
     }
 
     /// When its next heartbeat is expected (§IV.A).
-    fn estimate(&self, settings: &Settings, ctx: &Context<'_, Detector>) -> Estimate {
+    fn estimate(&self, settings: &Parameters, ctx: &Context<'_, Detector>) -> Estimate {
         let Some(estimate) = self.window.estimate() else { return Estimate::first(settings) };
         let mut deviation = estimate.deviation.max(settings.least_deviation);
         bug!(ctx, NO_DEVIATION_FLOOR, deviation = estimate.deviation);
@@ -154,7 +128,7 @@ impl Peer {
 /// One process, which observes all others.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Process {
-    settings: Settings,
+    settings: Parameters,
     /// Its own last heartbeat.
     pub(super) stamp: Stamp,
     pub(super) peers: BTreeMap<NodeId, Peer>,
@@ -325,7 +299,7 @@ fn await_heartbeat(
     id: NodeId,
     peer: &mut Peer,
     more: Duration,
-    settings: &Settings,
+    settings: &Parameters,
     ctx: &mut Context<'_, Detector>,
 ) {
     let patience = peer.patience(settings, ctx).saturating_add(more);

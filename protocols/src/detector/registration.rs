@@ -9,7 +9,7 @@ use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
 use super::message::Message;
-use super::process::{Detector, Kind, Law, Note, Process, Settings, Timer};
+use super::process::{Detector, Kind, Law, Note, Process, Timer};
 use super::{bugs, invariants, statistics};
 
 /// Situations that a sweep should reach if its faults make them possible.
@@ -94,22 +94,6 @@ impl Parameters {
         }
         Ok(())
     }
-
-    fn settings(&self) -> Settings {
-        Settings {
-            kind: self.kind,
-            interval: self.interval,
-            aligned: self.aligned,
-            timeout: self.timeout,
-            growth: self.growth,
-            threshold: self.threshold,
-            law: self.law,
-            window: self.window,
-            least_deviation: self.least_deviation,
-            outage: self.outage,
-            own_pause: self.own_pause,
-        }
-    }
 }
 
 impl Registration for Detector {
@@ -129,9 +113,9 @@ impl Registration for Detector {
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
 
-    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
+    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         parameters.check()?;
-        Ok(vec![parameters.settings(); nodes as usize])
+        Ok(vec![parameters.clone(); nodes as usize])
     }
 
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
@@ -139,7 +123,7 @@ impl Registration for Detector {
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {
-        invariants::all(&parameters.settings(), nodes)
+        invariants::all(parameters, nodes)
     }
 
     fn measure(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Measurements {

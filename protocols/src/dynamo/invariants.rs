@@ -30,12 +30,13 @@ use crate::clocks::Dot;
 use crate::kit::FirstEvents;
 use crate::undisturbed::{Quiet, by_any_clock, require, require_elapsed};
 
+use super::registration::Parameters;
 use super::ring;
-use super::server::{Dynamo, Note, Server, Settings};
+use super::server::{Dynamo, Note, Server};
 use super::store::{Actor, Name, Record, Siblings, is_deleted, names};
 
 /// All monitors, for a run of `nodes` nodes.
-pub fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {
+pub fn all(settings: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {
     let mut monitors: Vec<Box<dyn Monitor<Server>>> =
         vec![Box::new(Versions::default()), Box::new(ReplicasConverge::new(settings, nodes))];
     // With W = 1, a write may be acknowledged before the monitor can see that it is durable.
@@ -48,7 +49,7 @@ pub fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {
 
 /// The time within which all owners agree. Each node compares its keys with all others in turn, twice, because it
 /// passes on in the second round what it received in the first. A quarter is added for clock drift.
-pub fn convergence_bound(settings: &Settings, nodes: u32) -> Duration {
+pub fn convergence_bound(settings: &Parameters, nodes: u32) -> Duration {
     by_any_clock(settings.anti_entropy * u64::from(nodes) * 2 + settings.timeout * 4)
 }
 
@@ -349,7 +350,7 @@ pub struct ReplicasConverge {
 }
 
 impl ReplicasConverge {
-    fn new(settings: &Settings, nodes: u32) -> Self {
+    fn new(settings: &Parameters, nodes: u32) -> Self {
         Self { bound: convergence_bound(settings, nodes), n: settings.n, quiet: Quiet::new() }
     }
 

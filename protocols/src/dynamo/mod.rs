@@ -75,5 +75,5 @@ mod units;
 
 pub use message::Message;
 pub use registration::Parameters;
-pub use server::{Dynamo, Note, Operation, Output, Server, Settings, Timer};
+pub use server::{Dynamo, Note, Operation, Output, Server, Timer};
 pub use store::{Actor, Hint, Name, Record, Siblings, Store, Written};

@@ -16,7 +16,7 @@ use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabul
 use crate::kit::{check_positive, count};
 
 use super::message::Message;
-use super::server::{Dynamo, Note, Operation, Server, Settings, Timer};
+use super::server::{Dynamo, Note, Operation, Server, Timer};
 use super::staleness::StaleReads;
 use super::store::Record;
 use super::{bugs, invariants};
@@ -83,7 +83,7 @@ impl Default for Parameters {
 }
 
 impl Parameters {
-    pub(super) fn settings(&self, nodes: u32) -> Result<Settings, String> {
+    pub(super) fn check(&self, nodes: u32) -> Result<(), String> {
         if self.n == 0 || nodes < self.n {
             return Err(format!("`n` is {}: a key has 1 to {nodes} owners", self.n));
         }
@@ -107,18 +107,7 @@ impl Parameters {
                 self.grace, self.hint_life
             ));
         }
-        Ok(Settings {
-            n: self.n,
-            r: self.r,
-            w: self.w,
-            sloppy: self.sloppy,
-            timeout: self.timeout,
-            handoff: self.handoff,
-            hint_life: self.hint_life,
-            anti_entropy: self.anti_entropy,
-            read_repair: self.read_repair,
-            grace: self.grace,
-        })
+        Ok(())
     }
 }
 
@@ -161,8 +150,9 @@ impl Registration for Dynamo {
     const STATISTICS: &'static [Statistic] = STATISTICS;
     const BASE: Option<&'static Base> = Some(&super::units::BASE);
 
-    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
-        Ok(vec![parameters.settings(nodes)?; nodes as usize])
+    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
+        parameters.check(nodes)?;
+        Ok(vec![parameters.clone(); nodes as usize])
     }
 
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
@@ -170,8 +160,10 @@ impl Registration for Dynamo {
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {
-        let settings = parameters.settings(nodes);
-        settings.map_or_else(|_| vec![], |settings| invariants::all(&settings, nodes))
+        if parameters.check(nodes).is_err() {
+            return vec![];
+        }
+        invariants::all(parameters, nodes)
     }
 
     fn measure(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Measurements {
@@ -196,7 +188,7 @@ impl Registration for Dynamo {
     fn describe_outcome(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<String> {
         let mut results = Results::of::<Self>(world, notes);
         let StaleReads { stale, reads } = StaleReads::of(notes);
-        let Settings { n, r, w, .. } = *world.config(NodeId(1));
+        let Parameters { n, r, w, .. } = *world.config(NodeId(1));
         let overlap = if r + w > n { "exceeds" } else { "does not exceed" };
         results.add(format!("R + W = {r} + {w} {overlap} N = {n}"));
         let stale = match stale {

@@ -11,37 +11,13 @@ use orrery_sim::{
 };
 
 use super::message::Message;
+use super::registration::Parameters;
 use super::ring;
 use super::store::{Actor, Name, Record, Siblings, Store};
 
 /// The store, and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Dynamo;
-
-/// The configuration of a node. [`Parameters`](super::Parameters) explains the fields.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Settings {
-    /// N.
-    pub n: u32,
-    /// R.
-    pub r: u32,
-    /// W.
-    pub w: u32,
-    /// Whether hints count.
-    pub sloppy: bool,
-    /// How long an owner may take to answer.
-    pub timeout: Duration,
-    /// The time between two attempts to hand over hints.
-    pub handoff: Duration,
-    /// How long a hint is kept.
-    pub hint_life: Duration,
-    /// The time between two comparisons with other nodes.
-    pub anti_entropy: Duration,
-    /// Whether readers repair.
-    pub read_repair: bool,
-    /// How long a tombstone is kept at least.
-    pub grace: Duration,
-}
 
 /// Timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, strum::VariantNames)]
@@ -150,7 +126,7 @@ pub enum Output {
 }
 
 protocol!(Dynamo {
-    Config = Settings,
+    Config = Parameters,
     Message = Message,
     Timer = Timer,
     Record = Record,
@@ -192,7 +168,7 @@ pub(super) struct Grave {
 pub struct Server {
     pub(super) id: NodeId,
     pub(super) nodes: u32,
-    pub(super) settings: Settings,
+    pub(super) settings: Parameters,
     pub(super) store: Store,
     pub(super) pending: BTreeMap<OperationId, Pending>,
     pub(super) graves: BTreeMap<String, Grave>,

@@ -3,7 +3,7 @@
 //! | monitor | property | where |
 //! |---|---|---|
 //! | [`DeliveredOnce`] | nothing is delivered that was not broadcast, and nothing twice in a node's life | Plumtree, §2 |
-//! | [`ViewsInShape`] | views keep their sizes, nobody is in two of them, and Plumtree's peers are the active view | HyParView, §4.1; Plumtree, §3.2 |
+//! | Views in Shape | views keep their sizes, nobody is in two of them, and Plumtree's peers are the active view | HyParView, §4.1; Plumtree, §3.2 |
 //! | [`PeersDeliver`] | once the network is calm, what is delivered at a node is delivered at its peers within [`delivery_bound`] | Plumtree, §3.4 |
 //! | [`ActiveLinksAreMutual`] | a link that only one side knows of is gone within [`mutual_bound`] | HyParView, §4.1 |
 
@@ -18,16 +18,22 @@ use orrery_sim::{
     Duration, EventTime, Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef,
 };
 
+use crate::kit::{Facts, Invariant};
 use crate::undisturbed::{Undisturbed, by_any_clock, require_elapsed};
 
 use super::liveness;
-use super::peer::{Note, Overlay, Peer, Settings};
+use super::peer::{Note, Overlay, Peer};
+use super::registration::Parameters;
 
 /// All monitors, for a run of `nodes` nodes.
-pub fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Peer>>> {
+pub fn all(settings: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Peer>>> {
     let mut monitors: Vec<Box<dyn Monitor<Peer>>> = vec![
         Box::new(DeliveredOnce::default()),
-        Box::new(ViewsInShape),
+        Invariant::always(
+            "Views in Shape",
+            "HyParView, §4.1; Plumtree, §3.2",
+            |(), step, world| views_in_shape(step, world),
+        ),
         Box::new(ActiveLinksAreMutual::new(settings, nodes)),
         Box::new(PeersDeliver::new(settings, nodes)),
     ];
@@ -39,7 +45,7 @@ pub fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Peer>>> {
 /// Either the broadcast arrives itself, or its announcement does. In that case the peer requests it after
 /// `graft_timeout` from each node that announced it, in turn. These are at most twice as many as `active`, because some
 /// may no longer be peers. A period is added for the latency of messages, and a quarter for clock drift.
-pub fn delivery_bound(settings: &Settings) -> Duration {
+pub fn delivery_bound(settings: &Parameters) -> Duration {
     let grafts = settings.graft_again * u64::from(settings.active) * 2;
     by_any_clock(settings.graft_timeout + grafts + settings.period)
 }
@@ -47,7 +53,7 @@ pub fn delivery_bound(settings: &Settings) -> Duration {
 /// The time within which a one-sided link disappears. The other node no longer answers questions, and after `patience`
 /// unanswered questions the link is dropped. One period is added for the next question, one for a question already in
 /// transit, and a quarter for clock drift.
-pub fn mutual_bound(settings: &Settings) -> Duration {
+pub fn mutual_bound(settings: &Parameters) -> Duration {
     by_any_clock(settings.period * (settings.patience + 3))
 }
 
@@ -99,58 +105,42 @@ impl Monitor<Peer> for DeliveredOnce {
 }
 
 /// Views in Shape (HyParView, §4.1; Plumtree, §3.2).
-#[derive(Clone, Debug, Serialize)]
-pub struct ViewsInShape;
-
-impl ViewsInShape {
-    /// What is wrong with a node's views.
-    fn fault(id: NodeId, peer: &Peer, settings: &Settings) -> Option<String> {
-        let views = peer.views();
-        let sizes = [
-            ("active", views.active.len(), settings.active),
-            ("passive", views.passive.len(), settings.passive),
-            ("lost", views.lost.len(), settings.passive),
-        ];
-        if let Some((name, size, limit)) =
-            sizes.into_iter().find(|(_, size, limit)| (*limit as usize) < *size)
-        {
-            return Some(format!("{size} are in the {name} view, where {limit} may be"));
-        }
-        let names = views.active.keys().chain(&views.passive).chain(&views.lost);
-        let mut seen = BTreeSet::from([id]);
-        for name in names {
-            if !seen.insert(*name) {
-                return Some(format!("{name} is there twice, or itself"));
-            }
-        }
-        let (eager, lazy) = (peer.eager(), peer.lazy());
-        let is_split = eager.len() + lazy.len() == views.active.len()
-            && eager.union(lazy).eq(views.active.keys());
-        (!is_split).then(|| {
-            let active = views.active.keys();
-            format!("{active:?} are active, {eager:?} eager, {lazy:?} lazy")
-        })
+fn views_in_shape(step: &Step<Overlay>, world: WorldRef<'_, Peer>) -> Facts {
+    let Some(id) = step.handled_by else { return vec![] };
+    let Some(peer) = world.node(id) else { return vec![] };
+    match misshapen(id, peer, world.config(id)) {
+        Some(fault) => vec![(id, format!("at {}: {fault}", step.when()))],
+        None => vec![],
     }
 }
 
-impl Monitor<Peer> for ViewsInShape {
-    fn name(&self) -> &'static str {
-        "Views in Shape"
+/// What is wrong with a node's views.
+fn misshapen(id: NodeId, peer: &Peer, settings: &Parameters) -> Option<String> {
+    let views = peer.views();
+    let sizes = [
+        ("active", views.active.len(), settings.active),
+        ("passive", views.passive.len(), settings.passive),
+        ("lost", views.lost.len(), settings.passive),
+    ];
+    if let Some((name, size, limit)) =
+        sizes.into_iter().find(|(_, size, limit)| (*limit as usize) < *size)
+    {
+        return Some(format!("{size} are in the {name} view, where {limit} may be"));
     }
-
-    fn after(&mut self, step: &Step<Overlay>, world: WorldRef<'_, Peer>) -> Result<(), Violation> {
-        let Some(id) = step.handled_by else { return Ok(()) };
-        let Some(peer) = world.node(id) else { return Ok(()) };
-        match Self::fault(id, peer, world.config(id)) {
-            None => Ok(()),
-            Some(fault) => Err(Violation {
-                rule: "Views in Shape",
-                source: "HyParView, §4.1; Plumtree, §3.2",
-                facts: vec![format!("{id} at {}: {fault}", step.when())],
-                nodes: vec![id],
-            }),
+    let names = views.active.keys().chain(&views.passive).chain(&views.lost);
+    let mut seen = BTreeSet::from([id]);
+    for name in names {
+        if !seen.insert(*name) {
+            return Some(format!("{name} is there twice, or itself"));
         }
     }
+    let (eager, lazy) = (peer.eager(), peer.lazy());
+    let is_split =
+        eager.len() + lazy.len() == views.active.len() && eager.union(lazy).eq(views.active.keys());
+    (!is_split).then(|| {
+        let active = views.active.keys();
+        format!("{active:?} are active, {eager:?} eager, {lazy:?} lazy")
+    })
 }
 
 /// Active Links Are Mutual (HyParView, §4.1).
@@ -169,7 +159,7 @@ pub struct ActiveLinksAreMutual {
 }
 
 impl ActiveLinksAreMutual {
-    fn new(settings: &Settings, nodes: u32) -> Self {
+    fn new(settings: &Parameters, nodes: u32) -> Self {
         Self {
             bound: mutual_bound(settings),
             join: settings.join,
@@ -289,7 +279,7 @@ pub struct PeersDeliver {
 }
 
 impl PeersDeliver {
-    fn new(settings: &Settings, nodes: u32) -> Self {
+    fn new(settings: &Parameters, nodes: u32) -> Self {
         Self {
             bound: delivery_bound(settings),
             calm: None,

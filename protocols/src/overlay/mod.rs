@@ -66,6 +66,6 @@ mod shuffle;
 mod views;
 
 pub use message::Message;
-pub use peer::{Note, Operation, Output, Overlay, Peer, Settings, Timer};
+pub use peer::{Note, Operation, Output, Overlay, Peer, Timer};
 pub use registration::Parameters;
 pub use views::Views;

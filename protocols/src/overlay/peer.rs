@@ -5,47 +5,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use orrery_sim::{Context, Duration, Labelled, Node, NodeId, OperationId, Sketch, Start, protocol};
+use orrery_sim::{Context, Labelled, Node, NodeId, OperationId, Sketch, Start, protocol};
 
 use super::message::Message;
+use super::registration::Parameters;
 use super::views::Views;
 
 /// HyParView with Plumtree on it, and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Overlay;
-
-/// The configuration of a node. [`Parameters`](super::Parameters) explains the fields.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Settings {
-    /// The time by which all nodes have joined.
-    pub join: Duration,
-    /// The greatest size of the active view.
-    pub active: u32,
-    /// The greatest size of the passive view.
-    pub passive: u32,
-    /// ARWL.
-    pub active_walk: u32,
-    /// PRWL.
-    pub passive_walk: u32,
-    /// ka.
-    pub shuffle_active: u32,
-    /// kp.
-    pub shuffle_passive: u32,
-    /// Periods between shuffles.
-    pub shuffle: u64,
-    /// The time between two keep-alives.
-    pub period: Duration,
-    /// The number of unanswered questions after which a link is dropped.
-    pub patience: u64,
-    /// The number of periods between questions to lost peers.
-    pub reconnect: u64,
-    /// How long an announced broadcast may take.
-    pub graft_timeout: Duration,
-    /// How long it may take after a graft.
-    pub graft_again: Duration,
-    /// The number of saved steps that justifies a graft.
-    pub threshold: u32,
-}
 
 /// Timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, strum::VariantNames)]
@@ -106,7 +74,7 @@ pub enum Output {
 }
 
 protocol!(Overlay {
-    Config = Settings,
+    Config = Parameters,
     Message = Message,
     Timer = Timer,
     Note = Note,
@@ -125,7 +93,7 @@ pub(super) struct Received {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Peer {
     pub(super) id: NodeId,
-    pub(super) settings: Settings,
+    pub(super) settings: Parameters,
     /// Whether it has not been down yet.
     pub(super) is_first_life: bool,
     pub(super) views: Views,

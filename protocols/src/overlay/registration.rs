@@ -15,7 +15,7 @@ use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabul
 use crate::kit::check_positive;
 
 use super::message::Message;
-use super::peer::{Note, Operation, Overlay, Peer, Settings, Timer};
+use super::peer::{Note, Operation, Overlay, Peer, Timer};
 use super::{bugs, invariants};
 
 /// Situations that a sweep should reach if its faults make them possible.
@@ -91,7 +91,7 @@ impl Default for Parameters {
 }
 
 impl Parameters {
-    fn settings(&self) -> Result<Settings, String> {
+    fn check(&self) -> Result<(), String> {
         let times = [
             ("period", self.period),
             ("graft_timeout", self.graft_timeout),
@@ -114,22 +114,7 @@ impl Parameters {
                 self.passive_walk, self.active_walk
             ));
         }
-        Ok(Settings {
-            join: self.join,
-            active: self.active,
-            passive: self.passive,
-            active_walk: self.active_walk,
-            passive_walk: self.passive_walk,
-            shuffle_active: self.shuffle_active,
-            shuffle_passive: self.shuffle_passive,
-            shuffle: self.shuffle,
-            period: self.period,
-            patience: self.patience,
-            reconnect: self.reconnect,
-            graft_timeout: self.graft_timeout,
-            graft_again: self.graft_again,
-            threshold: self.threshold,
-        })
+        Ok(())
     }
 }
 
@@ -175,8 +160,9 @@ impl Registration for Overlay {
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = STATISTICS;
 
-    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
-        Ok(vec![parameters.settings()?; nodes as usize])
+    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
+        parameters.check()?;
+        Ok(vec![parameters.clone(); nodes as usize])
     }
 
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
@@ -184,7 +170,10 @@ impl Registration for Overlay {
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Peer>>> {
-        parameters.settings().map_or_else(|_| vec![], |settings| invariants::all(&settings, nodes))
+        if parameters.check().is_err() {
+            return vec![];
+        }
+        invariants::all(parameters, nodes)
     }
 
     fn measure(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Self>]) -> Measurements {

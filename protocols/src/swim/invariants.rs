@@ -19,11 +19,12 @@ use crate::assertion::{differs, journal_assertions};
 
 use super::lifeguard::suspicion_timeout;
 use super::liveness;
-use super::member::{Member, Note, Record, Settings, Swim, Timer};
+use super::member::{Member, Note, Record, Swim, Timer};
 use super::message::{Incarnation, Opinion, Status};
+use super::registration::Parameters;
 
 /// All of them, for a run of `nodes` members.
-pub fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Member>>> {
+pub fn all(settings: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Member>>> {
     let mut monitors: Vec<Box<dyn Monitor<Member>>> = vec![
         Box::new(OpinionsOnlyRise::default()),
         Box::new(IncarnationsRise::new(nodes)),
@@ -226,7 +227,7 @@ struct OpenPing {
 }
 
 impl NoHastySuspicion {
-    const fn new(settings: &Settings) -> Self {
+    const fn new(settings: &Parameters) -> Self {
         Self { period: settings.period, pinged: BTreeMap::new(), accused: BTreeSet::new() }
     }
 
@@ -314,7 +315,7 @@ impl Monitor<Member> for NoHastySuspicion {
 /// its number of accusers requires. That is at least the time that news needs to travel there and back.
 #[derive(Clone, Debug, Serialize)]
 pub struct NoHastyConfirmation {
-    settings: Settings,
+    settings: Parameters,
     members: u32,
     /// Suspicions, by observer and suspect.
     open: BTreeMap<(NodeId, NodeId), OpenSuspicion>,
@@ -329,7 +330,7 @@ struct OpenSuspicion {
 }
 
 impl NoHastyConfirmation {
-    fn new(settings: &Settings, members: u32) -> Self {
+    fn new(settings: &Parameters, members: u32) -> Self {
         Self {
             settings: settings.clone(),
             members,

@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use orrery_sim::Duration;
 
-use super::member::Settings;
+use super::registration::Parameters;
 
 /// The local health multiplier: how much reason a member has to doubt itself (Lifeguard, §IV.A). 0 is healthy.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -36,14 +36,14 @@ pub(super) const fn rounds(members: u32) -> u32 {
 /// that is what the accusation needs to reach it and its denial to come back. Lifeguard (§IV.B) starts with `dogpile`
 /// times that, and shortens it with the logarithm of the number of accusers: max − (max − min) · log(accusers + 1) /
 /// log(`accusers_wanted` + 1).
-pub fn suspicion_timeout(settings: &Settings, members: u32, accusers: u32) -> Duration {
+pub fn suspicion_timeout(settings: &Parameters, members: u32, accusers: u32) -> Duration {
     let least = settings.period * u64::from(settings.suspicion) * u64::from(rounds(members));
     shortened(settings, members, least, accusers)
 }
 
 /// The same, for another least timeout.
 pub(super) fn shortened(
-    settings: &Settings,
+    settings: &Parameters,
     members: u32,
     least: Duration,
     accusers: u32,

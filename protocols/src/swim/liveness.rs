@@ -18,11 +18,12 @@ use crate::undisturbed::{Quiet, Undisturbed, all_work, by_any_clock};
 
 use super::invariants::said;
 use super::lifeguard::suspicion_timeout;
-use super::member::{Member, Settings, Swim, Targets};
+use super::member::{Member, Swim, Targets};
 use super::message::{Incarnation, Status};
+use super::registration::Parameters;
 
 /// All that these settings promise, for a run of `nodes` members.
-pub(super) fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Member>>> {
+pub(super) fn all(settings: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Member>>> {
     let mut monitors: Vec<Box<dyn Monitor<Member>>> = vec![];
     // With random targets, a member may never be pinged, although this is very unlikely.
     if settings.targets == Targets::RoundRobin {
@@ -41,13 +42,13 @@ pub(super) fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Member
 /// Within how long every member that goes on undisturbed suspects one that has failed (§4.3): a list of n members is
 /// gone through within n − 1 pings, so that two mentions of a member are at most 2n − 1 periods apart; the last of
 /// these has to end. Lifeguard may stretch each period.
-pub fn completeness_bound(settings: &Settings, members: u32) -> Duration {
+pub fn completeness_bound(settings: &Parameters, members: u32) -> Duration {
     let periods = 2 * u64::from(members) * u64::from(settings.local_health + 1);
     by_any_clock(settings.period * periods)
 }
 
 /// The time within which a member considers another one failed. By then it has suspected it, and there was no denial.
-pub fn confirmation_bound(settings: &Settings, members: u32) -> Duration {
+pub fn confirmation_bound(settings: &Parameters, members: u32) -> Duration {
     let denial = suspicion_timeout(settings, members, 0);
     completeness_bound(settings, members) + by_any_clock(denial)
 }
@@ -55,7 +56,7 @@ pub fn confirmation_bound(settings: &Settings, members: u32) -> Duration {
 /// The time within which a live member is trusted again, if messages arrive. If the suspicion does not reach it in
 /// time, it is considered failed. It is then one of at most n − 1 members of which one is pinged every `reconnect`
 /// periods, and denies its failure. One more period is added for its response.
-pub fn denial_bound(settings: &Settings, members: u32) -> Duration {
+pub fn denial_bound(settings: &Parameters, members: u32) -> Duration {
     let periods = settings.reconnect * u64::from(members.saturating_sub(1)) + 1;
     let pings = settings.period * (periods * u64::from(settings.local_health + 1));
     by_any_clock(suspicion_timeout(settings, members, 0) + pings)
@@ -94,13 +95,13 @@ pub struct TimeBoundedCompleteness {
 
 impl TimeBoundedCompleteness {
     /// Failed members must be suspected.
-    pub fn of_suspicion(settings: &Settings, members: u32) -> Self {
+    pub fn of_suspicion(settings: &Parameters, members: u32) -> Self {
         let bound = completeness_bound(settings, members);
         Self::new("Time-Bounded Completeness", Status::Suspect, bound, members)
     }
 
     /// Failed members must be confirmed as failed.
-    pub fn of_confirmation(settings: &Settings, members: u32) -> Self {
+    pub fn of_confirmation(settings: &Parameters, members: u32) -> Self {
         let bound = confirmation_bound(settings, members);
         Self::new("Time-Bounded Confirmation", Status::Faulty, bound, members)
     }

@@ -5,14 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use orrery_sim::{
-    Context, Duration, Labelled, LocalTime, Node, NodeId, Sketch, Start, bug, protocol,
-};
+use orrery_sim::{Context, Labelled, LocalTime, Node, NodeId, Sketch, Start, bug, protocol};
 
 use super::bugs::REUSES_INCARNATIONS;
 use super::dissemination::News;
 use super::lifeguard::LocalHealth;
 use super::message::{Incarnation, Message, Opinion, Status, Update};
+use super::registration::Parameters;
 use super::targets::RoundRobin;
 
 /// SWIM, and its registration.
@@ -27,37 +26,6 @@ pub enum Targets {
     Random,
     /// Round-robin, in a random order that is shuffled after each pass (§4.3).
     RoundRobin,
-}
-
-/// What each member is told at its start; [`Parameters`](super::Parameters) says what the fields mean.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Settings {
-    /// T' of the paper.
-    pub period: Duration,
-    /// How long a ping waits for its ack before others are asked.
-    pub timeout: Duration,
-    /// k of the paper.
-    pub k: u32,
-    /// Random or in turn.
-    pub targets: Targets,
-    /// Whether all periods begin together.
-    pub aligned: bool,
-    /// Least time for a denial, in ⌈log2(n + 1)⌉ periods.
-    pub suspicion: u32,
-    /// λ of the paper: news is sent λ · ⌈log2(n + 1)⌉ times.
-    pub retransmit: u32,
-    /// Pieces of news on one message.
-    pub piggyback: u32,
-    /// Periods between pings of members that are declared failed; 0 for never.
-    pub reconnect: u64,
-    /// S of Lifeguard.
-    pub local_health: u32,
-    /// β of Lifeguard.
-    pub dogpile: u32,
-    /// K of Lifeguard.
-    pub accusers_wanted: u32,
-    /// Whether a suspect is informed first.
-    pub buddy: bool,
 }
 
 /// What a member must keep on disk.
@@ -118,7 +86,7 @@ pub enum Note {
 }
 
 protocol!(Swim {
-    Config = Settings,
+    Config = Parameters,
     Message = Message,
     Timer = Timer,
     Record = Record,
@@ -153,7 +121,7 @@ pub(super) struct Suspicion {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Member {
     pub(super) id: NodeId,
-    pub(super) settings: Settings,
+    pub(super) settings: Parameters,
     /// How many members there are, this one included.
     pub(super) members: u32,
     /// Its own.
@@ -233,7 +201,7 @@ impl Node for Member {
 }
 
 impl Member {
-    fn new(id: NodeId, settings: Settings, ctx: &mut Context<'_, Swim>) -> Self {
+    fn new(id: NodeId, settings: Parameters, ctx: &mut Context<'_, Swim>) -> Self {
         Self {
             id,
             settings,

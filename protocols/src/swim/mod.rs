@@ -77,6 +77,6 @@ mod targets;
 mod units;
 
 pub use lifeguard::suspicion_timeout;
-pub use member::{Member, Note, Record, Settings, Swim, Targets, Timer};
+pub use member::{Member, Note, Record, Swim, Targets, Timer};
 pub use message::{Incarnation, Message, Opinion, Status, Update};
 pub use registration::Parameters;

@@ -11,7 +11,7 @@ use orrery_sim::{
     Bug, Conformance, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef,
 };
 
-use super::member::{Member, Note, Settings, Swim, Targets, Timer};
+use super::member::{Member, Note, Swim, Targets, Timer};
 use super::message::Message;
 use super::{bugs, invariants, statistics};
 
@@ -103,24 +103,6 @@ impl Parameters {
             None => Ok(()),
         }
     }
-
-    fn settings(&self) -> Settings {
-        Settings {
-            period: self.period,
-            timeout: self.timeout,
-            k: self.k,
-            targets: self.targets,
-            aligned: self.aligned,
-            suspicion: self.suspicion,
-            retransmit: self.retransmit,
-            piggyback: self.piggyback,
-            reconnect: self.reconnect,
-            local_health: self.local_health,
-            dogpile: self.dogpile,
-            accusers_wanted: self.accusers_wanted,
-            buddy: self.buddy,
-        }
-    }
 }
 
 impl Registration for Swim {
@@ -143,9 +125,9 @@ impl Registration for Swim {
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
 
-    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
+    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         parameters.check()?;
-        Ok(vec![parameters.settings(); nodes as usize])
+        Ok(vec![parameters.clone(); nodes as usize])
     }
 
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
@@ -153,7 +135,7 @@ impl Registration for Swim {
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Member>>> {
-        invariants::all(&parameters.settings(), nodes)
+        invariants::all(parameters, nodes)
     }
 
     fn conformance() -> Option<Box<dyn Conformance>> {

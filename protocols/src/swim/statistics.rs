@@ -8,7 +8,8 @@ use orrery_sim::{NodeId, SimTime, WorldRef};
 
 use crate::kit::{BILLION, count, decimal, time};
 
-use super::member::{Member, Note, Settings, Swim};
+use super::member::{Member, Note, Swim};
+use super::registration::Parameters;
 
 /// In the order of [`of`].
 pub(super) const STATISTICS: &[Statistic] = &[
@@ -46,7 +47,7 @@ pub(super) fn of(world: WorldRef<'_, Member>, notes: &[NoteEntry<Swim>]) -> Meas
 
 fn first_detection(
     (crash, crashed): (SimTime, NodeId),
-    settings: &Settings,
+    settings: &Parameters,
     notes: &[NoteEntry<Swim>],
 ) -> Option<i64> {
     let detects = |entry: &&NoteEntry<Swim>| {

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use orrery_sim::NodeId;
 
 use super::message::CrashVector;
-use super::replica::Settings;
+use super::registration::Parameters;
 
 /// Adds what `other` knows of crashes.
 pub(super) fn merge(known: &mut CrashVector, other: &CrashVector) {
@@ -26,7 +26,7 @@ pub(super) fn merge(known: &mut CrashVector, other: &CrashVector) {
 pub(super) fn consistent<T>(
     messages: &BTreeMap<NodeId, T>,
     vector: impl Fn(&T) -> &CrashVector,
-    settings: &Settings,
+    settings: &Parameters,
 ) -> Vec<NodeId> {
     let mut all = CrashVector::new();
     for message in messages.values().filter(|_| settings.crash_vectors) {

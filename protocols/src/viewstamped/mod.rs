@@ -78,4 +78,4 @@ mod view_change;
 pub use message::Message;
 pub use numbers::{OpNumber, ViewNumber};
 pub use registration::Parameters;
-pub use replica::{Note, Replica, Settings, Status, Timer, Vr};
+pub use replica::{Note, Replica, Status, Timer, Vr};

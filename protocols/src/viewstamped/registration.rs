@@ -18,7 +18,7 @@ use crate::kv::{self, Operation};
 use crate::quorum::majority;
 
 use super::message::Message;
-use super::replica::{Note, Replica, Settings, Timer, Vr};
+use super::replica::{Note, Replica, Timer, Vr};
 use super::{bugs, invariants};
 
 /// Situations that a sweep should reach if its faults make them possible.
@@ -34,7 +34,7 @@ const PROBES: &[&str] = &[
 ];
 
 /// The parameters that a scenario may set.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
     /// How long a replica waits for a message of its view before it starts a view change, drawn each time.
@@ -102,15 +102,9 @@ impl Registration for Vr {
     const STATISTICS: &'static [Statistic] = STATISTICS;
     const BASE: Option<&'static Base> = Some(&super::units::BASE);
 
-    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
+    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         parameters.check()?;
-        let settings = Settings {
-            view_timeout: parameters.view_timeout,
-            heartbeat: parameters.heartbeat,
-            recovery_retry: parameters.recovery_retry,
-            crash_vectors: parameters.crash_vectors,
-        };
-        Ok(vec![settings; nodes as usize])
+        Ok(vec![*parameters; nodes as usize])
     }
 
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {

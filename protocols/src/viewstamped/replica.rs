@@ -4,42 +4,27 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use orrery_sim::{
-    Context, Duration, DurationRange, Labelled, Node, NodeId, OperationId, Sequence, Sketch, Start,
-    protocol,
-};
+use orrery_sim::{Context, Labelled, Node, NodeId, OperationId, Sequence, Sketch, Start, protocol};
 
 use crate::kv::{Command, Operation, Output, Store};
 use crate::quorum::majority;
 
 use super::message::{CrashVector, DoViewChange, Message, RecoveryResponse};
 use super::numbers::{OpNumber, ViewNumber};
+use super::registration::Parameters;
 
 /// The protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Vr;
 
 protocol!(Vr {
-    Config = Settings,
+    Config = Parameters,
     Message = Message,
     Timer = Timer,
     Note = Note,
     Operation = Operation,
     Output = Output,
 });
-
-/// The settings of a replica.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct Settings {
-    /// How long a replica waits for a message of its view before it asks for another view.
-    pub view_timeout: DurationRange,
-    /// The interval between a primary's messages.
-    pub heartbeat: Duration,
-    /// How long a replica that recovers waits until it asks again.
-    pub recovery_retry: Duration,
-    /// Whether quorums must be consistent with all crashes that they know of.
-    pub crash_vectors: bool,
-}
 
 /// The timers of a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, strum::VariantNames)]
@@ -146,7 +131,7 @@ pub struct Replica {
     /// The restart counts that it knows.
     pub(super) crash_vector: CrashVector,
     /// Its settings.
-    pub(super) settings: Settings,
+    pub(super) settings: Parameters,
 }
 
 impl Node for Replica {
@@ -233,7 +218,7 @@ impl Node for Replica {
 
 impl Replica {
     /// A replica that knows nothing.
-    fn new(id: NodeId, replicas: u32, settings: Settings) -> Self {
+    fn new(id: NodeId, replicas: u32, settings: Parameters) -> Self {
         Self {
             id,
             replicas,

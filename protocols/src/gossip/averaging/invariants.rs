@@ -8,7 +8,7 @@ use orrery_sim::{Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 use crate::undisturbed::{require, require_all_working, require_clique};
 
 use super::message::Mass;
-use super::parameters::{Method, Settings};
+use super::parameters::{Method, Parameters};
 use super::registration::Averaging;
 use super::site::{ONE, Site};
 
@@ -149,14 +149,14 @@ impl Monitor<Site> for MassConservation {
 /// Agreement: after enough cycles without faults, all estimates are within a thousandth of the mean.
 #[derive(Clone, Debug, Serialize)]
 pub struct Agreement {
-    settings: Settings,
+    settings: Parameters,
     /// When the last fault or repair happened.
     disturbed: SimTime,
 }
 
 impl Agreement {
     /// For these settings.
-    pub const fn new(settings: Settings) -> Self {
+    pub const fn new(settings: Parameters) -> Self {
         Self { settings, disturbed: SimTime::ZERO }
     }
 

@@ -34,6 +34,6 @@ mod site;
 
 pub use invariants::{Agreement, MassConservation};
 pub use message::{Mass, Message, Timer};
-pub use parameters::{Method, Order, Parameters, Settings, Values};
+pub use parameters::{Method, Order, Parameters, Values};
 pub use registration::Averaging;
 pub use site::Site;

@@ -68,18 +68,3 @@ impl Default for Parameters {
         }
     }
 }
-
-/// The settings of a site.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Settings {
-    /// How it averages.
-    pub method: Method,
-    /// When it asks.
-    pub order: Order,
-    /// The initial values.
-    pub values: Values,
-    /// How long a cycle is.
-    pub cycle: Duration,
-    /// The number of cycles.
-    pub cycles: u64,
-}

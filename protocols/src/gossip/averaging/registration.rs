@@ -13,14 +13,14 @@ use crate::kit::{BILLION, count, decimal};
 use super::bugs::BUGS;
 use super::invariants::{Agreement, MassConservation};
 use super::message::{Message, Timer};
-use super::parameters::{Method, Order, Parameters, Settings};
+use super::parameters::{Method, Order, Parameters};
 use super::site::{ONE, Site};
 
 /// The protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Averaging;
 
-protocol!(Averaging { Config = Settings, Message = Message, Timer = Timer });
+protocol!(Averaging { Config = Parameters, Message = Message, Timer = Timer });
 
 /// Faults that only delay. No fault may lose, duplicate or forget a mass.
 const FAMILIES: [Family; 8] = [
@@ -53,15 +53,14 @@ impl Registration for Averaging {
     const PROBES: &'static [&'static str] = &["busy", "turn-passed"];
     const STATISTICS: &'static [Statistic] = STATISTICS;
 
-    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
+    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if !(2..=1 << 20).contains(&nodes) {
             return Err(format!("there are {nodes} nodes: averaging needs 2 to 1048576"));
         }
         if parameters.cycle == Duration::ZERO {
             return Err(String::from("`cycle` is 0s: it needs a positive time, such as `1s`"));
         }
-        let Parameters { method, order, values, cycle, cycles } = parameters.clone();
-        Ok(vec![Settings { method, order, values, cycle, cycles }; nodes as usize])
+        Ok(vec![parameters.clone(); nodes as usize])
     }
 
     /// Matchings pair any two sites. Otherwise a site picks one of its neighbours.
@@ -72,9 +71,10 @@ impl Registration for Averaging {
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Site>>> {
-        let Parameters { method, order, values, cycle, cycles } = parameters.clone();
-        let settings = Settings { method, order, values, cycle, cycles };
-        vec![Box::new(MassConservation::new(method, nodes)), Box::new(Agreement::new(settings))]
+        vec![
+            Box::new(MassConservation::new(parameters.method, nodes)),
+            Box::new(Agreement::new(parameters.clone())),
+        ]
     }
 
     fn measure(world: WorldRef<'_, Site>, _notes: &[NoteEntry<Averaging>]) -> Measurements {

@@ -9,7 +9,7 @@ use crate::permutation::{mix, permuted, restored};
 
 use super::bugs::ANSWERS_WHILE_BUSY;
 use super::message::{Mass, Message, Timer};
-use super::parameters::{Method, Order, Settings, Values};
+use super::parameters::{Method, Order, Parameters, Values};
 use super::registration::Averaging;
 
 /// One, in units of 2^-32.
@@ -20,7 +20,7 @@ const LARGEST: u64 = 1_000;
 /// One site.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Site {
-    settings: Settings,
+    settings: Parameters,
     /// Its initial value.
     pub initial: u64,
     /// Its mass. The estimate is the quotient. In pairwise averaging the weight remains one.
@@ -69,7 +69,7 @@ impl Node for Site {
 }
 
 impl Site {
-    fn begin(settings: Settings, ctx: &mut Context<'_, Averaging>) -> Self {
+    fn begin(settings: Parameters, ctx: &mut Context<'_, Averaging>) -> Self {
         let initial = match settings.values {
             Values::Uniform => ctx.below(LARGEST * ONE),
             Values::Peak if ctx.id() == NodeId(1) => u64::from(ctx.node_count()) * ONE,

@@ -8,7 +8,7 @@ use orrery_sim::{EventTime, Monitor, NodeId, SimTime, Step, Violation, WorldRef}
 use crate::undisturbed::{require, require_clique, require_repaired};
 
 use super::message::Note;
-use super::parameters::{Counting, Removal, Settings};
+use super::parameters::{Counting, Parameters, Removal};
 use super::registration::Rumor;
 use super::site::{ORIGIN, Site, State};
 
@@ -93,7 +93,7 @@ impl Monitor<Site> for Causes {
 /// ones if only those count.
 #[derive(Clone, Debug, Serialize)]
 pub struct LossOfInterest {
-    settings: Settings,
+    settings: Parameters,
     sites: Vec<Streak>,
 }
 
@@ -109,7 +109,7 @@ struct Streak {
 
 impl LossOfInterest {
     /// For a run with this many nodes.
-    pub fn new(settings: Settings, nodes: u32) -> Self {
+    pub fn new(settings: Parameters, nodes: u32) -> Self {
         Self { settings, sites: vec![Streak::default(); nodes as usize] }
     }
 }
@@ -177,14 +177,14 @@ impl Monitor<Site> for LossOfInterest {
 /// exceeds a bound that is logarithmic in their number. By chance alone, this fails in less than one run of 10^12.
 #[derive(Clone, Debug, Serialize)]
 pub struct EverybodyLearns {
-    settings: Settings,
+    settings: Parameters,
     /// When the last fault or repair happened.
     disturbed: SimTime,
 }
 
 impl EverybodyLearns {
     /// For these settings.
-    pub const fn new(settings: Settings) -> Self {
+    pub const fn new(settings: Parameters) -> Self {
         Self { settings, disturbed: SimTime::ZERO }
     }
 
@@ -197,7 +197,7 @@ impl EverybodyLearns {
 
     /// Whether the check at the end applies, or why it does not.
     fn require_due(&self, world: WorldRef<'_, Site>) -> Result<(), String> {
-        let Settings { removal, connection_limit, cycle, cycles, .. } = self.settings;
+        let Parameters { removal, connection_limit, cycle, cycles, .. } = self.settings;
         require(removal == Removal::Never, "sites lose interest, so the update may miss some")?;
         require(connection_limit.is_none(), "no time limit is known with a `connection_limit`")?;
         require_repaired(world)?;

@@ -42,6 +42,6 @@ mod site;
 
 pub use invariants::{Causes, EverybodyLearns, LossOfInterest};
 pub use message::{Message, Note, Timer};
-pub use parameters::{Counting, Feedback, Knowledge, Mode, Parameters, Removal, Settings};
+pub use parameters::{Counting, Feedback, Knowledge, Mode, Parameters, Removal};
 pub use registration::Rumor;
 pub use site::{Site, State};

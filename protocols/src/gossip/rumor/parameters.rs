@@ -65,7 +65,7 @@ pub enum Knowledge {
 }
 
 /// The parameters that a scenario may set.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
     /// Who contacts whom: `push`, `pull` or `push-pull`.
@@ -111,51 +111,7 @@ impl Default for Parameters {
     }
 }
 
-/// The settings of a site.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct Settings {
-    /// Who contacts whom.
-    pub mode: Mode,
-    /// Whether a site learns whether its update was needed.
-    pub feedback: Feedback,
-    /// How it loses interest.
-    pub removal: Removal,
-    /// The counter's limit, or the coin's number of sides.
-    pub k: u32,
-    /// What the counter counts.
-    pub counting: Counting,
-    /// The time at which a site's knowledge counts.
-    pub knowledge: Knowledge,
-    /// How many contacts it accepts in a cycle.
-    pub connection_limit: Option<u32>,
-    /// How many further sites it tries in a cycle.
-    pub hunt: u32,
-    /// Whether two infective sites compare their counters.
-    pub minimisation: bool,
-    /// How long a cycle is.
-    pub cycle: Duration,
-    /// The number of cycles in which it contacts others.
-    pub cycles: u64,
-}
-
-impl Settings {
-    /// The settings for `parameters`.
-    pub const fn of(parameters: &Parameters) -> Self {
-        Self {
-            mode: parameters.mode,
-            feedback: parameters.feedback,
-            removal: parameters.removal,
-            k: parameters.k,
-            counting: parameters.counting,
-            knowledge: parameters.knowledge,
-            connection_limit: parameters.connection_limit,
-            hunt: parameters.hunt,
-            minimisation: parameters.minimisation,
-            cycle: parameters.cycle,
-            cycles: parameters.cycles,
-        }
-    }
-
+impl Parameters {
     /// Whether receivers report if they needed an update. In a simple epidemic this is not needed.
     pub fn has_feedback(&self) -> bool {
         self.feedback == Feedback::Feedback && self.removal != Removal::Never

@@ -12,7 +12,7 @@ use crate::kit::{BILLION, decimal, decimal_in};
 use super::bugs::BUGS;
 use super::invariants::{Causes, EverybodyLearns, LossOfInterest};
 use super::message::{Message, Note, Timer};
-use super::parameters::{Feedback, Mode, Parameters, Removal, Settings};
+use super::parameters::{Feedback, Mode, Parameters, Removal};
 use super::site::{Site, State};
 
 /// All faults that delay, lose, duplicate or damage messages, or stop a site temporarily. There is no journal. A
@@ -40,7 +40,7 @@ const FAMILIES: [Family; 16] = [
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Rumor;
 
-protocol!(Rumor { Config = Settings, Message = Message, Timer = Timer, Note = Note });
+protocol!(Rumor { Config = Parameters, Message = Message, Timer = Timer, Note = Note });
 
 impl Registration for Rumor {
     type Node = Site;
@@ -60,7 +60,7 @@ impl Registration for Rumor {
     const PROBES: &'static [&'static str] = &["hunted"];
     const STATISTICS: &'static [Statistic] = STATISTICS;
 
-    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
+    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if nodes < 2 {
             return Err(String::from("there is one node: `nodes` must be at least 2"));
         }
@@ -81,11 +81,11 @@ impl Registration for Rumor {
                 "`minimisation` compares counters: it needs `mode` push-pull, `feedback` feedback and `removal` counter",
             ));
         }
-        Ok(vec![Settings::of(parameters); nodes as usize])
+        Ok(vec![*parameters; nodes as usize])
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Site>>> {
-        let settings = Settings::of(parameters);
+        let settings = *parameters;
         let mut monitors: Vec<Box<dyn Monitor<Site>>> =
             vec![Box::new(Causes::new(nodes)), Box::new(EverybodyLearns::new(settings))];
         if settings.has_feedback() && settings.removal == Removal::Counter {

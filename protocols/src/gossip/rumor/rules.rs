@@ -8,7 +8,7 @@ use crate::neighbours;
 
 use super::bugs::{COUNTER_NOT_RESET, PARTNERS_IN_TURN};
 use super::message::{Message, Note};
-use super::parameters::{Counting, Removal, Settings};
+use super::parameters::{Counting, Parameters, Removal};
 use super::registration::Rumor;
 use super::site::{Site, State, cycle_at};
 
@@ -67,7 +67,7 @@ impl Site {
     /// An infective site loses interest after `k` cycles in which no site that it met needed the
     /// update, or with probability 1/`k` after each such cycle.
     pub(super) fn end_cycle(&mut self, ctx: &mut Context<'_, Rumor>) {
-        let Settings { k, counting, removal, cycle, .. } = self.settings;
+        let Parameters { k, counting, removal, cycle, .. } = self.settings;
         let (met, needed) = (mem::take(&mut self.met), mem::take(&mut self.needed));
         if met == 0 || self.state != State::Infective {
             return;

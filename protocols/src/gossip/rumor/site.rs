@@ -5,7 +5,7 @@ use serde::Serialize;
 use orrery_sim::{Context, Duration, Labelled, LocalTime, Node, NodeId, Sketch, Start};
 
 use super::message::{Message, Timer};
-use super::parameters::{Knowledge, Mode, Removal, Settings};
+use super::parameters::{Knowledge, Mode, Parameters, Removal};
 use super::registration::Rumor;
 
 /// The site that has the update at the start.
@@ -25,7 +25,7 @@ pub enum State {
 /// One site.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Site {
-    pub(super) settings: Settings,
+    pub(super) settings: Parameters,
     /// Its state with respect to the update.
     pub state: State,
     /// The cycle in which the update came.
@@ -103,7 +103,7 @@ impl Node for Site {
 
 /// Cycles.
 impl Site {
-    fn begin(settings: Settings, ctx: &mut Context<'_, Rumor>) -> Self {
+    fn begin(settings: Parameters, ctx: &mut Context<'_, Rumor>) -> Self {
         let mut site = Self {
             settings,
             state: State::Susceptible,

@@ -2,7 +2,7 @@
 //! [`orrery_protocols::dynamo`]. This registration measures what a choice of R and W costs: stale reads and refused
 //! operations.
 
-use orrery_protocols::dynamo::{Dynamo, Operation, Parameters, Server, Settings};
+use orrery_protocols::dynamo::{Dynamo, Operation, Parameters, Server};
 use orrery_protocols::internal::StaleReads;
 use orrery_protocols::kit::decimal;
 use orrery_sim::client::Generator;
@@ -29,7 +29,7 @@ impl Registration for Ring {
         super::SUCCEEDED,
     ];
 
-    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
+    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         Dynamo::set_up(parameters, nodes)
     }
 
