@@ -39,7 +39,7 @@ use serde::Serialize;
 use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::registration::{
-    FaultModel, Measurements, Membership, NoteEntry, Statistic, Workload,
+    FaultModel, Measurements, Membership, NodeLimit, NoteEntry, Statistic, Workload,
 };
 use orrery_sim::{
     Bug, Context, Monitor, NodeId, OperationId, Registration, Topology, Vocabulary, WorldRef, bug,
@@ -265,6 +265,11 @@ impl Registration for Craq {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         chain::set_up(parameters, nodes, true)
+    }
+
+    /// A pair of nodes takes about 54 bytes.
+    fn node_limit(_parameters: &Parameters) -> NodeLimit {
+        NodeLimit::Always(20_000)
     }
 
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {

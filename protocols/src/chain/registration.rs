@@ -8,7 +8,7 @@ use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{
-    FaultModel, Measurements, Membership, NoteEntry, Statistic, Workload,
+    FaultModel, Measurements, Membership, NodeLimit, NoteEntry, Statistic, Workload,
 };
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
@@ -142,6 +142,11 @@ pub fn set_up(
     };
     let ids = NodeId::all(nodes);
     Ok(ids.map(|id| Config { kind: kind(id), settings: settings.clone() }).collect())
+}
+
+/// A pair of nodes takes about 54 bytes.
+fn node_limit(_parameters: &Parameters) -> NodeLimit {
+    NodeLimit::Always(20_000)
 }
 
 /// The clients.

@@ -9,7 +9,9 @@ use orrery_sim::buggify;
 use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, of_mean};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{
+    FaultModel, Measurements, NodeLimit, NoteEntry, Statistic, Workload,
+};
 use orrery_sim::{
     Bug, Conformance, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef,
 };
@@ -248,6 +250,11 @@ impl Registration for Commit {
             ));
         }
         Ok(vec![settings; nodes as usize])
+    }
+
+    /// A pair of nodes takes up to 18 bytes.
+    fn node_limit(_parameters: &Parameters) -> NodeLimit {
+        NodeLimit::Always(30_000)
     }
 
     /// In plain two-phase commit, participants talk only to their coordinator.

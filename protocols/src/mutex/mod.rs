@@ -21,7 +21,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NodeLimit, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Duration, DurationRange, Monitor, NodeId, Registration, Topology, Vocabulary,
     WorldRef, protocol,
@@ -185,6 +185,14 @@ impl Registration for Mutex {
             return Err("n1 is the central server and makes no requests: use at least 2 nodes, and `requesters` from n2 on".into());
         }
         Ok(vec![parameters.clone(); nodes as usize])
+    }
+
+    /// With Suzuki and Kasami's algorithm, a pair of nodes takes 8 bytes.
+    fn node_limit(parameters: &Parameters) -> NodeLimit {
+        if parameters.algorithm == Algorithm::SuzukiKasami {
+            return NodeLimit::Always(50_000);
+        }
+        NodeLimit::None
     }
 
     fn needed_topology(parameters: &Parameters) -> Option<Topology> {

@@ -9,7 +9,9 @@ use strum::VariantNames;
 use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{
+    FaultModel, Measurements, NodeLimit, NoteEntry, Statistic, Workload,
+};
 use orrery_sim::{
     Bug, Conformance, Duration, DurationRange, Monitor, NodeId, Registration, Topology, Vocabulary,
     WorldRef,
@@ -201,6 +203,11 @@ impl Registration for Paxos {
             quorum: parameters.quorum,
         };
         Ok(NodeId::all(nodes).map(settings).collect())
+    }
+
+    /// A pair of nodes takes up to 18 bytes.
+    fn node_limit(_parameters: &Parameters) -> NodeLimit {
+        NodeLimit::Always(30_000)
     }
 
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {

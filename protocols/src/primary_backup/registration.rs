@@ -6,7 +6,9 @@ use strum::VariantNames;
 
 use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, of_nodes, seconds};
-use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{
+    FaultModel, Measurements, NodeLimit, NoteEntry, Statistic, Workload,
+};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
 use crate::chain;
@@ -133,6 +135,11 @@ impl Registration for PrimaryBackup {
         };
         let ids = NodeId::all(nodes);
         Ok(ids.map(|id| Config { kind: kind(id), settings: settings.clone() }).collect())
+    }
+
+    /// A pair of nodes takes up to 18 bytes.
+    fn node_limit(_parameters: &Parameters) -> NodeLimit {
+        NodeLimit::Always(30_000)
     }
 
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {

@@ -7,7 +7,9 @@ use strum::VariantNames;
 use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, of_count};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{
+    FaultModel, Measurements, NodeLimit, NoteEntry, Statistic, Workload,
+};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
 use crate::assertion::journal_assertions;
@@ -95,6 +97,11 @@ impl Registration for Saga {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
         Ok(vec![parameters.settings(nodes)?; nodes as usize])
+    }
+
+    /// A pair of nodes takes up to 18 bytes.
+    fn node_limit(_parameters: &Parameters) -> NodeLimit {
+        NodeLimit::Always(30_000)
     }
 
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {

@@ -15,7 +15,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NodeLimit, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Duration, DurationRange, Monitor, NodeId, Registration, Vocabulary, WorldRef,
     protocol,
@@ -123,6 +123,11 @@ impl Registration for Snapshot {
             check_durations(&[("at", payment.at)])?;
         }
         Ok(vec![parameters.clone(); nodes as usize])
+    }
+
+    /// The channel of a link takes about 54 bytes.
+    fn node_limit(_parameters: &Parameters) -> NodeLimit {
+        NodeLimit::InClique(20_000)
     }
 
     fn monitors(_parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Bank>>> {

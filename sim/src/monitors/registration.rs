@@ -100,6 +100,11 @@ pub trait Registration: Send + Sync + 'static {
         nodes: u32,
     ) -> Result<Vec<<ProtocolOf<Self> as Protocol>::Config>, String>;
 
+    /// The most nodes that a scenario may have. It is checked before [`set_up`](Self::set_up), which could exhaust the memory.
+    fn node_limit(_parameters: &Self::Parameters) -> NodeLimit {
+        NodeLimit::None
+    }
+
     /// The links over which the nodes send. A run whose topology lacks one of them is refused. With `None`, any topology is
     /// accepted, as suits nodes that send only to their [neighbours](crate::Context::neighbours).
     fn needed_topology(_parameters: &Self::Parameters) -> Option<Topology> {
@@ -219,6 +224,21 @@ pub trait Registration: Send + Sync + 'static {
     ) -> Option<Box<dyn Membership<Self::Node>>> {
         None
     }
+}
+
+/// The most nodes of a protocol whose nodes each keep lists of all others. With more, these lists alone take over 16 GB.
+///
+/// Messages are not counted, because only the run shows how many there are.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum NodeLimit {
+    /// Only the limit of all scenarios applies.
+    #[default]
+    None,
+    /// This many, in any topology.
+    Always(u32),
+    /// This many if all nodes are linked, because the lists have only a node's neighbours.
+    InClique(u32),
 }
 
 /// A monitor that records the changes of a cluster's members. The nodes are not asked for them, because a node with wrong

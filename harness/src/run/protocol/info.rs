@@ -2,7 +2,7 @@
 
 use orrery_sim::base::Base;
 use orrery_sim::buggify::Site;
-use orrery_sim::registration::{Registration, Statistic};
+use orrery_sim::registration::{NodeLimit, Registration, Statistic};
 use orrery_sim::{Node, Topology, Vocabulary};
 
 use crate::run::protocol::definition::Definition;
@@ -20,6 +20,8 @@ pub struct ProtocolInfo {
     pub(super) statistics: &'static [Statistic],
     pub(super) part_statistics: &'static [Statistic],
     pub(crate) needed_topology: Option<Topology>,
+    /// As [`Registration::node_limit`].
+    pub node_limit: NodeLimit,
 }
 
 impl ProtocolInfo {
@@ -38,6 +40,7 @@ impl ProtocolInfo {
             statistics: R::STATISTICS,
             part_statistics: R::PART_STATISTICS,
             needed_topology: R::needed_topology(parameters),
+            node_limit: R::node_limit(parameters),
         }
     }
 
@@ -53,6 +56,7 @@ impl ProtocolInfo {
             statistics: definition.statistics(),
             part_statistics: definition.part_statistics(),
             needed_topology: definition.info().needed_topology,
+            node_limit: definition.info().node_limit,
         }
     }
 }

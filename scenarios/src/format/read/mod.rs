@@ -29,6 +29,7 @@ use serde_json::Value as Json;
 use orrery_harness::Case;
 use orrery_harness::subject::Subject;
 use orrery_sim::plan::{Item, Plan};
+use orrery_sim::registration::NodeLimit;
 use orrery_sim::{Predicate, TiePolicy, Vocabulary, vocabulary};
 
 use crate::command::{CHECKER, CLIENT, COMMAND, COMMANDS, SETUP};
@@ -285,7 +286,7 @@ pub(crate) fn case(
     if count.is_none() {
         problems.push(missing("nodes", "say how many there are: `nodes = 3`"));
     }
-    let most = most_nodes(&header.protocol, fields.get("parameters"), fields.get("topology"));
+    let most = max_nodes(subject, fields.get("parameters"), fields.get("topology"));
     let nodes = count.and_then(|tree| fields::limited(tree, "nodes", 1..=most, problems));
     let stop_at = fields.get("stop_at");
     if stop_at.is_none() {
@@ -464,20 +465,19 @@ fn tie(tree: &Tree, problems: &mut Problems) -> Option<TiePolicy> {
     }
 }
 
-/// Each node of some protocols keeps lists of all others. With more nodes than this, these lists alone take over 16 GB.
-///
-/// Messages are not counted here, because only the run shows how many there are.
-fn most_nodes(protocol: &str, parameters: Option<&Tree>, topology: Option<&Tree>) -> u32 {
-    let algorithm = parameters.and_then(|tree| tree.at("algorithm")).and_then(Tree::as_text);
+/// The most nodes that the protocol can have with these parameters and this topology.
+fn max_nodes(
+    subject: Option<&dyn Subject>,
+    parameters: Option<&Tree>,
+    topology: Option<&Tree>,
+) -> u32 {
+    let Some(default) = subject.and_then(Subject::definition) else { return NODES_MAX };
+    // Parameters that cannot be read are reported later.
+    let definition = parameters.and_then(|tree| default.with(&tree.to_json()).ok());
     let is_clique = topology.is_none_or(|tree| tree.as_text() == Some("clique"));
-    match (protocol, algorithm) {
-        // About 54 bytes for each pair of nodes. A snapshot has a channel only for each link.
-        ("snapshot", _) if is_clique => 20_000,
-        ("chain" | "craq", _) => 20_000,
-        // Up to 18 bytes.
-        ("raft" | "paxos" | "multi-paxos" | "commit" | "saga" | "primary-backup", _) => 30_000,
-        // 8 bytes.
-        ("mutex", Some("suzuki-kasami")) => 50_000,
+    match definition.unwrap_or(default).info().node_limit {
+        NodeLimit::Always(limit) => limit,
+        NodeLimit::InClique(limit) if is_clique => limit,
         _ => NODES_MAX,
     }
 }
