@@ -13,7 +13,7 @@ use super::{Chain, Note, Record, Timer, variants};
 
 /// How often a server passes one operation on. Two servers with different configurations may pass it to each other, and
 /// links that duplicate messages would multiply it without bound.
-const MOST_PASSES: u32 = 32;
+const MAX_PASSES: u32 = 32;
 
 impl Server {
     /// A client's update arrives. The head processes it, and all other servers pass it on to the head.
@@ -45,7 +45,7 @@ impl Server {
         ctx: &mut Context<'_, Chain>,
     ) {
         let passes = self.passed_on.entry(id).or_default();
-        if *passes < MOST_PASSES {
+        if *passes < MAX_PASSES {
             *passes += 1;
             ctx.send(to, message);
         }

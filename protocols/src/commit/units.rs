@@ -1,4 +1,9 @@
-//! The units in which a run of a commit protocol is told: transactions.
+//! Lets a report tell a run of a commit protocol as transactions.
+//!
+//! A *unit* is one transaction, and a *step* is what one node does for it, such as voting. The function `transaction` finds
+//! the step in a node's message, record or note. The report groups the steps by their `Key`, and prints their sentences.
+//! In a sentence, `{who}` is the nodes that took the step, `{unit}` is the transaction, and `[votes|vote]` is the singular and
+//! the plural.
 
 use orrery_sim::erased::AnyNode;
 use orrery_sim::units::{Fact, Key, Moment, Purpose, Taken, Topic, UnitKind, UnitStep};
@@ -11,11 +16,15 @@ use super::{Ballot, Message, Note, Outcome, Record, Site, State, Vote};
 
 pub(super) const UNITS: &[UnitKind] =
     &[UnitKind::new("transaction", "{key}", Purpose::Transaction, transaction)
+        // How `{key}` is printed.
         .with_key(name)
+        // What a node's state says that it still waits for.
         .with_held(waits)
+        // The outcome of a transaction that no step has ended.
         .or_else("[is|are] not decided")
         .with_moments(MOMENTS)];
 
+/// The moments at which a scenario can place a fault: the name, its meaning, and the predicate that finds it.
 #[rustfmt::skip]
 const MOMENTS: &[Moment] = &[
     Moment::new("prepare", "the coordinator has asked for the votes", "note Began"),
@@ -32,15 +41,33 @@ const MOMENTS: &[Moment] = &[
     Moment::new("takeover", "a participant of three-phase commit has taken over", "note TookOver"),
 ];
 
+/// A transaction is named by its coordinator, that node's incarnation and a number. The key has a place for the node, and its
+/// group holds the other two: the number in these low bits, and the incarnation above them. No run has 2^40 transactions.
+const NUMBER_BITS: u32 = 40;
+
 fn key(tx: TxId) -> Key {
-    Key::group(u64::from(tx.incarnation) << 40 | tx.number).of(tx.coordinator)
+    let group = u64::from(tx.incarnation) << NUMBER_BITS | tx.number;
+    Key::group(group).of(tx.coordinator)
 }
 
+/// The name of the transaction with this key.
 fn name(key: Key) -> String {
-    let incarnation = (key.group >> 40) as u32;
-    TxId { coordinator: key.node, incarnation, number: key.group % (1 << 40) }.to_string()
+    let incarnation = (key.group >> NUMBER_BITS) as u32;
+    let number = key.group % (1 << NUMBER_BITS);
+    TxId { coordinator: key.node, incarnation, number }.to_string()
 }
 
+// The steps, with the outcomes last. Each method adds one thing that the report knows about a step:
+//
+// | method | meaning |
+// |---|---|
+// | `says` | its sentence; a step without one is not told |
+// | `opens` | a transaction can begin with it |
+// | `waits_for` | what the node waits for from now on |
+// | `explains` | why the node gives no answer from now on |
+// | `refuses` | the node says no, which is then the reason why the transaction fails |
+// | `counted_as` | the words after the number of transactions that took it, where many are summed up |
+// | `succeeds`, `fails` | it ends the transaction, with this outcome |
 static BEGUN: UnitStep = UnitStep::new("begun").opens().waits_for("the banks' work");
 static LOCKED: UnitStep = UnitStep::new("locked").explains("waited for a lock");
 static PREPARE: UnitStep = UnitStep::new("prepare")
@@ -77,6 +104,7 @@ static ABORTED: UnitStep =
 static COMMITTED: UnitStep =
     UnitStep::new("committed").says("{who} [commits|commit] {unit}").succeeds("[is|are] committed");
 
+/// The step that a node takes by this record, message or note, if any.
 fn transaction(fact: &Fact<'_>) -> Option<Taken> {
     if let Some(Record::PreCommitted { tx }) = fact.appended() {
         return Some(PRECOMMITTED.of(key(*tx)));
@@ -134,6 +162,7 @@ fn waits(node: &AnyNode) -> Vec<Taken> {
     waits
 }
 
+/// The transaction that a sent message is about, and whether the message answers a request or refuses it.
 pub(super) fn topic(fact: &Fact<'_>) -> Option<Topic> {
     let message: &Message = fact.sent()?;
     let (Message::Work(Work { tx, .. })

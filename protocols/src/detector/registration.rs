@@ -23,7 +23,7 @@ const PROBES: &[&str] = &[
 ];
 
 /// The highest threshold. The table of the normal distribution ends slightly above it.
-const MOST: u32 = 20;
+const MAX_THRESHOLD: u32 = 20;
 
 /// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -86,8 +86,8 @@ impl Parameters {
                 self.timeout, self.interval
             ));
         }
-        if !(1..=MOST).contains(&self.threshold) {
-            return Err(format!("`threshold` is {}: use 1 to {MOST}", self.threshold));
+        if !(1..=MAX_THRESHOLD).contains(&self.threshold) {
+            return Err(format!("`threshold` is {}: use 1 to {MAX_THRESHOLD}", self.threshold));
         }
         if self.window < 2 {
             return Err(format!("`window` is {}: a deviation needs at least 2", self.window));

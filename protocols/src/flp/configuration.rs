@@ -10,7 +10,7 @@ use orrery_sim::NodeId;
 use super::consensus::{Content, PROCESSES, Process};
 
 /// The number of steps after which a schedule counts as undecided.
-const MOST: usize = 60;
+const MAX_STEPS: usize = 60;
 
 /// A message in flight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -138,7 +138,7 @@ impl Configuration {
     /// The decision if `silent` takes no step and the others run undisturbed under the leader `leader`.
     fn decision(&self, silent: NodeId, leader: NodeId) -> Option<u8> {
         let mut run = self.clone();
-        for _ in 0..MOST {
+        for _ in 0..MAX_STEPS {
             let mut live = run.processes.iter().filter(|process| process.id != silent);
             if let Some(value) = live.find_map(|process| process.decided) {
                 return Some(value);

@@ -11,7 +11,7 @@ use super::consensus::PROCESSES;
 use super::node::{Flp, Message, Note};
 
 /// The largest number of configurations to search for one that stays bivalent. Six were always enough.
-const MOST: usize = 4000;
+const MAX_CONFIGURATIONS: usize = 4000;
 
 /// The leader that the failure detectors name when they are reliable.
 pub const LEADER: NodeId = NodeId(1);
@@ -105,7 +105,7 @@ impl Scheduler {
         if !self.is_adversary {
             return due;
         }
-        let Some(schedule) = self.configuration.postpone(&due, MOST) else {
+        let Some(schedule) = self.configuration.postpone(&due, MAX_CONFIGURATIONS) else {
             self.give_up(Note::Lost { steps: self.steps }, ctx);
             return self.configuration.due(due.process);
         };

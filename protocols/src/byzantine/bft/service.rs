@@ -12,7 +12,7 @@ use super::{Bft, Config};
 use crate::byzantine::bugs::BELIEVES_FIRST_REPLY;
 
 /// The timeout doubles at most this often.
-const MOST_DOUBLINGS: u32 = 10;
+const MAX_DOUBLINGS: u32 = 10;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Service {
@@ -129,7 +129,7 @@ impl Turn<'_, '_> {
         if std::mem::replace(&mut self.service.awaited, awaited) == awaited {
             return;
         }
-        let factor = 1 << self.service.timeouts.min(MOST_DOUBLINGS);
+        let factor = 1 << self.service.timeouts.min(MAX_DOUBLINGS);
         match awaited {
             Some(_) => self.ctx.set_timer(Timeout, self.config.parameters.timeout * factor),
             None => self.ctx.cancel_timer(Timeout),

@@ -29,7 +29,7 @@ type Ctx<'a> = orrery_sim::Context<'a, Generals>;
 const COMMANDER: NodeId = NodeId(1);
 
 /// OM(m) keeps every message in memory. This admits OM(5) with 16 generals.
-const MOST_MESSAGES: usize = 4_000_000;
+const MAX_MESSAGES: usize = 4_000_000;
 
 /// The Byzantine generals: the protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -215,7 +215,7 @@ impl Registration for Generals {
             "`rule` needs three nodes, two rounds and the algorithm `oral`"
         } else if parameters.lies == Lies::Late && (is_oral || !traitors.contains(&COMMANDER)) {
             "`late` lies need `first_traitor = \"n1\"` and the algorithm `signed` or `dolev-strong`"
-        } else if is_oral && MOST_MESSAGES / (nodes as usize - 1) < oral::paths(nodes, rounds) {
+        } else if is_oral && MAX_MESSAGES / (nodes as usize - 1) < oral::paths(nodes, rounds) {
             "this needs more than 4 million oral messages: lower `nodes`, `traitors` or `rounds`, or use the algorithm `signed`"
         } else {
             return Ok(vec![
