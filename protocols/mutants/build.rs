@@ -102,7 +102,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         writeln!(shared, "pub mod {module};")?;
     }
     fs::write(copy.to.join("shared/mod.rs"), shared)?;
-    let mut modules = String::from("use crate::switch;\nmod shared;\npub use shared::*;\n");
+    let mut modules = String::from("use crate::switch;\nmod shared;\n");
     copy.copy("migrate.rs", false)?;
     writeln!(modules, "pub mod migrate;")?;
     for module in MUTATED {

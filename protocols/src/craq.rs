@@ -50,7 +50,7 @@ use crate::chain::message::{Message, Query};
 use crate::chain::{
     self, Chain, Config, Note, Parameters, Place, STATISTICS, Server, Station, invariants,
 };
-use crate::kv::{self, Operation, Output, Reply, Store};
+use crate::shared::kv::{self, Operation, Output, Reply, Store};
 
 /// The versions of the keys, which a server keeps in addition to its state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]

@@ -36,15 +36,7 @@
 //! - [`sessions`]: the use of logical clocks, and clients that read their own writes.
 //! - [`engine`]: small models whose results are known exactly.
 //!
-//! The protocols share these helpers, which are in the folder `shared`:
-//!
-//! - [`bank`]: accounts, transfers and locks, on which atomic commit operates.
-//! - [`clocks`]: logical clocks, which count events instead of measuring time.
-//! - [`kv`]: the key-value store that the replicated logs drive.
-//! - [`kit`] and [`figure`]: invariants made of functions, statistics, labels and sketches.
-//! - [`conformance`]: rules that each single step of a node obeys.
-//! - [`quorum`]: the arithmetic of majorities.
-//! - [`replicated`]: what all replicated logs have in common, and their common invariants.
+//! The protocols' common helpers are in [`shared`]. Only the paths that the manual shows are stable, such as [`clocks`].
 
 #![forbid(unsafe_code)]
 
@@ -74,24 +66,15 @@ pub mod primary_backup;
 pub mod raft;
 pub mod saga;
 pub mod sessions;
-mod shared;
+pub mod shared;
 pub mod snapshot;
 pub mod swim;
 pub mod termination;
 pub mod two_phase_commit;
 pub mod viewstamped;
 
-#[doc(hidden)]
-pub use shared::assertion;
-pub use shared::{bank, clocks, conformance, figure, kit, kv, quorum, replicated};
-use shared::{neighbours, number, permutation, undisturbed};
-
-/// What only Orrery's other crates need. Nothing here is promised: it can change or go in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::dynamo::staleness::StaleReads;
-    pub use crate::shared::kit::invariant::liveness_rule;
-}
+// The manual names this path.
+pub use shared::clocks;
 
 /// The path and the text of each source file with planted bugs.
 #[doc(hidden)]

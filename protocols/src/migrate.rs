@@ -21,9 +21,9 @@ use serde::{Deserialize, Serialize, Serializer};
 use orrery_sim::ClientId;
 use orrery_sim::digest::Unrecorded;
 
-use crate::kv::{Output, Piece};
 use crate::multi_paxos::configuration::Configurations;
 use crate::raft::{Configuration, Entry, Message, Payload, Record};
+use crate::shared::kv::{Output, Piece};
 
 /// The number of each client's last operation.
 type Sessions = BTreeMap<ClientId, u64>;
@@ -152,7 +152,7 @@ mod tests {
     use orrery_sim::{Digest, NodeId, Value};
 
     use super::*;
-    use crate::kv::Store;
+    use crate::shared::kv::Store;
 
     /// Two values differ only in the number of a session. The explorer tells states apart by their
     /// digests.

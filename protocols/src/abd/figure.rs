@@ -2,7 +2,7 @@
 
 use orrery_sim::figure::{Cell, Combine, MOST, Sketch, Tone};
 
-use crate::figure::{Facts, few, joined, listed, or};
+use crate::shared::figure::{Facts, few, joined, listed, or};
 
 use super::{Message, Note, Open, Phase, Process, Record, Timer, Versioned, Wish};
 

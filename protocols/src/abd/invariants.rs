@@ -14,8 +14,8 @@ use serde::Serialize;
 use orrery_sim::borrowed::Records;
 use orrery_sim::{EventTime, Monitor, NodeId, OperationId, Step, Violation, WorldRef};
 
-use crate::assertion::{differs, journal_assertions};
-use crate::quorum::majority;
+use crate::shared::assertion::{differs, journal_assertions};
+use crate::shared::quorum::majority;
 
 use super::{Abd, Note, Process, Record, Tag};
 
@@ -50,7 +50,7 @@ fn journal(process: &Process, records: Records<'_, Record>) -> Option<String> {
 /// Tags Increase: a replica's copy of a register is never replaced by an older one. Across a crash, this applies to its
 /// durable copy.
 #[derive(Clone, Debug, Serialize)]
-pub struct TagsIncrease {
+pub(super) struct TagsIncrease {
     replicas: Vec<Known>,
 }
 
@@ -70,7 +70,7 @@ impl TagsIncrease {
     const NAME: &'static str = "Tags Increase";
 
     /// For a run of `nodes` processes.
-    pub fn new(nodes: u32) -> Self {
+    pub(super) fn new(nodes: u32) -> Self {
         Self { replicas: vec![Known::default(); nodes as usize] }
     }
 
@@ -128,7 +128,7 @@ impl Monitor<Process> for TagsIncrease {
 /// One Value per Tag: all replicas with the same tag of a register have the same value. A tag that a writer used before
 /// it crashed, and that no other process received, does not count.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct OneValuePerTag {
+pub(super) struct OneValuePerTag {
     /// For each register and tag: the value, and the first replica that had it.
     values: BTreeMap<(String, Tag), (Option<String>, NodeId, EventTime)>,
 }
@@ -166,7 +166,7 @@ impl Monitor<Process> for OneValuePerTag {
 /// stored copy or a newer one. For a replica that is down, its durable copy counts. So any other majority contains one
 /// of them.
 #[derive(Clone, Debug, Serialize)]
-pub struct MajorityHolds {
+pub(super) struct MajorityHolds {
     /// The number of replicas.
     pub replicas: u32,
 }
@@ -217,7 +217,7 @@ fn tag_at(world: WorldRef<'_, Process>, id: NodeId, key: &str) -> Tag {
 /// Order of Tags: an operation that begins after another one is complete does not have a lower tag, and has a higher
 /// one if it is a write. Together with One Value per Tag, this makes the register atomic.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct OrderOfTags {
+pub(super) struct OrderOfTags {
     /// For each register, the complete operation with the highest tag.
     complete: BTreeMap<String, Done>,
     /// The operations, each with the last complete one before it. The first attempt at a process counts, because its

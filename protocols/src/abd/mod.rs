@@ -43,10 +43,8 @@ use orrery_sim::{
     Context, Duration, Labelled, Node, NodeId, OperationId, Sketch, Start, bug, bugs, protocol,
 };
 
-use crate::kv::{Operation, Output};
-use crate::quorum::majority;
-
-pub use invariants::{MajorityHolds, OneValuePerTag, OrderOfTags, TagsIncrease};
+use crate::shared::kv::{Operation, Output};
+use crate::shared::quorum::majority;
 
 /// The protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -339,7 +337,7 @@ impl Node for Process {
     }
 
     fn label(data: Labelled<'_, Abd>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 

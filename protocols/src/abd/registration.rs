@@ -11,9 +11,9 @@ use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
-use crate::kit::{check_positive, time};
-use crate::kv::{self, Operation};
-use crate::quorum::majority;
+use crate::shared::kit::{check_positive, time};
+use crate::shared::kv::{self, Operation};
+use crate::shared::quorum::majority;
 
 use super::{Abd, Message, Note, Parameters, Process, Q1, Q2, Q3, Settings, Timer, invariants};
 

@@ -9,7 +9,7 @@ use orrery_sim::{NodeId, bug};
 use super::Ctx;
 use super::bugs::FIFO_SKIPS_GAP;
 use super::messages::Id;
-use crate::clocks::VectorClock;
+use crate::shared::clocks::VectorClock;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Fifo {

@@ -9,7 +9,7 @@ use orrery_sim::{Monitor, NodeId, WorldRef};
 use super::Property;
 use super::messages::{Id, Note};
 use super::process::Process;
-use crate::kit::{Facts, FirstEvents, Invariant, require};
+use crate::shared::kit::{Facts, FirstEvents, Invariant, require};
 
 const SOURCE: &str = "Cachin, Guerraoui and Rodrigues 2011";
 

@@ -13,7 +13,7 @@ use super::Ctx;
 use super::bugs::MAJORITY_OF_ACKS;
 use super::messages::{Id, Message, Stamp};
 use super::process::Outbox;
-use crate::clocks::VectorClock;
+use crate::shared::clocks::VectorClock;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Lamport {

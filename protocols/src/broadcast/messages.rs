@@ -7,7 +7,7 @@ use strum::VariantNames;
 
 use orrery_sim::NodeId;
 
-use crate::clocks::VectorClock;
+use crate::shared::clocks::VectorClock;
 
 /// Identifies a broadcast. The third one of `n2` prints as `n2.3`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -34,7 +34,7 @@ use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, Registration, Topology, Vocabulary, WorldRef, protocol};
 
-use crate::kit::time;
+use crate::shared::kit::time;
 
 use self::bugs::{C19, C35, C36, C37, C38, C39, C40, C41};
 use self::messages::{Id, Message, Note, Operation, Transmit};

@@ -22,4 +22,4 @@ bugs! {
 }
 
 /// All of them.
-pub const BUGS: &[Bug] = &[Q8, Q9, Q10];
+pub(super) const BUGS: &[Bug] = &[Q8, Q9, Q10];

@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use orrery_sim::{Context, NodeId, OperationId, Start};
 
-use crate::kv::{self, Operation, Reply};
+use crate::shared::kv::{self, Operation, Reply};
 
 use super::configuration::Configuration;
 use super::message::{Message, Query, Update};

@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use orrery_sim::NodeId;
 
-use crate::number::number;
+use crate::shared::number::number;
 
 number! {
     /// The number of a configuration: the master counts them, from `e1`.
@@ -53,12 +53,12 @@ impl Configuration {
     }
 
     /// The head, which receives updates.
-    pub fn head(&self) -> NodeId {
+    pub(crate) fn head(&self) -> NodeId {
         self.chain[0].server
     }
 
     /// The tail, which receives queries.
-    pub fn tail(&self) -> NodeId {
+    pub(crate) fn tail(&self) -> NodeId {
         self.chain[self.chain.len() - 1].server
     }
 
@@ -73,7 +73,7 @@ impl Configuration {
     }
 
     /// The predecessor of `id` and their link. For the joining server, it is the tail.
-    pub fn predecessor(&self, id: NodeId) -> Option<Member> {
+    pub(crate) fn predecessor(&self, id: NodeId) -> Option<Member> {
         if let Some(joining) = self.joining.filter(|joining| joining.server == id) {
             return Some(Member { server: self.tail(), link: joining.link });
         }
@@ -83,7 +83,7 @@ impl Configuration {
     }
 
     /// The successor of `id` and their link. For the tail, it is the joining server.
-    pub fn successor(&self, id: NodeId) -> Option<Member> {
+    pub(crate) fn successor(&self, id: NodeId) -> Option<Member> {
         let place = self.place(id)?;
         self.chain.get(place + 1).copied().or(self.joining)
     }

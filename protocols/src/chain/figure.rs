@@ -3,7 +3,7 @@
 use orrery_sim::NodeId;
 use orrery_sim::figure::{Cell, Combine, Sketch, Slot, Tone};
 
-use crate::figure::{Facts, joined, or, stage, when};
+use crate::shared::figure::{Facts, joined, or, stage, when};
 
 use super::configuration::{Configuration, Epoch, Place};
 use super::message::Message;

@@ -7,7 +7,7 @@ use serde::Serialize;
 use orrery_sim::{LocalTime, NodeId, OperationId};
 
 use crate::craq::Versions;
-use crate::kv::{self, Operation, Store};
+use crate::shared::kv::{self, Operation, Store};
 
 use super::configuration::{Configuration, Epoch, Place};
 

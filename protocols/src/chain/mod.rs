@@ -71,14 +71,14 @@
 //!
 #![doc = include_str!("details.md")]
 
-pub mod bugs;
+mod bugs;
 mod client;
-pub mod configuration;
+mod configuration;
 mod figure;
-pub mod hist;
-pub mod invariants;
+mod hist;
+pub(crate) mod invariants;
 mod master;
-pub mod message;
+pub(crate) mod message;
 mod reconfiguration;
 mod registration;
 mod server;
@@ -93,19 +93,21 @@ use orrery_sim::{
     Context, Duration, Labelled, Node, NodeId, OperationId, Position, Sketch, Start, protocol,
 };
 
-use crate::kv::{Command, Operation, Output};
+use crate::shared::kv::{Command, Operation, Output};
 
-pub use client::Client;
-pub use configuration::{Configuration, Epoch, Member, Place};
-pub use master::Master;
-pub use message::Message;
+use client::Client;
+pub(crate) use configuration::Place;
+use configuration::{Configuration, Epoch, Member};
+use master::Master;
+use message::Message;
+pub use registration::Parameters;
 pub(crate) use registration::has_core;
-pub use registration::{Parameters, entries, fault_model, is_core, set_up};
-pub use server::Server;
+pub(crate) use registration::{entries, fault_model, is_core, set_up};
+pub(crate) use server::Server;
 pub(crate) use statistics::{STATISTICS, describe_outcome, of_run};
 
 /// The master of every chain.
-pub const MASTER: NodeId = NodeId(1);
+pub(crate) const MASTER: NodeId = NodeId(1);
 
 /// The protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -314,7 +316,7 @@ impl Station {
     }
 
     /// The node as the master, if it is that.
-    pub const fn master(&self) -> Option<&Master> {
+    pub(crate) const fn master(&self) -> Option<&Master> {
         match self {
             Self::Master(master) => Some(master),
             Self::Server(_) | Self::Client(_) => None,
@@ -394,6 +396,6 @@ impl Node for Station {
     }
 
     fn label(data: Labelled<'_, Chain>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }

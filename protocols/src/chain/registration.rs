@@ -12,8 +12,8 @@ use orrery_sim::registration::{
 };
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
-use crate::kit::check_positive;
-use crate::kv::{self, Operation};
+use crate::shared::kit::check_positive;
+use crate::shared::kv::{self, Operation};
 
 use super::message::Message;
 use super::{
@@ -115,7 +115,7 @@ impl Parameters {
 ///
 /// # Errors
 /// If the parameters contradict each other.
-pub fn set_up(
+pub(crate) fn set_up(
     parameters: &Parameters,
     nodes: u32,
     is_apportioned: bool,
@@ -144,20 +144,15 @@ pub fn set_up(
     Ok(ids.map(|id| Config { kind: kind(id), settings: settings.clone() }).collect())
 }
 
-/// A pair of nodes takes about 54 bytes.
-fn node_limit(_parameters: &Parameters) -> NodeLimit {
-    NodeLimit::Always(20_000)
-}
-
 /// The clients.
-pub fn entries(parameters: &Parameters, nodes: u32) -> Vec<NodeId> {
+pub(crate) fn entries(parameters: &Parameters, nodes: u32) -> Vec<NodeId> {
     let first = parameters.servers + parameters.spares + 2;
     (first..=nodes).map(NodeId).collect()
 }
 
 /// All faults except Byzantine nodes and disks that lose data which they reported as durable. Clocks may drift by less
 /// than the leases tolerate.
-pub fn fault_model(parameters: &Parameters) -> FaultModel {
+pub(crate) fn fault_model(parameters: &Parameters) -> FaultModel {
     FaultModel {
         families: Family::CRASH_RECOVERY.to_vec(),
         down_at_most: parameters.servers,
@@ -168,7 +163,7 @@ pub fn fault_model(parameters: &Parameters) -> FaultModel {
 
 /// The master, all servers and one client. A chain may have shrunk to any single server, which is then the only one
 /// with all updates.
-pub fn is_core(parameters: &Parameters, set: &[NodeId]) -> bool {
+pub(crate) fn is_core(parameters: &Parameters, set: &[NodeId]) -> bool {
     let last = parameters.servers + parameters.spares + 1;
     let able = set.iter().filter(|id| id.0 <= last).count();
     able == last as usize && able < set.len()
@@ -211,6 +206,11 @@ impl Registration for Chain {
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         set_up(parameters, nodes, false)
+    }
+
+    /// A pair of nodes takes about 54 bytes.
+    fn node_limit(_parameters: &Parameters) -> NodeLimit {
+        NodeLimit::Always(20_000)
     }
 
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {

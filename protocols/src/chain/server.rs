@@ -7,7 +7,7 @@ use serde::Serialize;
 use orrery_sim::{Context, Duration, LocalTime, NodeId, OperationId, Position, Start};
 
 use crate::craq::{self, Versions};
-use crate::kv::{Command, Store};
+use crate::shared::kv::{Command, Store};
 
 use super::configuration::{Configuration, Epoch, Member, Place};
 use super::hist::Hist;
@@ -235,34 +235,29 @@ impl Server {
 
 /// Its position in the chain.
 impl Server {
-    /// What it has processed.
-    pub const fn hist(&self) -> &Hist {
-        &self.hist
-    }
-
     /// The number of its configuration.
     pub fn number(&self) -> Epoch {
         self.configuration.as_ref().map_or(Epoch(0), |configuration| configuration.number)
     }
 
     /// Whether it is in the chain, as far as it knows.
-    pub fn is_in_chain(&self) -> bool {
+    pub(crate) fn is_in_chain(&self) -> bool {
         self.configuration.as_ref().is_some_and(|configuration| configuration.contains(self.id))
     }
 
     /// Whether it is the head.
-    pub fn is_head(&self) -> bool {
+    pub(crate) fn is_head(&self) -> bool {
         self.configuration.as_ref().is_some_and(|configuration| configuration.head() == self.id)
     }
 
     /// Whether it is the last server of the chain and has not stopped being the tail.
-    pub fn is_tail(&self) -> bool {
+    pub(crate) fn is_tail(&self) -> bool {
         let Some(configuration) = &self.configuration else { return false };
         configuration.tail() == self.id && self.handed_over != Some(configuration.number)
     }
 
     /// Whether it is the joining server and has received the state.
-    pub fn has_joined(&self) -> bool {
+    pub(crate) fn has_joined(&self) -> bool {
         self.joining().is_some_and(|joining| joining.link == self.hist.link)
     }
 

@@ -5,8 +5,8 @@ use orrery_sim::internal::{Results, listed, nodes_by, of_count};
 use orrery_sim::registration::{Measurements, NoteEntry, Statistic};
 use orrery_sim::text::separated;
 
-use crate::kit::count;
-use crate::kv::service::{OUTAGE, QUERY_LATENCY, THROUGHPUT, UPDATE_LATENCY, of_service};
+use crate::shared::kit::count;
+use crate::shared::kv::service::{OUTAGE, QUERY_LATENCY, THROUGHPUT, UPDATE_LATENCY, of_service};
 
 use super::{Chain, Note, Station};
 

@@ -3,7 +3,7 @@
 use orrery_sim::{Context, NodeId, OperationId, bug};
 
 use crate::craq;
-use crate::kv::{Command, Reply};
+use crate::shared::kv::{Command, Reply};
 
 use super::bugs::HEAD_ANSWERS;
 use super::configuration::{Member, Place};

@@ -2,7 +2,7 @@
 
 use orrery_sim::Context;
 
-use crate::kv::{Reply, Store};
+use crate::shared::kv::{Reply, Store};
 
 use super::message::{Message, Update};
 use super::{Chain, Note, Place};

@@ -9,7 +9,7 @@ use orrery_sim::{Monitor, NodeId, WorldRef};
 use super::FIRST;
 use super::clock::{Clock, nanos, shown};
 use super::host::{Host, Note};
-use crate::kit::{Facts, Invariant, require};
+use crate::shared::kit::{Facts, Invariant, require};
 
 /// What integer divisions can add to the distance of two clocks, in nanoseconds.
 const ROUNDING: i64 = 8;

@@ -24,7 +24,7 @@ use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{Bug, Duration, Monitor, Registration, Topology, Vocabulary, WorldRef, protocol};
 
-use crate::kit::time;
+use crate::shared::kit::time;
 
 use self::bugs::{C42, C43, C44, C45, C46};
 use self::host::{Host, Message, Note, Timer};

@@ -7,7 +7,7 @@ use serde::Serialize;
 use orrery_sim::buggify::Site;
 use orrery_sim::{Bug, Context, Duration, DurationRange, NodeId, OperationId, Position};
 
-use crate::bank::Output;
+use crate::shared::bank::Output;
 
 use super::{Commit, Message, Note, Outcome, Record, Settings, Timer};
 

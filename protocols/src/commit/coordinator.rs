@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use orrery_sim::{NodeId, OperationId, Start, bug};
 
-use crate::bank::{Operation, Output, Posting, TxId, home};
+use crate::shared::bank::{Operation, Output, Posting, TxId, home};
 
 use super::bugs::{
     FORGETS_BEFORE_ACKS, MISSING_VOTE_IS_YES, REUSES_TRANSACTION_IDS, UNFORCED_COLLECTING,
@@ -19,7 +19,7 @@ use super::{Commit, Form, Message, Note, Outcome, Record, Timer};
 
 /// A transaction that the coordinator has not forgotten.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Open {
+pub(super) struct Open {
     /// The client's operation.
     pub(super) operation: OperationId,
     /// The work of each participant. After a crash, only the participants are known.

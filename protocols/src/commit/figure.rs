@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use orrery_sim::NodeId;
 use orrery_sim::figure::{Cell, Combine, Sketch, Tone};
 
-use crate::bank::TxId;
-use crate::bank::figure::{accounts, changes, locks, readings};
-use crate::figure::{Facts, ballot_of, few, listed, or, when, yes_no};
+use crate::shared::bank::TxId;
+use crate::shared::bank::figure::{accounts, changes, locks, readings};
+use crate::shared::figure::{Facts, ballot_of, few, listed, or, when, yes_no};
 
 use super::context::Deferred;
 use super::coordinator::{Coordinator, Phase};

@@ -36,7 +36,7 @@ pub enum Form {
 
 impl Form {
     /// Whether acceptors decide.
-    pub const fn is_paxos(self) -> bool {
+    pub(crate) const fn is_paxos(self) -> bool {
         match self {
             Self::PaxosCommit | Self::FasterPaxosCommit => true,
             Self::TwoPhase
@@ -51,22 +51,22 @@ impl Form {
 
     /// Whether a participant initiates the commit, as the first one that is prepared. The coordinator may be on its
     /// node (Gray & Lamport 2006, §3.2).
-    pub const fn begins_at_participant(self) -> bool {
+    pub(crate) const fn begins_at_participant(self) -> bool {
         self.is_paxos() || matches!(self, Self::InitiatedTwoPhase)
     }
 
     /// Whether the live nodes can decide without the others.
-    pub const fn is_non_blocking(self) -> bool {
+    pub(crate) const fn is_non_blocking(self) -> bool {
         self.is_paxos() || matches!(self, Self::ThreePhase)
     }
 
     /// Whether readers may leave when they vote.
-    pub const fn has_read_only_votes(self) -> bool {
+    pub(crate) const fn has_read_only_votes(self) -> bool {
         matches!(self, Self::TwoPhase | Self::PresumedAbort | Self::PresumedCommit)
     }
 
     /// Whether the decision is made on the coordinator's disk.
-    pub const fn coordinator_decides(self) -> bool {
+    pub(crate) const fn coordinator_decides(self) -> bool {
         match self {
             Self::TwoPhase
             | Self::PresumedAbort
@@ -80,14 +80,14 @@ impl Form {
     }
 
     /// Whether the coordinator presumes an outcome for transactions that it does not know.
-    pub const fn is_presuming(self) -> bool {
+    pub(crate) const fn is_presuming(self) -> bool {
         self.presumption().is_some()
     }
 
     /// The outcome of a transaction that the coordinator does not know. Basic two-phase commit forgets a transaction
     /// only when all participants know its outcome. So a participant that still asks has a transaction that was never
     /// decided.
-    pub const fn presumption(self) -> Option<Outcome> {
+    pub(crate) const fn presumption(self) -> Option<Outcome> {
         match self {
             Self::TwoPhase | Self::PresumedAbort | Self::InitiatedTwoPhase => Some(Outcome::Abort),
             Self::PresumedCommit => Some(Outcome::Commit),
@@ -100,7 +100,7 @@ impl Form {
     }
 
     /// Whether participants acknowledge the outcome. They do not if it would be presumed.
-    pub const fn acks(self, outcome: Outcome) -> bool {
+    pub(crate) const fn acks(self, outcome: Outcome) -> bool {
         match (self, outcome) {
             (Self::TwoPhase, _)
             | (Self::PresumedAbort, Outcome::Commit)
@@ -121,24 +121,24 @@ impl Form {
 
     /// Whether the coordinator must remember an outcome forever. This is so if it is neither acknowledged nor presumed,
     /// because a participant may always ask for it.
-    pub fn keeps(self, outcome: Outcome) -> bool {
+    pub(crate) fn keeps(self, outcome: Outcome) -> bool {
         !self.acks(outcome) && self.presumption() != Some(outcome)
     }
 
     /// Whether a participant that aborts on its own need not force the record, because it will never be needed (R\*,
     /// §3).
-    pub const fn forgets_own_aborts(self) -> bool {
+    pub(crate) const fn forgets_own_aborts(self) -> bool {
         matches!(self, Self::PresumedAbort | Self::InitiatedTwoPhase)
     }
 
     /// Whether a participant forces the outcome. It does if it acknowledges the outcome, because nobody will then send
     /// it again.
-    pub const fn participant_forces(self, outcome: Outcome) -> bool {
+    pub(crate) const fn participant_forces(self, outcome: Outcome) -> bool {
         self.acks(outcome) || matches!(self, Self::ThreePhase)
     }
 
     /// Whether the coordinator forces its decision. It does unless the decision would be presumed.
-    pub const fn coordinator_forces(self, outcome: Outcome) -> bool {
+    pub(crate) const fn coordinator_forces(self, outcome: Outcome) -> bool {
         match (self, outcome) {
             (Self::TwoPhase | Self::ThreePhase, _)
             | (

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use orrery_sim::{NodeId, OperationId};
 
-use crate::bank::{Posting, TxId};
+use crate::shared::bank::{Posting, TxId};
 
 use super::work::{Work, Worked};
 use super::{Ballot, Outcome};
@@ -202,4 +202,4 @@ pub enum Message {
 }
 
 /// The kinds of messages that are work and not commit.
-pub const WORK: [&str; 5] = ["Work", "Worked", "Cancel", "Initiate", "Finished"];
+pub(crate) const WORK: [&str; 5] = ["Work", "Worked", "Cancel", "Initiate", "Finished"];

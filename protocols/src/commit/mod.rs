@@ -37,7 +37,7 @@
 //! | `paxos_commit.rs` | Gray & Lamport §4 | phases 1a to 2b, for acceptors, leaders and resource managers |
 //! | `work.rs` | | work belongs to one incarnation of its participant |
 //! | `context.rs` | | the way to disk and network |
-//! | [`crate::bank`] | BHG §3 | accounts, transfers, locks |
+//! | [`crate::shared::bank`] | BHG §3 | accounts, transfers, locks |
 //! | [`invariants`] | BHG §7.3 | what must hold after every event |
 //! | [`bugs`] | | each rule's mistake |
 //!
@@ -65,19 +65,19 @@
 #![doc = include_str!("details.md")]
 
 mod base;
-pub mod bugs;
+mod bugs;
 mod conformance;
 mod context;
 mod coordinator;
 mod figure;
 mod form;
 pub mod invariants;
-pub mod message;
+mod message;
 mod participant;
 mod paxos_commit;
 mod registration;
 mod site;
-pub mod sites;
+mod sites;
 mod statistics;
 mod three_phase;
 mod topology;
@@ -91,16 +91,14 @@ use serde::{Deserialize, Serialize};
 
 use orrery_sim::{Duration, NodeId, OperationId, protocol};
 
-use crate::bank::{Operation, Output, Posting, TxId};
+use crate::shared::bank::{Operation, Output, Posting, TxId};
 
-pub use coordinator::{Coordinator, Open};
-pub use form::{Form, Heuristic, TerminationRule};
-pub use message::{Message, State, Vote};
-pub use participant::{Branch, Finished, Participant, Prepared};
-pub use paxos_commit::{Acceptor, Ballot, Leader};
-pub use registration::Parameters;
+use coordinator::Coordinator;
+use form::{Form, Heuristic, TerminationRule};
+use message::{Message, State, Vote};
+use participant::{Branch, Finished, Participant};
+use paxos_commit::{Acceptor, Ballot};
 pub use site::Site;
-pub use work::{Work, Worked};
 
 /// The protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]

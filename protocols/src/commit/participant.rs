@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use orrery_sim::{DurationRange, NodeId, OperationId, Start, bug};
 
-use crate::bank::{Bank, Posting, TxId, home};
+use crate::shared::bank::{Bank, Posting, TxId, home};
 
 use super::bugs::{
     ABORTS_WHILE_COMMITTABLE, ABORTS_WHILE_UNCERTAIN, CHECKPOINT_OMITS_IN_DOUBT,
@@ -599,12 +599,7 @@ impl Participant {
     }
 
     /// Whether it remembers its vote on a transaction, or the outcome.
-    pub fn remembers(&self, tx: TxId) -> bool {
+    pub(crate) fn remembers(&self, tx: TxId) -> bool {
         self.prepared.contains_key(&tx) || self.finished.contains_key(&tx)
-    }
-
-    /// Work that waits for locks.
-    pub fn waiting(&self) -> BTreeSet<OperationId> {
-        self.waiting.iter().map(|branch| branch.operation).collect()
     }
 }

@@ -21,7 +21,7 @@ use serde::Serialize;
 
 use orrery_sim::{NodeId, Start, bug};
 
-use crate::bank::{Output, TxId};
+use crate::shared::bank::{Output, TxId};
 
 use super::bugs::PROPOSES_UNHEARD_YES;
 use super::context::Ctx;

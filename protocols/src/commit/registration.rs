@@ -16,8 +16,8 @@ use orrery_sim::{
     Bug, Conformance, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef,
 };
 
-use crate::bank::{self, Operation};
-use crate::kit::check_nodes;
+use crate::shared::bank::{self, Operation};
+use crate::shared::kit::check_nodes;
 
 use super::message::Message;
 use super::{
@@ -276,7 +276,7 @@ impl Registration for Commit {
     }
 
     fn conformance() -> Option<Box<dyn Conformance>> {
-        Some(crate::conformance::checker::<Site>())
+        Some(crate::shared::conformance::checker::<Site>())
     }
 
     fn measure(world: WorldRef<'_, Site>, notes: &[NoteEntry<Self>]) -> Measurements {

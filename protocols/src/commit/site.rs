@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use orrery_sim::{Context, Labelled, Node, NodeId, OperationId, Position, Sketch, Start};
 
-use crate::bank::Operation;
+use crate::shared::bank::Operation;
 
 use super::context::{Ctx, Deferred, LogState};
 use super::coordinator::Coordinator;
@@ -121,7 +121,7 @@ impl Node for Site {
     }
 
     fn label(data: Labelled<'_, Commit>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 

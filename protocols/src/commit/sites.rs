@@ -3,8 +3,8 @@
 use orrery_sim::buggify::Site;
 
 /// A participant may abort for any reason until it has voted yes (Gray & Lamport 2006, §2).
-pub const CHANGE_OF_MIND: Site =
+pub(crate) const CHANGE_OF_MIND: Site =
     Site { name: "change-of-mind", about: "a participant votes no although it could commit" };
 
 /// All of them.
-pub const SITES: &[Site] = &[CHANGE_OF_MIND];
+pub(crate) const SITES: &[Site] = &[CHANGE_OF_MIND];

@@ -6,7 +6,7 @@ use orrery_sim::ledger::WriteCount;
 use orrery_sim::registration::{Measurements, NoteEntry, Statistic};
 use orrery_sim::{NodeId, OperationId, SimTime, WorldRef};
 
-use crate::kit::{count, time};
+use crate::shared::kit::{count, time};
 
 use super::message::WORK;
 use super::{Commit, Note, Outcome, Record, Settings, Site};

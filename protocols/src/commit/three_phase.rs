@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use orrery_sim::{Duration, NodeId, OperationId, bug};
 
-use crate::bank::TxId;
+use crate::shared::bank::TxId;
 
 use super::bugs::SKIPS_PRE_COMMIT;
 use super::context::Ctx;

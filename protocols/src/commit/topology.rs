@@ -6,7 +6,7 @@
 
 use orrery_sim::NodeId;
 
-use crate::bank::TxId;
+use crate::shared::bank::TxId;
 
 use super::context::Ctx;
 use super::message::Vote;

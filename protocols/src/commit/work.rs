@@ -9,7 +9,7 @@ use serde::Serialize;
 
 use orrery_sim::OperationId;
 
-use crate::bank::{Posting, TxId};
+use crate::shared::bank::{Posting, TxId};
 
 /// To a participant: lock these accounts for the transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -3,7 +3,7 @@
 use orrery_sim::step::Event;
 use orrery_sim::{Monitor, NodeId};
 
-use crate::assertion::{Turn, assertion};
+use crate::shared::assertion::{Turn, assertion};
 
 use super::dot::ReplicaId;
 use super::parameters::Exchange;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use orrery_sim::NodeId;
 use orrery_sim::figure::{Combine, MOST, Sketch, Slot, Stage, Tone};
 
-use crate::figure::{Facts, author, few, joined, listed, or, vector};
+use crate::shared::figure::{Facts, author, few, joined, listed, or, vector};
 
 use super::dot::{Dot, ReplicaId};
 use super::message::{ElementId, Message, Note, Operation, Output, Timer, Update, Value};

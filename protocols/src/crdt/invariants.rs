@@ -7,7 +7,7 @@ use serde::Serialize;
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
-use crate::undisturbed::{Timeliness, require_clique, require_elapsed, require_repaired};
+use crate::shared::undisturbed::{Timeliness, require_clique, require_elapsed, require_repaired};
 
 use super::dot::{Dot, ReplicaId, Versions};
 use super::fingerprint::Fingerprint;
@@ -21,7 +21,7 @@ use super::state::State;
 /// Unique Updates, Meaning and Strong Eventual Consistency: replicas with the same updates show the same value. It is
 /// the value that these updates define, in whatever order and however often they arrived.
 #[derive(Clone, Debug, Serialize)]
-pub struct Meaning {
+pub(super) struct Meaning {
     kind: Kind,
     /// All updates of clients.
     made: BTreeMap<Dot, Made>,
@@ -37,7 +37,7 @@ pub struct Meaning {
 
 impl Meaning {
     /// For this type and this many nodes.
-    pub fn new(kind: Kind, nodes: u32) -> Self {
+    pub(super) fn new(kind: Kind, nodes: u32) -> Self {
         let sets = vec![AddWins::default(); nodes as usize];
         let fingerprints = vec![None; nodes as usize];
         Self { kind, made: BTreeMap::new(), seen: vec![None; nodes as usize], sets, fingerprints }
@@ -117,7 +117,7 @@ struct Held {
 /// States Only Grow: everything that happens to a replica moves its state up in the lattice. So joining its earlier
 /// state to the current one changes nothing.
 #[derive(Clone, Debug, Serialize)]
-pub struct StatesOnlyGrow {
+pub(super) struct StatesOnlyGrow {
     /// By node.
     held: Vec<Option<Held>>,
     /// The fingerprint of each.
@@ -127,7 +127,7 @@ pub struct StatesOnlyGrow {
 
 impl StatesOnlyGrow {
     /// For a run with this many nodes.
-    pub fn new(nodes: u32) -> Self {
+    pub(super) fn new(nodes: u32) -> Self {
         Self { held: vec![None; nodes as usize], fingerprints: vec![None; nodes as usize] }
     }
 }

@@ -50,10 +50,11 @@ mod state;
 mod variants;
 
 pub use dot::{Dot, ReplicaId, Versions};
-pub use invariants::{Convergence, Meaning, StatesOnlyGrow};
+pub use invariants::Convergence;
 pub use meaning::{Made, meaning};
-pub use message::{ElementId, Message, Note, Op, Operation, Output, Timer, Update, Value};
-pub use parameters::{Exchange, Kind, Parameters};
+use message::Note;
+pub use message::{ElementId, Update, Value};
+pub use parameters::Kind;
 pub use registration::Crdt;
-pub use replica::Replica;
-pub use state::{State, Written};
+use replica::Replica;
+pub use state::State;

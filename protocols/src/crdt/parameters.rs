@@ -31,7 +31,7 @@ pub enum Kind {
 
 impl Kind {
     /// Whether nothing can be taken away.
-    pub const fn only_grows(self) -> bool {
+    pub(crate) const fn only_grows(self) -> bool {
         match self {
             Self::GCounter | Self::GSet => true,
             Self::PnCounter

@@ -10,7 +10,7 @@ use orrery_sim::random::Draw;
 use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Monitor, NodeId, Registration, Vocabulary, WorldRef, protocol};
 
-use crate::kit::{check_positive, count};
+use crate::shared::kit::{check_positive, count};
 
 use super::bugs::BUGS;
 use super::invariants::{Convergence, Meaning, StatesOnlyGrow};

@@ -6,7 +6,7 @@ use orrery_sim::{
     Context, Duration, DurationRange, Labelled, Node, NodeId, OperationId, Sketch, Start, bug,
 };
 
-use crate::neighbours;
+use crate::shared::neighbours;
 
 use super::bugs::{ADDS_COUNTS, OWN_WRITE_WINS_TIE, REMOVES_UNSEEN, REUSES_REPLICA_ID};
 use super::deltas::Deltas;
@@ -78,7 +78,7 @@ impl Node for Replica {
     }
 
     fn label(data: Labelled<'_, Crdt>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 

@@ -8,7 +8,7 @@ use orrery_sim::figure::{Cell, Combine};
 use orrery_sim::{Context, Labelled, Node, NodeId, Sketch, Start, bug, bugs};
 
 use super::{Deadlock, Parameters};
-use crate::kit::{label, successor};
+use crate::shared::kit::{label, successor};
 
 type Ctx<'a> = Context<'a, Deadlock>;
 

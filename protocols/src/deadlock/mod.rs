@@ -21,7 +21,7 @@ use orrery_sim::{
     WorldRef, protocol,
 };
 
-use crate::kit::{
+use crate::shared::kit::{
     Eventually, Facts, Invariant, check_durations, check_nodes, count, only_delays, sent,
 };
 use chandy_misra_haas::{C28, C29, Message, Note, Process, Timer};

@@ -31,4 +31,4 @@ bugs! {
 }
 
 /// All of them.
-pub const BUGS: &[Bug] = &[D1, D2, D3, D4, D5];
+pub(super) const BUGS: &[Bug] = &[D1, D2, D3, D4, D5];

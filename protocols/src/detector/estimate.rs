@@ -59,7 +59,7 @@ impl Window {
 
 /// When the next heartbeat is expected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct Estimate {
+pub(super) struct Estimate {
     /// The mean interval.
     pub mean: Duration,
     /// The standard deviation of the intervals.
@@ -68,14 +68,14 @@ pub struct Estimate {
 
 impl Estimate {
     /// The estimate before there are enough intervals, based on the settings of the sender.
-    pub fn first(settings: &Parameters) -> Self {
+    pub(super) fn first(settings: &Parameters) -> Self {
         let quarter = Duration::from_nanos(settings.interval.as_nanos() / 4);
         Self { mean: settings.interval, deviation: quarter }
     }
 
     /// φ after a silence (§IV.B): -log10 of the probability that a heartbeat arrives even later. It is 0 until the mean
     /// has passed, when no process is suspected.
-    pub fn level(self, law: Law, silence: Duration) -> Level {
+    pub(crate) fn level(self, law: Law, silence: Duration) -> Level {
         match law {
             Law::Normal => {
                 let beyond = u128::from(silence.saturating_sub(self.mean).as_nanos());
@@ -94,7 +94,7 @@ impl Estimate {
     }
 
     /// The silence after which φ reaches `threshold`.
-    pub fn reaches(self, law: Law, threshold: u32) -> Duration {
+    pub(crate) fn reaches(self, law: Law, threshold: u32) -> Duration {
         let wanted = u64::from(threshold) * MILLION;
         let scaled = |duration: Duration, factor: u64| {
             let nanos = u128::from(duration.as_nanos()) * u128::from(factor);

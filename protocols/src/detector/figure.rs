@@ -3,7 +3,7 @@
 use orrery_sim::Duration;
 use orrery_sim::figure::{Combine, Sketch, Tone};
 
-use crate::figure::{Facts, ROW, when};
+use crate::shared::figure::{Facts, ROW, when};
 
 use super::message::Message;
 use super::process::{Note, Process, Record, Timer};

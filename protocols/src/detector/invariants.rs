@@ -16,8 +16,8 @@ use orrery_sim::borrowed::Records;
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, LocalTime, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
-use crate::assertion::{differs, journal_assertions};
-use crate::undisturbed::Undisturbed;
+use crate::shared::assertion::{differs, journal_assertions};
+use crate::shared::undisturbed::Undisturbed;
 
 use super::estimate::Estimate;
 use super::message::Stamp;
@@ -31,7 +31,7 @@ const NOTHING: Duration = Duration::from_micros(1);
 type Finding = (&'static str, String);
 
 /// All monitors, for a run of `nodes` processes.
-pub fn all(settings: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {
+pub(super) fn all(settings: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {
     vec![Box::new(DueSuspicion::new(settings, nodes)), journal_assertions(journal)]
 }
 
@@ -71,7 +71,7 @@ const BOUNDED_DETECTION: &str = "Bounded Detection";
 
 /// A suspicion happens exactly when it is due, and for no other reason.
 #[derive(Clone, Debug, Serialize)]
-pub struct DueSuspicion {
+pub(super) struct DueSuspicion {
     settings: Parameters,
     books: BTreeMap<NodeId, Book>,
     undisturbed: Undisturbed,

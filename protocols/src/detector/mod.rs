@@ -57,10 +57,10 @@
 //!
 #![doc = include_str!("details.md")]
 
-pub mod bugs;
+mod bugs;
 mod estimate;
 mod figure;
-pub mod invariants;
+mod invariants;
 mod message;
 mod outcome;
 mod process;
@@ -68,7 +68,5 @@ mod registration;
 mod statistics;
 mod tail;
 
-pub use estimate::Estimate;
-pub use message::{Level, Message, Stamp};
-pub use process::{Detector, Kind, Law, Note, Process, Record, Timer};
-pub use registration::Parameters;
+pub use process::Detector;
+use process::{Note, Process};

@@ -192,7 +192,7 @@ impl Node for Process {
     }
 
     fn label(data: Labelled<'_, Detector>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 
@@ -283,13 +283,8 @@ impl Process {
         ctx.note(Note::Suspects { peer: id, silence, level });
     }
 
-    /// The processes that it suspects.
-    pub const fn suspects(&self) -> &BTreeSet<NodeId> {
-        &self.suspects
-    }
-
     /// The number of mistakes since its last restart.
-    pub const fn mistakes(&self) -> u64 {
+    pub(crate) const fn mistakes(&self) -> u64 {
         self.mistakes
     }
 }

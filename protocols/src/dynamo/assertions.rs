@@ -7,8 +7,8 @@ use serde::Serialize;
 use orrery_sim::step::Event;
 use orrery_sim::{LocalTime, Monitor, NodeId, OperationId};
 
-use crate::assertion::{Turn, assertion, differs};
-use crate::clocks::Dot;
+use crate::shared::assertion::{Turn, assertion, differs};
+use crate::shared::clocks::Dot;
 
 use super::server::{Note, Phase, Server, Timer};
 use super::store::{Actor, Hint, Name, Record, Siblings, is_deleted, names};

@@ -31,4 +31,4 @@ bugs! {
 }
 
 /// All of them.
-pub const BUGS: &[Bug] = &[Q4, Q5, Q6, Q7, Q21];
+pub(super) const BUGS: &[Bug] = &[Q4, Q5, Q6, Q7, Q21];

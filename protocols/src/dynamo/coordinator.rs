@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::{Context, NodeId, OperationId, bug};
 
-use crate::clocks::VectorClock;
+use crate::shared::clocks::VectorClock;
 
 use super::bugs::{HINT_IN_STRICT_QUORUM, NUMBERS_BY_CLIENT, TRUNCATES_CLOCKS};
 use super::message::Message;

@@ -2,8 +2,8 @@
 
 use orrery_sim::figure::{Combine, MOST, Sketch, Tone};
 
-use crate::clocks::Dot;
-use crate::figure::{Facts, few, joined, listed, or};
+use crate::shared::clocks::Dot;
+use crate::shared::figure::{Facts, few, joined, listed, or};
 
 use super::message::Message;
 use super::server::{Note, Operation, Output, Phase, Server, Timer};

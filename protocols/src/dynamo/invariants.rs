@@ -26,9 +26,9 @@ use serde::Serialize;
 
 use orrery_sim::{Duration, Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef};
 
-use crate::clocks::Dot;
-use crate::kit::FirstEvents;
-use crate::undisturbed::{Quiet, by_any_clock, require, require_elapsed};
+use crate::shared::clocks::Dot;
+use crate::shared::kit::FirstEvents;
+use crate::shared::undisturbed::{Quiet, by_any_clock, require, require_elapsed};
 
 use super::registration::Parameters;
 use super::ring;
@@ -49,7 +49,7 @@ pub fn all(settings: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {
 
 /// The time within which all owners agree. Each node compares its keys with all others in turn, twice, because it
 /// passes on in the second round what it received in the first. A quarter is added for clock drift.
-pub fn convergence_bound(settings: &Parameters, nodes: u32) -> Duration {
+pub(crate) fn convergence_bound(settings: &Parameters, nodes: u32) -> Duration {
     by_any_clock(settings.anti_entropy * u64::from(nodes) * 2 + settings.timeout * 4)
 }
 

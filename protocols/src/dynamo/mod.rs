@@ -59,21 +59,22 @@
 //! `Put` and `Delete` take twice as much. `scenarios/tests/all/scripts/dynamo/costs.toml` tests these as equalities.
 
 mod assertions;
-pub mod bugs;
+mod bugs;
 mod coordinator;
 mod entropy;
 mod figure;
 pub mod invariants;
-pub mod message;
+mod message;
 mod registration;
 mod replica;
 pub mod ring;
 mod server;
-pub(crate) mod staleness;
+pub mod staleness;
 mod store;
 mod units;
 
-pub use message::Message;
+use message::Message;
 pub use registration::Parameters;
-pub use server::{Dynamo, Note, Operation, Output, Server, Timer};
-pub use store::{Actor, Hint, Name, Record, Siblings, Store, Written};
+use server::Note;
+pub use server::{Dynamo, Operation, Server};
+use store::{Name, Record, Siblings};

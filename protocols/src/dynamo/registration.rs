@@ -13,7 +13,7 @@ use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
-use crate::kit::{check_positive, count};
+use crate::shared::kit::{check_positive, count};
 
 use super::message::Message;
 use super::server::{Dynamo, Note, Operation, Server, Timer};

@@ -260,7 +260,7 @@ impl Node for Server {
     }
 
     fn label(data: Labelled<'_, Dynamo>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use orrery_sim::{ClientId, Duration, LocalTime, NodeId, OperationId};
 
-use crate::clocks::{Dot, Dotted};
+use crate::shared::clocks::{Dot, Dotted};
 
 /// Who numbers writes: the coordinating node. With a planted bug, it is the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -27,10 +27,10 @@ pub struct Written {
 }
 
 /// The versions of a key that have not been overwritten.
-pub type Siblings = Dotted<Actor, Written>;
+pub(super) type Siblings = Dotted<Actor, Written>;
 
 /// Identifies a version: the operation that wrote it, and its dot, because an operation may be tried twice.
-pub type Name = (OperationId, Dot<Actor>);
+pub(super) type Name = (OperationId, Dot<Actor>);
 
 /// One record of the journal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -7,7 +7,7 @@ use orrery_sim::{bug, bugs};
 
 use super::Ctx;
 use super::process::{Message, Note, Process, Role};
-use crate::kit::successor;
+use crate::shared::kit::successor;
 
 pub(super) fn send(id: u64, ctx: &mut Ctx<'_>) {
     ctx.send(successor(ctx.id(), ctx.node_count()), Message::Election { id });

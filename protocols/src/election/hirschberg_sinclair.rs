@@ -9,7 +9,7 @@ use orrery_sim::{bug, bugs};
 
 use super::Ctx;
 use super::process::{Message, Note, Process, Role};
-use crate::kit::{predecessor, successor};
+use crate::shared::kit::{predecessor, successor};
 
 /// Messages carry their direction, because both neighbours are the same process on a ring of two.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

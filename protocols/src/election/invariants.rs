@@ -5,8 +5,7 @@ use orrery_sim::{EventTime, Monitor, NodeId, SimTime, Step, WorldRef};
 
 use super::process::{Note, Process, Role};
 use super::{Algorithm, Election};
-use crate::kit::invariant::liveness_rule;
-use crate::kit::{Eventually, Facts, Invariant, require, require_elapsed};
+use crate::shared::kit::{Eventually, Facts, Invariant, liveness_rule, require, require_elapsed};
 
 type World<'a> = WorldRef<'a, Process>;
 

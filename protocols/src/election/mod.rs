@@ -26,7 +26,7 @@ use orrery_sim::{
     Bug, Context, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
 
-use crate::kit::{check_durations, check_nodes, count, only_delays, sent, time};
+use crate::shared::kit::{check_durations, check_nodes, count, only_delays, sent, time};
 use process::{Message, Note, Process, Role, Timer};
 
 type Ctx<'a> = Context<'a, Election>;

@@ -9,7 +9,7 @@ use super::hirschberg_sinclair::Direction;
 use super::{
     Algorithm, Ctx, Election, Order, Parameters, bully, chang_roberts, hirschberg_sinclair,
 };
-use crate::kit::{label, successor};
+use crate::shared::kit::{label, successor};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, strum::Display)]
 pub enum Message {

@@ -16,7 +16,8 @@ pub mod quorum_wait;
 pub mod retry_layers;
 mod times;
 
-pub use times::{Shape, Times};
+use times::Shape;
+pub use times::Times;
 
 /// `sum / count` in units of 1 / `factor`, rounded down; `None` if there is no mean.
 fn mean(sum: u128, count: u64, factor: u64) -> Option<i64> {

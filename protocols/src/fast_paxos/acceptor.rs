@@ -10,7 +10,7 @@ use super::round::Round;
 
 /// The state of an acceptor. `rnd` and `vote` are durable before it answers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Acceptor {
+pub(crate) struct Acceptor {
     /// The highest round in which it takes part.
     pub rnd: Option<Round>,
     /// `vrnd` and `vval`: its vote of the highest round in which it has voted.

@@ -16,4 +16,4 @@ bugs! {
 }
 
 /// All of them.
-pub const BUGS: &[Bug] = &[P15, P16];
+pub(super) const BUGS: &[Bug] = &[P15, P16];

@@ -14,7 +14,7 @@ use super::round::{Kind, Round};
 
 /// The state of a proposer and coordinator. Only `crnd` is durable.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Coordinator {
+pub(super) struct Coordinator {
     /// The highest round that it has begun: it never begins one twice.
     pub crnd: Option<Round>,
     /// The highest round that it knows of.
@@ -29,7 +29,7 @@ pub struct Coordinator {
 
 /// The phase of a coordinator's round.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub enum Phase {
+pub(super) enum Phase {
     /// It coordinates nothing.
     Idle,
     /// It waits for phase 1b messages of a classic quorum.
@@ -46,7 +46,7 @@ pub enum Phase {
 
 impl Coordinator {
     /// An idle coordinator whose highest round so far is this one.
-    pub const fn new(crnd: Option<Round>) -> Self {
+    pub(super) const fn new(crnd: Option<Round>) -> Self {
         Self { crnd, seen: crnd, phase: Phase::Idle, wish: None, clients: vec![] }
     }
 

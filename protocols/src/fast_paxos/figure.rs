@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use orrery_sim::figure::{Cell, Combine, Sketch, Tone};
 
-use crate::figure::{Facts, author, ballot_of, joined, learned, listed, or, when};
+use crate::shared::figure::{Facts, author, ballot_of, joined, learned, listed, or, when};
 
 use super::acceptor::Acceptor;
 use super::coordinator::Phase;

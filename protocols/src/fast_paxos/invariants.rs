@@ -11,14 +11,14 @@ use serde::Serialize;
 use orrery_sim::client::HistoryKind;
 use orrery_sim::{EventTime, Monitor, NodeId, Step, Violation, WorldRef};
 
-use crate::assertion::requirements::{After, Check, JOURNAL, assertions, ensure, or_none};
+use crate::shared::assertion::requirements::{After, Check, JOURNAL, assertions, ensure, or_none};
 
 use super::message::Vote;
 use super::process::{FastPaxos, Note, Operation, Output, Process, Record};
 use super::round::{Round, Sizes};
 
 /// All monitors, for a run of `nodes` processes with quorums of these sizes.
-pub fn all(nodes: u32, sizes: Sizes) -> Vec<Box<dyn Monitor<Process>>> {
+pub(super) fn all(nodes: u32, sizes: Sizes) -> Vec<Box<dyn Monitor<Process>>> {
     vec![
         Box::new(RoundsKept { ghost: Ghost::new(nodes, sizes) }),
         Box::new(Choosable { ghost: Ghost::new(nodes, sizes) }),
@@ -140,7 +140,7 @@ impl Ghost {
 
 /// Agreement: only a single value is chosen, and learners learn no two.
 #[derive(Clone, Debug, Serialize)]
-pub struct Agreement {
+pub(super) struct Agreement {
     ghost: Ghost,
     learned: Option<(Vote, NodeId, EventTime)>,
 }
@@ -185,7 +185,7 @@ impl Monitor<Process> for Agreement {
 
 /// Integrity: learners and clients are only told values that have been chosen.
 #[derive(Clone, Debug, Serialize)]
-pub struct Integrity {
+pub(super) struct Integrity {
     ghost: Ghost,
     /// The number of entries of the clients' history already read.
     read: usize,
@@ -237,7 +237,7 @@ impl Monitor<Process> for Integrity {
 
 /// Validity: only a value that a client asked for may be chosen.
 #[derive(Clone, Debug, Serialize)]
-pub struct Validity {
+pub(super) struct Validity {
     ghost: Ghost,
     asked: BTreeSet<String>,
     /// The number of entries of the clients' history already read.
@@ -275,7 +275,7 @@ impl Monitor<Process> for Validity {
 /// Choosable (CP): when a coordinator picks a value for a round, no other value has been or might
 /// yet be chosen in a lower one; when it picks *any*, none at all.
 #[derive(Clone, Debug, Serialize)]
-pub struct Choosable {
+pub(super) struct Choosable {
     ghost: Ghost,
 }
 
@@ -317,7 +317,7 @@ impl Monitor<Process> for Choosable {
 
 /// Rounds Kept: an acceptor never returns to a lower round, not even after a crash, and votes once in each round.
 #[derive(Clone, Debug, Serialize)]
-pub struct RoundsKept {
+pub(super) struct RoundsKept {
     ghost: Ghost,
 }
 
@@ -348,8 +348,8 @@ impl Monitor<Process> for RoundsKept {
             return Ok(());
         }
         let facts = vec![
-            format!("{id} had {} on its disk", crate::figure::or(disk, "no round")),
-            format!("it is in {} at {}", crate::figure::or(rnd, "no round"), step.when()),
+            format!("{id} had {} on its disk", crate::shared::figure::or(disk, "no round")),
+            format!("it is in {} at {}", crate::shared::figure::or(rnd, "no round"), step.when()),
         ];
         Err(violation(facts, id))
     }

@@ -12,7 +12,7 @@ use super::round::Round;
 
 /// The state of a learner, which is lost in a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Learner {
+pub(super) struct Learner {
     /// The votes of each round.
     pub votes: BTreeMap<Round, BTreeMap<NodeId, String>>,
     /// What was chosen.

@@ -57,19 +57,17 @@
 //!
 #![doc = include_str!("details.md")]
 
-pub mod acceptor;
-pub mod bugs;
-pub mod coordinator;
+mod acceptor;
+mod bugs;
+mod coordinator;
 mod figure;
-pub mod invariants;
-pub mod learner;
-pub mod message;
+mod invariants;
+mod learner;
+mod message;
 mod pick;
 mod process;
 mod registration;
-pub mod round;
+mod round;
 
-pub use message::{Message, Vote};
-pub use process::{FastPaxos, Note, Operation, Output, Process, Record, Settings, Timer};
-pub use registration::Parameters;
-pub use round::{Kind, Round, Sizes};
+pub use process::FastPaxos;
+pub use round::Sizes;

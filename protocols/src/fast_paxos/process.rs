@@ -226,7 +226,7 @@ impl Node for Process {
     }
 
     fn label(data: Labelled<'_, FastPaxos>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 
@@ -303,12 +303,12 @@ impl Process {
 /// Accessors for monitors, tests and other tools.
 impl Process {
     /// Its acceptor role.
-    pub const fn acceptor(&self) -> &Acceptor {
+    pub(crate) const fn acceptor(&self) -> &Acceptor {
         &self.acceptor
     }
 
     /// What it knows to be chosen.
-    pub const fn learned(&self) -> Option<&Vote> {
+    pub(crate) const fn learned(&self) -> Option<&Vote> {
         self.learner.learned.as_ref()
     }
 }

@@ -13,7 +13,7 @@ use orrery_sim::{
     Bug, Duration, DurationRange, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef,
 };
 
-use crate::kit::{count, measurements, time};
+use crate::shared::kit::{count, measurements, time};
 
 use super::message::Message;
 use super::process::{FastPaxos, Note, Operation, Process, Settings, Timer};

@@ -32,18 +32,18 @@ pub enum Kind {
 
 impl Round {
     /// Whether acceptors may vote in it for what proposers sent them.
-    pub const fn is_fast(self) -> bool {
+    pub(crate) const fn is_fast(self) -> bool {
         matches!(self.kind, Kind::Fast)
     }
 
     /// The classic round directly after a fast one.
     #[must_use]
-    pub const fn next_classic(self) -> Self {
+    pub(crate) const fn next_classic(self) -> Self {
         Self { kind: Kind::Classic, ..self }
     }
 
     /// One number for tools that compare rounds without knowing them.
-    pub const fn epoch(self) -> u64 {
+    pub(crate) const fn epoch(self) -> u64 {
         (self.count << 16) | (self.coordinator.0 as u64 & 0xFFFF)
     }
 }

@@ -38,7 +38,7 @@ pub struct Event {
 
 impl Event {
     /// The receipt of this message.
-    pub const fn receipt(envelope: &Envelope) -> Self {
+    pub(crate) const fn receipt(envelope: &Envelope) -> Self {
         Self { process: envelope.to, from: envelope.from, content: envelope.content }
     }
 
@@ -74,7 +74,7 @@ impl Configuration {
     }
 
     /// The event that is due for `process`: its oldest message, or nothing.
-    pub fn due(&self, process: NodeId) -> Event {
+    pub(crate) fn due(&self, process: NodeId) -> Event {
         let oldest = self.buffer.iter().find(|envelope| envelope.to == process);
         oldest.map_or_else(|| self.null(process), Event::receipt)
     }
@@ -110,14 +110,14 @@ impl Configuration {
     }
 
     /// Whether some process has decided.
-    pub fn is_decided(&self) -> bool {
+    pub(crate) fn is_decided(&self) -> bool {
         self.processes.iter().any(|process| process.decided.is_some())
     }
 
     /// The values that can still be decided, each proved by a schedule. In each schedule, one process takes no steps,
     /// as if it had crashed, and one of the others leads until it decides. Two values prove that the configuration is
     /// bivalent. A single value proves nothing.
-    pub fn reachable(&self) -> BTreeSet<u8> {
+    pub(crate) fn reachable(&self) -> BTreeSet<u8> {
         let mut values = BTreeSet::new();
         for silent in (0..PROCESSES).map(NodeId::from_index) {
             for leader in (0..PROCESSES).map(NodeId::from_index) {
@@ -153,7 +153,7 @@ impl Configuration {
     /// Lemma 3 of the paper, by search: a schedule that ends with `due` and leads to a bivalent configuration in which
     /// no process has decided. `None` if none was found among the first `most` configurations that are reachable
     /// without `due`.
-    pub fn postpone(&self, due: &Event, most: usize) -> Option<Vec<Event>> {
+    pub(crate) fn postpone(&self, due: &Event, most: usize) -> Option<Vec<Event>> {
         let mut known = BTreeSet::from([self.clone()]);
         let mut open = std::collections::VecDeque::from([(self.clone(), vec![])]);
         for _ in 0..most {

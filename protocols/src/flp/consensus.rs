@@ -6,12 +6,12 @@ use serde::Serialize;
 use orrery_sim::NodeId;
 
 /// How many processes there are: `n1` to `n3`.
-pub const PROCESSES: usize = 3;
+pub(super) const PROCESSES: usize = 3;
 /// The number of processes that decide. The protocol tolerates one failure.
 const MAJORITY: usize = 2;
 
 /// A ballot. Its remainder modulo three determines its process, so no two processes share one.
-pub type Ballot = u64;
+pub(super) type Ballot = u64;
 
 /// A value that was accepted, and under which ballot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -88,7 +88,7 @@ pub struct Process {
 }
 
 /// What a process sends in a step.
-pub type Sends = Vec<(NodeId, Content)>;
+pub(super) type Sends = Vec<(NodeId, Content)>;
 
 impl Process {
     /// The process `id` with that input.
@@ -112,7 +112,7 @@ impl Process {
 
     /// Takes a step: receives a message or nothing, and returns the messages to send. The process has no other input or
     /// output.
-    pub fn take_step(&mut self, from: NodeId, content: Content) -> Sends {
+    pub(crate) fn take_step(&mut self, from: NodeId, content: Content) -> Sends {
         match content {
             Content::Null { leader } => self.lead(leader),
             Content::Prepare(ballot) => self.promise(from, ballot),

@@ -2,7 +2,7 @@
 
 use orrery_sim::figure::{Cell, Combine, Sketch, Tone};
 
-use crate::figure::{Facts, few, joined, listed, or};
+use crate::shared::figure::{Facts, few, joined, listed, or};
 
 use super::consensus::{Accepted, Content, Phase, Process};
 use super::node::{Member, Message, Note};

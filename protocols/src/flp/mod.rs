@@ -46,10 +46,10 @@
 //! numbers grow by three each time.
 
 pub mod configuration;
-pub mod consensus;
+mod consensus;
 mod figure;
 mod node;
-pub mod scheduler;
+mod scheduler;
 
-pub use consensus::Content;
-pub use node::{Bivalent, Consensus, Fair, Flp, Member, Message, Note, Parameters};
+use consensus::Content;
+pub use node::{Flp, Member, Parameters};

@@ -11,7 +11,7 @@ use orrery_sim::{
     Topology, Violation, Vocabulary, WorldRef, protocol,
 };
 
-use crate::kit::{count, measurements};
+use crate::shared::kit::{count, measurements};
 
 use super::configuration::Configuration;
 use super::consensus::{Content, PROCESSES, Process, Sends};
@@ -155,7 +155,7 @@ impl Node for Member {
     }
 
     fn label(data: Labelled<'_, Flp>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 
@@ -178,7 +178,7 @@ fn scheduler<'a>(step: &Step<Flp>, world: WorldRef<'a, Member>) -> Option<&'a Sc
 /// Bivalent: while the scheduler is an adversary, no process has decided, and both values can still be decided from the
 /// actual states of the processes. Two schedules prove this after each step.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct Bivalent {
+pub(super) struct Bivalent {
     /// The number of steps after which the monitor proved bivalence.
     pub proofs: u64,
 }
@@ -221,7 +221,7 @@ impl Monitor<Member> for Bivalent {
 /// Fair: every message is received within a bounded number of steps, and each process takes its turns. So the run is
 /// admissible: no message is lost and no process crashes.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct Fair;
+pub(super) struct Fair;
 
 impl Monitor<Member> for Fair {
     fn name(&self) -> &'static str {
@@ -261,7 +261,7 @@ impl Fair {
 
 /// Agreement and validity: all processes decide for the same value, which is the input of one of them.
 #[derive(Clone, Debug, Serialize)]
-pub struct Consensus {
+pub(super) struct Consensus {
     inputs: [u8; PROCESSES],
     first: Option<(NodeId, u8)>,
 }
@@ -385,7 +385,7 @@ impl Registration for Flp {
 
     /// The system is asynchronous, so any step may take any time. Links are reliable, and the scheduler needs no crash.
     fn fault_model(_parameters: &Parameters, nodes: u32) -> FaultModel {
-        crate::kit::only_delays(nodes)
+        crate::shared::kit::only_delays(nodes)
     }
 
     fn is_core(_parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {

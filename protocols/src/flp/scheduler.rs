@@ -14,7 +14,7 @@ use super::node::{Flp, Message, Note};
 const MAX_CONFIGURATIONS: usize = 4000;
 
 /// The leader that the failure detectors name when they are reliable.
-pub const LEADER: NodeId = NodeId(1);
+pub(crate) const LEADER: NodeId = NodeId(1);
 
 /// The scheduler of all steps.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

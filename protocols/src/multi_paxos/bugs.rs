@@ -41,4 +41,4 @@ bugs! {
 }
 
 /// All of them.
-pub const BUGS: &[Bug] = &[P11, P12, P13, P14, P18, P20, P21];
+pub(super) const BUGS: &[Bug] = &[P11, P12, P13, P14, P18, P20, P21];

@@ -24,7 +24,7 @@ pub struct Configurations {
 
 /// The acceptors from some slot on.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Configuration {
+pub(crate) struct Configuration {
     /// The first slot that it governs.
     pub from: Slot,
     /// The acceptors.
@@ -38,19 +38,22 @@ impl Configurations {
     }
 
     /// The members that decide `slot`.
-    pub fn governing(&self, slot: Slot) -> &[NodeId] {
+    pub(crate) fn governing(&self, slot: Slot) -> &[NodeId] {
         let known = self.all.iter().rev().find(|known| known.from <= slot);
         known.map_or(&[], |known| &known.members)
     }
 
     /// The configurations of `slot` and of all later slots, as far as they are known.
-    pub fn governing_from(&self, slot: Slot) -> impl Iterator<Item = &Configuration> + Clone {
+    pub(crate) fn governing_from(
+        &self,
+        slot: Slot,
+    ) -> impl Iterator<Item = &Configuration> + Clone {
         let first = self.all.partition_point(|known| known.from <= slot);
         self.all[first.saturating_sub(1)..].iter()
     }
 
     /// Whether `node` is an acceptor of `slot` or of any later slot, as far as is known.
-    pub fn is_member_from(&self, slot: Slot, node: NodeId) -> bool {
+    pub(crate) fn is_member_from(&self, slot: Slot, node: NodeId) -> bool {
         self.governing_from(slot).any(|known| known.members.contains(&node))
     }
 

@@ -2,7 +2,7 @@
 
 use orrery_sim::figure::{Cell, Combine, Sketch, Slot, Stage, Tone};
 
-use crate::figure::{Facts, ballot_of, few, joined, listed, or, positions, when};
+use crate::shared::figure::{Facts, ballot_of, few, joined, listed, or, positions, when};
 
 use super::message::{Administration, Command, Message, PValue};
 use super::numbers::Ballot;

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use crate::kv::{self, Operation, Request};
+use crate::shared::kv::{self, Operation, Request};
 
 use super::message::{Command, Message};
 

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use orrery_sim::{NodeId, OperationId};
 
-use crate::kv;
+use crate::shared::kv;
 
 use super::configuration::Configurations;
 use super::numbers::{Ballot, Round, Slot};
@@ -43,10 +43,10 @@ pub enum Command {
 
 impl Command {
     /// Nothing: it fills a gap.
-    pub const NO_OP: Self = Self::Store(kv::Command::NoOp);
+    pub(crate) const NO_OP: Self = Self::Store(kv::Command::NoOp);
 
     /// The command for the state machine.
-    pub const fn for_store(&self) -> &kv::Command {
+    pub(crate) const fn for_store(&self) -> &kv::Command {
         match self {
             Self::Store(command) => command,
             Self::Reconfigure { .. } => &kv::Command::NoOp,
@@ -54,7 +54,7 @@ impl Command {
     }
 
     /// The client's operation in it, if there is one.
-    pub const fn operation(&self) -> Option<OperationId> {
+    pub(crate) const fn operation(&self) -> Option<OperationId> {
         match self {
             Self::Store(command) => command.operation(),
             Self::Reconfigure { id, .. } => Some(*id),

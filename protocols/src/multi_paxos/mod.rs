@@ -57,7 +57,7 @@
 //! - Leader elections are started by random timeouts. PMMC leaves this open, and increases a timeout after each
 //!   preemption (§3).
 //! - An acceptor that has replaced slots by a snapshot sends the snapshot with its promise.
-//! - Clients' sessions, as for all replicated logs here: [`crate::kv`].
+//! - Clients' sessions, as for all replicated logs here: [`crate::shared::kv`].
 //! - A process that lost its disk never votes again, and an administrator may replace it. Paxos Made Live (§5.1) lets it
 //!   vote after a whole instance, which is easy to get wrong: see Michael et al., *Recovering Shared Objects Without
 //!   Stable Storage*, 2017. The journal's position tells a lost disk from a new one, as in [`crate::paxos`].
@@ -79,33 +79,29 @@
 
 mod acceptor;
 mod base;
-pub mod bugs;
-pub mod configuration;
+mod bugs;
+pub(crate) mod configuration;
 mod conformance;
 mod figure;
 mod forge;
-pub mod invariants;
+mod invariants;
 mod leader;
-pub mod message;
+mod message;
 mod numbers;
-pub mod quorums;
+mod quorums;
 mod reads;
 mod registration;
 mod replica;
 mod role;
 mod server;
-pub mod sites;
+mod sites;
 mod slots;
 mod statistics;
 mod units;
 mod variants;
 
-pub use message::{Administration, Command, Message, PValue, Snapshot};
-pub use numbers::{Ballot, Round, Slot};
-pub use quorums::Quorums;
-pub use registration::{Parameters, ReadBy};
-pub use role::{Commander, Leadership, Read, Role, Scout, pmax};
-pub use server::{
-    Acceptor, Learner, Lease, LeaseTerms, MultiPaxos, Note, Reads, Record, Server, Settings, Timer,
-};
-pub use slots::Slots;
+use message::{Administration, Command, Message};
+use numbers::{Ballot, Round, Slot};
+use role::{Leadership, Role};
+pub use server::MultiPaxos;
+use server::{Note, Reads, Record, Server, Timer};

@@ -20,12 +20,12 @@ pub struct Ballot {
 impl Ballot {
     /// The first ballot of `leader` that is above `other`.
     #[must_use]
-    pub fn above(other: Option<Self>, leader: NodeId) -> Self {
+    pub(crate) fn above(other: Option<Self>, leader: NodeId) -> Self {
         Self { round: other.map_or(0, |ballot| ballot.round) + 1, leader }
     }
 
     /// A number in the order of ballots, for fewer than a thousand nodes: 3002 for `b3.n2`.
-    pub fn as_epoch(self) -> u64 {
+    pub(crate) fn as_epoch(self) -> u64 {
         self.round * 1_000 + u64::from(self.leader.0)
     }
 }
@@ -93,16 +93,16 @@ number! {
 
 impl Slot {
     /// The first of all.
-    pub const FIRST: Self = Self(1);
+    pub(crate) const FIRST: Self = Self(1);
 
     /// So many slots later.
     #[must_use]
-    pub const fn plus(self, slots: usize) -> Self {
+    pub(crate) const fn plus(self, slots: usize) -> Self {
         Self(self.0 + slots as u64)
     }
 
     /// The number of slots from `earlier` up to this one; 0 if `earlier` is later.
-    pub const fn since(self, earlier: Self) -> usize {
+    pub(crate) const fn since(self, earlier: Self) -> usize {
         self.0.saturating_sub(earlier.0) as usize
     }
 }

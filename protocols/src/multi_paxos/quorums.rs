@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use orrery_sim::NodeId;
 
-use crate::quorum::majority;
+use crate::shared::quorum::majority;
 
 /// The rule that defines the quorums of a configuration.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -89,12 +89,12 @@ impl Quorums {
     }
 
     /// Whether these promises are enough for phase 1.
-    pub fn is_phase_1(&self, members: &[NodeId], set: &[NodeId]) -> bool {
+    pub(crate) fn is_phase_1(&self, members: &[NodeId], set: &[NodeId]) -> bool {
         self.is_quorum(Phase::One, members, set)
     }
 
     /// Whether a value that these accepted at one ballot is chosen.
-    pub fn is_phase_2(&self, members: &[NodeId], set: &[NodeId]) -> bool {
+    pub(crate) fn is_phase_2(&self, members: &[NodeId], set: &[NodeId]) -> bool {
         self.is_quorum(Phase::Two, members, set)
     }
 
@@ -127,7 +127,7 @@ impl Quorums {
     }
 
     /// How many members may be down, whichever they are, so that there are quorums of both phases among the others.
-    pub fn tolerates(&self, members: u32) -> u32 {
+    pub(crate) fn tolerates(&self, members: u32) -> u32 {
         match self {
             Self::Majority => members.saturating_sub(majority(members)),
             Self::Sizes { phase_1, phase_2 } => members.saturating_sub(*phase_1.max(phase_2)),

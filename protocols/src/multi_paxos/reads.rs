@@ -15,7 +15,7 @@
 
 use orrery_sim::{ClientId, Context, LocalTime, NodeId, OperationId, bug};
 
-use crate::kv::{self, Operation};
+use crate::shared::kv::{self, Operation};
 
 use super::bugs::LEASE_BY_WALL_CLOCK;
 use super::message::{Command, Message};

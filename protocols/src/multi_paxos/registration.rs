@@ -18,7 +18,7 @@ use orrery_sim::{
     Vocabulary, WorldRef,
 };
 
-use crate::kv::{self, Administered, Administration as _};
+use crate::shared::kv::{self, Administered, Administration as _};
 
 use super::message::{Administration, Message};
 use super::quorums::Quorums;
@@ -138,7 +138,7 @@ impl Parameters {
     }
 
     /// The acceptors of the first configuration.
-    pub fn initial_members(&self, nodes: u32) -> Vec<NodeId> {
+    pub(crate) fn initial_members(&self, nodes: u32) -> Vec<NodeId> {
         NodeId::all(self.acceptors.unwrap_or(nodes)).collect()
     }
 
@@ -224,7 +224,7 @@ impl Registration for MultiPaxos {
     }
 
     fn conformance() -> Option<Box<dyn Conformance>> {
-        Some(crate::conformance::checker::<Server>())
+        Some(crate::shared::conformance::checker::<Server>())
     }
 
     fn is_measured(note: &Note) -> bool {

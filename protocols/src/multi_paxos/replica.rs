@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use orrery_sim::{Context, NodeId, OperationId, bug};
 
-use crate::kv::{self, Administered, Operation, Output, Reply, Request};
+use crate::shared::kv::{self, Administered, Operation, Output, Reply, Request};
 
 use super::bugs::{ACCEPTED_AS_DECIDED, RECONFIGURES_AT_ONCE, SKIPS_GAPS};
 use super::message::{Administration, Command, Message, Snapshot};

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use orrery_sim::{ClientId, LocalTime, NodeId, OperationId, Position};
 
-use crate::kv::Operation;
+use crate::shared::kv::Operation;
 
 use super::message::{Command, PValue};
 use super::numbers::{Ballot, Round, Slot};
@@ -14,7 +14,7 @@ use super::numbers::{Ballot, Round, Slot};
 /// The role of a process as a leader. As an acceptor and as a replica, its role never changes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[expect(clippy::large_enum_variant, reason = "a process has one")]
-pub enum Role {
+pub(super) enum Role {
     /// Passive: another process leads, or there is no leader.
     Follower {
         /// The leader of the highest ballot, as far as is known. Clients are redirected to it.
@@ -28,7 +28,7 @@ pub enum Role {
 
 /// Phase 1 for all slots at once (PMMC, figure 6 (b)).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Scout {
+pub(crate) struct Scout {
     /// The ballot that is to be adopted.
     pub ballot: Ballot,
     /// Who has promised.
@@ -39,7 +39,7 @@ pub struct Scout {
 
 /// An active leader.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Leadership {
+pub(crate) struct Leadership {
     /// Its ballot.
     pub ballot: Ballot,
     /// The next slot to propose a command for.
@@ -76,7 +76,7 @@ pub struct Leadership {
 
 /// Phase 2 for one slot (PMMC, figure 6 (a)).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Commander {
+pub(crate) struct Commander {
     /// What is proposed.
     pub command: Command,
     /// The acceptors that have accepted it, in the order of arrival.
@@ -87,7 +87,7 @@ pub struct Commander {
 
 /// A read under way.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Read {
+pub(crate) struct Read {
     /// Who asks.
     pub id: OperationId,
     /// The operation.
@@ -98,7 +98,7 @@ pub struct Read {
 
 impl Leadership {
     /// The state of a leader whose scout was successful. Its proposals begin at `slot_out`.
-    pub fn new(scout: Scout, slot_out: Slot) -> Self {
+    pub(crate) fn new(scout: Scout, slot_out: Slot) -> Self {
         let mut leadership = Self {
             ballot: scout.ballot,
             slot_in: slot_out,
@@ -122,7 +122,7 @@ impl Leadership {
     }
 
     /// In the slots of which something was reported, predecessors may have had something chosen.
-    pub fn expect_predecessors(&mut self) {
+    pub(crate) fn expect_predecessors(&mut self) {
         let last = self.pvalues.last_key_value().map(|(slot, _)| slot.next());
         self.takeover = self.takeover.max(last.unwrap_or(self.takeover));
     }
@@ -130,7 +130,7 @@ impl Leadership {
 
 /// PMMC's *pmax* and ◁, a report at a time: of what was accepted in a slot, what has the highest ballot counts. If
 /// anything was chosen there, then it is this (P2c).
-pub fn pmax(
+pub(crate) fn pmax(
     pvalues: &mut BTreeMap<Slot, PValue>,
     reported: impl IntoIterator<Item = (Slot, PValue)>,
 ) {
@@ -144,7 +144,7 @@ pub fn pmax(
 
 #[cfg(test)]
 mod tests {
-    use crate::kv;
+    use crate::shared::kv;
 
     use super::*;
 

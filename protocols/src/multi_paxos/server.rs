@@ -12,8 +12,8 @@ use orrery_sim::{
     Sketch, Start, protocol,
 };
 
-use crate::kv::{Administered, Output, Store};
-use crate::replicated::{Milestone, Replica};
+use crate::shared::kv::{Administered, Output, Store};
+use crate::shared::replicated::{Milestone, Replica};
 
 use super::configuration::Configurations;
 use super::forge;
@@ -203,7 +203,7 @@ pub enum Note {
 
 /// The state of an acceptor (PMMC, figure 4).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Acceptor {
+pub(crate) struct Acceptor {
     /// The highest ballot that it has promised; ⊥ at first.
     pub ballot_num: Option<Ballot>,
     /// The accepted pvalues. For each slot there is only the last one, which has the highest ballot (PMMC, §4.1).
@@ -216,7 +216,7 @@ pub struct Acceptor {
 
 /// A promise to follow no other leader for some time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct Lease {
+pub(crate) struct Lease {
     /// The leader; unknown after a restart.
     pub leader: Option<NodeId>,
     /// Until when.
@@ -361,7 +361,7 @@ impl Node for Server {
     }
 
     fn label(data: Labelled<'_, MultiPaxos>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 
@@ -611,7 +611,7 @@ impl Server {
 /// Accessors for monitors, tests and other tools.
 impl Server {
     /// Its acceptor role.
-    pub const fn acceptor(&self) -> &Acceptor {
+    pub(crate) const fn acceptor(&self) -> &Acceptor {
         &self.acceptor
     }
 
@@ -621,7 +621,7 @@ impl Server {
     }
 
     /// Its state as a leader, if it is one.
-    pub const fn leadership(&self) -> Option<&Leadership> {
+    pub(crate) const fn leadership(&self) -> Option<&Leadership> {
         match &self.role {
             Role::Leader(leadership) => Some(leadership),
             Role::Follower { .. } | Role::Candidate(_) => None,
@@ -629,7 +629,7 @@ impl Server {
     }
 
     /// Whether it leads.
-    pub const fn is_leader(&self) -> bool {
+    pub(crate) const fn is_leader(&self) -> bool {
         self.leadership().is_some()
     }
 }

@@ -3,13 +3,13 @@
 use orrery_sim::buggify::Site;
 
 /// A leader may stop at any time, as if a higher ballot had preempted it (PMMC, §3).
-pub const RESIGNATION: Site =
+pub(crate) const RESIGNATION: Site =
     Site { name: "resignation", about: "a leader gives up its ballot at a heartbeat" };
 /// When a replica takes a snapshot is its own business (Paxos Made Live, §5.5).
-pub const EARLY_SNAPSHOT: Site = Site {
+pub(crate) const EARLY_SNAPSHOT: Site = Site {
     name: "early-snapshot",
     about: "a replica takes a snapshot even after very few decisions",
 };
 
 /// All of them.
-pub const SITES: &[Site] = &[RESIGNATION, EARLY_SNAPSHOT];
+pub(crate) const SITES: &[Site] = &[RESIGNATION, EARLY_SNAPSHOT];

@@ -25,7 +25,7 @@ impl<T> Slots<T> {
     }
 
     /// The slot after the last entry.
-    pub fn end(&self) -> Slot {
+    pub(crate) fn end(&self) -> Slot {
         self.first.plus(self.items.len())
     }
 
@@ -36,7 +36,7 @@ impl<T> Slots<T> {
     }
 
     /// All that it has from `slot` on, in order.
-    pub fn range(&self, slot: Slot) -> impl Iterator<Item = (Slot, &T)> {
+    pub(crate) fn range(&self, slot: Slot) -> impl Iterator<Item = (Slot, &T)> {
         let start = slot.since(self.first);
         let items = self.items.range(start..self.items.len()).enumerate();
         let first = self.first;
@@ -69,7 +69,7 @@ impl<T: Clone> Slots<T> {
     }
 
     /// Forgets all before `slot`.
-    pub fn forget_before(&mut self, slot: Slot) {
+    pub(crate) fn forget_before(&mut self, slot: Slot) {
         if slot <= self.first {
             return;
         }

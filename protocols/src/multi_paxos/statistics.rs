@@ -2,7 +2,7 @@
 
 use orrery_sim::registration::{Measurements, NoteEntry, Statistic};
 
-use crate::kit::{count, measurements, time};
+use crate::shared::kit::{count, measurements, time};
 
 use super::server::{MultiPaxos, Note};
 

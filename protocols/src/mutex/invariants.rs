@@ -4,7 +4,7 @@ use orrery_sim::{Monitor, NodeId, Step, WorldRef};
 
 use super::process::{Note, Phase, Process, Stamp};
 use super::{Algorithm, Mutex};
-use crate::kit::{Eventually, Facts, Invariant};
+use crate::shared::kit::{Eventually, Facts, Invariant};
 
 type World<'a> = WorldRef<'a, Process>;
 

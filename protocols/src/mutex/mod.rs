@@ -27,7 +27,7 @@ use orrery_sim::{
     WorldRef, protocol,
 };
 
-use crate::kit::{check_durations, check_nodes, count, only_delays, time};
+use crate::shared::kit::{check_durations, check_nodes, count, only_delays, time};
 pub use maekawa::quorum;
 use process::{Note, Phase, Process, Timer, Wire};
 

@@ -9,7 +9,7 @@ use orrery_sim::{Duration, Labelled, LocalTime, Node, NodeId, Sketch, Start};
 
 use super::{Algorithm, Contention, Ctx, Mutex, Parameters};
 use super::{central, lamport, maekawa, raymond, ricart_agrawala, suzuki_kasami};
-use crate::kit::label;
+use crate::shared::kit::label;
 
 /// The rules of an algorithm at one process.
 pub(super) trait Rules {

@@ -17,4 +17,4 @@ bugs! {
 }
 
 /// All of them.
-pub const BUGS: &[Bug] = &[G17, G18];
+pub(super) const BUGS: &[Bug] = &[G17, G18];

@@ -2,7 +2,7 @@
 
 use orrery_sim::figure::{Combine, MOST, Sketch, Tone};
 
-use crate::figure::{Facts, few, listed, or, when, yes_no};
+use crate::shared::figure::{Facts, few, listed, or, when, yes_no};
 
 use super::message::Message;
 use super::peer::{Note, Operation, Output, Peer, Timer};

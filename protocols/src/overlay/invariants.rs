@@ -18,15 +18,15 @@ use orrery_sim::{
     Duration, EventTime, Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef,
 };
 
-use crate::kit::{Facts, Invariant};
-use crate::undisturbed::{Undisturbed, by_any_clock, require_elapsed};
+use crate::shared::kit::{Facts, Invariant};
+use crate::shared::undisturbed::{Undisturbed, by_any_clock, require_elapsed};
 
 use super::liveness;
 use super::peer::{Note, Overlay, Peer};
 use super::registration::Parameters;
 
 /// All monitors, for a run of `nodes` nodes.
-pub fn all(settings: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Peer>>> {
+pub(super) fn all(settings: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Peer>>> {
     let mut monitors: Vec<Box<dyn Monitor<Peer>>> = vec![
         Box::new(DeliveredOnce::default()),
         Invariant::always(
@@ -45,7 +45,7 @@ pub fn all(settings: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Peer>>> {
 /// Either the broadcast arrives itself, or its announcement does. In that case the peer requests it after
 /// `graft_timeout` from each node that announced it, in turn. These are at most twice as many as `active`, because some
 /// may no longer be peers. A period is added for the latency of messages, and a quarter for clock drift.
-pub fn delivery_bound(settings: &Parameters) -> Duration {
+pub(crate) fn delivery_bound(settings: &Parameters) -> Duration {
     let grafts = settings.graft_again * u64::from(settings.active) * 2;
     by_any_clock(settings.graft_timeout + grafts + settings.period)
 }
@@ -53,13 +53,13 @@ pub fn delivery_bound(settings: &Parameters) -> Duration {
 /// The time within which a one-sided link disappears. The other node no longer answers questions, and after `patience`
 /// unanswered questions the link is dropped. One period is added for the next question, one for a question already in
 /// transit, and a quarter for clock drift.
-pub fn mutual_bound(settings: &Parameters) -> Duration {
+pub(crate) fn mutual_bound(settings: &Parameters) -> Duration {
     by_any_clock(settings.period * (settings.patience + 3))
 }
 
 /// No creation, no duplication (Plumtree, §2).
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct DeliveredOnce {
+pub(super) struct DeliveredOnce {
     broadcast: BTreeSet<OperationId>,
     /// The text of each broadcast at its first delivery, which is at its origin.
     texts: BTreeMap<OperationId, String>,
@@ -145,7 +145,7 @@ fn misshapen(id: NodeId, peer: &Peer, settings: &Parameters) -> Option<String> {
 
 /// Active Links Are Mutual (HyParView, §4.1).
 #[derive(Clone, Debug, Serialize)]
-pub struct ActiveLinksAreMutual {
+pub(super) struct ActiveLinksAreMutual {
     bound: Duration,
     /// Before this time, nodes may not have joined yet.
     join: Duration,
@@ -263,7 +263,7 @@ struct Due {
 /// Peers Deliver (Plumtree, §3.4): reliability on each link. If a node has delivered a broadcast, every node that
 /// remains its peer delivers it too.
 #[derive(Clone, Debug, Serialize)]
-pub struct PeersDeliver {
+pub(super) struct PeersDeliver {
     bound: Duration,
     /// When the faults ended. Earlier messages may have been lost.
     calm: Option<SimTime>,

@@ -16,7 +16,7 @@ use orrery_sim::{
     Duration, EventTime, Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef,
 };
 
-use crate::undisturbed::{Quiet, all_work, by_any_clock, require_elapsed};
+use crate::shared::undisturbed::{Quiet, all_work, by_any_clock, require_elapsed};
 
 use super::invariants::mutual_bound;
 use super::peer::{Note, Overlay, Peer};
@@ -39,7 +39,7 @@ pub(super) fn all(settings: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Peer
 /// The time within which a node with enough room has made all known nodes its peers. In each period
 /// it asks one node of its passive view, and in each `reconnect`-th period one lost peer. Before
 /// that, an old request and a one-sided link may have to time out.
-pub fn repair_bound(settings: &Parameters, nodes: u32) -> Duration {
+pub(crate) fn repair_bound(settings: &Parameters, nodes: u32) -> Duration {
     let names = u64::from(nodes.saturating_sub(1));
     let periods = settings.patience + 3 + names * (settings.reconnect + 1);
     by_any_clock(settings.period * periods)
@@ -47,7 +47,7 @@ pub fn repair_bound(settings: &Parameters, nodes: u32) -> Duration {
 
 /// The time within which a broadcast reaches all nodes. A step takes at most as long as requesting an announced
 /// broadcast, for which a period is ample, and no path is longer than n − 1 steps.
-pub fn reach_bound(settings: &Parameters, nodes: u32) -> Duration {
+pub(crate) fn reach_bound(settings: &Parameters, nodes: u32) -> Duration {
     by_any_clock(settings.graft_timeout + settings.period) * u64::from(nodes.saturating_sub(1))
 }
 

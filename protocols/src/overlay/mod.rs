@@ -54,18 +54,15 @@
 //! Batches of announcements, X-BOT, forgetting old broadcasts: a node keeps what it has delivered.
 
 mod broadcast;
-pub mod bugs;
+mod bugs;
 mod figure;
-pub mod invariants;
+mod invariants;
 pub mod liveness;
 mod membership;
-pub mod message;
+mod message;
 mod peer;
 mod registration;
 mod shuffle;
 mod views;
 
-pub use message::Message;
-pub use peer::{Note, Operation, Output, Overlay, Peer, Timer};
-pub use registration::Parameters;
-pub use views::Views;
+pub use peer::{Overlay, Peer};

@@ -186,7 +186,7 @@ impl Node for Peer {
     }
 
     fn label(data: Labelled<'_, Overlay>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 
@@ -197,17 +197,17 @@ impl Peer {
     }
 
     /// The peers that get complete broadcasts.
-    pub const fn eager(&self) -> &BTreeSet<NodeId> {
+    pub(crate) const fn eager(&self) -> &BTreeSet<NodeId> {
         &self.eager
     }
 
     /// The peers that get announcements.
-    pub const fn lazy(&self) -> &BTreeSet<NodeId> {
+    pub(crate) const fn lazy(&self) -> &BTreeSet<NodeId> {
         &self.lazy
     }
 
     /// The number of broadcasts delivered here since the last restart.
-    pub fn delivered(&self) -> usize {
+    pub(crate) fn delivered(&self) -> usize {
         self.received.len()
     }
 

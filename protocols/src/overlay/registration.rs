@@ -12,7 +12,7 @@ use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
-use crate::kit::check_positive;
+use crate::shared::kit::check_positive;
 
 use super::message::Message;
 use super::peer::{Note, Operation, Overlay, Peer, Timer};

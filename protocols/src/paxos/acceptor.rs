@@ -13,7 +13,7 @@ use super::process::{Learning, Note, Paxos, Process, Record};
 
 /// The state that an acceptor must never lose (§2.5). It is durable before any message that depends on it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Acceptor {
+pub(crate) struct Acceptor {
     /// The highest number that it has promised: it accepts nothing below.
     pub promised: Option<Ballot>,
     /// The highest-numbered proposal that it has accepted.

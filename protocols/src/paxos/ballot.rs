@@ -18,7 +18,7 @@ pub struct Ballot {
 
 impl Ballot {
     /// One number for tools that compare ballots without knowing them.
-    pub const fn epoch(self) -> u64 {
+    pub(crate) const fn epoch(self) -> u64 {
         (self.round << 16) | (self.proposer.0 as u64 & 0xFFFF)
     }
 }

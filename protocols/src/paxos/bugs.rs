@@ -64,4 +64,4 @@ bugs! {
 }
 
 /// All of them.
-pub const BUGS: &[Bug] = &[P1, P2, P3, P4, P5, P6, P7, P8, P9, P10, P17, P19];
+pub(super) const BUGS: &[Bug] = &[P1, P2, P3, P4, P5, P6, P7, P8, P9, P10, P17, P19];

@@ -1,8 +1,8 @@
-//! The [conformance rules](crate::conformance) of Paxos. Sections are those of *Paxos Made Simple*.
+//! The [conformance rules](crate::shared::conformance) of Paxos. Sections are those of *Paxos Made Simple*.
 
 use orrery_sim::{Ending, Position};
 
-use crate::conformance::{
+use crate::shared::conformance::{
     self, Check, Conforming, Input, Rule, answers_clients, implies, require, rule, sends_to_others,
     syncs_when_needed,
 };
@@ -15,7 +15,7 @@ type Turn<'a> = conformance::Turn<'a, Process>;
 
 /// What the rules remember of a process.
 #[derive(Clone, Debug, Default)]
-pub struct Memory {
+pub(crate) struct Memory {
     /// The highest ballot that its acceptor has promised, or that a refusal has named.
     highest: Option<Ballot>,
 }

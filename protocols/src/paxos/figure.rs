@@ -2,7 +2,7 @@
 
 use orrery_sim::figure::{Cell, Combine, Sketch, Tone};
 
-use crate::figure::{Facts, author, ballot_of, colour_of, learned, or};
+use crate::shared::figure::{Facts, author, ballot_of, colour_of, learned, or};
 
 use super::acceptor::Acceptor;
 use super::ballot::{Ballot, Proposal};

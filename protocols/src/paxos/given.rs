@@ -2,7 +2,7 @@
 
 use orrery_sim::NodeId;
 
-use crate::kit::text_of_each;
+use crate::shared::kit::text_of_each;
 
 use super::acceptor::Acceptor;
 use super::registration::Parameters;

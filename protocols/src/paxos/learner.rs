@@ -15,7 +15,7 @@ use super::variants;
 
 /// The state of a learner. It is lost in a crash. If a client then asks for the value again, a proposer determines it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Learner {
+pub(super) struct Learner {
     /// The acceptances, by number.
     pub votes: BTreeMap<Ballot, Votes>,
     /// What was chosen.
@@ -24,7 +24,7 @@ pub struct Learner {
 
 /// The acceptances of one proposal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Votes {
+pub(super) struct Votes {
     /// Its value.
     pub value: String,
     /// Which acceptors have accepted it.

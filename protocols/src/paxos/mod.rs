@@ -62,24 +62,24 @@
 //!
 #![doc = include_str!("details.md")]
 
-pub mod acceptor;
+mod acceptor;
 mod ballot;
 mod base;
-pub mod bugs;
+mod bugs;
 mod conformance;
 mod figure;
 mod given;
-pub mod invariants;
-pub mod learner;
-pub mod message;
+mod invariants;
+mod learner;
+mod message;
 mod process;
-pub mod proposer;
+mod proposer;
 mod registration;
 mod statistics;
 mod units;
 mod variants;
 
-pub use ballot::{Ballot, Proposal};
-pub use message::Message;
-pub use process::{Learning, Note, Operation, Output, Paxos, Process, Record, Settings, Timer};
-pub use registration::Parameters;
+use ballot::{Ballot, Proposal};
+use message::Message;
+pub use process::Paxos;
+use process::{Learning, Note, Process, Record, Timer};

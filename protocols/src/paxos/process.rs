@@ -10,7 +10,7 @@ use orrery_sim::{
     protocol,
 };
 
-use crate::quorum::majority;
+use crate::shared::quorum::majority;
 
 use super::acceptor::Acceptor;
 use super::ballot::{Ballot, Proposal};
@@ -276,7 +276,7 @@ impl Node for Process {
     }
 
     fn label(data: Labelled<'_, Paxos>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 
@@ -384,17 +384,17 @@ impl Process {
 /// Accessors for monitors, tests and other tools.
 impl Process {
     /// It as an acceptor, if it is one.
-    pub const fn acceptor(&self) -> Option<&Acceptor> {
+    pub(crate) const fn acceptor(&self) -> Option<&Acceptor> {
         self.acceptor.as_ref()
     }
 
     /// It as a proposer, if it is one.
-    pub const fn proposer(&self) -> Option<&Proposer> {
+    pub(crate) const fn proposer(&self) -> Option<&Proposer> {
         self.proposer.as_ref()
     }
 
     /// What it knows to be chosen.
-    pub fn learned(&self) -> Option<&Proposal> {
+    pub(crate) fn learned(&self) -> Option<&Proposal> {
         self.learner.as_ref()?.learned.as_ref()
     }
 }

@@ -13,7 +13,7 @@ use super::process::{Note, Output, Paxos, Process, Record, Timer};
 
 /// The state of a proposer. Only `tried` is durable.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Proposer {
+pub(crate) struct Proposer {
     /// The highest number that it has tried (§2.5): it never uses one twice.
     pub tried: Option<Ballot>,
     /// The highest number that it knows of. Lower numbers would be refused.
@@ -28,7 +28,7 @@ pub struct Proposer {
 
 /// The phase of a proposer's current number.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub enum Phase {
+pub(crate) enum Phase {
     /// It proposes nothing.
     Idle,
     /// It learned of a higher number, and waits before it tries again.
@@ -61,7 +61,7 @@ pub enum Phase {
 
 impl Phase {
     /// The number under which it works.
-    pub const fn ballot(&self) -> Option<Ballot> {
+    pub(crate) const fn ballot(&self) -> Option<Ballot> {
         match self {
             Self::Idle | Self::GivingWay => None,
             Self::Preparing { ballot, .. } | Self::Prepared { ballot, .. } => Some(*ballot),
@@ -72,7 +72,7 @@ impl Phase {
 
 impl Proposer {
     /// One that is idle, and has tried this number before.
-    pub const fn new(tried: Option<Ballot>) -> Self {
+    pub(crate) const fn new(tried: Option<Ballot>) -> Self {
         Self { tried, seen: tried, wish: None, clients: vec![], phase: Phase::Idle }
     }
 }

@@ -17,7 +17,7 @@ use orrery_sim::{
     WorldRef,
 };
 
-use crate::quorum::majority;
+use crate::shared::quorum::majority;
 
 use super::message::Message;
 use super::process::{Learning, Note, Operation, Paxos, Process, Record, Settings, Timer};
@@ -219,7 +219,7 @@ impl Registration for Paxos {
     }
 
     fn conformance() -> Option<Box<dyn Conformance>> {
-        Some(crate::conformance::checker::<Process>())
+        Some(crate::shared::conformance::checker::<Process>())
     }
 
     fn measure(_world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Measurements {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use orrery_sim::registration::{Measurements, NoteEntry, Statistic};
 
-use crate::kit::{count, measurements, time};
+use crate::shared::kit::{count, measurements, time};
 
 use super::process::{Note, Paxos};
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::quorum::majority;
+use crate::shared::quorum::majority;
 
 use super::ballot::Proposal;
 use super::learner::Learner;

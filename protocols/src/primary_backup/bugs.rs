@@ -22,4 +22,4 @@ bugs! {
 }
 
 /// All of them.
-pub const BUGS: &[Bug] = &[Q13, Q14, Q15];
+pub(super) const BUGS: &[Bug] = &[Q13, Q14, Q15];

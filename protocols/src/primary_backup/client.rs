@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use orrery_sim::{Context, OperationId, Start};
 
-use crate::kv::{Operation, Reply, Request};
+use crate::shared::kv::{Operation, Reply, Request};
 
 use super::message::Message;
 use super::view::View;

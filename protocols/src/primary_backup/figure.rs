@@ -3,7 +3,7 @@
 use orrery_sim::NodeId;
 use orrery_sim::figure::{Combine, Sketch, Slot, Tone};
 
-use crate::figure::{Facts, few, joined, or, stage, when};
+use crate::shared::figure::{Facts, few, joined, or, stage, when};
 
 use super::log::{Entry, Index};
 use super::message::{Alive, Message, Update};

@@ -4,8 +4,8 @@ use serde::Serialize;
 
 use orrery_sim::Sequence;
 
-use crate::kv::{Command, Request};
-use crate::number::number;
+use crate::shared::kv::{Command, Request};
+use crate::shared::number::number;
 
 use super::view::Epoch;
 
@@ -15,12 +15,6 @@ number! {
 }
 
 impl Index {
-    /// The index this many places later.
-    #[must_use]
-    pub const fn plus(self, places: usize) -> Self {
-        Self(self.0 + places as u64)
-    }
-
     /// The previous index; `i0` stays `i0`.
     #[must_use]
     pub const fn previous(self) -> Self {
@@ -62,7 +56,7 @@ impl Log {
     }
 
     /// The epoch of the entry at `index`; `e0` before the first entry.
-    pub fn epoch_at(&self, index: Index) -> Option<Epoch> {
+    pub(crate) fn epoch_at(&self, index: Index) -> Option<Epoch> {
         if index == Index(0) {
             return Some(Epoch(0));
         }
@@ -88,7 +82,7 @@ impl Log {
     }
 
     /// Deletes the entry at `index` and all later ones. Returns their epochs.
-    pub fn truncate_from(&mut self, index: Index) -> Vec<Epoch> {
+    pub(crate) fn truncate_from(&mut self, index: Index) -> Vec<Epoch> {
         let gone = self.from(index).map(|entry| entry.epoch).collect();
         self.entries.truncate(usize::try_from(index.previous().0).unwrap_or(usize::MAX));
         gone

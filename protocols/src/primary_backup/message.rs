@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use orrery_sim::{LocalTime, NodeId, OperationId};
 
-use crate::kv::{Reply, Request};
+use crate::shared::kv::{Reply, Request};
 
 use super::log::{Entry, Index};
 use super::view::{Epoch, View};

@@ -56,12 +56,12 @@
 #![doc = include_str!("details.md")]
 
 mod backup;
-pub mod bugs;
+mod bugs;
 mod client;
 mod figure;
-pub mod invariants;
-pub mod log;
-pub mod message;
+mod invariants;
+mod log;
+mod message;
 mod primary;
 mod registration;
 mod server;
@@ -76,18 +76,17 @@ use orrery_sim::{
     Context, Duration, Labelled, Law, Node, NodeId, OperationId, Sketch, Start, protocol,
 };
 
-use crate::kv::{Command, Operation, Output, Store};
-use crate::replicated::{Milestone, Replica};
+use crate::shared::kv::{Command, Operation, Output, Store};
+use crate::shared::replicated::{Milestone, Replica};
 
-pub use client::Client;
-pub use log::{Entry, Index, Log};
-pub use message::Message;
-pub use registration::Parameters;
-pub use server::Server;
-pub use view::{Epoch, View, ViewService};
+use client::Client;
+use log::{Entry, Index, Log};
+use message::Message;
+use server::Server;
+use view::{Epoch, View, ViewService};
 
 /// The node that appoints the primary.
-pub const VIEW_SERVICE: NodeId = NodeId(1);
+pub(crate) const VIEW_SERVICE: NodeId = NodeId(1);
 
 /// The protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -362,7 +361,7 @@ impl Node for Party {
     }
 
     fn label(data: Labelled<'_, PrimaryBackup>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 

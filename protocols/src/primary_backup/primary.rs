@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use orrery_sim::{Context, Duration, LocalTime, NodeId, OperationId, Position, bug};
 
-use crate::kv::{Operation, Reply, Request};
+use crate::shared::kv::{Operation, Reply, Request};
 
 use super::bugs::ANSWERS_BEFORE_BACKUPS;
 use super::log::{Entry, Index};

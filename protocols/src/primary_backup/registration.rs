@@ -13,7 +13,7 @@ use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabul
 
 use crate::chain;
 use crate::engine::Times;
-use crate::kv::{self, Operation};
+use crate::shared::kv::{self, Operation};
 
 use super::message::Message;
 use super::view::{Epoch, View};

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use orrery_sim::{Context, Duration, LocalTime, NodeId, Position, Start, bug};
 
-use crate::kv::{Operation, Request, Store};
+use crate::shared::kv::{Operation, Request, Store};
 
 use super::bugs::TRUNCATES_AT_RESTART;
 use super::log::{Index, Log};
@@ -301,7 +301,7 @@ impl Server {
 /// Accessors for monitors, tests and other tools.
 impl Server {
     /// The epoch that it takes part in.
-    pub const fn epoch(&self) -> Epoch {
+    pub(crate) const fn epoch(&self) -> Epoch {
         self.epoch
     }
 
@@ -310,13 +310,8 @@ impl Server {
         &self.log
     }
 
-    /// The last entry that it knows to be committed.
-    pub const fn committed(&self) -> Index {
-        self.committed
-    }
-
     /// The last entry that it executed.
-    pub const fn executed(&self) -> Index {
+    pub(crate) const fn executed(&self) -> Index {
         self.executed
     }
 
@@ -326,7 +321,7 @@ impl Server {
     }
 
     /// `Prmy` of BMST: whether it would answer a query if its clock showed `now`.
-    pub fn is_primary(&self, now: LocalTime) -> bool {
+    pub(crate) fn is_primary(&self, now: LocalTime) -> bool {
         self.primary.as_ref().is_some_and(Primary::is_serving)
             && self.lease_until.is_some_and(|end| now < end)
     }

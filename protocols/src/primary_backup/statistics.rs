@@ -3,8 +3,8 @@
 use orrery_sim::WorldRef;
 use orrery_sim::registration::{Measurements, NoteEntry, Statistic};
 
-use crate::kit::count;
-use crate::kv::service::{OUTAGE, QUERY_LATENCY, THROUGHPUT, UPDATE_LATENCY, of_service};
+use crate::shared::kit::count;
+use crate::shared::kv::service::{OUTAGE, QUERY_LATENCY, THROUGHPUT, UPDATE_LATENCY, of_service};
 
 use super::{Note, Party, PrimaryBackup};
 

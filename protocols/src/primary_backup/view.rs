@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use orrery_sim::{Context, LocalTime, NodeId, Start};
 
-use crate::number::number;
+use crate::shared::number::number;
 
 use super::message::{Alive, Message};
 use super::{Note, PrimaryBackup, Record, Settings, Timer};

@@ -5,12 +5,12 @@ use serde::{Deserialize, Serialize};
 
 use orrery_sim::{Context, NodeId, OperationId};
 
-use crate::kv::{Administered, Administration};
+use crate::shared::kv::{Administered, Administration};
 
 use super::{Raft, Role, Server};
 
 /// A client's operation or an administrator's.
-pub type Operation = Administered<Request>;
+pub(super) type Operation = Administered<Request>;
 
 /// An administrator's request. It is answered with `Done` once it is so, and fails where it cannot be.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -9,7 +9,7 @@ use orrery_sim::NodeId;
 /// A map from servers, sorted. A cluster has few servers, so a linear search is faster than a tree, and leaders use it
 /// for every response.
 #[derive(Clone, Default, PartialEq, Eq)]
-pub struct ByServer<T>(Vec<(NodeId, T)>);
+pub(super) struct ByServer<T>(Vec<(NodeId, T)>);
 
 impl<T> ByServer<T> {
     /// The position of `id`, or where it would be inserted. Servers are numbered from 1, so each is at its number, or a
@@ -27,12 +27,12 @@ impl<T> ByServer<T> {
     }
 
     /// The value for `id`, if there is one.
-    pub fn get(&self, id: NodeId) -> Option<&T> {
+    pub(super) fn get(&self, id: NodeId) -> Option<&T> {
         self.place(id).ok().map(|place| &self.0[place].1)
     }
 
     /// The value for `id` for modification; inserts `first` if there is none.
-    pub fn get_or_insert(&mut self, id: NodeId, first: T) -> &mut T {
+    pub(crate) fn get_or_insert(&mut self, id: NodeId, first: T) -> &mut T {
         let place = self.place(id).unwrap_or_else(|place| {
             self.0.insert(place, (id, first));
             place

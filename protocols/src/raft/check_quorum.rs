@@ -20,7 +20,7 @@ use super::{Message, Note, Raft, Role, Server, Term};
 
 /// When a leader last heard from its followers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Contact {
+pub(super) struct Contact {
     /// When it was elected, by its own clock. Followers did not have to answer it before.
     pub since: LocalTime,
     /// When a response of each follower came, by the leader's own clock.

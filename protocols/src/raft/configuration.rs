@@ -7,7 +7,7 @@ use serde::Deserialize;
 
 use orrery_sim::{ClientId, NodeId, OperationId};
 
-use crate::quorum::{majority, reached_by};
+use crate::shared::quorum::{majority, reached_by};
 
 use super::servers::Servers;
 
@@ -39,7 +39,7 @@ impl Configuration {
     }
 
     /// Whether both have the same voters and learners, whichever changes led to them.
-    pub fn has_same_servers(&self, other: &Self) -> bool {
+    pub(crate) fn has_same_servers(&self, other: &Self) -> bool {
         (&self.voters, &self.old_voters, &self.learners)
             == (&other.voters, &other.old_voters, &other.learners)
     }
@@ -50,32 +50,32 @@ impl Configuration {
     }
 
     /// Whether it is the joint configuration of a change in progress.
-    pub const fn is_joint(&self) -> bool {
+    pub(crate) const fn is_joint(&self) -> bool {
         self.old_voters.is_some()
     }
 
     /// The servers that vote, can be elected and count towards commitment; in a joint configuration, the new ones.
-    pub const fn voters(&self) -> &Servers {
+    pub(crate) const fn voters(&self) -> &Servers {
         &self.voters
     }
 
     /// Those who only listen.
-    pub const fn learners(&self) -> &Servers {
+    pub(crate) const fn learners(&self) -> &Servers {
         &self.learners
     }
 
     /// Whether `id` has a say.
-    pub fn is_voter(&self, id: NodeId) -> bool {
+    pub(crate) fn is_voter(&self, id: NodeId) -> bool {
         self.majorities().any(|voters| voters.has(id))
     }
 
     /// Everybody who gets the log.
-    pub fn members(&self) -> Servers {
+    pub(crate) fn members(&self) -> Servers {
         self.everybody().collect()
     }
 
     /// The same, some of them twice, without a set: leaders ask for every round of messages.
-    pub fn everybody(&self) -> impl Iterator<Item = NodeId> {
+    pub(crate) fn everybody(&self) -> impl Iterator<Item = NodeId> {
         self.voting().chain(self.learners.iter().copied())
     }
 
@@ -86,7 +86,7 @@ impl Configuration {
 
     /// Whether the servers for which `has` is true are a quorum: a majority of the voters, and in a joint configuration
     /// also of the old ones.
-    pub fn is_quorum(&self, has: impl Fn(NodeId) -> bool) -> bool {
+    pub(crate) fn is_quorum(&self, has: impl Fn(NodeId) -> bool) -> bool {
         self.majorities().all(|voters| {
             let count = voters.iter().filter(|id| has(**id)).count();
             majority(voters.len() as u32) as usize <= count
@@ -94,7 +94,10 @@ impl Configuration {
     }
 
     /// The highest value that a quorum has reached. `value` returns that of each server.
-    pub fn reached_by<T: Ord + Copy>(&self, value: impl Fn(NodeId) -> Option<T>) -> Option<T> {
+    pub(crate) fn reached_by<T: Ord + Copy>(
+        &self,
+        value: impl Fn(NodeId) -> Option<T>,
+    ) -> Option<T> {
         let reached = |voters: &Servers| {
             reached_by(majority(voters.len() as u32), voters.iter().filter_map(|id| value(*id)))
         };
@@ -105,7 +108,7 @@ impl Configuration {
 
     /// Adds a voter, which is then no longer a learner.
     #[must_use]
-    pub fn with_voter(mut self, server: NodeId) -> Self {
+    pub(crate) fn with_voter(mut self, server: NodeId) -> Self {
         self.learners.remove(server);
         self.voters.insert(server);
         self
@@ -113,14 +116,14 @@ impl Configuration {
 
     /// With one learner more.
     #[must_use]
-    pub fn with_learner(mut self, server: NodeId) -> Self {
+    pub(crate) fn with_learner(mut self, server: NodeId) -> Self {
         self.learners.insert(server);
         self
     }
 
     /// Without `server`.
     #[must_use]
-    pub fn without(mut self, server: NodeId) -> Self {
+    pub(crate) fn without(mut self, server: NodeId) -> Self {
         self.voters.remove(server);
         self.learners.remove(server);
         self
@@ -128,7 +131,7 @@ impl Configuration {
 
     /// The joint configuration on the way to one with these voters.
     #[must_use]
-    pub fn towards(self, voters: Servers) -> Self {
+    pub(crate) fn towards(self, voters: Servers) -> Self {
         let learners = self.learners.without(&voters).collect();
         Self { voters, old_voters: Some(self.voters), learners, sessions: self.sessions }
     }
@@ -152,7 +155,7 @@ impl Configuration {
 
     /// Whether every quorum of this configuration shares a server with every quorum of `other`: only then can the two
     /// be in use at the same time without two leaders, or two commitments, that know nothing of each other.
-    pub fn meets(&self, other: &Self) -> bool {
+    pub(crate) fn meets(&self, other: &Self) -> bool {
         let servers: Servers = self.voting().chain(other.voting()).collect();
         // The servers of one quorum, and all others: is there a quorum among them?
         let mut sides = (0..1_u64 << servers.len().min(Self::MANY)).map(|side| {

@@ -6,7 +6,7 @@ use std::mem;
 
 use orrery_sim::{Context, DurationRange, NodeId, bug};
 
-use crate::quorum::majority;
+use crate::shared::quorum::majority;
 
 use super::bugs::{
     COUNTS_DUPLICATE_VOTE, COUNTS_STALE_VOTE, EQUAL_TIMEOUTS, IGNORES_LOG_LENGTH,
@@ -214,6 +214,6 @@ impl Server {
 ///
 /// A voter has every committed entry that it helped to commit. Since a majority did, no candidate
 /// gets a majority without having it too.
-pub fn is_up_to_date(candidates: (Term, Index), voters: (Term, Index)) -> bool {
+pub(crate) fn is_up_to_date(candidates: (Term, Index), voters: (Term, Index)) -> bool {
     voters <= candidates
 }

@@ -5,7 +5,7 @@
 
 use orrery_sim::{Context, NodeId, OperationId, Start};
 
-use crate::kv::{Command, Operation};
+use crate::shared::kv::{Command, Operation};
 
 use super::message::AppendEntries;
 use super::{Index, Leadership, Message, Note, Payload, Raft, Reader, Role, Round, Server};

@@ -2,9 +2,9 @@
 
 use orrery_sim::figure::{Cell, Combine, Sketch, Slot, Tone};
 
-use crate::figure::{Facts, few, joined, or, stage, when, yes_no};
-use crate::kv::{Command, Operation};
-use crate::quorum::majority;
+use crate::shared::figure::{Facts, few, joined, or, stage, when, yes_no};
+use crate::shared::kv::{Command, Operation};
+use crate::shared::quorum::majority;
 
 use super::administration::Request;
 use super::message::{AppendEntries, AppendEntriesResponse, Outcome};

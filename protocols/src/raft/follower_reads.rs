@@ -8,14 +8,14 @@ use serde::Serialize;
 
 use orrery_sim::{Context, NodeId, OperationId};
 
-use crate::kv::Operation;
+use crate::shared::kv::Operation;
 
 use super::message::{ReadIndex, ReadIndexResponse};
 use super::{Index, Message, Raft, Reader, Role, Server};
 
 /// A read that a follower has taken on.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct FollowerRead {
+pub(super) struct FollowerRead {
     /// Who asks.
     pub id: OperationId,
     /// The operation.

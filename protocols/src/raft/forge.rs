@@ -4,7 +4,7 @@
 
 use orrery_sim::random::Draw;
 
-use crate::kv::Command;
+use crate::shared::kv::Command;
 
 use super::message::{AppendEntries, AppendEntriesResponse, Outcome};
 use super::message::{PreVoteResponse, ReadIndexResponse, RequestVote, RequestVoteResponse};

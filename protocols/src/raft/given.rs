@@ -2,7 +2,7 @@
 
 use orrery_sim::NodeId;
 
-use crate::kv::Command;
+use crate::shared::kv::Command;
 
 use super::{Config, Entry, Index, Record, Term};
 

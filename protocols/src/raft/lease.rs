@@ -27,7 +27,7 @@ const ONE: u64 = 1_000_000;
 
 /// The state of a leader's own lease.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Lease {
+pub(super) struct Lease {
     /// The rounds that no quorum has answered, each with its start by the leader's own clock.
     pub begun: VecDeque<(Round, LocalTime)>,
     /// The start of the latest round that a quorum has answered.
@@ -89,12 +89,12 @@ pub struct DriftBound(u64);
 
 impl DriftBound {
     /// 1: no two clocks run apart.
-    pub const NONE: Self = Self(ONE);
+    pub(crate) const NONE: Self = Self(ONE);
     /// 1.25: clocks that are off by up to a ninth.
-    pub const DEFAULT: Self = Self(ONE + ONE / 4);
+    pub(crate) const DEFAULT: Self = Self(ONE + ONE / 4);
 
     /// A duration on the fastest clock, as the slowest may measure it; rounded down.
-    pub fn divide(self, duration: Duration) -> Duration {
+    pub(crate) fn divide(self, duration: Duration) -> Duration {
         duration.checked_mul_ratio(ONE, self.0).unwrap_or(duration)
     }
 

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use orrery_sim::Sequence;
 use orrery_sim::sequence::Iter;
 
-use crate::kv::Command;
+use crate::shared::kv::Command;
 
 use super::configuration::Configuration;
 use super::numbers::{Index, Term};
@@ -44,12 +44,12 @@ pub struct Log {
 
 impl Log {
     /// The log of which a snapshot stands for everything up to `index`, of `term`.
-    pub fn behind(index: Index, term: Term) -> Self {
+    pub(crate) fn behind(index: Index, term: Term) -> Self {
         Self { base_index: index, base_term: term, entries: Sequence::new() }
     }
 
     /// The last entry that was given up for a snapshot; `i0` without one.
-    pub const fn base_index(&self) -> Index {
+    pub(crate) const fn base_index(&self) -> Index {
         self.base_index
     }
 
@@ -64,12 +64,12 @@ impl Log {
     }
 
     /// The index of the last entry; `i0` if there is none.
-    pub fn last_index(&self) -> Index {
+    pub(crate) fn last_index(&self) -> Index {
         self.base_index.plus(self.entries.len())
     }
 
     /// The term of the last entry; `t0` if there is none, as in raft.tla.
-    pub fn last_term(&self) -> Term {
+    pub(crate) fn last_term(&self) -> Term {
         self.entries.last().map_or(self.base_term, |entry| entry.term)
     }
 
@@ -86,7 +86,7 @@ impl Log {
     }
 
     /// The term of the entry at `index`, if that is known; `t0` before the first entry.
-    pub fn term_at(&self, index: Index) -> Option<Term> {
+    pub(crate) fn term_at(&self, index: Index) -> Option<Term> {
         if index == self.base_index {
             return Some(self.base_term);
         }
@@ -105,7 +105,7 @@ impl Log {
     }
 
     /// Up to `max` entries from `first` on, which must be after the snapshot.
-    pub fn slice(&self, first: Index, max: u32) -> Iter<'_, Entry> {
+    pub(crate) fn slice(&self, first: Index, max: u32) -> Iter<'_, Entry> {
         let start = self.place(first).unwrap_or(0);
         self.entries.range(start..start.saturating_add(max as usize))
     }
@@ -117,19 +117,19 @@ impl Log {
     }
 
     /// Deletes the entry at `index` and all that follow it.
-    pub fn truncate_from(&mut self, index: Index) {
+    pub(crate) fn truncate_from(&mut self, index: Index) {
         self.entries.truncate(self.place(index).unwrap_or(0));
     }
 
     /// Gives up the entries up to `index`, of `term`: a snapshot stands for them. What follows stays.
-    pub fn compact(&mut self, index: Index, term: Term) {
+    pub(crate) fn compact(&mut self, index: Index, term: Term) {
         let kept = self.slice(index.next(), u32::MAX).cloned().collect();
         *self = Self { base_index: index, base_term: term, entries: kept };
     }
 
     /// Where a leader should try again after it found no match at `index` (§5.3, the optimisation). If the log is too
     /// short, this is after its end. Otherwise it is the first entry of the conflicting term.
-    pub fn retry_from(&self, index: Index) -> Index {
+    pub(crate) fn retry_from(&self, index: Index) -> Index {
         let Some(conflicting) = self.term_at(index) else { return self.last_index().next() };
         let end = self.place(index).unwrap_or(0);
         let others = self.entries.range(0..end).rposition(|entry| entry.term != conflicting);
@@ -147,7 +147,7 @@ impl Entry {
     }
 
     /// An entry for the state machine.
-    pub const fn of_command(term: Term, command: Command) -> Self {
+    pub(crate) const fn of_command(term: Term, command: Command) -> Self {
         Self { term, payload: Payload::Command(command) }
     }
 

@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use orrery_sim::{Context, LocalTime, NodeId, OperationId, bug};
 
-use crate::kv::Output;
+use crate::shared::kv::Output;
 
 use super::administration::Request;
 use super::bugs::{EARLY_CHANGE, SKIPS_JOINT};
@@ -20,7 +20,7 @@ pub(super) const ROUNDS: u32 = 10;
 /// New servers that receive the log before they join (dissertation, §4.2.1). A configuration with a server that has an
 /// empty log might be unable to commit anything for a long time.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct CatchUp {
+pub(super) struct CatchUp {
     /// Who they are.
     pub servers: Servers,
     /// The round, from 1.
@@ -278,18 +278,18 @@ impl Server {
     }
 
     /// The index of that configuration; `i0` for the initial one.
-    pub fn configuration_index(&self) -> Index {
+    pub(crate) fn configuration_index(&self) -> Index {
         self.configurations.last().map_or(Index(0), |(index, _)| *index)
     }
 
     /// Those that it does not know to be committed: their places, and the terms of their entries.
-    pub fn pending_configurations(&self) -> impl Iterator<Item = (Index, Term)> + '_ {
+    pub(crate) fn pending_configurations(&self) -> impl Iterator<Item = (Index, Term)> + '_ {
         let pending = self.configurations.iter().filter(|(index, _)| self.commit_index < *index);
         pending.filter_map(|(index, _)| Some((*index, self.log.term_at(*index)?)))
     }
 
     /// The latest configuration up to `index`, as far as it is known after a snapshot.
-    pub fn configuration_at(&self, index: Index) -> &Arc<Configuration> {
+    pub(crate) fn configuration_at(&self, index: Index) -> &Arc<Configuration> {
         let known = self.configurations.iter().rev().find(|(place, _)| *place <= index);
         known.or(self.configurations.first()).map_or(self.configuration_arc(), |(_, it)| it)
     }

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use orrery_sim::OperationId;
 
-use crate::kv::Piece;
+use crate::shared::kv::Piece;
 
 use super::configuration::Configuration;
 use super::log::Entry;
@@ -44,7 +44,7 @@ pub enum Message {
 impl Message {
     /// The sender's term, which every message contains (§5.1). The term of a `PreVote` is one that no server has
     /// entered yet.
-    pub const fn term(&self) -> Term {
+    pub(crate) const fn term(&self) -> Term {
         match self {
             Self::PreVote(request) => request.term,
             Self::PreVoteResponse(response) => response.term,

@@ -111,12 +111,12 @@
 //!
 #![doc = include_str!("details.md")]
 
-pub mod administration;
+mod administration;
 mod base;
-pub mod bugs;
+mod bugs;
 mod by_server;
 mod check_quorum;
-pub mod configuration;
+mod configuration;
 mod conformance;
 mod election;
 mod extensions;
@@ -126,9 +126,9 @@ mod forge;
 mod given;
 pub mod invariants;
 mod lease;
-pub mod log;
+mod log;
 mod membership;
-pub mod message;
+mod message;
 mod numbers;
 mod pre_vote;
 mod protocol;
@@ -138,9 +138,9 @@ mod registration;
 mod replication;
 mod role;
 mod server;
-pub mod servers;
+mod servers;
 mod sessions;
-pub mod sites;
+mod sites;
 mod snapshot;
 mod statistics;
 mod storage;
@@ -148,24 +148,22 @@ mod transfer;
 mod units;
 mod variants;
 
-pub use administration::Operation;
-pub use by_server::ByServer;
-pub use check_quorum::Contact;
-pub use configuration::Configuration;
-pub use election::is_up_to_date;
-pub use follower_reads::FollowerRead;
-pub use lease::{DriftBound, Lease};
-pub use log::{Entry, Log, Payload};
-pub use membership::CatchUp;
+use administration::Operation;
+pub(crate) use configuration::Configuration;
+use election::is_up_to_date;
+use follower_reads::FollowerRead;
+use lease::DriftBound;
+use log::Log;
+pub(crate) use log::{Entry, Payload};
 pub use message::Message;
-pub use numbers::{Index, Round, Term};
-pub use protocol::{Config, Note, Raft, Record, Settings, Timer};
-pub use reads::Reads;
-pub use registration::Parameters;
-pub use role::{Leadership, Read, Reader, Role};
+use numbers::{Index, Round, Term};
+use protocol::{Config, Note, Settings, Timer};
+pub use protocol::{Raft, Record};
+use reads::Reads;
+use role::{Leadership, Read, Reader, Role};
 pub use server::Server;
-pub use snapshot::{Receiving, Sending, Snapshot};
-pub use transfer::Transfer;
+use snapshot::{Receiving, Snapshot};
+use transfer::Transfer;
 
 #[doc(hidden)]
 pub use crate::migrate::WithSessions;

@@ -1,6 +1,6 @@
 //! Terms, indexes and rounds. They print as `t3`, `i7` and `r2`.
 
-use crate::number::number;
+use crate::shared::number::number;
 
 number! {
     /// A term: time is divided into them, and each has one leader at most (§5.1). A server begins
@@ -21,7 +21,7 @@ number! {
 impl Index {
     /// So many places later.
     #[must_use]
-    pub const fn plus(self, places: usize) -> Self {
+    pub(crate) const fn plus(self, places: usize) -> Self {
         Self(self.0 + places as u64)
     }
 

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use orrery_sim::{Duration, DurationRange, NodeId, protocol};
 
-use crate::kv::{Command, Output};
+use crate::shared::kv::{Command, Output};
 
 use super::{Configuration, DriftBound, Entry, Index, Message, Operation, Reads, Snapshot, Term};
 

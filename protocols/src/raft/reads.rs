@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use orrery_sim::{Context, NodeId, OperationId, bug};
 
-use crate::kv::Operation;
+use crate::shared::kv::Operation;
 
 use super::bugs::{CONFIRMS_STALE_ROUND, COUNTS_OLD_ROUND, EARLY_READ_INDEX, UNCONFIRMED_READ};
 use super::message::ReadIndexResponse;

@@ -16,9 +16,9 @@ use orrery_sim::{
     Vocabulary, WorldRef,
 };
 
-use crate::kit::text_of_each;
-use crate::kv::{self, Administration};
-use crate::quorum::majority;
+use crate::shared::kit::text_of_each;
+use crate::shared::kv::{self, Administration};
+use crate::shared::quorum::majority;
 
 use super::administration::{self};
 use super::{
@@ -308,7 +308,7 @@ impl Registration for Raft {
     }
 
     fn conformance() -> Option<Box<dyn Conformance>> {
-        Some(crate::conformance::checker::<Server>())
+        Some(crate::shared::conformance::checker::<Server>())
     }
 
     fn is_measured(note: &Note) -> bool {

@@ -4,7 +4,7 @@
 
 use orrery_sim::{Context, NodeId, OperationId, Position, bug};
 
-use crate::kv::{Command, Operation, Request};
+use crate::shared::kv::{Command, Operation, Request};
 
 use super::bugs::{
     ACK_BEFORE_SYNC, ALWAYS_TRUNCATES, COMMITS_OLD_TERM, COMMITS_UNVERIFIED, COUNTS_UNSYNCED_COPY,

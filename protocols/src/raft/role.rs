@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use orrery_sim::{NodeId, OperationId, Position};
 
-use crate::kv::Operation;
+use crate::shared::kv::Operation;
 
 use super::administration;
 use super::by_server::ByServer;
@@ -18,7 +18,7 @@ use super::snapshot::Sending;
 
 /// The role of a server in its current term.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub enum Role {
+pub(super) enum Role {
     /// Follows a leader, or waits for one.
     Follower {
         /// The leader of the current term, once it is known. Clients are redirected to it.
@@ -40,7 +40,7 @@ pub enum Role {
 
 /// Volatile state on leaders (figure 2), made afresh at each election.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Leadership {
+pub(super) struct Leadership {
     /// For each follower, the next entry to send: a guess that refusals correct.
     pub next_index: ByServer<Index>,
     /// For each server, the index up to which its durable log is known to agree with this one. This is never a guess,
@@ -72,7 +72,7 @@ pub struct Leadership {
 
 /// A read in progress (dissertation, §6.4).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Read {
+pub(super) struct Read {
     /// Which of which client.
     pub id: OperationId,
     /// Who is to be told.
@@ -85,7 +85,7 @@ pub struct Read {
 
 /// The reader that waits for the leader's confirmation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub enum Reader {
+pub(super) enum Reader {
     /// The client, for the value.
     Client(Operation),
     /// A follower that will answer the client, for the read index.
@@ -94,7 +94,7 @@ pub enum Reader {
 
 impl Leadership {
     /// The state of a new leader, `id`, of these peers. Its log ends at `last` and is on its disk.
-    pub fn new(id: NodeId, peers: &[NodeId], last: Index) -> Self {
+    pub(super) fn new(id: NodeId, peers: &[NodeId], last: Index) -> Self {
         let matches = peers.iter().map(|peer| (*peer, Index(0)));
         Self {
             next_index: peers.iter().map(|peer| (*peer, last.next())).collect(),
@@ -114,7 +114,7 @@ impl Leadership {
     }
 
     /// The log of `peer` agrees with ours up to `index`, on its disk.
-    pub fn matches(&mut self, peer: NodeId, index: Index) {
+    pub(super) fn matches(&mut self, peer: NodeId, index: Index) {
         let matched = self.match_index.get_or_insert(peer, Index(0));
         *matched = index.max(*matched);
         let next = self.next_index.get_or_insert(peer, Index(0));
@@ -122,7 +122,7 @@ impl Leadership {
     }
 
     /// The reads that wait for this leader: nothing was done for them.
-    pub fn waiting_reads(&self) -> impl Iterator<Item = (OperationId, &Reader)> {
+    pub(crate) fn waiting_reads(&self) -> impl Iterator<Item = (OperationId, &Reader)> {
         let parked = self.parked.iter().map(|(id, reader)| (*id, reader));
         parked.chain(self.reads.iter().map(|read| (read.id, &read.reader)))
     }

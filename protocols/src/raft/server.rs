@@ -10,8 +10,8 @@ use orrery_sim::{
     ClientId, Context, Labelled, LocalTime, Node, NodeId, OperationId, Position, Sketch, Start, bug,
 };
 
-use crate::kv::{Administered, Store};
-use crate::replicated::{Milestone, Replica};
+use crate::shared::kv::{Administered, Store};
+use crate::shared::replicated::{Milestone, Replica};
 
 use super::bugs::TERM_NOT_DURABLE;
 use super::storage::UnsyncedVote;
@@ -174,20 +174,15 @@ impl Node for Server {
     }
 
     fn label(data: Labelled<'_, Raft>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 
 /// Accessors for monitors, tests and other tools.
 impl Server {
     /// The latest term that the server has seen.
-    pub const fn current_term(&self) -> Term {
+    pub(crate) const fn current_term(&self) -> Term {
         self.current_term
-    }
-
-    /// The candidate that has its vote in that term.
-    pub const fn voted_for(&self) -> Option<NodeId> {
-        self.voted_for
     }
 
     /// Its log.
@@ -196,22 +191,17 @@ impl Server {
     }
 
     /// The last entry that it knows to be committed.
-    pub const fn commit_index(&self) -> Index {
+    pub(crate) const fn commit_index(&self) -> Index {
         self.commit_index
     }
 
     /// The last entry that it applied.
-    pub const fn last_applied(&self) -> Index {
+    pub(crate) const fn last_applied(&self) -> Index {
         self.last_applied
     }
 
-    /// The state that results from the committed entries.
-    pub const fn state_machine(&self) -> &Store {
-        &self.state_machine
-    }
-
     /// Whether it leads its current term.
-    pub const fn is_leader(&self) -> bool {
+    pub(crate) const fn is_leader(&self) -> bool {
         matches!(self.role, Role::Leader(_))
     }
 }

@@ -4,7 +4,7 @@
 
 use orrery_sim::{ClientId, Context, bug};
 
-use crate::kv::{Command, Execution};
+use crate::shared::kv::{Command, Execution};
 
 use super::bugs::{EXECUTES_RETRY, EXPIRES_BY_OWN_CLOCK};
 use super::{Payload, Raft, Server};

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use orrery_sim::{Context, NodeId, bug};
 
-use crate::kv::{Piece, Store};
+use crate::shared::kv::{Piece, Store};
 
 use super::bugs::{
     IGNORES_SNAPSHOT_CONFIGURATION, KEEPS_CONFLICTING_LOG, REINSTALLS_SNAPSHOT,
@@ -33,7 +33,7 @@ pub struct Snapshot {
 
 /// A snapshot that is being sent to a follower.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Sending {
+pub(super) struct Sending {
     /// Which one: a newer one of the leader's own does not take its place halfway.
     pub(super) snapshot: Snapshot,
     /// The pieces that the follower is known to have.
@@ -42,7 +42,7 @@ pub struct Sending {
 
 /// A snapshot that is being received from the leader.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Receiving {
+pub(super) struct Receiving {
     last_included_index: Index,
     last_included_term: Term,
     pieces: Vec<Piece>,

@@ -6,8 +6,8 @@ use orrery_sim::WorldRef;
 use orrery_sim::client::HistoryKind;
 use orrery_sim::registration::{Measurements, NoteEntry, Statistic};
 
-use crate::kit::{count, measurements, time};
-use crate::kv::{Administered, Operation};
+use crate::shared::kit::{count, measurements, time};
+use crate::shared::kv::{Administered, Operation};
 
 use super::{Index, Note, Raft, Server, Term};
 

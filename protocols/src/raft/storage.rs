@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use orrery_sim::{Context, NodeId, Position, Start};
 
-use crate::kv::{Command, Store};
+use crate::shared::kv::{Command, Store};
 
 use super::{Config, Entry, Index, Log, Message, Note, Raft, Record, Role, Server, Snapshot, Term};
 

@@ -13,7 +13,7 @@ use serde::Serialize;
 
 use orrery_sim::{Context, NodeId, OperationId};
 
-use crate::kv::{Command, Operation, Output, Request};
+use crate::shared::kv::{Command, Operation, Output, Request};
 
 use super::message::TimeoutNow;
 use super::{Message, Note, Payload, Raft, Role, Server, Timer};
@@ -21,7 +21,7 @@ use super::{Message, Note, Payload, Raft, Role, Server, Timer};
 /// A transfer in progress at the leader that started it. It remains after the leadership ends, until the administrator
 /// has a response.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Transfer {
+pub(super) struct Transfer {
     /// The administrator's request.
     pub id: OperationId,
     /// Who is to lead.

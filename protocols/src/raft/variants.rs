@@ -2,7 +2,7 @@
 
 use orrery_sim::{Context, Duration, DurationRange, NodeId};
 
-use crate::quorum::{majority, reached_by};
+use crate::shared::quorum::{majority, reached_by};
 
 use super::message::{AppendEntriesResponse, RequestVoteResponse};
 use super::{Configuration, Index, Message, Raft, Server, Timer};

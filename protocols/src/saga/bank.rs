@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use orrery_sim::{Context, NodeId, Start, bug};
 
-use crate::bank::{Posting, home};
+use crate::shared::bank::{Posting, home};
 
 use super::bugs::ALWAYS_COMPENSATES;
 use super::{Message, Note, Record, Saga, StepId};

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use orrery_sim::{Context, NodeId, OperationId, Position, Start};
 
-use crate::bank::{Operation, Output, Posting, TxId, home};
+use crate::shared::bank::{Operation, Output, Posting, TxId, home};
 
 use super::{Message, Note, Record, Saga, Settings, StepId, Timer};
 

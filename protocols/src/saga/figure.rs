@@ -2,8 +2,8 @@
 
 use orrery_sim::figure::{Cell, Combine, Sketch, Slot, Stage, Tone};
 
-use crate::bank::figure::{accounts, changes};
-use crate::figure::Facts;
+use crate::shared::bank::figure::{accounts, changes};
+use crate::shared::figure::Facts;
 
 use super::bank::{Bank, Progress};
 use super::component::{Component, Way};

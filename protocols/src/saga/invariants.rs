@@ -8,8 +8,8 @@ use orrery_sim::borrowed::Records;
 use orrery_sim::step::Event;
 use orrery_sim::{Monitor, NodeId, Step, Violation, WorldRef};
 
-use crate::assertion::differs;
-use crate::bank::{Posting, TxId};
+use crate::shared::assertion::differs;
+use crate::shared::bank::{Posting, TxId};
 
 use super::bank::Bank;
 use super::component::Way;
@@ -25,7 +25,7 @@ fn restarted<'a>(step: &Step<Saga>, world: WorldRef<'a, Site>) -> Option<&'a Sit
 /// Balances Are Steps: a bank's balances equal the initial ones plus all steps that it has executed and not
 /// compensated. So the money of all banks, together with that in open sagas, is constant.
 #[derive(Clone, Debug, Serialize)]
-pub struct BalancesAreSteps {
+pub(super) struct BalancesAreSteps {
     balance: i64,
     /// The changes of each step, for all sagas that were seen to begin.
     postings: BTreeMap<TxId, Vec<Posting>>,
@@ -59,7 +59,7 @@ impl BalancesAreSteps {
     const FEW_STEPS: usize = 64;
 
     /// The monitor.
-    pub const fn new(settings: &Settings) -> Self {
+    pub(super) const fn new(settings: &Settings) -> Self {
         Self { balance: settings.balance, postings: BTreeMap::new(), sums: BTreeMap::new() }
     }
 
@@ -145,7 +145,7 @@ impl Monitor<Site> for BalancesAreSteps {
 
 /// All or Compensated (§2): when a saga has ended, either all of its steps are in effect or none is.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct AllOrCompensated {
+pub(super) struct AllOrCompensated {
     steps: BTreeMap<TxId, usize>,
     /// The progress of each step.
     progress: BTreeMap<StepId, Progress>,

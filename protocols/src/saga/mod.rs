@@ -42,10 +42,10 @@
 //! - Banks never forget the steps that they remember.
 
 mod bank;
-pub mod bugs;
+mod bugs;
 mod component;
 mod figure;
-pub mod invariants;
+mod invariants;
 mod registration;
 
 use serde::Serialize;
@@ -54,14 +54,13 @@ use orrery_sim::{
     Context, Duration, Labelled, Node, NodeId, OperationId, Position, Sketch, Start, protocol,
 };
 
-use crate::bank::{Operation, Output, Posting, TxId};
+use crate::shared::bank::{Operation, Output, Posting, TxId};
 
-pub use bank::{Bank, Progress};
-pub use component::Component;
-pub use registration::Parameters;
+use bank::{Bank, Progress};
+use component::Component;
 
 /// The saga execution component of every run.
-pub const COMPONENT: NodeId = NodeId(1);
+pub(crate) const COMPONENT: NodeId = NodeId(1);
 
 /// The protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -295,6 +294,6 @@ impl Node for Site {
     }
 
     fn label(data: Labelled<'_, Saga>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }

@@ -12,9 +12,9 @@ use orrery_sim::registration::{
 };
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
-use crate::assertion::journal_assertions;
-use crate::bank::{self, Operation};
-use crate::kit::check_positive;
+use crate::shared::assertion::journal_assertions;
+use crate::shared::bank::{self, Operation};
+use crate::shared::kit::check_positive;
 
 use super::invariants::{AllOrCompensated, BalancesAreSteps, journal};
 use super::{COMPONENT, Message, Note, Saga, Settings, Site, Timer, bugs};

@@ -25,4 +25,4 @@ bugs! {
 }
 
 /// All of them.
-pub const BUGS: &[Bug] = &[Q18, Q19, X2, Q23];
+pub(super) const BUGS: &[Bug] = &[Q18, Q19, X2, Q23];

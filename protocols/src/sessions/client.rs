@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use orrery_sim::{Context, NodeId};
 
-use crate::clocks::Hybrid;
+use crate::shared::clocks::Hybrid;
 
 use super::message::Body;
 use super::process::{Note, PRIMARY, Process, Role, Sessions, Timer};
@@ -23,7 +23,7 @@ enum Open {
 
 /// One session.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Client {
+pub(super) struct Client {
     /// Writes so far.
     writes: u64,
     /// Reads so far.

@@ -2,8 +2,8 @@
 
 use orrery_sim::figure::{Combine, Sketch, Tone};
 
-use crate::clocks::Hybrid;
-use crate::figure::{Facts, listed, positions, vector};
+use crate::shared::clocks::Hybrid;
+use crate::shared::figure::{Facts, listed, positions, vector};
 
 use super::message::{Body, Message};
 use super::process::{Note, Process, Role, Timer};

@@ -15,13 +15,13 @@ use serde::Serialize;
 
 use orrery_sim::{Monitor, NodeId, Step, Violation, WorldRef};
 
-use crate::clocks::{Hybrid, Lamport};
+use crate::shared::clocks::{Hybrid, Lamport};
 
 use super::process::{Note, Process, Sessions};
 use super::stamps::{Event, Stamps};
 
 /// All of them.
-pub fn all() -> Vec<Box<dyn Monitor<Process>>> {
+pub(super) fn all() -> Vec<Box<dyn Monitor<Process>>> {
     vec![Box::new(ClocksTellOrder::default()), Box::new(SessionGuarantees::default())]
 }
 
@@ -38,7 +38,7 @@ struct Booked {
 
 /// The properties of the three clocks.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct ClocksTellOrder {
+pub(super) struct ClocksTellOrder {
     events: BTreeMap<Event, Booked>,
 }
 
@@ -123,7 +123,7 @@ struct Told {
 
 /// The session guarantees of reads.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct SessionGuarantees {
+pub(super) struct SessionGuarantees {
     told: BTreeMap<NodeId, Told>,
 }
 

@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use orrery_sim::NodeId;
 
-use crate::clocks::Hybrid;
+use crate::shared::clocks::Hybrid;
 
 use super::stamps::Stamps;
 

@@ -41,10 +41,10 @@
 //! Crashes and disks: a clock that must not go backwards would have to be durable. Changes of the primary. Writes
 //! Follow Reads and Monotonic Writes hold because one node orders all writes.
 
-pub mod bugs;
+mod bugs;
 mod client;
 mod figure;
-pub mod invariants;
+mod invariants;
 mod message;
 mod outcome;
 mod process;
@@ -52,7 +52,5 @@ mod registration;
 mod stamps;
 mod store;
 
-pub use message::{Body, Entry, Message};
-pub use process::{Note, Process, Role, Sessions, Settings, Timer};
-pub use registration::Parameters;
-pub use stamps::{Event, Stamps};
+pub use process::Sessions;
+use process::{Note, Process};

@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use orrery_sim::{Context, Duration, Labelled, Law, Node, NodeId, Sketch, Start, protocol};
 
-use crate::clocks::Hybrid;
+use crate::shared::clocks::Hybrid;
 
 use super::client::Client;
 use super::message::{Body, Message};
@@ -85,7 +85,7 @@ protocol!(Sessions { Config = Settings, Message = Message, Timer = Timer, Note =
 
 /// The role of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub enum Role {
+pub(super) enum Role {
     /// Puts writes in order.
     Primary(Primary),
     /// Applies them later, and is read.
@@ -158,7 +158,7 @@ impl Node for Process {
     }
 
     fn label(data: Labelled<'_, Sessions>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 

@@ -10,7 +10,7 @@ use orrery_sim::{
     Bug, Duration, Law, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef,
 };
 
-use crate::kit::{count, time};
+use crate::shared::kit::{count, time};
 
 use super::process::{Note, Process, Sessions, Settings, Timer};
 use super::{bugs, invariants};

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use orrery_sim::{Context, NodeId, bug};
 
-use crate::clocks::{Hybrid, Lamport, VectorClock};
+use crate::shared::clocks::{Hybrid, Lamport, VectorClock};
 
 use super::bugs::{HYBRID_IGNORES_PHYSICAL_TIME, HYBRID_IGNORES_STAMP, LAMPORT_IGNORES_STAMP};
 use super::process::{Note, Sessions};

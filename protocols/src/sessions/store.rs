@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use orrery_sim::{Context, NodeId, bug};
 
-use crate::clocks::Hybrid;
+use crate::shared::clocks::Hybrid;
 
 use super::bugs::IGNORES_SESSION_TOKEN;
 use super::message::{Body, Entry};
@@ -17,7 +17,7 @@ const BATCH: usize = 16;
 
 /// Puts writes in order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Primary {
+pub(super) struct Primary {
     /// All writes.
     pub(super) log: Vec<Entry>,
     /// By follower: how many it has applied.
@@ -35,7 +35,7 @@ impl Primary {
 
 /// Applies writes later.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Follower {
+pub(super) struct Follower {
     /// How many entries are applied.
     count: u64,
     /// The time of the last one.

@@ -11,7 +11,7 @@ use orrery_sim::{Kind, Labelled, NodeId, Protocol};
 const FEW: usize = 5;
 
 /// The most nodes about which a row of a matrix says nothing unusual.
-pub const ROW: usize = 16;
+pub(crate) const ROW: usize = 16;
 
 /// Data with a label: the name of its kind, and then its facts.
 pub trait Facts: Serialize {
@@ -99,7 +99,7 @@ pub fn positions(first: u64, count: usize) -> String {
 }
 
 /// A ballot of any form of Paxos: `2.n1`.
-pub fn ballot_of(round: impl Display, owner: NodeId) -> String {
+pub(crate) fn ballot_of(round: impl Display, owner: NodeId) -> String {
     format!("{round}.{owner}")
 }
 

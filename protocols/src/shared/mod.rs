@@ -1,10 +1,18 @@
-//! The helpers that protocols share. All code names them by their re-exports in `lib.rs`.
+//! The helpers that protocols share.
+//!
+//! - `bank`: accounts, transfers and locks, on which atomic commit operates.
+//! - [`clocks`]: logical clocks, which count events instead of measuring time.
+//! - [`kv`]: the key-value store that the replicated logs drive.
+//! - [`kit`] and [`figure`]: invariants made of functions, statistics, labels and sketches.
+//! - `conformance`: rules that each single step of a node obeys.
+//! - [`quorum`]: the arithmetic of majorities.
+//! - `replicated`: what all replicated logs have in common, and their common invariants.
 
 #[doc(hidden)]
 pub mod assertion;
-pub mod bank;
+pub(crate) mod bank;
 pub mod clocks;
-pub mod conformance;
+pub(crate) mod conformance;
 pub mod figure;
 pub mod kit;
 pub mod kv;
@@ -12,5 +20,5 @@ pub(crate) mod neighbours;
 pub(crate) mod number;
 pub(crate) mod permutation;
 pub mod quorum;
-pub mod replicated;
+pub(crate) mod replicated;
 pub(crate) mod undisturbed;

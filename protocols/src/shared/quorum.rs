@@ -11,7 +11,7 @@ pub const fn majority(n: u32) -> u32 {
 /// or `quorum` is 0.
 ///
 /// ```
-/// # use orrery_protocols::quorum::reached_by;
+/// # use orrery_protocols::shared::quorum::reached_by;
 /// // Three of five servers have at least 4.
 /// assert_eq!(reached_by(3, [7, 4, 1, 9, 2]), Some(4));
 /// assert_eq!(reached_by(3, [7, 4]), None);

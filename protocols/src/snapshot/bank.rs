@@ -8,7 +8,7 @@ use orrery_sim::figure::{Cell, Combine, Tone};
 use orrery_sim::{Labelled, Node, NodeId, Sketch, Start};
 
 use super::{Algorithm, Ctx, INITIATOR, Parameters, Snapshot, chandy_lamport, lai_yang};
-use crate::kit::label;
+use crate::shared::kit::label;
 
 /// The largest amount of a random transfer.
 const LARGEST: u64 = 20;

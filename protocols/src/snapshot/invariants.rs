@@ -8,7 +8,7 @@ use orrery_sim::{Monitor, NodeId, Step, WorldRef};
 
 use super::bank::{Bank, Note};
 use super::{INITIATOR, Snapshot};
-use crate::kit::{Eventually, Facts, FirstEvents, Invariant};
+use crate::shared::kit::{Eventually, Facts, FirstEvents, Invariant};
 
 type World<'a> = WorldRef<'a, Bank>;
 

@@ -21,7 +21,7 @@ use orrery_sim::{
     protocol,
 };
 
-use crate::kit::{check_durations, check_nodes, count, only_delays, sent};
+use crate::shared::kit::{check_durations, check_nodes, count, only_delays, sent};
 use bank::{Bank, Message, Note, Timer};
 
 /// The bank that starts the snapshot and collects its parts.

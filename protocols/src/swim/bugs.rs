@@ -32,4 +32,4 @@ bugs! {
 }
 
 /// All of them.
-pub const BUGS: &[Bug] = &[G1, G2, G3, G4, G20];
+pub(super) const BUGS: &[Bug] = &[G1, G2, G3, G4, G20];

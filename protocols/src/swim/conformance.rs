@@ -1,8 +1,8 @@
-//! The [conformance rules](crate::conformance) of SWIM.
+//! The [conformance rules](crate::shared::conformance) of SWIM.
 
 use orrery_sim::{Duration, NodeId};
 
-use crate::conformance::{
+use crate::shared::conformance::{
     self, Check, Conforming, Input, Rule, implies, is_distinct, require, rule, sends_to_others,
 };
 
@@ -13,7 +13,7 @@ type Turn<'a> = conformance::Turn<'a, Member>;
 
 /// What the rules remember of a member.
 #[derive(Clone, Debug, Default)]
-pub struct Memory {
+pub(crate) struct Memory {
     /// The number of periods that it has begun.
     periods: u64,
     /// The number of its last ping.

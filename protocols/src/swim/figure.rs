@@ -3,7 +3,7 @@
 use orrery_sim::NodeId;
 use orrery_sim::figure::{Cell, Combine, Sketch, Tone};
 
-use crate::figure::{Facts, ROW, joined, or};
+use crate::shared::figure::{Facts, ROW, joined, or};
 
 use super::member::{Member, Note, Record, Timer};
 use super::message::{Message, Opinion, Status, Update};

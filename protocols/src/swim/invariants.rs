@@ -15,7 +15,7 @@ use orrery_sim::borrowed::Records;
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, LocalTime, Monitor, NodeId, Step, Violation, WorldRef};
 
-use crate::assertion::{differs, journal_assertions};
+use crate::shared::assertion::{differs, journal_assertions};
 
 use super::lifeguard::suspicion_timeout;
 use super::liveness;
@@ -24,7 +24,7 @@ use super::message::{Incarnation, Opinion, Status};
 use super::registration::Parameters;
 
 /// All of them, for a run of `nodes` members.
-pub fn all(settings: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Member>>> {
+pub(super) fn all(settings: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Member>>> {
     let mut monitors: Vec<Box<dyn Monitor<Member>>> = vec![
         Box::new(OpinionsOnlyRise::default()),
         Box::new(IncarnationsRise::new(nodes)),
@@ -56,7 +56,7 @@ pub(super) const fn said(note: &Note) -> Option<(NodeId, Opinion)> {
 /// Opinions Only Rise (§4.2): whatever the order in which news arrives, a member's opinion about another is the
 /// greatest that it has held since its start. Monitors see no payloads, so a conformance rule checks that it misses no news.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct OpinionsOnlyRise {
+pub(super) struct OpinionsOnlyRise {
     /// For each observer, its restart count and its last opinions.
     held: BTreeMap<NodeId, (u32, BTreeMap<NodeId, Opinion>)>,
 }
@@ -131,7 +131,7 @@ impl OpinionsOnlyRise {
 /// Incarnations Rise (§4.2): only a member itself raises its incarnation, and always to one that was never used before.
 /// One that a crash has erased before anybody heard of it was not used.
 #[derive(Clone, Debug, Serialize)]
-pub struct IncarnationsRise {
+pub(super) struct IncarnationsRise {
     /// By member: the highest incarnation that it began.
     begun: Vec<Incarnation>,
     /// For each member, the highest incarnation about which another member had an opinion.
@@ -209,7 +209,7 @@ impl Monitor<Member> for IncarnationsRise {
 /// No Hasty Suspicion (§3.1): each suspicion goes back to a ping that had no answer for a whole period, and to the timeout in it
 /// at which others are asked. Each such ping leads to an accusation.
 #[derive(Clone, Debug, Serialize)]
-pub struct NoHastySuspicion {
+pub(super) struct NoHastySuspicion {
     /// A period, by the observer's clock. Lifeguard may stretch it.
     period: Duration,
     /// The unanswered ping of each observer.
@@ -314,7 +314,7 @@ impl Monitor<Member> for NoHastySuspicion {
 /// No Hasty Confirmation (§4.2; Lifeguard, §IV.B): each confirmation goes back to a member whose suspicion has lasted as long as
 /// its number of accusers requires. That is at least the time that news needs to travel there and back.
 #[derive(Clone, Debug, Serialize)]
-pub struct NoHastyConfirmation {
+pub(super) struct NoHastyConfirmation {
     settings: Parameters,
     members: u32,
     /// Suspicions, by observer and suspect.

@@ -14,7 +14,7 @@ use orrery_sim::plan::ActionKind;
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, EventTime, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
-use crate::undisturbed::{Quiet, Undisturbed, all_work, by_any_clock};
+use crate::shared::undisturbed::{Quiet, Undisturbed, all_work, by_any_clock};
 
 use super::invariants::said;
 use super::lifeguard::suspicion_timeout;
@@ -42,13 +42,13 @@ pub(super) fn all(settings: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Memb
 /// Within how long every member that goes on undisturbed suspects one that has failed (§4.3): a list of n members is
 /// gone through within n − 1 pings, so that two mentions of a member are at most 2n − 1 periods apart; the last of
 /// these has to end. Lifeguard may stretch each period.
-pub fn completeness_bound(settings: &Parameters, members: u32) -> Duration {
+pub(crate) fn completeness_bound(settings: &Parameters, members: u32) -> Duration {
     let periods = 2 * u64::from(members) * u64::from(settings.local_health + 1);
     by_any_clock(settings.period * periods)
 }
 
 /// The time within which a member considers another one failed. By then it has suspected it, and there was no denial.
-pub fn confirmation_bound(settings: &Parameters, members: u32) -> Duration {
+pub(crate) fn confirmation_bound(settings: &Parameters, members: u32) -> Duration {
     let denial = suspicion_timeout(settings, members, 0);
     completeness_bound(settings, members) + by_any_clock(denial)
 }
@@ -56,7 +56,7 @@ pub fn confirmation_bound(settings: &Parameters, members: u32) -> Duration {
 /// The time within which a live member is trusted again, if messages arrive. If the suspicion does not reach it in
 /// time, it is considered failed. It is then one of at most n − 1 members of which one is pinged every `reconnect`
 /// periods, and denies its failure. One more period is added for its response.
-pub fn denial_bound(settings: &Parameters, members: u32) -> Duration {
+pub(crate) fn denial_bound(settings: &Parameters, members: u32) -> Duration {
     let periods = settings.reconnect * u64::from(members.saturating_sub(1)) + 1;
     let pings = settings.period * (periods * u64::from(settings.local_health + 1));
     by_any_clock(suspicion_timeout(settings, members, 0) + pings)
@@ -95,13 +95,13 @@ pub struct TimeBoundedCompleteness {
 
 impl TimeBoundedCompleteness {
     /// Failed members must be suspected.
-    pub fn of_suspicion(settings: &Parameters, members: u32) -> Self {
+    pub(crate) fn of_suspicion(settings: &Parameters, members: u32) -> Self {
         let bound = completeness_bound(settings, members);
         Self::new("Time-Bounded Completeness", Status::Suspect, bound, members)
     }
 
     /// Failed members must be confirmed as failed.
-    pub fn of_confirmation(settings: &Parameters, members: u32) -> Self {
+    pub(crate) fn of_confirmation(settings: &Parameters, members: u32) -> Self {
         let bound = confirmation_bound(settings, members);
         Self::new("Time-Bounded Confirmation", Status::Faulty, bound, members)
     }

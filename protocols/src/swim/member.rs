@@ -196,7 +196,7 @@ impl Node for Member {
     }
 
     fn label(data: Labelled<'_, Swim>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 
@@ -261,23 +261,18 @@ impl Member {
         self.incarnation
     }
 
-    /// The members that it has declared failed.
-    pub const fn faulty(&self) -> &BTreeSet<NodeId> {
-        &self.faulty
-    }
-
     /// Whom it suspects.
-    pub fn suspects(&self) -> impl Iterator<Item = NodeId> {
+    pub(crate) fn suspects(&self) -> impl Iterator<Item = NodeId> {
         self.suspects.keys().copied()
     }
 
     /// The member that it pings and that has not answered, and the number of the ping.
-    pub fn pinged(&self) -> Option<(NodeId, u64)> {
+    pub(crate) fn pinged(&self) -> Option<(NodeId, u64)> {
         self.probe.as_ref().map(|probe| (probe.target, probe.sequence))
     }
 
     /// The number of finished probes, whatever their result.
-    pub const fn probes(&self) -> u64 {
+    pub(crate) const fn probes(&self) -> u64 {
         self.probes
     }
 }

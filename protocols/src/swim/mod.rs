@@ -60,15 +60,15 @@
 #![doc = include_str!("details.md")]
 
 mod base;
-pub mod bugs;
+mod bugs;
 mod conformance;
 mod dissemination;
 mod figure;
-pub mod invariants;
+mod invariants;
 mod lifeguard;
 pub mod liveness;
 mod member;
-pub mod message;
+mod message;
 mod probe;
 mod registration;
 mod statistics;
@@ -77,6 +77,8 @@ mod targets;
 mod units;
 
 pub use lifeguard::suspicion_timeout;
-pub use member::{Member, Note, Record, Swim, Targets, Timer};
-pub use message::{Incarnation, Message, Opinion, Status, Update};
+pub use member::{Member, Swim};
+use member::{Note, Timer};
+pub use message::{Message, Opinion};
+use message::{Status, Update};
 pub use registration::Parameters;

@@ -139,7 +139,7 @@ impl Registration for Swim {
     }
 
     fn conformance() -> Option<Box<dyn Conformance>> {
-        Some(crate::conformance::checker::<Member>())
+        Some(crate::shared::conformance::checker::<Member>())
     }
 
     fn measure(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Measurements {

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use orrery_sim::registration::{Measurements, NoteEntry, Statistic};
 use orrery_sim::{NodeId, SimTime, WorldRef};
 
-use crate::kit::{BILLION, count, decimal, time};
+use crate::shared::kit::{BILLION, count, decimal, time};
 
 use super::member::{Member, Note, Swim};
 use super::registration::Parameters;

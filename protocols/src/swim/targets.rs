@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use orrery_sim::NodeId;
 
-use crate::permutation::permuted;
+use crate::shared::permutation::permuted;
 
 /// A list of all members in random order, and how far one is in it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -37,7 +37,7 @@ impl RoundRobin {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::permutation::mix;
+    use crate::shared::permutation::mix;
 
     #[test]
     fn each_list_has_every_member_once() {

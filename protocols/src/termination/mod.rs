@@ -20,7 +20,9 @@ use orrery_sim::{
     Vocabulary, WorldRef, protocol,
 };
 
-use crate::kit::{Eventually, Facts, Invariant, check_durations, count, only_delays, sent, time};
+use crate::shared::kit::{
+    Eventually, Facts, Invariant, check_durations, count, only_delays, sent, time,
+};
 use process::{Compute, Message, Note, Process};
 
 /// The process that starts the computation and announces its end.

@@ -8,7 +8,7 @@ use orrery_sim::{DurationRange, Labelled, Node, NodeId, Sketch, Start};
 use super::dijkstra_scholten::DijkstraScholten;
 use super::safra::{Colour, Safra};
 use super::{Algorithm, Ctx, INITIATOR, Termination};
-use crate::kit::label;
+use crate::shared::kit::label;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, strum::Display)]
 pub enum Message {

@@ -10,7 +10,7 @@ use orrery_sim::{Sketch, bug, bugs};
 
 use super::process::{Message, Note};
 use super::{Ctx, INITIATOR};
-use crate::kit::predecessor;
+use crate::shared::kit::predecessor;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, strum::Display)]
 #[serde(rename_all = "lowercase")]

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 
 use orrery_sim::{Monitor, NodeId, WorldRef};
 
-use crate::assertion::{Turn, assertion};
-use crate::kit::{Facts, FirstEvents, Invariant};
+use crate::shared::assertion::{Turn, assertion};
+use crate::shared::kit::{Facts, FirstEvents, Invariant};
 
 use super::rules::{COORDINATOR, Decision, Record, Site, State, Vote};
 

@@ -20,7 +20,7 @@ use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Statistic};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, protocol};
 
-use crate::kit::{check_durations, check_nodes, require};
+use crate::shared::kit::{check_durations, check_nodes, require};
 
 use rules::{Message, Record, Site, Timeout};
 

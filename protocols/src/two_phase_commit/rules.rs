@@ -145,7 +145,7 @@ impl Node for Site {
     }
 
     fn label(data: Labelled<'_, TwoPhaseCommit>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 

@@ -12,4 +12,4 @@ bugs! {
 }
 
 /// All of them.
-pub const BUGS: &[Bug] = &[Q16];
+pub(super) const BUGS: &[Bug] = &[Q16];

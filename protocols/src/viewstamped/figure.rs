@@ -2,7 +2,7 @@
 
 use orrery_sim::figure::{Combine, Sketch, Slot, Tone};
 
-use crate::figure::{Facts, listed, or, positions, stage};
+use crate::shared::figure::{Facts, listed, or, positions, stage};
 
 use super::message::Message;
 use super::numbers::OpNumber;

@@ -5,7 +5,7 @@
 //! | [`OnePrimary`] | a view has one primary, once | §3, §4.2 |
 //! | [`CommittedSurvives`] | a committed request is in the log of every later primary, at its place | §4.2 |
 //! | [`RecoveredForgetNothing`] | who recovers has all that was committed when it asked | §4.3 |
-//! | [`SameOrder`], [`ExactlyOnce`], [`StateEqualsReplay`] | agreement on each op-number, in order; clients' requests take effect once; the state is that of the log | [`crate::replicated`] |
+//! | [`SameOrder`], [`ExactlyOnce`], [`StateEqualsReplay`] | agreement on each op-number, in order; clients' requests take effect once; the state is that of the log | [`crate::shared::replicated`] |
 //! | Peer Assertions | a backup has a prefix of its primary's log, and all that it is counted for | §4.1 |
 
 use std::collections::BTreeMap;
@@ -15,9 +15,9 @@ use serde::Serialize;
 
 use orrery_sim::{EventTime, Monitor, NodeId, Sequence, Step, Violation, WorldRef};
 
-use crate::assertion::requirements::{After, Check, PEER, assertions, ensure};
-use crate::kv::{Command, Store};
-use crate::replicated::{self, ExactlyOnce, Milestone, SameOrder, StateEqualsReplay};
+use crate::shared::assertion::requirements::{After, Check, PEER, assertions, ensure};
+use crate::shared::kv::{Command, Store};
+use crate::shared::replicated::{self, ExactlyOnce, Milestone, SameOrder, StateEqualsReplay};
 
 use super::numbers::{OpNumber, ViewNumber};
 use super::replica::{Note, Replica, Vr};
@@ -48,7 +48,7 @@ impl replicated::Replica for Replica {
 }
 
 /// All monitors, for a run of `nodes` replicas.
-pub fn all(nodes: u32) -> Vec<Box<dyn Monitor<Replica>>> {
+pub(super) fn all(nodes: u32) -> Vec<Box<dyn Monitor<Replica>>> {
     vec![
         Box::new(OnePrimary::default()),
         Box::new(CommittedSurvives::default()),
@@ -63,7 +63,7 @@ pub fn all(nodes: u32) -> Vec<Box<dyn Monitor<Replica>>> {
 /// One Primary per View (§3): the primary of a view is the replica whose turn it is, and it starts the view once. A
 /// replica that lost its memory is no longer the primary.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct OnePrimary {
+pub(super) struct OnePrimary {
     begun: BTreeMap<ViewNumber, (NodeId, EventTime)>,
 }
 
@@ -128,7 +128,7 @@ impl Committed {
 /// Committed Requests Survive (§4.2): a request that was committed in a view is in the log of the primary of every
 /// later view, at the same op-number.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct CommittedSurvives {
+pub(super) struct CommittedSurvives {
     committed: Committed,
 }
 
@@ -190,7 +190,7 @@ impl Monitor<Replica> for CommittedSurvives {
 /// Recovered Replicas Forget Nothing (§4.3): a recovered replica has everything that was committed when it asked,
 /// including requests that it acknowledged before the crash.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct RecoveredForgetNothing {
+pub(super) struct RecoveredForgetNothing {
     committed: Committed,
     /// How much was committed when each asked, and when that was.
     asked: BTreeMap<NodeId, (usize, EventTime)>,

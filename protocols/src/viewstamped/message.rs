@@ -6,12 +6,12 @@ use serde::Serialize;
 
 use orrery_sim::{NodeId, Sequence};
 
-use crate::kv::Command;
+use crate::shared::kv::Command;
 
 use super::numbers::{OpNumber, ViewNumber};
 
 /// The known restart count of each replica; missing replicas have not restarted.
-pub type CrashVector = BTreeMap<NodeId, u32>;
+pub(super) type CrashVector = BTreeMap<NodeId, u32>;
 
 /// A message, in the order of the paper (§4.1 to §4.3, §5.2).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, strum::VariantNames)]

@@ -61,11 +61,11 @@
 //!
 #![doc = include_str!("details.md")]
 
-pub mod bugs;
+mod bugs;
 mod crash_vector;
 mod figure;
-pub mod invariants;
-pub mod message;
+mod invariants;
+mod message;
 mod normal;
 mod numbers;
 mod recovery;
@@ -75,7 +75,7 @@ mod state_transfer;
 mod units;
 mod view_change;
 
-pub use message::Message;
-pub use numbers::{OpNumber, ViewNumber};
-pub use registration::Parameters;
-pub use replica::{Note, Replica, Status, Timer, Vr};
+use message::Message;
+use numbers::ViewNumber;
+pub use replica::Vr;
+use replica::{Note, Replica};

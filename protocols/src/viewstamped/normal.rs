@@ -2,8 +2,8 @@
 
 use orrery_sim::{Context, NodeId, OperationId};
 
-use crate::kv::{Command, Operation, Request};
-use crate::quorum::reached_by;
+use crate::shared::kv::{Command, Operation, Request};
+use crate::shared::quorum::reached_by;
 
 use super::message::{Message, Prepare};
 use super::numbers::{OpNumber, ViewNumber};

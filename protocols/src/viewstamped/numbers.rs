@@ -2,7 +2,7 @@
 
 use orrery_sim::NodeId;
 
-use crate::number::number;
+use crate::shared::number::number;
 
 number! {
     /// A view-number: time is divided into views, and each has one primary. The first is `v0`.
@@ -16,7 +16,7 @@ number! {
 
 impl ViewNumber {
     /// The primary of this view among this many replicas, which take turns (§3).
-    pub fn primary(self, replicas: u32) -> NodeId {
+    pub(crate) fn primary(self, replicas: u32) -> NodeId {
         NodeId::from_index((self.0 % u64::from(replicas.max(1))) as usize)
     }
 }

@@ -13,9 +13,9 @@ use orrery_sim::{
     Bug, Duration, DurationRange, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef,
 };
 
-use crate::kit::{check_positive, count, measurements, time};
-use crate::kv::{self, Operation};
-use crate::quorum::majority;
+use crate::shared::kit::{check_positive, count, measurements, time};
+use crate::shared::kv::{self, Operation};
+use crate::shared::quorum::majority;
 
 use super::message::Message;
 use super::replica::{Note, Replica, Timer, Vr};

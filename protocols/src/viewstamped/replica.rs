@@ -6,8 +6,8 @@ use serde::Serialize;
 
 use orrery_sim::{Context, Labelled, Node, NodeId, OperationId, Sequence, Sketch, Start, protocol};
 
-use crate::kv::{Command, Operation, Output, Store};
-use crate::quorum::majority;
+use crate::shared::kv::{Command, Operation, Output, Store};
+use crate::shared::quorum::majority;
 
 use super::message::{CrashVector, DoViewChange, Message, RecoveryResponse};
 use super::numbers::{OpNumber, ViewNumber};
@@ -89,7 +89,7 @@ pub enum Note {
 
 /// The status of a replica (figure 2).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub enum Status {
+pub(crate) enum Status {
     /// Working in its view.
     Normal,
     /// Between two views.
@@ -212,7 +212,7 @@ impl Node for Replica {
     }
 
     fn label(data: Labelled<'_, Vr>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 
@@ -297,23 +297,18 @@ impl Replica {
 /// Accessors for monitors, tests and other tools.
 impl Replica {
     /// The op-number of the last request in the log.
-    pub fn op_number(&self) -> OpNumber {
+    pub(crate) fn op_number(&self) -> OpNumber {
         OpNumber(self.log.len() as u64)
     }
 
     /// The last request that it knows to be committed, and has executed.
-    pub const fn commit_number(&self) -> OpNumber {
+    pub(crate) const fn commit_number(&self) -> OpNumber {
         self.commit_number
     }
 
     /// The view that it is in, or wants to be in.
-    pub const fn view_number(&self) -> ViewNumber {
+    pub(crate) const fn view_number(&self) -> ViewNumber {
         self.view_number
-    }
-
-    /// Its status.
-    pub const fn status(&self) -> Status {
-        self.status
     }
 
     /// Its log.
@@ -322,12 +317,12 @@ impl Replica {
     }
 
     /// The state that results from the committed requests.
-    pub const fn state_machine(&self) -> &Store {
+    pub(crate) const fn state_machine(&self) -> &Store {
         &self.state_machine
     }
 
     /// Whether it is the primary of its view.
-    pub fn is_primary(&self) -> bool {
+    pub(crate) fn is_primary(&self) -> bool {
         self.view_number.primary(self.replicas) == self.id
     }
 }

@@ -2,7 +2,7 @@
 
 use orrery_sim::{Context, NodeId, Sequence};
 
-use crate::kv::Command;
+use crate::shared::kv::Command;
 
 use super::crash_vector::{consistent, merge};
 use super::message::{CrashVector, DoViewChange, Message};

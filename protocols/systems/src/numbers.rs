@@ -3,7 +3,7 @@
 use std::fmt;
 use std::ops::RangeInclusive;
 
-use orrery_protocols::kit::BILLION;
+use orrery_protocols::shared::kit::BILLION;
 use orrery_sim::{Context, Probability, Protocol};
 
 /// Refuses a setting outside of `range`.

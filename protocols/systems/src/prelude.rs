@@ -6,9 +6,9 @@ pub(crate) use schemars::JsonSchema;
 pub(crate) use serde::{Deserialize, Serialize};
 pub(crate) use strum::VariantNames;
 
-pub(crate) use orrery_protocols::assertion::{differs, journal_assertions};
-pub(crate) use orrery_protocols::figure::{author, few, listed, when};
-pub(crate) use orrery_protocols::kit::{
+pub(crate) use orrery_protocols::shared::assertion::{differs, journal_assertions};
+pub(crate) use orrery_protocols::shared::figure::{author, few, listed, when};
+pub(crate) use orrery_protocols::shared::kit::{
     BILLION, Facts, FirstEvents, Invariant, count, decimal, decimal_in, label, sent, successor,
     time,
 };

@@ -16,7 +16,7 @@ use orrery_sim::{Bug, Monitor, NodeId, Registration, Topology, Vocabulary, World
 use self::process::{Message, Note, Process};
 use crate::byzantine::bugs::{C50, C51};
 use crate::byzantine::{asynchrony, traitors};
-use crate::kit::{Facts, FirstEvents, Invariant, count};
+use crate::shared::kit::{Facts, FirstEvents, Invariant, count};
 
 /// Ben-Or's randomised consensus: the protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -7,7 +7,7 @@ use orrery_sim::{Monitor, NodeId, WorldRef};
 use super::Algorithm;
 use super::messages::{Command, Note};
 use super::replica::Replica;
-use crate::kit::{Facts, FirstEvents, Invariant};
+use crate::shared::kit::{Facts, FirstEvents, Invariant};
 
 type World<'a> = WorldRef<'a, Replica>;
 /// Which replicas reported which command, by view and sequence number. Executions are kept under view 0.

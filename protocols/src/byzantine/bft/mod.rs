@@ -36,7 +36,7 @@ use self::messages::{KINDS, Message, Note, Operation, Timeout};
 use self::replica::Replica;
 use crate::byzantine::bugs::{C12, C13, C14, C15, C52, C53, C54, C55};
 use crate::byzantine::{asynchrony, traitors};
-use crate::kit::{count, measurements, time};
+use crate::shared::kit::{count, measurements, time};
 
 /// PBFT and `HotStuff`: the protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -21,8 +21,8 @@ use orrery_sim::{
 use self::general::{General, Message, Note, Operation, Order, Round};
 use crate::byzantine::bugs::{C47, C48, C49};
 use crate::byzantine::traitors;
-use crate::kit::{Facts, FirstEvents, Invariant, time};
-use crate::undisturbed::require;
+use crate::shared::kit::{Facts, FirstEvents, Invariant, time};
+use crate::shared::undisturbed::require;
 
 type Ctx<'a> = orrery_sim::Context<'a, Generals>;
 

@@ -28,7 +28,7 @@ impl Replied {
 /// Replied Updates Are on Every Server (§2): replies come from the tail, which is the last server to process an update.
 /// So every server in the chain has processed it, and this remains true whichever servers fail.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct RepliedEverywhere {
+pub(super) struct RepliedEverywhere {
     ghost: Ghost,
     furthest: Option<Replied>,
 }
@@ -86,7 +86,7 @@ impl Monitor<Station> for RepliedEverywhere {
 /// Queries at the Tail (§2): queries are answered only by the tail of the latest configuration in which any query was
 /// answered, and from a state that includes all answered updates.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct QueriesAtTail {
+pub(super) struct QueriesAtTail {
     ghost: Ghost,
     /// The response in the latest configuration.
     latest: Option<(Epoch, NodeId, EventTime)>,
@@ -155,7 +155,7 @@ impl Monitor<Station> for QueriesAtTail {
 
 /// Clean Versions (CRAQ, §2.3): every server answers queries only with versions that the tail has processed.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct CleanVersions {
+pub(super) struct CleanVersions {
     /// The last update that a tail is known to have processed.
     processed: Place,
     /// Whether a query was answered with a version.

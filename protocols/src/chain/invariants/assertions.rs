@@ -2,8 +2,8 @@
 
 use orrery_sim::NodeId;
 
-use crate::assertion::requirements::{self, Check, ensure, or_none};
 use crate::chain::{Epoch, MASTER, Member, Note, Place, Record, Server, Station};
+use crate::shared::assertion::requirements::{self, Check, ensure, or_none};
 
 use super::ghost::server;
 

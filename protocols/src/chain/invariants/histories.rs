@@ -15,7 +15,7 @@ use super::ghost::Ghost;
 /// An update is compared when it is processed. Everything is compared when the chain changes and when a server
 /// restarts.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct UpdatePropagation {
+pub(super) struct UpdatePropagation {
     ghost: Ghost,
 }
 
@@ -92,7 +92,7 @@ impl Monitor<Station> for UpdatePropagation {
 /// Inprocess Requests Invariant (§3): `Hist` of a server consists of the updates that its successor has processed, and
 /// of its own `Sent`. So no update is removed from `Sent` that the successor may lack.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct InprocessRequests {
+pub(super) struct InprocessRequests {
     ghost: Ghost,
 }
 

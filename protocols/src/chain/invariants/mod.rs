@@ -9,7 +9,7 @@
 //! | [`RepliedEverywhere`] | what a client was told of is in every `Hist` of the chain | §2, §3 |
 //! | [`QueriesAtTail`] | one tail at a time answers queries, and knows all that was replied | §2 |
 //! | [`CleanVersions`] | CRAQ: a query is answered with a version that the tail has processed | CRAQ, §2.3 |
-//! | [`SameOrder`], [`ExactlyOnce`] | updates that the tail has processed are the same everywhere, and take effect once | [`crate::replicated`] |
+//! | [`SameOrder`], [`ExactlyOnce`] | updates that the tail has processed are the same everywhere, and take effect once | [`crate::shared::replicated`] |
 //! | State, Journal and Peer Assertions | what must be true of one node | `assertions.rs` |
 
 mod answers;
@@ -22,14 +22,14 @@ use std::sync::LazyLock;
 
 use orrery_sim::Monitor;
 
-use crate::assertion::requirements::{JOURNAL, PEER, STATE, assertions};
+use crate::shared::assertion::requirements::{JOURNAL, PEER, STATE, assertions};
 
 use super::{Note, Station};
-use crate::kv::Store;
-use crate::replicated::{ExactlyOnce, Milestone, Replica, SameOrder};
+use crate::shared::kv::Store;
+use crate::shared::replicated::{ExactlyOnce, Milestone, Replica, SameOrder};
 
-pub use answers::{CleanVersions, QueriesAtTail, RepliedEverywhere};
-pub use histories::{InprocessRequests, UpdatePropagation};
+use answers::{CleanVersions, QueriesAtTail, RepliedEverywhere};
+use histories::{InprocessRequests, UpdatePropagation};
 pub(crate) use members::Members;
 
 /// An empty store, for nodes that have none.
@@ -68,7 +68,7 @@ impl Replica for Station {
 }
 
 /// All monitors, for a run of `nodes` nodes.
-pub fn all(nodes: u32) -> Vec<Box<dyn Monitor<Station>>> {
+pub(crate) fn all(nodes: u32) -> Vec<Box<dyn Monitor<Station>>> {
     vec![
         Box::new(UpdatePropagation::default()),
         Box::new(InprocessRequests::default()),

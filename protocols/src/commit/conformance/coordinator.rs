@@ -4,7 +4,7 @@ use orrery_sim::{Ending, NodeId, OperationId};
 
 use crate::commit::coordinator::Phase;
 use crate::commit::{Form, Message, Record, Timer, Vote};
-use crate::conformance::{Check, Input, answers_clients, implies, require};
+use crate::shared::conformance::{Check, Input, answers_clients, implies, require};
 
 use super::{Turn, coordinator, is_outcome, reported, subject};
 

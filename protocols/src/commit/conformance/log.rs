@@ -1,9 +1,9 @@
 //! What each role writes, and which records it forces.
 
-use crate::bank::TxId;
 use crate::commit::coordinator::Phase;
 use crate::commit::{Ballot, Form, Message, Outcome, Record, State};
-use crate::conformance::{Check, implies, require};
+use crate::shared::bank::TxId;
+use crate::shared::conformance::{Check, implies, require};
 
 use super::{Turn, participant, subject};
 

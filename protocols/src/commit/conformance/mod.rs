@@ -1,4 +1,4 @@
-//! The [conformance rules](crate::conformance) of the commit protocols.
+//! The [conformance rules](crate::shared::conformance) of the commit protocols.
 //!
 //! Messages between two roles of one node do not use the network, so the rules do not see them. Rules about a single
 //! message therefore leave out the nodes that are coordinator and participant at once.
@@ -12,8 +12,8 @@ use std::collections::BTreeSet;
 
 use orrery_sim::{NodeId, OperationId};
 
-use crate::bank::TxId;
-use crate::conformance::{
+use crate::shared::bank::TxId;
+use crate::shared::conformance::{
     self, Check, Conforming, Input, Rule, is_distinct, require, rule, sends_to_others,
     syncs_when_needed,
 };
@@ -26,7 +26,7 @@ type Turn<'a> = conformance::Turn<'a, Site>;
 
 /// What the rules remember of a node.
 #[derive(Clone, Debug, Default)]
-pub struct Memory {
+pub(crate) struct Memory {
     /// The participants that it has asked to prepare.
     asked: BTreeSet<(TxId, NodeId)>,
     /// The operations that clients requested again after it had told them the outcome.

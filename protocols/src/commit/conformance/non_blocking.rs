@@ -5,7 +5,7 @@ use orrery_sim::NodeId;
 use crate::commit::coordinator::Phase;
 use crate::commit::paxos_commit::Instance;
 use crate::commit::{Ballot, Form, Message, Note, Outcome, Record, State, TerminationRule, Timer};
-use crate::conformance::{Check, implies, require};
+use crate::shared::conformance::{Check, implies, require};
 
 use super::{Turn, coordinator, is_outcome, is_shared, participant, reported, subject};
 

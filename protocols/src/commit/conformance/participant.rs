@@ -1,7 +1,7 @@
 //! A participant's work, vote and outcome.
 
 use crate::commit::{Form, Message, Note, Outcome, Participant, Timer, Vote};
-use crate::conformance::{Check, implies, require};
+use crate::shared::conformance::{Check, implies, require};
 
 use super::log::is_acknowledged;
 use super::{Turn, is_outcome, participant, subject};

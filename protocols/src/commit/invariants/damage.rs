@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 
 use orrery_sim::NodeId;
 
-use crate::assertion::Turn;
-use crate::bank::TxId;
 use crate::commit::coordinator::Phase;
 use crate::commit::{Note, Outcome, Record, Site};
+use crate::shared::assertion::Turn;
+use crate::shared::bank::TxId;
 
 /// The heuristic decisions for which no damage was reported.
 type Guesses = BTreeMap<(NodeId, TxId), Outcome>;

@@ -7,8 +7,8 @@ use serde::Serialize;
 use orrery_sim::step::Event;
 use orrery_sim::{NodeId, Step, WorldRef};
 
-use crate::bank::TxId;
 use crate::commit::{Commit, Note, Site, Timer};
+use crate::shared::bank::TxId;
 
 /// The transactions in which a timeout expired before a vote had reached a node that counts it.
 #[derive(Clone, Debug, Default, Serialize)]

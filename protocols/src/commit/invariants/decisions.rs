@@ -9,14 +9,14 @@ use orrery_sim::ledger::Family;
 use orrery_sim::step::Event;
 use orrery_sim::{EventTime, Monitor, NodeId, OperationId, Step, Violation, WorldRef};
 
-use crate::bank::TxId;
 use crate::commit::{Commit, Note, Outcome, Site, Vote};
+use crate::shared::bank::TxId;
 
 use super::deadlines::Deadlines;
 
 /// The rule that a monitor checks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub enum Rule {
+pub(super) enum Rule {
     /// AC1.
     Agreement,
     /// AC2.
@@ -84,7 +84,7 @@ struct Ghost {
 
 /// AC1 to AC4 of BHG, §7.3, one per monitor.
 #[derive(Clone, Debug, Serialize)]
-pub struct Decisions {
+pub(super) struct Decisions {
     rule: Rule,
     /// Copies of a run share the transactions that have ended.
     transactions: BTreeMap<OperationId, Arc<Ghost>>,
@@ -98,7 +98,7 @@ pub struct Decisions {
 
 impl Decisions {
     /// The monitor of one rule.
-    pub const fn new(rule: Rule) -> Self {
+    pub(super) const fn new(rule: Rule) -> Self {
         Self { rule, transactions: BTreeMap::new(), deadlines: None, is_checked: false }
     }
 

@@ -6,13 +6,13 @@ use serde::Serialize;
 
 use orrery_sim::{EventTime, Monitor, NodeId, OperationId, Step, Violation, WorldRef};
 
-use crate::bank::TxId;
 use crate::commit::{Commit, Form, Note, Outcome, Record, Settings, Site, Vote};
+use crate::shared::bank::TxId;
 
 /// Log before Send (R\*, §2): a yes that a coordinator counts is durable at the participant, and a commit that a
 /// participant carries out is durable at the coordinator.
 #[derive(Clone, Debug, Serialize)]
-pub struct LogBeforeSend {
+pub(super) struct LogBeforeSend {
     form: Form,
     /// Whether a node has acted on a vote or a commit.
     #[serde(skip)]
@@ -23,7 +23,7 @@ impl LogBeforeSend {
     const NAME: &'static str = "Log before Send";
 
     /// The monitor.
-    pub const fn new(settings: &Settings) -> Self {
+    pub(super) const fn new(settings: &Settings) -> Self {
         Self { form: settings.protocol, is_checked: false }
     }
 
@@ -115,7 +115,7 @@ impl Monitor<Site> for LogBeforeSend {
 /// Prepared Is Remembered (Gray 1978): a participant that voted yes remains in doubt until it knows the outcome, even
 /// after a crash.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct PreparedRemembered {
+pub(super) struct PreparedRemembered {
     /// The transactions for which each participant voted yes.
     prepared: BTreeMap<NodeId, BTreeMap<TxId, Yes>>,
     /// For each participant, the restart count when it was last seen, and the transactions that it was in doubt about.

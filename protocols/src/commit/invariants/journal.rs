@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::assertion::{Turn, differs};
 use crate::commit::coordinator::Phase;
 use crate::commit::{Acceptor, Coordinator, Outcome, Participant, Record, Site, State};
+use crate::shared::assertion::{Turn, differs};
 
 pub(super) fn check((): &mut (), turn: &Turn<'_, Site>) -> Option<String> {
     let site = turn.state_to_compare()?;

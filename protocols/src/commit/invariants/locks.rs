@@ -6,9 +6,9 @@ use serde::Serialize;
 
 use orrery_sim::NodeId;
 
-use crate::assertion::Turn;
-use crate::bank::TxId;
 use crate::commit::{Branch, Note, Participant, Site};
+use crate::shared::assertion::Turn;
+use crate::shared::bank::TxId;
 
 #[derive(Clone, Default, Serialize)]
 pub(super) struct Locking {

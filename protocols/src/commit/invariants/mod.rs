@@ -43,14 +43,14 @@ mod replies;
 
 use orrery_sim::Monitor;
 
-use crate::assertion::assertion;
+use crate::shared::assertion::assertion;
 
 use super::{Settings, Site};
 
-pub use decisions::{Decisions, Rule};
-pub use disks::{LogBeforeSend, PreparedRemembered};
-pub use money::{Isolation, MoneyConserved};
-pub use progress::{EverybodyDecides, Promise, decision_bound};
+use decisions::{Decisions, Rule};
+use disks::{LogBeforeSend, PreparedRemembered};
+use money::{Isolation, MoneyConserved};
+pub use progress::{EverybodyDecides, Promise};
 
 /// All of them.
 pub fn all(settings: &Settings) -> Vec<Box<dyn Monitor<Site>>> {

@@ -7,8 +7,8 @@ use serde::Serialize;
 use orrery_sim::client::HistoryKind;
 use orrery_sim::{Monitor, NodeId, OperationId, Step, Violation, WorldRef};
 
-use crate::bank::{Operation, Output, Posting};
 use crate::commit::{Commit, Note, Outcome, Participant, Site};
+use crate::shared::bank::{Operation, Output, Posting};
 
 /// The last known state of a participant. For a node that is down, it is the state before the crash.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -44,7 +44,7 @@ fn in_doubt(participant: &Participant) -> impl Iterator<Item = (OperationId, i64
 /// Money Conserved: the sum of all accounts is constant. It includes the changes of transactions that have committed at
 /// some node and are still in doubt at others.
 #[derive(Clone, Debug, Serialize)]
-pub struct MoneyConserved {
+pub(super) struct MoneyConserved {
     participants: Vec<NodeId>,
     money: i64,
     seen: BTreeMap<NodeId, Seen>,
@@ -56,7 +56,7 @@ pub struct MoneyConserved {
 
 impl MoneyConserved {
     /// The monitor for this initial sum.
-    pub const fn new(participants: Vec<NodeId>, money: i64) -> Self {
+    pub(super) const fn new(participants: Vec<NodeId>, money: i64) -> Self {
         Self {
             participants,
             money,
@@ -130,7 +130,7 @@ impl Monitor<Site> for MoneyConserved {
 
 /// Isolation (BHG, §3): an audit that commits has read the whole sum, and no account is overdrawn.
 #[derive(Clone, Debug, Serialize)]
-pub struct Isolation {
+pub(super) struct Isolation {
     money: i64,
     audits: BTreeSet<OperationId>,
     /// The number of entries of the clients' history already read.
@@ -141,7 +141,7 @@ impl Isolation {
     const NAME: &'static str = "Isolation";
 
     /// The monitor for this initial sum.
-    pub const fn new(money: i64) -> Self {
+    pub(super) const fn new(money: i64) -> Self {
         Self { money, audits: BTreeSet::new(), read: 0 }
     }
 

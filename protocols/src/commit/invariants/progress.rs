@@ -9,8 +9,8 @@ use orrery_sim::plan::ActionKind;
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, EventTime, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
-use crate::bank::TxId;
 use crate::commit::{Commit, Form, Note, Participant, Settings, Site};
+use crate::shared::bank::TxId;
 
 use super::decisions::has_failed;
 
@@ -56,7 +56,7 @@ impl Promise {
 
 /// The time within which all nodes decide, counted from when they started to wait or from the last fault. A message and
 /// its response must take less time than each of the timeouts. A quarter is added for clock drift.
-pub fn decision_bound(settings: &Settings) -> Duration {
+pub(crate) fn decision_bound(settings: &Settings) -> Duration {
     let count = |nodes: &[NodeId]| nodes.len() as u64;
     let (participants, acceptors) = (count(&settings.participants), count(&settings.acceptors));
     let wait = settings.vote_timeout.saturating_add(settings.inquiry);

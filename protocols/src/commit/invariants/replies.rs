@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use orrery_sim::NodeId;
 
-use crate::assertion::Turn;
-use crate::bank::TxId;
 use crate::commit::coordinator::Phase;
 use crate::commit::{Ballot, Form, Note, Outcome, Record, Site};
+use crate::shared::assertion::Turn;
+use crate::shared::bank::TxId;
 
 /// For each coordinator, the acknowledgements that it awaited after its last event.
 type Awaited = BTreeMap<NodeId, Vec<(TxId, NodeId)>>;

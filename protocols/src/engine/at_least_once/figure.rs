@@ -2,7 +2,7 @@
 
 use orrery_sim::figure::{Combine, Sketch};
 
-use crate::figure::Facts;
+use crate::shared::figure::Facts;
 
 use super::{Message, Note, Party, Resend};
 

@@ -27,7 +27,7 @@ use orrery_sim::{
     Topology, Violation, Vocabulary, WorldRef, bug, bugs, protocol,
 };
 
-use crate::kit::{BILLION, decimal};
+use crate::shared::kit::{BILLION, decimal};
 
 use super::mean;
 
@@ -193,7 +193,7 @@ impl Node for Party {
     }
 
     fn label(data: Labelled<'_, AtLeastOnce>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 

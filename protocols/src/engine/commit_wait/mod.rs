@@ -27,7 +27,7 @@ use orrery_sim::{
     Start, Step, Topology, Violation, Vocabulary, WallTime, WorldRef, bug, bugs, protocol,
 };
 
-use crate::kit::decimal_in;
+use crate::shared::kit::decimal_in;
 
 use super::mean;
 
@@ -136,7 +136,7 @@ impl Node for Server {
     }
 
     fn label(data: Labelled<'_, CommitWait>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 

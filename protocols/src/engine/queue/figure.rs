@@ -2,7 +2,7 @@
 
 use orrery_sim::figure::{Cell, Combine, Sketch, Slot, Stage, Tone};
 
-use crate::figure::Facts;
+use crate::shared::figure::Facts;
 
 use super::{Dispatcher, Message, Note, Server, Station, Timer};
 

@@ -20,7 +20,7 @@ fn dispatcher<'w>(step: &Step<Queue>, world: WorldRef<'w, Station>) -> Option<&'
 /// Little's Law as an identity: whenever the system is empty, the integral over true time of the number of jobs in it
 /// equals the sum of the times that the jobs report to have spent in it, to the last nanosecond.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct LittlesLaw {
+pub(super) struct LittlesLaw {
     area: u128,
     in_system: usize,
     since: SimTime,
@@ -72,7 +72,7 @@ impl Monitor<Station> for LittlesLaw {
 
 /// First Come, First Served: no job waits while a later one has been started.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct FirstComeFirstServed;
+pub(super) struct FirstComeFirstServed;
 
 impl Monitor<Station> for FirstComeFirstServed {
     fn name(&self) -> &'static str {
@@ -100,7 +100,7 @@ impl Monitor<Station> for FirstComeFirstServed {
 
 /// No Idle Server: while a job waits, all servers are busy.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct NoIdleServer;
+pub(super) struct NoIdleServer;
 
 impl Monitor<Station> for NoIdleServer {
     fn name(&self) -> &'static str {

@@ -28,11 +28,11 @@ use orrery_sim::{
     Registration, Sketch, Start, Topology, Vocabulary, WorldRef, bug, bugs, protocol,
 };
 
-use crate::kit::{BILLION, decimal, decimal_in};
+use crate::shared::kit::{BILLION, decimal, decimal_in};
 
 use super::{Shape, Times, mean};
 
-pub use invariants::{FirstComeFirstServed, LittlesLaw, NoIdleServer};
+use invariants::{FirstComeFirstServed, LittlesLaw, NoIdleServer};
 
 /// Where jobs arrive.
 const DISPATCHER: NodeId = NodeId(1);
@@ -244,7 +244,7 @@ impl Node for Station {
     }
 
     fn label(data: Labelled<'_, Queue>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use orrery_sim::figure::{Combine, Sketch, Tone};
 
-use crate::figure::{Facts, listed};
+use crate::shared::figure::{Facts, listed};
 
 use super::{Coordinator, Member, Message, Note};
 

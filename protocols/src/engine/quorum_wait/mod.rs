@@ -28,7 +28,7 @@ use orrery_sim::{
     Topology, Violation, Vocabulary, WorldRef, bug, bugs, protocol,
 };
 
-use crate::kit::decimal_in;
+use crate::shared::kit::decimal_in;
 
 use super::mean;
 
@@ -155,7 +155,7 @@ impl Node for Member {
     }
 
     fn label(data: Labelled<'_, QuorumWait>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 

@@ -24,7 +24,7 @@ use orrery_sim::{
     Topology, Violation, Vocabulary, WorldRef, bug, bugs, protocol,
 };
 
-use crate::kit::{BILLION, decimal};
+use crate::shared::kit::{BILLION, decimal};
 
 use super::mean;
 
@@ -154,7 +154,7 @@ impl Node for Layer {
     }
 
     fn label(data: Labelled<'_, RetryLayers>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 

@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 
 use orrery_sim::figure::{Combine, Sketch, Tone};
 
-use crate::figure::{Facts, or};
+use crate::shared::figure::{Facts, or};
 
 use super::message::{Mass, Message, Timer};
 use super::site::ONE;

@@ -5,7 +5,7 @@ use serde::Serialize;
 use orrery_sim::step::Event;
 use orrery_sim::{Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
-use crate::undisturbed::{require, require_all_working, require_clique};
+use crate::shared::undisturbed::{require, require_all_working, require_clique};
 
 use super::message::Mass;
 use super::parameters::{Method, Parameters};
@@ -26,7 +26,7 @@ fn mass(mass: Mass) -> String {
 
 /// Mass Conservation: the masses of all sites and those in flight add up exactly to the initial sum.
 #[derive(Clone, Debug, Serialize)]
-pub struct MassConservation {
+pub(super) struct MassConservation {
     method: Method,
     /// The last known value of each site, and whether it had an open exchange.
     seen: Vec<(u64, bool)>,
@@ -37,7 +37,7 @@ pub struct MassConservation {
 
 impl MassConservation {
     /// For this many nodes and this averaging method.
-    pub fn new(method: Method, nodes: u32) -> Self {
+    pub(super) fn new(method: Method, nodes: u32) -> Self {
         Self { method, seen: vec![(0, false); nodes as usize], initial: 0, now: 0, open: 0 }
     }
 
@@ -148,7 +148,7 @@ impl Monitor<Site> for MassConservation {
 
 /// Agreement: after enough cycles without faults, all estimates are within a thousandth of the mean.
 #[derive(Clone, Debug, Serialize)]
-pub struct Agreement {
+pub(super) struct Agreement {
     settings: Parameters,
     /// When the last fault or repair happened.
     disturbed: SimTime,
@@ -156,7 +156,7 @@ pub struct Agreement {
 
 impl Agreement {
     /// For these settings.
-    pub const fn new(settings: Parameters) -> Self {
+    pub(super) const fn new(settings: Parameters) -> Self {
         Self { settings, disturbed: SimTime::ZERO }
     }
 

@@ -32,8 +32,4 @@ mod parameters;
 mod registration;
 mod site;
 
-pub use invariants::{Agreement, MassConservation};
-pub use message::{Mass, Message, Timer};
-pub use parameters::{Method, Order, Parameters, Values};
 pub use registration::Averaging;
-pub use site::Site;

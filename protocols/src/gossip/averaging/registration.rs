@@ -8,7 +8,7 @@ use orrery_sim::{
     Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
 
-use crate::kit::{BILLION, count, decimal};
+use crate::shared::kit::{BILLION, count, decimal};
 
 use super::bugs::BUGS;
 use super::invariants::{Agreement, MassConservation};

@@ -4,8 +4,8 @@ use serde::Serialize;
 
 use orrery_sim::{Context, Duration, Labelled, Law, LocalTime, Node, NodeId, Sketch, Start, bug};
 
-use crate::neighbours;
-use crate::permutation::{mix, permuted, restored};
+use crate::shared::neighbours;
+use crate::shared::permutation::{mix, permuted, restored};
 
 use super::bugs::ANSWERS_WHILE_BUSY;
 use super::message::{Mass, Message, Timer};
@@ -64,7 +64,7 @@ impl Node for Site {
     }
 
     fn label(data: Labelled<'_, Averaging>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 

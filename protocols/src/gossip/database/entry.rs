@@ -56,7 +56,7 @@ pub struct Entry {
 impl Entry {
     /// Orders two entries of one key: by timestamp, and for the same certificate by activation
     /// time.
-    pub const fn age(&self) -> (Timestamp, i64) {
+    pub(crate) const fn age(&self) -> (Timestamp, i64) {
         match &self.item {
             Item::Value(_) => (self.timestamp, i64::MIN),
             Item::Death { activation, .. } => (self.timestamp, *activation),
@@ -64,12 +64,12 @@ impl Entry {
     }
 
     /// Whether it is a death certificate.
-    pub const fn is_death(&self) -> bool {
+    pub(crate) const fn is_death(&self) -> bool {
         matches!(self.item, Item::Death { .. })
     }
 
     /// When it was activated, if it is a death certificate.
-    pub const fn activation(&self) -> Option<i64> {
+    pub(crate) const fn activation(&self) -> Option<i64> {
         match &self.item {
             Item::Value(_) => None,
             Item::Death { activation, .. } => Some(*activation),

@@ -3,7 +3,7 @@
 use orrery_sim::figure::{Cell, Combine, MOST, Sketch, Tone};
 use orrery_sim::real::fingerprint;
 
-use crate::figure::{Facts, author, few, listed, when};
+use crate::shared::figure::{Facts, author, few, listed, when};
 
 use super::entry::{Entries, Entry, Item, Timestamp};
 use super::message::{Means, Message, Note, Timer};

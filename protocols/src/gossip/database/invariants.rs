@@ -10,10 +10,10 @@ use orrery_sim::{
     Duration, EventTime, Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef,
 };
 
-use crate::assertion::differs;
-use crate::kit::FirstEvents;
-use crate::kv::Operation;
-use crate::undisturbed::{Timeliness, require_clique, require_elapsed, require_repaired};
+use crate::shared::assertion::differs;
+use crate::shared::kit::FirstEvents;
+use crate::shared::kv::Operation;
+use crate::shared::undisturbed::{Timeliness, require_clique, require_elapsed, require_repaired};
 
 use super::entry::{Entry, Item, Timestamp};
 use super::message::Note;
@@ -22,7 +22,7 @@ use super::site::Site;
 
 /// No Creation: every entry of a site was written by a client, at the time in its timestamp.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct Updates {
+pub(super) struct Updates {
     /// The value of every update, `None` for deletions.
     made: BTreeMap<String, BTreeMap<Timestamp, Option<String>>>,
 }
@@ -103,7 +103,7 @@ const fn value(item: &Item) -> Option<&String> {
 /// Newer Wins: an entry is only replaced by a newer one. Exceptions are expired death certificates, and entries that were
 /// not durable in a crash.
 #[derive(Clone, Debug, Serialize)]
-pub struct NewerWins {
+pub(super) struct NewerWins {
     /// The age of each site's entries, `n1` first.
     held: Vec<BTreeMap<String, (Timestamp, i64)>>,
     incarnations: Vec<u32>,
@@ -111,7 +111,7 @@ pub struct NewerWins {
 
 impl NewerWins {
     /// For a run with this many nodes.
-    pub fn new(nodes: u32) -> Self {
+    pub(super) fn new(nodes: u32) -> Self {
         let nodes = nodes as usize;
         Self { held: vec![BTreeMap::new(); nodes], incarnations: vec![0; nodes] }
     }
@@ -190,7 +190,7 @@ impl Monitor<Site> for NewerWins {
 /// Convergence and No Resurrection: if a run ends with a period without updates and faults, all sites have the same
 /// values, and no deleted one.
 #[derive(Clone, Debug, Serialize)]
-pub struct Convergence {
+pub(super) struct Convergence {
     /// The duration of anti-entropy, exceeded by chance in one run of 10^12; `None` if it is switched off.
     settle: Option<Duration>,
     /// The number of steps in which an update crosses the space. Each may take `settle`.
@@ -212,7 +212,7 @@ pub struct Convergence {
 
 impl Convergence {
     /// For this many nodes, which compare their databases at this interval.
-    pub fn new(anti_entropy: Option<Duration>, nodes: u32) -> Self {
+    pub(super) fn new(anti_entropy: Option<Duration>, nodes: u32) -> Self {
         let cycles = 2 * u64::from(nodes.max(2).ilog2() + 1) + 30;
         let settle = anti_entropy.and_then(|period| period.checked_mul_ratio(cycles, 1));
         let (disturbed, adopted) = (SimTime::ZERO, SimTime::ZERO);

@@ -53,10 +53,9 @@ mod site;
 mod space;
 mod units;
 
-pub use entry::{Entry, Item, Timestamp};
-pub use invariants::{Convergence, NewerWins, Updates};
-pub use message::{Means, Message, Note, Timer};
-pub use parameters::{Compare, Distribution, Parameters};
+use entry::Entry;
+use message::{Means, Note};
+pub use parameters::{Distribution, Parameters};
 pub use registration::Database;
-pub use site::Site;
+use site::Site;
 pub use space::Space;

@@ -9,9 +9,9 @@ use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef, protocol};
 
-use crate::assertion::journal_assertions;
-use crate::kit::{BILLION, check_positive, count, decimal, time};
-use crate::kv::{self, Operation, Output};
+use crate::shared::assertion::journal_assertions;
+use crate::shared::kit::{BILLION, check_positive, count, decimal, time};
+use crate::shared::kv::{self, Operation, Output};
 
 use super::bugs::BUGS;
 use super::entry::Entry;

@@ -8,8 +8,8 @@ use orrery_sim::{
     Context, Duration, DurationRange, Labelled, Node, NodeId, OperationId, Sketch, Start, bug,
 };
 
-use crate::kv::{Operation, Output};
-use crate::neighbours;
+use crate::shared::kv::{Operation, Output};
+use crate::shared::neighbours;
 
 use super::bugs::NO_DORMANT_CERTIFICATES;
 use super::entry::{Entries, Entry, Item, Timestamp};
@@ -94,7 +94,7 @@ impl Node for Site {
     }
 
     fn label(data: Labelled<'_, Database>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 

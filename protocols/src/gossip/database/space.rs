@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use orrery_sim::{Context, NodeId};
 
-use crate::neighbours;
+use crate::shared::neighbours;
 
 use super::registration::Database;
 
@@ -53,7 +53,7 @@ impl Space {
     }
 
     /// A partner among the neighbours.
-    pub fn partner(self, exponent: u32, ctx: &mut Context<'_, Database>) -> NodeId {
+    pub(crate) fn partner(self, exponent: u32, ctx: &mut Context<'_, Database>) -> NodeId {
         if self == Self::Uniform {
             return neighbours::random(ctx);
         }

@@ -2,7 +2,7 @@
 
 use orrery_sim::figure::{Cell, Combine, Sketch, Tone};
 
-use crate::figure::Facts;
+use crate::shared::figure::Facts;
 
 use super::message::{Message, Note, Timer};
 use super::parameters::Removal;

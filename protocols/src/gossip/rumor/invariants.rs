@@ -5,7 +5,7 @@ use serde::Serialize;
 use orrery_sim::step::Event;
 use orrery_sim::{EventTime, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
-use crate::undisturbed::{require, require_clique, require_repaired};
+use crate::shared::undisturbed::{require, require_clique, require_repaired};
 
 use super::message::Note;
 use super::parameters::{Counting, Parameters, Removal};
@@ -14,14 +14,14 @@ use super::site::{ORIGIN, Site, State};
 
 /// No Creation, No Duplication: a site learns the update only once, and from a site that had it.
 #[derive(Clone, Debug, Serialize)]
-pub struct Causes {
+pub(super) struct Causes {
     /// When each site learned, and in which incarnation, `n1` first.
     learned: Vec<Option<(EventTime, u32)>>,
 }
 
 impl Causes {
     /// For a run with this many nodes.
-    pub fn new(nodes: u32) -> Self {
+    pub(super) fn new(nodes: u32) -> Self {
         Self { learned: vec![None; nodes as usize] }
     }
 
@@ -92,7 +92,7 @@ impl Monitor<Site> for Causes {
 /// Loss of Interest: a site with feedback and a counter stops exactly after `k` needless cycles; after `k` consecutive
 /// ones if only those count.
 #[derive(Clone, Debug, Serialize)]
-pub struct LossOfInterest {
+pub(super) struct LossOfInterest {
     settings: Parameters,
     sites: Vec<Streak>,
 }
@@ -109,7 +109,7 @@ struct Streak {
 
 impl LossOfInterest {
     /// For a run with this many nodes.
-    pub fn new(settings: Parameters, nodes: u32) -> Self {
+    pub(super) fn new(settings: Parameters, nodes: u32) -> Self {
         Self { settings, sites: vec![Streak::default(); nodes as usize] }
     }
 }
@@ -176,7 +176,7 @@ impl Monitor<Site> for LossOfInterest {
 /// Everybody Learns: in a simple epidemic, every site has the update at the end of a run, if the time since the last fault
 /// exceeds a bound that is logarithmic in their number. By chance alone, this fails in less than one run of 10^12.
 #[derive(Clone, Debug, Serialize)]
-pub struct EverybodyLearns {
+pub(super) struct EverybodyLearns {
     settings: Parameters,
     /// When the last fault or repair happened.
     disturbed: SimTime,
@@ -184,12 +184,12 @@ pub struct EverybodyLearns {
 
 impl EverybodyLearns {
     /// For these settings.
-    pub const fn new(settings: Parameters) -> Self {
+    pub(super) const fn new(settings: Parameters) -> Self {
         Self { settings, disturbed: SimTime::ZERO }
     }
 
     /// The maximum number of cycles.
-    pub fn bound(nodes: u32) -> u64 {
+    pub(crate) fn bound(nodes: u32) -> u64 {
         // Push takes log2 n + ln n + O(1) (Pittel 1987), and each additional cycle makes a longer duration e times less
         // likely.
         2 * u64::from(nodes.max(2).ilog2() + 1) + 30

@@ -40,8 +40,5 @@ mod registration;
 mod rules;
 mod site;
 
-pub use invariants::{Causes, EverybodyLearns, LossOfInterest};
-pub use message::{Message, Note, Timer};
-pub use parameters::{Counting, Feedback, Knowledge, Mode, Parameters, Removal};
+pub(crate) use parameters::Mode;
 pub use registration::Rumor;
-pub use site::{Site, State};

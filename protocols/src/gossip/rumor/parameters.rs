@@ -113,7 +113,7 @@ impl Default for Parameters {
 
 impl Parameters {
     /// Whether receivers report if they needed an update. In a simple epidemic this is not needed.
-    pub fn has_feedback(&self) -> bool {
+    pub(crate) fn has_feedback(&self) -> bool {
         self.feedback == Feedback::Feedback && self.removal != Removal::Never
     }
 }

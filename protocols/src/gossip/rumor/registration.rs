@@ -7,7 +7,7 @@ use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Vocabulary, WorldRef, protocol};
 
-use crate::kit::{BILLION, decimal, decimal_in};
+use crate::shared::kit::{BILLION, decimal, decimal_in};
 
 use super::bugs::BUGS;
 use super::invariants::{Causes, EverybodyLearns, LossOfInterest};

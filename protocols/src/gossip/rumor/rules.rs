@@ -4,7 +4,7 @@ use std::mem;
 
 use orrery_sim::{Context, NodeId, bug};
 
-use crate::neighbours;
+use crate::shared::neighbours;
 
 use super::bugs::{COUNTER_NOT_RESET, PARTNERS_IN_TURN};
 use super::message::{Message, Note};

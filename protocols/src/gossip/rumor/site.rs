@@ -97,7 +97,7 @@ impl Node for Site {
     }
 
     fn label(data: Labelled<'_, Rumor>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 

@@ -2,8 +2,8 @@
 
 use orrery_sim::Position;
 
-use crate::conformance::{Check, implies, require};
 use crate::multi_paxos::{Message, Note, Record, Timer};
+use crate::shared::conformance::{Check, implies, require};
 
 use super::{Turn, is_leased_to_another, is_member};
 

@@ -2,8 +2,8 @@
 
 use orrery_sim::NodeId;
 
-use crate::conformance::{Check, implies, is_distinct, require};
 use crate::multi_paxos::{Command, Message, Note, Role, Server, Slot, Timer};
+use crate::shared::conformance::{Check, implies, is_distinct, require};
 
 use super::{
     Turn, configurations, followed, is_confirmed, is_leased_to_another, is_member, is_promised,

@@ -1,4 +1,4 @@
-//! The [conformance rules](crate::conformance) of Multi-Paxos.
+//! The [conformance rules](crate::shared::conformance) of Multi-Paxos.
 
 mod acceptor;
 mod leader;
@@ -9,7 +9,9 @@ use std::collections::BTreeMap;
 use orrery_sim::journal::Change;
 use orrery_sim::{ClientId, LocalTime, NodeId};
 
-use crate::conformance::{self, Conforming, Input, Rule, rule, sends_to_others, syncs_when_needed};
+use crate::shared::conformance::{
+    self, Conforming, Input, Rule, rule, sends_to_others, syncs_when_needed,
+};
 
 use super::{Ballot, Leadership, Message, Note, Record, Role, Round, Server, Slot};
 
@@ -17,7 +19,7 @@ type Turn<'a> = conformance::Turn<'a, Server>;
 
 /// What the rules remember of a process. Times are by its own clock.
 #[derive(Clone, Debug, Default)]
-pub struct Memory {
+pub(crate) struct Memory {
     /// The end of the latest lease that its acceptor has granted to each leader. A restart grants one to nobody.
     leases: BTreeMap<Option<NodeId>, LocalTime>,
     /// When each round of its leadership began.

@@ -2,11 +2,11 @@
 
 use orrery_sim::{ClientId, Ending, OperationId};
 
-use crate::conformance::{Check, Input, answers_clients, implies, require};
-use crate::kv::{self, Administered, Operation};
 use crate::multi_paxos::{
     Administration, Command, Message, Note, Reads, Record, Role, Server, Slot, Timer,
 };
+use crate::shared::conformance::{Check, Input, answers_clients, implies, require};
+use crate::shared::kv::{self, Administered, Operation};
 
 use super::{Turn, followed, is_confirmed, is_member, is_promised, led};
 

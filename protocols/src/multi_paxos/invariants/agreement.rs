@@ -31,7 +31,7 @@ use super::validity::Asked;
 ///
 /// It also checks Exactly Once for changes of the configuration, which the store does not see.
 #[derive(Clone, Debug, Serialize)]
-pub struct Agreement {
+pub(super) struct Agreement {
     disks: Reader,
     quorums: Quorums,
     alpha: usize,
@@ -113,7 +113,7 @@ impl Agreement {
     const NAME: &'static str = "Agreement";
 
     /// For a run of `nodes` processes.
-    pub fn new(parameters: &Parameters, nodes: u32) -> Self {
+    pub(super) fn new(parameters: &Parameters, nodes: u32) -> Self {
         Self {
             disks: Reader::new(nodes),
             quorums: parameters.quorums.clone(),

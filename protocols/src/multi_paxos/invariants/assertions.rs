@@ -2,12 +2,12 @@
 
 use orrery_sim::{NodeId, PerNode};
 
-use crate::assertion::requirements::{self, Check, RECENT, ensure};
-use crate::figure::or;
 use crate::multi_paxos::figure::number;
 use crate::multi_paxos::numbers::{Ballot, Slot};
 use crate::multi_paxos::role::Leadership;
 use crate::multi_paxos::server::{Lease, Note, Record, Server};
+use crate::shared::assertion::requirements::{self, Check, RECENT, ensure};
+use crate::shared::figure::or;
 
 type After<'a> = requirements::After<'a, Server>;
 

@@ -16,7 +16,7 @@ use super::sign;
 /// An acceptor's ballot never decreases, and it accepts nothing below it. This also applies across crashes, to every
 /// promise that may have been sent (PMMC, §2.2, invariants A1 and A2; Paxos Made Simple, P1a).
 #[derive(Clone, Debug, Serialize)]
-pub struct PromisesIncrease {
+pub(super) struct PromisesIncrease {
     disks: Reader,
     acceptors: Vec<Promised>,
 }
@@ -35,7 +35,7 @@ impl PromisesIncrease {
     const NAME: &'static str = "Promises Increase";
 
     /// For a run of `nodes` processes.
-    pub fn new(nodes: u32) -> Self {
+    pub(super) fn new(nodes: u32) -> Self {
         Self { disks: Reader::new(nodes), acceptors: vec![Promised::default(); nodes as usize] }
     }
 }
@@ -139,7 +139,7 @@ impl Monitor<Server> for PromisesIncrease {
 /// Each ballot is adopted once at most, by the leader whose name it bears (PMMC, §2.2): so that at one ballot there is
 /// one command for each slot.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct UniqueBallots {
+pub(super) struct UniqueBallots {
     adopted: BTreeMap<Ballot, (NodeId, EventTime)>,
 }
 

@@ -17,20 +17,20 @@ mod disk;
 mod members;
 mod validity;
 
-pub use agreement::Agreement;
-pub use ballots::{PromisesIncrease, UniqueBallots};
+use agreement::Agreement;
+use ballots::{PromisesIncrease, UniqueBallots};
 pub(crate) use members::Members;
 
 use orrery_sim::{JournalRef, Monitor, NodeSummary, PerNode};
 
-use crate::assertion::requirements::{JOURNAL, PEER, STATE, assertions, with_memory};
-use crate::replicated::{ExactlyOnce, SameOrder, StateEqualsReplay};
+use crate::shared::assertion::requirements::{JOURNAL, PEER, STATE, assertions, with_memory};
+use crate::shared::replicated::{ExactlyOnce, SameOrder, StateEqualsReplay};
 
 use super::registration::Parameters;
 use super::server::{Record, Server};
 
 /// All of them, for a run of `nodes` processes.
-pub fn all(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {
+pub(super) fn all(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {
     vec![
         Box::new(Agreement::new(parameters, nodes)),
         Box::new(PromisesIncrease::new(nodes)),
@@ -45,7 +45,7 @@ pub fn all(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Server>>>
 }
 
 /// What some of them go by beside notes, of one process.
-pub fn summarize(process: &Server, journal: JournalRef<'_, Record>) -> Option<NodeSummary> {
+pub(super) fn summarize(process: &Server, journal: JournalRef<'_, Record>) -> Option<NodeSummary> {
     let acceptor = process.acceptor();
     if journal.is_damaged() {
         return None; // Damage comes and goes without a trace in these numbers.

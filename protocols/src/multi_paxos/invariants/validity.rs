@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::{ClientId, OperationId, Sequence};
 
-use crate::kv::{self, Administered};
 use crate::multi_paxos::message::{Administration, Command};
 use crate::multi_paxos::server::MultiPaxos;
+use crate::shared::kv::{self, Administered};
 
 type Call = Administered<Administration>;
 

@@ -7,16 +7,16 @@ use serde::Serialize;
 use orrery_sim::client::HistoryKind;
 use orrery_sim::{EventTime, Monitor, NodeId, Step, Violation, WorldRef};
 
-use crate::figure::{joined, when};
 use crate::paxos::ballot::Proposal;
 use crate::paxos::figure::{number, quoted};
 use crate::paxos::process::{Note, Operation, Output, Paxos, Process, Record};
+use crate::shared::figure::{joined, when};
 
 use super::ghost::{Chosen, Ghost};
 
 /// Agreement: only a single value is chosen, and learners learn no two.
 #[derive(Clone, Debug, Serialize)]
-pub struct Agreement {
+pub(super) struct Agreement {
     ghost: Ghost,
     /// The first learned value, with its learner and time.
     learned: Option<(Proposal, NodeId, EventTime)>,
@@ -24,7 +24,7 @@ pub struct Agreement {
 
 impl Agreement {
     /// For a run of `nodes` processes of which so many are acceptors.
-    pub fn new(nodes: u32, acceptors: usize) -> Self {
+    pub(super) fn new(nodes: u32, acceptors: usize) -> Self {
         Self { ghost: Ghost::new(nodes, acceptors), learned: None }
     }
 
@@ -87,7 +87,7 @@ impl Monitor<Process> for Agreement {
 /// Validity (§2.1, which calls it nontriviality elsewhere): only a value that has been proposed by
 /// a client may be chosen.
 #[derive(Clone, Debug, Serialize)]
-pub struct Validity {
+pub(super) struct Validity {
     ghost: Ghost,
     asked: BTreeSet<String>,
     /// The number of entries of the clients' history already read.
@@ -96,7 +96,7 @@ pub struct Validity {
 
 impl Validity {
     /// For a run of `nodes` processes of which so many are acceptors.
-    pub fn new(nodes: u32, acceptors: usize) -> Self {
+    pub(super) fn new(nodes: u32, acceptors: usize) -> Self {
         Self { ghost: Ghost::new(nodes, acceptors), asked: BTreeSet::new(), read: 0 }
     }
 }
@@ -139,7 +139,7 @@ impl Monitor<Process> for Validity {
 /// Integrity: a process never learns that a value has been chosen unless it has been, and no client
 /// is told so.
 #[derive(Clone, Debug, Serialize)]
-pub struct Integrity {
+pub(super) struct Integrity {
     ghost: Ghost,
     /// The number of entries of the clients' history already read.
     read: usize,
@@ -149,7 +149,7 @@ impl Integrity {
     const NAME: &'static str = "Integrity";
 
     /// For a run of `nodes` processes of which so many are acceptors.
-    pub fn new(nodes: u32, acceptors: usize) -> Self {
+    pub(super) fn new(nodes: u32, acceptors: usize) -> Self {
         Self { ghost: Ghost::new(nodes, acceptors), read: 0 }
     }
 

@@ -2,11 +2,11 @@
 
 use serde::Serialize;
 
-use crate::assertion::requirements::{After, Check, ensure};
-use crate::figure::or;
 use crate::paxos::ballot::{Ballot, Proposal};
 use crate::paxos::figure::{number, quoted};
 use crate::paxos::process::{Process, Record};
+use crate::shared::assertion::requirements::{After, Check, ensure};
+use crate::shared::figure::or;
 
 /// What has been read of each journal. It follows from the disks, so it is no part of an explored state.
 #[derive(Clone, Serialize)]

@@ -6,11 +6,11 @@ use serde::Serialize;
 
 use orrery_sim::{EventTime, NodeId, Step, WorldRef};
 
-use crate::kit::FirstEvents;
 use crate::paxos::ballot::{Ballot, Proposal};
 use crate::paxos::figure::quoted;
 use crate::paxos::process::{Paxos, Process, Record};
-use crate::quorum::majority;
+use crate::shared::kit::FirstEvents;
+use crate::shared::quorum::majority;
 
 /// Reads every record that becomes durable, once.
 #[derive(Clone, Debug, Serialize)]

@@ -21,18 +21,18 @@ mod ghost;
 mod promises;
 mod proposals;
 
-pub use agreement::{Agreement, Integrity, Validity};
-pub use promises::PromisesKept;
-pub use proposals::{P2b, P2c, UniqueBallots};
+use agreement::{Agreement, Integrity, Validity};
+use promises::PromisesKept;
+use proposals::{P2b, P2c, UniqueBallots};
 
 use orrery_sim::Monitor;
 
-use crate::assertion::requirements::{JOURNAL, with_memory};
+use crate::shared::assertion::requirements::{JOURNAL, with_memory};
 
 use super::process::Process;
 
 /// All of them, for a run of `nodes` processes of which so many are acceptors.
-pub fn all(nodes: u32, acceptors: usize) -> Vec<Box<dyn Monitor<Process>>> {
+pub(super) fn all(nodes: u32, acceptors: usize) -> Vec<Box<dyn Monitor<Process>>> {
     vec![
         Box::new(UniqueBallots::default()),
         Box::new(PromisesKept::new(nodes)),

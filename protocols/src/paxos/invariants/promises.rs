@@ -13,7 +13,7 @@ use super::ghost::Disks;
 /// Promises Kept: an acceptor never returns to a number lower than one that it has promised, not even after a crash
 /// (§2.5), and accepts no proposal with a lower number (§2.2, P1a).
 #[derive(Clone, Debug, Serialize)]
-pub struct PromisesKept {
+pub(super) struct PromisesKept {
     disks: Disks,
     /// The highest number that each process promised on request and may have sent, and since when.
     promised: Vec<Option<(Ballot, EventTime)>>,
@@ -27,7 +27,7 @@ impl PromisesKept {
     const NAME: &'static str = "Promises Kept";
 
     /// For a run of `nodes` processes.
-    pub fn new(nodes: u32) -> Self {
+    pub(super) fn new(nodes: u32) -> Self {
         let none = vec![None; nodes as usize];
         let lives = vec![0; nodes as usize];
         Self { disks: Disks::new(nodes), promised: none.clone(), bound: none, lives }

@@ -16,7 +16,7 @@ use super::ghost::{Chosen, Ghost};
 /// P2b: if a proposal with value *v* is chosen, then every higher-numbered proposal that any proposer
 /// issues has value *v*.
 #[derive(Clone, Debug, Serialize)]
-pub struct P2b {
+pub(super) struct P2b {
     ghost: Ghost,
     /// Every issued proposal, with its proposer and time.
     issued: BTreeMap<Proposal, (NodeId, EventTime)>,
@@ -27,7 +27,7 @@ pub struct P2b {
 
 impl P2b {
     /// For a run of `nodes` processes of which so many are acceptors.
-    pub fn new(nodes: u32, acceptors: usize) -> Self {
+    pub(super) fn new(nodes: u32, acceptors: usize) -> Self {
         Self { ghost: Ghost::new(nodes, acceptors), issued: BTreeMap::new(), lowest: None }
     }
 }
@@ -80,14 +80,14 @@ impl Monitor<Process> for P2b {
 /// which none has accepted any proposal numbered less than *n*, or *v* is the value of the
 /// highest-numbered of those that they have accepted.
 #[derive(Clone, Debug, Serialize)]
-pub struct P2c {
+pub(super) struct P2c {
     ghost: Ghost,
     acceptors: usize,
 }
 
 impl P2c {
     /// For a run of `nodes` processes of which so many are acceptors.
-    pub fn new(nodes: u32, acceptors: usize) -> Self {
+    pub(super) fn new(nodes: u32, acceptors: usize) -> Self {
         Self { ghost: Ghost::new(nodes, acceptors), acceptors }
     }
 
@@ -144,7 +144,7 @@ fn issued(step: &Step<Paxos>) -> impl Iterator<Item = (NodeId, &Proposal)> {
 
 /// Unique Ballots: different proposals have different numbers, so no number is begun twice.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct UniqueBallots {
+pub(super) struct UniqueBallots {
     begun: BTreeMap<Ballot, (NodeId, EventTime)>,
 }
 

@@ -2,8 +2,8 @@
 
 use orrery_sim::NodeId;
 
-use crate::assertion::requirements::{self, Check, ensure, or_none};
 use crate::primary_backup::{Epoch, Index, Log, Note, Party, Record, Server, VIEW_SERVICE};
+use crate::shared::assertion::requirements::{self, Check, ensure, or_none};
 
 type After<'a> = requirements::After<'a, Party>;
 

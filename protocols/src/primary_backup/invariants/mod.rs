@@ -18,8 +18,8 @@ use serde::Serialize;
 
 use orrery_sim::{EventTime, Monitor, NodeId, Sequence, Step, Violation, WorldRef};
 
-use crate::assertion::requirements::{JOURNAL, PEER, STATE, assertions};
-use crate::replicated::{ExactlyOnce, SameOrder, StateEqualsReplay};
+use crate::shared::assertion::requirements::{JOURNAL, PEER, STATE, assertions};
+use crate::shared::replicated::{ExactlyOnce, SameOrder, StateEqualsReplay};
 
 use super::log::Index;
 use super::view::Epoch;
@@ -47,7 +47,7 @@ fn server(world: WorldRef<'_, Party>, id: NodeId) -> Option<&Server> {
 
 /// One Primary (Pb1): at any time, at most one server would answer a query.
 #[derive(Clone, Copy, Debug, Serialize)]
-pub struct OnePrimary;
+pub(super) struct OnePrimary;
 
 impl Monitor<Party> for OnePrimary {
     fn name(&self) -> &'static str {
@@ -82,7 +82,7 @@ impl Monitor<Party> for OnePrimary {
 /// One Primary per Epoch: only one server serves in an epoch, it starts to do so once, and no server returns to an
 /// earlier epoch while it is up.
 #[derive(Clone, Debug, Serialize)]
-pub struct OnePrimaryPerEpoch {
+pub(super) struct OnePrimaryPerEpoch {
     primaries: BTreeMap<Epoch, (NodeId, EventTime)>,
     /// The restart count and the epoch of each node.
     epochs: Vec<(u32, Epoch)>,
@@ -92,7 +92,7 @@ impl OnePrimaryPerEpoch {
     const NAME: &'static str = "One Primary per Epoch";
 
     /// For a run of `nodes` nodes.
-    pub fn new(nodes: u32) -> Self {
+    pub(super) fn new(nodes: u32) -> Self {
         Self { primaries: BTreeMap::new(), epochs: vec![(0, Epoch(0)); nodes as usize] }
     }
 }
@@ -139,7 +139,7 @@ impl Monitor<Party> for OnePrimaryPerEpoch {
 /// Acknowledged by All: when a primary commits an entry, the primary and all servers whose acknowledgements it waits
 /// for have the entry. For a server that is down, its disk counts.
 #[derive(Clone, Copy, Debug, Serialize)]
-pub struct AcknowledgedByAll;
+pub(super) struct AcknowledgedByAll;
 
 impl Monitor<Party> for AcknowledgedByAll {
     fn name(&self) -> &'static str {
@@ -198,7 +198,7 @@ fn has(world: WorldRef<'_, Party>, id: NodeId, index: Index, epoch: Epoch) -> bo
 /// server commits another entry in their place. No server deletes them once it has reached the epoch that committed
 /// them.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct CommittedEntriesStay {
+pub(super) struct CommittedEntriesStay {
     /// For each place, the epoch of the entry that was committed there, and the epoch in which it was.
     committed: Sequence<(Epoch, Epoch)>,
     /// The server that committed the last of them, and when.

@@ -2,9 +2,9 @@
 
 use orrery_sim::{ClientId, OperationId};
 
-use crate::conformance::{Check, Input, answers_clients, implies, require};
-use crate::kv::{Administered, Command, Operation};
 use crate::raft::{Leadership, Message, Reader, Reads, Record, Role, Round, Server, Timer};
+use crate::shared::conformance::{Check, Input, answers_clients, implies, require};
+use crate::shared::kv::{Administered, Command, Operation};
 
 use super::{
     Turn, current, is_heartbeat, is_settled, knows_commits, leadership, led, reconfigures,

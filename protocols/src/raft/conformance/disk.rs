@@ -1,7 +1,7 @@
 //! What a server writes, and when it waits for its disk.
 
-use crate::conformance::{Check, Input, implies, require};
 use crate::raft::{Entry, Index, Message, Note, Record, Term};
+use crate::shared::conformance::{Check, Input, implies, require};
 
 use super::{Turn, led};
 

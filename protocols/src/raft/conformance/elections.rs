@@ -2,9 +2,9 @@
 
 use orrery_sim::NodeId;
 
-use crate::conformance::{Check, implies, is_distinct, require};
 use crate::raft::message::{PreVoteResponse, RequestVoteResponse};
 use crate::raft::{Index, Message, Note, Role, Server, Term, Timer};
+use crate::shared::conformance::{Check, implies, is_distinct, require};
 
 use super::{Turn, hears_leader, is_settled, leadership, received};
 

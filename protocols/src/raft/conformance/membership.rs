@@ -2,11 +2,11 @@
 
 use orrery_sim::{Ending, NodeId, OperationId};
 
-use crate::conformance::{Check, Input, implies, require};
-use crate::kv::Administered;
 use crate::raft::administration::Request;
 use crate::raft::membership::ROUNDS;
 use crate::raft::{Configuration, Message, Note, Role, Timer};
+use crate::shared::conformance::{Check, Input, implies, require};
+use crate::shared::kv::Administered;
 
 use super::{Turn, current, is_settled, knows_commits, leadership, led, reconfigures};
 

@@ -1,4 +1,4 @@
-//! The [conformance rules](crate::conformance) of Raft.
+//! The [conformance rules](crate::shared::conformance) of Raft.
 
 mod clients;
 mod disk;
@@ -10,8 +10,10 @@ use std::collections::BTreeMap;
 
 use orrery_sim::{ClientId, LocalTime, NodeId, Position};
 
-use crate::conformance::{self, Conforming, Rule, rule, sends_to_others, syncs_when_needed};
-use crate::kv::Command;
+use crate::shared::conformance::{
+    self, Conforming, Rule, rule, sends_to_others, syncs_when_needed,
+};
+use crate::shared::kv::Command;
 
 use super::{Leadership, Message, Note, Record, Role, Round, Server, Term, Timer};
 
@@ -19,7 +21,7 @@ type Turn<'a> = conformance::Turn<'a, Server>;
 
 /// What the rules remember of a server. Times are by its own clock.
 #[derive(Clone, Debug, Default)]
-pub struct Memory {
+pub(crate) struct Memory {
     /// When it may last have heard from a leader.
     heard: Option<LocalTime>,
     /// When it was last elected.

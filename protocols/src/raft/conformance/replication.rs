@@ -2,9 +2,9 @@
 
 use orrery_sim::NodeId;
 
-use crate::conformance::{Check, implies, is_distinct, require};
 use crate::raft::message::Outcome;
 use crate::raft::{Index, Leadership, Message, Note, Role, Round};
+use crate::shared::conformance::{Check, implies, is_distinct, require};
 
 use super::{Turn, current, is_heartbeat, leadership, led, received, reconfigures};
 

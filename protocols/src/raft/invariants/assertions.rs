@@ -2,8 +2,8 @@
 
 use orrery_sim::NodeId;
 
-use crate::assertion::requirements::{self, Check, RECENT, ensure, or_none};
 use crate::raft::{Entry, Index, Leadership, Note, Reads, Record, Role, Server, Term};
+use crate::shared::assertion::requirements::{self, Check, RECENT, ensure, or_none};
 
 type After<'a> = requirements::After<'a, Server>;
 

@@ -20,7 +20,7 @@ use super::sign;
 /// An entry counts as committed from the moment when a leader commits it, for then clients are
 /// answered. At that moment a majority must have it (§5.3).
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct LeaderCompleteness {
+pub(super) struct LeaderCompleteness {
     /// The last committed entry. By Log Matching, a server that has it also has all earlier ones.
     committed: Option<Committed>,
 }
@@ -205,7 +205,7 @@ fn has(world: WorldRef<'_, Server>, id: NodeId, index: Index, term: Term) -> boo
 /// server will ever apply a different one for the same index. Servers apply in the order of the log
 /// and never beyond what they know to be committed, and what is committed stays.
 #[derive(Clone, Debug, Serialize)]
-pub struct StateMachineSafety {
+pub(super) struct StateMachineSafety {
     /// The entry applied at each index, and the first server that applied it.
     applied: Sequence<Applied>,
     servers: PerNode<Progress>,
@@ -240,7 +240,7 @@ impl StateMachineSafety {
     const NAME: &'static str = "State Machine Safety";
 
     /// For a run of `nodes` servers.
-    pub fn new(nodes: u32) -> Self {
+    pub(super) fn new(nodes: u32) -> Self {
         Self { applied: Sequence::new(), servers: PerNode::new(nodes, Progress::default()) }
     }
 

@@ -17,7 +17,7 @@ use crate::raft::{Note, Raft, Server};
 /// configuration, which other servers may still use. There must be at most one uncommitted configuration after that.
 /// A leader of an earlier term than that commitment has been deposed, and is exempt: it can commit nothing new.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct ConfigurationSafety {
+pub(super) struct ConfigurationSafety {
     /// The committed configuration that is furthest in the log.
     committed: Option<Known>,
     /// The highest term in which a leader was elected. Nothing was committed in a later one.

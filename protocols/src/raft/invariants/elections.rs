@@ -13,7 +13,7 @@ use super::sign;
 
 /// Election Safety (figure 3): at most one leader can be elected in a given term.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct ElectionSafety {
+pub(super) struct ElectionSafety {
     /// The leader of each term, and when it was elected.
     leaders: Winners<Term>,
 }
@@ -59,7 +59,7 @@ impl Monitor<Server> for ElectionSafety {
 /// A server's current term never decreases (§5.1), and it votes for one candidate per term (§5.2). This also applies
 /// across crashes, to everything that other servers may have been told.
 #[derive(Clone, Debug, Serialize)]
-pub struct TermsAndVotes {
+pub(super) struct TermsAndVotes {
     servers: PerNode<Pledges>,
 }
 
@@ -79,7 +79,7 @@ impl TermsAndVotes {
     const NAME: &'static str = "One Vote per Term";
 
     /// For a run of `nodes` servers.
-    pub fn new(nodes: u32) -> Self {
+    pub(super) fn new(nodes: u32) -> Self {
         Self { servers: PerNode::new(nodes, Pledges::default()) }
     }
 }

@@ -11,14 +11,14 @@ use orrery_sim::{
 use crate::raft::log::{Log, Payload};
 use crate::raft::numbers::{Index, Term};
 use crate::raft::{Note, Raft, Server};
-use crate::replicated::{Milestone, Replica};
+use crate::shared::replicated::{Milestone, Replica};
 
 use super::sign;
 
 /// Leader Append-Only (figure 3): a leader never overwrites or deletes entries in its log; it only
 /// appends new ones.
 #[derive(Clone, Debug, Serialize)]
-pub struct LeaderAppendOnly {
+pub(super) struct LeaderAppendOnly {
     /// For each server that leads: since when in which term, and the end of its log.
     leaders: PerNode<Option<(Term, Index)>>,
 }
@@ -27,7 +27,7 @@ impl LeaderAppendOnly {
     const NAME: &'static str = "Leader Append-Only";
 
     /// For a run of `nodes` servers.
-    pub fn new(nodes: u32) -> Self {
+    pub(super) fn new(nodes: u32) -> Self {
         Self { leaders: PerNode::new(nodes, None) }
     }
 }
@@ -73,7 +73,7 @@ impl Monitor<Server> for LeaderAppendOnly {
 /// By induction it is enough that index and term determine the command and the term of the entry
 /// before; so each entry is looked at once, when it comes into a log.
 #[derive(Clone, Debug, Serialize)]
-pub struct LogMatching {
+pub(super) struct LogMatching {
     /// For each server, its restart count and the index up to which its log was checked.
     servers: PerNode<(u32, Index)>,
     /// The entry that came first to each index, from `i1` on.
@@ -97,7 +97,7 @@ impl LogMatching {
     const NAME: &'static str = "Log Matching";
 
     /// For a run of `nodes` servers.
-    pub fn new(nodes: u32) -> Self {
+    pub(super) fn new(nodes: u32) -> Self {
         let servers = PerNode::new(nodes, (0, Index(0)));
         Self { servers, first: Sequence::new(), others: BTreeMap::new() }
     }

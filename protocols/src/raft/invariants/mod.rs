@@ -23,16 +23,17 @@ mod elections;
 mod logs;
 mod members;
 
-pub use commitment::{LeaderCompleteness, StateMachineSafety};
-pub use configurations::ConfigurationSafety;
-pub use elections::{ElectionSafety, TermsAndVotes};
-pub use logs::{LeaderAppendOnly, LogMatching, log_matching};
+use commitment::{LeaderCompleteness, StateMachineSafety};
+use configurations::ConfigurationSafety;
+use elections::{ElectionSafety, TermsAndVotes};
+pub use logs::log_matching;
+use logs::{LeaderAppendOnly, LogMatching};
 pub(crate) use members::Members;
 
 use orrery_sim::{JournalRef, Monitor, NodeSummary};
 
-use crate::assertion::requirements::{JOURNAL, PEER, STATE, assertions};
-use crate::replicated::{ExactlyOnce, StateEqualsReplay};
+use crate::shared::assertion::requirements::{JOURNAL, PEER, STATE, assertions};
+use crate::shared::replicated::{ExactlyOnce, StateEqualsReplay};
 
 use super::{Record, Server};
 

@@ -63,7 +63,7 @@ impl<'a, N: Node> Turn<'a, N> {
     }
 
     /// Whether all that the node has written is durable, so that its disk must agree with its memory.
-    pub fn is_all_durable(&self) -> bool {
+    pub(crate) fn is_all_durable(&self) -> bool {
         let journal = self.world.journal(self.id);
         // Records that follow a sync reach the journal only when the disk has answered it.
         journal.written() == journal.durable() && !self.world.waits_for_disk(self.id)

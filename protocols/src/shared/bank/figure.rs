@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use orrery_sim::figure::{Cell, Tone};
 
-use crate::figure::{Facts, few, listed, when};
+use crate::shared::figure::{Facts, few, listed, when};
 
 use super::{Bank, Ending, Lock, Operation, Output, Posting};
 

@@ -106,7 +106,7 @@ pub enum Operation {
 
 impl Operation {
     /// The changes to the accounts of a bank with `accounts` accounts; `None` if the operation is invalid.
-    pub fn postings(&self, accounts: u32) -> Option<Vec<Posting>> {
+    pub(crate) fn postings(&self, accounts: u32) -> Option<Vec<Posting>> {
         match self {
             Self::Audit {} => {
                 Some((0..accounts).map(|account| Posting { account, amount: 0 }).collect())
@@ -146,7 +146,7 @@ pub enum Output {
 }
 
 /// The node that has an account. Accounts are assigned to nodes in turn.
-pub fn home(account: u32, banks: &[NodeId]) -> NodeId {
+pub(crate) fn home(account: u32, banks: &[NodeId]) -> NodeId {
     banks[account as usize % banks.len()]
 }
 
@@ -177,7 +177,7 @@ impl Bank {
     }
 
     /// Locks all accounts of a transaction, or none if another transaction holds a conflicting lock.
-    pub fn lock(&mut self, tx: TxId, postings: &[Posting]) -> bool {
+    pub(crate) fn lock(&mut self, tx: TxId, postings: &[Posting]) -> bool {
         if !self.is_free(tx, postings) {
             return false;
         }
@@ -221,7 +221,7 @@ impl Bank {
     }
 
     /// Releases all locks of a transaction.
-    pub fn unlock(&mut self, tx: TxId) {
+    pub(crate) fn unlock(&mut self, tx: TxId) {
         self.locks.retain(|_, lock| match lock {
             Lock::Exclusive(by) => *by != tx,
             Lock::Shared(by) => {
@@ -272,7 +272,7 @@ const KINDS: [&str; 2] = ["transfer", "audit"];
 ///
 /// # Errors
 /// If the workload has fewer than two accounts, no kinds of operation, or unknown ones.
-pub fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {
+pub(crate) fn generator(workload: &Workload) -> Result<Generator<Operation>, String> {
     if let Some(kind) = workload.mix.keys().find(|kind| !KINDS.contains(&kind.as_str())) {
         return Err(format!("the bank has no operation `{kind}`: it has {}", KINDS.join(", ")));
     }

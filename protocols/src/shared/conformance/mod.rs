@@ -17,7 +17,7 @@ use orrery_sim::ledger::Family;
 use orrery_sim::{Conformance, Node, Protocol, Violation, World};
 
 pub(crate) use common::{answers_clients, is_distinct, sends_to_others, syncs_when_needed};
-pub use turn::{Input, Sent, Turn, Written};
+pub(crate) use turn::{Input, Turn};
 
 use life::Life;
 
@@ -28,10 +28,10 @@ type RecordOf<N> = <Of<N> as Protocol>::Record;
 type OutputOf<N> = <Of<N> as Protocol>::Output;
 
 /// The result of a rule. The error is the requirement that the node did not meet.
-pub type Check = Result<(), &'static str>;
+pub(crate) type Check = Result<(), &'static str>;
 
 /// A rule that every turn of a node obeys.
-pub struct Rule<N: Conforming> {
+pub(crate) struct Rule<N: Conforming> {
     /// Its name, such as `Granting Votes`.
     pub name: &'static str,
     /// Where it comes from, such as `Raft, figure 2`.
@@ -41,7 +41,7 @@ pub struct Rule<N: Conforming> {
 }
 
 /// A node whose protocol has conformance rules.
-pub trait Conforming: Node + Clone + Send {
+pub(crate) trait Conforming: Node + Clone + Send {
     /// What the rules remember of a node's earlier turns since its last start.
     type Memory: Clone + Default + Send;
 
@@ -58,7 +58,7 @@ pub trait Conforming: Node + Clone + Send {
 }
 
 /// The checker of the rules of `N`, for [`Registration::conformance`](orrery_sim::Registration::conformance).
-pub fn checker<N: Conforming>() -> Box<dyn Conformance> {
+pub(crate) fn checker<N: Conforming>() -> Box<dyn Conformance> {
     Box::new(Checker::<N> { lives: vec![], buggified: 0 })
 }
 

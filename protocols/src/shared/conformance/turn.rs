@@ -9,7 +9,7 @@ use super::{Conforming, MessageOf, Of, OutputOf, RecordOf, TimerOf};
 
 /// What a handler was called with.
 #[derive(Debug)]
-pub enum Input<'a, P: Protocol> {
+pub(crate) enum Input<'a, P: Protocol> {
     /// The node started.
     Start,
     /// A message arrived from this node.
@@ -26,7 +26,7 @@ pub enum Input<'a, P: Protocol> {
 
 /// A message that a handler sent.
 #[derive(Debug)]
-pub struct Sent<'a, M> {
+pub(crate) struct Sent<'a, M> {
     /// The receiver.
     pub to: NodeId,
     /// The message.
@@ -37,7 +37,7 @@ pub struct Sent<'a, M> {
 
 /// A change that a handler made to its journal.
 #[derive(Debug)]
-pub struct Written<R> {
+pub(crate) struct Written<R> {
     /// The change.
     pub change: Change<R>,
     /// Its position.
@@ -47,7 +47,7 @@ pub struct Written<R> {
 }
 
 /// One call of a handler. Its effects count when the handler makes them, even if they wait for the disk.
-pub struct Turn<'a, N: Conforming> {
+pub(crate) struct Turn<'a, N: Conforming> {
     /// The node.
     pub id: NodeId,
     /// The number of nodes in the run.
@@ -94,37 +94,37 @@ pub struct Turn<'a, N: Conforming> {
 
 impl<'a, N: Conforming> Turn<'a, N> {
     /// Whether the node has just started.
-    pub const fn is_start(&self) -> bool {
+    pub(crate) const fn is_start(&self) -> bool {
         matches!(self.input, Input::Start)
     }
 
     /// The message that arrived, with its sender.
-    pub const fn received(&self) -> Option<(NodeId, &'a MessageOf<N>)> {
+    pub(crate) const fn received(&self) -> Option<(NodeId, &'a MessageOf<N>)> {
         if let Input::Message(from, message) = self.input { Some((from, message)) } else { None }
     }
 
     /// Whether this timer fired.
-    pub fn fired(&self, timer: &TimerOf<N>) -> bool {
+    pub(crate) fn fired(&self, timer: &TimerOf<N>) -> bool {
         matches!(self.input, Input::Timer(fired) if fired == timer)
     }
 
     /// Whether the handler set this timer.
-    pub fn sets(&self, timer: &TimerOf<N>) -> bool {
+    pub(crate) fn sets(&self, timer: &TimerOf<N>) -> bool {
         self.timers_set.iter().any(|(set, _)| *set == timer)
     }
 
     /// The delay to which the handler last set this timer, if it is known.
-    pub fn delay(&self, timer: &TimerOf<N>) -> Option<Duration> {
+    pub(crate) fn delay(&self, timer: &TimerOf<N>) -> Option<Duration> {
         self.timers_set.iter().rfind(|(set, _)| *set == timer)?.1
     }
 
     /// The messages to one node.
-    pub fn sent_to(&self, to: NodeId) -> impl Iterator<Item = &'a MessageOf<N>> {
+    pub(crate) fn sent_to(&self, to: NodeId) -> impl Iterator<Item = &'a MessageOf<N>> {
         self.sent.iter().filter(move |sent| sent.to == to).map(|sent| sent.message)
     }
 
     /// The receivers of the messages that match, in ascending order, once for each message.
-    pub fn receivers(&self, matches: impl Fn(&MessageOf<N>) -> bool) -> Vec<NodeId> {
+    pub(crate) fn receivers(&self, matches: impl Fn(&MessageOf<N>) -> bool) -> Vec<NodeId> {
         let sent = self.sent.iter().filter(|sent| matches(sent.message));
         let mut receivers: Vec<NodeId> = sent.map(|sent| sent.to).collect();
         receivers.sort_unstable();
@@ -132,17 +132,17 @@ impl<'a, N: Conforming> Turn<'a, N> {
     }
 
     /// Whether the handler sent a message that matches.
-    pub fn sends(&self, matches: impl Fn(&MessageOf<N>) -> bool) -> bool {
+    pub(crate) fn sends(&self, matches: impl Fn(&MessageOf<N>) -> bool) -> bool {
         self.sent.iter().any(|sent| matches(sent.message))
     }
 
     /// Whether the handler reported a note that matches.
-    pub fn noted(&self, matches: impl Fn(&<Of<N> as Protocol>::Note) -> bool) -> bool {
+    pub(crate) fn noted(&self, matches: impl Fn(&<Of<N> as Protocol>::Note) -> bool) -> bool {
         self.notes.iter().any(|note| matches(note))
     }
 
     /// The records that the handler appended.
-    pub fn appended(&self) -> impl Iterator<Item = (&RecordOf<N>, &Written<RecordOf<N>>)> {
+    pub(crate) fn appended(&self) -> impl Iterator<Item = (&RecordOf<N>, &Written<RecordOf<N>>)> {
         self.written.iter().filter_map(|written| match &written.change {
             Change::Append(record) => Some((record, written)),
             Change::Truncate(_) | Change::Checkpoint(_) => None,
@@ -150,17 +150,17 @@ impl<'a, N: Conforming> Turn<'a, N> {
     }
 
     /// Whether the handler replaced the whole journal.
-    pub fn checkpoints(&self) -> bool {
+    pub(crate) fn checkpoints(&self) -> bool {
         self.written.iter().any(|written| matches!(written.change, Change::Checkpoint(_)))
     }
 
     /// The handler's response to an operation.
-    pub fn answer(&self, id: OperationId) -> Option<&Ending<&'a OutputOf<N>>> {
+    pub(crate) fn answer(&self, id: OperationId) -> Option<&Ending<&'a OutputOf<N>>> {
         self.answers.iter().find(|(answered, _)| *answered == id).map(|(_, ending)| ending)
     }
 
     /// These nodes without the node itself, in ascending order and each once.
-    pub fn others(&self, nodes: impl IntoIterator<Item = NodeId>) -> Vec<NodeId> {
+    pub(crate) fn others(&self, nodes: impl IntoIterator<Item = NodeId>) -> Vec<NodeId> {
         let others: BTreeSet<NodeId> = nodes.into_iter().filter(|id| *id != self.id).collect();
         others.into_iter().collect()
     }

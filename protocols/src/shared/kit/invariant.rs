@@ -40,7 +40,7 @@ enum Check<N: Node, M> {
 
 impl<N: Node + Clone, M: Clone + Default + Serialize + Send + 'static> Invariant<N, M> {
     /// An invariant with both checks.
-    pub fn with_end(
+    pub(crate) fn with_end(
         name: &'static str,
         source: &'static str,
         after: After<N, M>,
@@ -201,7 +201,7 @@ impl<N: Node + Clone, M: Clone + Serialize + Send + 'static> Monitor<N> for Occa
 
 /// A liveness property. It is judged only if no event is pending, because what is missing then will never happen.
 #[derive(Clone, Serialize)]
-pub struct Eventually<N: Node> {
+pub(crate) struct Eventually<N: Node> {
     /// The name of the property.
     pub name: &'static str,
     /// The paper or book that states it.

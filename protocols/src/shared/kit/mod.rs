@@ -1,7 +1,7 @@
 //! Parts that many protocols share: invariants made of functions, statistics, and checks of parameters.
 
 mod events;
-pub(crate) mod invariant;
+mod invariant;
 
 use std::fmt::Display;
 
@@ -9,9 +9,10 @@ use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Measurements, Statistic};
 use orrery_sim::{Duration, Labelled, Node, NodeId, Protocol, WorldRef};
 
-pub use crate::undisturbed::{require, require_elapsed};
+pub use crate::shared::undisturbed::{require, require_elapsed};
 pub use events::FirstEvents;
-pub use invariant::{Eventually, Facts, Invariant, require_idle};
+pub(crate) use invariant::Eventually;
+pub use invariant::{Facts, Invariant, liveness_rule, require_idle};
 
 /// The scale of a [`decimal`] statistic, and of parts per billion.
 pub const BILLION: u64 = 1_000_000_000;
@@ -86,7 +87,7 @@ pub const fn predecessor(id: NodeId, nodes: u32) -> NodeId {
 ///
 /// # Errors
 /// A message that names the parameter and the node.
-pub fn check_nodes(key: &str, named: &[NodeId], nodes: u32) -> Result<(), String> {
+pub(crate) fn check_nodes(key: &str, named: &[NodeId], nodes: u32) -> Result<(), String> {
     for (place, id) in named.iter().enumerate() {
         if !(1..=nodes).contains(&id.0) {
             return Err(format!(

@@ -49,7 +49,9 @@ impl<A> From<Operation> for Administered<A> {
 }
 
 /// Clients that ask the store alone.
-pub fn of_the_store<A: 'static>(generator: Generator<Operation>) -> Generator<Administered<A>> {
+pub(crate) fn of_the_store<A: 'static>(
+    generator: Generator<Operation>,
+) -> Generator<Administered<A>> {
     Arc::new(move |client, number, draw| generator(client, number, draw).map(Administered::Store))
 }
 

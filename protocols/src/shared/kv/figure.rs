@@ -1,6 +1,6 @@
 //! The store's operations in labels and in the boxes of logs.
 
-use crate::figure::{Facts, or, when, yes_no};
+use crate::shared::figure::{Facts, or, when, yes_no};
 
 use super::administered::Administered;
 use super::command::{Command, Request};

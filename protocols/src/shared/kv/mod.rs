@@ -10,19 +10,20 @@
 //! | [`service`] | how well its clients were served |
 //! | `workload.rs` | what clients request of their own accord |
 
-pub mod administered;
-pub mod command;
+mod administered;
+mod command;
 mod figure;
 pub mod service;
-pub mod store;
+mod store;
 mod workload;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-pub use administered::{Administered, Administration, of_the_store};
+pub(crate) use administered::{Administered, Administration, of_the_store};
 pub use command::{Command, Request};
-pub use store::{Execution, Piece, Reply, Store};
+pub(crate) use store::{Execution, Piece};
+pub use store::{Reply, Store};
 pub use workload::generator;
 
 /// What a client requests. In a scenario: `{ Put = { key = "x", value = "1" } }`.

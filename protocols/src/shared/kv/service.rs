@@ -6,7 +6,7 @@ use orrery_sim::client::HistoryKind;
 use orrery_sim::registration::{Measurements, Statistic};
 use orrery_sim::{Node, OperationId, Protocol, SimTime, WorldRef};
 
-use crate::kit::time;
+use crate::shared::kit::time;
 
 use super::Operation;
 

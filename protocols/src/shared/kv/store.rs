@@ -173,7 +173,7 @@ impl Store {
     }
 
     /// The store that has these pieces.
-    pub fn of_pieces(pieces: impl IntoIterator<Item = Piece>) -> Self {
+    pub(crate) fn of_pieces(pieces: impl IntoIterator<Item = Piece>) -> Self {
         let mut store = Self::default();
         for piece in pieces {
             match piece {

@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use orrery_sim::{EventTime, NodeId, Sequence};
 
-use crate::kv::{Command, Execution, Store};
+use crate::shared::kv::{Command, Execution, Store};
 
 /// One executed command, as it was first seen.
 #[derive(Clone, Debug, Serialize)]

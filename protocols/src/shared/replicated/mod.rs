@@ -14,17 +14,17 @@ mod replay;
 
 use orrery_sim::{Node, Protocol};
 
-use crate::kv::{Command, Store};
+use crate::shared::kv::{Command, Store};
 
-pub use once::ExactlyOnce;
-pub use order::SameOrder;
-pub use replay::StateEqualsReplay;
+pub(crate) use once::ExactlyOnce;
+pub(crate) use order::SameOrder;
+pub(crate) use replay::StateEqualsReplay;
 
 /// The notes of a node's protocol.
-pub type NoteOf<N> = <<N as Node>::Protocol as Protocol>::Note;
+pub(crate) type NoteOf<N> = <<N as Node>::Protocol as Protocol>::Note;
 
 /// A node that executes a replicated log.
-pub trait Replica: Node {
+pub(crate) trait Replica: Node {
     /// What its log drives.
     fn store(&self) -> &Store;
 
@@ -38,7 +38,7 @@ pub trait Replica: Node {
 
 /// A step in the execution of a log.
 #[derive(Clone, Copy, Debug)]
-pub enum Milestone<'a> {
+pub(crate) enum Milestone<'a> {
     /// A command was executed.
     Executed {
         /// Its position.

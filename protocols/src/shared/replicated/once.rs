@@ -9,7 +9,7 @@ use orrery_sim::{
     Changes, ClientId, EventTime, Monitor, NodeId, OperationId, Step, Violation, WorldRef,
 };
 
-use crate::kv::Command;
+use crate::shared::kv::Command;
 
 use super::ghost::Ghost;
 use super::{Milestone, Replica};
@@ -19,7 +19,7 @@ use super::{Milestone, Replica};
 ///
 /// It does not apply to nodes that execute different logs, because that violates another rule.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct ExactlyOnce {
+pub(crate) struct ExactlyOnce {
     ghost: Ghost,
     effects: Effects,
 }
@@ -46,7 +46,7 @@ impl ExactlyOnce {
     const NAME: &'static str = "Exactly Once";
 
     /// Before the first command.
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Self::default()
     }
 

@@ -6,14 +6,14 @@ use orrery_sim::{
     Changes, EventTime, Monitor, NodeId, PerNode, Sequence, Step, Violation, WorldRef,
 };
 
-use crate::kv::Command;
+use crate::shared::kv::Command;
 
 use super::{Milestone, Replica};
 
 /// State Machine Safety: no two nodes execute different commands at one position, and each executes them in
 /// order, without a gap.
 #[derive(Clone, Debug, Serialize)]
-pub struct SameOrder {
+pub(crate) struct SameOrder {
     /// The command executed at each position, and the first node that executed it.
     executed: Sequence<Known>,
     /// For each node, its restart count and the position of its last command.
@@ -39,7 +39,7 @@ impl SameOrder {
     const NAME: &'static str = "State Machine Safety";
 
     /// For a run of `nodes` nodes, by the rule of `source`.
-    pub fn new(nodes: u32, source: &'static str) -> Self {
+    pub(crate) fn new(nodes: u32, source: &'static str) -> Self {
         Self { executed: Sequence::new(), nodes: PerNode::new(nodes, (0, 0)), source }
     }
 

@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use orrery_sim::{Changes, Monitor, NodeId, Sequence, Step, Violation, WorldRef};
 
-use crate::kv::Store;
+use crate::shared::kv::Store;
 
 use super::ghost::Ghost;
 use super::{Milestone, Replica};
@@ -17,7 +17,7 @@ use super::{Milestone, Replica};
 ///
 /// States are compared at every 64th position, whenever one is taken over, and at the end of the run.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct StateEqualsReplay {
+pub(crate) struct StateEqualsReplay {
     ghost: Ghost,
     /// The states after [`StateEqualsReplay::SPACING`] commands, twice as many and so on. They are
     /// shared, because a sequence copies its last elements when it grows.
@@ -30,7 +30,7 @@ impl StateEqualsReplay {
     const SPACING: u64 = 64;
 
     /// Before the first command.
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Self::default()
     }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use serde::Serialize;
 
-use orrery_protocols::figure::author;
+use orrery_protocols::shared::figure::author;
 use orrery_sim::figure::{Combine, MOST, Tone};
 use orrery_sim::{Context, Duration, Kind, Labelled, Node, NodeId, Sketch, Start, bug, bugs};
 

@@ -2,9 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use orrery_protocols::assertion::{Turn, assertion};
-use orrery_protocols::internal::liveness_rule;
-use orrery_protocols::kit::{Facts, Invariant, require, require_idle};
+use orrery_protocols::shared::assertion::{Turn, assertion};
+use orrery_protocols::shared::kit::{Facts, Invariant, liveness_rule, require, require_idle};
 use orrery_sim::{Monitor, Step, WorldRef};
 
 use super::host::{Host, Note, Record};

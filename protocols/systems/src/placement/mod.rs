@@ -10,7 +10,7 @@ mod scheme;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use orrery_protocols::kit::{BILLION, decimal, only_delays};
+use orrery_protocols::shared::kit::{BILLION, decimal, only_delays};
 use orrery_sim::internal::{Results, number};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use orrery_protocols::assertion::differs;
+use orrery_protocols::shared::assertion::differs;
 use orrery_sim::borrowed::Records;
 
 use super::authority::Authority;

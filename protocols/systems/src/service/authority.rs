@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use orrery_protocols::figure::few;
+use orrery_protocols::shared::figure::few;
 use orrery_sim::{Duration, NodeId};
 
 use super::compose::{Directory, Kind};

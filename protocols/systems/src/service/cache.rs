@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use serde::Serialize;
 
-use orrery_protocols::figure::few;
+use orrery_protocols::shared::figure::few;
 use orrery_sim::{Duration, Law, LocalTime, bug};
 
 use super::bugs::{AGE_BY_WALL_CLOCK, CACHES_PURGED_VERSION};

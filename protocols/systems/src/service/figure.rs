@@ -1,6 +1,6 @@
 //! The figure and the labels.
 
-use orrery_protocols::figure::{Facts, when};
+use orrery_protocols::shared::figure::{Facts, when};
 use orrery_sim::figure::{Cell, Combine, Tone};
 use orrery_sim::{Duration, Sketch};
 

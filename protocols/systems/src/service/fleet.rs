@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_protocols::kit::{Facts, measurements};
+use orrery_protocols::shared::kit::{Facts, measurements};
 use orrery_sim::registration::Measurements;
 use orrery_sim::{NodeId, Step};
 

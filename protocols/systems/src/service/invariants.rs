@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use orrery_protocols::assertion::journal_assertions;
-use orrery_protocols::kit::{Facts, Invariant, require};
+use orrery_protocols::shared::assertion::journal_assertions;
+use orrery_protocols::shared::kit::{Facts, Invariant, require};
 use orrery_sim::{Duration, Monitor, NodeId, SimTime, Step, Violation, WallTime};
 
 use super::broker::Guarantee;

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use orrery_protocols::kit::{BILLION, decimal, decimal_in, measurements};
+use orrery_protocols::shared::kit::{BILLION, decimal, decimal_in, measurements};
 use orrery_sim::registration::Statistic;
 use orrery_sim::{Duration, LocalTime, NodeId, Position};
 

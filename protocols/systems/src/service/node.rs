@@ -357,6 +357,6 @@ impl Node for Member {
     }
 
     fn label(data: Labelled<'_, Service>) -> Option<String> {
-        orrery_protocols::figure::label(data)
+        orrery_protocols::shared::figure::label(data)
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use orrery_protocols::kit::BILLION;
+use orrery_protocols::shared::kit::BILLION;
 use orrery_sim::{Duration, Law, Probability, bug};
 
 use super::authority::{self, Authority};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use orrery_protocols::kit::{count, decimal, decimal_in, measurements};
+use orrery_protocols::shared::kit::{count, decimal, decimal_in, measurements};
 use orrery_sim::registration::{Measurements, Statistic};
 use orrery_sim::{Duration, NodeId};
 

@@ -9,7 +9,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use orrery_protocols::kit::BILLION;
+use orrery_protocols::shared::kit::BILLION;
 use orrery_sim::{Duration, LocalTime, WallTime};
 
 use super::Ctx;

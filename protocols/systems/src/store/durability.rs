@@ -9,8 +9,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_protocols::figure::listed;
-use orrery_protocols::kit::{BILLION, Facts, Invariant, decimal_in};
+use orrery_protocols::shared::figure::listed;
+use orrery_protocols::shared::kit::{BILLION, Facts, Invariant, decimal_in};
 use orrery_sim::figure::{Combine, Tone};
 use orrery_sim::internal::{of_count, seconds};
 use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};

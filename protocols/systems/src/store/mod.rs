@@ -11,7 +11,7 @@ pub mod replica_set;
 pub mod ring;
 pub mod shards;
 
-use orrery_protocols::kit::{check_durations, decimal};
+use orrery_protocols::shared::kit::{check_durations, decimal};
 use orrery_sim::client::HistoryKind;
 use orrery_sim::ledger::Family;
 use orrery_sim::random::Draw;

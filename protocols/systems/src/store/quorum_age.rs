@@ -9,8 +9,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_protocols::figure::listed;
-use orrery_protocols::kit::{Facts, Invariant, decimal, only_delays};
+use orrery_protocols::shared::figure::listed;
+use orrery_protocols::shared::kit::{Facts, Invariant, decimal, only_delays};
 use orrery_sim::figure::{Cell, Combine, Tone};
 use orrery_sim::internal::{Results, counted, of_count};
 use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};

@@ -2,9 +2,9 @@
 //! [`orrery_protocols::dynamo`]. This registration measures what a choice of R and W costs: stale reads and refused
 //! operations.
 
+use orrery_protocols::dynamo::staleness::StaleReads;
 use orrery_protocols::dynamo::{Dynamo, Operation, Parameters, Server};
-use orrery_protocols::internal::StaleReads;
-use orrery_protocols::kit::decimal;
+use orrery_protocols::shared::kit::decimal;
 use orrery_sim::client::Generator;
 use orrery_sim::registration::{Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Monitor, Registration, Topology, Vocabulary, WorldRef};

@@ -1,6 +1,6 @@
 //! Peer Assertions: no crash of the queue or the store takes back what a worker was told.
 
-use orrery_protocols::assertion::Turn;
+use orrery_protocols::shared::assertion::Turn;
 
 use super::nodes::{Member, Phase, Record, State, Worker};
 use super::{QUEUE, STORE};

@@ -12,7 +12,7 @@ mod nodes;
 
 use orrery_sim::internal::{Results, counted, of_count};
 
-use orrery_protocols::assertion::assertion;
+use orrery_protocols::shared::assertion::assertion;
 
 use super::COORDINATOR as QUEUE;
 use crate::prelude::*;

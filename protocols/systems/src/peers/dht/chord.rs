@@ -8,7 +8,7 @@
 
 use serde::Serialize;
 
-use orrery_protocols::figure::{author, listed};
+use orrery_protocols::shared::figure::{author, listed};
 use orrery_sim::figure::{Cell, Combine, Tone};
 use orrery_sim::{Duration, LocalTime, NodeId, Sketch, bug, bugs};
 

@@ -5,10 +5,9 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use orrery_protocols::assertion::journal_assertions;
-use orrery_protocols::figure::few;
-use orrery_protocols::internal::liveness_rule;
-use orrery_protocols::kit::{Facts, Invariant, require};
+use orrery_protocols::shared::assertion::journal_assertions;
+use orrery_protocols::shared::figure::few;
+use orrery_protocols::shared::kit::{Facts, Invariant, liveness_rule, require};
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, Monitor, NodeId, SimTime, Step, WorldRef};
 

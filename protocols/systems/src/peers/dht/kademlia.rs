@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use orrery_protocols::figure::{few, listed};
+use orrery_protocols::shared::figure::{few, listed};
 use orrery_sim::figure::{Combine, Tone};
 use orrery_sim::{LocalTime, NodeId, Sketch, bug, bugs};
 

@@ -17,7 +17,7 @@ mod units;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use orrery_protocols::kit::{check_durations, only_delays};
+use orrery_protocols::shared::kit::{check_durations, only_delays};
 use orrery_sim::base::Base;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};

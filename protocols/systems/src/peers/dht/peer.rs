@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use orrery_protocols::assertion::differs;
-use orrery_protocols::figure::{few, or};
+use orrery_protocols::shared::assertion::differs;
+use orrery_protocols::shared::figure::{few, or};
 use orrery_sim::borrowed::Records;
 use orrery_sim::figure::Combine;
 use orrery_sim::{

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use orrery_protocols::kit::{decimal, time};
+use orrery_protocols::shared::kit::{decimal, time};
 use orrery_sim::WorldRef;
 use orrery_sim::internal::{Results, counted, of_nodes};
 use orrery_sim::registration::{Measurements, NoteEntry, Statistic};

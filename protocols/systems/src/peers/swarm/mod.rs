@@ -12,8 +12,8 @@ mod torrent;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use orrery_protocols::assertion::assertion;
-use orrery_protocols::kit::{BILLION, Invariant, decimal_in, only_delays, require, time};
+use orrery_protocols::shared::assertion::assertion;
+use orrery_protocols::shared::kit::{BILLION, Invariant, decimal_in, only_delays, require, time};
 use orrery_sim::internal::{Results, of_count, of_nodes, seconds};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};

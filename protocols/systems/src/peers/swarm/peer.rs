@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use orrery_protocols::assertion::{Turn, differs};
-use orrery_protocols::figure::few;
-use orrery_protocols::kit::Facts;
+use orrery_protocols::shared::assertion::{Turn, differs};
+use orrery_protocols::shared::figure::few;
+use orrery_protocols::shared::kit::Facts;
 use orrery_sim::figure::{Combine, Slot, Stage, Tone};
 use orrery_sim::random::Draw;
 use orrery_sim::{

@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use orrery_protocols::figure::listed;
+use orrery_protocols::shared::figure::listed;
 use orrery_sim::figure::{Cell, Tone};
 use orrery_sim::{Duration, DurationRange, NodeId, Sketch, bug, bugs};
 

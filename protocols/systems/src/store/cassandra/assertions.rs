@@ -1,6 +1,6 @@
 //! Journal Assertions: the versions and hints that a node has, and those that it counts at others, are on disk.
 
-use orrery_protocols::assertion::{Turn, differs};
+use orrery_protocols::shared::assertion::{Turn, differs};
 
 use super::Server;
 use super::wire::{Note, Record, Version};

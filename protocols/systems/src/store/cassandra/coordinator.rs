@@ -89,7 +89,13 @@ impl Server {
     }
 
     /// Once a read has `needed` answers, it repairs the replicas that are behind. Later answers take part too.
-    pub fn on_found(&mut self, from: NodeId, id: OperationId, found: Answer, ctx: &mut Ctx<'_>) {
+    pub(crate) fn on_found(
+        &mut self,
+        from: NodeId,
+        id: OperationId,
+        found: Answer,
+        ctx: &mut Ctx<'_>,
+    ) {
         let is_awaited = |it: &&mut Request| it.id == id && !it.answers.contains_key(&from);
         let Some(read) = self.requests.iter_mut().find(is_awaited) else { return };
         read.answers.insert(from, found.clone());
@@ -108,7 +114,13 @@ impl Server {
         self.advance(ctx);
     }
 
-    pub fn on_written(&mut self, from: NodeId, key: String, version: &Version, ctx: &mut Ctx<'_>) {
+    pub(crate) fn on_written(
+        &mut self,
+        from: NodeId,
+        key: String,
+        version: &Version,
+        ctx: &mut Ctx<'_>,
+    ) {
         for request in self.requests.iter_mut().filter(|request| request.key == key) {
             // A confirmation is no answer to a read: the replica may have something newer.
             let is_asked = !request.is_read || request.answers.contains_key(&from);

@@ -1,9 +1,8 @@
 //! The invariants. None of them relies on correct clocks.
 
-use orrery_protocols::assertion::assertion;
-use orrery_protocols::figure::or;
-use orrery_protocols::internal::liveness_rule;
-use orrery_protocols::kit::{require, require_elapsed};
+use orrery_protocols::shared::assertion::assertion;
+use orrery_protocols::shared::figure::or;
+use orrery_protocols::shared::kit::{liveness_rule, require, require_elapsed};
 use orrery_sim::plan::ActionKind::{Calm, Heal, Moment, Release, Request, Restart, Resume};
 use orrery_sim::step::Event;
 use orrery_sim::{ClientId, OperationId, SimTime};

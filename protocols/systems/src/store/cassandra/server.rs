@@ -1,6 +1,6 @@
 //! A node's state and figure, and its rules as a replica.
 
-use orrery_protocols::figure;
+use orrery_protocols::shared::figure;
 use orrery_sim::{Digest, OperationId};
 
 use super::coordinator::Request;

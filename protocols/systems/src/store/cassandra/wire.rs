@@ -1,6 +1,6 @@
 //! Versions, messages, records, notes and operations, with labels.
 
-use orrery_protocols::figure::{Facts, or};
+use orrery_protocols::shared::figure::{Facts, or};
 use orrery_sim::{Digest, OperationId, WallTime};
 
 use crate::prelude::*;

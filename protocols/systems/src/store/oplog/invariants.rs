@@ -1,7 +1,7 @@
 //! The invariants of consensus, for every group of a run.
 
-use orrery_protocols::assertion::{differs, journal_assertions};
-use orrery_protocols::kit::{Facts, Invariant};
+use orrery_protocols::shared::assertion::{differs, journal_assertions};
+use orrery_protocols::shared::kit::{Facts, Invariant};
 use orrery_sim::{Monitor, Node, Sequence, Step, WorldRef};
 
 use super::{Entry, Group, Host, Record};

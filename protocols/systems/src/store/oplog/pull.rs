@@ -1,6 +1,6 @@
 //! Replication: secondaries pull entries, report their positions, and roll back what a newer log lacks.
 
-use orrery_protocols::quorum::reached_by;
+use orrery_protocols::shared::quorum::reached_by;
 use orrery_sim::{NodeId, bug};
 
 use crate::store::{bugs::COMPARES_ONLY_LENGTHS, include};

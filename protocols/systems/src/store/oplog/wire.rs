@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde::Serialize;
 
-use orrery_protocols::figure::{Facts, or, positions, when, yes_no};
+use orrery_protocols::shared::figure::{Facts, or, positions, when, yes_no};
 use orrery_sim::NodeId;
 
 /// Names an entry. Of two logs, the one with the greater last `OpTime` is more up to date.

@@ -1,6 +1,6 @@
 //! Journal Assertions: the copies that a server counts, its own and those of others, are on disk.
 
-use orrery_protocols::assertion::{Turn, differs};
+use orrery_protocols::shared::assertion::{Turn, differs};
 
 use super::Server;
 use super::invariants::is_wipe;

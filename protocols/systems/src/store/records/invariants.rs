@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use orrery_protocols::assertion::assertion;
-use orrery_protocols::kit::{Facts, Invariant};
+use orrery_protocols::shared::assertion::assertion;
+use orrery_protocols::shared::kit::{Facts, Invariant};
 use orrery_sim::plan::ActionKind;
 use orrery_sim::step::Event;
 use orrery_sim::{Monitor, NodeId, Step, WorldRef};

@@ -23,7 +23,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_protocols::kit::{count, decimal, time};
+use orrery_protocols::shared::kit::{count, decimal, time};
 use orrery_sim::client::Generator;
 use orrery_sim::internal::Results;
 use orrery_sim::ledger::Family;

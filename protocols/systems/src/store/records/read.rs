@@ -21,7 +21,13 @@ impl Server {
         self.advance(Read { id, key, answers: BTreeMap::new(), since: self.beats }, true, ctx);
     }
 
-    pub fn on_fetched(&mut self, from: NodeId, id: OperationId, found: Entries, ctx: &mut Ctx<'_>) {
+    pub(crate) fn on_fetched(
+        &mut self,
+        from: NodeId,
+        id: OperationId,
+        found: Entries,
+        ctx: &mut Ctx<'_>,
+    ) {
         let mut index = self.reads.iter().position(|read| read.id == id);
         bug!(ctx, MIXES_UP_READS, {
             if !self.reads.is_empty() {

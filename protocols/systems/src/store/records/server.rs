@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use orrery_protocols::figure::{self, listed};
+use orrery_protocols::shared::figure::{self, listed};
 use orrery_sim::figure::{Cell, Combine, Tone};
 use orrery_sim::{Labelled, Node, NodeId, OperationId, Sketch, Start, bug};
 

@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_protocols::figure::{Facts, few};
+use orrery_protocols::shared::figure::{Facts, few};
 use orrery_sim::{NodeId, OperationId};
 
 /// The content of a record. Entries are added, and never changed.

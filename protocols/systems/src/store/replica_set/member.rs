@@ -2,8 +2,8 @@
 
 use serde::Serialize;
 
-use orrery_protocols::figure::{self, Facts, stage};
-use orrery_protocols::kv::{Command, Operation, Reply, Request, Store};
+use orrery_protocols::shared::figure::{self, Facts, stage};
+use orrery_protocols::shared::kv::{Command, Operation, Reply, Request, Store};
 use orrery_sim::figure::{Cell, Combine, Slot, Stage, Tone};
 use orrery_sim::{Context, Labelled, Node, NodeId, OperationId, Sketch, Start, bug};
 

@@ -9,8 +9,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_protocols::kit::count;
-use orrery_protocols::kv::{self, Command, Operation, Output, service};
+use orrery_protocols::shared::kit::count;
+use orrery_protocols::shared::kv::{self, Command, Operation, Output, service};
 use orrery_sim::client::{Generator, HistoryKind};
 use orrery_sim::internal::Results;
 use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};

@@ -1,6 +1,6 @@
 //! The figure of the sharded database, and its labels.
 
-use orrery_protocols::figure::{Facts, few, listed, or, when};
+use orrery_protocols::shared::figure::{Facts, few, listed, or, when};
 use orrery_sim::WallTime;
 use orrery_sim::figure::{Combine, Sketch, Tone};
 

@@ -22,7 +22,7 @@ use std::sync::Arc;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use orrery_protocols::kit::{Facts, Invariant, count, time};
+use orrery_protocols::shared::kit::{Facts, Invariant, count, time};
 use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, of_count};
 use orrery_sim::ledger::Family;

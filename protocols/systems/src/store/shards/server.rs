@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use orrery_protocols::figure;
+use orrery_protocols::shared::figure;
 use orrery_sim::{Labelled, Node, NodeId, OperationId, Sketch, Start, WallTime};
 
 use crate::store::oplog::Group;
