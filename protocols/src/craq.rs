@@ -23,7 +23,7 @@
 //! - The paper says that a server *is guaranteed* to have the version that the tail names. This is wrong if an
 //!   acknowledgement overtakes the tail's response and the version is freed. So here a version is kept while a query
 //!   waits for the tail's response about its key. *protocol-bugs-list* also notes that the paper's rule is not
-//!   sufficient. [`Q12`] is the mistake.
+//!   sufficient. `Q12` is the mistake.
 //! - A version is identified by the place in `Hist` of the update that created it.
 //! - A server returns the version that the tail names only while it is in the chain and has its lease. A removed head may
 //!   have another update at that place.

@@ -32,11 +32,11 @@
 //! | `master.rs` | §3 | `silence`, `linked`, `extend`, `handed_over`, `reconfigure` |
 //! | `server.rs` | §2 | a server's state, its disk, and the time that things take |
 //! | `client.rs` | §2 | where clients send what |
-//! | [`hist`] | §2 | `Hist` |
-//! | [`configuration`] | | who is in the chain |
-//! | [`message`] | | every message and what its fields mean |
-//! | [`invariants`] | §2, §3 | what must hold after every event |
-//! | [`bugs`] | | each rule's mistake |
+//! | `hist.rs` | §2 | `Hist` |
+//! | `configuration.rs` | | who is in the chain |
+//! | `message.rs` | | every message and what its fields mean |
+//! | `invariants/` | §2, §3 | what must hold after every event |
+//! | `bugs.rs` | | each rule's mistake |
 //!
 //! # Kept
 //!

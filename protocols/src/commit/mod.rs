@@ -37,9 +37,9 @@
 //! | `paxos_commit.rs` | Gray & Lamport §4 | phases 1a to 2b, for acceptors, leaders and resource managers |
 //! | `work.rs` | | work belongs to one incarnation of its participant |
 //! | `context.rs` | | the way to disk and network |
-//! | [`crate::shared::bank`] | BHG §3 | accounts, transfers, locks |
+//! | `crate::shared::bank` | BHG §3 | accounts, transfers, locks |
 //! | [`invariants`] | BHG §7.3 | what must hold after every event |
-//! | [`bugs`] | | each rule's mistake |
+//! | `bugs.rs` | | each rule's mistake |
 //!
 //! # Ours
 //!

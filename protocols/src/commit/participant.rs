@@ -1,6 +1,6 @@
 //! A participant: its work and locks, its vote, the outcome, and recovery.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 use std::num::NonZeroU32;
 
 use serde::Serialize;

@@ -29,8 +29,8 @@
 //! | `process.rs` | Chandra & Toueg; §IV.A | `beat`, `on_heartbeat`, `on_deadline`, `look_at_oneself` |
 //! | `estimate.rs` | §IV.A, §IV.B | the window of intervals, φ, and when it reaches the threshold |
 //! | `tail.rs` | §IV.B | the tail of the normal law in fixed point |
-//! | [`invariants`] | | what must hold after every event |
-//! | [`bugs`] | | each rule's mistake |
+//! | `invariants.rs` | | what must hold after every event |
+//! | `bugs.rs` | | each rule's mistake |
 //!
 //! # Kept
 //!

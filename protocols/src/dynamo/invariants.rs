@@ -8,7 +8,7 @@
 //! | [`Versions`]: Replicas Forget Nothing | an owner drops a version only for one that overwrites it, or as a tombstone that all have | §4.4, §5 |
 //! | [`Versions`]: Deleted Stays Deleted | an owner that dropped a value never takes it up again | §4.7 |
 //! | [`StrictQuorumsMeet`] | with R + W > N and strict quorums, a read finds every write that was acknowledged before it, or what overwrites it | §4.5 |
-//! | [`ReplicasConverge`] | once the network is calm and nobody writes, all owners of a key have the same within [`convergence_bound`] | §4.7 |
+//! | [`ReplicasConverge`] | once the network is calm and nobody writes, all owners of a key have the same within `convergence_bound` | §4.7 |
 //!
 //! `assertions.rs` has those that fail at the first wrong step. They are not checked with a planted bug, or after a disk
 //! has lost synced records.

@@ -32,7 +32,7 @@
 //! | `replica.rs` | §4.5, §4.6 | `on_read`, `on_write`, `hand_off` |
 //! | `entropy.rs` | §4.7 | comparison by hashes; removal of tombstones |
 //! | [`invariants`] | | what must hold after every event |
-//! | [`bugs`] | | each rule's mistake |
+//! | `bugs.rs` | | each rule's mistake |
 //!
 //! # Ours
 //!

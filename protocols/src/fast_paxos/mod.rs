@@ -24,14 +24,14 @@
 //!
 //! | file | paper | rules |
 //! |---|---|---|
-//! | [`round`] | §2.2, §3.3 | rounds, and how large quorums are |
+//! | `round.rs` | §2.2, §3.3 | rounds, and how large quorums are |
 //! | `process.rs` | | what is on disk, which rule handles what |
-//! | [`coordinator`] | §2.1, §2.2, §3.2.1 | `propose`, `begin` (Phase1a), `phase_2a`, `recover_from_collision` |
-//! | [`acceptor`] | §2.1, §2.2 | `phase_1b`, `phase_2b`, `handle_propose` |
+//! | `coordinator.rs` | §2.1, §2.2, §3.2.1 | `propose`, `begin` (Phase1a), `phase_2a`, `recover_from_collision` |
+//! | `acceptor.rs` | §2.1, §2.2 | `phase_1b`, `phase_2b`, `handle_propose` |
 //! | `pick.rs` | §2.2, figure 1 | the rule for picking a value, with O4 |
-//! | [`learner`] | §2.1 | `handle_phase_2b` |
-//! | [`invariants`] | §2.1, §2.2 | what must hold after every event |
-//! | [`bugs`] | | each rule's mistake |
+//! | `learner.rs` | §2.1 | `handle_phase_2b` |
+//! | `invariants.rs` | §2.1, §2.2 | what must hold after every event |
+//! | `bugs.rs` | | each rule's mistake |
 //!
 //! # Kept
 //!

@@ -10,7 +10,7 @@
 //!
 //! # The idea
 //!
-//! Three processes agree on a bit with Paxos ([`consensus`]). The protocol tolerates one failure, so from each
+//! Three processes agree on a bit with Paxos (`consensus`). The protocol tolerates one failure, so from each
 //! configuration any two processes can decide without the third. A configuration is *bivalent* if both values can still
 //! be decided. Lemma 3 of the paper says: from a bivalent configuration, whatever message is due, there are steps after
 //! which it has been received and the configuration is still bivalent. So a scheduler that always chooses these steps
@@ -20,7 +20,7 @@
 //! using the code of the protocol, which the adversary in the proof may do too. The processes take turns, and the
 //! oldest message of each is due. If both values remain possible after its receipt, it is delivered. Otherwise, other
 //! steps happen first. Two schedules that decide differently prove that a configuration is bivalent
-//! ([`configuration`]). The monitor [`Bivalent`] repeats this proof after each step, from the states of the actual
+//! ([`configuration`]). The monitor `Bivalent` repeats this proof after each step, from the states of the actual
 //! processes.
 //!
 //! # What ends it

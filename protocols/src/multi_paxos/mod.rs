@@ -34,11 +34,11 @@
 //! | `leader.rs` | PMMC, figures 6 and 7 | `election_timeout` (spawns a scout), `p1b`, `adopted`, `propose`, `commander`, `p2b`, `is_preempted_by` |
 //! | `replica.rs` | PMMC, figure 1 | `request`, `perform`, `reconfigure`; catching up and snapshots: Paxos Made Live, §5 |
 //! | `reads.rs` | Paxos Made Live, §5.2 | heartbeats, reads by a quorum and under a lease, the end of sessions |
-//! | [`quorums`] | Flexible Paxos | which sets are quorums |
-//! | [`configuration`] | Reconfiguring a State Machine | who decides which slot |
-//! | [`message`] | | every message and what its fields mean |
-//! | [`invariants`] | | what must hold after every event |
-//! | [`bugs`] | | each rule's mistake |
+//! | `quorums.rs` | Flexible Paxos | which sets are quorums |
+//! | `configuration.rs` | Reconfiguring a State Machine | who decides which slot |
+//! | `message.rs` | | every message and what its fields mean |
+//! | `invariants/` | | what must hold after every event |
+//! | `bugs.rs` | | each rule's mistake |
 //! | `forge.rs` | | what a process says that lies |
 //!
 //! # Kept

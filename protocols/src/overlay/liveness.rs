@@ -2,9 +2,9 @@
 //!
 //! | monitor | property | where |
 //! |---|---|---|
-//! | [`NobodyStaysAlone`] | who has no peer finds one within [`mutual_bound`] | HyParView, §4.3 |
-//! | [`OverlayMends`] | where views have room for all, nodes that know of each other are joined by active links within [`repair_bound`] | HyParView, §4.3 |
-//! | [`BroadcastsReachAll`] | a broadcast is delivered at all nodes that active links join to its origin within [`reach_bound`] | Plumtree, §2, §3.4 |
+//! | [`NobodyStaysAlone`] | who has no peer finds one within `mutual_bound` | HyParView, §4.3 |
+//! | [`OverlayMends`] | where views have room for all, nodes that know of each other are joined by active links within `repair_bound` | HyParView, §4.3 |
+//! | [`BroadcastsReachAll`] | a broadcast is delivered at all nodes that active links join to its origin within `reach_bound` | Plumtree, §2, §3.4 |
 //!
 //! There is no guarantee that an overlay with smaller views stays connected. The papers measure how rarely it does not.
 
@@ -88,7 +88,7 @@ pub struct NobodyStaysAlone {
 }
 
 impl NobodyStaysAlone {
-    /// The monitor with a bound other than [`mutual_bound`].
+    /// The monitor with a bound other than `mutual_bound`.
     pub fn within(bound: Duration, join: Duration, nodes: u32) -> Self {
         Self {
             bound,
@@ -171,7 +171,7 @@ pub struct OverlayMends {
 }
 
 impl OverlayMends {
-    /// The monitor with a bound other than [`repair_bound`].
+    /// The monitor with a bound other than `repair_bound`.
     pub const fn within(bound: Duration) -> Self {
         Self { bound, quiet: Quiet::new() }
     }
@@ -254,7 +254,7 @@ pub struct BroadcastsReachAll {
 }
 
 impl BroadcastsReachAll {
-    /// The monitor with a bound other than [`reach_bound`].
+    /// The monitor with a bound other than `reach_bound`.
     pub const fn within(bound: Duration) -> Self {
         Self {
             bound,

@@ -28,9 +28,9 @@
 //! | `membership.rs` | HyParView, §4.2, §4.3, algorithm 1 | `join`, `on_forward_join`, `on_neighbor`, `on_disconnect`, `period` |
 //! | `shuffle.rs` | HyParView, §4.4 | `begin_shuffle`, `on_shuffle`, `on_shuffle_reply` |
 //! | `broadcast.rs` | Plumtree, §3.2 to §3.4, algorithms 1 to 3 | `broadcast`, `on_gossip`, `on_prune`, `on_i_have`, `graft`, `on_graft` |
-//! | [`message`] | | every message and what its fields mean |
-//! | [`invariants`], [`liveness`] | | what must hold after every event, and what must come about within a bound |
-//! | [`bugs`] | | each rule's mistake |
+//! | `message.rs` | | every message and what its fields mean |
+//! | `invariants.rs`, [`liveness`] | | what must hold after every event, and what must come about within a bound |
+//! | `bugs.rs` | | each rule's mistake |
 //!
 //! # Kept
 //!

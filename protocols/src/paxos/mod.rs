@@ -27,12 +27,12 @@
 //! | file | paper | rules |
 //! |---|---|---|
 //! | `process.rs` | §2.5 | which agents a process plays, what is on its disk, which rule handles what |
-//! | [`proposer`] | §2.2, §2.4 | `prepare` (1a), `choose_value` (P2c), `accept` (2a), `hear_of`, `retry` |
-//! | [`acceptor`] | §2.2 | `handle_prepare` (1b), `handle_accept` (2b) |
-//! | [`learner`] | §2.3 | `handle_accepted`, `learn` |
-//! | [`message`] | | every message and what its fields mean |
-//! | [`invariants`] | §2.1, §2.2 | what must hold after every event |
-//! | [`bugs`] | | each rule's mistake |
+//! | `proposer.rs` | §2.2, §2.4 | `prepare` (1a), `choose_value` (P2c), `accept` (2a), `hear_of`, `retry` |
+//! | `acceptor.rs` | §2.2 | `handle_prepare` (1b), `handle_accept` (2b) |
+//! | `learner.rs` | §2.3 | `handle_accepted`, `learn` |
+//! | `message.rs` | | every message and what its fields mean |
+//! | `invariants/` | §2.1, §2.2 | what must hold after every event |
+//! | `bugs.rs` | | each rule's mistake |
 //!
 //! # Kept
 //!

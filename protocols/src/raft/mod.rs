@@ -35,7 +35,7 @@
 //! | `storage.rs` | figure 2, persistent state | `write`, `sync`, `respond`, `recover` |
 //! | `quorums.rs` | §5.2, §6 | `is_quorum`, `matched_by_quorum` |
 //! | `extensions.rs` | | the hooks through which figure 2 reaches the rules below |
-//! | [`configuration`] | §6; dissertation, chapter 4 | who decides |
+//! | `configuration.rs` | §6; dissertation, chapter 4 | who decides |
 //! | `membership.rs` | dissertation, chapter 4 | `begin_change`, `caught_up`, `append_configuration`, `configuration_is_committed` |
 //! | `snapshot.rs` | §7, figure 13 | `compact_log`, `install_snapshot`, `handle_install_snapshot_request` |
 //! | `sessions.rs` | dissertation, §6.3 | `expire_sessions` |
@@ -45,13 +45,13 @@
 //! | `reads.rs` | dissertation, §6.4 | `read_index`, `serve_reads` |
 //! | `lease.rs` | dissertation, §6.4.1 | `renew_lease`, `has_lease` |
 //! | `follower_reads.rs` | dissertation, §6.4 | `follower_read`, `handle_read_index_request` |
-//! | [`log`] | §5.3 | the log by itself |
-//! | [`administration`] | | what an administrator may ask |
-//! | [`message`] | figure 2, RPCs | every message and what its fields mean |
+//! | `log.rs` | §5.3 | the log by itself |
+//! | `administration.rs` | | what an administrator may ask |
+//! | `message.rs` | figure 2, RPCs | every message and what its fields mean |
 //! | `protocol.rs` | | settings, journal records, timers and notes |
 //! | [`invariants`] | figure 3 | what must hold after every event |
 //! | `conformance` | | what a server must do in answer to each input |
-//! | [`bugs`] | | each rule's mistake |
+//! | `bugs.rs` | | each rule's mistake |
 //! | `sites.rs` | | what a server may always do and seldom does |
 //! | `forge.rs` | §2 | what a lying server says, which Raft does not bear |
 //!

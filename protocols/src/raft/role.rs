@@ -71,6 +71,7 @@ pub(super) struct Leadership {
 }
 
 /// A read in progress (dissertation, §6.4).
+#[expect(clippy::struct_field_names, reason = "the dissertation calls it readIndex")]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(super) struct Read {
     /// Which of which client.

@@ -28,8 +28,8 @@
 //! | `process.rs` | a node's state; which rule handles what |
 //! | `store.rs` | primary and followers: `on_write`, `replicate`, `on_append`, `serve` |
 //! | `client.rs` | writes, reads and the token |
-//! | [`invariants`] | what must hold after every event |
-//! | [`bugs`] | each rule's mistake |
+//! | `invariants.rs` | what must hold after every event |
+//! | `bugs.rs` | each rule's mistake |
 //!
 //! # Ours
 //!

@@ -2,9 +2,9 @@
 //!
 //! | monitor | property | where |
 //! |---|---|---|
-//! | [`TimeBoundedCompleteness`] | every member suspects who has failed within [`completeness_bound`], whatever the network does | §4.3 |
-//! | the same, as Time-Bounded Confirmation | and declares it failed within [`confirmation_bound`] | §4.2, §4.3 |
-//! | [`DenialsAreHeard`] | once the network is calm, all are up and a round trip takes at most a period, a member that was wrongly suspected or declared failed is trusted again within [`denial_bound`] | §4.2 |
+//! | [`TimeBoundedCompleteness`] | every member suspects who has failed within `completeness_bound`, whatever the network does | §4.3 |
+//! | the same, as Time-Bounded Confirmation | and declares it failed within `confirmation_bound` | §4.2, §4.3 |
+//! | [`DenialsAreHeard`] | once the network is calm, all are up and a round trip takes at most a period, a member that was wrongly suspected or declared failed is trusted again within `denial_bound` | §4.2 |
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -260,7 +260,7 @@ pub struct DenialsAreHeard {
 }
 
 impl DenialsAreHeard {
-    /// With another bound than [`denial_bound`].
+    /// With another bound than `denial_bound`.
     pub const fn within(bound: Duration) -> Self {
         Self {
             bound,

@@ -30,9 +30,9 @@
 //! | `targets.rs` | §4.3 | the list in random order |
 //! | `dissemination.rs` | §4.1 | what is passed on, and how often |
 //! | `lifeguard.rs` | Lifeguard, §IV | `LocalHealth`, `suspicion_timeout` |
-//! | [`message`] | §4.1, §4.2 | every message, and the order of opinions |
-//! | [`invariants`], [`liveness`] | | what must hold after every event, and what must come about within a bound |
-//! | [`bugs`] | | each rule's mistake |
+//! | `message.rs` | §4.1, §4.2 | every message, and the order of opinions |
+//! | `invariants.rs`, [`liveness`] | | what must hold after every event, and what must come about within a bound |
+//! | `bugs.rs` | | each rule's mistake |
 //!
 //! # Kept
 //!

@@ -31,9 +31,9 @@
 //! | `recovery.rs` | §4.3 | `recover`, `on_recovery`, `on_recovery_response` |
 //! | `state_transfer.rs` | §5.2 | `get_state`, `on_get_state`, `on_new_state` |
 //! | `crash_vector.rs` | DISC 2017 | quorums that are consistent with crashes |
-//! | [`message`] | §4, §5 | every message and what its fields mean |
-//! | [`invariants`] | | what must hold after every event |
-//! | [`bugs`] | | each rule's mistake |
+//! | `message.rs` | §4, §5 | every message and what its fields mean |
+//! | `invariants.rs` | | what must hold after every event |
+//! | `bugs.rs` | | each rule's mistake |
 //!
 //! # Kept
 //!

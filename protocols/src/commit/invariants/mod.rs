@@ -5,16 +5,16 @@
 //!
 //! | monitor | property | where |
 //! |---|---|---|
-//! | [`Decisions`] as AC1 | all that decide decide the same | BHG, §7.3, AC1 |
-//! | [`Decisions`] as AC2 | nobody reverses its decision, crashes or not | BHG, §7.3, AC2 |
-//! | [`Decisions`] as AC3 | commit only if all voted yes | BHG, §7.3, AC3 |
-//! | [`Decisions`] as AC4 | if all voted yes in time and nothing failed, commit | BHG, §7.3, AC4 |
-//! | [`LogBeforeSend`] | a vote, or a commit, is on the sender's disk before anybody acts on it | R\*, §2 |
-//! | [`PreparedRemembered`] | who voted yes never forgets it before it knows the outcome | Gray 1978 |
-//! | [`MoneyConserved`] | accounts and what is in flight add up to what there was | |
-//! | [`Isolation`] | audits see all the money, and no account is overdrawn | BHG, §3 |
+//! | `Decisions` as AC1 | all that decide decide the same | BHG, §7.3, AC1 |
+//! | `Decisions` as AC2 | nobody reverses its decision, crashes or not | BHG, §7.3, AC2 |
+//! | `Decisions` as AC3 | commit only if all voted yes | BHG, §7.3, AC3 |
+//! | `Decisions` as AC4 | if all voted yes in time and nothing failed, commit | BHG, §7.3, AC4 |
+//! | `LogBeforeSend` | a vote, or a commit, is on the sender's disk before anybody acts on it | R\*, §2 |
+//! | `PreparedRemembered` | who voted yes never forgets it before it knows the outcome | Gray 1978 |
+//! | `MoneyConserved` | accounts and what is in flight add up to what there was | |
+//! | `Isolation` | audits see all the money, and no account is overdrawn | BHG, §3 |
 //!
-//! BHG's AC5 is liveness: all decide, within [`decision_bound`] of the last fault.
+//! BHG's AC5 is liveness: all decide, within `decision_bound` of the last fault.
 //!
 //! | monitor | all who are up decide if | where |
 //! |---|---|---|

@@ -14,7 +14,7 @@ use crate::shared::bank::TxId;
 
 use super::decisions::has_failed;
 
-/// The condition under which all live nodes decide within [`decision_bound`].
+/// The condition under which all live nodes decide within `decision_bound`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum Promise {
     /// There are no faults.
@@ -94,7 +94,7 @@ enum Weather {
     Calm,
 }
 
-/// All live nodes decide within [`decision_bound`], under the condition of a [`Promise`].
+/// All live nodes decide within `decision_bound`, under the condition of a [`Promise`].
 #[derive(Clone, Debug, Serialize)]
 pub struct EverybodyDecides {
     promise: Promise,

@@ -8,12 +8,12 @@
 //!
 //! | monitor | property | where |
 //! |---|---|---|
-//! | [`ElectionSafety`] | at most one leader per term | figure 3, §5.2 |
-//! | [`TermsAndVotes`] | terms never go back; one vote per term and server, whatever crashes | §5.1, §5.2 |
-//! | [`LeaderAppendOnly`] | a leader never deletes or overwrites its own entries | figure 3, §5.3 |
-//! | [`LogMatching`] | the same index and term: the same log up to there | figure 3, §5.3 |
-//! | [`LeaderCompleteness`] | a committed entry is in the log of every later leader | figure 3, §5.4 |
-//! | [`StateMachineSafety`] | no two servers apply different entries at one index | figure 3, §5.4.3 |
+//! | `ElectionSafety` | at most one leader per term | figure 3, §5.2 |
+//! | `TermsAndVotes` | terms never go back; one vote per term and server, whatever crashes | §5.1, §5.2 |
+//! | `LeaderAppendOnly` | a leader never deletes or overwrites its own entries | figure 3, §5.3 |
+//! | `LogMatching` | the same index and term: the same log up to there | figure 3, §5.3 |
+//! | `LeaderCompleteness` | a committed entry is in the log of every later leader | figure 3, §5.4 |
+//! | `StateMachineSafety` | no two servers apply different entries at one index | figure 3, §5.4.3 |
 //! | State, Journal and Peer Assertions | what must be true of one node | `assertions.rs` |
 
 mod assertions;

@@ -49,7 +49,7 @@ impl<N: Node + Clone, M: Clone + Default + Serialize + Send + 'static> Invariant
         Self::with_precondition(name, source, after, finish, |_, _| Ok(()))
     }
 
-    /// Like [`with_end`](Self::with_end), but `finish` is called only if the run meets `precondition`. Otherwise the
+    /// Like `with_end`, but `finish` is called only if the run meets `precondition`. Otherwise the
     /// invariant is reported as not checked, with the error as the reason.
     pub fn with_precondition(
         name: &'static str,

@@ -4,9 +4,9 @@
 //! | file | what |
 //! |---|---|
 //! | `mod.rs` | what clients request and get |
-//! | [`administered`] | the same beside requests of an administrator |
-//! | [`command`] | what a log carries: operations, and decisions about sessions |
-//! | [`store`] | the state machine, which executes commands |
+//! | `administered.rs` | the same beside requests of an administrator |
+//! | `command.rs` | what a log carries: operations, and decisions about sessions |
+//! | `store.rs` | the state machine, which executes commands |
 //! | [`service`] | how well its clients were served |
 //! | `workload.rs` | what clients request of their own accord |
 
