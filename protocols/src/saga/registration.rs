@@ -14,7 +14,7 @@ use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabul
 
 use crate::shared::assertion::journal_assertions;
 use crate::shared::bank::{self, Operation};
-use crate::shared::kit::check_positive;
+use crate::shared::kit::{check_positive, count};
 
 use super::invariants::{AllOrCompensated, BalancesAreSteps, journal};
 use super::{COMPONENT, Message, Note, Saga, Settings, Site, Timer, bugs};
@@ -67,10 +67,6 @@ impl Parameters {
         let Self { balance, patience, resend, .. } = *self;
         Ok(Settings { banks, accounts, balance, patience, resend })
     }
-}
-
-const fn count(name: &'static str, about: &'static str) -> Statistic {
-    Statistic { name, scale: 1, unit: "", about }
 }
 
 impl Registration for Saga {
