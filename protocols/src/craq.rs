@@ -23,7 +23,7 @@
 //! - The paper says that a server *is guaranteed* to have the version that the tail names. This is wrong if an
 //!   acknowledgement overtakes the tail's response and the version is freed. So here a version is kept while a query
 //!   waits for the tail's response about its key. *protocol-bugs-list* also notes that the paper's rule is not
-//!   sufficient. [`Q12`] is the mistake.
+//!   sufficient. `Q12` is the mistake.
 //! - A version is identified by the place in `Hist` of the update that created it.
 //! - A server returns the version that the tail names only while it is in the chain and has its lease. A removed head may
 //!   have another update at that place.
@@ -38,18 +38,19 @@ use serde::Serialize;
 
 use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
-use orrery_sim::registration::{FaultModel, Membership, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{
+    FaultModel, Measurements, Membership, NodeLimit, NoteEntry, Statistic, Workload,
+};
 use orrery_sim::{
-    Bug, Context, Difficulty, Monitor, NodeId, OperationId, Registration, Topology, Vocabulary,
-    WorldRef,
+    Bug, Context, Monitor, NodeId, OperationId, Registration, Topology, Vocabulary, WorldRef, bug,
+    bugs,
 };
 
 use crate::chain::message::{Message, Query};
 use crate::chain::{
     self, Chain, Config, Note, Parameters, Place, STATISTICS, Server, Station, invariants,
 };
-use crate::kv::{self, Operation, Output, Reply, Store};
-use crate::planted::bug;
+use crate::shared::kv::{self, Operation, Output, Reply, Store};
 
 /// The versions of the keys, which a server keeps in addition to its state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -234,25 +235,15 @@ fn answer(
 use Q11 as READS_DIRTY_VERSION;
 use Q12 as FREES_AWAITED_VERSION;
 
-/// A server answers with a dirty version.
-pub const Q11: Bug = Bug {
-    id: "Q11",
-    summary: "a server answers a query with its newest version, clean or dirty",
-    breaks: &["Clean Versions", "linearizability"],
-    source: "Terrace & Freedman 2009, §2.3: if the latest version is dirty, ask the tail",
-    difficulty: Difficulty::Easy,
-    found_by: &["replication/craq-dirty-read", "replication/craq-chaos"],
-};
-
-/// A server frees a version that a query still needs.
-pub const Q12: Bug = Bug {
-    id: "Q12",
-    summary: "a server frees an old version although the tail's answer that names it is still on its way",
-    breaks: &["linearizability"],
-    source: "Terrace & Freedman 2009, §2.3, read as it stands; protocol-bugs-list",
-    difficulty: Difficulty::Medium,
-    found_by: &["replication/craq-dirty-read", "replication/craq-chaos"],
-};
+bugs! {
+    Q11: Easy, "a server answers a query with its newest version, clean or dirty",
+        breaks ["Clean Versions", "linearizability"]
+        of "Terrace & Freedman 2009, §2.3: if the latest version is dirty, ask the tail",
+        found by ["replication/craq-dirty-read", "replication/craq-chaos"];
+    Q12: Medium, "a server frees an old version although the tail's answer that names it is still on its way",
+        breaks ["linearizability"] of "Terrace & Freedman 2009, §2.3, read as it stands; protocol-bugs-list",
+        found by ["replication/craq-dirty-read", "replication/craq-chaos"];
+}
 
 /// The registration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -276,6 +267,11 @@ impl Registration for Craq {
         chain::set_up(parameters, nodes, true)
     }
 
+    /// A pair of nodes takes about 54 bytes.
+    fn node_limit(_parameters: &Parameters) -> NodeLimit {
+        NodeLimit::Always(20_000)
+    }
+
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
         Some(Topology::Clique)
     }
@@ -284,7 +280,7 @@ impl Registration for Craq {
         invariants::all(nodes)
     }
 
-    fn statistics(world: WorldRef<'_, Station>, notes: &[NoteEntry<Chain>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Station>, notes: &[NoteEntry<Chain>]) -> Measurements {
         chain::of_run(world, notes)
     }
 

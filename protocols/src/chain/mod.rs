@@ -32,11 +32,11 @@
 //! | `master.rs` | §3 | `silence`, `linked`, `extend`, `handed_over`, `reconfigure` |
 //! | `server.rs` | §2 | a server's state, its disk, and the time that things take |
 //! | `client.rs` | §2 | where clients send what |
-//! | [`hist`] | §2 | `Hist` |
-//! | [`configuration`] | | who is in the chain |
-//! | [`message`] | | every message and what its fields mean |
-//! | [`invariants`] | §2, §3 | what must hold after every event |
-//! | [`bugs`] | | each rule's mistake |
+//! | `hist.rs` | §2 | `Hist` |
+//! | `configuration.rs` | | who is in the chain |
+//! | `message.rs` | | every message and what its fields mean |
+//! | `invariants/` | §2, §3 | what must hold after every event |
+//! | `bugs.rs` | | each rule's mistake |
 //!
 //! # Kept
 //!
@@ -71,14 +71,14 @@
 //!
 #![doc = include_str!("details.md")]
 
-pub mod bugs;
+mod bugs;
 mod client;
-pub mod configuration;
+mod configuration;
 mod figure;
-pub mod hist;
-pub mod invariants;
+mod hist;
+pub(crate) mod invariants;
 mod master;
-pub mod message;
+pub(crate) mod message;
 mod reconfiguration;
 mod registration;
 mod server;
@@ -90,36 +90,38 @@ mod variants;
 use serde::Serialize;
 
 use orrery_sim::{
-    Context, Duration, Labelled, Node, NodeId, OperationId, Position, Protocol, Sketch, Start,
+    Context, Duration, Labelled, Node, NodeId, OperationId, Position, Sketch, Start, protocol,
 };
 
-use crate::kv::{Command, Operation, Output};
+use crate::shared::kv::{Command, Operation, Output};
 
-pub use client::Client;
-pub use configuration::{Configuration, Epoch, Member, Place};
-pub use master::Master;
-pub use message::Message;
+use client::Client;
+pub(crate) use configuration::Place;
+use configuration::{Configuration, Epoch, Member};
+use master::Master;
+use message::Message;
+pub use registration::Parameters;
 pub(crate) use registration::has_core;
-pub use registration::{Parameters, entries, fault_model, is_core, set_up};
-pub use server::Server;
+pub(crate) use registration::{entries, fault_model, is_core, set_up};
+pub(crate) use server::Server;
 pub(crate) use statistics::{STATISTICS, describe_outcome, of_run};
 
 /// The master of every chain.
-pub const MASTER: NodeId = NodeId(1);
+pub(crate) const MASTER: NodeId = NodeId(1);
 
 /// The protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Chain;
 
-impl Protocol for Chain {
-    type Config = Config;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(Chain {
+    Config = Config,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// The configuration of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -314,7 +316,7 @@ impl Station {
     }
 
     /// The node as the master, if it is that.
-    pub const fn master(&self) -> Option<&Master> {
+    pub(crate) const fn master(&self) -> Option<&Master> {
         match self {
             Self::Master(master) => Some(master),
             Self::Server(_) | Self::Client(_) => None,
@@ -394,6 +396,6 @@ impl Node for Station {
     }
 
     fn label(data: Labelled<'_, Chain>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }

@@ -37,9 +37,9 @@
 //! | `paxos_commit.rs` | Gray & Lamport §4 | phases 1a to 2b, for acceptors, leaders and resource managers |
 //! | `work.rs` | | work belongs to one incarnation of its participant |
 //! | `context.rs` | | the way to disk and network |
-//! | [`crate::bank`] | BHG §3 | accounts, transfers, locks |
+//! | `crate::shared::bank` | BHG §3 | accounts, transfers, locks |
 //! | [`invariants`] | BHG §7.3 | what must hold after every event |
-//! | [`bugs`] | | each rule's mistake |
+//! | `bugs.rs` | | each rule's mistake |
 //!
 //! # Ours
 //!
@@ -65,19 +65,19 @@
 #![doc = include_str!("details.md")]
 
 mod base;
-pub mod bugs;
+mod bugs;
 mod conformance;
 mod context;
 mod coordinator;
 mod figure;
 mod form;
 pub mod invariants;
-pub mod message;
+mod message;
 mod participant;
 mod paxos_commit;
 mod registration;
 mod site;
-pub mod sites;
+mod sites;
 mod statistics;
 mod three_phase;
 mod topology;
@@ -89,32 +89,30 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use orrery_sim::{Duration, NodeId, OperationId, Protocol};
+use orrery_sim::{Duration, NodeId, OperationId, protocol};
 
-use crate::bank::{Operation, Output, Posting, TxId};
+use crate::shared::bank::{Operation, Output, Posting, TxId};
 
-pub use coordinator::{Coordinator, Open};
-pub use form::{Form, Heuristic, TerminationRule};
-pub use message::{Message, State, Vote};
-pub use participant::{Branch, Finished, Participant, Prepared};
-pub use paxos_commit::{Acceptor, Ballot, Leader};
-pub use registration::Parameters;
+use coordinator::Coordinator;
+use form::{Form, Heuristic, TerminationRule};
+use message::{Message, State, Vote};
+use participant::{Branch, Finished, Participant};
+use paxos_commit::{Acceptor, Ballot};
 pub use site::Site;
-pub use work::{Work, Worked};
 
 /// The protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Commit;
 
-impl Protocol for Commit {
-    type Config = Settings;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(Commit {
+    Config = Settings,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// The outcome of a transaction.
 #[derive(
@@ -175,6 +173,9 @@ pub struct Settings {
     pub resend: Duration,
     /// Three-phase commit: the time within which every live node answers.
     pub round: Duration,
+    /// The participants that vote no on every transaction. Each of them shows this in its own state.
+    #[serde(skip)]
+    pub votes_no: Vec<NodeId>,
 }
 
 impl Settings {

@@ -1,14 +1,13 @@
 //! A participant: its work and locks, its vote, the outcome, and recovery.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 use std::num::NonZeroU32;
 
 use serde::Serialize;
 
-use orrery_sim::{DurationRange, NodeId, OperationId, Start};
+use orrery_sim::{DurationRange, NodeId, OperationId, Start, bug};
 
-use crate::bank::{Bank, Posting, TxId, home};
-use crate::planted::bug;
+use crate::shared::bank::{Bank, Posting, TxId, home};
 
 use super::bugs::{
     ABORTS_WHILE_COMMITTABLE, ABORTS_WHILE_UNCERTAIN, CHECKPOINT_OMITS_IN_DOUBT,
@@ -109,7 +108,7 @@ impl Participant {
             votes: BTreeMap::new(),
             terminations: BTreeMap::new(),
             tallies: BTreeMap::new(),
-            votes_no: false,
+            votes_no: settings.votes_no.contains(&start.id),
         };
         for record in start.journal.records() {
             participant.replay(record);
@@ -600,12 +599,7 @@ impl Participant {
     }
 
     /// Whether it remembers its vote on a transaction, or the outcome.
-    pub fn remembers(&self, tx: TxId) -> bool {
+    pub(crate) fn remembers(&self, tx: TxId) -> bool {
         self.prepared.contains_key(&tx) || self.finished.contains_key(&tx)
-    }
-
-    /// Work that waits for locks.
-    pub fn waiting(&self) -> BTreeSet<OperationId> {
-        self.waiting.iter().map(|branch| branch.operation).collect()
     }
 }

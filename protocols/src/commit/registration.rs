@@ -4,19 +4,20 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_sim::added::Added;
 use orrery_sim::base::Base;
 use orrery_sim::buggify;
 use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, of_mean};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{
+    FaultModel, Measurements, NodeLimit, NoteEntry, Statistic, Workload,
+};
 use orrery_sim::{
     Bug, Conformance, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef,
 };
 
-use crate::bank::{self, Operation};
-use crate::kit::check_nodes;
+use crate::shared::bank::{self, Operation};
+use crate::shared::kit::check_nodes;
 
 use super::message::Message;
 use super::{
@@ -45,9 +46,6 @@ const PROBES: &[&str] = &[
     // Paxos Commit: an acceptor had promised a higher ballot.
     "ballot-refused",
 ];
-
-/// The name of an added parameter.
-pub(super) const VOTES_NO: &str = "votes_no";
 
 /// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -91,6 +89,9 @@ pub struct Parameters {
     pub resend: Duration,
     /// Three-phase commit: every live node answers within this time. At least two message delays and a forced write.
     pub round: Duration,
+    /// The participants that vote no on every transaction.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub votes_no: Option<Vec<NodeId>>,
 }
 
 impl Default for Parameters {
@@ -114,6 +115,7 @@ impl Default for Parameters {
             inquiry: Duration::from_millis(500),
             resend: Duration::from_millis(200),
             round: Duration::from_millis(100),
+            votes_no: None,
         }
     }
 }
@@ -188,6 +190,7 @@ impl Parameters {
             inquiry: self.inquiry,
             resend: self.resend,
             round: self.round,
+            votes_no: self.votes_no.clone().unwrap_or_default(),
         })
     }
 
@@ -236,24 +239,22 @@ impl Registration for Commit {
     const PROBES: &'static [&'static str] = PROBES;
     const SITES: &'static [buggify::Site] = super::sites::SITES;
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
-    const ADDED_NODES: &'static [(&'static str, &'static str)] =
-        &[(VOTES_NO, "The participants that vote no on every transaction.")];
-
-    fn check_added(parameters: &Parameters, nodes: u32, added: &Added) -> Result<(), String> {
-        let Some(named) = added.nodes.get(VOTES_NO) else { return Ok(()) };
-        check_nodes(VOTES_NO, named, nodes)?;
-        let participants = parameters.settings(nodes)?.participants;
-        match named.iter().find(|id| !participants.contains(id)) {
-            Some(id) => Err(format!(
-                "`votes_no` names {id}, which has no vote: name a participant, such as {}",
-                participants[0]
-            )),
-            None => Ok(()),
-        }
-    }
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
-        Ok(vec![parameters.settings(nodes)?; nodes as usize])
+        let settings = parameters.settings(nodes)?;
+        check_nodes("votes_no", &settings.votes_no, nodes)?;
+        if let Some(id) = settings.votes_no.iter().find(|id| !settings.participants.contains(id)) {
+            return Err(format!(
+                "`votes_no` names {id}, which has no vote: name a participant, such as {}",
+                settings.participants[0]
+            ));
+        }
+        Ok(vec![settings; nodes as usize])
+    }
+
+    /// A pair of nodes takes up to 18 bytes.
+    fn node_limit(_parameters: &Parameters) -> NodeLimit {
+        NodeLimit::Always(30_000)
     }
 
     /// In plain two-phase commit, participants talk only to their coordinator.
@@ -275,10 +276,10 @@ impl Registration for Commit {
     }
 
     fn conformance() -> Option<Box<dyn Conformance>> {
-        Some(crate::conformance::checker::<Site>())
+        Some(crate::shared::conformance::checker::<Site>())
     }
 
-    fn statistics(world: WorldRef<'_, Site>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Site>, notes: &[NoteEntry<Self>]) -> Measurements {
         statistics::of_run(world, notes)
     }
 

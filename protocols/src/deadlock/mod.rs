@@ -15,13 +15,13 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_sim::internal::{Results, of_nodes, seconds};
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Duration, DurationRange, Monitor, NodeId, Protocol, Registration, Step, Topology,
-    Vocabulary, WorldRef,
+    Bug, Duration, DurationRange, Monitor, NodeId, Registration, Step, Topology, Vocabulary,
+    WorldRef, protocol,
 };
 
-use crate::kit::{
+use crate::shared::kit::{
     Eventually, Facts, Invariant, check_durations, check_nodes, count, only_delays, sent,
 };
 use chandy_misra_haas::{C28, C29, Message, Note, Process, Timer};
@@ -66,15 +66,7 @@ impl Default for Parameters {
     }
 }
 
-impl Protocol for Deadlock {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Deadlock { Config = Parameters, Message = Message, Timer = Timer, Note = Note });
 
 impl Registration for Deadlock {
     type Node = Process;
@@ -127,9 +119,12 @@ impl Registration for Deadlock {
         ]
     }
 
-    fn statistics(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Measurements {
         let detections = notes.iter().filter(|entry| entry.note == Note::Deadlocked);
-        vec![sent(world, &["Probe"]), detections.count().try_into().ok()]
+        vec![
+            ("probe_messages", sent(world, &["Probe"])),
+            ("detections", detections.count().try_into().ok()),
+        ]
     }
 
     fn describe_outcome(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<String> {

@@ -16,12 +16,13 @@ use orrery_sim::borrowed::Records;
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, LocalTime, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
-use crate::assertion::{differs, journal_assertions};
-use crate::undisturbed::Undisturbed;
+use crate::shared::assertion::{differs, journal_assertions};
+use crate::shared::undisturbed::Undisturbed;
 
 use super::estimate::Estimate;
 use super::message::Stamp;
-use super::process::{Detector, Kind, Note, Peer, Process, Record, Settings, Timer};
+use super::process::{Detector, Kind, Note, Peer, Process, Record, Timer};
+use super::registration::Parameters;
 
 /// The monitor rounds to nanoseconds at other places than the processes. Smaller differences are ignored.
 const NOTHING: Duration = Duration::from_micros(1);
@@ -30,7 +31,7 @@ const NOTHING: Duration = Duration::from_micros(1);
 type Finding = (&'static str, String);
 
 /// All monitors, for a run of `nodes` processes.
-pub fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {
+pub(super) fn all(settings: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {
     vec![Box::new(DueSuspicion::new(settings, nodes)), journal_assertions(journal)]
 }
 
@@ -70,14 +71,14 @@ const BOUNDED_DETECTION: &str = "Bounded Detection";
 
 /// A suspicion happens exactly when it is due, and for no other reason.
 #[derive(Clone, Debug, Serialize)]
-pub struct DueSuspicion {
-    settings: Settings,
+pub(super) struct DueSuspicion {
+    settings: Parameters,
     books: BTreeMap<NodeId, Book>,
     undisturbed: Undisturbed,
 }
 
 impl DueSuspicion {
-    fn new(settings: &Settings, nodes: u32) -> Self {
+    fn new(settings: &Parameters, nodes: u32) -> Self {
         let undisturbed = Undisturbed::new(nodes);
         Self { settings: settings.clone(), books: BTreeMap::new(), undisturbed }
     }

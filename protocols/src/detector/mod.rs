@@ -29,8 +29,8 @@
 //! | `process.rs` | Chandra & Toueg; §IV.A | `beat`, `on_heartbeat`, `on_deadline`, `look_at_oneself` |
 //! | `estimate.rs` | §IV.A, §IV.B | the window of intervals, φ, and when it reaches the threshold |
 //! | `tail.rs` | §IV.B | the tail of the normal law in fixed point |
-//! | [`invariants`] | | what must hold after every event |
-//! | [`bugs`] | | each rule's mistake |
+//! | `invariants.rs` | | what must hold after every event |
+//! | `bugs.rs` | | each rule's mistake |
 //!
 //! # Kept
 //!
@@ -57,10 +57,10 @@
 //!
 #![doc = include_str!("details.md")]
 
-pub mod bugs;
+mod bugs;
 mod estimate;
 mod figure;
-pub mod invariants;
+mod invariants;
 mod message;
 mod outcome;
 mod process;
@@ -68,7 +68,5 @@ mod registration;
 mod statistics;
 mod tail;
 
-pub use estimate::Estimate;
-pub use message::{Level, Message, Stamp};
-pub use process::{Detector, Kind, Law, Note, Process, Record, Settings, Timer};
-pub use registration::Parameters;
+pub use process::Detector;
+use process::{Note, Process};

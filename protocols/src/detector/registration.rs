@@ -5,11 +5,11 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
 use super::message::Message;
-use super::process::{Detector, Kind, Law, Note, Process, Settings, Timer};
+use super::process::{Detector, Kind, Law, Note, Process, Timer};
 use super::{bugs, invariants, statistics};
 
 /// Situations that a sweep should reach if its faults make them possible.
@@ -23,7 +23,7 @@ const PROBES: &[&str] = &[
 ];
 
 /// The highest threshold. The table of the normal distribution ends slightly above it.
-const MOST: u32 = 20;
+const MAX_THRESHOLD: u32 = 20;
 
 /// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -86,29 +86,13 @@ impl Parameters {
                 self.timeout, self.interval
             ));
         }
-        if !(1..=MOST).contains(&self.threshold) {
-            return Err(format!("`threshold` is {}: use 1 to {MOST}", self.threshold));
+        if !(1..=MAX_THRESHOLD).contains(&self.threshold) {
+            return Err(format!("`threshold` is {}: use 1 to {MAX_THRESHOLD}", self.threshold));
         }
         if self.window < 2 {
             return Err(format!("`window` is {}: a deviation needs at least 2", self.window));
         }
         Ok(())
-    }
-
-    fn settings(&self) -> Settings {
-        Settings {
-            kind: self.kind,
-            interval: self.interval,
-            aligned: self.aligned,
-            timeout: self.timeout,
-            growth: self.growth,
-            threshold: self.threshold,
-            law: self.law,
-            window: self.window,
-            least_deviation: self.least_deviation,
-            outage: self.outage,
-            own_pause: self.own_pause,
-        }
     }
 }
 
@@ -129,9 +113,9 @@ impl Registration for Detector {
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
 
-    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
+    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         parameters.check()?;
-        Ok(vec![parameters.settings(); nodes as usize])
+        Ok(vec![parameters.clone(); nodes as usize])
     }
 
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
@@ -139,10 +123,10 @@ impl Registration for Detector {
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Process>>> {
-        invariants::all(&parameters.settings(), nodes)
+        invariants::all(parameters, nodes)
     }
 
-    fn statistics(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Measurements {
         statistics::of(world, notes)
     }
 

@@ -8,7 +8,7 @@
 //! | [`Versions`]: Replicas Forget Nothing | an owner drops a version only for one that overwrites it, or as a tombstone that all have | §4.4, §5 |
 //! | [`Versions`]: Deleted Stays Deleted | an owner that dropped a value never takes it up again | §4.7 |
 //! | [`StrictQuorumsMeet`] | with R + W > N and strict quorums, a read finds every write that was acknowledged before it, or what overwrites it | §4.5 |
-//! | [`ReplicasConverge`] | once the network is calm and nobody writes, all owners of a key have the same within [`convergence_bound`] | §4.7 |
+//! | [`ReplicasConverge`] | once the network is calm and nobody writes, all owners of a key have the same within `convergence_bound` | §4.7 |
 //!
 //! `assertions.rs` has those that fail at the first wrong step. They are not checked with a planted bug, or after a disk
 //! has lost synced records.
@@ -26,16 +26,17 @@ use serde::Serialize;
 
 use orrery_sim::{Duration, Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef};
 
-use crate::clocks::Dot;
-use crate::kit::FirstEvents;
-use crate::undisturbed::{Quiet, by_any_clock, require, require_elapsed};
+use crate::shared::clocks::Dot;
+use crate::shared::kit::FirstEvents;
+use crate::shared::undisturbed::{Quiet, by_any_clock, require, require_elapsed};
 
+use super::registration::Parameters;
 use super::ring;
-use super::server::{Dynamo, Note, Server, Settings};
+use super::server::{Dynamo, Note, Server};
 use super::store::{Actor, Name, Record, Siblings, is_deleted, names};
 
 /// All monitors, for a run of `nodes` nodes.
-pub fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {
+pub fn all(settings: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {
     let mut monitors: Vec<Box<dyn Monitor<Server>>> =
         vec![Box::new(Versions::default()), Box::new(ReplicasConverge::new(settings, nodes))];
     // With W = 1, a write may be acknowledged before the monitor can see that it is durable.
@@ -48,7 +49,7 @@ pub fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {
 
 /// The time within which all owners agree. Each node compares its keys with all others in turn, twice, because it
 /// passes on in the second round what it received in the first. A quarter is added for clock drift.
-pub fn convergence_bound(settings: &Settings, nodes: u32) -> Duration {
+pub(crate) fn convergence_bound(settings: &Parameters, nodes: u32) -> Duration {
     by_any_clock(settings.anti_entropy * u64::from(nodes) * 2 + settings.timeout * 4)
 }
 
@@ -349,7 +350,7 @@ pub struct ReplicasConverge {
 }
 
 impl ReplicasConverge {
-    fn new(settings: &Settings, nodes: u32) -> Self {
+    fn new(settings: &Parameters, nodes: u32) -> Self {
         Self { bound: convergence_bound(settings, nodes), n: settings.n, quiet: Quiet::new() }
     }
 

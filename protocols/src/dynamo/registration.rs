@@ -10,13 +10,13 @@ use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, counted, of_count, of_nodes};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
-use crate::kit::check_positive;
+use crate::shared::kit::{check_positive, count};
 
 use super::message::Message;
-use super::server::{Dynamo, Note, Operation, Server, Settings, Timer};
+use super::server::{Dynamo, Note, Operation, Server, Timer};
 use super::staleness::StaleReads;
 use super::store::Record;
 use super::{bugs, invariants};
@@ -83,7 +83,7 @@ impl Default for Parameters {
 }
 
 impl Parameters {
-    pub(super) fn settings(&self, nodes: u32) -> Result<Settings, String> {
+    pub(super) fn check(&self, nodes: u32) -> Result<(), String> {
         if self.n == 0 || nodes < self.n {
             return Err(format!("`n` is {}: a key has 1 to {nodes} owners", self.n));
         }
@@ -107,36 +107,14 @@ impl Parameters {
                 self.grace, self.hint_life
             ));
         }
-        Ok(Settings {
-            n: self.n,
-            r: self.r,
-            w: self.w,
-            sloppy: self.sloppy,
-            timeout: self.timeout,
-            handoff: self.handoff,
-            hint_life: self.hint_life,
-            anti_entropy: self.anti_entropy,
-            read_repair: self.read_repair,
-            grace: self.grace,
-        })
+        Ok(())
     }
 }
 
-/// The statistics, in the order of [`Registration::statistics`].
 const STATISTICS: &[Statistic] = &[
-    Statistic {
-        name: "siblings",
-        scale: 1,
-        unit: "",
-        about: "the most siblings that a read found",
-    },
-    Statistic {
-        name: "hints",
-        scale: 1,
-        unit: "",
-        about: "hints that are still to be handed over at the end",
-    },
-    Statistic { name: "collected", scale: 1, unit: "", about: "removals of tombstones" },
+    count("siblings", "the most siblings that a read found"),
+    count("hints", "hints that are still to be handed over at the end"),
+    count("collected", "removals of tombstones"),
 ];
 
 /// The kinds of operations that a workload may name.
@@ -172,8 +150,9 @@ impl Registration for Dynamo {
     const STATISTICS: &'static [Statistic] = STATISTICS;
     const BASE: Option<&'static Base> = Some(&super::units::BASE);
 
-    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
-        Ok(vec![parameters.settings(nodes)?; nodes as usize])
+    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
+        parameters.check(nodes)?;
+        Ok(vec![parameters.clone(); nodes as usize])
     }
 
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
@@ -181,11 +160,13 @@ impl Registration for Dynamo {
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Server>>> {
-        let settings = parameters.settings(nodes);
-        settings.map_or_else(|_| vec![], |settings| invariants::all(&settings, nodes))
+        if parameters.check(nodes).is_err() {
+            return vec![];
+        }
+        invariants::all(parameters, nodes)
     }
 
-    fn statistics(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Measurements {
         let (mut siblings, mut collected) = (None, 0_i64);
         for entry in notes {
             match &entry.note {
@@ -197,13 +178,17 @@ impl Registration for Dynamo {
             }
         }
         let hints = world.up().map(|(_, server)| server.store().hints.len()).sum::<usize>();
-        vec![siblings, i64::try_from(hints).ok(), Some(collected)]
+        vec![
+            ("siblings", siblings),
+            ("hints", i64::try_from(hints).ok()),
+            ("collected", Some(collected)),
+        ]
     }
 
     fn describe_outcome(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<String> {
         let mut results = Results::of::<Self>(world, notes);
         let StaleReads { stale, reads } = StaleReads::of(notes);
-        let Settings { n, r, w, .. } = *world.config(NodeId(1));
+        let Parameters { n, r, w, .. } = *world.config(NodeId(1));
         let overlap = if r + w > n { "exceeds" } else { "does not exceed" };
         results.add(format!("R + W = {r} + {w} {overlap} N = {n}"));
         let stale = match stale {

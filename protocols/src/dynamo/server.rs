@@ -6,42 +6,18 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use orrery_sim::{
-    ClientId, Context, Digest, Duration, Labelled, LocalTime, Node, NodeId, OperationId, Protocol,
-    Sketch, Start,
+    ClientId, Context, Digest, Duration, Labelled, LocalTime, Node, NodeId, OperationId, Sketch,
+    Start, protocol,
 };
 
 use super::message::Message;
+use super::registration::Parameters;
 use super::ring;
 use super::store::{Actor, Name, Record, Siblings, Store};
 
 /// The store, and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Dynamo;
-
-/// The configuration of a node. [`Parameters`](super::Parameters) explains the fields.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Settings {
-    /// N.
-    pub n: u32,
-    /// R.
-    pub r: u32,
-    /// W.
-    pub w: u32,
-    /// Whether hints count.
-    pub sloppy: bool,
-    /// How long an owner may take to answer.
-    pub timeout: Duration,
-    /// The time between two attempts to hand over hints.
-    pub handoff: Duration,
-    /// How long a hint is kept.
-    pub hint_life: Duration,
-    /// The time between two comparisons with other nodes.
-    pub anti_entropy: Duration,
-    /// Whether readers repair.
-    pub read_repair: bool,
-    /// How long a tombstone is kept at least.
-    pub grace: Duration,
-}
 
 /// Timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, strum::VariantNames)]
@@ -149,15 +125,15 @@ pub enum Output {
     Written,
 }
 
-impl Protocol for Dynamo {
-    type Config = Settings;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(Dynamo {
+    Config = Parameters,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// The phase of an operation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -192,7 +168,7 @@ pub(super) struct Grave {
 pub struct Server {
     pub(super) id: NodeId,
     pub(super) nodes: u32,
-    pub(super) settings: Settings,
+    pub(super) settings: Parameters,
     pub(super) store: Store,
     pub(super) pending: BTreeMap<OperationId, Pending>,
     pub(super) graves: BTreeMap<String, Grave>,
@@ -284,7 +260,7 @@ impl Node for Server {
     }
 
     fn label(data: Labelled<'_, Dynamo>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 

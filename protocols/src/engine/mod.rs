@@ -16,10 +16,8 @@ pub mod quorum_wait;
 pub mod retry_layers;
 mod times;
 
-pub use times::{Shape, Times};
-
-/// The factor for means of plain numbers, which keeps nine decimals.
-const SCALE: u64 = 1_000_000_000;
+use times::Shape;
+pub use times::Times;
 
 /// `sum / count` in units of 1 / `factor`, rounded down; `None` if there is no mean.
 fn mean(sum: u128, count: u64, factor: u64) -> Option<i64> {

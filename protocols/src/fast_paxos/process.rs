@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use serde::{Deserialize, Serialize};
 
 use orrery_sim::{
-    Context, DurationRange, Labelled, Node, NodeId, OperationId, Position, Protocol, Sketch, Start,
+    Context, DurationRange, Labelled, Node, NodeId, OperationId, Position, Sketch, Start, protocol,
 };
 
 use super::acceptor::Acceptor;
@@ -19,15 +19,15 @@ use super::round::{Kind, Round, Sizes};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FastPaxos;
 
-impl Protocol for FastPaxos {
-    type Config = Settings;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(FastPaxos {
+    Config = Settings,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// What a client requests. In a scenario: `{ Propose = { value = "red" } }`.
 #[derive(
@@ -226,7 +226,7 @@ impl Node for Process {
     }
 
     fn label(data: Labelled<'_, FastPaxos>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 
@@ -303,12 +303,12 @@ impl Process {
 /// Accessors for monitors, tests and other tools.
 impl Process {
     /// Its acceptor role.
-    pub const fn acceptor(&self) -> &Acceptor {
+    pub(crate) const fn acceptor(&self) -> &Acceptor {
         &self.acceptor
     }
 
     /// What it knows to be chosen.
-    pub const fn learned(&self) -> Option<&Vote> {
+    pub(crate) const fn learned(&self) -> Option<&Vote> {
         self.learner.learned.as_ref()
     }
 }

@@ -5,11 +5,13 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_sim::internal::{Results, nodes_by, of_nodes};
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, EventTime, Labelled, Monitor, Node, NodeId, Protocol, Registration, Sketch,
-    Start, Step, Topology, Violation, Vocabulary, WorldRef,
+    Bug, Context, EventTime, Labelled, Monitor, Node, NodeId, Registration, Sketch, Start, Step,
+    Topology, Violation, Vocabulary, WorldRef, protocol,
 };
+
+use crate::shared::kit::{count, measurements};
 
 use super::configuration::Configuration;
 use super::consensus::{Content, PROCESSES, Process, Sends};
@@ -95,15 +97,7 @@ pub enum Note {
     },
 }
 
-impl Protocol for Flp {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = ();
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Flp { Config = Parameters, Message = Message, Note = Note });
 
 /// One node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -161,7 +155,7 @@ impl Node for Member {
     }
 
     fn label(data: Labelled<'_, Flp>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 
@@ -184,7 +178,7 @@ fn scheduler<'a>(step: &Step<Flp>, world: WorldRef<'a, Member>) -> Option<&'a Sc
 /// Bivalent: while the scheduler is an adversary, no process has decided, and both values can still be decided from the
 /// actual states of the processes. Two schedules prove this after each step.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct Bivalent {
+pub(super) struct Bivalent {
     /// The number of steps after which the monitor proved bivalence.
     pub proofs: u64,
 }
@@ -227,7 +221,7 @@ impl Monitor<Member> for Bivalent {
 /// Fair: every message is received within a bounded number of steps, and each process takes its turns. So the run is
 /// admissible: no message is lost and no process crashes.
 #[derive(Clone, Debug, Default, Serialize)]
-pub struct Fair;
+pub(super) struct Fair;
 
 impl Monitor<Member> for Fair {
     fn name(&self) -> &'static str {
@@ -267,7 +261,7 @@ impl Fair {
 
 /// Agreement and validity: all processes decide for the same value, which is the input of one of them.
 #[derive(Clone, Debug, Serialize)]
-pub struct Consensus {
+pub(super) struct Consensus {
     inputs: [u8; PROCESSES],
     first: Option<(NodeId, u8)>,
 }
@@ -314,25 +308,10 @@ impl Registration for Flp {
     const BUGS: &'static [Bug] = &[];
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] = &[
-        Statistic { name: "steps", scale: 1, unit: "", about: "steps that processes took" },
-        Statistic {
-            name: "open_steps",
-            scale: 1,
-            unit: "",
-            about: "steps after which either value could still be decided",
-        },
-        Statistic {
-            name: "postponed",
-            scale: 1,
-            unit: "",
-            about: "turns for which the scheduler had to let another step happen first",
-        },
-        Statistic {
-            name: "longest_wait",
-            scale: 1,
-            unit: "",
-            about: "the most steps that any message waited",
-        },
+        count("steps", "steps that processes took"),
+        count("open_steps", "steps after which either value could still be decided"),
+        count("postponed", "turns for which the scheduler had to let another step happen first"),
+        count("longest_wait", "the most steps that any message waited"),
     ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
@@ -361,15 +340,19 @@ impl Registration for Flp {
         vec![Box::new(Bivalent::default()), Box::new(Fair), Box::new(consensus)]
     }
 
-    fn statistics(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Measurements {
         let Some(Member::Scheduler(scheduler)) = world.node(SCHEDULER) else { return vec![] };
         let ended = notes.iter().find_map(|entry| match entry.note {
             Note::Released { steps } | Note::Lost { steps } | Note::Halted { steps } => Some(steps),
             Note::Postponed { .. } | Note::Decided { .. } => None,
         });
         let open = ended.unwrap_or(scheduler.steps);
-        let values = [scheduler.steps, open, scheduler.postponed, scheduler.longest_wait];
-        values.into_iter().map(|value| i64::try_from(value).ok()).collect()
+        measurements([
+            ("steps", Some(scheduler.steps)),
+            ("open_steps", Some(open)),
+            ("postponed", Some(scheduler.postponed)),
+            ("longest_wait", Some(scheduler.longest_wait)),
+        ])
     }
 
     fn describe_outcome(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Vec<String> {
@@ -402,7 +385,7 @@ impl Registration for Flp {
 
     /// The system is asynchronous, so any step may take any time. Links are reliable, and the scheduler needs no crash.
     fn fault_model(_parameters: &Parameters, nodes: u32) -> FaultModel {
-        crate::kit::only_delays(nodes)
+        crate::shared::kit::only_delays(nodes)
     }
 
     fn is_core(_parameters: &Parameters, nodes: u32, set: &[NodeId]) -> bool {

@@ -10,13 +10,15 @@ use orrery_sim::base::Base;
 use orrery_sim::buggify::Site;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, Membership, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{
+    FaultModel, Measurements, Membership, NodeLimit, NoteEntry, Statistic, Workload,
+};
 use orrery_sim::{
     Bug, Conformance, Duration, DurationRange, Monitor, NodeId, Registration, Summarize, Topology,
     Vocabulary, WorldRef,
 };
 
-use crate::kv::{self, Administered, Administration as _};
+use crate::shared::kv::{self, Administered, Administration as _};
 
 use super::message::{Administration, Message};
 use super::quorums::Quorums;
@@ -136,7 +138,7 @@ impl Parameters {
     }
 
     /// The acceptors of the first configuration.
-    pub fn initial_members(&self, nodes: u32) -> Vec<NodeId> {
+    pub(crate) fn initial_members(&self, nodes: u32) -> Vec<NodeId> {
         NodeId::all(self.acceptors.unwrap_or(nodes)).collect()
     }
 
@@ -208,6 +210,11 @@ impl Registration for MultiPaxos {
         Ok(NodeId::all(nodes).map(|_| settings.clone()).collect())
     }
 
+    /// A pair of nodes takes up to 18 bytes.
+    fn node_limit(_parameters: &Parameters) -> NodeLimit {
+        NodeLimit::Always(30_000)
+    }
+
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
         Some(Topology::Clique)
     }
@@ -217,14 +224,14 @@ impl Registration for MultiPaxos {
     }
 
     fn conformance() -> Option<Box<dyn Conformance>> {
-        Some(crate::conformance::checker::<Server>())
+        Some(crate::shared::conformance::checker::<Server>())
     }
 
     fn is_measured(note: &Note) -> bool {
         !matches!(note, Note::Performed { .. })
     }
 
-    fn statistics(_world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(_world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Measurements {
         statistics::of_run(notes)
     }
 

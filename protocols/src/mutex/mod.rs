@@ -21,13 +21,13 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NodeLimit, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Duration, DurationRange, Monitor, NodeId, Protocol, Registration, Topology,
-    Vocabulary, WorldRef,
+    Bug, Context, Duration, DurationRange, Monitor, NodeId, Registration, Topology, Vocabulary,
+    WorldRef, protocol,
 };
 
-use crate::kit::{check_durations, check_nodes, count, only_delays, time};
+use crate::shared::kit::{check_durations, check_nodes, count, only_delays, time};
 pub use maekawa::quorum;
 use process::{Note, Phase, Process, Timer, Wire};
 
@@ -122,15 +122,7 @@ impl Parameters {
     }
 }
 
-impl Protocol for Mutex {
-    type Config = Parameters;
-    type Message = Wire;
-    type Timer = Timer;
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Mutex { Config = Parameters, Message = Wire, Timer = Timer, Note = Note });
 
 impl Registration for Mutex {
     type Node = Process;
@@ -195,6 +187,14 @@ impl Registration for Mutex {
         Ok(vec![parameters.clone(); nodes as usize])
     }
 
+    /// With Suzuki and Kasami's algorithm, a pair of nodes takes 8 bytes.
+    fn node_limit(parameters: &Parameters) -> NodeLimit {
+        if parameters.algorithm == Algorithm::SuzukiKasami {
+            return NodeLimit::Always(50_000);
+        }
+        NodeLimit::None
+    }
+
     fn needed_topology(parameters: &Parameters) -> Option<Topology> {
         Some(match parameters.algorithm {
             Algorithm::Central => Topology::Star,
@@ -214,7 +214,7 @@ impl Registration for Mutex {
         !matches!(note, Note::Deferred { .. })
     }
 
-    fn statistics(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Measurements {
         let (mut requested, mut last_exit) = (BTreeMap::new(), None);
         let (mut waits, mut delays) = (vec![], vec![]);
         for entry in notes {
@@ -232,10 +232,13 @@ impl Registration for Mutex {
         }
         let ratio = |sum: u128, count: usize| i64::try_from(sum.checked_div(count as u128)?).ok();
         vec![
-            waits.len().try_into().ok(),
-            ratio(u128::from(world.counters().total().sent) * 1_000_000, waits.len()),
-            ratio(delays.iter().sum(), delays.len()),
-            ratio(waits.iter().sum(), waits.len()),
+            ("entries", waits.len().try_into().ok()),
+            (
+                "messages_per_entry",
+                ratio(u128::from(world.counters().total().sent) * 1_000_000, waits.len()),
+            ),
+            ("synchronisation_delay", ratio(delays.iter().sum(), delays.len())),
+            ("waiting_time", ratio(waits.iter().sum(), waits.len())),
         ]
     }
 

@@ -2,9 +2,9 @@
 //!
 //! | monitor | property | where |
 //! |---|---|---|
-//! | [`NobodyStaysAlone`] | who has no peer finds one within [`mutual_bound`] | HyParView, §4.3 |
-//! | [`OverlayMends`] | where views have room for all, nodes that know of each other are joined by active links within [`repair_bound`] | HyParView, §4.3 |
-//! | [`BroadcastsReachAll`] | a broadcast is delivered at all nodes that active links join to its origin within [`reach_bound`] | Plumtree, §2, §3.4 |
+//! | [`NobodyStaysAlone`] | who has no peer finds one within `mutual_bound` | HyParView, §4.3 |
+//! | [`OverlayMends`] | where views have room for all, nodes that know of each other are joined by active links within `repair_bound` | HyParView, §4.3 |
+//! | [`BroadcastsReachAll`] | a broadcast is delivered at all nodes that active links join to its origin within `reach_bound` | Plumtree, §2, §3.4 |
 //!
 //! There is no guarantee that an overlay with smaller views stays connected. The papers measure how rarely it does not.
 
@@ -16,13 +16,14 @@ use orrery_sim::{
     Duration, EventTime, Monitor, NodeId, OperationId, SimTime, Step, Violation, WorldRef,
 };
 
-use crate::undisturbed::{Quiet, all_work, by_any_clock, require_elapsed};
+use crate::shared::undisturbed::{Quiet, all_work, by_any_clock, require_elapsed};
 
 use super::invariants::mutual_bound;
-use super::peer::{Note, Overlay, Peer, Settings};
+use super::peer::{Note, Overlay, Peer};
+use super::registration::Parameters;
 
 /// All liveness monitors that apply to these settings, for a run of `nodes` nodes.
-pub(super) fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Peer>>> {
+pub(super) fn all(settings: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Peer>>> {
     let mut monitors: Vec<Box<dyn Monitor<Peer>>> = vec![];
     if 1 < nodes {
         let bound = mutual_bound(settings);
@@ -38,7 +39,7 @@ pub(super) fn all(settings: &Settings, nodes: u32) -> Vec<Box<dyn Monitor<Peer>>
 /// The time within which a node with enough room has made all known nodes its peers. In each period
 /// it asks one node of its passive view, and in each `reconnect`-th period one lost peer. Before
 /// that, an old request and a one-sided link may have to time out.
-pub fn repair_bound(settings: &Settings, nodes: u32) -> Duration {
+pub(crate) fn repair_bound(settings: &Parameters, nodes: u32) -> Duration {
     let names = u64::from(nodes.saturating_sub(1));
     let periods = settings.patience + 3 + names * (settings.reconnect + 1);
     by_any_clock(settings.period * periods)
@@ -46,7 +47,7 @@ pub fn repair_bound(settings: &Settings, nodes: u32) -> Duration {
 
 /// The time within which a broadcast reaches all nodes. A step takes at most as long as requesting an announced
 /// broadcast, for which a period is ample, and no path is longer than n − 1 steps.
-pub fn reach_bound(settings: &Settings, nodes: u32) -> Duration {
+pub(crate) fn reach_bound(settings: &Parameters, nodes: u32) -> Duration {
     by_any_clock(settings.graft_timeout + settings.period) * u64::from(nodes.saturating_sub(1))
 }
 
@@ -87,7 +88,7 @@ pub struct NobodyStaysAlone {
 }
 
 impl NobodyStaysAlone {
-    /// The monitor with a bound other than [`mutual_bound`].
+    /// The monitor with a bound other than `mutual_bound`.
     pub fn within(bound: Duration, join: Duration, nodes: u32) -> Self {
         Self {
             bound,
@@ -170,7 +171,7 @@ pub struct OverlayMends {
 }
 
 impl OverlayMends {
-    /// The monitor with a bound other than [`repair_bound`].
+    /// The monitor with a bound other than `repair_bound`.
     pub const fn within(bound: Duration) -> Self {
         Self { bound, quiet: Quiet::new() }
     }
@@ -253,7 +254,7 @@ pub struct BroadcastsReachAll {
 }
 
 impl BroadcastsReachAll {
-    /// The monitor with a bound other than [`reach_bound`].
+    /// The monitor with a bound other than `reach_bound`.
     pub const fn within(bound: Duration) -> Self {
         Self {
             bound,

@@ -28,9 +28,9 @@
 //! | `membership.rs` | HyParView, §4.2, §4.3, algorithm 1 | `join`, `on_forward_join`, `on_neighbor`, `on_disconnect`, `period` |
 //! | `shuffle.rs` | HyParView, §4.4 | `begin_shuffle`, `on_shuffle`, `on_shuffle_reply` |
 //! | `broadcast.rs` | Plumtree, §3.2 to §3.4, algorithms 1 to 3 | `broadcast`, `on_gossip`, `on_prune`, `on_i_have`, `graft`, `on_graft` |
-//! | [`message`] | | every message and what its fields mean |
-//! | [`invariants`], [`liveness`] | | what must hold after every event, and what must come about within a bound |
-//! | [`bugs`] | | each rule's mistake |
+//! | `message.rs` | | every message and what its fields mean |
+//! | `invariants.rs`, [`liveness`] | | what must hold after every event, and what must come about within a bound |
+//! | `bugs.rs` | | each rule's mistake |
 //!
 //! # Kept
 //!
@@ -54,18 +54,15 @@
 //! Batches of announcements, X-BOT, forgetting old broadcasts: a node keeps what it has delivered.
 
 mod broadcast;
-pub mod bugs;
+mod bugs;
 mod figure;
-pub mod invariants;
+mod invariants;
 pub mod liveness;
 mod membership;
-pub mod message;
+mod message;
 mod peer;
 mod registration;
 mod shuffle;
 mod views;
 
-pub use message::Message;
-pub use peer::{Note, Operation, Output, Overlay, Peer, Settings, Timer};
-pub use registration::Parameters;
-pub use views::Views;
+pub use peer::{Overlay, Peer};

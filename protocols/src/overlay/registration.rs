@@ -9,13 +9,13 @@ use strum::VariantNames;
 use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, counted, of_count};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
-use crate::kit::check_positive;
+use crate::shared::kit::check_positive;
 
 use super::message::Message;
-use super::peer::{Note, Operation, Overlay, Peer, Settings, Timer};
+use super::peer::{Note, Operation, Overlay, Peer, Timer};
 use super::{bugs, invariants};
 
 /// Situations that a sweep should reach if its faults make them possible.
@@ -91,7 +91,7 @@ impl Default for Parameters {
 }
 
 impl Parameters {
-    fn settings(&self) -> Result<Settings, String> {
+    fn check(&self) -> Result<(), String> {
         let times = [
             ("period", self.period),
             ("graft_timeout", self.graft_timeout),
@@ -114,26 +114,10 @@ impl Parameters {
                 self.passive_walk, self.active_walk
             ));
         }
-        Ok(Settings {
-            join: self.join,
-            active: self.active,
-            passive: self.passive,
-            active_walk: self.active_walk,
-            passive_walk: self.passive_walk,
-            shuffle_active: self.shuffle_active,
-            shuffle_passive: self.shuffle_passive,
-            shuffle: self.shuffle,
-            period: self.period,
-            patience: self.patience,
-            reconnect: self.reconnect,
-            graft_timeout: self.graft_timeout,
-            graft_again: self.graft_again,
-            threshold: self.threshold,
-        })
+        Ok(())
     }
 }
 
-/// The statistics, in the order of [`Registration::statistics`].
 const STATISTICS: &[Statistic] = &[
     Statistic {
         name: "reliability",
@@ -176,8 +160,9 @@ impl Registration for Overlay {
     const PROBES: &'static [&'static str] = PROBES;
     const STATISTICS: &'static [Statistic] = STATISTICS;
 
-    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
-        Ok(vec![parameters.settings()?; nodes as usize])
+    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
+        parameters.check()?;
+        Ok(vec![parameters.clone(); nodes as usize])
     }
 
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
@@ -185,10 +170,13 @@ impl Registration for Overlay {
     }
 
     fn monitors(parameters: &Parameters, nodes: u32) -> Vec<Box<dyn Monitor<Peer>>> {
-        parameters.settings().map_or_else(|_| vec![], |settings| invariants::all(&settings, nodes))
+        if parameters.check().is_err() {
+            return vec![];
+        }
+        invariants::all(parameters, nodes)
     }
 
-    fn statistics(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Peer>, notes: &[NoteEntry<Self>]) -> Measurements {
         let (mut broadcasts, mut delivered, mut last_hop) = (0_u64, 0_u64, None);
         for entry in notes {
             match &entry.note {
@@ -209,9 +197,9 @@ impl Registration for Overlay {
         };
         let elsewhere = delivered.saturating_sub(broadcasts);
         vec![
-            parts(delivered, broadcasts * u64::from(world.node_count())),
-            parts(payloads, elsewhere).map(|redundancy| redundancy - 1_000_000),
-            last_hop,
+            ("reliability", parts(delivered, broadcasts * u64::from(world.node_count()))),
+            ("redundancy", parts(payloads, elsewhere).map(|redundancy| redundancy - 1_000_000)),
+            ("last_hop", last_hop),
         ]
     }
 

@@ -27,12 +27,12 @@
 //! | file | paper | rules |
 //! |---|---|---|
 //! | `process.rs` | §2.5 | which agents a process plays, what is on its disk, which rule handles what |
-//! | [`proposer`] | §2.2, §2.4 | `prepare` (1a), `choose_value` (P2c), `accept` (2a), `hear_of`, `retry` |
-//! | [`acceptor`] | §2.2 | `handle_prepare` (1b), `handle_accept` (2b) |
-//! | [`learner`] | §2.3 | `handle_accepted`, `learn` |
-//! | [`message`] | | every message and what its fields mean |
-//! | [`invariants`] | §2.1, §2.2 | what must hold after every event |
-//! | [`bugs`] | | each rule's mistake |
+//! | `proposer.rs` | §2.2, §2.4 | `prepare` (1a), `choose_value` (P2c), `accept` (2a), `hear_of`, `retry` |
+//! | `acceptor.rs` | §2.2 | `handle_prepare` (1b), `handle_accept` (2b) |
+//! | `learner.rs` | §2.3 | `handle_accepted`, `learn` |
+//! | `message.rs` | | every message and what its fields mean |
+//! | `invariants/` | §2.1, §2.2 | what must hold after every event |
+//! | `bugs.rs` | | each rule's mistake |
 //!
 //! # Kept
 //!
@@ -62,24 +62,24 @@
 //!
 #![doc = include_str!("details.md")]
 
-pub mod acceptor;
+mod acceptor;
 mod ballot;
 mod base;
-pub mod bugs;
+mod bugs;
 mod conformance;
 mod figure;
 mod given;
-pub mod invariants;
-pub mod learner;
-pub mod message;
+mod invariants;
+mod learner;
+mod message;
 mod process;
-pub mod proposer;
+mod proposer;
 mod registration;
 mod statistics;
 mod units;
 mod variants;
 
-pub use ballot::{Ballot, Proposal};
-pub use message::Message;
-pub use process::{Learning, Note, Operation, Output, Paxos, Process, Record, Settings, Timer};
-pub use registration::Parameters;
+use ballot::{Ballot, Proposal};
+use message::Message;
+pub use process::Paxos;
+use process::{Learning, Note, Process, Record, Timer};

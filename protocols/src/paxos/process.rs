@@ -4,14 +4,13 @@ use std::collections::VecDeque;
 
 use serde::{Deserialize, Serialize};
 
-use orrery_sim::added::Added;
 use orrery_sim::journal::Damaged;
 use orrery_sim::{
-    Context, DurationRange, Labelled, Node, NodeId, OperationId, Position, Protocol, Sketch, Start,
+    Context, DurationRange, Labelled, Node, NodeId, OperationId, Position, Sketch, Start, bug,
+    protocol,
 };
 
-use crate::planted::bug;
-use crate::quorum::majority;
+use crate::shared::quorum::majority;
 
 use super::acceptor::Acceptor;
 use super::ballot::{Ballot, Proposal};
@@ -19,21 +18,20 @@ use super::bugs::VOTES_WITHOUT_DISK;
 use super::learner::Learner;
 use super::message::Message;
 use super::proposer::{Phase, Proposer};
-use super::registration::QUORUM;
 
 /// The protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Paxos;
 
-impl Protocol for Paxos {
-    type Config = Settings;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(Paxos {
+    Config = Settings,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// What a client requests. In a scenario: `{ Propose = { value = "red" } }`.
 #[derive(
@@ -79,6 +77,9 @@ pub struct Settings {
     pub nacks: bool,
     /// Whether a process that has learned the value answers clients from memory.
     pub remembers: bool,
+    /// The size of a quorum, if the scenario sets it. A process shows it as a field of its own, which predicates name.
+    #[serde(skip)]
+    pub quorum: Option<u32>,
 }
 
 /// The nodes that an acceptor notifies when it accepts a proposal (§2.3).
@@ -207,10 +208,6 @@ impl Node for Process {
         process
     }
 
-    fn apply_added(&mut self, _id: NodeId, added: &Added) {
-        self.quorum = added.counts.get(QUORUM).copied();
-    }
-
     fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Context<'_, Paxos>) {
         match message {
             Message::Prepare { ballot } => self.handle_prepare(from, ballot, ctx),
@@ -279,7 +276,7 @@ impl Node for Process {
     }
 
     fn label(data: Labelled<'_, Paxos>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 
@@ -314,8 +311,8 @@ impl Process {
             proposer: is_proposer.then(|| Proposer::new(tried)),
             acceptor: is_acceptor.then_some(acceptor),
             learner: is_learner.then(Learner::default),
+            quorum: settings.quorum,
             settings,
-            quorum: None,
             written: start.journal.written(),
             forced: start.journal.synced(),
             durable: start.journal.synced(),
@@ -387,17 +384,17 @@ impl Process {
 /// Accessors for monitors, tests and other tools.
 impl Process {
     /// It as an acceptor, if it is one.
-    pub const fn acceptor(&self) -> Option<&Acceptor> {
+    pub(crate) const fn acceptor(&self) -> Option<&Acceptor> {
         self.acceptor.as_ref()
     }
 
     /// It as a proposer, if it is one.
-    pub const fn proposer(&self) -> Option<&Proposer> {
+    pub(crate) const fn proposer(&self) -> Option<&Proposer> {
         self.proposer.as_ref()
     }
 
     /// What it knows to be chosen.
-    pub fn learned(&self) -> Option<&Proposal> {
+    pub(crate) fn learned(&self) -> Option<&Proposal> {
         self.learner.as_ref()?.learned.as_ref()
     }
 }

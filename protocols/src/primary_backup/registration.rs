@@ -6,12 +6,14 @@ use strum::VariantNames;
 
 use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, of_nodes, seconds};
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{
+    FaultModel, Measurements, NodeLimit, NoteEntry, Statistic, Workload,
+};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
 use crate::chain;
 use crate::engine::Times;
-use crate::kv::{self, Operation};
+use crate::shared::kv::{self, Operation};
 
 use super::message::Message;
 use super::view::{Epoch, View};
@@ -135,6 +137,11 @@ impl Registration for PrimaryBackup {
         Ok(ids.map(|id| Config { kind: kind(id), settings: settings.clone() }).collect())
     }
 
+    /// A pair of nodes takes up to 18 bytes.
+    fn node_limit(_parameters: &Parameters) -> NodeLimit {
+        NodeLimit::Always(30_000)
+    }
+
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
         Some(Topology::Clique)
     }
@@ -143,7 +150,7 @@ impl Registration for PrimaryBackup {
         invariants::all(nodes)
     }
 
-    fn statistics(world: WorldRef<'_, Party>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Party>, notes: &[NoteEntry<Self>]) -> Measurements {
         statistics::of_run(world, notes)
     }
 

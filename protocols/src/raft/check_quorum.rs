@@ -12,9 +12,7 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use orrery_sim::{Context, LocalTime, NodeId};
-
-use crate::planted::bug;
+use orrery_sim::{Context, LocalTime, NodeId, bug};
 
 use super::bugs::NO_CHECK_QUORUM;
 use super::sites::RESIGNATION;
@@ -22,7 +20,7 @@ use super::{Message, Note, Raft, Role, Server, Term};
 
 /// When a leader last heard from its followers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Contact {
+pub(super) struct Contact {
     /// When it was elected, by its own clock. Followers did not have to answer it before.
     pub since: LocalTime,
     /// When a response of each follower came, by the leader's own clock.

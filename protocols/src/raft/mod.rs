@@ -35,7 +35,7 @@
 //! | `storage.rs` | figure 2, persistent state | `write`, `sync`, `respond`, `recover` |
 //! | `quorums.rs` | §5.2, §6 | `is_quorum`, `matched_by_quorum` |
 //! | `extensions.rs` | | the hooks through which figure 2 reaches the rules below |
-//! | [`configuration`] | §6; dissertation, chapter 4 | who decides |
+//! | `configuration.rs` | §6; dissertation, chapter 4 | who decides |
 //! | `membership.rs` | dissertation, chapter 4 | `begin_change`, `caught_up`, `append_configuration`, `configuration_is_committed` |
 //! | `snapshot.rs` | §7, figure 13 | `compact_log`, `install_snapshot`, `handle_install_snapshot_request` |
 //! | `sessions.rs` | dissertation, §6.3 | `expire_sessions` |
@@ -45,13 +45,13 @@
 //! | `reads.rs` | dissertation, §6.4 | `read_index`, `serve_reads` |
 //! | `lease.rs` | dissertation, §6.4.1 | `renew_lease`, `has_lease` |
 //! | `follower_reads.rs` | dissertation, §6.4 | `follower_read`, `handle_read_index_request` |
-//! | [`log`] | §5.3 | the log by itself |
-//! | [`administration`] | | what an administrator may ask |
-//! | [`message`] | figure 2, RPCs | every message and what its fields mean |
+//! | `log.rs` | §5.3 | the log by itself |
+//! | `administration.rs` | | what an administrator may ask |
+//! | `message.rs` | figure 2, RPCs | every message and what its fields mean |
 //! | `protocol.rs` | | settings, journal records, timers and notes |
 //! | [`invariants`] | figure 3 | what must hold after every event |
 //! | `conformance` | | what a server must do in answer to each input |
-//! | [`bugs`] | | each rule's mistake |
+//! | `bugs.rs` | | each rule's mistake |
 //! | `sites.rs` | | what a server may always do and seldom does |
 //! | `forge.rs` | §2 | what a lying server says, which Raft does not bear |
 //!
@@ -111,12 +111,12 @@
 //!
 #![doc = include_str!("details.md")]
 
-pub mod administration;
+mod administration;
 mod base;
-pub mod bugs;
+mod bugs;
 mod by_server;
 mod check_quorum;
-pub mod configuration;
+mod configuration;
 mod conformance;
 mod election;
 mod extensions;
@@ -126,9 +126,9 @@ mod forge;
 mod given;
 pub mod invariants;
 mod lease;
-pub mod log;
+mod log;
 mod membership;
-pub mod message;
+mod message;
 mod numbers;
 mod pre_vote;
 mod protocol;
@@ -138,9 +138,9 @@ mod registration;
 mod replication;
 mod role;
 mod server;
-pub mod servers;
+mod servers;
 mod sessions;
-pub mod sites;
+mod sites;
 mod snapshot;
 mod statistics;
 mod storage;
@@ -148,24 +148,22 @@ mod transfer;
 mod units;
 mod variants;
 
-pub use administration::Operation;
-pub use by_server::ByServer;
-pub use check_quorum::Contact;
-pub use configuration::Configuration;
-pub use election::is_up_to_date;
-pub use follower_reads::FollowerRead;
-pub use lease::{DriftBound, Lease};
-pub use log::{Entry, Log, Payload};
-pub use membership::CatchUp;
+use administration::Operation;
+pub(crate) use configuration::Configuration;
+use election::is_up_to_date;
+use follower_reads::FollowerRead;
+use lease::DriftBound;
+use log::Log;
+pub(crate) use log::{Entry, Payload};
 pub use message::Message;
-pub use numbers::{Index, Round, Term};
-pub use protocol::{Config, Note, Raft, Record, Settings, Timer};
-pub use reads::Reads;
-pub use registration::Parameters;
-pub use role::{Leadership, Read, Reader, Role};
+use numbers::{Index, Round, Term};
+use protocol::{Config, Note, Settings, Timer};
+pub use protocol::{Raft, Record};
+use reads::Reads;
+use role::{Leadership, Read, Reader, Role};
 pub use server::Server;
-pub use snapshot::{Receiving, Sending, Snapshot};
-pub use transfer::Transfer;
+use snapshot::{Receiving, Snapshot};
+use transfer::Transfer;
 
 #[doc(hidden)]
 pub use crate::migrate::WithSessions;

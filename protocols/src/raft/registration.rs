@@ -8,14 +8,17 @@ use orrery_sim::base::Base;
 use orrery_sim::buggify::Site;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, Membership, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{
+    FaultModel, Measurements, Membership, NodeLimit, NoteEntry, Statistic, Workload,
+};
 use orrery_sim::{
     Bug, Conformance, Duration, DurationRange, Monitor, NodeId, Registration, Summarize, Topology,
     Vocabulary, WorldRef,
 };
 
-use crate::kv::{self, Administration};
-use crate::quorum::majority;
+use crate::shared::kit::text_of_each;
+use crate::shared::kv::{self, Administration};
+use crate::shared::quorum::majority;
 
 use super::administration::{self};
 use super::{
@@ -110,6 +113,9 @@ pub struct Parameters {
     pub terms: Option<Vec<u64>>,
     /// The first election timeout of each server. Servers that are not listed draw theirs.
     pub first_timeouts: Option<Vec<Duration>>,
+    /// Whom each server has voted for in its initial term, such as `n2`, or `-` for nobody.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub votes: Option<Vec<String>>,
 }
 
 impl Default for Parameters {
@@ -136,6 +142,7 @@ impl Default for Parameters {
             logs: None,
             terms: None,
             first_timeouts: None,
+            votes: None,
         }
     }
 }
@@ -271,20 +278,25 @@ impl Registration for Raft {
     const SITES: &'static [Site] = sites::SITES;
     const SUMMARIZE: Option<Summarize<Server>> = Some(invariants::summarize);
     const STATISTICS: &'static [Statistic] = statistics::STATISTICS;
-    const GIVEN: &'static [(&'static str, &'static str)] = given::PARAMETERS;
 
-    fn given_records(
-        parameters: &Parameters,
-        nodes: u32,
-        given: &dyn Fn(&str, NodeId) -> Option<String>,
-    ) -> Result<Vec<Vec<Record>>, String> {
+    fn given_parameter(parameters: &Parameters) -> Option<&'static str> {
+        parameters.votes.is_some().then_some("votes")
+    }
+
+    fn given_records(parameters: &Parameters, nodes: u32) -> Result<Vec<Vec<Record>>, String> {
+        let votes = text_of_each("votes", parameters.votes.as_deref(), nodes)?;
         let configs = Self::set_up(parameters, nodes)?;
-        NodeId::all(nodes).map(|id| given::records(id, given(given::VOTES, id), &configs)).collect()
+        NodeId::all(nodes).map(|id| given::records(id, votes[id.index()], &configs)).collect()
     }
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         parameters.check(nodes)?;
         NodeId::all(nodes).map(|id| parameters.config(id, nodes)).collect()
+    }
+
+    /// A pair of nodes takes up to 18 bytes.
+    fn node_limit(_parameters: &Parameters) -> NodeLimit {
+        NodeLimit::Always(30_000)
     }
 
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
@@ -296,14 +308,14 @@ impl Registration for Raft {
     }
 
     fn conformance() -> Option<Box<dyn Conformance>> {
-        Some(crate::conformance::checker::<Server>())
+        Some(crate::shared::conformance::checker::<Server>())
     }
 
     fn is_measured(note: &Note) -> bool {
         !matches!(note, Note::Applied { .. })
     }
 
-    fn statistics(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Measurements {
         statistics::of_run(world, notes)
     }
 

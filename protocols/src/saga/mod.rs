@@ -42,40 +42,39 @@
 //! - Banks never forget the steps that they remember.
 
 mod bank;
-pub mod bugs;
+mod bugs;
 mod component;
 mod figure;
-pub mod invariants;
+mod invariants;
 mod registration;
 
 use serde::Serialize;
 
 use orrery_sim::{
-    Context, Duration, Labelled, Node, NodeId, OperationId, Position, Protocol, Sketch, Start,
+    Context, Duration, Labelled, Node, NodeId, OperationId, Position, Sketch, Start, protocol,
 };
 
-use crate::bank::{Operation, Output, Posting, TxId};
+use crate::shared::bank::{Operation, Output, Posting, TxId};
 
-pub use bank::{Bank, Progress};
-pub use component::Component;
-pub use registration::Parameters;
+use bank::{Bank, Progress};
+use component::Component;
 
 /// The saga execution component of every run.
-pub const COMPONENT: NodeId = NodeId(1);
+pub(crate) const COMPONENT: NodeId = NodeId(1);
 
 /// The protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Saga;
 
-impl Protocol for Saga {
-    type Config = Settings;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(Saga {
+    Config = Settings,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// The settings that all nodes share.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -295,6 +294,6 @@ impl Node for Site {
     }
 
     fn label(data: Labelled<'_, Saga>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }

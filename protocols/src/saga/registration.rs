@@ -7,12 +7,14 @@ use strum::VariantNames;
 use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, of_count};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{
+    FaultModel, Measurements, NodeLimit, NoteEntry, Statistic, Workload,
+};
 use orrery_sim::{Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
 
-use crate::assertion::journal_assertions;
-use crate::bank::{self, Operation};
-use crate::kit::check_positive;
+use crate::shared::assertion::journal_assertions;
+use crate::shared::bank::{self, Operation};
+use crate::shared::kit::{check_positive, count};
 
 use super::invariants::{AllOrCompensated, BalancesAreSteps, journal};
 use super::{COMPONENT, Message, Note, Saga, Settings, Site, Timer, bugs};
@@ -67,10 +69,6 @@ impl Parameters {
     }
 }
 
-const fn count(name: &'static str, about: &'static str) -> Statistic {
-    Statistic { name, scale: 1, unit: "", about }
-}
-
 impl Registration for Saga {
     type Node = Site;
     type Parameters = Parameters;
@@ -97,6 +95,11 @@ impl Registration for Saga {
         Ok(vec![parameters.settings(nodes)?; nodes as usize])
     }
 
+    /// A pair of nodes takes up to 18 bytes.
+    fn node_limit(_parameters: &Parameters) -> NodeLimit {
+        NodeLimit::Always(30_000)
+    }
+
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
         Some(Topology::Clique)
     }
@@ -112,12 +115,12 @@ impl Registration for Saga {
         ]
     }
 
-    fn statistics(_world: WorldRef<'_, Site>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(_world: WorldRef<'_, Site>, notes: &[NoteEntry<Self>]) -> Measurements {
         let ended = |wanted| {
             let is_it = |entry: &&NoteEntry<Self>| matches!(entry.note, Note::Ended { is_whole, .. } if is_whole == wanted);
             i64::try_from(notes.iter().filter(is_it).count()).ok()
         };
-        vec![ended(true), ended(false)]
+        vec![("whole", ended(true)), ("compensated", ended(false))]
     }
 
     fn describe_outcome(world: WorldRef<'_, Site>, notes: &[NoteEntry<Self>]) -> Vec<String> {

@@ -28,8 +28,8 @@
 //! | `process.rs` | a node's state; which rule handles what |
 //! | `store.rs` | primary and followers: `on_write`, `replicate`, `on_append`, `serve` |
 //! | `client.rs` | writes, reads and the token |
-//! | [`invariants`] | what must hold after every event |
-//! | [`bugs`] | each rule's mistake |
+//! | `invariants.rs` | what must hold after every event |
+//! | `bugs.rs` | each rule's mistake |
 //!
 //! # Ours
 //!
@@ -41,10 +41,10 @@
 //! Crashes and disks: a clock that must not go backwards would have to be durable. Changes of the primary. Writes
 //! Follow Reads and Monotonic Writes hold because one node orders all writes.
 
-pub mod bugs;
+mod bugs;
 mod client;
 mod figure;
-pub mod invariants;
+mod invariants;
 mod message;
 mod outcome;
 mod process;
@@ -52,7 +52,5 @@ mod registration;
 mod stamps;
 mod store;
 
-pub use message::{Body, Entry, Message};
-pub use process::{Note, Process, Role, Sessions, Settings, Timer};
-pub use registration::Parameters;
-pub use stamps::{Event, Stamps};
+pub use process::Sessions;
+use process::{Note, Process};

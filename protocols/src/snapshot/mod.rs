@@ -15,13 +15,13 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NodeLimit, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Duration, DurationRange, Monitor, NodeId, Protocol, Registration, Vocabulary,
-    WorldRef,
+    Bug, Context, Duration, DurationRange, Monitor, NodeId, Registration, Vocabulary, WorldRef,
+    protocol,
 };
 
-use crate::kit::{check_durations, check_nodes, count, only_delays, sent};
+use crate::shared::kit::{check_durations, check_nodes, count, only_delays, sent};
 use bank::{Bank, Message, Note, Timer};
 
 /// The bank that starts the snapshot and collects its parts.
@@ -89,15 +89,7 @@ impl Default for Parameters {
     }
 }
 
-impl Protocol for Snapshot {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Snapshot { Config = Parameters, Message = Message, Timer = Timer, Note = Note });
 
 impl Registration for Snapshot {
     type Node = Bank;
@@ -133,6 +125,11 @@ impl Registration for Snapshot {
         Ok(vec![parameters.clone(); nodes as usize])
     }
 
+    /// The channel of a link takes about 54 bytes.
+    fn node_limit(_parameters: &Parameters) -> NodeLimit {
+        NodeLimit::InClique(20_000)
+    }
+
     fn monitors(_parameters: &Parameters, _nodes: u32) -> Vec<Box<dyn Monitor<Bank>>> {
         invariants::all()
     }
@@ -141,15 +138,15 @@ impl Registration for Snapshot {
         matches!(note, Note::Collected { .. })
     }
 
-    fn statistics(world: WorldRef<'_, Bank>, _notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Bank>, _notes: &[NoteEntry<Self>]) -> Measurements {
         let sum = world
             .node(INITIATOR)
             .map(|bank| bank.sum)
             .filter(|sum| sum.banks == world.node_count());
         vec![
-            sent(world, &["Marker", "Control"]),
-            sum.and_then(|sum| (sum.balances + sum.in_transit).try_into().ok()),
-            sum.and_then(|sum| sum.in_transit.try_into().ok()),
+            ("markers", sent(world, &["Marker", "Control"])),
+            ("recorded_total", sum.and_then(|sum| (sum.balances + sum.in_transit).try_into().ok())),
+            ("in_transit", sum.and_then(|sum| sum.in_transit.try_into().ok())),
         ]
     }
 

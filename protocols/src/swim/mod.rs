@@ -30,9 +30,9 @@
 //! | `targets.rs` | §4.3 | the list in random order |
 //! | `dissemination.rs` | §4.1 | what is passed on, and how often |
 //! | `lifeguard.rs` | Lifeguard, §IV | `LocalHealth`, `suspicion_timeout` |
-//! | [`message`] | §4.1, §4.2 | every message, and the order of opinions |
-//! | [`invariants`], [`liveness`] | | what must hold after every event, and what must come about within a bound |
-//! | [`bugs`] | | each rule's mistake |
+//! | `message.rs` | §4.1, §4.2 | every message, and the order of opinions |
+//! | `invariants.rs`, [`liveness`] | | what must hold after every event, and what must come about within a bound |
+//! | `bugs.rs` | | each rule's mistake |
 //!
 //! # Kept
 //!
@@ -60,15 +60,15 @@
 #![doc = include_str!("details.md")]
 
 mod base;
-pub mod bugs;
+mod bugs;
 mod conformance;
 mod dissemination;
 mod figure;
-pub mod invariants;
+mod invariants;
 mod lifeguard;
 pub mod liveness;
 mod member;
-pub mod message;
+mod message;
 mod probe;
 mod registration;
 mod statistics;
@@ -77,6 +77,8 @@ mod targets;
 mod units;
 
 pub use lifeguard::suspicion_timeout;
-pub use member::{Member, Note, Record, Settings, Swim, Targets, Timer};
-pub use message::{Incarnation, Message, Opinion, Status, Update};
+pub use member::{Member, Swim};
+use member::{Note, Timer};
+pub use message::{Message, Opinion};
+use message::{Status, Update};
 pub use registration::Parameters;

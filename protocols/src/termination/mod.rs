@@ -14,13 +14,15 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use orrery_sim::internal::{Results, of_nodes, seconds};
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Duration, DurationRange, Monitor, NodeId, Protocol, Registration, Step, Topology,
-    Vocabulary, WorldRef,
+    Bug, Context, Duration, DurationRange, Monitor, NodeId, Registration, Step, Topology,
+    Vocabulary, WorldRef, protocol,
 };
 
-use crate::kit::{Eventually, Facts, Invariant, check_durations, count, only_delays, sent, time};
+use crate::shared::kit::{
+    Eventually, Facts, Invariant, check_durations, count, only_delays, sent, time,
+};
 use process::{Compute, Message, Note, Process};
 
 /// The process that starts the computation and announces its end.
@@ -62,15 +64,7 @@ impl Default for Parameters {
     }
 }
 
-impl Protocol for Termination {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Compute;
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Termination { Config = Parameters, Message = Message, Timer = Compute, Note = Note });
 
 impl Registration for Termination {
     type Node = Process;
@@ -115,11 +109,15 @@ impl Registration for Termination {
         ]
     }
 
-    fn statistics(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Measurements {
         let last = |note| notes.iter().rfind(|entry| entry.note == note).map(|entry| entry.time);
         let delay =
             || last(Note::Terminated)?.since(last(Note::Passive)?).as_nanos().try_into().ok();
-        vec![sent(world, &["Work"]), sent(world, &["Signal", "Token"]), delay()]
+        vec![
+            ("basic_messages", sent(world, &["Work"])),
+            ("control_messages", sent(world, &["Signal", "Token"])),
+            ("detection_delay", delay()),
+        ]
     }
 
     fn describe_outcome(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<String> {

@@ -31,9 +31,9 @@
 //! | `recovery.rs` | §4.3 | `recover`, `on_recovery`, `on_recovery_response` |
 //! | `state_transfer.rs` | §5.2 | `get_state`, `on_get_state`, `on_new_state` |
 //! | `crash_vector.rs` | DISC 2017 | quorums that are consistent with crashes |
-//! | [`message`] | §4, §5 | every message and what its fields mean |
-//! | [`invariants`] | | what must hold after every event |
-//! | [`bugs`] | | each rule's mistake |
+//! | `message.rs` | §4, §5 | every message and what its fields mean |
+//! | `invariants.rs` | | what must hold after every event |
+//! | `bugs.rs` | | each rule's mistake |
 //!
 //! # Kept
 //!
@@ -61,11 +61,11 @@
 //!
 #![doc = include_str!("details.md")]
 
-pub mod bugs;
+mod bugs;
 mod crash_vector;
 mod figure;
-pub mod invariants;
-pub mod message;
+mod invariants;
+mod message;
 mod normal;
 mod numbers;
 mod recovery;
@@ -75,7 +75,7 @@ mod state_transfer;
 mod units;
 mod view_change;
 
-pub use message::Message;
-pub use numbers::{OpNumber, ViewNumber};
-pub use registration::Parameters;
-pub use replica::{Note, Replica, Settings, Status, Timer, Vr};
+use message::Message;
+use numbers::ViewNumber;
+pub use replica::Vr;
+use replica::{Note, Replica};

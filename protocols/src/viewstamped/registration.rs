@@ -8,17 +8,17 @@ use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::internal::Results;
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{
     Bug, Duration, DurationRange, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef,
 };
 
-use crate::kit::check_positive;
-use crate::kv::{self, Operation};
-use crate::quorum::majority;
+use crate::shared::kit::{check_positive, count, measurements, time};
+use crate::shared::kv::{self, Operation};
+use crate::shared::quorum::majority;
 
 use super::message::Message;
-use super::replica::{Note, Replica, Settings, Timer, Vr};
+use super::replica::{Note, Replica, Timer, Vr};
 use super::{bugs, invariants};
 
 /// Situations that a sweep should reach if its faults make them possible.
@@ -34,7 +34,7 @@ const PROBES: &[&str] = &[
 ];
 
 /// The parameters that a scenario may set.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
     /// How long a replica waits for a message of its view before it starts a view change, drawn each time.
@@ -71,27 +71,14 @@ impl Parameters {
     }
 }
 
-/// The statistics, in the order of [`Registration::statistics`].
 const STATISTICS: &[Statistic] = &[
-    Statistic {
-        name: "view_changes",
-        scale: 1,
-        unit: "",
-        about: "views that began after the first",
-    },
-    Statistic {
-        name: "recoveries",
-        scale: 1,
-        unit: "",
-        about: "replicas that recovered their state",
-    },
-    Statistic {
-        name: "recovery_time",
-        scale: 1_000_000,
-        unit: "ms",
-        about: "the longest time from a replica's recovery request until it had recovered",
-    },
-    Statistic { name: "committed", scale: 1, unit: "", about: "the highest committed op-number" },
+    count("view_changes", "views that began after the first"),
+    count("recoveries", "replicas that recovered their state"),
+    time(
+        "recovery_time",
+        "the longest time from a replica's recovery request until it had recovered",
+    ),
+    count("committed", "the highest committed op-number"),
     Statistic::ELECTIONS,
 ];
 
@@ -115,15 +102,9 @@ impl Registration for Vr {
     const STATISTICS: &'static [Statistic] = STATISTICS;
     const BASE: Option<&'static Base> = Some(&super::units::BASE);
 
-    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {
+    fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         parameters.check()?;
-        let settings = Settings {
-            view_timeout: parameters.view_timeout,
-            heartbeat: parameters.heartbeat,
-            recovery_retry: parameters.recovery_retry,
-            crash_vectors: parameters.crash_vectors,
-        };
-        Ok(vec![settings; nodes as usize])
+        Ok(vec![*parameters; nodes as usize])
     }
 
     fn needed_topology(_parameters: &Parameters) -> Option<Topology> {
@@ -134,7 +115,7 @@ impl Registration for Vr {
         invariants::all(nodes)
     }
 
-    fn statistics(world: WorldRef<'_, Replica>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Replica>, notes: &[NoteEntry<Self>]) -> Measurements {
         let (mut views, mut recoveries, mut committed) = (0_u64, 0_u64, 0);
         let mut asked = vec![None; world.node_count() as usize];
         let mut longest = None;
@@ -151,8 +132,13 @@ impl Registration for Vr {
                 Note::ViewChange { .. } | Note::Follows { .. } | Note::Executed { .. } => {}
             }
         }
-        let values = [Some(views), Some(recoveries), longest, Some(committed), Some(views)];
-        values.into_iter().map(|value| value.and_then(|value| i64::try_from(value).ok())).collect()
+        measurements([
+            ("view_changes", Some(views)),
+            ("recoveries", Some(recoveries)),
+            ("recovery_time", longest),
+            ("committed", Some(committed)),
+            ("elections", Some(views)),
+        ])
     }
 
     fn describe_outcome(world: WorldRef<'_, Replica>, notes: &[NoteEntry<Self>]) -> Vec<String> {

@@ -4,43 +4,27 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-use orrery_sim::{
-    Context, Duration, DurationRange, Labelled, Node, NodeId, OperationId, Protocol, Sequence,
-    Sketch, Start,
-};
+use orrery_sim::{Context, Labelled, Node, NodeId, OperationId, Sequence, Sketch, Start, protocol};
 
-use crate::kv::{Command, Operation, Output, Store};
-use crate::quorum::majority;
+use crate::shared::kv::{Command, Operation, Output, Store};
+use crate::shared::quorum::majority;
 
 use super::message::{CrashVector, DoViewChange, Message, RecoveryResponse};
 use super::numbers::{OpNumber, ViewNumber};
+use super::registration::Parameters;
 
 /// The protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Vr;
 
-impl Protocol for Vr {
-    type Config = Settings;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = ();
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
-
-/// The settings of a replica.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct Settings {
-    /// How long a replica waits for a message of its view before it asks for another view.
-    pub view_timeout: DurationRange,
-    /// The interval between a primary's messages.
-    pub heartbeat: Duration,
-    /// How long a replica that recovers waits until it asks again.
-    pub recovery_retry: Duration,
-    /// Whether quorums must be consistent with all crashes that they know of.
-    pub crash_vectors: bool,
-}
+protocol!(Vr {
+    Config = Parameters,
+    Message = Message,
+    Timer = Timer,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 /// The timers of a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, strum::VariantNames)]
@@ -105,7 +89,7 @@ pub enum Note {
 
 /// The status of a replica (figure 2).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub enum Status {
+pub(crate) enum Status {
     /// Working in its view.
     Normal,
     /// Between two views.
@@ -147,7 +131,7 @@ pub struct Replica {
     /// The restart counts that it knows.
     pub(super) crash_vector: CrashVector,
     /// Its settings.
-    pub(super) settings: Settings,
+    pub(super) settings: Parameters,
 }
 
 impl Node for Replica {
@@ -228,13 +212,13 @@ impl Node for Replica {
     }
 
     fn label(data: Labelled<'_, Vr>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 
 impl Replica {
     /// A replica that knows nothing.
-    fn new(id: NodeId, replicas: u32, settings: Settings) -> Self {
+    fn new(id: NodeId, replicas: u32, settings: Parameters) -> Self {
         Self {
             id,
             replicas,
@@ -313,23 +297,18 @@ impl Replica {
 /// Accessors for monitors, tests and other tools.
 impl Replica {
     /// The op-number of the last request in the log.
-    pub fn op_number(&self) -> OpNumber {
+    pub(crate) fn op_number(&self) -> OpNumber {
         OpNumber(self.log.len() as u64)
     }
 
     /// The last request that it knows to be committed, and has executed.
-    pub const fn commit_number(&self) -> OpNumber {
+    pub(crate) const fn commit_number(&self) -> OpNumber {
         self.commit_number
     }
 
     /// The view that it is in, or wants to be in.
-    pub const fn view_number(&self) -> ViewNumber {
+    pub(crate) const fn view_number(&self) -> ViewNumber {
         self.view_number
-    }
-
-    /// Its status.
-    pub const fn status(&self) -> Status {
-        self.status
     }
 
     /// Its log.
@@ -338,12 +317,12 @@ impl Replica {
     }
 
     /// The state that results from the committed requests.
-    pub const fn state_machine(&self) -> &Store {
+    pub(crate) const fn state_machine(&self) -> &Store {
         &self.state_machine
     }
 
     /// Whether it is the primary of its view.
-    pub fn is_primary(&self) -> bool {
+    pub(crate) fn is_primary(&self) -> bool {
         self.view_number.primary(self.replicas) == self.id
     }
 }

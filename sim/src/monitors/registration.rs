@@ -16,7 +16,6 @@ use crate::monitors::base::{Base, Wait};
 use crate::monitors::monitor::{Conformance, Monitor, Summarize};
 use crate::monitors::world_ref::WorldRef;
 use crate::network::Topology;
-use crate::nodes::added::Added;
 use crate::nodes::client::Generator;
 use crate::nodes::node::{Node, Protocol};
 use crate::support::id::NodeId;
@@ -73,60 +72,23 @@ pub trait Registration: Send + Sync + 'static {
     /// are called after every event. All monitors of the protocol must keep the promise described at [`Summarize`].
     const SUMMARIZE: Option<Summarize<Self::Node>> = None;
 
-    /// Further parameters that say what the disks hold at the start, each with its description. A scenario sets one to a list
-    /// of texts, one for each node from `n1` on.
+    /// The name of a parameter that is set and puts records on the disks before the run. A real cluster refuses it.
     #[doc(hidden)]
-    const GIVEN: &'static [(&'static str, &'static str)] = &[];
+    fn given_parameter(_parameters: &Self::Parameters) -> Option<&'static str> {
+        None
+    }
 
-    /// The records on each node's disk at the start, if a scenario sets any of [`GIVEN`](Self::GIVEN). `given` returns a node's
-    /// text for one of them.
+    /// The records on each node's disk at the start. It is called only if there is a
+    /// [`given_parameter`](Self::given_parameter).
     ///
     /// # Errors
-    /// If a text is wrong: a message that says how to correct it.
+    /// If the parameters are wrong: a message that says how to correct them.
     #[doc(hidden)]
     fn given_records(
         _parameters: &Self::Parameters,
         _nodes: u32,
-        _given: &dyn Fn(&str, NodeId) -> Option<String>,
     ) -> Result<Vec<Records<Self>>, String> {
         Ok(vec![])
-    }
-
-    /// Further parameters that are numbers, each with its description. Nodes get them by [`Node::apply_added`].
-    #[doc(hidden)]
-    const ADDED_COUNTS: &'static [(&'static str, &'static str)] = &[];
-    /// The same for lists of nodes.
-    #[doc(hidden)]
-    const ADDED_NODES: &'static [(&'static str, &'static str)] = &[];
-
-    /// Checks the added parameters, after [`set_up`](Self::set_up) has accepted the others.
-    ///
-    /// # Errors
-    /// A message that says what is wrong and how to correct it.
-    #[doc(hidden)]
-    fn check_added(
-        _parameters: &Self::Parameters,
-        _nodes: u32,
-        _added: &Added,
-    ) -> Result<(), String> {
-        Ok(())
-    }
-
-    /// [`fault_model`](Self::fault_model) with the added parameters.
-    #[doc(hidden)]
-    fn fault_model_with(parameters: &Self::Parameters, nodes: u32, _added: &Added) -> FaultModel {
-        Self::fault_model(parameters, nodes)
-    }
-
-    /// [`is_core`](Self::is_core) with the added parameters.
-    #[doc(hidden)]
-    fn is_core_with(
-        parameters: &Self::Parameters,
-        nodes: u32,
-        set: &[NodeId],
-        _added: &Added,
-    ) -> bool {
-        Self::is_core(parameters, nodes, set)
     }
 
     /// Makes the nodes' configurations from the parameters.
@@ -137,6 +99,11 @@ pub trait Registration: Send + Sync + 'static {
         parameters: &Self::Parameters,
         nodes: u32,
     ) -> Result<Vec<<ProtocolOf<Self> as Protocol>::Config>, String>;
+
+    /// The most nodes that a scenario may have. It is checked before [`set_up`](Self::set_up), which could exhaust the memory.
+    fn node_limit(_parameters: &Self::Parameters) -> NodeLimit {
+        NodeLimit::None
+    }
 
     /// The links over which the nodes send. A run whose topology lacks one of them is refused. With `None`, any topology is
     /// accepted, as suits nodes that send only to their [neighbours](crate::Context::neighbours).
@@ -154,13 +121,21 @@ pub trait Registration: Send + Sync + 'static {
         None
     }
 
-    /// The values of [`Registration::STATISTICS`] for a finished run, in the same order; `None` for a statistic that
-    /// does not apply to the run.
-    fn statistics(
+    /// The values of [`Registration::STATISTICS`] for a finished run, by their names.
+    fn measure(
         _world: WorldRef<'_, Self::Node>,
         _notes: &[NoteEntry<ProtocolOf<Self>>],
-    ) -> Vec<Option<i64>> {
+    ) -> Measurements {
         vec![]
+    }
+
+    /// The same values in the order of [`Registration::STATISTICS`]. A protocol implements either this or
+    /// [`measure`](Self::measure).
+    fn statistics(
+        world: WorldRef<'_, Self::Node>,
+        notes: &[NoteEntry<ProtocolOf<Self>>],
+    ) -> Vec<Option<i64>> {
+        Statistic::values(Self::STATISTICS, &Self::measure(world, notes))
     }
 
     /// The main result of a finished run, which its report prints after `Result`: a few sentences without their final periods,
@@ -192,7 +167,7 @@ pub trait Registration: Send + Sync + 'static {
         vec![]
     }
 
-    /// Whether [`Registration::statistics`] or [`Registration::describe_outcome`] uses this note. Other notes are not kept,
+    /// Whether [`Registration::measure`] or [`Registration::describe_outcome`] uses this note. Other notes are not kept,
     /// which saves memory, because most notes accompany single operations.
     fn is_measured(_note: &<ProtocolOf<Self> as Protocol>::Note) -> bool {
         true
@@ -251,6 +226,21 @@ pub trait Registration: Send + Sync + 'static {
     }
 }
 
+/// The most nodes of a protocol whose nodes each keep lists of all others. With more, these lists alone take over 16 GB.
+///
+/// Messages are not counted, because only the run shows how many there are.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum NodeLimit {
+    /// Only the limit of all scenarios applies.
+    #[default]
+    None,
+    /// This many, in any topology.
+    Always(u32),
+    /// This many if all nodes are linked, because the lists have only a node's neighbours.
+    InClique(u32),
+}
+
 /// A monitor that records the changes of a cluster's members. The nodes are not asked for them, because a node with wrong
 /// members would excuse the stall that it causes.
 pub trait Membership<N: Node>: Send {
@@ -285,6 +275,9 @@ pub struct NoteEntry<P: Protocol> {
     /// The note.
     pub note: P::Note,
 }
+
+/// The names of statistics with their values. A statistic that does not apply to a run is `None`, or is left out.
+pub type Measurements = Vec<(&'static str, Option<i64>)>;
 
 /// One integer per run, on a stated scale.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -337,6 +330,17 @@ impl Statistic {
         unit: "",
         about: "changes of leader or membership, not counting the first",
     };
+
+    /// The value of each `declared` statistic, in that order.
+    pub fn values(declared: &[Self], measured: &[(&str, Option<i64>)]) -> Vec<Option<i64>> {
+        let mut values = vec![None; declared.len()];
+        for (name, value) in measured {
+            let index = declared.iter().position(|statistic| statistic.name == *name);
+            let Some(index) = index else { panic!("the statistic `{name}` is not declared") };
+            values[index] = *value;
+        }
+        values
+    }
 }
 
 /// The operations that clients invoke on their own, as a scenario describes them.

@@ -4,16 +4,15 @@ use std::collections::{BTreeMap, VecDeque};
 
 use serde::Serialize;
 
-use orrery_sim::{Context, NodeId};
+use orrery_sim::{Context, NodeId, bug};
 
 use super::log::Log;
 use super::messages::{ClientMessage, Command, Message, Note, Timeout};
 use super::{Bft, Config};
 use crate::byzantine::bugs::BELIEVES_FIRST_REPLY;
-use crate::planted::bug;
 
 /// The timeout doubles at most this often.
-const MOST_DOUBLINGS: u32 = 10;
+const MAX_DOUBLINGS: u32 = 10;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Service {
@@ -130,7 +129,7 @@ impl Turn<'_, '_> {
         if std::mem::replace(&mut self.service.awaited, awaited) == awaited {
             return;
         }
-        let factor = 1 << self.service.timeouts.min(MOST_DOUBLINGS);
+        let factor = 1 << self.service.timeouts.min(MAX_DOUBLINGS);
         match awaited {
             Some(_) => self.ctx.set_timer(Timeout, self.config.parameters.timeout * factor),
             None => self.ctx.cancel_timer(Timeout),

@@ -13,23 +13,23 @@ use strum::VariantNames;
 
 use orrery_sim::internal::{counted, nodes_by, of_count, of_nodes};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Duration, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary, WorldRef,
+    Bug, Duration, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
 
 use self::general::{General, Message, Note, Operation, Order, Round};
 use crate::byzantine::bugs::{C47, C48, C49};
 use crate::byzantine::traitors;
-use crate::kit::{Facts, FirstEvents, Invariant};
-use crate::undisturbed::require;
+use crate::shared::kit::{Facts, FirstEvents, Invariant, time};
+use crate::shared::undisturbed::require;
 
 type Ctx<'a> = orrery_sim::Context<'a, Generals>;
 
 const COMMANDER: NodeId = NodeId(1);
 
 /// OM(m) keeps every message in memory. This admits OM(5) with 16 generals.
-const MOST_MESSAGES: usize = 4_000_000;
+const MAX_MESSAGES: usize = 4_000_000;
 
 /// The Byzantine generals: the protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -173,15 +173,14 @@ fn ic2(given: &mut Given, node: NodeId, note: &Note, world: WorldRef<'_, General
     vec![]
 }
 
-impl Protocol for Generals {
-    type Config = Config;
-    type Message = Message;
-    type Timer = Round;
-    type Record = ();
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Order;
-}
+protocol!(Generals {
+    Config = Config,
+    Message = Message,
+    Timer = Round,
+    Note = Note,
+    Operation = Operation,
+    Output = Order,
+});
 
 impl Registration for Generals {
     type Node = General;
@@ -199,12 +198,8 @@ impl Registration for Generals {
     });
     const BUGS: &'static [Bug] = &[C47, C48, C49];
     const PROBES: &'static [&'static str] = &[];
-    const STATISTICS: &'static [Statistic] = &[Statistic {
-        name: "decision_time",
-        scale: 1_000_000,
-        unit: "ms",
-        about: "when the last loyal lieutenant decided",
-    }];
+    const STATISTICS: &'static [Statistic] =
+        &[time("decision_time", "when the last loyal lieutenant decided")];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
         let traitors = traitors(parameters.traitors, parameters.first_traitor, nodes)?;
@@ -220,7 +215,7 @@ impl Registration for Generals {
             "`rule` needs three nodes, two rounds and the algorithm `oral`"
         } else if parameters.lies == Lies::Late && (is_oral || !traitors.contains(&COMMANDER)) {
             "`late` lies need `first_traitor = \"n1\"` and the algorithm `signed` or `dolev-strong`"
-        } else if is_oral && MOST_MESSAGES / (nodes as usize - 1) < oral::paths(nodes, rounds) {
+        } else if is_oral && MAX_MESSAGES / (nodes as usize - 1) < oral::paths(nodes, rounds) {
             "this needs more than 4 million oral messages: lower `nodes`, `traitors` or `rounds`, or use the algorithm `signed`"
         } else {
             return Ok(vec![
@@ -245,9 +240,9 @@ impl Registration for Generals {
         ]
     }
 
-    fn statistics(_world: WorldRef<'_, General>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(_world: WorldRef<'_, General>, notes: &[NoteEntry<Self>]) -> Measurements {
         let last = notes.iter().rfind(|entry| matches!(entry.note, Note::Decided { .. }));
-        vec![last.map(|entry| entry.time.as_nanos().cast_signed())]
+        vec![("decision_time", last.map(|entry| entry.time.as_nanos().cast_signed()))]
     }
 
     fn describe_outcome(world: WorldRef<'_, General>, notes: &[NoteEntry<Self>]) -> Vec<String> {

@@ -9,12 +9,12 @@ use orrery_sim::plan::ActionKind;
 use orrery_sim::step::Event;
 use orrery_sim::{Duration, EventTime, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
-use crate::bank::TxId;
 use crate::commit::{Commit, Form, Note, Participant, Settings, Site};
+use crate::shared::bank::TxId;
 
 use super::decisions::has_failed;
 
-/// The condition under which all live nodes decide within [`decision_bound`].
+/// The condition under which all live nodes decide within `decision_bound`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum Promise {
     /// There are no faults.
@@ -56,7 +56,7 @@ impl Promise {
 
 /// The time within which all nodes decide, counted from when they started to wait or from the last fault. A message and
 /// its response must take less time than each of the timeouts. A quarter is added for clock drift.
-pub fn decision_bound(settings: &Settings) -> Duration {
+pub(crate) fn decision_bound(settings: &Settings) -> Duration {
     let count = |nodes: &[NodeId]| nodes.len() as u64;
     let (participants, acceptors) = (count(&settings.participants), count(&settings.acceptors));
     let wait = settings.vote_timeout.saturating_add(settings.inquiry);
@@ -94,7 +94,7 @@ enum Weather {
     Calm,
 }
 
-/// All live nodes decide within [`decision_bound`], under the condition of a [`Promise`].
+/// All live nodes decide within `decision_bound`, under the condition of a [`Promise`].
 #[derive(Clone, Debug, Serialize)]
 pub struct EverybodyDecides {
     promise: Promise,

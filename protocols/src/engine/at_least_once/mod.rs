@@ -21,15 +21,15 @@ use strum::VariantNames;
 
 use orrery_sim::internal::{counted, of_count};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Difficulty, Duration, Labelled, Monitor, Node, NodeId, Protocol, Registration,
-    Sketch, Start, Step, Topology, Violation, Vocabulary, WorldRef,
+    Bug, Context, Duration, Labelled, Monitor, Node, NodeId, Registration, Sketch, Start, Step,
+    Topology, Violation, Vocabulary, WorldRef, bug, bugs, protocol,
 };
 
-use crate::planted::bug;
+use crate::shared::kit::{BILLION, decimal};
 
-use super::{SCALE, mean};
+use super::mean;
 
 /// Who sends.
 const SENDER: NodeId = NodeId(1);
@@ -118,15 +118,7 @@ pub enum Note {
     },
 }
 
-impl Protocol for AtLeastOnce {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Resend;
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(AtLeastOnce { Config = Parameters, Message = Message, Timer = Resend, Note = Note });
 
 /// Repeats each message until it is acknowledged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -201,7 +193,7 @@ impl Node for Party {
     }
 
     fn label(data: Labelled<'_, AtLeastOnce>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 
@@ -299,25 +291,15 @@ impl Sender {
 use A1 as SILENCE_IS_ACK;
 use A2 as ONE_RETRY_TOO_MANY;
 
-/// The sender treats silence as an acknowledgement.
-pub const A1: Bug = Bug {
-    id: "A1",
-    summary: "the sender treats silence as an acknowledgement and continues",
-    breaks: &["At Least Once"],
-    source: "Saltzer, Reed and Clark 1984: only the other end can say that a message arrived",
-    difficulty: Difficulty::Easy,
-    found_by: &["engine/at-least-once"],
-};
-
-/// The sender retries once more than its budget allows.
-pub const A2: Bug = Bug {
-    id: "A2",
-    summary: "the sender counts its first retry as the first attempt, and retries once too often",
-    breaks: &["Retry Limit"],
-    source: "at-least-once delivery, module documentation",
-    difficulty: Difficulty::Easy,
-    found_by: &["engine/retry-limit"],
-};
+bugs! {
+    A1: Easy, "the sender treats silence as an acknowledgement and continues",
+        breaks ["At Least Once"]
+        of "Saltzer, Reed and Clark 1984: only the other end can say that a message arrived",
+        found by ["engine/at-least-once"];
+    A2: Easy, "the sender counts its first retry as the first attempt, and retries once too often",
+        breaks ["Retry Limit"] of "at-least-once delivery, module documentation",
+        found by ["engine/retry-limit"];
+}
 
 /// The sender, if it is up.
 fn sender(world: WorldRef<'_, Party>) -> Option<&Sender> {
@@ -413,26 +395,13 @@ impl Monitor<Party> for RetryLimit {
     }
 }
 
-/// The statistics, in the order of [`Registration::statistics`].
 const STATISTICS: &[Statistic] = &[
-    Statistic {
-        name: "sends",
-        scale: SCALE,
-        unit: "",
-        about: "how often a message was sent, on average",
-    },
-    Statistic {
-        name: "deliveries",
-        scale: SCALE,
-        unit: "",
-        about: "how often a message was delivered, on average",
-    },
-    Statistic {
-        name: "acknowledged",
-        scale: SCALE,
-        unit: "",
-        about: "share of the messages that were acknowledged before their retries were spent",
-    },
+    decimal("sends", "how often a message was sent, on average"),
+    decimal("deliveries", "how often a message was delivered, on average"),
+    decimal(
+        "acknowledged",
+        "share of the messages that were acknowledged before their retries were spent",
+    ),
 ];
 
 impl Registration for AtLeastOnce {
@@ -477,18 +446,19 @@ impl Registration for AtLeastOnce {
     }
 
     /// No values for a run that ended before its last message, which would be counted incompletely.
-    fn statistics(
-        world: WorldRef<'_, Party>,
-        _notes: &[NoteEntry<AtLeastOnce>],
-    ) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Party>, _notes: &[NoteEntry<AtLeastOnce>]) -> Measurements {
         let (Some(sender), Some(receiver)) = (sender(world), receiver(world)) else {
             return vec![];
         };
         if !sender.is_finished() {
             return vec![];
         }
-        let per_message = |sum: u64| mean(u128::from(sum), sender.config.messages, SCALE);
-        [sender.sends, receiver.deliveries, sender.acknowledged].map(per_message).to_vec()
+        let per_message = |sum: u64| mean(u128::from(sum), sender.config.messages, BILLION);
+        vec![
+            ("sends", per_message(sender.sends)),
+            ("deliveries", per_message(receiver.deliveries)),
+            ("acknowledged", per_message(sender.acknowledged)),
+        ]
     }
 
     fn describe_outcome(

@@ -21,13 +21,13 @@ use strum::VariantNames;
 
 use orrery_sim::internal::{Results, of_count};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Difficulty, Duration, EventTime, Labelled, Monitor, Node, NodeId, Protocol,
-    Registration, Sketch, Start, Step, Topology, Violation, Vocabulary, WallTime, WorldRef,
+    Bug, Context, Duration, EventTime, Labelled, Monitor, Node, NodeId, Registration, Sketch,
+    Start, Step, Topology, Violation, Vocabulary, WallTime, WorldRef, bug, bugs, protocol,
 };
 
-use crate::planted::bug;
+use crate::shared::kit::decimal_in;
 
 use super::mean;
 
@@ -85,15 +85,7 @@ pub enum Note {
     },
 }
 
-impl Protocol for CommitWait {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = ();
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(CommitWait { Config = Parameters, Message = Message, Note = Note });
 
 /// A transaction that waits until it may commit.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -144,7 +136,7 @@ impl Node for Server {
     }
 
     fn label(data: Labelled<'_, CommitWait>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 
@@ -179,15 +171,11 @@ impl Server {
 
 use X1 as NO_COMMIT_WAIT;
 
-/// A transaction commits without waiting until its timestamp has passed.
-pub const X1: Bug = Bug {
-    id: "X1",
-    summary: "a transaction commits as soon as it has its timestamp, without waiting for that to pass",
-    breaks: &["External Consistency"],
-    source: "Corbett et al. 2012, section 4.1.2, Commit Wait",
-    difficulty: Difficulty::Easy,
-    found_by: &["engine/commit-wait"],
-};
+bugs! {
+    X1: Easy, "a transaction commits as soon as it has its timestamp, without waiting for that to pass",
+        breaks ["External Consistency"] of "Corbett et al. 2012, section 4.1.2, Commit Wait",
+        found by ["engine/commit-wait"];
+}
 
 /// External Consistency: a transaction that begins after another has committed has the later timestamp.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -253,12 +241,8 @@ impl Registration for CommitWait {
     });
     const BUGS: &'static [Bug] = &[X1];
     const PROBES: &'static [&'static str] = &["begun-already"];
-    const STATISTICS: &'static [Statistic] = &[Statistic {
-        name: "wait",
-        scale: 1_000_000_000,
-        unit: "s",
-        about: "mean time from a transaction's timestamp to its commit",
-    }];
+    const STATISTICS: &'static [Statistic] =
+        &[decimal_in("wait", "s", "mean time from a transaction's timestamp to its commit")];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         if parameters.transactions == 0 {
@@ -278,7 +262,7 @@ impl Registration for CommitWait {
         vec![Box::new(ExternalConsistency::default())]
     }
 
-    fn statistics(_world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(_world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Measurements {
         let (mut waited, mut count, mut began) = (0, 0, None);
         for entry in notes {
             match entry.note {
@@ -289,7 +273,7 @@ impl Registration for CommitWait {
                 }
             }
         }
-        vec![mean(u128::from(waited), count, 1)]
+        vec![("wait", mean(u128::from(waited), count, 1))]
     }
 
     fn describe_outcome(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<String> {

@@ -22,22 +22,20 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_sim::internal::Results;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Difficulty, Duration, Labelled, Law, LocalTime, Monitor, Node, NodeId,
-    Probability, Protocol, Registration, Sketch, Start, Topology, Vocabulary, WorldRef,
+    Bug, Context, Duration, Labelled, Law, LocalTime, Monitor, Node, NodeId, Probability,
+    Registration, Sketch, Start, Topology, Vocabulary, WorldRef, bug, bugs, protocol,
 };
 
-use crate::planted::bug;
+use crate::shared::kit::{BILLION, decimal, decimal_in};
 
-use super::{SCALE, Shape, Times, mean};
+use super::{Shape, Times, mean};
 
-pub use invariants::{FirstComeFirstServed, LittlesLaw, NoIdleServer};
+use invariants::{FirstComeFirstServed, LittlesLaw, NoIdleServer};
 
 /// Where jobs arrive.
 const DISPATCHER: NodeId = NodeId(1);
-/// Parts per billion in one.
-const BILLION: u64 = 1_000_000_000;
 
 /// The protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -137,15 +135,7 @@ pub enum Note {
     },
 }
 
-impl Protocol for Queue {
-    type Config = Config;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Queue { Config = Config, Message = Message, Timer = Timer, Note = Note });
 
 /// A job, as the dispatcher knows it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -254,7 +244,7 @@ impl Node for Station {
     }
 
     fn label(data: Labelled<'_, Queue>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 
@@ -383,62 +373,38 @@ use J1 as WAIT_NOT_MEASURED;
 use J2 as LAST_COME_FIRST_SERVED;
 use J3 as FREE_SERVER_IDLES;
 
-/// Waiting times are not measured. Load testing tools often make this mistake.
-pub const J1: Bug = Bug {
-    id: "J1",
-    summary: "a job's clock starts when a server takes it, so its wait is not measured",
-    breaks: &["Little's Law"],
-    source: "Little 1961; Tene calls the mistake coordinated omission",
-    difficulty: Difficulty::Easy,
-    found_by: &["engine/queue"],
-};
+bugs! {
+    // Waiting times are not measured. Load testing tools often make this mistake.
+    J1: Easy, "a job's clock starts when a server takes it, so its wait is not measured",
+        breaks ["Little's Law"] of "Little 1961; Tene calls the mistake coordinated omission",
+        found by ["engine/queue"];
+    // The last job is served first. The mean wait stays the same, but its variance does not.
+    J2: Easy, "the job that came last is served first",
+        breaks ["First Come, First Served"]
+        of "Kingman 1962: the order of service changes the variance of the wait, not its mean",
+        found by ["engine/queue"];
+    J3: Easy, "a server that becomes free takes no job before the next one arrives",
+        breaks ["No Idle Server"]
+        of "Lozi et al., The Linux scheduler: a decade of wasted cores, EuroSys 2016",
+        found by ["engine/queue"];
+}
 
-/// The last job is served first. The mean wait stays the same, but its variance does not.
-pub const J2: Bug = Bug {
-    id: "J2",
-    summary: "the job that came last is served first",
-    breaks: &["First Come, First Served"],
-    source: "Kingman 1962: the order of service changes the variance of the wait, not its mean",
-    difficulty: Difficulty::Easy,
-    found_by: &["engine/queue"],
-};
-
-/// A wakeup is lost: a free server ignores waiting jobs.
-pub const J3: Bug = Bug {
-    id: "J3",
-    summary: "a server that becomes free takes no job before the next one arrives",
-    breaks: &["No Idle Server"],
-    source: "Lozi et al., The Linux scheduler: a decade of wasted cores, EuroSys 2016",
-    difficulty: Difficulty::Easy,
-    found_by: &["engine/queue"],
-};
-
-/// The statistics, in the order of [`Registration::statistics`].
 const STATISTICS: &[Statistic] = &[
-    Statistic {
-        name: "wait",
-        scale: SCALE,
-        unit: "s",
-        about: "mean time from a job's arrival until a server takes it, after the warm-up: Wq",
-    },
-    Statistic {
-        name: "sojourn",
-        scale: SCALE,
-        unit: "s",
-        about: "mean time from a job's arrival until it is done, after the warm-up: W",
-    },
-    Statistic {
-        name: "in_system",
-        scale: SCALE,
-        unit: "",
-        about: "mean over time of the jobs that wait or are served, from the end of the warm-up to the last arrival: L",
-    },
-    Statistic {
-        name: "late",
-        scale: SCALE,
-        unit: "",
-        about: "share of the jobs after the warm-up that waited longer than `threshold`",
-    },
+    decimal_in(
+        "wait",
+        "s",
+        "mean time from a job's arrival until a server takes it, after the warm-up: Wq",
+    ),
+    decimal_in(
+        "sojourn",
+        "s",
+        "mean time from a job's arrival until it is done, after the warm-up: W",
+    ),
+    decimal(
+        "in_system",
+        "mean over time of the jobs that wait or are served, from the end of the warm-up to the last arrival: L",
+    ),
+    decimal("late", "share of the jobs after the warm-up that waited longer than `threshold`"),
     Statistic {
         name: "area",
         scale: 1,
@@ -528,19 +494,19 @@ impl Registration for Queue {
         ]
     }
 
-    fn statistics(world: WorldRef<'_, Station>, _notes: &[NoteEntry<Queue>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Station>, _notes: &[NoteEntry<Queue>]) -> Measurements {
         let Some(Station::Dispatcher(dispatcher)) = world.node(DISPATCHER) else { return vec![] };
         let Measures { counted, wait, sojourn, late, .. } = dispatcher.measures;
         let measures = &dispatcher.measures;
         let in_system =
-            measures.window.and_then(|(length, area)| mean(area, length.as_nanos(), SCALE));
+            measures.window.and_then(|(length, area)| mean(area, length.as_nanos(), BILLION));
         vec![
-            mean(wait, counted, 1),
-            mean(sojourn, counted, 1),
-            in_system,
-            mean(u128::from(late), counted, SCALE),
-            i64::try_from(measures.area).ok(),
-            i64::try_from(measures.sojourn_of_all).ok(),
+            ("wait", mean(wait, counted, 1)),
+            ("sojourn", mean(sojourn, counted, 1)),
+            ("in_system", in_system),
+            ("late", mean(u128::from(late), counted, BILLION)),
+            ("area", i64::try_from(measures.area).ok()),
+            ("sojourn_sum", i64::try_from(measures.sojourn_of_all).ok()),
         ]
     }
 

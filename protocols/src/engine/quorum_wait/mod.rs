@@ -22,15 +22,15 @@ use strum::VariantNames;
 
 use orrery_sim::internal::{Results, counted, of_count};
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Difficulty, Labelled, LocalTime, Monitor, Node, NodeId, Protocol, Registration,
-    Sketch, Start, Step, Topology, Violation, Vocabulary, WorldRef,
+    Bug, Context, Labelled, LocalTime, Monitor, Node, NodeId, Registration, Sketch, Start, Step,
+    Topology, Violation, Vocabulary, WorldRef, bug, bugs, protocol,
 };
 
-use crate::planted::bug;
+use crate::shared::kit::decimal_in;
 
-use super::{SCALE, mean};
+use super::mean;
 
 /// Who asks.
 const COORDINATOR: NodeId = NodeId(1);
@@ -82,15 +82,7 @@ pub enum Note {
     },
 }
 
-impl Protocol for QuorumWait {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = ();
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(QuorumWait { Config = Parameters, Message = Message, Note = Note });
 
 /// Asks, and waits.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -163,7 +155,7 @@ impl Node for Member {
     }
 
     fn label(data: Labelled<'_, QuorumWait>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 
@@ -227,15 +219,12 @@ impl Coordinator {
 
 use W1 as COUNTS_LATE_ANSWER;
 
-/// A response to an earlier round counts in the current one.
-pub const W1: Bug = Bug {
-    id: "W1",
-    summary: "an answer of an earlier round counts in the round that is under way",
-    breaks: &["Quorum"],
-    source: "Attiya, Bar-Noy and Dolev 1995, section 3: answers carry the number of their request",
-    difficulty: Difficulty::Easy,
-    found_by: &["engine/quorum-wait"],
-};
+bugs! {
+    W1: Easy, "an answer of an earlier round counts in the round that is under way",
+        breaks ["Quorum"]
+        of "Attiya, Bar-Noy and Dolev 1995, section 3: answers carry the number of their request",
+        found by ["engine/quorum-wait"];
+}
 
 /// Quorum: when a round is complete, a quorum of replicas has received its request.
 #[derive(Clone, Debug, Serialize)]
@@ -312,12 +301,8 @@ impl Registration for QuorumWait {
     });
     const BUGS: &'static [Bug] = &[W1];
     const PROBES: &'static [&'static str] = &["late-answer"];
-    const STATISTICS: &'static [Statistic] = &[Statistic {
-        name: "wait",
-        scale: SCALE,
-        unit: "s",
-        about: "mean time from a round's requests to its quorum",
-    }];
+    const STATISTICS: &'static [Statistic] =
+        &[decimal_in("wait", "s", "mean time from a round's requests to its quorum")];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
         let Parameters { quorum, own: local, rounds } = *parameters;
@@ -347,12 +332,9 @@ impl Registration for QuorumWait {
         vec![Box::new(Quorum { needed, done: 0, known: vec![0; nodes as usize - 1] })]
     }
 
-    fn statistics(
-        world: WorldRef<'_, Member>,
-        _notes: &[NoteEntry<QuorumWait>],
-    ) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Member>, _notes: &[NoteEntry<QuorumWait>]) -> Measurements {
         match world.node(COORDINATOR) {
-            Some(Member::Coordinator(it)) => vec![mean(it.waited, it.done, 1)],
+            Some(Member::Coordinator(it)) => vec![("wait", mean(it.waited, it.done, 1))],
             Some(Member::Replica(_)) | None => vec![],
         }
     }

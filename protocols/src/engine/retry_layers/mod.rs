@@ -18,15 +18,15 @@ use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
 use orrery_sim::internal::{counted, of_count, of_mean};
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Difficulty, Labelled, Monitor, Node, NodeId, Probability, Protocol, Registration,
-    Sketch, Start, Step, Topology, Violation, Vocabulary, WorldRef,
+    Bug, Context, Labelled, Monitor, Node, NodeId, Probability, Registration, Sketch, Start, Step,
+    Topology, Violation, Vocabulary, WorldRef, bug, bugs, protocol,
 };
 
-use crate::planted::bug;
+use crate::shared::kit::{BILLION, decimal};
 
-use super::{SCALE, mean};
+use super::mean;
 
 /// The node that begins each request.
 const TOP: NodeId = NodeId(1);
@@ -79,15 +79,7 @@ pub enum Note {
     },
 }
 
-impl Protocol for RetryLayers {
-    type Config = Config;
-    type Message = Message;
-    type Timer = ();
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(RetryLayers { Config = Config, Message = Message, Note = Note });
 
 /// The configuration of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -162,7 +154,7 @@ impl Node for Layer {
     }
 
     fn label(data: Labelled<'_, RetryLayers>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 
@@ -200,15 +192,11 @@ impl Layer {
 
 use L1 as EXTRA_RETRY_PER_LAYER;
 
-/// Each layer retries once too often.
-pub const L1: Bug = Bug {
-    id: "L1",
-    summary: "each layer retries once more than it may",
-    breaks: &["Amplification"],
-    source: "Brooker 2019: retries of a stack of services multiply",
-    difficulty: Difficulty::Easy,
-    found_by: &["engine/retry-layers"],
-};
+bugs! {
+    L1: Easy, "each layer retries once more than it may",
+        breaks ["Amplification"] of "Brooker 2019: retries of a stack of services multiply",
+        found by ["engine/retry-layers"];
+}
 
 /// Amplification: a request causes at most (1 + *r*)^*k* calls at the last node, for *k* layers.
 #[derive(Clone, Debug, Serialize)]
@@ -275,18 +263,8 @@ impl Registration for RetryLayers {
     const BUGS: &'static [Bug] = &[L1];
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] = &[
-        Statistic {
-            name: "calls",
-            scale: SCALE,
-            unit: "",
-            about: "mean number of calls that reach the last node for one request",
-        },
-        Statistic {
-            name: "succeeded",
-            scale: SCALE,
-            unit: "",
-            about: "share of the requests that succeeded",
-        },
+        decimal("calls", "mean number of calls that reach the last node for one request"),
+        decimal("succeeded", "share of the requests that succeeded"),
     ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Config>, String> {
@@ -320,10 +298,7 @@ impl Registration for RetryLayers {
     }
 
     /// No values for a run that ended before its last request, which would be counted incompletely.
-    fn statistics(
-        world: WorldRef<'_, Layer>,
-        _notes: &[NoteEntry<RetryLayers>],
-    ) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Layer>, _notes: &[NoteEntry<RetryLayers>]) -> Measurements {
         let (Some(top), Some(last)) = (world.node(TOP), world.node(NodeId(world.node_count())))
         else {
             return vec![];
@@ -331,7 +306,8 @@ impl Registration for RetryLayers {
         if top.done < top.config.parameters.requests {
             return vec![];
         }
-        [last.calls, top.succeeded].map(|sum| mean(u128::from(sum), top.done, SCALE)).to_vec()
+        let per_request = |sum: u64| mean(u128::from(sum), top.done, BILLION);
+        vec![("calls", per_request(last.calls)), ("succeeded", per_request(top.succeeded))]
     }
 
     fn describe_outcome(

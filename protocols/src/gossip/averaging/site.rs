@@ -2,15 +2,14 @@
 
 use serde::Serialize;
 
-use orrery_sim::{Context, Duration, Labelled, Law, LocalTime, Node, NodeId, Sketch, Start};
+use orrery_sim::{Context, Duration, Labelled, Law, LocalTime, Node, NodeId, Sketch, Start, bug};
 
-use crate::neighbours;
-use crate::permutation::{mix, permuted, restored};
-use crate::planted::bug;
+use crate::shared::neighbours;
+use crate::shared::permutation::{mix, permuted, restored};
 
 use super::bugs::ANSWERS_WHILE_BUSY;
 use super::message::{Mass, Message, Timer};
-use super::parameters::{Method, Order, Settings, Values};
+use super::parameters::{Method, Order, Parameters, Values};
 use super::registration::Averaging;
 
 /// One, in units of 2^-32.
@@ -21,7 +20,7 @@ const LARGEST: u64 = 1_000;
 /// One site.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Site {
-    settings: Settings,
+    settings: Parameters,
     /// Its initial value.
     pub initial: u64,
     /// Its mass. The estimate is the quotient. In pairwise averaging the weight remains one.
@@ -65,12 +64,12 @@ impl Node for Site {
     }
 
     fn label(data: Labelled<'_, Averaging>) -> Option<String> {
-        crate::figure::label(data)
+        crate::shared::figure::label(data)
     }
 }
 
 impl Site {
-    fn begin(settings: Settings, ctx: &mut Context<'_, Averaging>) -> Self {
+    fn begin(settings: Parameters, ctx: &mut Context<'_, Averaging>) -> Self {
         let initial = match settings.values {
             Values::Uniform => ctx.below(LARGEST * ONE),
             Values::Peak if ctx.id() == NodeId(1) => u64::from(ctx.node_count()) * ONE,

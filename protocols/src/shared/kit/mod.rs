@@ -1,18 +1,21 @@
 //! Parts that many protocols share: invariants made of functions, statistics, and checks of parameters.
 
-mod bugs;
 mod events;
-pub(crate) mod invariant;
+mod invariant;
 
 use std::fmt::Display;
 
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, Statistic};
 use orrery_sim::{Duration, Labelled, Node, NodeId, Protocol, WorldRef};
 
-pub use crate::undisturbed::{require, require_elapsed};
+pub use crate::shared::undisturbed::{require, require_elapsed};
 pub use events::FirstEvents;
-pub use invariant::{Eventually, Facts, Invariant, require_idle};
+pub(crate) use invariant::Eventually;
+pub use invariant::{Facts, Invariant, liveness_rule, require_idle};
+
+/// The scale of a [`decimal`] statistic, and of parts per billion.
+pub const BILLION: u64 = 1_000_000_000;
 
 /// The asynchronous model without failures: everything may be late, and nothing is lost.
 pub fn only_delays(nodes: u32) -> FaultModel {
@@ -46,6 +49,24 @@ pub const fn time(name: &'static str, about: &'static str) -> Statistic {
     Statistic { name, scale: 1_000_000, unit: "ms", about }
 }
 
+/// A statistic with nine decimal places and no unit.
+pub const fn decimal(name: &'static str, about: &'static str) -> Statistic {
+    decimal_in(name, "", about)
+}
+
+/// A statistic that is measured in billionths of `unit`.
+pub const fn decimal_in(name: &'static str, unit: &'static str, about: &'static str) -> Statistic {
+    Statistic { name, scale: BILLION, unit, about }
+}
+
+/// Measurements from values of another integer type. A value that does not fit does not apply.
+pub fn measurements<T: TryInto<i64>>(
+    values: impl IntoIterator<Item = (&'static str, Option<T>)>,
+) -> Measurements {
+    let signed = |value: Option<T>| value?.try_into().ok();
+    values.into_iter().map(|(name, value)| (name, signed(value))).collect()
+}
+
 /// How many messages of these kinds were sent.
 pub fn sent<N: Node>(world: WorldRef<'_, N>, kinds: &[&str]) -> Option<i64> {
     let counts = world.counters().messages().filter(|(kind, _)| kinds.contains(kind));
@@ -66,7 +87,7 @@ pub const fn predecessor(id: NodeId, nodes: u32) -> NodeId {
 ///
 /// # Errors
 /// A message that names the parameter and the node.
-pub fn check_nodes(key: &str, named: &[NodeId], nodes: u32) -> Result<(), String> {
+pub(crate) fn check_nodes(key: &str, named: &[NodeId], nodes: u32) -> Result<(), String> {
     for (place, id) in named.iter().enumerate() {
         if !(1..=nodes).contains(&id.0) {
             return Err(format!(
@@ -78,6 +99,26 @@ pub fn check_nodes(key: &str, named: &[NodeId], nodes: u32) -> Result<(), String
         }
     }
     Ok(())
+}
+
+/// The text of each node in a parameter that lists one for each from `n1` on. It is `None` for `-`, and after the end of the list.
+///
+/// # Errors
+/// If the list is longer than there are nodes.
+pub(crate) fn text_of_each<'a>(
+    key: &str,
+    list: Option<&'a [String]>,
+    nodes: u32,
+) -> Result<Vec<Option<&'a str>>, String> {
+    let list = list.unwrap_or_default();
+    if list.len() > nodes as usize {
+        return Err(format!(
+            "`{key}` lists {} nodes, and there are {nodes}: raise `nodes` or shorten the list",
+            list.len()
+        ));
+    }
+    let text = |id: NodeId| list.get(id.index()).map(String::as_str).filter(|text| *text != "-");
+    Ok(NodeId::all(nodes).map(text).collect())
 }
 
 /// Refuses durations whose multiples could overflow a clock.

@@ -4,25 +4,26 @@
 //! | file | what |
 //! |---|---|
 //! | `mod.rs` | what clients request and get |
-//! | [`administered`] | the same beside requests of an administrator |
-//! | [`command`] | what a log carries: operations, and decisions about sessions |
-//! | [`store`] | the state machine, which executes commands |
+//! | `administered.rs` | the same beside requests of an administrator |
+//! | `command.rs` | what a log carries: operations, and decisions about sessions |
+//! | `store.rs` | the state machine, which executes commands |
 //! | [`service`] | how well its clients were served |
 //! | `workload.rs` | what clients request of their own accord |
 
-pub mod administered;
-pub mod command;
+mod administered;
+mod command;
 mod figure;
 pub mod service;
-pub mod store;
+mod store;
 mod workload;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-pub use administered::{Administered, Administration, of_the_store};
+pub(crate) use administered::{Administered, Administration, of_the_store};
 pub use command::{Command, Request};
-pub use store::{Execution, Piece, Reply, Store};
+pub(crate) use store::{Execution, Piece};
+pub use store::{Reply, Store};
 pub use workload::generator;
 
 /// What a client requests. In a scenario: `{ Put = { key = "x", value = "1" } }`.

@@ -14,8 +14,8 @@ const WINDOW: usize = 3;
 
 use Y14 as COUNTS_HOST_TWICE;
 
-easy_bugs! {
-    Y14: "the server counts two results of one host as two votes",
+bugs! {
+    Y14: Easy, "the server counts two results of one host as two votes",
         breaks ["Quorum of Hosts"] of "Anderson 2004", found by ["compute/vote-chaos"];
 }
 
@@ -25,15 +25,13 @@ pub struct Voting;
 
 type Ctx<'a> = Context<'a, Voting>;
 
-impl Protocol for Voting {
-    type Config = Arc<Parameters>;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Decision;
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Voting {
+    Config = Arc<Parameters>,
+    Message = Message,
+    Timer = Timer,
+    Record = Decision,
+    Note = Note,
+});
 
 /// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -157,12 +155,15 @@ impl Registration for Voting {
         false
     }
 
-    fn statistics(world: WorldRef<'_, Host>, _: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Host>, _: &[NoteEntry<Self>]) -> Measurements {
         let decisions = world.journal(SERVER).records();
         let units = decisions.len();
         let wrong = decisions.filter(|Decision(unit, value)| *value != square(*unit)).count();
         let copies = sent(world, &["Compute"]).and_then(|copies| copies.try_into().ok());
-        vec![ratio(wrong, units), copies.and_then(|copies| ratio(copies, units))]
+        vec![
+            ("accepted_wrong", ratio(wrong, units)),
+            ("copies", copies.and_then(|copies| ratio(copies, units))),
+        ]
     }
 
     fn describe_outcome(world: WorldRef<'_, Host>, notes: &[NoteEntry<Self>]) -> Vec<String> {

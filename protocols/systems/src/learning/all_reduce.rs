@@ -14,8 +14,8 @@ use super::RETRY;
 
 use Y63 as ADDS_CHUNK_TWICE;
 
-easy_bugs! {
-    Y63: "a worker adds a repeated chunk again",
+bugs! {
+    Y63: Easy, "a worker adds a repeated chunk again",
         breaks ["Exact Sum"] of "Patarasuk and Yuan 2009", found by ["learning/all-reduce-chaos"];
 }
 
@@ -25,15 +25,13 @@ pub struct AllReduce;
 
 type Ctx<'a> = Context<'a, AllReduce>;
 
-impl Protocol for AllReduce {
-    type Config = Arc<Parameters>;
-    type Message = Message;
-    type Timer = Retry;
-    type Record = Vec<u64>;
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(AllReduce {
+    Config = Arc<Parameters>,
+    Message = Message,
+    Timer = Retry,
+    Record = Vec<u64>,
+    Note = Note,
+});
 
 /// The parameters that a scenario may set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -125,15 +123,24 @@ impl Registration for AllReduce {
         ]
     }
 
-    fn statistics(world: WorldRef<'_, Worker>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Worker>, notes: &[NoteEntry<Self>]) -> Measurements {
         let workers = || world.up().map(|(_, worker)| worker);
         let sent: usize = workers().map(|worker| worker.values_sent).sum();
         let is_done =
             workers().filter(|worker| worker.is_done()).count() == world.node_count() as usize;
         vec![
-            workers().map(|worker| worker.received).max().and_then(|most| most.try_into().ok()),
-            ratio(sent, workers().map(|worker| worker.values.len()).sum()),
-            notes.last().filter(|_| is_done).and_then(|last| last.time.as_nanos().try_into().ok()),
+            (
+                "steps",
+                workers().map(|worker| worker.received).max().and_then(|most| most.try_into().ok()),
+            ),
+            ("traffic", ratio(sent, workers().map(|worker| worker.values.len()).sum())),
+            (
+                "completion",
+                notes
+                    .last()
+                    .filter(|_| is_done)
+                    .and_then(|last| last.time.as_nanos().try_into().ok()),
+            ),
         ]
     }
 

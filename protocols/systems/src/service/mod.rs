@@ -56,9 +56,9 @@ use serde_json::Value as Json;
 use strum::VariantNames;
 
 use orrery_sim::ledger::Family;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Monitor, NodeId, Protocol, Registration, Topology, Vocabulary, WorldRef,
+    Bug, Context, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef, protocol,
 };
 
 use compose::{Config, Kind};
@@ -82,15 +82,13 @@ pub struct Parameters {
     pub parts: Vec<Json>,
 }
 
-impl Protocol for Service {
-    type Config = Config;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = Record;
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Service {
+    Config = Config,
+    Message = Message,
+    Timer = Timer,
+    Record = Record,
+    Note = Note,
+});
 
 impl Registration for Service {
     type Node = Member;
@@ -127,7 +125,7 @@ impl Registration for Service {
         false
     }
 
-    fn statistics(world: World<'_>, _notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: World<'_>, _notes: &[NoteEntry<Self>]) -> Measurements {
         statistics::measure(world)
     }
 

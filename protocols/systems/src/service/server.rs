@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use orrery_protocols::bug;
-use orrery_sim::{Duration, Law, Probability};
+use orrery_protocols::shared::kit::BILLION;
+use orrery_sim::{Duration, Law, Probability, bug};
 
 use super::authority::{self, Authority};
 use super::bugs::{LEAKS_WORKER, NO_DEADLINE_AFTER_QUEUE};
@@ -20,7 +20,6 @@ use super::offload::{self, Offload};
 use super::slab::Slab;
 use super::store::{self, Store};
 use super::wire::{Answer, Note, Record, Status, Timer};
-use crate::numbers::BILLION;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Order {

@@ -9,19 +9,18 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_protocols::bug;
-use orrery_protocols::figure::listed;
-use orrery_protocols::kit::{Facts, Invariant};
+use orrery_protocols::shared::figure::listed;
+use orrery_protocols::shared::kit::{BILLION, Facts, Invariant, decimal_in};
 use orrery_sim::figure::{Combine, Tone};
 use orrery_sim::internal::{of_count, seconds};
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Duration, Law, Millionths, Monitor, Node, NodeId, Probability, Protocol,
-    Registration, Sketch, Start, Step, Topology, Vocabulary, WorldRef,
+    Bug, Context, Duration, Law, Millionths, Monitor, Node, NodeId, Probability, Registration,
+    Sketch, Start, Step, Topology, Vocabulary, WorldRef, bug, protocol,
 };
 
 use super::bugs::{COUNTS_UNFINISHED_COPY, Y48};
-use crate::numbers::{BILLION, check_range, decimal_in};
+use crate::numbers::check_range;
 
 const MASTER: NodeId = NodeId(1);
 
@@ -145,15 +144,7 @@ pub struct Machine {
     failures: u32,
 }
 
-impl Protocol for Durability {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = ();
-    type Note = Note;
-    type Operation = ();
-    type Output = ();
-}
+protocol!(Durability { Config = Parameters, Message = Message, Timer = Timer, Note = Note });
 
 impl Node for Machine {
     type Protocol = Durability;
@@ -270,8 +261,8 @@ impl Registration for Durability {
         matches!(note, Note::Lost(_))
     }
 
-    fn statistics(_: WorldRef<'_, Machine>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
-        vec![notes.first().and_then(|lost| lost.time.as_nanos().try_into().ok())]
+    fn measure(_: WorldRef<'_, Machine>, notes: &[NoteEntry<Self>]) -> Measurements {
+        vec![("lifetime", notes.first().and_then(|lost| lost.time.as_nanos().try_into().ok()))]
     }
 
     fn describe_outcome(world: WorldRef<'_, Machine>, notes: &[NoteEntry<Self>]) -> Vec<String> {

@@ -9,12 +9,12 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
-use orrery_protocols::kit::count;
-use orrery_protocols::kv::{self, Command, Operation, Output, service};
+use orrery_protocols::shared::kit::count;
+use orrery_protocols::shared::kv::{self, Command, Operation, Output, service};
 use orrery_sim::client::{Generator, HistoryKind};
 use orrery_sim::internal::Results;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
-use orrery_sim::{Bug, Duration, Monitor, Protocol, Registration, Topology, Vocabulary, WorldRef};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
+use orrery_sim::{Bug, Duration, Monitor, Registration, Topology, Vocabulary, WorldRef, protocol};
 
 use super::oplog::invariants::{self, Replica};
 use super::oplog::{self, Host, Message, Record, Timer};
@@ -74,15 +74,15 @@ impl Default for Parameters {
     }
 }
 
-impl Protocol for ReplicaSet {
-    type Config = Parameters;
-    type Message = Message<Command>;
-    type Timer = Timer;
-    type Record = Record<Command>;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(ReplicaSet {
+    Config = Parameters,
+    Message = Message<Command>,
+    Timer = Timer,
+    Record = Record<Command>,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 impl Host for ReplicaSet {
     type Command = Command;
@@ -148,7 +148,7 @@ impl Registration for ReplicaSet {
         vec![invariants::committed_entries_survive(), invariants::journal()]
     }
 
-    fn statistics(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Measurements {
         let (mut rolled_back, mut primaries) = (0, 0_i64);
         for entry in notes {
             match entry.note {
@@ -157,8 +157,13 @@ impl Registration for ReplicaSet {
                 _ => {}
             }
         }
-        let values = [lost(world), rolled_back.try_into().ok(), Some((primaries - 1).max(0))];
-        values.into_iter().chain(service::of_service(world)).collect()
+        let mut values = service::of_service(world);
+        values.extend([
+            ("lost", lost(world)),
+            ("rolled_back", rolled_back.try_into().ok()),
+            ("elections", Some((primaries - 1).max(0))),
+        ]);
+        values
     }
 
     fn describe_outcome(world: WorldRef<'_, Member>, notes: &[NoteEntry<Self>]) -> Vec<String> {

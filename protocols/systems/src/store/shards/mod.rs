@@ -22,15 +22,15 @@ use std::sync::Arc;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use orrery_protocols::kit::{Facts, Invariant, count, time};
+use orrery_protocols::shared::kit::{Facts, Invariant, count, time};
 use orrery_sim::client::Generator;
 use orrery_sim::internal::{Results, of_count};
 use orrery_sim::ledger::Family;
 use orrery_sim::random::Draw;
-use orrery_sim::registration::{FaultModel, NoteEntry, Statistic, Workload};
+use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
 use orrery_sim::{
-    Bug, Context, Duration, Monitor, NodeId, Protocol, Registration, Sequence, Topology,
-    Vocabulary, WorldRef,
+    Bug, Context, Duration, Monitor, NodeId, Registration, Sequence, Topology, Vocabulary,
+    WorldRef, protocol,
 };
 
 use super::oplog::{self, Host, invariants};
@@ -89,15 +89,15 @@ impl Parameters {
     }
 }
 
-impl Protocol for Shards {
-    type Config = Parameters;
-    type Message = Message;
-    type Timer = Timer;
-    type Record = oplog::Record<Command>;
-    type Note = Note;
-    type Operation = Operation;
-    type Output = Output;
-}
+protocol!(Shards {
+    Config = Parameters,
+    Message = Message,
+    Timer = Timer,
+    Record = oplog::Record<Command>,
+    Note = Note,
+    Operation = Operation,
+    Output = Output,
+});
 
 impl Host for Shards {
     type Command = Command;
@@ -174,7 +174,7 @@ impl Registration for Shards {
         vec![invariants::committed_entries_survive(), shards, invariants::journal()]
     }
 
-    fn statistics(_: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<Option<i64>> {
+    fn measure(_: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Measurements {
         let (mut waits, mut pauses, mut aborts, mut moves) = (vec![], vec![], 0, 0);
         let mut frozen = vec![];
         for entry in notes {
@@ -194,7 +194,13 @@ impl Registration for Shards {
             let sum: u128 = all.iter().map(|time| u128::from(time.as_nanos())).sum();
             sum.checked_div(all.len() as u128)?.try_into().ok()
         };
-        vec![waits.len().try_into().ok(), Some(aborts), mean(&waits), Some(moves), mean(&pauses)]
+        vec![
+            ("commits", waits.len().try_into().ok()),
+            ("aborts", Some(aborts)),
+            ("commit_wait", mean(&waits)),
+            ("moves", Some(moves)),
+            ("frozen", mean(&pauses)),
+        ]
     }
 
     fn describe_outcome(world: WorldRef<'_, Server>, notes: &[NoteEntry<Self>]) -> Vec<String> {
