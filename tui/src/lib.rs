@@ -120,7 +120,6 @@ mod arguments;
 #[cfg(feature = "cli")]
 #[doc(hidden)]
 pub mod cli;
-mod compat;
 #[doc(hidden)]
 pub mod export;
 #[doc(hidden)]

@@ -1,10 +1,9 @@
 //! Data that released types carry in a special value or a text, because they cannot gain a variant or a field.
 //!
 //! Only this module knows the encodings. A change of version or a termination is an [`Action::Fire`] of a reserved timer. No file contains it,
-//! and the engine sees only the [`EngineAction`] that it stands for. The kind of a [`PredicateError`] is in its help.
+//! and the engine sees only the [`EngineAction`] that it stands for.
 
 use crate::faults::plan::{Action, EngineAction, Family, Target, Version};
-use crate::faults::predicate::PredicateError;
 
 const UPGRADE: &str = "(upgrade)";
 const ROLLBACK: &str = "(rollback)";
@@ -88,18 +87,5 @@ impl<O> From<EngineAction<O>> for Action<O> {
             EngineAction::Install { node, version } => Self::install(node, version),
             EngineAction::Terminate(node) => Self::Fire { node, timer: TERMINATE.into() },
         }
-    }
-}
-
-#[doc(hidden)]
-impl PredicateError {
-    /// The name that the mistyped word is close to, if there is one.
-    pub fn meant(&self) -> Option<&str> {
-        self.help.as_ref()?.strip_prefix("did you mean `")?.strip_suffix("`?")
-    }
-
-    /// Whether the word may be a text without its quotes.
-    pub fn needs_quotes(&self) -> bool {
-        self.help.as_ref().is_some_and(|help| help.contains("needs quotes"))
     }
 }

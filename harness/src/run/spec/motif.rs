@@ -236,7 +236,7 @@ mod tests {
         let text = "crash n1 then note Electd";
         let error = read(text).unwrap_err();
         assert_eq!(&text[error.span], "Electd");
-        assert_eq!(error.help.as_deref(), Some("did you mean `Elected`?"));
+        assert_eq!(error.help.unwrap().to_string(), "did you mean `Elected`?");
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use orrery_sim::predicate::{PredicateError, Who};
+use orrery_sim::predicate::{Help, PredicateError, Who};
 use orrery_sim::{Predicate, Vocabulary};
 
 use crate::run::spec::motif::{self, Motif};
@@ -44,7 +44,7 @@ impl Never {
                     _ => continue,
                 };
                 let span = part.start + name.span.start..part.start + name.span.end;
-                return Err(PredicateError { message, help: Some(help), span });
+                return Err(PredicateError { message, help: Some(Help::Advice(help)), span });
             }
         }
         let steps: Vec<&str> = motif.steps().iter().map(|step| step.text().trim()).collect();

@@ -81,5 +81,5 @@ pub(super) fn never(
 
 fn report(error: PredicateError, tree: &Tree, problems: &mut Problems) {
     let problem = tree.problem_in(&error.span, error.message);
-    problems.push(Problem { help: error.help, ..problem });
+    problems.push(Problem { help: error.help.map(|help| help.to_string()), ..problem });
 }

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::decimal::is_fraction;
 use super::expr::{Comparison, Expr, Fold, Literal, Members, NodeField, Path, Root, Sign, Step};
-use super::lex::{Quoted, Token, is_word, too_large};
+use super::lex::{Token, is_word, too_large};
 use super::parse::{Parsed, Parser, as_id};
 use super::{NameUse, PredicateError, Who, nearest_names};
 use crate::support::suggest::closest;
@@ -300,19 +300,19 @@ fn no_capital(expr: &Expr, span: Range<usize>) -> Parsed<()> {
 
 fn needs_quotes(word: &str, span: Range<usize>) -> PredicateError {
     let error = PredicateError::new(format!("`{word}` is not a field"), span);
-    error.help(format!("a text needs quotes: {}", Quoted(word)))
+    error.suggest_quotes(Some(word))
 }
 
 fn not_constant(word: &str, span: Range<usize>) -> PredicateError {
     let error = PredicateError::new(format!("`{word}` is not a constant"), span);
-    if is_word(word) { error.help(format!("a text needs quotes: {}", Quoted(word))) } else { error }
+    if is_word(word) { error.suggest_quotes(Some(word)) } else { error }
 }
 
 fn no_function(word: &str, span: Range<usize>) -> PredicateError {
     let functions = Fold::ALL.map(Fold::word).into_iter().chain(FUNCTIONS);
     let error = PredicateError::new(format!("no function `{word}`"), span);
     match closest(word, functions.clone()) {
-        Some(meant) => error.help(format!("did you mean `{meant}`?")),
+        Some(meant) => error.suggest(meant),
         None => error.help(format!(
             "the functions are {}",
             nearest_names(word, &functions.collect::<Vec<_>>())

@@ -52,7 +52,7 @@ fn spell(
 fn unknown(name: &str, span: &Range<usize>, what: &str, names: &[&str]) -> PredicateError {
     let error = PredicateError::new(format!("this protocol has no {what} `{name}`"), span.clone());
     match closest(name, names.iter().copied()) {
-        Some(near) => error.help(format!("did you mean `{near}`?")),
+        Some(near) => error.suggest(near),
         None if names.is_empty() => error.help(format!("it has no {what}s")),
         None => error.help(format!("its {what}s are {}", nearest_names(name, names))),
     }

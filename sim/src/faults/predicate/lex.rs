@@ -99,7 +99,7 @@ fn token(rest: &str, at: usize) -> Result<(Token<'_>, usize), PredicateError> {
     symbol.map(|symbol| (Token::Symbol(symbol), symbol.len())).ok_or_else(|| {
         let span = at..at + first.len_utf8();
         PredicateError::new(format!("a predicate cannot contain the character `{first}`"), span)
-            .help("a text needs quotes")
+            .suggest_quotes(None)
     })
 }
 

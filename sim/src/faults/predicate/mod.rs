@@ -88,6 +88,7 @@ mod print;
 mod shown;
 mod undecided;
 
+use std::fmt;
 use std::ops::Range;
 use std::str::FromStr;
 
@@ -256,7 +257,7 @@ pub struct PredicateError {
     /// What is wrong.
     pub message: String,
     /// How to correct it.
-    pub help: Option<String>,
+    pub help: Option<Help>,
     /// The byte range of the mistake in the text; empty if it is at the end.
     pub span: Range<usize>,
 }
@@ -267,6 +268,46 @@ impl PredicateError {
     }
 
     fn help(self, help: impl Into<String>) -> Self {
-        Self { help: Some(help.into()), ..self }
+        Self { help: Some(Help::Advice(help.into())), ..self }
+    }
+
+    fn suggest(self, meant: &str) -> Self {
+        Self { help: Some(Help::Meant(meant.into())), ..self }
+    }
+
+    fn suggest_quotes(self, word: Option<&str>) -> Self {
+        Self { help: Some(Help::Quotes(word.map(String::from))), ..self }
+    }
+
+    /// The name that the mistyped word is close to, if there is one.
+    pub fn meant(&self) -> Option<&str> {
+        if let Some(Help::Meant(name)) = &self.help { Some(name) } else { None }
+    }
+
+    /// Whether the word may be a text without its quotes.
+    pub const fn needs_quotes(&self) -> bool {
+        matches!(self.help, Some(Help::Quotes(_)))
+    }
+}
+
+/// How to correct a predicate. It prints as a sentence for the user.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Help {
+    /// The word is close to this known name.
+    Meant(String),
+    /// A text lacks its quotes. This is the text, if the parser knows where it ends.
+    Quotes(Option<String>),
+    /// Any other correction, as a sentence.
+    Advice(String),
+}
+
+impl fmt::Display for Help {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Meant(name) => write!(f, "did you mean `{name}`?"),
+            Self::Quotes(Some(text)) => write!(f, "a text needs quotes: {}", lex::Quoted(text)),
+            Self::Quotes(None) => f.write_str("a text needs quotes"),
+            Self::Advice(sentence) => f.write_str(sentence),
+        }
     }
 }

@@ -205,7 +205,7 @@ impl<'t> Parser<'t> {
         let error = PredicateError::new(format!("no event kind `{word}`"), self.span());
         let kinds: Vec<_> = EventKind::all().map(EventKind::word).collect();
         Err(match closest(word, kinds.iter().copied()) {
-            Some(kind) => error.help(format!("did you mean `{kind}`?")),
+            Some(kind) => error.suggest(kind),
             None => error.help(format!("the kinds are {}", nearest_names(word, &kinds))),
         })
     }
@@ -385,7 +385,7 @@ impl<'t> Parser<'t> {
             Token::Word(word) => {
                 let meant = closest(word, PREPOSITIONS.into_iter().chain(CONNECTIVES));
                 match meant.filter(|meant| may_follow.contains(meant)) {
-                    Some(meant) => error.help(format!("did you mean `{meant}`?")),
+                    Some(meant) => error.suggest(meant),
                     None => error,
                 }
             }

@@ -10,7 +10,7 @@ fn parsed(text: &str) -> Predicate {
 /// The message, help and faulty part of a text that does not parse.
 fn refused(text: &str) -> (String, String, &str) {
     let error = Predicate::parse(text).expect_err(text);
-    (error.message, error.help.unwrap_or_default(), &text[error.span])
+    (error.message, error.help.map(|help| help.to_string()).unwrap_or_default(), &text[error.span])
 }
 
 #[test]

@@ -33,17 +33,17 @@ pub(in crate::cli) fn parse(
         let correction = corrector.correct(&text).and_then(|text| finished(&text, subject, cases));
         let joint = if error.message.ends_with('?') { "" } else { ":" };
         // A proposal says more than the help, which may guess otherwise.
-        let help = error
-            .help
-            .filter(|help| correction.as_ref().is_none_or(|text| is_followed(help, text)));
+        let help = error.help.as_ref();
+        let help =
+            help.filter(|_| correction.as_ref().is_none_or(|text| is_followed(&error, text)));
         let help = help.map(|help| format!("{joint} {help}")).unwrap_or_default();
         refusal(&format!("{}{help}", error.message), correction.as_deref())
     })
 }
 
-/// Whether `help` suggests a word that `correction` has.
-fn is_followed(help: &str, correction: &str) -> bool {
-    correction.split(' ').any(|word| help == format!("did you mean `{word}`?"))
+/// Whether `error` suggests a word that `correction` has.
+fn is_followed(error: &PredicateError, correction: &str) -> bool {
+    correction.split(' ').any(|word| error.meant() == Some(word))
 }
 
 fn rule(text: &str, subject: &dyn Subject, cases: &[Case]) -> Result<Never, PredicateError> {

@@ -374,7 +374,7 @@ fn remark(text: &str, read: &Result<Motif, PredicateError>, known: &Known<'_>) -
         Err(error)
             if !has_syntax(text)
                 && text.trim().contains(|letter: char| letter == ' ' || letter.is_uppercase())
-                && !crate::compat::is_misspelling(error) =>
+                && error.meant().is_none() =>
         {
             Remark::Unfinished(String::from("no event shows these words so far"))
         }
