@@ -7,3 +7,4 @@ pub use crate::monitors::words::{
     counted, grouped, inflected, listed, listed_clients, number, of_count, of_mean, of_nodes,
     rough, seconds, span,
 };
+pub use crate::support::value::difference::{Difference, differences};

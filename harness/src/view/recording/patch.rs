@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use orrery_sim::Value;
 
 use super::tree::Tree;
+use crate::support::differing::Differing;
 
 /// One step down a tree: the name of a field or variant, or a position in a list or map.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -82,9 +83,9 @@ pub(super) fn compare_lists(
         }
         return;
     }
-    let (start, cut, put) = splice(old, new);
+    let Differing { start, old: cut, new: put } = Differing::of(old, new);
     let put = put.iter().cloned().map(Tree).collect();
-    patches.push(Patch(at.clone(), Edit::Splice(from + start, cut, put)));
+    patches.push(Patch(at.clone(), Edit::Splice(from + start, cut.len(), put)));
 }
 
 /// Compares two maps from `from` on. Before that they are equal.
@@ -101,18 +102,10 @@ pub(super) fn compare_maps(
         }
         return;
     }
-    let (start, cut, put) = splice(old, new);
+    let Differing { start, old: cut, new: put } = Differing::of(old, new);
     let entry = |(key, value): &(Value, Value)| Tree(Value::List(vec![key.clone(), value.clone()]));
     let put = put.iter().map(entry).collect();
-    patches.push(Patch(at.clone(), Edit::Splice(from + start, cut, put)));
-}
-
-/// The range in which two lists differ: its start, its length in `old`, and its content in `new`.
-pub(super) fn splice<'a, T: PartialEq>(old: &[T], new: &'a [T]) -> (usize, usize, &'a [T]) {
-    let start = old.iter().zip(new).take_while(|(old, new)| old == new).count();
-    let (old, new) = (&old[start..], &new[start..]);
-    let tail = old.iter().rev().zip(new.iter().rev()).take_while(|(old, new)| old == new).count();
-    (start, old.len() - tail, &new[..new.len() - tail])
+    patches.push(Patch(at.clone(), Edit::Splice(from + start, cut.len(), put)));
 }
 
 /// Replaces `cut` entries of `list` from `start` on by `put`.

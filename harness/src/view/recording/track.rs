@@ -10,6 +10,7 @@ use orrery_sim::{
     Clock, Node, NodeId, Position, Protocol, SimTime, TiePolicy, Value, WallRun, World,
 };
 
+use crate::support::differing::Differing;
 use crate::view::events::describe;
 use crate::view::events::snapshot;
 use crate::view::events::snapshot::{NodeView, SHOWN};
@@ -20,7 +21,6 @@ use super::change::{
 };
 use super::follow::follow;
 use super::lines::Text;
-use super::patch::splice;
 use super::tree::Tree;
 
 type MessageOf<N> = <<N as Node>::Protocol as Protocol>::Message;
@@ -304,7 +304,8 @@ impl<N: Node> Tracker<N> {
             return None;
         }
         let now: Vec<_> = world.kept_back().map(|(a, m)| (a, m.clone())).collect();
-        let (start, cut, put) = splice(&self.kept_back, &now);
+        let Differing { start, old, new: put } = Differing::of(&self.kept_back, &now);
+        let cut = old.len();
         let put = put.iter().map(|(address, message)| flight(*address, message, None)).collect();
         self.kept_back = now;
         Some((start, cut, put))

@@ -18,6 +18,7 @@ use super::Notation;
 use super::path::{self, Path, WHOLE_STATE};
 use super::scalars::{Labels, Scalars, add_labels, add_scalars, is_name, words};
 use crate::run::notation::{default_label, is_ballot};
+use crate::support::differing::Differing;
 use crate::support::wrap::clipped;
 
 /// The most characters of a value in a change.
@@ -331,22 +332,5 @@ fn compare_collections(path: &Path, old: &[Value], new: &[Value], changes: &mut 
     }
     if !added.is_empty() {
         changes.push(Change::new(path, Edit::AddItems, &added));
-    }
-}
-
-/// Two sequences without the items with which both begin and end. Of `[a b z]` and `[a c d z]`, these are `[b]` and `[c d]`.
-struct Differing<'a, T> {
-    old: &'a [T],
-    new: &'a [T],
-}
-
-impl<'a, T: PartialEq> Differing<'a, T> {
-    fn of(old: &'a [T], new: &'a [T]) -> Self {
-        let are_equal = |(one, other): &(&T, &T)| one == other;
-        let prefix = old.iter().zip(new).take_while(are_equal).count();
-        let old = &old[prefix..];
-        let new = &new[prefix..];
-        let suffix = old.iter().rev().zip(new.iter().rev()).take_while(are_equal).count();
-        Self { old: &old[..old.len() - suffix], new: &new[..new.len() - suffix] }
     }
 }

@@ -1,5 +1,6 @@
 //! Any [`Data`](crate::Data) as a tree, for the debugger, predicates and recordings.
 
+pub(crate) mod difference;
 mod renamed;
 mod tree;
 

@@ -3,6 +3,7 @@
 use orrery_harness::story::{Notation, key_text};
 use orrery_sim::Value;
 use orrery_sim::figure::Strip;
+use orrery_sim::internal::{Difference, differences};
 
 use crate::ui::render::signs::Signs;
 use crate::ui::render::text::{Line, clip};
@@ -98,49 +99,12 @@ pub(super) fn numbered_changes(
     after: &Value,
     numbers: &Numbers<'_>,
 ) -> Vec<Change> {
-    let mut found = Vec::new();
-    compare("", before, after, numbers, &mut found);
-    found
-}
-
-fn compare(
-    path: &str,
-    before: &Value,
-    after: &Value,
-    numbers: &Numbers<'_>,
-    found: &mut Vec<Change>,
-) {
-    if before == after {
-        return;
-    }
-    if !is_same_shape(before, after) {
-        let (was, is) = (Some(before.clone()), Some(after.clone()));
-        return found.push(Change { path: path.into(), was, is });
-    }
-    let (old, new) = (children(before, numbers), children(after, numbers));
-    for (label, value) in &new {
-        let path = join(path, label);
-        match old.iter().find(|(other, _)| other == label) {
-            Some((_, earlier)) => compare(&path, earlier, value, numbers, found),
-            None => found.push(Change { path, was: None, is: Some((*value).clone()) }),
-        }
-    }
-    for (label, value) in
-        old.iter().filter(|(label, _)| !new.iter().any(|(other, _)| other == label))
-    {
-        found.push(Change { path: join(path, label), was: Some((*value).clone()), is: None });
-    }
-}
-
-/// Whether two values have children that can be compared one by one.
-fn is_same_shape(before: &Value, after: &Value) -> bool {
-    match (before, after) {
-        (Value::List(_), Value::List(_))
-        | (Value::Map(_), Value::Map(_))
-        | (Value::Struct(..), Value::Struct(..)) => true,
-        (Value::Variant(old, a), Value::Variant(new, b)) => old == new && is_same_shape(a, b),
-        _ => false,
-    }
+    let change = |difference: Difference<'_>| Change {
+        path: difference.path.iter().fold(String::new(), |path, label| join(&path, label)),
+        was: difference.before.cloned(),
+        is: difference.after.cloned(),
+    };
+    differences(before, after, &|value| children(value, numbers)).into_iter().map(change).collect()
 }
 
 /// The parts of a value with their labels.

@@ -4,11 +4,12 @@
 use std::collections::VecDeque;
 
 use orrery_sim::erased::{AnyNode, AnyProtocol};
+use orrery_sim::internal::{Difference, differences};
 use orrery_sim::plan::{ActionKind, MessageAddress};
 use orrery_sim::step::{Event, Outcome};
 use orrery_sim::{Effect, LocalTime, Node, NodeId, Protocol, Value, World};
 
-use super::state::{self, Difference, Remembered, named, quoted};
+use super::state::{self, Remembered, named, quoted};
 use super::{Alarm, Oracle, Sampler, Weight};
 use crate::support::log::Log;
 
@@ -133,8 +134,9 @@ impl Messages {
         let node = world.node(to).filter(|node| node.epoch() <= stamp.epoch)?;
         let before = before.tree_if_changed(node)?;
         let (after, now) = (state::of(Some(node)), world.clock(to));
+        let mut changes = differences(&before, &after, &state::entries).into_iter();
         let Difference { path, before, after } =
-            state::difference(Some(&before), Some(&after), &|value| is_time(value, now))?;
+            changes.find(|change| !change.after.is_some_and(|value| is_time(value, now)))?;
         let (is_suspect, why) = match lateness {
             Lateness::Reply(request) if request.life < stamp.life => {
                 (true, format!("answers a request from before the restart of {to}"))

@@ -1,7 +1,6 @@
 //! Compares the states of nodes field by field.
 
 use std::borrow::Borrow;
-use std::mem::discriminant;
 use std::sync::Arc;
 
 use orrery_sim::erased::AnyNode;
@@ -85,45 +84,12 @@ pub(super) fn field<'a>(state: &'a Value, path: &[&str]) -> Option<&'a Value> {
     })
 }
 
-/// A field with its values before and after an event.
-pub(super) struct Difference<'a> {
-    pub path: Vec<String>,
-    pub before: Option<&'a Value>,
-    pub after: Option<&'a Value>,
-}
-
-/// The first innermost field or entry in which two states differ. A field does not count if its new value `is_ignored`.
-pub(super) fn difference<'a>(
-    before: Option<&'a Value>,
-    after: Option<&'a Value>,
-    is_ignored: &dyn Fn(&Value) -> bool,
-) -> Option<Difference<'a>> {
-    if before == after || after.is_some_and(is_ignored) {
-        return None;
+/// The fields of a struct, or all entries of a map. A list has none, so it changes as a whole.
+pub(super) fn entries(value: &Value) -> Vec<(String, &Value)> {
+    match value {
+        Value::Map(all) => all.iter().map(|(key, value)| (text(key), value)).collect(),
+        _ => children(value).into_iter().map(|(name, value)| (name.into(), value)).collect(),
     }
-    let entries = |value: &'a Value| -> Vec<(String, &'a Value)> {
-        match value {
-            Value::Map(all) => all.iter().map(|(key, value)| (text(key), value)).collect(),
-            _ => children(value).into_iter().map(|(name, value)| (name.into(), value)).collect(),
-        }
-    };
-    let is_alike = |(old, new): &(&Value, &Value)| {
-        discriminant(*old) == discriminant(*new) && old.kind() == new.kind()
-    };
-    let both = before.zip(after).filter(is_alike);
-    let (old, new) = both.map(|(old, new)| (entries(old), entries(new))).unwrap_or_default();
-    if old.is_empty() && new.is_empty() {
-        return Some(Difference { path: vec![], before, after });
-    }
-    let find = |all: &[(String, &'a Value)], key: &str| {
-        all.iter().find(|(name, _)| name == key).map(|(_, value)| *value)
-    };
-    let removed = old.iter().filter(|(key, _)| find(&new, key).is_none());
-    new.iter().chain(removed).find_map(|(key, _)| {
-        let mut inner = difference(find(&old, key), find(&new, key), is_ignored)?;
-        inner.path.insert(0, key.clone());
-        Some(inner)
-    })
 }
 
 fn text(value: &Value) -> String {

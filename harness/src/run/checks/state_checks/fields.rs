@@ -1,12 +1,12 @@
 //! Reads named fields from the state that a node shows.
 
 use std::cell::Cell;
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 use orrery_sim::election::without_unreported_epoch;
 use orrery_sim::erased::AnyNode;
 use orrery_sim::field::Query;
+use orrery_sim::internal::{Difference, differences};
 use orrery_sim::predicate::is_placeholder;
 use orrery_sim::suggest::did_you_mean;
 use orrery_sim::text::beginning;
@@ -224,23 +224,19 @@ pub(super) fn difference<'a>(
     one: &'a Value,
     other: &'a Value,
 ) -> (String, &'a Value, &'a Value) {
-    let (Some(ones), Some(others)) = (parts(one), parts(other)) else { return (path, one, other) };
-    let by_step = |parts: &[(String, &'a Value)]| parts.iter().cloned().collect::<BTreeMap<_, _>>();
-    let of_one = by_step(&ones);
-    let of_other = by_step(&others);
-    for (step, _) in ones.iter().chain(&others) {
-        let one = of_one.get(step).copied().unwrap_or(&Value::Null);
-        let other = of_other.get(step).copied().unwrap_or(&Value::Null);
+    // The parts of `one` come first, and a missing part counts as null.
+    for Difference { path: steps, before, after } in differences(other, one, &parts) {
+        let (one, other) = (after.unwrap_or(&Value::Null), before.unwrap_or(&Value::Null));
         if one != other {
-            return difference(path + step, one, other);
+            return (path + &steps.concat(), one, other);
         }
     }
     (path, one, other)
 }
 
 /// The parts of a struct, list or map, each with the step that leads to it.
-fn parts(value: &Value) -> Option<Vec<(String, &Value)>> {
-    Some(match value {
+fn parts(value: &Value) -> Vec<(String, &Value)> {
+    match value {
         Value::Struct(_, fields) => {
             fields.iter().map(|(name, part)| (format!(".{name}"), part)).collect()
         }
@@ -248,6 +244,6 @@ fn parts(value: &Value) -> Option<Vec<(String, &Value)>> {
             items.iter().enumerate().map(|(index, part)| (format!("[{index}]"), part)).collect()
         }
         Value::Map(pairs) => pairs.iter().map(|(key, part)| (format!("[{key}]"), part)).collect(),
-        _ => return None,
-    })
+        _ => vec![],
+    }
 }
