@@ -1,9 +1,8 @@
 //! Executes the runs of a requirement on several threads. The result is the same as with one thread.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::OnceLock;
-use std::sync::atomic::{AtomicUsize, Ordering};
 
+use orrery_harness::internal::try_seeds;
 use orrery_harness::properties::{Checklist, PropertyKind, PropertyStatus};
 use orrery_harness::report::FailureKind;
 use orrery_harness::sweep::{PlannedFault, run_with_faults};
@@ -176,27 +175,16 @@ pub(super) fn run<'a>(
     has_crash_points: bool,
     is_last: fn(&Trial<'a>) -> bool,
 ) -> Result<Vec<Trial<'a>>, Error> {
-    let slots: Vec<OnceLock<_>> = recipes.iter().map(|_| OnceLock::new()).collect();
-    let (next, end) = (AtomicUsize::new(0), AtomicUsize::new(recipes.len()));
-    let work = || loop {
-        let at = next.fetch_add(1, Ordering::Relaxed);
-        if end.load(Ordering::Relaxed) <= at {
-            break;
-        }
-        bench.observer.run_begins(at, recipes.len());
-        let trial = slots[at].get_or_init(|| Trial::make(bench, &recipes[at], has_crash_points));
+    let jobs = bench.options.jobs.min(recipes.len());
+    let trials = try_seeds(0..recipes.len() as u64, jobs, |index, cutoff| {
+        bench.observer.run_begins(index as usize, recipes.len());
+        let trial = Trial::make(bench, &recipes[index as usize], has_crash_points);
         if trial.as_ref().map_or(true, |trial| trial.ends_test() || is_last(trial)) {
-            end.fetch_min(at + 1, Ordering::Relaxed);
+            cutoff.stop_after(index);
         }
-    };
-    std::thread::scope(|scope| {
-        for _ in 1..bench.options.jobs.min(recipes.len()) {
-            scope.spawn(work);
-        }
-        work();
+        trial
     });
-    let trials = slots.into_iter().take(end.into_inner()).filter_map(OnceLock::into_inner);
-    let mut trials = trials.collect::<Result<Vec<_>, _>>()?;
+    let mut trials = trials.into_iter().collect::<Result<Vec<_>, _>>()?;
     share_evidence(bench, &mut trials);
     // Nobody has chosen the faults of a corner.
     for trial in trials.iter().filter(|trial| !trial.is_corner(bench)) {

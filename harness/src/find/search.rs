@@ -1,11 +1,11 @@
 //! Searches for the first seed whose run has some property, using all cores.
 
 use std::ops::Range;
-use std::sync::atomic::{AtomicU64, Ordering};
 
 use crate::compat::subject::Subject;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::run::verdict::report::Report;
+use crate::support::parallel::try_seeds;
 
 /// The result of a search. It depends only on the seeds, not on the threads.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -16,14 +16,6 @@ pub struct Search {
     pub events: u64,
     /// The run of the first seed with the property.
     pub hit: Option<Report>,
-}
-
-/// The work of one thread.
-#[derive(Default)]
-struct Share {
-    /// The seeds, and the number of events of their runs.
-    runs: Vec<(u64, u64)>,
-    hit: Option<Report>,
 }
 
 /// Runs `case` with each of `seeds` in order until `is_hit` accepts a run. It uses `jobs` threads, or all cores if
@@ -40,38 +32,19 @@ pub fn first(
     is_hit: &(dyn Fn(&Report) -> bool + Sync),
     progress: &(dyn Fn() + Sync),
 ) -> Result<Search, CaseError> {
-    let pool = rayon::ThreadPoolBuilder::new()
-        .num_threads(jobs)
-        .build()
-        .map_err(|error| CaseError(format!("cannot start the search threads: {error}")))?;
-    let next = AtomicU64::new(seeds.start);
-    // No run with this seed or a later one matters any more.
-    let end = AtomicU64::new(seeds.end);
-    let work = |_: rayon::BroadcastContext<'_>| -> Result<Share, CaseError> {
-        let mut share = Share::default();
-        loop {
-            let seed = next.fetch_add(1, Ordering::Relaxed);
-            if end.load(Ordering::Relaxed) <= seed {
-                return Ok(share);
-            }
-            let case = Case { seed, token: String::new(), ..case.clone() };
-            let stop = |_: &CaseError| end.store(0, Ordering::Relaxed);
-            let report = subject.run(&case, &RunOptions::default()).inspect_err(stop)?;
-            share.runs.push((seed, report.events));
-            progress();
-            if is_hit(&report) {
-                end.fetch_min(seed, Ordering::Relaxed);
-                share.hit = Some(report);
-                return Ok(share);
-            }
+    let cores = std::thread::available_parallelism().map_or(1, usize::from);
+    let runs = try_seeds(seeds, if jobs == 0 { cores } else { jobs }, |seed, cutoff| {
+        let case = Case { seed, token: String::new(), ..case.clone() };
+        let report = subject.run(&case, &RunOptions::default());
+        let report = report.inspect_err(|_| cutoff.stop_after(seed))?;
+        progress();
+        if !is_hit(&report) {
+            return Ok((report.events, None));
         }
-    };
-    let shares: Result<Vec<Share>, CaseError> = pool.broadcast(work).into_iter().collect();
-    let mut shares = shares?;
-    let hits = shares.iter_mut().filter_map(|share| share.hit.take());
-    let hit = hits.min_by_key(|report| report.seed);
-    let last = hit.as_ref().map_or(seeds.end.saturating_sub(1), |report| report.seed);
-    let runs = shares.iter().flat_map(|share| &share.runs).filter(|(seed, _)| *seed <= last);
-    let (tried, events) = runs.fold((0, 0), |(n, sum), (_, events)| (n + 1, sum + events));
-    Ok(Search { tried, events, hit })
+        cutoff.stop_after(seed);
+        Ok((report.events, Some(Box::new(report))))
+    });
+    let mut runs = runs.into_iter().collect::<Result<Vec<_>, CaseError>>()?;
+    let (tried, events) = (runs.len() as u64, runs.iter().map(|(events, _)| events).sum());
+    Ok(Search { tried, events, hit: runs.pop().and_then(|(_, hit)| Some(*hit?)) })
 }

@@ -7,6 +7,7 @@ pub(crate) mod interrupt;
 pub(crate) mod log;
 pub(crate) mod names;
 pub(crate) mod panics;
+pub(crate) mod parallel;
 pub mod text;
 pub mod traceback;
 pub(crate) mod wrap;

@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Instant;
 
+use orrery_harness::internal::try_seeds;
 use orrery_harness::properties::Checklist;
 use orrery_harness::report::Failure;
 use orrery_harness::shrink::Deadline;
@@ -106,51 +106,37 @@ fn trials(
     arguments: &Test,
     progress: &Progress,
 ) -> Result<Vec<Trial>, CliError> {
-    let seeds = arguments.seeds;
-    let next = AtomicU64::new(0);
-    let end = AtomicU64::new(seeds.unwrap_or(u64::MAX));
-    let done = Mutex::new(BTreeMap::new());
-    let work = || {
-        let claimed = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
-        for seed in claimed.take_while(|seed| *seed < end.load(Ordering::Relaxed)) {
-            let started = Instant::now();
-            let is_due = |events: u64| {
-                if events.is_multiple_of(100) {
-                    progress.show(format!(
-                        "testing {}: seed {seed}, {} events",
-                        part.name(),
-                        grouped(events)
-                    ));
-                }
-                // An earlier seed may have decided the part meanwhile.
-                seed >= end.load(Ordering::Relaxed)
-                    || started.elapsed().as_secs() > 60 * RUN_MINUTES
-            };
-            let trial = resolve(cli, lab, part, seed)
-                .and_then(|it| Ok(Trial::until(&*it.subject, part, &it.case, &is_due)?));
-            let mut done = done.lock().expect("no run holds the lock");
-            let mut events = 0;
-            done.insert(seed, trial);
-            let last = done.iter().find(|(seed, trial)| {
-                let Ok(Trial { report, .. }) = trial else { return true };
-                events += report.events;
-                report.verdict != Verdict::Pass
-                    || seeds.is_none() && lab.is_enough(part, **seed + 1, events)
-            });
-            end.fetch_min(last.map_or(u64::MAX, |(seed, _)| seed + 1), Ordering::Relaxed);
+    let events_by_seed = Mutex::new(BTreeMap::new());
+    let seeds = 0..arguments.seeds.unwrap_or(u64::MAX);
+    let trials = try_seeds(seeds, arguments.jobs(), |seed, cutoff| {
+        let started = Instant::now();
+        let is_due = |events: u64| {
+            if events.is_multiple_of(100) {
+                let events = grouped(events);
+                progress.show(format!("testing {}: seed {seed}, {events} events", part.name()));
+            }
+            // An earlier seed may have decided the part meanwhile.
+            cutoff.excludes(seed) || started.elapsed().as_secs() > 60 * RUN_MINUTES
+        };
+        let trial = resolve(cli, lab, part, seed)
+            .and_then(|it| Ok(Trial::until(&*it.subject, part, &it.case, &is_due)?))
+            .inspect_err(|_| cutoff.stop_after(seed))?;
+        if trial.report.verdict != Verdict::Pass {
+            cutoff.stop_after(seed);
         }
-    };
-    std::thread::scope(|scope| {
-        for _ in 1..arguments.jobs() {
-            scope.spawn(work);
+        // Without a given number of seeds, the part ends once its first runs have enough events together.
+        let mut events_by_seed = events_by_seed.lock().expect("no run holds the lock");
+        events_by_seed.insert(seed, trial.report.events);
+        let mut total = 0;
+        for (seed, events) in &*events_by_seed {
+            total += events;
+            if arguments.seeds.is_none() && lab.is_enough(part, seed + 1, total) {
+                cutoff.stop_after(*seed);
+            }
         }
-        work();
+        Ok(trial)
     });
-    done.into_inner()
-        .expect("no run holds the lock")
-        .into_values()
-        .take(end.into_inner() as usize)
-        .collect()
+    trials.into_iter().collect()
 }
 
 /// Shrinks the last run of `outcome`, tells it, and saves it.
