@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Write as _};
 
-use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
+use unicode_width::UnicodeWidthStr as _;
 
 use crate::history::{Clock, Moment, OperationId, Outcome, ProcessId};
 use crate::interval::{Band, WindowOperation};
-use crate::text::{event_time, quotient};
+use crate::text::{clip, event_time, quotient};
 
 /// The widest line drawn.
 const WIDTH: usize = 100;
@@ -73,19 +73,9 @@ fn band_row(band: &Band, columns: &Columns) -> String {
     let end = band.to.filter(|to| columns.times.last().is_none_or(|last| to <= last));
     let close = if end.is_some() { ']' } else { '>' };
     let end = end.map_or(columns.width - 1, place).clamp(start + 2, columns.width - 1);
-    let label = cut_to(&band.label, end - start - 1);
+    let label = clip(&band.label.replace(char::is_control, " "), end - start - 1, "");
     let rest = end - start - 1 - label.width();
     format!("{:start$}[{label}{:=<rest$}{close}", "", "")
-}
-
-/// Returns the part of a text that fits into `width` columns of one line.
-pub(crate) fn cut_to(text: &str, width: usize) -> String {
-    let mut room = width;
-    let fits = text.chars().map_while(|letter| {
-        room = room.checked_sub(letter.width().unwrap_or(1))?;
-        Some(if letter.is_control() { ' ' } else { letter })
-    });
-    fits.collect()
 }
 
 /// Lists the operations by number, one per line.
@@ -252,7 +242,7 @@ fn bar(
 }
 
 fn cut(text: &str, width: usize) -> String {
-    if text.width() <= width { cut_to(text, usize::MAX) } else { cut_to(text, width - 3) + "..." }
+    clip(&text.replace(char::is_control, " "), width, "...")
 }
 
 #[cfg(test)]

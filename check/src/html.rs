@@ -271,7 +271,7 @@ impl<'a> Drawing<'a> {
         let label = if full.width() <= room {
             full
         } else if room > 6 {
-            diagram::cut_to(&full, room - 1) + "\u{2026}"
+            crate::text::clip(&full.replace(char::is_control, " "), room, "\u{2026}")
         } else {
             number.to_string()
         };

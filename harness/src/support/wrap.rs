@@ -1,18 +1,15 @@
 //! Fits text into the columns of a screen.
 
-use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+use orrery_check::text::fitting;
+use unicode_width::UnicodeWidthStr;
 
 /// Stands for what a text leaves out.
 pub(crate) const ELLIPSIS: &str = " ..";
 
 /// Splits `text` at the last space within `width` columns, or inside a word that is too long. The first part is not empty.
 pub(crate) fn split(text: &str, width: usize) -> (&str, &str) {
-    let mut used = 0;
-    let overflow = text.char_indices().find(|(_, letter)| {
-        used += letter.width().unwrap_or(1);
-        used > width
-    });
-    let Some((end, letter)) = overflow else { return (text, "") };
+    let end = fitting(text, width).len();
+    let Some(letter) = text[end..].chars().next() else { return (text, "") };
     let next = end + letter.len_utf8();
     let space = text[..next].rfind(' ').filter(|space| !text[..*space].trim().is_empty());
     let (first, rest) = text.split_at(space.unwrap_or(if end == 0 { next } else { end }));

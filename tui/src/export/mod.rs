@@ -32,8 +32,8 @@ use std::fmt::Write as _;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
+use orrery_check::text::clip;
 use orrery_harness::session::{Row, Session, SessionError};
-use orrery_sim::text::beginning;
 use serde_json::Value as Json;
 
 use crate::ui::app::press;
@@ -350,20 +350,12 @@ fn is_control(letter: char) -> bool {
     letter.is_control() || matches!(letter, '\u{2028}' | '\u{2029}')
 }
 
-/// At most this many characters of a text, in one line.
+/// At most this many columns of a text, in one line.
 fn line(text: &str, most: usize) -> String {
-    cut(text, most).replace(is_control, " ")
+    clip(text, most, "...").replace(is_control, " ")
 }
 
 /// A text on one line, inside of XML or HTML.
 pub(crate) fn escaped(text: &str) -> String {
     orrery_check::xml::escape(&text.replace(is_control, " "))
-}
-
-/// At most this many characters of a text.
-fn cut(text: &str, most: usize) -> String {
-    if text.chars().count() <= most {
-        return text.to_owned();
-    }
-    beginning(text, most.saturating_sub(3), "...")
 }

@@ -2,6 +2,7 @@
 
 use std::ops::RangeInclusive;
 
+use orrery_check::text::clip;
 use orrery_check::xml::{svg_line, svg_text};
 use orrery_harness::marks::leads;
 use orrery_harness::session::{Row, RowKind, Session, SessionError};
@@ -166,7 +167,7 @@ fn messages(rows: &[std::rc::Rc<Row>], canvas: &mut Canvas, lines: &mut Vec<Stri
             let (x, y) = (u64::midpoint(a.0, b.0) + 3, u64::midpoint(a.1, b.1));
             let label =
                 payload.split([',', '{']).next().filter(|head| head.starts_with(&row.title));
-            let title = super::cut(label.unwrap_or(&row.title).trim_end(), 28);
+            let title = clip(label.unwrap_or(&row.title).trim_end(), 28, "...");
             lines.extend(canvas.label("l", (x, y + 8), &title));
         }
     }
@@ -178,7 +179,7 @@ fn event(row: &Row, canvas: &mut Canvas, lines: &mut Vec<String>) {
     let y = row.node.map(Canvas::y);
     if matches!(row.kind, RowKind::Fault { .. } | RowKind::Panic) {
         let y = y.unwrap_or(TOP);
-        let label = canvas.label("t", (x + 8, y - 8), &super::cut(&row.title, 40));
+        let label = canvas.label("t", (x + 8, y - 8), &clip(&row.title, 40, "..."));
         lines.push(format!(
             "<path class=\"f\" d=\"M{x} {} l6 6 l-6 6 l-6 -6 z\"><title>{title}</title></path>{}",
             y - 6,

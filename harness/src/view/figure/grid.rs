@@ -1,6 +1,7 @@
 //! Pieces of text at their places on a grid of characters.
 
-use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+use orrery_check::text::clip;
+use unicode_width::UnicodeWidthStr;
 
 use orrery_sim::NodeId;
 use orrery_sim::figure::{Cell, Stage, Tone};
@@ -64,15 +65,7 @@ impl Span {
 pub(super) fn clipped(text: &str, width: usize) -> String {
     let is_plain = text.bytes().all(|byte| byte.is_ascii_graphic() || byte == b' ');
     let text = if is_plain { text.to_string() } else { one_line(text).replace('\t', " ") };
-    if text.width() <= width {
-        return text;
-    }
-    let mut used = 0;
-    let fits = |letter: &char| {
-        used += letter.width().unwrap_or(0);
-        used < width
-    };
-    text.chars().take_while(fits).chain((0 < width).then_some('~')).collect()
+    clip(&text, width, "~")
 }
 
 /// Lines of spans. The spans of a line are in order and do not overlap.

@@ -5,13 +5,14 @@ mod steps;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
+use orrery_check::text::clip;
 use orrery_harness::marks::leads;
 use orrery_harness::session::{Row, RowKind, Session};
 use orrery_sim::NodeId;
 use orrery_sim::step::Arrival;
 
 use super::spans::{Being, Span, spans};
-use super::{ExportError, Format, chosen, cut, escaped};
+use super::{ExportError, Format, chosen, escaped};
 use crate::ui::text::Line;
 use crate::ui::theme::Tone;
 use steps::{Hidden, Step, first_word, steps};
@@ -224,7 +225,7 @@ impl<'a> Canvas<'a> {
         let (header, bottom) = (self.session.header(), self.y - 10);
         let mut title = vec![header.scenario.clone(), format!("seed {}", header.seed)];
         title.extend(header.bugs.iter().map(|bug| format!("bug {bug}")));
-        self.put("t", (self.text, 18), &cut(&title.join(", "), COLUMNS));
+        self.put("t", (self.text, 18), &clip(&title.join(", "), COLUMNS, "..."));
         for (node, x) in self.lanes.clone() {
             self.put("b c", (x, 18), &self.session.groups().name_of(node));
             self.path("lane", &format!("M{x} {TOP}V{bottom}"));

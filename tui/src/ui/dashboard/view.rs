@@ -233,7 +233,7 @@ pub(super) fn coverage(dashboard: &Dashboard, theme: &Theme, width: usize) -> Ve
 /// A sign, a name, and a number to the right.
 fn row((sign, tone): (&str, Tone), name: &str, number: &str, width: usize, theme: &Theme) -> Line {
     let room = width.saturating_sub(number.chars().count() + 4);
-    let name = crate::ui::render::text::clip(name, room, theme.signs.ellipsis);
+    let name = orrery_check::text::clip(name, room, theme.signs.ellipsis);
     let line = Line::of(tone, format!("{sign} ")).then(Tone::Plain, name);
     line.pad_to(width.saturating_sub(number.chars().count() + 1)).then(tone, number)
 }

@@ -330,7 +330,7 @@ impl Picker {
             let is_chosen = place == self.chosen;
             let (sign, tone) =
                 if is_chosen { (theme.signs.cursor, Tone::Selected) } else { (" ", Tone::Title) };
-            let name = crate::ui::render::text::clip(&name, names, theme.signs.ellipsis);
+            let name = orrery_check::text::clip(&name, names, theme.signs.ellipsis);
             let line = Line::of(Tone::Focus, format!("{sign} ")).then(tone, name).pad_to(names + 4);
             line.then(Tone::Role, format!("{kind:kinds$}")).then(Tone::Plain, title)
         };

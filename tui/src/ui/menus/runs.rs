@@ -1,11 +1,11 @@
 //! The tree of runs that `T` opens.
 
+use orrery_check::text::clip;
 use orrery_sim::SimTime;
 
 use super::menu::{Entry, List, Menu, Then};
 use crate::ui::input::action::Action;
 use crate::ui::panes::words;
-use crate::ui::render::text::clip;
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::branches::Branch;
 use crate::ui::state::model::Model;

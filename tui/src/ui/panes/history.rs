@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use orrery_check::text::clip;
 use orrery_harness::properties::{PropertyKind, PropertyStatus};
 use orrery_harness::report::{Failure, GoalReport};
 use orrery_harness::session::OperationView;
@@ -10,7 +11,7 @@ use unicode_width::UnicodeWidthStr as _;
 
 use crate::ui::input::action::Action;
 use crate::ui::input::keys::key_of;
-use crate::ui::render::text::{Line, clip};
+use crate::ui::render::text::Line;
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
 

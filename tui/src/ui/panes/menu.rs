@@ -1,5 +1,6 @@
 //! A list to choose from, over the panes.
 
+use orrery_check::text::clip;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
@@ -8,7 +9,7 @@ use crate::ui::input::mouse::Mouse;
 use crate::ui::input::prompt::Prompt;
 use crate::ui::menus::menu::{Menu, Then};
 use crate::ui::render::frame::{self, Caption};
-use crate::ui::render::text::{Line, Pen, clip, draw_lines};
+use crate::ui::render::text::{Line, Pen, draw_lines};
 use crate::ui::render::theme::{Theme, Tone};
 
 /// The minimum width of a list, if there is room.

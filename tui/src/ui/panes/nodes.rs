@@ -1,12 +1,13 @@
 //! The nodes at the cursor: a table, the links that are cut, and details of the selected node.
 
+use orrery_check::text::clip;
 use orrery_harness::session::NodeView;
 use orrery_sim::plan::Behaviour;
 use orrery_sim::{Duration, SimTime, Value};
 
 use crate::ui::navigation::index::Lane;
 use crate::ui::render::names::with_names;
-use crate::ui::render::text::{Line, clip};
+use crate::ui::render::text::Line;
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
 

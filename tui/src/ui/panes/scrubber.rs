@@ -1,5 +1,6 @@
 //! An overview of the whole run: the number of events over time, the landmarks, and the cursor.
 
+use orrery_check::text::clip;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
@@ -9,7 +10,7 @@ use orrery_harness::{Mark, MarkKind};
 use orrery_sim::SimTime;
 use orrery_sim::plan::NodeChange;
 
-use crate::ui::render::text::{Pen, clip};
+use crate::ui::render::text::Pen;
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
 

@@ -1,12 +1,13 @@
 //! A state as a tree of lines, and what changed in it.
 
+use orrery_check::text::clip;
 use orrery_harness::story::{Notation, key_text};
 use orrery_sim::Value;
 use orrery_sim::figure::Strip;
 use orrery_sim::internal::{Difference, differences};
 
 use crate::ui::render::signs::Signs;
-use crate::ui::render::text::{Line, clip};
+use crate::ui::render::text::Line;
 use crate::ui::render::theme::Tone;
 
 /// The number of items shown at the end of a long list.

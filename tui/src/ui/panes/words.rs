@@ -169,7 +169,7 @@ pub fn ahead(time: SimTime, now: SimTime) -> String {
 
 /// `value` in one line of at most about `limit` letters.
 pub fn short_value(value: &Value, limit: usize, ellipsis: &str) -> String {
-    crate::ui::render::text::clip(&Notation::RUST.write(value), limit, ellipsis)
+    orrery_check::text::clip(&Notation::RUST.write(value), limit, ellipsis)
 }
 
 /// The links that are cut, in words: `{n1 n2} ╳ {n3 n4 n5}`, or one by one.

@@ -2,12 +2,13 @@
 
 use std::borrow::Cow;
 
+use orrery_check::text::{clip, fitting};
 use orrery_harness::text::shown;
 use orrery_sim::NodeId;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
-use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+use unicode_width::UnicodeWidthStr;
 
 use super::names::with_names;
 use super::theme::{Theme, Tone};
@@ -145,25 +146,8 @@ fn in_cells(text: &str) -> Cow<'_, str> {
 
 /// The longest beginning of `text` that fits into `width` cells, but at least one character, and the rest.
 fn split_at_width(text: &str, width: usize) -> (&str, &str) {
-    let mut used = 0;
-    for (position, letter) in text.char_indices() {
-        used += letter.width().unwrap_or(0);
-        if width < used && 0 < position {
-            return text.split_at(position);
-        }
-    }
-    (text, "")
-}
-
-/// `text` in at most `width` cells; where something is left out, it ends with `ellipsis`.
-pub fn clip(text: &str, width: usize, ellipsis: &str) -> String {
-    if text.width() <= width {
-        return text.into();
-    }
-    match width.checked_sub(ellipsis.width()) {
-        None | Some(0) => ellipsis.chars().take(width).collect(),
-        Some(room) => format!("{}{ellipsis}", split_at_width(text, room).0),
-    }
+    let first_letter = text.chars().next().map_or(0, char::len_utf8);
+    text.split_at(fitting(text, width).len().max(first_letter))
 }
 
 pub use orrery_harness::words::grouped;

@@ -1,5 +1,6 @@
 //! The words and signs of the story view: for an event that no headline tells, and for the parts of a scene.
 
+use orrery_check::text::clip;
 use orrery_harness::internal::Fate;
 use orrery_harness::session::{Row, RowKind};
 use orrery_harness::words::{arrival, grouped, span};
@@ -8,7 +9,7 @@ use orrery_sim::{NodeId, SimTime};
 
 use super::scene::{Arrow, Meaning, MilestoneKind, Scene};
 use crate::ui::panes::{message_tone, words};
-use crate::ui::render::text::{Line, clip};
+use crate::ui::render::text::Line;
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
 

@@ -7,6 +7,7 @@
 use std::cmp::Reverse;
 use std::ops::Range;
 
+use orrery_check::text::clip;
 use orrery_harness::figure::Shape;
 use orrery_harness::timeline::{Bar, TrackKind};
 use orrery_sim::SimTime;
@@ -14,7 +15,7 @@ use orrery_sim::figure::Tone as BarTone;
 use ratatui::style::{Modifier, Style};
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::ui::render::text::{Pen, clip};
+use crate::ui::render::text::Pen;
 use crate::ui::render::theme::{Theme, Tone};
 
 /// The fewest columns of a bar on which the beginning of a long label says something.
