@@ -62,7 +62,7 @@ impl ClientNames {
         operations.into_iter().map(line).collect()
     }
 
-    /// Returns [`Explanation::sentence`] with these names. That field is released as text, so they are put in afterwards.
+    /// Returns [`Explanation::sentence`] with these names. The checkers know only the numbers of processes, so the names are put in afterwards.
     pub fn sentence(&self, explanation: &Explanation) -> String {
         let mut sentence = explanation.sentence.clone();
         for WindowOperation { process, description, .. } in &explanation.window {

@@ -67,6 +67,10 @@ pub enum Unknown {
     /// A history without operations proves nothing. Usually the workload never ran, or a reader
     /// recognized no line of its input.
     NoOperations,
+    /// No operation has completed, so no response could have been wrong.
+    NoneCompleted,
+    /// Operations have completed, but none of the reads, so no response could have been wrong.
+    NoneObserved,
     /// The budget was exhausted on these keys. No other key has a violation.
     BudgetSpent {
         /// The budget of each key.
@@ -92,20 +96,11 @@ pub enum Unknown {
     },
 }
 
-// `Unknown` is released and cannot gain a variant, so these two reasons are texts of `Ambiguous`.
-const NONE_COMPLETED: &str = "no operation completed, so nothing was checked";
-const NONE_OBSERVED: &str = "no read returned a value, so nothing was checked";
-
 impl Unknown {
-    /// The reason for a history in which no response could have been wrong.
-    pub(crate) fn vacuous(has_completed: bool) -> Self {
-        Self::Ambiguous(if has_completed { NONE_OBSERVED } else { NONE_COMPLETED }.to_owned())
-    }
-
     /// Whether the history has operations and no violation, but only because no response could have been wrong: no
     /// operation completed, or no read did. A caller that judges a part of a longer history may accept that.
-    pub fn is_vacuous(&self) -> bool {
-        matches!(self, Self::Ambiguous(why) if why == NONE_COMPLETED || why == NONE_OBSERVED)
+    pub const fn is_vacuous(&self) -> bool {
+        matches!(self, Self::NoneCompleted | Self::NoneObserved)
     }
 }
 
@@ -113,6 +108,8 @@ impl fmt::Display for Unknown {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::NoOperations => f.write_str("a history without operations proves nothing"),
+            Self::NoneCompleted => f.write_str("no operation completed, so nothing was checked"),
+            Self::NoneObserved => f.write_str("no read returned a value, so nothing was checked"),
             Self::Ambiguous(what) => f.write_str(what),
             Self::NoOrderFound { level, transactions } => write!(
                 f,

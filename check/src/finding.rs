@@ -60,7 +60,8 @@ impl Report {
     /// Turns *holds* into *unknown*, for a history in which no response could have been wrong.
     pub(crate) fn without_evidence(mut self, has_completed: bool) -> Self {
         if self.holds() {
-            self.finding = Finding::Unknown(Unknown::vacuous(has_completed));
+            let reason = if has_completed { Unknown::NoneObserved } else { Unknown::NoneCompleted };
+            self.finding = Finding::Unknown(reason);
             self.strongest_kept.clear();
         }
         self

@@ -116,9 +116,8 @@ fn by_model(
     let report = &mut examined.report;
     // A model accepts clients that only write, but these workloads always read.
     if report.holds() && !has_read {
-        let why = String::from("no read returned a value, so nothing was checked");
         *report = Report::new(
-            orrery_check::Finding::Unknown(Unknown::Ambiguous(why)),
+            orrery_check::Finding::Unknown(Unknown::NoneObserved),
             report.operations,
             report.keys,
             report.steps,
@@ -150,6 +149,10 @@ fn by_rules(
     let recorded = read::read(records, &test)?;
     let healed_at = records.faults().iter().try_fold(0, |last, fault| Some(fault.to?.max(last)));
     let operations = &recorded.operations;
+    let report = |finding| Report::new(finding, operations.len(), 1, operations.len() as u64);
+    if !operations.iter().any(Operation::is_ok) {
+        return Ok(report(orrery_check::Finding::Unknown(Unknown::NoneCompleted)));
+    }
     let finding = match finding(test, &recorded, healed_at) {
         Finding::Holds => orrery_check::Finding::Holds(Witness::NoPattern {
             patterns: patterns(workload).to_vec(),
@@ -161,14 +164,11 @@ fn by_rules(
             orrery_check::Finding::Violated(Box::new(explanation(workload, &recorded, &violation)))
         }
     };
-    Ok(Report::new(finding, operations.len(), 1, operations.len() as u64))
+    Ok(report(finding))
 }
 
 fn finding(mut test: Test, recorded: &Recorded, mut healed_at: Option<u64>) -> Finding {
     let operations = &recorded.operations;
-    if !operations.iter().any(Operation::is_ok) {
-        return Finding::Unknown("no operation completed, so nothing was checked".to_owned());
-    }
     let last_update = operations.iter().rfind(|operation| is_update(operation));
     let updated_at = last_update.map_or(0, |update| update.invoked.time);
     if let Some(time) = recorded.first_final {
