@@ -143,7 +143,7 @@ pub(crate) fn operations<P: OfBodies>(history: HistoryRef<'_, P>) -> Vec<Operati
                 open.insert(entry.operation, operations.len());
                 operations.push(Operation {
                     client: entry.operation.client.0,
-                    node: entry.node.map_or(0, |node| node.0),
+                    node: entry.node.map(|node| node.0),
                     request: Arc::clone(request.json()),
                     invoked: moment,
                     ended: None,

@@ -21,8 +21,8 @@ pub struct Moment {
 pub struct Operation {
     /// The client that sent the request.
     pub client: u32,
-    /// The node that received the request.
-    pub node: u32,
+    /// The node that received the request. `None` if that is not known, as in Maelstrom's files.
+    pub node: Option<u32>,
     /// The request, after [`Test::complete`](crate::Test::complete).
     pub request: Arc<Json>,
     /// When the client sent the request.
@@ -34,6 +34,11 @@ pub struct Operation {
 }
 
 impl Operation {
+    /// Returns the node that received the request, as messages name it.
+    pub(crate) fn server(&self) -> String {
+        self.node.map_or_else(|| String::from("a node"), |node| format!("n{node}"))
+    }
+
     /// Returns the reply, or null if the outcome is not ok.
     pub(crate) fn reply(&self) -> &Json {
         if let Outcome::Ok(reply) = &self.outcome { reply } else { &Json::Null }

@@ -45,7 +45,7 @@ impl Finals {
                 let last = history.iter().rfind(|operation| is_update(operation));
                 let updated_at = last.map_or(0, |update| update.invoked.time);
                 let from = healed_at.max(updated_at).saturating_add(test.settle);
-                if history.iter().all(Operation::has_known_node) {
+                if history.iter().all(|operation| operation.node.is_some()) {
                     Self::From(from, entries.map(<[u32]>::to_vec))
                 } else {
                     Self::Recorded(from)
@@ -77,7 +77,7 @@ impl Finals {
             }
         };
         let nodes: BTreeSet<_> =
-            reads.iter().filter(|read| self.includes(read)).map(|read| read.node).collect();
+            reads.iter().filter(|read| self.includes(read)).filter_map(|read| read.node).collect();
         let is_asked = |node: &u32| entries.as_ref().is_none_or(|entries| entries.contains(node));
         match (1..=test.nodes).filter(is_asked).find(|node| !nodes.contains(node)) {
             Some(node) if !test.as_maelstrom || nodes.is_empty() => Err(Finding::Unknown(format!(

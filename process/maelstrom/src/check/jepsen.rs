@@ -32,7 +32,7 @@ pub(super) fn successes(test: &Test, history: &[Operation], original: &[Operatio
         if let Some((_, first)) = both.find(|(seen, _)| seen.ended.is_some() && !seen.is_ok()) {
             test.check_form(first)?;
             return Err(if is_echo {
-                violated(EVERY_ECHO, format!("n{} returned no echo", first.node), first, &[])
+                violated(EVERY_ECHO, format!("{} returned no echo", first.server()), first, &[])
             } else {
                 violated("each type succeeds", format!("no {name} succeeded"), first, &[])
             });

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_check::Clock;
 use orrery_check::record::{Place, Record, RecordKind, Value};
 use orrery_check::subject::{Options, subject};
 use orrery_check::transactions::{LIST_APPEND, RW_REGISTER};
+use orrery_check::{Clock, Explanation};
 use serde_json::json;
 
 use crate::isolation::{READ_COMMITTED, READ_UNCOMMITTED, STRICT};
@@ -113,8 +113,8 @@ impl Key<'_> {
             let mut due = self.writers.iter().filter(|(_, writer)| writer.precedes(read));
             if let Some((value, writer)) = due.find(|(value, _)| !shown.contains(value)) {
                 let what = format!(
-                    "the final read of key {name} on n{} is {}, although {value} was written",
-                    read.node,
+                    "the final read of key {name} on {} is {}, although {value} was written",
+                    read.server(),
                     brief(result)
                 );
                 return Err(violated("no lost writes", what, read, &[writer]));
@@ -139,11 +139,11 @@ impl Key<'_> {
             return Ok(());
         };
         let what = format!(
-            "key {name} ends as {} on n{}, but as {} on n{}",
+            "key {name} ends as {} on {}, but as {} on {}",
             brief(result),
-            read.node,
+            read.server(),
             brief(expected),
-            first.node
+            first.server()
         );
         Err(violated("replicas converge", what, read, &[first]))
     }
@@ -238,10 +238,19 @@ fn check_level(test: &Test, history: &[Operation], model: &str, level: &str) -> 
             "the search for an order that satisfies {model} was too long: run fewer transactions"
         ))),
         orrery_check::Finding::Violated(explanation) => {
-            let what = crate::compat::anomaly(&explanation);
+            let what = anomaly(&explanation);
             Err(bridge::violation(&model.to_ascii_lowercase(), what, history, *explanation, &[]))
         }
     }
+}
+
+/// Describes an anomaly of transactions. It leaves out the level, which the rule names already, and each `at #17`, which
+/// the reader would take for an event.
+fn anomaly(explanation: &Explanation) -> String {
+    let sentence = explanation.sentence.trim_end_matches('.');
+    let mut parts = sentence.split_once(": ").map_or(sentence, |(_, why)| why).split(" at #");
+    let first = parts.next().into_iter();
+    first.chain(parts.map(|part| part.trim_start_matches(char::is_numeric))).collect()
 }
 
 fn record(has_lists: bool, operation: &Operation, entry: &bridge::Entry) -> Record {

@@ -7,7 +7,6 @@ use orrery_check::formats::Reader;
 use orrery_check::record::{ReadError, Record, RecordKind, Value};
 use serde_json::json;
 
-use crate::compat::UNKNOWN_NODE;
 use crate::json::kind;
 use crate::{Json, Moment, Operation, Outcome, Test, Workload};
 
@@ -70,7 +69,7 @@ impl Recorded {
         }
         self.operations.push(Operation {
             client,
-            node: UNKNOWN_NODE,
+            node: None,
             request: request.into(),
             invoked,
             ended: None,

@@ -38,7 +38,7 @@ impl Script {
         let node = (client - 1) % self.test.nodes + 1;
         self.history.push(Operation {
             client,
-            node,
+            node: Some(node),
             request: Arc::new(request),
             invoked,
             ended,
