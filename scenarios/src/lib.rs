@@ -29,7 +29,7 @@ mod tools;
 use cases::{
     adaptive, catalogue, compare, experiment, groups, overrides, scenario, settings, token,
 };
-use document::{compat, error, expression, knobs, paths, tree};
+use document::{error, expression, knobs, paths, rejection, tree};
 use format::{
     command, folders, key_value, keys, plan_file, property_test, read, saved, short_keys, write,
 };

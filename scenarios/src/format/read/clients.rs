@@ -7,10 +7,10 @@ use orrery_harness::subject::Subject;
 use orrery_sim::registration::Workload;
 use orrery_sim::{Duration, Law};
 
-use crate::compat::Rejection;
 use crate::error::Problems;
 use crate::keys;
 use crate::property_test::{MIX_OF_TEST, case_of};
+use crate::rejection::Rejection;
 use crate::tree::Tree;
 
 use super::fields::{Fields, duration, limited, list, millionths, time, whole};

@@ -7,10 +7,10 @@ use std::str::FromStr;
 
 use orrery_sim::{ClientId, Duration, DurationRange, NodeId, Probability, SimTime};
 
-use crate::compat::Rejection;
 use crate::error::{Problem, Problems};
 use crate::keys::paths_to;
 use crate::quantity::{Quantity, Ratio};
+use crate::rejection::Rejection;
 use crate::short_keys::{Kind as FaultKind, path_of};
 use crate::tree::{Entry, Table, Tree, Value};
 use crate::usual::{meant, path_meant, synonym};

@@ -5,8 +5,8 @@ use serde_json::Value as Json;
 use orrery_harness::subject::Subject;
 
 use super::fields::{MOVE_UP, explained};
-use crate::compat::Rejection;
 use crate::error::{Problem, Problems};
+use crate::rejection::Rejection;
 use crate::short_keys::{Kind as FaultKind, path_of};
 use crate::tree::{Entry, Table, Tree, Value};
 

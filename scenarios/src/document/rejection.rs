@@ -1,4 +1,4 @@
-//! Data that released functions carry in a string, because their types cannot change.
+//! Reads the text with which a protocol or a parser rejects a value. Users write such texts in `Registration::set_up`.
 
 use crate::error::Problem;
 
