@@ -355,7 +355,7 @@ pub(super) fn notes(
         let Some(mut fields) = Fields::of(tree, "an entry of `notes`", problems) else { continue };
         let (when, say) = (fields.get("when"), fields.get("say"));
         // The scenario has already selected the notes by these keys.
-        fields.get(keys::WITH);
+        fields.mark_as_read(&[keys::WITH]);
         super::bugs(fields.get(keys::WITHOUT_BUGS), around.subject, problems);
         fields.finish(&keys::NOTE.names, problems);
         if when.is_none() || say.is_none() {

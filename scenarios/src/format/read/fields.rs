@@ -54,6 +54,13 @@ impl<'t> Fields<'t> {
         self.table.get(key)
     }
 
+    /// Notes that other code reads these keys. That gives them their place among the keys that an error lists.
+    pub(crate) fn mark_as_read(&mut self, keys: &[&'static str]) {
+        for key in keys {
+            self.entry(key);
+        }
+    }
+
     /// Reports the keys that are not `declared`.
     pub(crate) fn finish(self, declared: &[&'static str], problems: &mut Problems) {
         debug_assert!(declared.iter().all(|key| self.asked.contains(key)), "a key is never read");

@@ -29,14 +29,14 @@ use serde_json::Value as Json;
 use orrery_harness::Case;
 use orrery_harness::subject::Subject;
 use orrery_sim::plan::{Item, Plan};
-use orrery_sim::{Predicate, TiePolicy, Vocabulary, vocabulary};
+use orrery_sim::{Predicate, SimTime, TiePolicy, Vocabulary, vocabulary};
 
 use crate::command::{CHECKER, CLIENT, COMMAND, COMMANDS, SETUP};
 use crate::error::{Problem, Problems};
 use crate::keys::{self, GROUPS};
 use crate::plan_file::PlanFile;
 use crate::short_keys::{KEYS, Kind as FaultKind};
-use crate::tree::{Tree, Value};
+use crate::tree::{Entry, Tree, Value};
 use orrery_sim::suggest::did_you_mean;
 
 use names::Named;
@@ -233,65 +233,21 @@ pub(crate) fn case(
 ) -> Option<Case> {
     let header = header(document, problems);
     let mut fields = Fields::of(document, SCENARIO, problems)?;
-    // These have been expanded. They come first among the keys that an error lists.
-    let expanded =
-        KEYS.map(|(key, _)| key).into_iter().chain(FaultKind::OF_NODES.map(FaultKind::word));
-    for key in expanded.chain(["random_faults"]) {
-        fields.get(key);
-    }
-    for key in
-        ["format", "title", "about", "protocol", "seed", ONE_SEED, "knobs", SETTINGS, NUMBERS]
-    {
-        fields.get(key);
-    }
-    if let Some(flag) = fields.get(crate::folders::RELATIVE_FOLDERS) {
-        boolean(flag, problems);
-    }
-    // At this point, the command of a protocol that takes one has been moved to its parameters.
-    if let Some((entry, subject)) = fields.entry(COMMAND).or(fields.entry(CHECKER)).zip(subject) {
-        let message = format!("the protocol `{}` runs no programs", subject.name());
-        problems
-            .push(Problem::at(&entry.key_place, message).help("write `protocol = \"process\"`"));
-    }
-    for key in [GROUPS, COMMANDS, CLIENT, SETUP] {
-        fields.get(key);
-    }
+    check_keys_of_earlier_steps(&mut fields, subject, problems);
     // Only the protocol reads groups. Without it, each name of a group would be a false error.
     if subject.is_none() && document.at(GROUPS).is_some() && !problems.is_empty() {
         return None;
     }
-    let entry = document.as_table().and_then(|table| table.get("parameters"));
-    let parts = match entry {
-        Some(entry) => Parts::of(&entry.value, subject),
-        None => subject.and_then(|subject| Parts::of_groups(&*subject.definition()?)),
-    };
-    // The parameters may define the nodes. Until they can be read, errors about nodes could be false.
-    if let Some(entry) = entry
-        && parts.is_none()
-        && (fields.get("nodes").is_none() || entry.value.at(GROUPS).is_some())
-    {
-        let nodes = fields.get("nodes").and_then(Tree::as_count).unwrap_or(1);
-        parameters::parameters(Some(entry), Some((nodes, &entry.value)), subject, problems);
-        if !problems.is_empty() {
-            return None;
-        }
+    let parts = parts(document, subject);
+    if parts.is_none() && are_nodes_unreadable(document, &mut fields, subject, problems) {
+        return None;
     }
     let parts = parts.as_ref().unwrap_or(Parts::NONE);
-    let derived = parts.total().and_then(|total| {
-        let entry = fields.entry("parameters").or(fields.entry("protocol"))?;
-        Some(Tree::new(entry.key_place.clone(), Value::Integer(total.into())))
-    });
-    let count = fields.get("nodes").or(derived.as_ref());
-    if count.is_none() {
-        problems.push(missing("nodes", "say how many there are: `nodes = 3`"));
-    }
+    let count = nodes_value(&mut fields, parts, problems);
+    let count = count.as_ref();
     let most = most_nodes(&header.protocol, fields.get("parameters"), fields.get("topology"));
     let nodes = count.and_then(|tree| fields::limited(tree, "nodes", 1..=most, problems));
-    let stop_at = fields.get("stop_at");
-    if stop_at.is_none() {
-        problems.push(missing("stop_at", "say when the run ends: `stop_at = \"10s\"`"));
-    }
-    let stop_at = stop_at.and_then(|tree| fields::time(tree, problems));
+    let stop_at = stop_at(fields.get("stop_at"), problems);
     let budget = fields.get("event_budget").and_then(|tree| whole(tree, 1, problems));
     let counted = nodes.zip(count);
     let parameters = parameters::parameters(fields.entry("parameters"), counted, subject, problems);
@@ -318,17 +274,13 @@ pub(crate) fn case(
         items: plans.names,
         others: if plan_file.is_some() && has_drawn { Others::Drawn } else { Others::None },
     };
-    let mut written = plan::items(plans.own, &around, problems);
-    let count = written.len();
-    let places = plan::places(&written, problems);
-    let others = plan::items(plan_file.map(|file| &file.items), &around, problems);
-    plan::no_places(&others, problems);
-    written.extend(others);
+    let PlanItems { written, own_count, places } =
+        plan_items(plans.own, plan_file, &around, problems);
     order::check(&written, stop_at, problems);
     machines::check_terminations(&written, subject, problems);
     let new_version = upgrade::new_version(&mut fields, &written, counted, subject, problems);
     let mut items: Vec<Item<Json>> = written.into_iter().map(|(item, _)| item).collect();
-    let interventions = items.split_off(count);
+    let interventions = items.split_off(own_count);
     items.extend(swarm::moments(fields.get("swarm"), &around, problems));
     // Goals and notes may refer to items that a plan file removes. These items then never happen.
     let around = Surroundings { items: plans.mentioned, ..around };
@@ -377,6 +329,105 @@ pub(crate) fn case(
         checks::inherit(&mut case, check, &test.checks);
     }
     Some(case)
+}
+
+/// Goes through the keys that the header, or a step before this reader, has dealt with. They come first among the keys that an error lists.
+fn check_keys_of_earlier_steps(
+    fields: &mut Fields<'_>,
+    subject: Option<&dyn Subject>,
+    problems: &mut Problems,
+) {
+    // The short keys have been expanded.
+    fields.mark_as_read(&KEYS.map(|(key, _)| key));
+    fields.mark_as_read(&FaultKind::OF_NODES.map(FaultKind::word));
+    fields.mark_as_read(&["random_faults"]);
+    // The header has these, and the knobs have been replaced by their values.
+    fields.mark_as_read(&["format", "title", "about", "protocol", "seed", ONE_SEED]);
+    fields.mark_as_read(&["knobs", SETTINGS, NUMBERS]);
+    if let Some(flag) = fields.get(crate::folders::RELATIVE_FOLDERS) {
+        boolean(flag, problems);
+    }
+    // At this point, the command of a protocol that takes one has been moved to its parameters.
+    if let Some((entry, subject)) = fields.entry(COMMAND).or(fields.entry(CHECKER)).zip(subject) {
+        let message = format!("the protocol `{}` runs no programs", subject.name());
+        problems
+            .push(Problem::at(&entry.key_place, message).help("write `protocol = \"process\"`"));
+    }
+    fields.mark_as_read(&[GROUPS, COMMANDS, CLIENT, SETUP]);
+}
+
+fn parameters_entry(document: &Tree) -> Option<&Entry> {
+    document.as_table()?.get("parameters")
+}
+
+/// The named parts of the cluster, which the parameters or the protocol's groups define.
+fn parts(document: &Tree, subject: Option<&dyn Subject>) -> Option<Parts> {
+    match parameters_entry(document) {
+        Some(entry) => Parts::of(&entry.value, subject),
+        None => subject.and_then(|subject| Parts::of_groups(&*subject.definition()?)),
+    }
+}
+
+/// Whether reading must stop, because the parameters may define the nodes and there are problems. Errors about nodes could then be false.
+fn are_nodes_unreadable(
+    document: &Tree,
+    fields: &mut Fields<'_>,
+    subject: Option<&dyn Subject>,
+    problems: &mut Problems,
+) -> bool {
+    let Some(entry) = parameters_entry(document) else { return false };
+    let count = fields.get("nodes");
+    if count.is_some() && entry.value.at(GROUPS).is_none() {
+        return false;
+    }
+    let nodes = count.and_then(Tree::as_count).unwrap_or(1);
+    parameters::parameters(Some(entry), Some((nodes, &entry.value)), subject, problems);
+    !problems.is_empty()
+}
+
+/// The value of `nodes`, or else the total of the parts. An error about that total points to the key that defines the parts.
+fn nodes_value(fields: &mut Fields<'_>, parts: &Parts, problems: &mut Problems) -> Option<Tree> {
+    let derived = parts.total().and_then(|total| {
+        let entry = fields.entry("parameters").or(fields.entry("protocol"))?;
+        Some(Tree::new(entry.key_place.clone(), Value::Integer(total.into())))
+    });
+    let count = fields.get("nodes").cloned().or(derived);
+    if count.is_none() {
+        problems.push(missing("nodes", "say how many there are: `nodes = 3`"));
+    }
+    count
+}
+
+/// Reads `stop_at`, which every scenario needs.
+fn stop_at(tree: Option<&Tree>, problems: &mut Problems) -> Option<SimTime> {
+    if tree.is_none() {
+        problems.push(missing("stop_at", "say when the run ends: `stop_at = \"10s\"`"));
+    }
+    fields::time(tree?, problems)
+}
+
+/// The items of the scenario's own plan, followed by those of the plan file.
+struct PlanItems<'t> {
+    written: plan::Written<'t>,
+    /// How many of them are the scenario's own.
+    own_count: usize,
+    /// The places of the scenario's own items. Those of a plan file cannot have one.
+    places: Vec<u32>,
+}
+
+fn plan_items<'t>(
+    own: Option<&'t Tree>,
+    plan_file: Option<&'t PlanFile>,
+    around: &Surroundings<'_>,
+    problems: &mut Problems,
+) -> PlanItems<'t> {
+    let mut written = plan::items(own, around, problems);
+    let own_count = written.len();
+    let places = plan::places(&written, problems);
+    let others = plan::items(plan_file.map(|file| &file.items), around, problems);
+    plan::no_places(&others, problems);
+    written.extend(others);
+    PlanItems { written, own_count, places }
 }
 
 /// The keys that a document can still have when it is read.

@@ -84,7 +84,8 @@ pub(super) fn swarm(
     if let Some(tree) = fields.get("adaptive") {
         boolean(tree, problems);
     }
-    fields.get(super::upgrade::ROLLBACKS);
+    // This key is read together with `new_version`.
+    fields.mark_as_read(&[super::upgrade::ROLLBACKS]);
     check_aimed(&mut fields, problems);
     fields.finish(&keys::SWARM.names, problems);
     if until <= from || end < until {
