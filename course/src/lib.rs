@@ -15,7 +15,6 @@
 pub mod assignment;
 mod build;
 mod calibrate;
-mod compat;
 mod environments;
 mod error;
 mod evaluate;

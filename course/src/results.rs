@@ -38,7 +38,7 @@ impl Evaluation {
     /// The results without the requirements that the time limit has cut short.
     pub(crate) fn decided(&self) -> Results {
         let decided = self.requirements.iter().filter(|judged| !judged.is_out_of_time);
-        let requirements = decided.map(Judged::released).collect();
+        let requirements = decided.map(Judged::outcome_with_slips).collect();
         Results { assignment: self.assignment.clone(), requirements }
     }
 }
@@ -58,6 +58,43 @@ pub(crate) struct Judged {
 impl From<Outcome> for Judged {
     fn from(outcome: Outcome) -> Self {
         Self { outcome, slips: Vec::new(), run: None, counterexample: None, is_out_of_time: false }
+    }
+}
+
+/// A failure lists each slip among its facts, after these words.
+const SLIP: &str = "a common mistake: ";
+
+impl Judged {
+    /// The outcome, with the slips among the facts of its failure.
+    fn outcome_with_slips(&self) -> Outcome {
+        let mut outcome = self.outcome.clone();
+        if let Some(failure) = &mut outcome.failure {
+            failure.facts.extend(self.slips.iter().map(|slip| format!("{SLIP}{slip}")));
+            failure.has_slips = !self.slips.is_empty();
+        }
+        outcome
+    }
+}
+
+impl From<Evaluation> for Results {
+    fn from(Evaluation { assignment, requirements, .. }: Evaluation) -> Self {
+        let requirements = requirements.iter().map(Judged::outcome_with_slips).collect();
+        Self { assignment, requirements }
+    }
+}
+
+impl From<Evaluation> for DetailedResults {
+    fn from(mut evaluation: Evaluation) -> Self {
+        let mut counterexamples = BTreeMap::new();
+        for Judged { outcome, slips, counterexample, .. } in &mut evaluation.requirements {
+            let Some(mut counterexample) = counterexample.take() else { continue };
+            for slip in slips {
+                counterexample.add_fact(&format!("{SLIP}{slip}"));
+            }
+            counterexamples.insert(outcome.name.clone(), counterexample);
+        }
+        let remarks = std::mem::take(&mut evaluation.remarks);
+        Self { results: evaluation.into(), remarks, counterexamples }
     }
 }
 
@@ -249,9 +286,17 @@ pub struct Failure {
     pub token: Option<String>,
     /// The shrunk, explored or hunted run. If there is one, the sentence, the facts and the story are about it.
     pub saved: Option<SavedRun>,
+    /// Whether the facts name a common mistake. Only hints depend on that, and they follow a new test, so it is not saved.
+    #[serde(skip)]
+    pub(crate) has_slips: bool,
 }
 
 impl Failure {
+    /// Whether the program crashed, reached a limit or made a common mistake. The requirement's hints are not about these.
+    pub fn is_slip(&self) -> bool {
+        self.is_cut_short() || self.has_slips
+    }
+
     /// Whether the program crashed or reached a limit.
     pub(crate) fn is_cut_short(&self) -> bool {
         self.mishap.is_some() || self.rule.as_deref().is_some_and(orrery_process::is_breach)

@@ -8,6 +8,11 @@ impl Assignment {
     pub const NOTE_ON_EDITION: &str =
         "`edition` is ignored: each assignment has one set of tests, that of this release";
 
+    /// Whether nodes must report a role. Up to release 0.1.2, only the handout could say so.
+    pub(crate) fn needs_roles(&self) -> bool {
+        self.roles.unwrap_or_else(|| self.handout().contains("`role`"))
+    }
+
     /// One note for all scenarios and requirements that set `kernel_revision`.
     #[doc(hidden)]
     pub fn note_on_kernel(&self) -> Option<String> {

@@ -20,12 +20,11 @@ use serde::Deserialize;
 use serde_json::{Map, Value as Json};
 
 use crate::Error;
-use crate::compat::Additions;
 use crate::files::{self, Files, Links};
 
 pub(crate) use corners::Corners;
+pub(crate) use requirement::Hunt;
 pub use requirement::{Band, Bounds, Hints, Kind, ManualRequirement, Requirement, Task};
-pub(crate) use requirement::{Hunt, Spec};
 pub(crate) use systems::RUNNING;
 
 pub(crate) const MANIFEST: &str = "assignment.toml";
@@ -87,8 +86,6 @@ pub struct Assignment {
     #[serde(default)]
     limits: corners::Limits,
     reruns: Option<reruns::Reruns>,
-    #[serde(skip)]
-    pub(crate) additions: Additions,
     /// The scenarios that are generated from the limits.
     #[serde(skip)]
     corner_names: BTreeSet<String>,
@@ -195,8 +192,8 @@ impl Assignment {
         let is_builtin = folder.is_none();
         let path = folder.unwrap_or_else(|| Path::new(name)).join(MANIFEST).display().to_string();
         let text = files::text(&files, MANIFEST).unwrap_or_default();
-        let parsed =
-            Self::from_manifest(&text).map_err(|error| Error::toml(&path, &text, &error))?;
+        let parsed: Self =
+            toml::from_str(&text).map_err(|error| Error::toml(&path, &text, &error))?;
         let mut assignment = Self { name: name.into(), files, is_builtin, ..parsed };
         assignment.add_shared_files();
         // This reads every scenario, and a course loads all its assignments. A test validates the built-in ones.

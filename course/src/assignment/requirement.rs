@@ -11,13 +11,6 @@ use serde::{Deserialize, Deserializer};
 
 use super::Corners;
 
-/// All that `assignment.toml` declares for a requirement. A new key belongs here.
-pub(crate) struct Spec {
-    pub requirement: Requirement,
-    pub hunt: Option<Hunt>,
-    pub corners: Option<Corners>,
-}
-
 /// A requirement that the lecturer marks by hand, such as a report.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -68,6 +61,10 @@ pub struct Requirement {
     pub crash_points: bool,
     /// The bounds within which the first scenario is explored.
     pub explore: Option<Bounds>,
+    /// The search for a failing run that follows the runs of the seeds.
+    pub(crate) hunt: Option<Hunt>,
+    /// The scenarios that are generated from the assignment's limits.
+    pub(crate) corners: Option<Corners>,
     /// The limits of a budget.
     #[serde(default)]
     pub bands: Vec<Band>,

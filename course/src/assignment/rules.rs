@@ -28,9 +28,7 @@ impl Assignment {
         let rule = failure.rule.as_ref().and_then(|name| self.rules.get(name));
         // A search can find any mistake, and its failures have no token.
         let is_of_search = failure.token.is_none()
-            && self
-                .specs()
-                .any(|spec| spec.requirement.name == outcome.name && spec.hunt.is_some());
+            && self.requirements.iter().any(|it| it.name == outcome.name && it.hunt.is_some());
         match rule {
             Some(rule) if is_of_search || !rule.except.contains(&outcome.name) => Some(&rule.title),
             _ if is_of_search || failure.is_cut_short() => None,

@@ -5,7 +5,7 @@ use serde_json::Value as Json;
 use toml::de::{DeTable, DeValue};
 
 use super::{
-    Answer, Assignment, Corners, HANDOUT, HIDDEN, Hunt, Kind, Requirement, SOLUTIONS, Spec, TESTS,
+    Answer, Assignment, Corners, HANDOUT, HIDDEN, Hunt, Kind, Requirement, SOLUTIONS, TESTS,
     builtin, is_private, is_public,
 };
 use crate::{Error, Language, Marker, files};
@@ -72,14 +72,13 @@ pub(super) fn assignment(assignment: &Assignment) -> Result<(), Mistake> {
             &format!("write a name as `type`: {NAME}"),
         )?;
     }
-    for (at, spec) in assignment.specs().enumerate() {
-        let requirement = &spec.requirement;
+    for (at, requirement) in assignment.requirements.iter().enumerate() {
         names(requirement, &requirements[..at])
             .and_then(|()| runs(requirement, assignment))
             .and_then(|()| kind(requirement, assignment.answer))
-            .and_then(|()| hunt(&spec, assignment))
-            .and_then(|()| searches(&spec, assignment))
-            .and_then(|()| corners(&spec, assignment))
+            .and_then(|()| hunt(requirement, assignment))
+            .and_then(|()| searches(requirement, assignment))
+            .and_then(|()| corners(requirement, assignment))
             .and_then(|()| points(requirement))
             .map_err(|mistake| Mistake {
                 path: format!("requirements.{at}.{}", mistake.path),
@@ -236,8 +235,8 @@ fn kind(requirement: &Requirement, answer: Answer) -> Result<(), Mistake> {
     ensure(has_aim, "task", "nothing says when it is done: write `when`, `verdict` or `broken`")
 }
 
-fn hunt(spec: &Spec, assignment: &Assignment) -> Result<(), Mistake> {
-    let Spec { requirement, hunt: Some(hunt), .. } = spec else { return Ok(()) };
+fn hunt(requirement: &Requirement, assignment: &Assignment) -> Result<(), Mistake> {
+    let Some(hunt) = &requirement.hunt else { return Ok(()) };
     ensure(requirement.kind == Kind::Safety, Hunt::KEY, "a hunt needs `kind = \"safety\"`")?;
     let message = format!("write a number from 1 to {}", Hunt::MOST_EVENTS);
     ensure((1..=Hunt::MOST_EVENTS).contains(&hunt.events), "hunt.events", &message)?;
@@ -249,9 +248,9 @@ fn hunt(spec: &Spec, assignment: &Assignment) -> Result<(), Mistake> {
     Err(Mistake { path: String::from("hunt.scenario"), message: error.to_string() })
 }
 
-fn searches(spec: &Spec, assignment: &Assignment) -> Result<(), Mistake> {
+fn searches(requirement: &Requirement, assignment: &Assignment) -> Result<(), Mistake> {
     for (key, is_present) in
-        [(Hunt::KEY, spec.hunt.is_some()), ("explore", spec.requirement.explore.is_some())]
+        [(Hunt::KEY, requirement.hunt.is_some()), ("explore", requirement.explore.is_some())]
     {
         let message = "the programs of `linux` cannot be copied for a search: use more `seeds`";
         ensure(!is_present || !assignment.is_for_servers(), key, message)?;
@@ -259,9 +258,9 @@ fn searches(spec: &Spec, assignment: &Assignment) -> Result<(), Mistake> {
     Ok(())
 }
 
-fn corners(spec: &Spec, assignment: &Assignment) -> Result<(), Mistake> {
-    let Some(corners) = &spec.corners else { return Ok(()) };
-    let is_judged = matches!(spec.requirement.kind, Kind::Safety | Kind::Liveness);
+fn corners(requirement: &Requirement, assignment: &Assignment) -> Result<(), Mistake> {
+    let Some(corners) = &requirement.corners else { return Ok(()) };
+    let is_judged = matches!(requirement.kind, Kind::Safety | Kind::Liveness);
     ensure(is_judged, Corners::KEY, "corners need the kind `safety` or `liveness`")?;
     let message =
         "corners need limits: add a table `[limits]`, with a line such as `outage = \"1s\"`";
@@ -275,7 +274,7 @@ fn corners(spec: &Spec, assignment: &Assignment) -> Result<(), Mistake> {
         let path = format!("corners.scenarios.{at}");
         assignment.scenario(name).map_err(|error| Mistake { path, message: error.to_string() })?;
     }
-    match spec.corner_files(assignment, None) {
+    match requirement.corner_files(assignment, None) {
         Ok(_) => Ok(()),
         Err(message) => Err(Mistake { path: Corners::KEY.into(), message }),
     }

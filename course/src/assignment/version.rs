@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use toml::{Table, Value};
 
-use super::{Assignment, HIDDEN, Spec, TESTS};
+use super::{Assignment, HIDDEN, TESTS};
 use crate::Requirement;
 use crate::files::{self, Files};
 use crate::grading::fingerprint;
@@ -48,13 +48,13 @@ impl Assignment {
             self.needs_roles().to_string(),
             shared_files(&self.public_files(), TESTS),
         ];
-        let of_spec = |spec: Spec| {
+        let of_requirement = |requirement: &Requirement| {
             let mut parts = shared.to_vec();
-            parts.extend(tables.get(&*spec.requirement.name).map(|table| deciding_keys(table)));
-            parts.extend(spec.scenarios().map(|name| self.scenario_fingerprint(name)));
-            (spec.requirement.name, of_texts(&parts))
+            parts.extend(tables.get(&*requirement.name).map(|table| deciding_keys(table)));
+            parts.extend(requirement.all_scenarios().map(|name| self.scenario_fingerprint(name)));
+            (requirement.name.clone(), of_texts(&parts))
         };
-        self.specs().map(of_spec).collect()
+        self.requirements.iter().map(of_requirement).collect()
     }
 
     /// The fingerprint of what a requirement's hidden scenarios add to its public test.
@@ -75,9 +75,9 @@ impl Assignment {
     /// The public and hidden scenarios of all requirements.
     pub(crate) fn named_scenarios(&self) -> BTreeSet<String> {
         let mut names: BTreeSet<_> = self.hidden.values().flatten().cloned().collect();
-        for spec in self.specs() {
-            names.extend(spec.scenarios().cloned());
-            let calm_corners = self.calm_corners_of(&spec.requirement);
+        for requirement in &self.requirements {
+            names.extend(requirement.all_scenarios().cloned());
+            let calm_corners = self.calm_corners_of(requirement);
             names.extend(calm_corners.iter().map(|corner| corner.name.clone()));
         }
         names
@@ -92,12 +92,12 @@ impl Assignment {
     }
 }
 
-impl Spec {
+impl Requirement {
     /// The scenarios of the runs and of the hunt, and the bases of the corners.
-    pub(crate) fn scenarios(&self) -> impl Iterator<Item = &String> {
+    pub(crate) fn all_scenarios(&self) -> impl Iterator<Item = &String> {
         let hunted = self.hunt.as_ref().and_then(|hunt| hunt.scenario.as_ref());
         let bases = self.corners.iter().flat_map(|corners| &corners.scenarios);
-        self.requirement.scenarios.iter().chain(hunted).chain(bases)
+        self.scenarios.iter().chain(hunted).chain(bases)
     }
 }
 

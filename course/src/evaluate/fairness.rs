@@ -6,7 +6,6 @@ use orrery_scenarios::Scenario;
 use super::bench::{Bench, Recipe};
 use super::saved::is_long_without_failure;
 use super::{Options, explain};
-use crate::assignment::Spec;
 use crate::files::Scratch;
 use crate::{Assignment, Built, Error, Requirement, SavedRun};
 
@@ -26,22 +25,22 @@ pub(super) fn judges_any_run(
             .iter()
             .all(|key| world.parameters[key] == case.parameters[key])
     };
-    bench.assignment.specs().any(|spec| {
-        hunted_worlds(bench, &spec).unwrap_or_default().iter().any(|world| {
+    bench.assignment.requirements.iter().any(|hunted| {
+        hunted_worlds(bench, hunted).unwrap_or_default().iter().any(|world| {
             let rules = world.parameters["rules"].as_array();
-            (spec.requirement.name == requirement.name || has_same_checker(world))
+            (hunted.name == requirement.name || has_same_checker(world))
                 && rules.is_none_or(|rules| rules.contains(&rule.into()))
         })
     })
 }
 
-fn hunted_worlds(bench: &Bench<'_>, spec: &Spec) -> Option<Vec<Case>> {
-    let hunt = spec.hunt.as_ref()?;
-    let name = hunt.scenario.as_ref().or(spec.requirement.scenarios.first())?;
+fn hunted_worlds(bench: &Bench<'_>, requirement: &Requirement) -> Option<Vec<Case>> {
+    let hunt = requirement.hunt.as_ref()?;
+    let name = hunt.scenario.as_ref().or(requirement.scenarios.first())?;
     let scenario = bench.assignment.scenario(name).ok()?;
     let mut worlds = vec![];
     for set in hunt.worlds() {
-        let overrides = [&spec.requirement.set[..], &set].concat();
+        let overrides = [&requirement.set[..], &set].concat();
         let recipe = Recipe { scenario: &scenario, seed: 0, overrides };
         worlds.push(bench.case(&recipe.with("command", &bench.built.command)).ok()?);
     }

@@ -8,7 +8,6 @@ use orrery_harness::hunt::{Found, Method, Oracle, Search};
 use super::bench::{Bench, Recipe};
 use super::explain::{self, Lost, Origin};
 use super::trials;
-use crate::assignment::Spec;
 use crate::{Counts, Error, Failure, Mishap, Remark, Requirement};
 
 /// The methods of a hunt that names none. A further one would take events from these, and change the marks of an assignment that
@@ -23,12 +22,12 @@ pub(super) const ORIGIN: &str = "Found by a hunt.";
 /// proportion. New kinds of suspects join the `remarks`.
 pub(super) fn search(
     bench: &Bench<'_>,
-    spec: &Spec,
+    requirement: &Requirement,
     first: &Recipe<'_>,
     counts: &mut Counts,
     remarks: &mut Vec<Remark>,
 ) -> Result<Option<Lost>, Error> {
-    let Spec { requirement, hunt: Some(hunt), .. } = spec else { return Ok(None) };
+    let Some(hunt) = &requirement.hunt else { return Ok(None) };
     let named = hunt.scenario.as_ref().map(|name| bench.assignment.scenario(name)).transpose()?;
     let (scenario, worlds) = (named.as_ref().unwrap_or(first.scenario), hunt.worlds());
     let shares = requirement.seeds.max(1).saturating_mul(worlds.len() as u64);

@@ -27,7 +27,7 @@ use orrery_harness::sweep::PlannedFault;
 use orrery_process::Pool;
 use orrery_scenarios::Override;
 
-use crate::assignment::{Answer, Spec};
+use crate::assignment::Answer;
 use crate::files::Scratch;
 use crate::results::{Evaluation, Judged};
 use crate::time_limit::TimeLimit;
@@ -167,11 +167,11 @@ pub(crate) fn evaluate_until(
         time_limit,
     };
     let mut bench = bench.with_new_processes();
-    let is_selected =
-        |spec: &Spec| options.only.is_empty() || options.only.contains(&spec.requirement.name);
+    let is_selected = |requirement: &&Requirement| {
+        options.only.is_empty() || options.only.contains(&requirement.name)
+    };
     let (mut requirements, mut remarks) = (Vec::<Judged>::new(), Vec::new());
-    for spec in assignment.specs().filter(is_selected) {
-        let requirement = &spec.requirement;
+    for requirement in assignment.requirements.iter().filter(is_selected) {
         let outcomes = requirements.iter().map(|judged| &judged.outcome);
         let mut failing = outcomes.filter(|outcome| outcome.verdict != Verdict::Pass);
         if let Some(obstacle) = failing
@@ -186,7 +186,7 @@ pub(crate) fn evaluate_until(
             continue;
         }
         (options.progress)(requirement);
-        requirements.push(judge(&bench, &spec, &mut remarks)?);
+        requirements.push(judge(&bench, requirement, &mut remarks)?);
     }
     for judged in &mut requirements {
         if judged.run.is_some() && bench.is_in_time() {
@@ -206,8 +206,11 @@ pub(crate) fn evaluate_until(
     Ok(Evaluation { assignment: assignment.name.clone(), requirements, remarks })
 }
 
-fn judge(bench: &Bench<'_>, spec: &Spec, remarks: &mut Vec<Remark>) -> Result<Judged, Error> {
-    let requirement = &spec.requirement;
+fn judge(
+    bench: &Bench<'_>,
+    requirement: &Requirement,
+    remarks: &mut Vec<Remark>,
+) -> Result<Judged, Error> {
     if !bench.is_in_time() {
         let next =
             String::from("The time limit of the whole submission ended before this test began.");
@@ -215,7 +218,7 @@ fn judge(bench: &Bench<'_>, spec: &Spec, remarks: &mut Vec<Remark>) -> Result<Ju
         return Ok(Judged { is_out_of_time: true, ..outcome.into() });
     }
     let judged = match bench.assignment.answer {
-        Answer::Node => node::judge(bench, spec, remarks),
+        Answer::Node => node::judge(bench, requirement, remarks),
         Answer::Run => task::judge(bench, requirement).map(Judged::from),
         Answer::Checker => detection::judge(bench, requirement).map(Judged::from),
     };

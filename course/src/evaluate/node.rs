@@ -6,16 +6,15 @@ use super::bench::{Bench, Recipe};
 use super::explain::Lost;
 use super::trials::{self, Trial};
 use super::{budget, exploration, hunt, replies, saved, share};
-use crate::assignment::{Kind, Spec};
+use crate::assignment::Kind;
 use crate::results::Judged;
 use crate::{Counts, Error, Failure, Mishap, Outcome, Remark, Requirement};
 
 pub(super) fn judge(
     bench: &Bench<'_>,
-    spec: &Spec,
+    requirement: &Requirement,
     remarks: &mut Vec<Remark>,
 ) -> Result<Judged, Error> {
-    let requirement = &spec.requirement;
     let scenarios = bench.scenarios(requirement)?;
     let recipes = bench.recipes(requirement, &scenarios, &bench.built.command)?;
     let mut calm = vec![];
@@ -29,7 +28,7 @@ pub(super) fn judge(
         );
         Judged { run, ..Outcome::lost(requirement, counts, 0, failure, next).into() }
     };
-    if let Some(failure) = saved::replay(bench, spec) {
+    if let Some(failure) = saved::replay(bench, requirement) {
         let counts = Counts { seeds: 1, runs: 1, schedules: 1, ..Counts::default() };
         return Ok(nothing(counts, failure));
     }
@@ -67,7 +66,7 @@ pub(super) fn judge(
     if let Some(failure) = exploration::search(bench, requirement, &recipes[0], &mut counts)? {
         return Ok(nothing(counts, failure));
     }
-    if let Some(failure) = hunt::search(bench, spec, &recipes[0], &mut counts, remarks)? {
+    if let Some(failure) = hunt::search(bench, requirement, &recipes[0], &mut counts, remarks)? {
         return Ok(nothing(counts, failure));
     }
     Ok(match requirement.kind {

@@ -9,16 +9,15 @@ use super::explain::{self, Lost, Origin};
 use super::fairness::judges_any_run;
 use super::replies::{self, REPLIES};
 use super::trials;
-use crate::assignment::{Kind, Spec};
+use crate::assignment::Kind;
 use crate::submission::FAILURES;
-use crate::{Language, SavedRun};
+use crate::{Language, Requirement, SavedRun};
 
 /// A replay makes about twenty runs near the saved one. With more events than these, that takes minutes.
 const LONG_RUN: u64 = 10_000;
 
 /// The failure, if the saved run still violates its rule of safety. Otherwise the requirement's own runs decide.
-pub(super) fn replay(bench: &Bench<'_>, spec: &Spec) -> Option<Lost> {
-    let requirement = &spec.requirement;
+pub(super) fn replay(bench: &Bench<'_>, requirement: &Requirement) -> Option<Lost> {
     let folder =
         bench.built.working_folder.as_ref().filter(|_| requirement.kind == Kind::Safety)?;
     let path = format!("{FAILURES}{}.toml", requirement.name);

@@ -132,12 +132,20 @@ fn run_once(bench: &Bench<'_>, case: &Case) -> Result<Run, CaseError> {
 pub(super) fn blame(bench: &Bench<'_>, case: &Case, error: CaseError) -> Error {
     let Some(definition) = bench.subject(case).definition() else { return error.into() };
     let starts = |case: &Case| Runner::new(&*definition, case, &RunOptions::default()).is_ok();
-    let without_rules = crate::compat::without_rules_on_state(case);
+    let without_rules = without_rules_on_state(case);
     if bench.assignment.answer == Answer::Node && starts(&without_rules) && !starts(case) {
         Error::Submission(error.0)
     } else {
         error.into()
     }
+}
+
+/// The case with only the protocol's own invariants, and no rules on the nodes' state.
+fn without_rules_on_state(case: &Case) -> Case {
+    let mut plain = case.clone();
+    plain.checks.always = None;
+    plain.checks.set_invariants(case.checks.invariants());
+    plain
 }
 
 pub(super) fn mishap(case: &Case, report: &Report) -> Option<Mishap> {

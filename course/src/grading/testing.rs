@@ -6,7 +6,7 @@ use orrery_sandbox::internal::Stopwatch;
 use super::Course;
 use super::isolation::Isolation;
 use super::record::{Known, Record};
-use crate::assignment::{Answer, Spec};
+use crate::assignment::Answer;
 use crate::build::Builder;
 use crate::evaluate::evaluate_until;
 use crate::results::{Evaluation, Judged};
@@ -160,19 +160,20 @@ impl Test<'_> {
 
     /// The assignment with its hidden scenarios, and without what would only repeat the public test.
     fn hidden_requirements(&self) -> Result<Assignment, Error> {
-        let whole = self.assignment.with_hidden_scenarios()?;
-        let mut specs: Vec<Spec> = Vec::new();
-        for mut spec in whole.specs() {
+        let mut whole = self.assignment.with_hidden_scenarios()?;
+        let has_hidden_seeds = self.course.hidden_factor > 0;
+        whole.requirements.retain(|requirement| {
+            has_hidden_seeds || !self.assignment.hidden_scenarios(requirement).is_empty()
+        });
+        for requirement in &mut whole.requirements {
             // A hidden failure costs only its own requirement: the student could not see it.
-            spec.requirement.needs.clear();
-            spec.requirement.explore = None;
-            if self.course.hidden_factor > 0 {
-                specs.push(spec);
-            } else if !self.assignment.hidden_scenarios(&spec.requirement).is_empty() {
-                specs.push(Spec { hunt: None, ..spec });
+            requirement.needs.clear();
+            requirement.explore = None;
+            if !has_hidden_seeds {
+                requirement.hunt = None;
             }
         }
-        Ok(whole.with_specs(specs.into_iter()))
+        Ok(whole)
     }
 }
 

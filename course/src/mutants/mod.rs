@@ -13,11 +13,11 @@ use orrery_sandbox::Instant;
 use orrery_sandbox::internal::Stopwatch;
 use serde::Serialize;
 
-use crate::assignment::{Answer, Kind, Spec};
+use crate::assignment::{Answer, Kind};
 use crate::evaluate::evaluate_until;
 use crate::reasons::{self, Reasons};
 use crate::time_limit::TimeLimit;
-use crate::{Assignment, Built, Error, Options, Results, evaluate};
+use crate::{Assignment, Built, Error, Options, Requirement, Results, evaluate};
 
 use changes::Change;
 
@@ -222,10 +222,13 @@ impl<'a> Trial<'a> {
                 outcome.name
             )));
         }
-        let runs =
-            assignment.with_specs(assignment.specs().map(|spec| Spec { hunt: None, ..spec }));
-        let with_one_seed = |whole: &Assignment, keeps: fn(&Spec) -> bool| {
-            let mut part = whole.with_specs(whole.specs().filter(keeps));
+        let mut runs = assignment.clone();
+        for requirement in &mut runs.requirements {
+            requirement.hunt = None;
+        }
+        let with_one_seed = |whole: &Assignment, keeps: fn(&Requirement) -> bool| {
+            let mut part = whole.clone();
+            part.requirements.retain(keeps);
             for requirement in &mut part.requirements {
                 (requirement.seeds, requirement.explore, requirement.crash_points) =
                     (1, None, false);
@@ -233,10 +236,10 @@ impl<'a> Trial<'a> {
             part
         };
         // Other kinds judge all their seeds together.
-        let first = with_one_seed(&runs, |spec| {
-            matches!(spec.requirement.kind, Kind::Safety | Kind::Liveness)
+        let first = with_one_seed(&runs, |requirement| {
+            matches!(requirement.kind, Kind::Safety | Kind::Liveness)
         });
-        let hunts = with_one_seed(assignment, |spec| spec.hunt.is_some());
+        let hunts = with_one_seed(assignment, |requirement| requirement.hunt.is_some());
         let limit = Some(PATIENCE + started.elapsed() * SLOWDOWN);
         Ok(Self { registry, reference, stages: [first, runs, hunts], limit })
     }

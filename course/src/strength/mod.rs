@@ -6,7 +6,7 @@ use orrery_harness::Registry;
 use orrery_scenarios::Token;
 use serde::Serialize;
 
-use crate::assignment::{Answer, Spec};
+use crate::assignment::Answer;
 use crate::evaluate::{failures_in_empty_runs, usage_of_reference};
 use crate::{
     Assignment, Error, Measurement, Observer, Options, Sample, evaluate, measure, reasons,
@@ -89,12 +89,13 @@ pub fn strength(
 /// Scripts and cheats try only the mistakes that somebody has thought of.
 fn missing_searches(assignment: &Assignment) -> Vec<&'static str> {
     let mut advice = vec![];
-    if !assignment.specs().filter_map(|spec| spec.corners).any(|corners| corners.short > 0) {
+    let mut corners = assignment.requirements.iter().filter_map(|it| it.corners.as_ref());
+    if !corners.any(|corners| corners.short > 0) {
         advice.push(
             "No test combines many brief faults. Declare `[limits]`, and give a requirement `corners` with `short = 30`.",
         );
     }
-    if assignment.specs().all(|spec| spec.hunt.is_none()) && !assignment.is_for_servers() {
+    if assignment.requirements.iter().all(|it| it.hunt.is_none()) && !assignment.is_for_servers() {
         advice.push(
             "No test searches among the orders of messages. Add `hunt = { events = 30000 }` to a requirement whose rules hold under any delay.",
         );
@@ -112,18 +113,18 @@ impl Strength {
     ) -> Result<(), Error> {
         let mut drawn = assignment.clone();
         drawn.add_next_corners();
-        let specs = drawn.specs().filter(|spec| spec.corners.is_some()).map(|mut spec| {
-            let hidden = drawn.hidden_scenarios(&spec.requirement).iter();
-            spec.requirement.scenarios = hidden.filter(|it| drawn.is_corner(it)).cloned().collect();
-            let calm_corners = drawn.calm_corners_of(&spec.requirement);
-            spec.requirement
-                .scenarios
-                .extend(calm_corners.iter().map(|corner| corner.name.clone()));
-            spec.requirement.needs.clear();
-            spec.requirement.explore = None;
-            Spec { hunt: None, ..spec }
-        });
-        let drawn = drawn.with_specs(specs);
+        let mut requirements = std::mem::take(&mut drawn.requirements);
+        requirements.retain(|requirement| requirement.corners.is_some());
+        for requirement in &mut requirements {
+            let hidden = drawn.hidden_scenarios(requirement).iter();
+            let hidden_corners = hidden.filter(|name| drawn.is_corner(name));
+            let calm_corners = drawn.calm_corners_of(requirement).into_iter().map(|it| &it.name);
+            requirement.scenarios = hidden_corners.chain(calm_corners).cloned().collect();
+            requirement.needs.clear();
+            requirement.explore = None;
+            requirement.hunt = None;
+        }
+        drawn.requirements = requirements;
         for outcome in evaluate(registry, &drawn, &drawn.reference()?, options)?.requirements {
             self.other_corners += outcome.counts.runs;
             let Some(failure) = outcome.failure else { continue };

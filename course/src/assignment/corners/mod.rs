@@ -19,7 +19,7 @@ use orrery_harness::sim::Duration;
 use orrery_harness::sim::random::{Domain, Draw, Randomness, StreamId};
 use serde::Deserialize;
 
-use super::{Assignment, HIDDEN, Requirement, Spec, TESTS};
+use super::{Assignment, HIDDEN, Requirement, TESTS};
 use crate::files::{self, Files};
 use crate::grading::fingerprint;
 
@@ -106,7 +106,7 @@ fn public_seed(requirement: &str) -> u64 {
         .expect("a fingerprint is hexadecimal")
 }
 
-impl Spec {
+impl Requirement {
     /// The files of its public corners, or those that `hidden_seed` adds to them.
     pub(super) fn corner_files(
         &self,
@@ -114,7 +114,7 @@ impl Spec {
         hidden_seed: Option<u64>,
     ) -> Result<Vec<(String, String)>, String> {
         let Some(corners) = &self.corners else { return Ok(vec![]) };
-        let name = &self.requirement.name;
+        let name = &self.name;
         let seeds: Vec<_> = [public_seed(name)].into_iter().chain(hidden_seed).collect();
         let (folder, skipped) =
             if hidden_seed.is_some() { (HIDDEN, corners.count) } else { (TESTS, 0) };
@@ -138,24 +138,27 @@ impl Spec {
 impl Assignment {
     /// Adds the public corners to the files and to the scenarios of their requirements.
     pub(super) fn add_public_corners(&mut self) {
-        for (place, spec) in self.specs().enumerate().collect::<Vec<_>>() {
-            let names = self.add_corners(&spec, None);
+        for (place, requirement) in self.requirements.clone().into_iter().enumerate() {
+            let names = self.add_corners(&requirement, None);
             self.requirements[place].scenarios.extend(names);
-            self.add_calm_corners(&spec);
+            self.add_calm_corners(&requirement);
         }
     }
 
-    fn add_calm_corners(&mut self, spec: &Spec) {
-        let Some(corners) = &spec.corners else { return };
+    fn add_calm_corners(&mut self, requirement: &Requirement) {
+        let Some(corners) = &requirement.corners else { return };
         let bases = corners.bases(self).expect("the corners are valid");
         let sizes = self.declared_sizes();
         let texts: Vec<_> = sizes.iter().map(|size| bases[0].calm(*size)).collect();
         for (size, text) in sizes.into_iter().zip(texts) {
-            let name = format!("{TESTS}corner-{}-calm-{size}.toml", spec.requirement.name);
+            let name = format!("{TESTS}corner-{}-calm-{size}.toml", requirement.name);
             self.files.insert(name.clone(), text.into());
             self.corner_names.insert(name.clone());
-            let requirement = spec.requirement.name.clone();
-            self.calm_corners.push(CalmCorner { requirement, size, name });
+            self.calm_corners.push(CalmCorner {
+                requirement: requirement.name.clone(),
+                size,
+                name,
+            });
         }
     }
 
@@ -169,9 +172,9 @@ impl Assignment {
 
     /// Adds the hidden corners, which `seed_of` the requirement's name draws.
     pub(crate) fn add_hidden_corners(&mut self, seed_of: impl Fn(&str) -> u64) {
-        for spec in self.specs().filter(|spec| spec.corners.is_some()).collect::<Vec<_>>() {
-            let name = &spec.requirement.name;
-            let names = self.add_corners(&spec, Some(seed_of(name)));
+        for requirement in self.requirements.clone().into_iter().filter(|it| it.corners.is_some()) {
+            let name = &requirement.name;
+            let names = self.add_corners(&requirement, Some(seed_of(name)));
             self.hidden.entry(name.clone()).or_default().extend(names);
         }
     }
@@ -181,9 +184,11 @@ impl Assignment {
         self.add_hidden_corners(public_seed);
     }
 
-    fn add_corners(&mut self, spec: &Spec, hidden_seed: Option<u64>) -> Vec<String> {
+    fn add_corners(&mut self, requirement: &Requirement, hidden_seed: Option<u64>) -> Vec<String> {
         let mut names = vec![];
-        for (name, text) in spec.corner_files(self, hidden_seed).expect("the corners are valid") {
+        for (name, text) in
+            requirement.corner_files(self, hidden_seed).expect("the corners are valid")
+        {
             self.files.insert(name.clone(), text.into());
             self.corner_names.insert(name.clone());
             names.push(name);
