@@ -1,9 +1,7 @@
 //! `orrery export`: writes a run as a file for another program.
 
 use std::ops::RangeInclusive;
-use std::sync::LazyLock;
 
-use clap::builder::PossibleValue;
 use orrery_harness::Session;
 use orrery_harness::internal::write_file;
 
@@ -20,40 +18,6 @@ use super::output_files::{OutputFiles, cannot_write};
 use super::resolve::{is_recording, open_recording, resolve};
 use super::{Cli, CliError, Exit};
 
-/// What the command can write. [`Format`] is released, and cannot grow.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Kind {
-    Format(Format),
-    Sequence,
-    Screenshot,
-    Animation,
-}
-
-impl clap::ValueEnum for Kind {
-    fn value_variants<'a>() -> &'a [Self] {
-        static ALL: LazyLock<Vec<Kind>> = LazyLock::new(|| {
-            [
-                &Format::ALL.map(Kind::Format)[..],
-                &[Kind::Sequence, Kind::Screenshot, Kind::Animation],
-            ]
-            .concat()
-        });
-        &ALL
-    }
-
-    fn to_possible_value(&self) -> Option<PossibleValue> {
-        let (name, summary) = match self {
-            Self::Format(format) => format.name_and_summary(),
-            Self::Sequence => ("sequence", "A sequence diagram as SVG, as wide as a page"),
-            Self::Animation => ("animation", "The story view while it plays, as an animated SVG"),
-            Self::Screenshot => {
-                ("screenshot", "The debugger's screen after the last event, as SVG")
-            }
-        };
-        Some(PossibleValue::new(name).help(summary))
-    }
-}
-
 impl From<ExportError> for CliError {
     fn from(error: ExportError) -> Self {
         Self::Input(error.to_string())
@@ -61,7 +25,7 @@ impl From<ExportError> for CliError {
 }
 
 pub(super) fn export(cli: &Cli, arguments: &Export, output: &mut Output) -> Result<Exit, CliError> {
-    let is_history = arguments.format == Kind::Format(Format::Edn);
+    let is_history = arguments.format == Format::Edn;
     let kind = if is_history { FileKind::History } else { FileKind::Export };
     // A scenario or a plan that a token names is safe as well, because it is of another kind.
     let files =
@@ -70,12 +34,11 @@ pub(super) fn export(cli: &Cli, arguments: &Export, output: &mut Output) -> Resu
     let mut model = Model::new(session(cli, &arguments.which)?, Settings::default());
     let subject = cli.registry.get(&model.session().header().protocol);
     let is_test = subject.and_then(|it| it.definition()).is_some_and(|it| it.test_case().is_some());
-    if is_test && arguments.format == Kind::Format(Format::Rust) {
+    if is_test && arguments.format == Format::Rust {
         let problem = "this is a Rust test already: `cargo test` saves its failures, and `ORRERY_SEED=7 cargo test` runs one seed";
         return Err(CliError::Input(problem.into()));
     }
-    if matches!(arguments.format, Kind::Format(Format::Screen) | Kind::Screenshot | Kind::Animation)
-    {
+    if matches!(arguments.format, Format::Screen | Format::Screenshot | Format::Animation) {
         super::tui::name_scenario(cli, &mut model);
         model.follow_narration();
     }
@@ -111,8 +74,8 @@ fn file(
     if !arguments.hide.is_empty() {
         check_hidden(model.session(), arguments, range.clone()).map_err(CliError::Input)?;
     }
-    if arguments.keys.is_some() || arguments.format == Kind::Screenshot {
-        if !matches!(arguments.format, Kind::Format(Format::Screen) | Kind::Screenshot) {
+    if arguments.keys.is_some() || arguments.format == Format::Screenshot {
+        if !matches!(arguments.format, Format::Screen | Format::Screenshot) {
             let problem = "--keys needs the format `screen` or `screenshot`";
             return Err(CliError::Input(problem.into()));
         }
@@ -123,10 +86,10 @@ fn file(
         range = here..=here;
     }
     Ok(match arguments.format {
-        Kind::Format(format) => file_of(&mut model, format, Some(range))?,
-        Kind::Sequence => sequence::export(model.session_mut(), range, &arguments.hide)?,
-        Kind::Animation => animation::export(&mut model, range).map_err(CliError::Input)?,
-        Kind::Screenshot => screenshot::export(&mut model),
+        Format::Sequence => sequence::export(model.session_mut(), range, &arguments.hide)?,
+        Format::Animation => animation::export(&mut model, range).map_err(CliError::Input)?,
+        Format::Screenshot => screenshot::export(&mut model),
+        format => file_of(&mut model, format, Some(range))?,
     })
 }
 
@@ -135,7 +98,7 @@ fn check_hidden(
     arguments: &Export,
     range: RangeInclusive<u64>,
 ) -> Result<(), String> {
-    if arguments.format != Kind::Sequence {
+    if arguments.format != Format::Sequence {
         return Err(String::from("--hide needs the format `sequence`"));
     }
     let known = Vec::from_iter(sequence::hideable(session, range));

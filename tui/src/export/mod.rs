@@ -71,6 +71,12 @@ pub enum Format {
     Html,
     /// The figure after the last event as SVG, for slides
     Figure,
+    /// A sequence diagram as SVG, as wide as a page
+    Sequence,
+    /// The debugger's screen after the last event, as SVG
+    Screenshot,
+    /// The story view while it plays, as an animated SVG
+    Animation,
 }
 
 #[cfg(feature = "cli")]
@@ -86,7 +92,7 @@ impl clap::ValueEnum for Format {
 }
 
 impl Format {
-    pub(crate) const ALL: [Self; 12] = [
+    pub(crate) const ALL: [Self; 15] = [
         Self::Jsonl,
         Self::Shiviz,
         Self::Mermaid,
@@ -99,7 +105,15 @@ impl Format {
         Self::Rust,
         Self::Html,
         Self::Figure,
+        Self::Sequence,
+        Self::Screenshot,
+        Self::Animation,
     ];
+
+    /// Whether only `orrery export` writes it. These formats have options of that command, or play the run in a debugger of their own.
+    pub(crate) const fn needs_command(self) -> bool {
+        matches!(self, Self::Sequence | Self::Screenshot | Self::Animation)
+    }
 
     /// How the command line and the debugger's menu offer it.
     pub(crate) const fn name_and_summary(self) -> (&'static str, &'static str) {
@@ -121,6 +135,11 @@ impl Format {
                 ("html", "One page that plays the figure and the diagram, for any browser")
             }
             Self::Figure => ("figure", "The figure after the last event as SVG, for slides"),
+            Self::Sequence => ("sequence", "A sequence diagram as SVG, as wide as a page"),
+            Self::Screenshot => {
+                ("screenshot", "The debugger's screen after the last event, as SVG")
+            }
+            Self::Animation => ("animation", "The story view while it plays, as an animated SVG"),
         }
     }
 
@@ -130,7 +149,7 @@ impl Format {
             Self::Jsonl => "jsonl",
             Self::Shiviz => "shiviz.log",
             Self::Mermaid => "mmd",
-            Self::Svg => "svg",
+            Self::Svg | Self::Sequence | Self::Screenshot | Self::Animation => "svg",
             Self::Perfetto => "trace.json",
             Self::Dot => "dot",
             Self::Edn => "edn",
@@ -169,10 +188,12 @@ impl Format {
             | Self::Edn
             | Self::Screen
             | Self::Rust
-            | Self::Figure => None,
+            | Self::Figure
+            | Self::Screenshot
+            | Self::Animation => None,
             Self::Svg | Self::Html if !svg::has_diagram(session) => None,
             Self::Mermaid => Some(500),
-            Self::Svg | Self::Dot | Self::Html => Some(5_000),
+            Self::Svg | Self::Dot | Self::Html | Self::Sequence => Some(5_000),
             Self::Asciicast => Some(2_000),
         }
     }
@@ -211,13 +232,16 @@ pub enum ExportError {
     /// The run cannot be named in a test.
     #[error("{0}")]
     NotNamed(String),
+    /// Only the command line writes this format.
+    #[error("only `orrery export` writes this format")]
+    NeedsCommand,
 }
 
 /// The events `range` of the run of `model` as a file of `format`; all events if absent. The cursor returns to its
 /// position.
 ///
 /// # Errors
-/// If the range is empty or too large for the format, or if the run cannot be reproduced.
+/// If the range is empty or too large for the format, if the run cannot be reproduced, or if only `orrery export` writes the format.
 pub fn export(
     model: &mut Model,
     format: Format,
@@ -319,6 +343,9 @@ fn of(
         Format::Screen => screen::export(model, range),
         Format::Rust => rust_test::export(model.session())?,
         Format::Html => html::export(model, range)?,
+        Format::Sequence | Format::Screenshot | Format::Animation => {
+            return Err(ExportError::NeedsCommand);
+        }
     })
 }
 

@@ -6,14 +6,14 @@ use clap::Args;
 use orrery_scenarios::Override;
 
 use super::{Shorthands, Which};
-use crate::cli::export::Kind;
+use crate::export::Format;
 use crate::ui::Place;
 
 #[derive(Debug, Args)]
 pub(in crate::cli) struct Export {
     /// The format to write
     #[arg(value_enum)]
-    pub format: Kind,
+    pub format: Format,
     #[command(flatten)]
     pub which: Which,
     /// The file to write [default: standard output]

@@ -44,8 +44,7 @@ pub(crate) fn export(
     range: RangeInclusive<u64>,
     hidden: &[String],
 ) -> Result<String, ExportError> {
-    // It has the limit of the other graph of events.
-    let range = chosen(session, Format::Dot, Some(range))?;
+    let range = chosen(session, Format::Sequence, Some(range))?;
     let spans = spans(session, range.clone())?;
     let steps = steps(session, range, Hidden(hidden));
     let mut canvas = Canvas::new(session, &steps, Hidden(hidden));

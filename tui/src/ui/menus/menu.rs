@@ -97,7 +97,8 @@ impl Menu {
             let (name, summary) = format.name_and_summary();
             Entry { text: format!("{name:<10} {summary}"), then: Then::Export(format) }
         };
-        let entries = Format::ALL.map(entry).into();
+        let formats = Format::ALL.into_iter().filter(|format| !format.needs_command());
+        let entries = formats.map(entry).collect();
         Self::new("write the run as", entries)
     }
 
