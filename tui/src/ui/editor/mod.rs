@@ -13,9 +13,6 @@ use crate::ui::input::key::Key;
 use crate::ui::input::keys::{self, Context};
 use experiments::{Completions, Experiment, Experiments, Refusal};
 
-/// The action that opens the editor. [`Action`] is released, and cannot grow.
-pub(in crate::ui) const EDIT: Action = Action::Type('r');
-
 /// What stands before the arguments.
 pub(in crate::ui) const COMMAND: &str = "orrery tui ";
 

@@ -5,6 +5,7 @@ use std::str::FromStr;
 
 use super::mouse::Mouse;
 use crate::ui::navigation::landmarks::Landmarks;
+use crate::ui::state::shortcuts::Shortcut;
 
 /// A part of the screen.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -186,7 +187,7 @@ pub enum Action {
     Suspend,
     /// Redraws the screen.
     Redraw,
-    /// Types a character into the open prompt. Elsewhere, it chooses the request, fault or setting with that key.
+    /// Types a character into the open prompt. In a numbered or lettered list, it chooses the entry with that key.
     Type(char),
     /// Deletes the last character.
     Erase,
@@ -222,10 +223,32 @@ pub enum Action {
     Curves,
     /// Shows the curve with this name.
     Curve(String),
+    /// Goes to the next beginning or end of a bar on the timeline.
+    NextBar,
+    /// Goes to the previous beginning or end of a bar on the timeline.
+    PreviousBar,
+    /// In the story view: selects the next message, timer or node.
+    SelectNext,
+    /// In the story view: selects the previous message, timer or node.
+    SelectPrevious,
+    /// Shows the selected message, or the state of the selected node.
+    Read,
+    /// Loses the selected message.
+    Lose,
+    /// Delays the selected message.
+    Delay,
+    /// Cuts off the selected node.
+    CutOff,
+    /// Makes a request or a fault that has a key of its own.
+    Shortcut(Shortcut),
+    /// Opens the editor of the experiment's flags.
+    Edit,
+    /// Leaves the run for the list of lessons and scenarios.
+    OpenList,
 }
 
 /// The actions without parameters, by name.
-const NAMED: [(&str, Action); 80] = [
+const NAMED: [(&str, Action); 96] = [
     ("next", Action::Next),
     ("previous", Action::Previous),
     ("next-on-node", Action::NextOnNode),
@@ -306,6 +329,22 @@ const NAMED: [(&str, Action); 80] = [
     ("rename", Action::Rename),
     ("toggle", Action::Toggle),
     ("remove", Action::Remove),
+    ("next-bar", Action::NextBar),
+    ("previous-bar", Action::PreviousBar),
+    ("select-next", Action::SelectNext),
+    ("select-previous", Action::SelectPrevious),
+    ("read", Action::Read),
+    ("lose", Action::Lose),
+    ("delay", Action::Delay),
+    ("cut-off", Action::CutOff),
+    ("first-request", Action::Shortcut(Shortcut::Write)),
+    ("second-request", Action::Shortcut(Shortcut::Read)),
+    ("crash", Action::Shortcut(Shortcut::Crash)),
+    ("restart", Action::Shortcut(Shortcut::Restart)),
+    ("partition", Action::Shortcut(Shortcut::Partition)),
+    ("heal", Action::Shortcut(Shortcut::Heal)),
+    ("edit", Action::Edit),
+    ("open-list", Action::OpenList),
 ];
 
 /// The names of the actions with a text parameter, and of those that only the event loop or a text field produces.

@@ -2,7 +2,7 @@
 
 use super::action::{Action, Pane};
 use super::key::Key;
-use crate::ui::editor::EDIT;
+use crate::ui::state::shortcuts::Shortcut;
 
 /// The context in which a key is pressed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -175,11 +175,11 @@ pub static KEYS: &[Binding] = &[
     bind(
         TIME,
         &[Char('}')],
-        A::Type('}'),
+        A::NextBar,
         Silent,
         "the next beginning or end of a bar on the timeline",
     ),
-    bind(TIME, &[Char('{')], A::Type('{'), Silent, "the one before"),
+    bind(TIME, &[Char('{')], A::PreviousBar, Silent, "the one before"),
     bind(
         TIME,
         &[Char('f')],
@@ -344,28 +344,46 @@ pub static KEYS: &[Binding] = &[
     bind(
         CHANGE,
         &[Char('r')],
-        EDIT,
+        A::Edit,
         Alone(5, "edit flags"),
         "edit the flags of this experiment, and run it again",
     ),
-    bind(CHANGE, &[Char('W')], A::Type('W'), Silent, "write: the first request of free play"),
+    bind(
+        CHANGE,
+        &[Char('W')],
+        A::Shortcut(Shortcut::Write),
+        Silent,
+        "write: the first request of free play",
+    ),
     bind(
         CHANGE,
         &[Char('R'), Char('V')],
-        A::Type('R'),
+        A::Shortcut(Shortcut::Read),
         Silent,
         "read, or another value: the second request of free play",
     ),
-    bind(CHANGE, &[Char('D')], A::Type('D'), Silent, "down: crash the selected node"),
-    bind(CHANGE, &[Char('U')], A::Type('U'), Silent, "up: restart a crashed node"),
+    bind(
+        CHANGE,
+        &[Char('D')],
+        A::Shortcut(Shortcut::Crash),
+        Silent,
+        "down: crash the selected node",
+    ),
+    bind(
+        CHANGE,
+        &[Char('U')],
+        A::Shortcut(Shortcut::Restart),
+        Silent,
+        "up: restart a crashed node",
+    ),
     bind(
         CHANGE,
         &[Char('p')],
-        A::Type('p'),
+        A::Shortcut(Shortcut::Partition),
         Silent,
         "partition: cut off the smaller half, with the selected node",
     ),
-    bind(CHANGE, &[Char('H')], A::Type('H'), Silent, "heal the network"),
+    bind(CHANGE, &[Char('H')], A::Shortcut(Shortcut::Heal), Silent, "heal the network"),
     bind(CHANGE, &[Char('u')], A::Undo, Silent, "undo the last intervention"),
     bind(
         CHANGE,

@@ -5,11 +5,6 @@ use super::key::Key;
 use crate::ui::state::model::Model;
 use crate::ui::state::verbs::Verb;
 
-// `Action` is released and cannot grow, so these actions are typed letters that no key types in a run.
-pub(in crate::ui) const SELECT_PREVIOUS: Action = Action::Type('↑');
-pub(in crate::ui) const SELECT_NEXT: Action = Action::Type('↓');
-pub(in crate::ui) const OPEN_LIST: Action = Action::Type('L');
-
 /// A command that has no line in the table of keys.
 pub(in crate::ui) struct NamedCommand {
     pub action: Action,
@@ -25,7 +20,10 @@ pub(in crate::ui) const NAMED_COMMANDS: [NamedCommand; 5] = [
         help: "read a message or the state of a node: select it, then v",
     },
     NamedCommand { action: Verb::CutOff.action(), help: "cut off a node: select it, then x" },
-    NamedCommand { action: OPEN_LIST, help: "lessons and scenarios: leave the run for their list" },
+    NamedCommand {
+        action: Action::OpenList,
+        help: "lessons and scenarios: leave the run for their list",
+    },
 ];
 
 impl Model {
@@ -45,8 +43,8 @@ impl Model {
     /// The action of a key that moves the selection, or applies a verb to it.
     pub(in crate::ui) fn selection_action(&self, key: Key) -> Option<Action> {
         match key {
-            Key::Up => Some(SELECT_PREVIOUS),
-            Key::Down => Some(SELECT_NEXT),
+            Key::Up => Some(Action::SelectPrevious),
+            Key::Down => Some(Action::SelectNext),
             _ => {
                 let verbs = self.selected_offer()?.verbs();
                 verbs.iter().find(|verb| verb.key() == key).map(|verb| verb.action())

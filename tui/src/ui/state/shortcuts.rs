@@ -11,14 +11,18 @@ use super::selection::Selection;
 
 /// A change of the run that needs no menu.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::ui) enum Shortcut {
+pub enum Shortcut {
     /// The first request that free play offers.
     Write,
     /// The second one.
     Read,
+    /// Crashes the selected node.
     Crash,
+    /// Restarts a crashed node.
     Restart,
+    /// Cuts off the smaller half of the nodes, with the selected one.
     Partition,
+    /// Heals the network.
     Heal,
 }
 
@@ -38,13 +42,6 @@ impl Shortcut {
             Self::Partition => 'p',
             Self::Heal => 'H',
         }
-    }
-
-    pub(in crate::ui) fn of(letter: char) -> Option<Self> {
-        if letter == OTHER_VALUE {
-            return Some(Self::Read);
-        }
-        Self::ALL.into_iter().find(|shortcut| shortcut.letter() == letter)
     }
 }
 

@@ -6,13 +6,10 @@ use orrery_sim::NodeId;
 use super::free_play::QUIET;
 use super::model::{Model, OpenedFrom, SPEEDS, Sheet};
 use super::selection::Selection;
-use super::shortcuts::Shortcut;
 use super::verbs::Verb;
-use crate::ui::editor::EDIT;
 use crate::ui::input::action::{Action, Pane};
 use crate::ui::input::mouse::point;
 use crate::ui::input::prompt::Question;
-use crate::ui::input::story_keys::{OPEN_LIST, SELECT_NEXT, SELECT_PREVIOUS};
 use crate::ui::menus::choose::in_menu;
 use crate::ui::menus::menu::Menu;
 use crate::ui::navigation::landmarks::Landmarks;
@@ -71,7 +68,7 @@ fn apply(model: &mut Model, action: Action) -> Option<Command> {
     if model.editor.is_some() {
         return model.in_editor(&action);
     }
-    if action == EDIT && model.is_in_about() {
+    if action == Action::Edit && model.is_in_about() {
         return in_run(model, action);
     }
     if model.prompt.is_some() {
@@ -101,8 +98,8 @@ fn apply(model: &mut Model, action: Action) -> Option<Command> {
 /// Executes `action` in the story view. The keys of a presenter's remote control move through its sentences.
 fn in_story(model: &mut Model, action: Action) -> Option<Command> {
     match action {
-        SELECT_NEXT => model.select_next(),
-        SELECT_PREVIOUS => model.select_previous(),
+        Action::SelectNext => model.select_next(),
+        Action::SelectPrevious => model.select_previous(),
         Action::Accept if let Some(selection) = model.selection() => model.make_happen(selection),
         Action::Type(digit @ '1'..='9') if model.is_time_stopped() => {
             model.make_happen_by_number(digit as usize - '0' as usize);
@@ -173,11 +170,11 @@ pub(in crate::ui) fn in_run(model: &mut Model, action: Action) -> Option<Command
             model.play.is_on = false;
             model.open_menu();
         }
-        Action::Type(key @ ('{' | '}')) => model.jump(key == '}'),
-        EDIT => model.open_editor(),
-        OPEN_LIST => return open_list(model),
+        Action::NextBar | Action::PreviousBar => model.jump(action == Action::NextBar),
+        Action::Edit => model.open_editor(),
+        Action::OpenList => return open_list(model),
         _ if let Some(verb) = Verb::of(&action) => model.apply_verb(verb),
-        Action::Type(letter) => model.use_shortcut(Shortcut::of(letter)?),
+        Action::Shortcut(shortcut) => model.use_shortcut(shortcut),
         Action::Undo => model.undo(),
         Action::Branches => model.open_branches(),
         Action::Compare => model.compare(),

@@ -51,17 +51,16 @@ impl Verb {
         }
     }
 
-    /// [`Action`] is released and cannot grow, so a verb without an action of its own is a typed letter.
     pub(in crate::ui) const fn action(self) -> Action {
         match self {
             Self::Deliver | Self::Fire => Action::Accept,
-            Self::Read => Action::Type('v'),
-            Self::Lose => Action::Type('x'),
-            Self::Delay => Action::Type('d'),
-            Self::CutOff => Action::Type('c'),
-            Self::Crash => Action::Type(Shortcut::Crash.letter()),
-            Self::Restart => Action::Type(Shortcut::Restart.letter()),
-            Self::Heal => Action::Type(Shortcut::Heal.letter()),
+            Self::Read => Action::Read,
+            Self::Lose => Action::Lose,
+            Self::Delay => Action::Delay,
+            Self::CutOff => Action::CutOff,
+            Self::Crash => Action::Shortcut(Shortcut::Crash),
+            Self::Restart => Action::Shortcut(Shortcut::Restart),
+            Self::Heal => Action::Shortcut(Shortcut::Heal),
         }
     }
 

@@ -5,7 +5,7 @@ use std::io;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
-use crate::ui::editor::{EDIT, Editor};
+use crate::ui::editor::Editor;
 use crate::ui::input::action::Action;
 use crate::ui::input::key::Key;
 use crate::ui::input::keys::{self, Context};
@@ -182,7 +182,7 @@ impl App for Model {
             Key::Char(letter) if is_aiming && self.entry_with(letter).is_some() => {
                 Some(Action::Type(letter))
             }
-            Key::Char('r') if self.is_in_about() => Some(EDIT),
+            Key::Char('r') if self.is_in_about() => Some(Action::Edit),
             Key::Char('a') if self.is_in_about() => Some(Action::Back),
             _ => keys::action_of(self.context(), key),
         }
