@@ -1,7 +1,7 @@
 //! `orrery run`: makes one run and describes it.
 
 use std::io::{BufWriter, Write};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use orrery_check::formats;
 use orrery_harness::internal::{Explained, Narrative, NewFiles};
@@ -117,6 +117,9 @@ fn make(
     Ok((Made { report, properties, narrative }, written))
 }
 
+/// Makes the run, prints its result, and writes the files that were asked for.
+///
+/// A file that cannot be written does not keep the verdict from being printed. Its error is reported last.
 #[expect(clippy::disallowed_types, reason = "how long a run took is told beside it, not in it")]
 pub(super) fn execute(
     cli: &Cli,
@@ -125,71 +128,116 @@ pub(super) fn execute(
     output: &mut Output,
 ) -> Result<Exit, CliError> {
     let started = std::time::Instant::now();
-    let (real_time, mut recording) = (resolved.is_real_time(), arguments.record.clone());
     cancel_on_interrupt(resolved);
     // In real time, the verdict does not wait for the recording.
-    let mut later = recording.take_if(|_| real_time);
-    let (made, mut written) = make(cli, resolved, arguments, recording.as_deref())?;
-    let Made { report, properties, narrative } = made;
-    let recording = recording.filter(|_| written.is_ok());
+    let recording = if resolved.is_real_time() { None } else { arguments.record.as_deref() };
+    let (made, mut written) = make(cli, resolved, arguments, recording)?;
     let mut reserved = NewFiles::default();
-    if real_time && later.is_none() {
-        let new = super::tui::new_recording(&resolved.case, &mut reserved);
-        later =
-            new.inspect_err(|error| Output::aside(&format!("note: no recording: {error}"))).ok();
-    }
+    let late_recording = late_recording(resolved, arguments, &mut reserved);
     let wall_ns = u64::try_from(started.elapsed().as_nanos()).unwrap_or(u64::MAX);
-    check_faults(resolved, report.verdict)?;
-    let entries = arguments.history.as_deref().map(|path| write_history(resolved, path));
-    let entries = entries.transpose().unwrap_or_else(|error| {
-        written = Err(error);
-        None
-    });
-    let printed = if arguments.json {
-        let recording = later.as_ref().map(|path| path.display().to_string());
-        let stats = shown_statistics(&report);
-        output
-            .json(&Json {
-                report: &report,
-                properties: &properties,
-                progress: narrative.as_ref().and_then(Narrative::progress),
-                answers: narrative.iter().flat_map(|it| it.answers(&report, &properties)).collect(),
-                not_checked: telling::unchecked(resolved, &report),
-                stats,
-                wall_ns,
-                real_time,
-                recording,
-            })
-            .map_err(CliError::from)
-    } else if !arguments.quiet {
-        let run = later.as_ref().map_or_else(|| report.token.clone(), shell_path);
-        let history = arguments.history.as_deref().zip(entries);
-        let baseline = output.screen().and_then(|_| Baseline::of(cli, resolved));
-        Telling {
-            resolved,
-            report: &report,
-            properties: &properties,
-            narrative: narrative.as_ref(),
-            baseline: baseline.as_ref(),
-            run,
-            is_verbose: arguments.verbose,
-            stall: telling::stall(resolved, &report)?,
-        }
-        .print(output)
-        .and_then(|()| tell_files(resolved, recording.as_deref(), history, output))
-    } else {
-        output.line(report.verdict.to_string()).map_err(CliError::from)
+    check_faults(resolved, made.report.verdict)?;
+
+    let mut files = Files {
+        recording: recording.filter(|_| written.is_ok()),
+        late_recording: late_recording.as_deref(),
+        history: None,
     };
-    if let Some(path) = later {
+    if let Some(path) = &arguments.history {
+        match write_history(resolved, path) {
+            Ok(entries) => files.history = Some((path, entries)),
+            Err(error) => written = Err(error),
+        }
+    }
+
+    let printed = if arguments.json {
+        print_json(resolved, &made, &files, wall_ns, output)
+    } else if arguments.quiet {
+        output.line(made.report.verdict.to_string()).map_err(CliError::from)
+    } else {
+        let baseline = output.screen().and_then(|_| Baseline::of(cli, resolved));
+        let telling = telling_of(resolved, arguments, &made, &files, baseline.as_ref())?;
+        telling.print(output).and_then(|()| tell_files(resolved, &files, output))
+    };
+    if let Some(path) = files.late_recording {
         // The run is kept even if nobody reads the output.
         let _ = output.flush();
-        match record(cli, resolved, &path) {
+        match record(cli, resolved, path) {
             Ok(_) => reserved.keep(),
             Err(error) => written = Err(error),
         }
     }
     printed?;
-    exit_after_writing(Exit::of(report.verdict, report.as_expected), written, output)
+    exit_after_writing(Exit::of(made.report.verdict, made.report.as_expected), written, output)
+}
+
+/// The files that the result of a run names.
+struct Files<'a> {
+    /// The recording, if it has been written.
+    recording: Option<&'a Path>,
+    /// The recording of a run in real time, which is written after the result is printed.
+    late_recording: Option<&'a Path>,
+    /// The history with its number of entries, if it has been written.
+    history: Option<(&'a Path, usize)>,
+}
+
+/// The path for the recording of a run in real time. No seed repeats such a run, so it is recorded also without `--record`.
+fn late_recording(
+    resolved: &Resolved,
+    arguments: &Run,
+    reserved: &mut NewFiles,
+) -> Option<PathBuf> {
+    if !resolved.is_real_time() {
+        return None;
+    }
+    if let Some(path) = &arguments.record {
+        return Some(path.clone());
+    }
+    let new = super::tui::new_recording(&resolved.case, reserved);
+    new.inspect_err(|error| Output::aside(&format!("note: no recording: {error}"))).ok()
+}
+
+fn print_json(
+    resolved: &Resolved,
+    made: &Made,
+    files: &Files<'_>,
+    wall_ns: u64,
+    output: &mut Output,
+) -> Result<(), CliError> {
+    let Made { report, properties, narrative } = made;
+    output.json(&Json {
+        report,
+        properties,
+        progress: narrative.as_ref().and_then(Narrative::progress),
+        answers: narrative.iter().flat_map(|it| it.answers(report, properties)).collect(),
+        not_checked: telling::unchecked(resolved, report),
+        stats: shown_statistics(report),
+        wall_ns,
+        real_time: resolved.is_real_time(),
+        recording: files.late_recording.map(|path| path.display().to_string()),
+    })?;
+    Ok(())
+}
+
+/// The result of the run as people read it.
+fn telling_of<'a>(
+    resolved: &'a Resolved,
+    arguments: &Run,
+    made: &'a Made,
+    files: &Files<'_>,
+    baseline: Option<&'a Baseline>,
+) -> Result<Telling<'a>, CliError> {
+    let Made { report, properties, narrative } = made;
+    Ok(Telling {
+        resolved,
+        report,
+        properties,
+        narrative: narrative.as_ref(),
+        baseline,
+        // A token does not repeat a run in real time, so the suggested commands name its recording.
+        run: files.late_recording.map_or_else(|| report.token.clone(), shell_path),
+        is_verbose: arguments.verbose,
+        stall: telling::stall(resolved, report)?,
+    })
 }
 
 /// Looks for the reason of a verdict in the faults that were typed.
@@ -233,20 +281,15 @@ fn not_recorded(error: &recording::RecordingError) -> CliError {
     CliError::Input(format!("cannot write {error}"))
 }
 
-/// Says what can be done with the recording, and with the history of so many entries.
-fn tell_files(
-    resolved: &Resolved,
-    recording: Option<&Path>,
-    history: Option<(&Path, usize)>,
-    output: &mut Output,
-) -> Result<(), CliError> {
+/// Says what can be done with the recording and with the history.
+fn tell_files(resolved: &Resolved, files: &Files<'_>, output: &mut Output) -> Result<(), CliError> {
     let command = environment::command();
     // A device or a pipe cannot be opened again.
-    if let Some(path) = recording.filter(|path| path.is_file()).map(shell_path) {
+    if let Some(path) = files.recording.filter(|path| path.is_file()).map(shell_path) {
         output.line(format!("  recorded: {command} tui {path}"))?;
         output.line(format!("  prove it: {command} replay {path}"))?;
     }
-    if let Some((path, entries)) = history {
+    if let Some((path, entries)) = files.history {
         output.line(format!("  history:  {} entries", grouped(entries as u64)))?;
         let (model, asked) = resolved.case.checks.judged().next().unwrap_or(("kv", LINEARIZABLE));
         let asked = if asked == LINEARIZABLE { "" } else { &format!(" --consistency {asked}") };
