@@ -30,7 +30,7 @@ pub(super) struct Scene {
     figure: OnceCell<Figure>,
 }
 
-/// What the released [`WorldView`] has no fields for.
+/// What only a live run knows. A recording has none of this, so it is no part of the [`WorldView`], which both kinds of session show.
 #[derive(Clone)]
 pub(super) struct Extras {
     pub(super) remarks: Vec<String>,

@@ -50,7 +50,7 @@ impl Run<'_> {
         self.log.notes.iter().map(line).collect()
     }
 
-    /// The faults that a story mentions.
+    /// The faults that a report mentions.
     ///
     /// A cut or a repair describes all links that are cut after it. So of several at one time only the last is needed, and none is needed
     /// for the end of a partition that has cut no link, such as one with all nodes on one side.
@@ -161,7 +161,7 @@ impl Run<'_> {
         if lines.len() <= MAX_REMARKS { lines } else { vec![] }
     }
 
-    /// Says from when on the story has no causes.
+    /// Says from when on the report has no causes.
     pub(super) fn limit_line(&self) -> Option<Line> {
         let (event, time) = self.log.causality.limit()?;
         let text = format!("The run is too long to follow its messages after {}", seconds(time));

@@ -68,7 +68,7 @@ fn first_difference(mut buggy: Runner, mut correct: Runner) -> Strike {
 }
 
 impl Run<'_> {
-    /// A line for each planted bug. It stands at the first strike, or else at the end of the story.
+    /// A line for each planted bug. It stands at the first strike, or else at the end of the report.
     pub(super) fn bug_lines(&self) -> Vec<Line> {
         let end = Moment { event: END_OF_RUN, time: self.ending.time };
         let line = |planted: &PlantedBug| {

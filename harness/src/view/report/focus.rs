@@ -1,6 +1,6 @@
-//! Chooses the units that a story counts, and those among them that it describes step by step. The latter are *in focus*.
+//! Chooses the units that a report counts, and those among them that it describes step by step. The latter are *in focus*.
 //!
-//! A story has room for the steps of only a few units. This file ranks the candidates, and `select` sees how many of them fit. A unit is
+//! A report has room for the steps of only a few units. This file ranks the candidates, and `select` sees how many of them fit. A unit is
 //! named by its index among the counted units.
 
 use std::cmp::Reverse;
@@ -24,9 +24,9 @@ const TYPICAL_AMONG: usize = 12;
 const DUEL_BALLOTS: usize = 3;
 const MAX_DUEL_LINES: usize = 8;
 
-/// The units that a story would like to have in focus.
+/// The units that a report would like to have in focus.
 pub(super) struct Wishes {
-    /// The story folds as much of the rest as these units need.
+    /// The report folds as much of the rest as these units need.
     pub needed: Vec<usize>,
     /// Spare rows are spent on these units. The most important one comes first.
     pub wanted: Vec<usize>,
@@ -36,7 +36,7 @@ pub(super) struct Wishes {
     pub violated: Option<usize>,
 }
 
-/// The units that a story counts, in the order in which they were opened.
+/// The units that a report counts, in the order in which they were opened.
 pub(super) struct Counted<'c, 'a> {
     run: &'c Run<'a>,
     pub units: Vec<&'c Unit<'a>>,

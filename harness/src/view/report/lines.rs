@@ -1,4 +1,4 @@
-//! The lines of a story, and the *fold*: one line for many units of one kind and outcome.
+//! The lines of a report, and the *fold*: one line for many units of one kind and outcome.
 //!
 //! A fold has a subject, an outcome, counts of notable steps, and a cause: "12 ballots of n1 and n3 fail (4 reached phase 2): n2 was
 //! down". `steps` has the lines that describe one unit step by step.
@@ -14,10 +14,10 @@ use super::units::{Unit, UnitId, distinct};
 use super::{END_OF_RUN, Run, Tone};
 use crate::view::events::words::{capitalised, counted, grouped, inflected, listed};
 
-/// One line of a story.
+/// One line of a report.
 #[derive(Clone, Debug)]
 pub(crate) struct Line {
-    /// The event at which the line stands in the story.
+    /// The event at which the line stands in the report.
     pub event: u64,
     pub rank: Rank,
     /// The first and the last time that the line is about. `None` for a heading.
@@ -60,7 +60,7 @@ impl Line {
     }
 }
 
-/// Puts lines in the order of a story.
+/// Puts lines in the order of a report.
 pub(super) fn sort(lines: &mut [Line]) {
     lines.sort_by_key(|line| (line.event, line.rank));
 }
@@ -95,7 +95,7 @@ pub(super) fn sink_folds(lines: &mut Vec<Line>, is_fold: impl Fn(&Line) -> bool)
     }
 }
 
-/// Whether the story has mentioned units of a fold's kind and outcome before the fold.
+/// Whether the report has mentioned units of a fold's kind and outcome before the fold.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Mention {
     /// "6 transactions are aborted".

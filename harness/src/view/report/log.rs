@@ -1,4 +1,4 @@
-//! Watches a run event by event, and keeps what its story needs: the marks, the faults, the roles and the clients' attempts.
+//! Watches a run event by event, and keeps what its report needs: the marks, the faults, the roles and the clients' attempts.
 //!
 //! A *fact* is something that a node has done, such as sending a message, appending a record or taking a role. The protocol reads each
 //! fact, and says whether it is a *step* of a *unit*, such as a vote in an election. A *mark* is such a step with its node and its time.

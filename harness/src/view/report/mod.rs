@@ -4,7 +4,7 @@
 //!    cause of each event.
 //! 2. `units` groups the steps by their keys, and finds the outcome of each unit. `waits` finds who waited for what, and how long.
 //! 3. `replies` follows the messages of a wait, `causes` picks the replies that explain it, and `clauses` words them.
-//! 4. `steps` words one unit step by step, and `lines` many in a fold. `focus` ranks the units, and `select` folds until the story fits.
+//! 4. `steps` words one unit step by step, and `lines` many in a fold. `focus` ranks the units, and `select` folds until the report fits.
 //!    `background`, `bugs`, `roles` and `recovery` add the lines that are about no single unit.
 //! 5. `safety`, `decision` and `service` answer whether the run was safe, the protocol decided and the clients were served. They need no
 //!    log, so a sweep gets the same answers. `answers` puts them into words, and `progress` and `standing` sum them up.
@@ -79,17 +79,17 @@ const END_OF_RUN: u64 = u64::MAX;
 pub struct Narrative {
     pub(crate) runner: Runner,
     pub(crate) log: Log,
-    /// Finds the scenario's own sentences, if the story has them.
+    /// Finds the scenario's own sentences, if the report has them.
     describer: Option<Describer>,
     /// Counts for the curves of the figure, if it has curves.
     sampler: Option<Sampler>,
 }
 
-/// The story of a run, and the answers below it.
+/// The report of a run: what has happened, and the answers below that.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Page {
-    /// The lines of the story, wrapped.
+    /// The lines that say what has happened, wrapped.
     pub story: Vec<(Tone, String)>,
     /// The sentences about the main result; empty if the protocol has none.
     pub result: String,
@@ -99,7 +99,7 @@ pub struct Page {
     pub cost: String,
 }
 
-/// What a line of a story is about.
+/// What a line of a report is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Tone {
@@ -266,7 +266,7 @@ impl Narrative {
         answers
     }
 
-    /// The story and the answers. The story is folded until both fit `rows`, as far as folding helps.
+    /// The report. Its lines are folded until they and the answers fit `rows`, as far as folding helps.
     pub fn page(
         &self,
         report: &Report,
@@ -341,7 +341,7 @@ impl<'a> Run<'a> {
             decisions =
                 Finished { runner, lives: &self.lives, service: &service, ending }.decisions();
             answers.extend(decisions.iter().map(|decision| self.explain_decision(decision, units)));
-            // A client's wait has its cause in the story if that tells requests, and in a decision that is not a plain yes.
+            // A client's wait has its cause in the lines above if these tell requests, and in a decision that is not a plain yes.
             let is_cause_told = self.log.kinds.iter().any(|kind| kind.purpose == Purpose::Request)
                 || decisions.iter().any(|decision| decision.answer != Answer::Yes);
             answers.extend(self.explain_service(&service, is_cause_told));

@@ -1,4 +1,4 @@
-//! The requests of clients as units. A story has them unless the protocol has its own units for that work.
+//! The requests of clients as units. A report has them unless the protocol has its own units for that work.
 //!
 //! No protocol declares these steps: `log` takes them from the clients' history. If c1 asks n1, times out, asks n2 and gets a response,
 //! the unit "the request c1.1" has two marks of `ASKED` and one of `SERVED`.

@@ -1,4 +1,4 @@
-//! Lays out the lines of a story as rows of text. The times stand in a column on the left, and the sentences wrap beside them.
+//! Lays out the lines of a report as rows of text. The times stand in a column on the left, and the sentences wrap beside them.
 
 use orrery_sim::SimTime;
 use orrery_sim::text::in_seconds;

@@ -1,11 +1,11 @@
-//! Makes a story that fits its rows. The story gets shorter by folding more.
+//! Makes a report that fits its rows. The report gets shorter by folding more.
 //!
 //! Each unit is either *in focus*, and described step by step, or counted in a *fold*, which is one line for units of one class.
 //! `focus` ranks the units. This file takes the lowest [`Level`] of folding at which the most important ones fit, and spends the spare
 //! rows on further units. A unit is named by its index among the counted units.
 //!
 //! Only one thing is ever left out. If a unit that the user's fault has hurt does not fit otherwise, it gets the rows of the routine
-//! transactions and updates, which the answers below the story count anyway. The first such unit may even exceed the rows.
+//! transactions and updates, which the answers at the end of the report count anyway. The first such unit may even exceed the rows.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -19,9 +19,9 @@ use super::lines::{self, Line, Mention};
 use super::recovery::catch_up_lines;
 use super::units::{Outcome, Unit, distinct};
 
-/// The rows that a scenario's own sentences leave to the rest of the story, however many they are.
+/// The rows that a scenario's own sentences leave to the rest of the report, however many they are.
 const ROWS_BESIDE_NOTES: usize = 8;
-/// So few faults keep their own lines even in a story that does not fit.
+/// So few faults keep their own lines even in a report that does not fit.
 const MAX_UNFOLDED_FAULTS: usize = 4;
 
 /// How much is folded. Each level folds what the one before it does, and more.
@@ -108,7 +108,7 @@ impl Plan {
     }
 }
 
-/// What all plans for one story share.
+/// What all plans for one report share.
 struct Selection<'s, 'a> {
     run: &'s Run<'a>,
     units: &'s [&'s Unit<'a>],
@@ -128,7 +128,7 @@ struct Selection<'s, 'a> {
     max_rows: usize,
 }
 
-/// The lines of the story.
+/// The lines of the report.
 pub(crate) fn lines(
     run: &Run<'_>,
     units: &[Unit<'_>],

@@ -171,7 +171,7 @@ impl Stall {
     }
 
     /// Whether the stall shows a lack of progress. A missed goal alone does not: a goal such as "n3 becomes the leader" only pins the
-    /// story of a scenario.
+    /// narration of a scenario.
     pub(crate) const fn lacks_progress(&self) -> bool {
         self.violates_liveness()
             || matches!(

@@ -179,7 +179,7 @@ impl Run<'_> {
         self.blame_waits(unit, &[unanswered]).statuses.iter().any(|status| status.is_final())
     }
 
-    /// The message from which a participant has its outcome, if the story does not say that the sender had that outcome too.
+    /// The message from which a participant has its outcome, if the report does not say that the sender had that outcome too.
     ///
     /// n3 commits on a message from n1, which has aborted. The line must name that message, or the commit comes from nowhere.
     fn informant(&self, unit: &Unit<'_>, mark: &Mark) -> Option<Informant> {

@@ -228,7 +228,7 @@ impl<'a> Unit<'a> {
         }
     }
 
-    /// Where the unit enters the story. A committed entry or a served request does so at its end, and any other unit at its first step.
+    /// Where the unit enters the report. A committed entry or a served request does so at its end, and any other unit at its first step.
     pub(super) fn beginning(&self) -> Moment {
         let is_routine = self.is_for(Purpose::Log) || self.is_for(Purpose::Request);
         match self.end {
@@ -239,7 +239,7 @@ impl<'a> Unit<'a> {
 
     /// Finds the outcome: the first success, or else the first failure. An entry that one leader deletes and another commits is committed.
     ///
-    /// For a suspicion, the failure goes first: a member that was declared failed stays so in the story, even if it refutes that later.
+    /// For a suspicion, the failure goes first: a member that was declared failed stays so in the report, even if it refutes that later.
     fn conclude(&mut self, lives: &Lives) {
         let prefers_success = !self.is_for(Purpose::Suspicion);
         let mut tried: Vec<&UnitStep> = vec![];

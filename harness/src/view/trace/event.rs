@@ -1,4 +1,4 @@
-//! What a story knows about one event. A row cannot hold this: its fields are released, and recordings compare its text.
+//! What a trace knows about one event. A row has only the text of an event, as recordings store it.
 
 use std::collections::BTreeSet;
 

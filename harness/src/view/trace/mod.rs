@@ -96,7 +96,7 @@ struct RunKind {
     is_traced: bool,
 }
 
-/// What a story has besides the causes of its failure.
+/// What a trace shows besides the causes of its failure.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Extras {
     None,

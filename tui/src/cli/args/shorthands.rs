@@ -78,7 +78,7 @@ impl Shorthands {
             settings.node_count = Some(names.split_terminator(',').count().to_string());
         }
         let mut all = [&switches[..], &settings.settings()].concat();
-        // Released tokens and progress files have the latency at this place.
+        // Stored tokens and progress files have the latency at this place.
         let place = all.iter().position(|(key, _)| *key == "latency_dist").unwrap_or(0);
         let mut conditions = settings.conditions.overrides();
         let latencies = conditions.extract_if(.., |change| change.key == "latency");

@@ -150,7 +150,7 @@ fn own(rows: &[Row]) -> Vec<Line> {
         }
     }
     let described = known.into_iter().map(|statistic| {
-        // The released name of this statistic suggests that it counts blocked transactions.
+        // The name of this statistic in files suggests that it counts blocked transactions.
         let counts_locks =
             statistic.name == "blocked" && rows.iter().all(|row| row.protocol == "commit");
         let name = if counts_locks { "waits for a lock" } else { &statistic.name };

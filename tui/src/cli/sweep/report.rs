@@ -288,7 +288,7 @@ fn statistics(
             continue;
         }
         let name = match (protocol, known.name.as_str(), known.unit.as_str()) {
-            // These released names suggest all messages, and blocked transactions.
+            // In files, these statistics have names that suggest all messages, and blocked transactions.
             (Some("commit"), "messages", _) => String::from("messages (of commits)"),
             (Some("commit"), "blocked", _) => String::from("blocked (by locks)"),
             (_, name, "") => name.to_string(),

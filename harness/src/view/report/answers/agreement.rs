@@ -204,7 +204,7 @@ impl Run<'_> {
     }
 }
 
-/// When a stuck node took the step that made it wait. The units have all steps, so this is the time that the story shows.
+/// When a stuck node took the step that made it wait. The units have all steps, so this is the time that the report shows.
 fn start_of_wait(stuck: &Stuck, units: &[&Unit<'_>]) -> SimTime {
     let mut marks =
         units.iter().filter(|unit| unit.key() == stuck.key).flat_map(|unit| &unit.marks);

@@ -16,7 +16,7 @@ use crate::view::report::units::distinct;
 use crate::view::report::{END_OF_RUN, Explained, Run};
 
 impl Run<'_> {
-    /// The answer to `Served?`, unless no client has made a request. `is_cause_told` says that the story or another answer already
+    /// The answer to `Served?`, unless no client has made a request. `is_cause_told` says that a line above or another answer already
     /// has the reason why a request waits.
     pub(in crate::view::report) fn explain_service(
         &self,

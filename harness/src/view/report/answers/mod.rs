@@ -1,7 +1,7 @@
-//! Puts the answers below a story into words: was the run safe, did the protocol decide, were the clients served, and what did it cost?
+//! Puts the answers at the end of a report into words: was the run safe, did the protocol decide, were the clients served, and what did it cost?
 //!
 //! An answer is a word, such as `Not all`, and the sentences that give its reasons. `safety`, `decision` and `service` beside this
-//! module have chosen the word. The sentences come from the same units as the story.
+//! module have chosen the word. The sentences come from the same units as the lines above.
 //!
 //! | answers | file |
 //! |---|---|
