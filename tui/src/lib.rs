@@ -111,8 +111,6 @@
 //! | `wasmtime` | a compiler for nodes in Go and other WebAssembly |
 
 #![forbid(unsafe_code)]
-// The lint does not accept an `expect` at a narrower place.
-#![expect(clippy::disallowed_macros, reason = "`ui/render/names.rs` says why, and no run sees it")]
 
 mod arguments;
 

@@ -36,7 +36,7 @@ impl Editor {
     /// The text with its caret. A long one loses its beginning, so that the caret stays visible.
     fn line(&self, theme: &Theme, width: usize) -> Line {
         let (before, after) = self.text.split_at(self.caret);
-        let mut line = Line::of(Tone::Faint, format!(" {COMMAND}"));
+        let mut line = theme.line(Tone::Faint, format!(" {COMMAND}"));
         let room = width.saturating_sub(line.width() + 3);
         let mut shown = before.chars();
         while shown.as_str().width() > room {
@@ -45,16 +45,16 @@ impl Editor {
         if shown.as_str() != before {
             line.add(Tone::Faint, theme.signs.ellipsis);
         }
-        line.and(Line::verbatim(Tone::Title, shown.as_str()))
+        line.and(Line::of(Tone::Title, shown.as_str()))
             .then(Tone::Key, theme.signs.caret)
-            .and(Line::verbatim(Tone::Title, after))
+            .and(Line::of(Tone::Title, after))
     }
 
     fn completion_box(&self, theme: &Theme, width: usize, room: usize) -> (Caption, Vec<Line>) {
         let offers = &self.completions.offers;
         let help = self.completions.help.iter();
         let mut lines: Vec<Line> =
-            help.flat_map(|help| Line::verbatim(Tone::Plain, help).wrap(width, 0)).collect();
+            help.flat_map(|help| Line::of(Tone::Plain, help).wrap(width, 0)).collect();
         lines.truncate(room / 2);
         let height = OFFERS.min(room - lines.len());
         let offset =
@@ -67,11 +67,11 @@ impl Editor {
             } else {
                 (" ", Tone::Title)
             };
-            let line = Line::of(Tone::Focus, format!("{sign} "));
-            let line = line.and(Line::verbatim(tone, text.trim_end())).pad_to(widest + 4);
-            lines.push(line.and(Line::verbatim(Tone::Plain, meaning)));
+            let line = theme.line(Tone::Focus, format!("{sign} "));
+            let line = line.and(Line::of(tone, text.trim_end())).pad_to(widest + 4);
+            lines.push(line.and(Line::of(Tone::Plain, meaning)));
         }
-        let title = Line::of(Tone::Focus, if offers.is_empty() { "" } else { "Tab takes it " });
+        let title = theme.line(Tone::Focus, if offers.is_empty() { "" } else { "Tab takes it " });
         let position = frame::position(offset, height, offers.len());
         (Caption { title, position, is_focused: true }, lines)
     }
@@ -79,12 +79,12 @@ impl Editor {
 
 fn refusal_box(refusal: &Refusal, width: usize) -> (Caption, Vec<Line>) {
     let mut problem = refusal.problem.lines();
-    let first = Line::verbatim(Tone::Bad, problem.next().unwrap_or_default());
+    let first = Line::of(Tone::Bad, problem.next().unwrap_or_default());
     let correction = refusal.correction.as_ref().map(|line| {
         let key = Line::of(Tone::Key, "Tab").then(Tone::Plain, " corrects it to: ");
-        key.and(Line::verbatim(Tone::Title, line))
+        key.and(Line::of(Tone::Title, line))
     });
-    let rest = problem.map(|line| Line::verbatim(Tone::Plain, line));
+    let rest = problem.map(|line| Line::of(Tone::Plain, line));
     let lines = [first].into_iter().chain(correction).chain(rest);
     let title = Line::of(Tone::Focus, "This does not run ");
     let caption = Caption { title, is_focused: true, ..Caption::default() };

@@ -22,17 +22,19 @@ pub(in crate::ui) fn is_opening(model: &Model) -> bool {
 
 /// The text with which the debugger opens.
 pub(super) fn opening(model: &Model, width: usize) -> Vec<Line> {
+    let theme = &model.theme();
     let settings = model.named_settings();
     let named =
         settings.iter().map(|setting| format!("{} = {}", setting.label, setting.chosen().label));
-    let line = Line::of(Tone::Story, format!("Settings: {}", named.collect::<Vec<_>>().join(", ")));
+    let line =
+        theme.line(Tone::Story, format!("Settings: {}", named.collect::<Vec<_>>().join(", ")));
     let lines = (!settings.is_empty()).then_some(line).into_iter().chain(description(model));
     lines.flat_map(|line| line.wrap(width, 0)).collect()
 }
 
 /// The text that `a` opens.
 pub(in crate::ui) fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
-    let title = vec![Line::of(Tone::Title, &model.session().header().title)];
+    let title = vec![theme.line(Tone::Title, &model.session().header().title)];
     let paragraphs = description(model).map(|line| vec![line]);
     let parts = [title, settings(model), effect(model, theme)].into_iter().chain(paragraphs);
     let parts = parts.chain([experiment(model)]);
@@ -42,6 +44,7 @@ pub(in crate::ui) fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Li
 
 /// The size of the run, its flags and bugs, and the parameters of its protocol.
 fn experiment(model: &Model) -> Vec<Line> {
+    let theme = &model.theme();
     let Some((source, case)) = model.source().zip(model.session().case()) else { return vec![] };
     let mut rows = vec![
         ("protocol", case.protocol.clone()),
@@ -68,24 +71,26 @@ fn experiment(model: &Model) -> Vec<Line> {
             rows.push((key, value.as_str().map_or_else(|| value.to_string(), String::from)));
         }
     }
-    let mut heading = Line::of(Tone::Title, "Settings of this run");
+    let mut heading = theme.line(Tone::Title, "Settings of this run");
     if model.experiments.is_some() {
         heading = heading.then(Tone::Key, "   r").then(Tone::Plain, " edits its flags");
     }
     let widest = rows.iter().map(|(label, _)| label.width()).max().unwrap_or(0);
     let row = |(label, value): (&str, String)| {
-        Line::of(Tone::Plain, format!("   {label}")).pad_to(widest + 6).then(Tone::Plain, value)
+        theme.line(Tone::Plain, format!("   {label}")).pad_to(widest + 6).then(Tone::Plain, value)
     };
     [heading].into_iter().chain(rows.into_iter().map(row)).collect()
 }
 
 /// Each setting with its key and its values.
 fn settings(model: &Model) -> Vec<Line> {
+    let theme = &model.theme();
     let settings = model.named_settings();
     let widest = settings.iter().map(|setting| setting.label.width()).max().unwrap_or(0);
     let mut lines = vec![];
     for (setting, key) in settings.iter().zip(1..) {
-        let mut line = Line::of(Tone::Key, format!(" {key} "))
+        let mut line = theme
+            .line(Tone::Key, format!(" {key} "))
             .then(Tone::Plain, &setting.label)
             .pad_to(widest + 5);
         for (place, choice) in setting.choices.iter().enumerate() {
@@ -107,13 +112,14 @@ fn effect(model: &Model, theme: &Theme) -> Vec<Line> {
     }
     let now = results(model.branches.here(), theme);
     let widest = now.iter().map(|(label, _)| label.width()).max().unwrap_or(0);
-    let start = |label: &str| Line::of(Tone::Plain, format!("   {label}")).pad_to(widest + 6);
+    let start = |label: &str| theme.line(Tone::Plain, format!("   {label}")).pad_to(widest + 6);
     let Some(before) = model.baseline().map(|branch| results(branch, theme)) else {
         return now.into_iter().map(|(label, value)| start(&label).and(value)).collect();
     };
     let column = before.iter().map(|(_, value)| value.width()).fold(6, usize::max) + 3;
     let row = |label: &str, was: Line, is: Line| start(label).and(was.pad_to(column)).and(is);
-    let mut lines = vec![row("", Line::of(Tone::Title, "before"), Line::of(Tone::Title, "now"))];
+    let mut lines =
+        vec![row("", theme.line(Tone::Title, "before"), theme.line(Tone::Title, "now"))];
     for (label, value) in now {
         let was = before.iter().find(|(other, _)| *other == label).map(|(_, was)| was.clone());
         lines.push(row(&label, was.unwrap_or_default(), value));
@@ -136,22 +142,24 @@ fn results(branch: &Branch, theme: &Theme) -> Vec<(String, Line)> {
     let numbers = numbers
         .into_iter()
         .flatten()
-        .map(|number| (number.label, Line::of(Tone::Plain, number.text)));
-    let all =
-        numbers.chain([("the run ends".into(), Line::of(tone, format!("{sign} {ending}{rule}")))]);
+        .map(|number| (number.label, theme.line(Tone::Plain, number.text)));
+    let all = numbers
+        .chain([("the run ends".into(), theme.line(tone, format!("{sign} {ending}{rule}")))]);
     let known = |value| {
-        if session.is_complete() { value } else { Line::of(Tone::Faint, theme.signs.ellipsis) }
+        if session.is_complete() { value } else { theme.line(Tone::Faint, theme.signs.ellipsis) }
     };
     all.map(|(label, value)| (label, known(value))).collect()
 }
 
 /// The paragraphs of the description.
 fn description(model: &Model) -> impl Iterator<Item = Line> {
+    let theme = model.theme();
     let about = model.source().map_or("", |source| source.scenario.about());
-    about.split("\n\n").map(|paragraph| {
+    about.split("\n\n").map(move |paragraph| {
         // Code is between backticks.
         let tones = [Tone::Plain, Tone::Story].into_iter().cycle();
         let pieces = paragraph.split('`').zip(tones);
-        pieces.fold(Line::default(), |line, (text, tone)| line.then(tone, text.replace('\n', " ")))
+        pieces
+            .fold(theme.empty_line(), |line, (text, tone)| line.then(tone, text.replace('\n', " ")))
     })
 }

@@ -28,7 +28,7 @@ pub fn draw(
     let Some(there) = model.branches.get(difference.other) else { return };
     let title = format!("{} {} {} ", here.name, theme.signs.bar, there.name);
     let caption =
-        Caption { title: Line::of(Tone::Focus, title), is_focused: true, ..Caption::default() };
+        Caption { title: theme.line(Tone::Focus, title), is_focused: true, ..Caption::default() };
     let inner = frame::draw(&caption, theme, area, buffer);
     let has_figures = !model.drawing.is_hidden && !difference.lines.is_empty();
     let inner = if has_figures { draw_figures([here, there], theme, inner, buffer) } else { inner };
@@ -36,16 +36,16 @@ pub fn draw(
     let same = difference.same;
     if !difference.is_found {
         let text = format!("the first {same} events are the same; searching; Esc stops");
-        pen.line(0, 0, &Line::of(Tone::Plain, text));
+        pen.line(0, 0, &theme.line(Tone::Plain, text));
         return;
     }
     if difference.lines.is_empty() {
         let text = format!("both runs are the same: {same} events, one by one");
-        pen.line(0, 0, &Line::of(Tone::Good, text));
+        pen.line(0, 0, &theme.line(Tone::Good, text));
         return;
     }
     let text = format!("the first {same} events are the same; from then on:");
-    pen.line(0, 0, &Line::of(Tone::Plain, text));
+    pen.line(0, 0, &theme.line(Tone::Plain, text));
     let below = (pen.height() / 3).clamp(2, 14);
     let height = pen.height().saturating_sub(below + 1);
     let top = difference.chosen.saturating_sub(height / 2);
@@ -74,12 +74,12 @@ pub fn draw(
     } else {
         "after this line the nodes differ: this run, then the other"
     };
-    pen.line(0, y, &Line::of(Tone::Title, heading));
+    pen.line(0, y, &theme.line(Tone::Title, heading));
     for unlike in &difference.nodes {
         for change in &unlike.changes {
             y += 1;
-            let line = Line::of(Tone::Title, format!("{:<4}", unlike.node.to_string()));
-            let change = tree::change_line(change, pen.width().saturating_sub(4), &theme.signs);
+            let line = theme.line(Tone::Title, format!("{:<4}", unlike.node.to_string()));
+            let change = tree::change_line(change, pen.width().saturating_sub(4), theme);
             pen.line(0, y, &line.and(change));
         }
     }
@@ -112,7 +112,8 @@ fn side(branch: &Branch, event: Option<u64>, is_same: bool, theme: &Theme) -> Li
     };
     let nodes = branch.session.header().nodes;
     let node = row.node.map(|node| node.to_string()).unwrap_or_default();
-    let start = Line::of(Tone::Faint, format!("  {} ", words::seconds(row.time)))
+    let start = theme
+        .line(Tone::Faint, format!("  {} ", words::seconds(row.time)))
         .then(Tone::Title, format!("{node:<4}"));
     let text = words::row_line(&row, nodes, theme, true);
     text.pieces().iter().fold(start, |line, (tone, text)| {

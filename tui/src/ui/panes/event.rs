@@ -56,45 +56,46 @@ fn happening(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let mut lines = Vec::new();
     let row = &*row;
     let headline = headline(model, row, theme);
-    lines.push(Line::of(Tone::Title, format!("#{} {headline}", row.number)));
+    lines.push(theme.line(Tone::Title, format!("#{} {headline}", row.number)));
     let stories = row.narration.iter().filter(|_| !super::figure::tells_all(model, theme));
     lines.extend(
-        stories.map(|story| Line::of(Tone::Story, format!("{} {story}", theme.signs.story))),
+        stories.map(|story| theme.line(Tone::Story, format!("{} {story}", theme.signs.story))),
     );
     if let Some(stall) = row.violation.as_ref().and_then(|_| words::stall(model)) {
         lines.push(stall);
     } else if let Some(rule) = &row.violation {
         let text = format!("! {} (pane 5 shows the facts)", statement(rule));
-        lines.push(Line::of(Tone::Violation, text));
+        lines.push(theme.line(Tone::Violation, text));
         let printed = row.effects_of(EffectKind::Print).collect::<Vec<_>>().join("\n");
         lines.extend(
             orrery_harness::traceback::exception(&printed)
-                .map(|exception| labelled("raised", exception)),
+                .map(|exception| labelled(theme, "raised", exception)),
         );
     }
     lines.push(cause(model, row));
     let says = if matches!(row.kind, RowKind::Ask { .. }) { "wants" } else { "says" };
-    lines.extend(row.payload.as_ref().map(|payload| labelled(says, payload)));
+    lines.extend(row.payload.as_ref().map(|payload| labelled(theme, says, payload)));
     lines.extend(changed(model, theme, row, width));
     lines.extend(row.notes.iter().map(|note| match Row::line_of_note(note) {
-        Some(line) => labelled("printed", line),
-        None => labelled("reached", note),
+        Some(line) => labelled(theme, "printed", line),
+        None => labelled(theme, "reached", note),
     }));
     let is_handled = matches!(
         row.kind,
         RowKind::Arrive { fate: Arrival::Handled, .. } | RowKind::Timer | RowKind::Synced
     );
     if row.effects.is_empty() && is_handled {
-        lines.push(Line::of(Tone::Faint, "it had no effects"));
+        lines.push(theme.line(Tone::Faint, "it had no effects"));
     }
     for (place, effect) in row.effects.iter().enumerate() {
-        lines.push(labelled(if place == 0 { "did" } else { "" }, effect));
+        lines.push(labelled(theme, if place == 0 { "did" } else { "" }, effect));
     }
     lines.extend(consequences(model, row));
     lines.into_iter().flat_map(|line| line.wrap(width, 8)).collect()
 }
 
 fn beginning(model: &Model, width: usize) -> Vec<Line> {
+    let theme = &model.theme();
     let header = model.session().header();
     let moving = format!(
         "{} goes to the first event, {} to the next landmark.",
@@ -117,11 +118,11 @@ fn beginning(model: &Model, width: usize) -> Vec<Line> {
     let recorded = model.session().recorded();
     let note = recorded.map(|note| (Tone::Story, format!("This is {note}.")));
     let words = words.into_iter().chain(note);
-    words.flat_map(|(tone, text)| Line::of(tone, text).wrap(width, 0)).collect()
+    words.flat_map(|(tone, text)| theme.line(tone, text).wrap(width, 0)).collect()
 }
 
-fn labelled(label: &str, text: &str) -> Line {
-    Line::of(Tone::Faint, format!("{label:<8}")).then(Tone::Plain, text)
+fn labelled(theme: &Theme, label: &str, text: &str) -> Line {
+    theme.line(Tone::Faint, format!("{label:<8}")).then(Tone::Plain, text)
 }
 
 /// What happened, as a sentence.
@@ -197,6 +198,7 @@ fn cause(model: &Model, row: &Row) -> Line {
 }
 
 fn origin(model: &Model, row: &Row) -> Line {
+    let theme = &model.theme();
     let text = match (row.cause, &row.kind) {
         (Some(cause), _) => words::reference(model, cause),
         (None, RowKind::Start) => String::from("the run starts"),
@@ -211,7 +213,7 @@ fn origin(model: &Model, row: &Row) -> Line {
         (None, RowKind::Timer) => String::from("its time has come"),
         (None, _) => String::from("not known"),
     };
-    let line = labelled("because", &text);
+    let line = labelled(theme, "because", &text);
     let RowKind::Arrive { sent_at, message, .. } = &row.kind else { return line };
     let Some(sent) = model.mark(*sent_at) else { return line };
     let travelled = words::rounded(row.time.since(sent.time));
@@ -243,21 +245,22 @@ fn changed(model: &Model, theme: &Theme, row: &Row, width: usize) -> Vec<Line> {
             (false, true) => format!("{} has a new state, made from what its disk kept", now.id),
             (false, false) => return Vec::new(),
         };
-        return vec![Line::of(Tone::Faint, text)];
+        return vec![theme.line(Tone::Faint, text)];
     }
-    let mut lines = vec![Line::of(Tone::Faint, format!("changed in {}:", now.id))];
+    let mut lines = vec![theme.line(Tone::Faint, format!("changed in {}:", now.id))];
     let notation = model.session().notation();
-    let line = |change| tree::change_line_in(notation, change, CHANGE_ROWS * width, &theme.signs);
+    let line = |change| tree::change_line_in(notation, change, CHANGE_ROWS * width, theme);
     lines.extend(changes.iter().map(line));
     lines
 }
 
 fn consequences(model: &Model, row: &Row) -> Option<Line> {
+    let theme = &model.theme();
     let effects: Vec<u64> = model.index().effects_of(row.number).collect();
     let references = effects.iter().map(|event| words::reference(model, *event));
     let key = key_of(&Action::Effect);
     (!effects.is_empty()).then(|| {
-        labelled("causes", &and_more(references, NAMED_EFFECTS))
+        labelled(theme, "causes", &and_more(references, NAMED_EFFECTS))
             .then(Tone::Faint, format!("; press [{key}]"))
     })
 }
@@ -265,7 +268,7 @@ fn consequences(model: &Model, row: &Row) -> Option<Line> {
 /// The state of the selected node.
 pub(super) fn state(model: &Model, id: NodeId, theme: &Theme, width: usize) -> Vec<Line> {
     let Some(node) = model.session().view().nodes.iter().find(|node| node.id == id) else {
-        return vec![Line::of(Tone::Faint, "no node is known at this event")];
+        return vec![theme.line(Tone::Faint, "no node is known at this event")];
     };
     let mut lines = vec![state_heading(model, node)];
     if !node.is_up {
@@ -274,7 +277,7 @@ pub(super) fn state(model: &Model, id: NodeId, theme: &Theme, width: usize) -> V
         } else {
             "none yet: it has not started"
         };
-        lines.extend(Line::of(Tone::Faint, words).wrap(width, 0));
+        lines.extend(theme.line(Tone::Faint, words).wrap(width, 0));
         return lines;
     }
     let before =
@@ -282,7 +285,7 @@ pub(super) fn state(model: &Model, id: NodeId, theme: &Theme, width: usize) -> V
     let state = model.shown_state(node);
     let notation = model.session().notation();
     let numbers = &numbers(model, node.id, &state, before.as_ref());
-    let format = tree::Format { notation, numbers, width, signs: &theme.signs };
+    let format = tree::Format { notation, numbers, width, theme };
     lines.extend(tree::lines_in(format, &state, before.as_ref()));
     lines
 }
@@ -308,7 +311,8 @@ fn numbers<'a>(
 }
 
 fn state_heading(model: &Model, node: &NodeView) -> Line {
-    let line = Line::of(Tone::Title, format!("state of {}", node.id));
+    let theme = &model.theme();
+    let line = theme.line(Tone::Title, format!("state of {}", node.id));
     let pinned = if model.is_pinned && model.reading.is_none() {
         ", stays selected (Esc clears)"
     } else {

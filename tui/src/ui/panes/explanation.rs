@@ -31,13 +31,13 @@ pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     }
     if !session.is_complete() {
         let words = "The run has not finished yet, so it has no verdict.";
-        return Line::of(Tone::Plain, words).wrap(width, 0);
+        return theme.line(Tone::Plain, words).wrap(width, 0);
     }
     let mut lines = vec![history::verdict(model, theme), Line::default()];
     match &report.violation {
         Some(failure) => lines.extend(broken(model, failure, theme)),
         None if report.verdict == Verdict::Pass => {
-            lines.push(Line::of(
+            lines.push(theme.line(
                 Tone::Plain,
                 "Every rule held after every event, and every goal was reached.",
             ));
@@ -47,9 +47,9 @@ pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     }
     let mut lines: Vec<Line> = lines.into_iter().flat_map(|line| line.wrap(width, 2)).collect();
     if let Some(picture) = report.violation.as_ref().and_then(|failure| failure.picture.as_ref()) {
-        lines.push(Line::of(Tone::Title, "The smallest history that shows it"));
+        lines.push(theme.line(Tone::Title, "The smallest history that shows it"));
         // A picture is never wrapped.
-        lines.extend(picture.lines().map(|line| Line::of(Tone::Plain, line)));
+        lines.extend(picture.lines().map(|line| theme.line(Tone::Plain, line)));
         lines.push(Line::default());
     }
     if let Some(failure) = report.violation.as_ref().filter(|failure| !failure.is_goal()) {
@@ -68,32 +68,33 @@ pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
 fn broken(model: &Model, failure: &Failure, theme: &Theme) -> Vec<Line> {
     if failure.is_goal() {
         let title =
-            words::stall(model).unwrap_or_else(|| Line::of(Tone::Fault, failure.headline()));
+            words::stall(model).unwrap_or_else(|| theme.line(Tone::Fault, failure.headline()));
         let facts =
-            failure.plain_facts().iter().map(|fact| Line::of(Tone::Plain, format!("  {fact}")));
+            failure.plain_facts().iter().map(|fact| theme.line(Tone::Plain, format!("  {fact}")));
         return std::iter::once(title).chain(facts).chain([Line::default()]).collect();
     }
     let time =
         model.mark(failure.event).map(|mark| format!(" at {}", words::short_time(mark.time)));
     let place = format!(" is violated by event {}{}", failure.event, time.unwrap_or_default());
     let mut lines = vec![
-        Line::of(Tone::Violation, format!("{} {}", theme.signs.bad, failure.rule))
+        theme
+            .line(Tone::Violation, format!("{} {}", theme.signs.bad, failure.rule))
             .then(Tone::Plain, place),
     ];
     if !failure.source.is_empty() {
-        lines.push(Line::of(Tone::Plain, format!("  stated in {}", failure.source)));
+        lines.push(theme.line(Tone::Plain, format!("  stated in {}", failure.source)));
     }
     if failure.found_by != failure.rule && !failure.found_by.is_empty() {
-        lines.push(Line::of(Tone::Plain, format!("  found by {}", failure.found_by)));
+        lines.push(theme.line(Tone::Plain, format!("  found by {}", failure.found_by)));
     }
     lines.push(Line::default());
     if !failure.facts.is_empty() {
-        lines.push(Line::of(Tone::Title, "The facts that conflict"));
+        lines.push(theme.line(Tone::Title, "The facts that conflict"));
         lines.extend(
-            failure.plain_facts().iter().map(|fact| Line::of(Tone::Plain, format!("  {fact}"))),
+            failure.plain_facts().iter().map(|fact| theme.line(Tone::Plain, format!("  {fact}"))),
         );
         lines.extend(why::grounds(model.session(), failure.event).into_keys().map(|event| {
-            Line::of(Tone::Fault, format!("  it rests on {}", words::reference(model, event)))
+            theme.line(Tone::Fault, format!("  it rests on {}", words::reference(model, event)))
         }));
         lines.push(Line::default());
     }
@@ -102,6 +103,7 @@ fn broken(model: &Model, failure: &Failure, theme: &Theme) -> Vec<Line> {
 
 /// The last causes of `event`.
 fn led_there(model: &Model, event: u64) -> Vec<Line> {
+    let theme = &model.theme();
     let cone = why::cone(model.session(), event);
     // A timer that only sets itself again explains nothing. All goroutines of a program share one.
     let timer = |event: u64| {
@@ -116,9 +118,9 @@ fn led_there(model: &Model, event: u64) -> Vec<Line> {
     if cone.chain.len() - skipped < 2 {
         return vec![];
     }
-    let mut lines = vec![Line::of(Tone::Title, "The chain of causes that led there")];
+    let mut lines = vec![theme.line(Tone::Title, "The chain of causes that led there")];
     if 0 < skipped {
-        lines.push(Line::of(
+        lines.push(theme.line(
             Tone::Faint,
             format!("  ({skipped} earlier ones: key {})", key_of(&Action::Why)),
         ));
@@ -127,7 +129,8 @@ fn led_there(model: &Model, event: u64) -> Vec<Line> {
         let time = model.mark(*event).map(|mark| words::short_time(mark.time)).unwrap_or_default();
         let node = model.mark(*event).and_then(|mark| mark.node);
         let node = node.map(|node| node.to_string()).unwrap_or_default();
-        Line::of(Tone::Faint, format!("  {time:>8} {node:<4}"))
+        theme
+            .line(Tone::Faint, format!("  {time:>8} {node:<4}"))
             .then(Tone::Plain, words::reference(model, *event))
     };
     lines.extend(cone.chain[skipped..].iter().map(told));

@@ -63,7 +63,7 @@ fn caption_height(model: &Model, width: usize, height: usize) -> usize {
     if !is_narrated && stall(model).is_none() {
         return model.session().remarks().len().min(height.saturating_sub(LOWEST));
     }
-    let theme = Theme::new(model.settings.theme, model.settings.is_ascii);
+    let theme = model.theme();
     wrapped_caption(model, &theme, width).len().min(height.saturating_sub(LOWEST)).max(CAPTION)
 }
 
@@ -216,7 +216,8 @@ fn opening(model: &Model) -> String {
 
 /// What only an observer of all nodes knows.
 pub(super) fn remarks(model: &Model) -> Vec<Line> {
-    model.session().remarks().iter().map(|remark| Line::of(Tone::Good, remark)).collect()
+    let theme = &model.theme();
+    model.session().remarks().iter().map(|remark| theme.line(Tone::Good, remark)).collect()
 }
 
 /// The user's note, the violation and the narration. The narration stays until the next one.
@@ -224,21 +225,21 @@ fn caption_lines(model: &Model, theme: &Theme) -> Vec<Line> {
     let here = words::shown_row(model, model.cursor());
     let mut lines = remarks(model);
     if let Some(rule) = here.and_then(|row| row.violation.clone()) {
-        lines.push(Line::of(Tone::Violation, format!("! {rule}")));
+        lines.push(theme.line(Tone::Violation, format!("! {rule}")));
     }
     lines.extend(stall(model));
     let note = model.note(model.cursor());
-    lines.extend(note.map(|note| Line::of(Tone::Key, format!("Note: {note}"))));
+    lines.extend(note.map(|note| theme.line(Tone::Key, format!("Note: {note}"))));
     let is_story =
         model.landmarks == Landmarks::Told && model.index().violation() != Some(model.cursor());
     let told = is_story.then(|| model.told(model.cursor())).flatten();
     lines.push(match told.map(|text| (model.cursor(), text)).or_else(|| model.narration()) {
         None if !model.session().remarks().is_empty() => return lines,
-        None => Line::of(Tone::Faint, opening(model)),
+        None => theme.line(Tone::Faint, opening(model)),
         Some((event, text)) if event == model.cursor() => {
-            Line::of(Tone::Story, format!("{} {text}", theme.signs.story))
+            theme.line(Tone::Story, format!("{} {text}", theme.signs.story))
         }
-        Some((event, text)) => Line::of(Tone::Faint, format!("#{event} {text}")),
+        Some((event, text)) => theme.line(Tone::Faint, format!("#{event} {text}")),
     });
     lines
 }

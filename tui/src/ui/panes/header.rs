@@ -46,7 +46,7 @@ fn title(model: &Model, theme: &Theme, width: usize) -> Line {
     let changes = changes(model);
     let room = width.saturating_sub(changes.width());
     let name = run_name(model);
-    let mut line = Line::of(Tone::Plain, " ");
+    let mut line = theme.line(Tone::Plain, " ");
     if model.source().is_some() && line.width() + COMMAND.len() + name.width() <= room {
         line.add(Tone::Faint, COMMAND);
     }
@@ -55,11 +55,12 @@ fn title(model: &Model, theme: &Theme, width: usize) -> Line {
 
 /// The arguments that open the run. A recording or the run of a test has none, and gets its name and seed.
 fn run_name(model: &Model) -> Line {
+    let theme = &model.theme();
     if let Some(arguments) = model.arguments() {
-        return Line::verbatim(Tone::Title, &arguments);
+        return Line::of(Tone::Title, &arguments);
     }
     let header = model.session().header();
-    let mut line = Line::of(Tone::Title, format!("{}@{}", header.scenario, header.seed));
+    let mut line = theme.line(Tone::Title, format!("{}@{}", header.scenario, header.seed));
     if !header.bugs.is_empty() {
         line.add(Tone::Fault, format!(" bug {}", header.bugs.join(",")));
     }
@@ -85,7 +86,7 @@ fn flight_words(model: &Model, theme: &Theme) -> Line {
     } else {
         return Line::default();
     };
-    Line::of(Tone::Key, format!("{sign} {}  ", seconds(model.shown_time())))
+    theme.line(Tone::Key, format!("{sign} {}  ", seconds(model.shown_time())))
 }
 
 /// The position of the cursor, the verdict and the outlook, in the fullest words that leave the title whole.
@@ -122,7 +123,7 @@ fn position(model: &Model, theme: &Theme, wording: Wording) -> Line {
     let all = if model.is_free_play() { String::new() } else { format!("/{}{more}", model.last()) };
     let time = session.view().time;
     let time = if wording == Wording::Full { time.to_string() } else { words::short_time(time) };
-    let mut line = Line::of(Tone::Plain, format!("{word}{}{all} {time}", model.cursor()));
+    let mut line = theme.line(Tone::Plain, format!("{word}{}{all} {time}", model.cursor()));
     line.add(Tone::Frame, bar.clone());
     // Only the fullest line has room to say that nothing moves.
     if wording == Wording::Full || model.play.is_on || model.follows_picture {
@@ -191,14 +192,14 @@ pub(in crate::ui) fn message(model: &Model, theme: &Theme) -> Option<Line> {
             Weight::Info => Tone::Plain,
             Weight::Problem => Tone::Bad,
         };
-        return Some(Line::of(tone, format!(" {}", status.text)));
+        return Some(theme.line(tone, format!(" {}", status.text)));
     }
     // The figure has the narration below it.
     let has_figure =
         view::arrangement_now(model).is_some_and(|all| all.place(Pane::Figure).is_some());
     let here = model.here().filter(|_| !has_figure);
     let story = here.as_ref().and_then(|row| row.narration.first());
-    story.map(|story| Line::of(Tone::Story, format!(" {} {story}", theme.signs.story)))
+    story.map(|story| theme.line(Tone::Story, format!(" {} {story}", theme.signs.story)))
 }
 
 fn prompt_line(model: &Model, prompt: &Prompt, theme: &Theme) -> Line {
@@ -217,8 +218,9 @@ fn prompt_line(model: &Model, prompt: &Prompt, theme: &Theme) -> Line {
         Question::NoteOn(_) => ("note: ", "a note on this event"),
         Question::Operation(..) => ("request: ", "choose one, or type your own"),
     };
-    let line = Line::of(Tone::Key, format!(" {name}"))
-        .and(Line::verbatim(Tone::Plain, &prompt.text))
+    let line = theme
+        .line(Tone::Key, format!(" {name}"))
+        .and(Line::of(Tone::Plain, &prompt.text))
         .then(Tone::Key, theme.signs.caret);
     if let Some(problem) = &prompt.problem {
         return line.then(Tone::Bad, format!(" {problem}"));
@@ -257,7 +259,7 @@ fn draw_hints(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
 
 /// Draws the keys of free play, after the node on which they act. A key without an effect is faint.
 pub(in crate::ui) fn draw_shortcuts(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
-    let mut line = Line::of(Tone::Plain, " ").then(Tone::Selected, model.target().to_string());
+    let mut line = theme.line(Tone::Plain, " ").then(Tone::Selected, model.target().to_string());
     for shortcut in Shortcut::ALL {
         let Some(label) = model.label_of(shortcut) else { continue };
         let (key, words) = match model.intervention_of(shortcut) {
@@ -278,8 +280,8 @@ pub fn hint_line(hints: Vec<(String, &'static str)>, theme: &Theme, width: usize
     };
     let mut hints = hints.into_iter();
     let Some(always) = hints.next() else { return Line::default() };
-    let last = piece(Line::default(), &always);
-    let mut line = Line::of(Tone::Plain, " ");
+    let last = piece(theme.empty_line(), &always);
+    let mut line = theme.line(Tone::Plain, " ");
     for hint in hints {
         let next = piece(line.clone(), &hint).then(Tone::Faint, dot.clone());
         if width < next.width() + last.width() {

@@ -31,7 +31,7 @@ pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let mut facts = Vec::new();
     if let Some(failure) = &report.violation {
         lines.extend((!failure.is_goal()).then(|| broken(model, failure, theme)));
-        facts = details(failure);
+        facts = details(failure, theme);
         if failure.event <= model.cursor() {
             lines.append(&mut facts);
         }
@@ -50,7 +50,7 @@ pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     }
     if let Some(picture) = report.violation.as_ref().and_then(|failure| failure.picture.as_ref()) {
         lines.push(Line::default());
-        lines.extend(picture.lines().map(|line| Line::of(Tone::Plain, line)));
+        lines.extend(picture.lines().map(|line| theme.line(Tone::Plain, line)));
     }
     lines
 }
@@ -59,7 +59,7 @@ pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
 pub(super) fn rules(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let invariants = &model.session().report().invariants;
     let mut lines = Vec::new();
-    let mut line = Line::of(Tone::Faint, "rules ");
+    let mut line = theme.line(Tone::Faint, "rules ");
     for (name, holds) in invariants {
         let (sign, tone) =
             if *holds { (theme.signs.good, Tone::Good) } else { (theme.signs.bad, Tone::Bad) };
@@ -69,7 +69,8 @@ pub(super) fn rules(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
             continue;
         }
         lines.push(line);
-        line = Line::of(Tone::Plain, "      ")
+        line = theme
+            .line(Tone::Plain, "      ")
             .then(tone, sign)
             .then(Tone::Plain, format!(" {name}  "));
     }
@@ -83,11 +84,13 @@ pub(super) fn rules(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
 
 /// A line for each property that was not checked, among those that are wanted by kind and name.
 fn not_checked(model: &Model, is_wanted: impl Fn(PropertyKind, &str) -> bool) -> Vec<Line> {
+    let theme = &model.theme();
     let mut lines = Vec::new();
     for result in model.session().properties() {
         if result.status == PropertyStatus::NotChecked && is_wanted(result.kind, &result.name) {
             let reason = result.reason.unwrap_or_default();
-            lines.push(Line::of(Tone::Plain, format!("? not checked: {}: {reason}", result.name)));
+            lines
+                .push(theme.line(Tone::Plain, format!("? not checked: {}: {reason}", result.name)));
         }
     }
     lines
@@ -97,18 +100,18 @@ fn not_checked(model: &Model, is_wanted: impl Fn(PropertyKind, &str) -> bool) ->
 pub(super) fn verdict(model: &Model, theme: &Theme) -> Line {
     let report = model.session().report();
     if model.is_free_play() {
-        return Line::of(Tone::Plain, "so far: ").and(words::standing(&model.standing(), theme));
+        return theme.line(Tone::Plain, "so far: ").and(words::standing(&model.standing(), theme));
     }
     if model.is_held {
-        return Line::of(Tone::Plain, "the whole run: hidden until you have answered");
+        return theme.line(Tone::Plain, "the whole run: hidden until you have answered");
     }
     if model.is_hiding() {
-        return Line::of(Tone::Plain, "the whole run: hidden until you reach its end");
+        return theme.line(Tone::Plain, "the whole run: hidden until you reach its end");
     }
     if !model.session().is_complete() {
         let is_recorded = model.session().recorded().is_some();
         let word = if is_recorded { "not read yet" } else { "not made yet" };
-        return Line::of(Tone::Plain, format!("the whole run: {word}"));
+        return theme.line(Tone::Plain, format!("the whole run: {word}"));
     }
     let (sign, tone, ending) = words::ending(model.session(), theme);
     let expected = if model.is_solved {
@@ -122,7 +125,8 @@ pub(super) fn verdict(model: &Model, theme: &Theme) -> Line {
     } else {
         format!(", but the scenario expects {}", report.expected)
     };
-    Line::of(Tone::Plain, "the whole run: ")
+    theme
+        .line(Tone::Plain, "the whole run: ")
         .then(tone, format!("{sign} {ending}"))
         .then(Tone::Plain, expected)
 }
@@ -140,26 +144,27 @@ fn broken(model: &Model, failure: &Failure, theme: &Theme) -> Line {
     } else {
         format!(" ({} violation)", key_of(&Action::AskGoTo))
     };
-    Line::of(Tone::Violation, format!("{} {}", theme.signs.bad, failure.headline()))
+    theme
+        .line(Tone::Violation, format!("{} {}", theme.signs.bad, failure.headline()))
         .then(Tone::Plain, format!(" at event {}, {place}", failure.event))
         .then(Tone::Faint, way)
 }
 
 /// What found the violation, the facts, and the source of the rule.
-fn details(failure: &Failure) -> Vec<Line> {
+fn details(failure: &Failure, theme: &Theme) -> Vec<Line> {
     let mut lines: Vec<Line> = failure
         .plain_facts()
         .iter()
-        .map(|fact| Line::of(Tone::Plain, format!("  {fact}")))
+        .map(|fact| theme.line(Tone::Plain, format!("  {fact}")))
         .collect();
     if failure.is_goal() {
         return lines;
     }
     if failure.found_by != failure.rule && !failure.found_by.is_empty() {
-        lines.push(Line::of(Tone::Faint, format!("  found by {}", failure.found_by)));
+        lines.push(theme.line(Tone::Faint, format!("  found by {}", failure.found_by)));
     }
     if !failure.source.is_empty() {
-        lines.push(Line::of(Tone::Faint, format!("  stated in {}", failure.source)));
+        lines.push(theme.line(Tone::Faint, format!("  stated in {}", failure.source)));
     }
     lines
 }
@@ -171,11 +176,13 @@ pub(super) fn goal_line(model: &Model, goal: &GoalReport, theme: &Theme) -> Line
         return line;
     }
     if let Some(event) = goal.reached_at_event {
-        return Line::of(Tone::Good, format!("{} ", theme.signs.good))
+        return theme
+            .line(Tone::Good, format!("{} ", theme.signs.good))
             .then(Tone::Plain, format!("goal: {} (event {event})", goal.name));
     }
     let reason = goal.reason.as_deref().unwrap_or("the run ended first");
-    Line::of(Tone::Bad, format!("{} ", theme.signs.bad))
+    theme
+        .line(Tone::Bad, format!("{} ", theme.signs.bad))
         .then(Tone::Plain, format!("goal not reached: {}: {reason}", goal.name))
 }
 
@@ -188,12 +195,12 @@ fn operations(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
         } else {
             "no client has sent a request yet"
         };
-        return vec![Line::of(Tone::Faint, words)];
+        return vec![theme.line(Tone::Faint, words)];
     }
     let open = operations.iter().filter(|operation| operation.ending.is_none()).count();
     let count = operations.len() as u64 + model.session().view().older_operations;
     let title = format!("operations so far: {count}, of which {open} open; the newest first");
-    let mut lines = vec![Line::of(Tone::Title, title)];
+    let mut lines = vec![theme.line(Tone::Title, title)];
     let texts: Vec<(String, String)> =
         operations.iter().rev().map(|each| texts(each, theme)).collect();
     let longest = |of: fn(&(String, String)) -> &String| {
@@ -205,7 +212,7 @@ fn operations(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     for (operation, (what, ending)) in operations.iter().rev().zip(texts) {
         let tone = if operation.ending.is_none() { Tone::Faint } else { Tone::Plain };
         let what = clip(&what, asked, theme.signs.ellipsis);
-        let mut line = Line::of(Tone::Client, what).pad_to(asked + 2);
+        let mut line = theme.line(Tone::Client, what).pad_to(asked + 2);
         line.add(tone, clip(&ending, ended, theme.signs.ellipsis));
         if NARROWEST_BAR <= bar {
             line = line.pad_to(asked + ended + 4);

@@ -41,7 +41,7 @@ pub fn draw(menu: &Menu, theme: &Theme, area: Rect, buffer: &mut Buffer) {
                 Then::Choose(_) | Then::Sides(..) | Then::Ask(..) => Tone::Key,
             };
             let text = clip(&entry.text, width.saturating_sub(4), theme.signs.ellipsis);
-            Line::of(Tone::Focus, format!("{sign} ")).then(tone, text)
+            theme.line(Tone::Focus, format!("{sign} ")).then(tone, text)
         })
         .collect();
     draw_box(&menu.title, &lines, menu.chosen, (width, area.height), theme, area, buffer);
@@ -100,7 +100,7 @@ pub fn draw_offers(prompt: &Prompt, theme: &Theme, area: Rect, buffer: &mut Buff
         let is_chosen = place == prompt.chosen;
         let (sign, tone) =
             if is_chosen { (theme.signs.cursor, Tone::Selected) } else { (" ", Tone::Plain) };
-        let line = Line::of(Tone::Focus, format!("{sign} ")).then(tone, offer.text.clone());
+        let line = theme.line(Tone::Focus, format!("{sign} ")).then(tone, offer.text.clone());
         line.pad_to(names + 4).then(Tone::Faint, offer.about)
     };
     let lines: Vec<Line> = prompt.offers.iter().enumerate().map(line).collect();
@@ -123,7 +123,7 @@ fn draw_box(
     Pen::new(buffer, place, theme).clear();
     let height = usize::from(place.height).saturating_sub(2);
     let caption = Caption {
-        title: Line::of(Tone::Focus, format!("{title} ")),
+        title: theme.line(Tone::Focus, format!("{title} ")),
         position: frame::position(offset, height, lines.len()),
         is_focused: true,
     };

@@ -30,7 +30,7 @@ pub fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
         );
         if !view.closed.is_empty() {
             let cut = words::cut_words(&view.closed, model.session().header().nodes, theme);
-            foot.insert(0, Line::of(Tone::Fault, format!("cut: {cut}")));
+            foot.insert(0, theme.line(Tone::Fault, format!("cut: {cut}")));
         }
     }
     let height = area.height.min(foot.len() as u16);
@@ -41,8 +41,9 @@ pub fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
 
 /// The numbers of messages, and their kinds.
 pub(super) fn flights(model: &Model) -> Line {
+    let theme = &model.theme();
     let view = model.session().view();
-    let mut line = Line::of(Tone::Faint, format!("{} in flight", view.in_flight.len()));
+    let mut line = theme.line(Tone::Faint, format!("{} in flight", view.in_flight.len()));
     let mut kinds: BTreeMap<&str, usize> = BTreeMap::new();
     for flight in &view.in_flight {
         *kinds.entry(&flight.kind).or_default() += 1;
@@ -60,7 +61,7 @@ pub(super) fn flights(model: &Model) -> Line {
 fn clients(model: &Model, theme: &Theme) -> Line {
     let operations = &model.session().view().operations;
     let last: BTreeMap<_, _> = operations.iter().map(|it| (it.client, it)).collect();
-    let mut line = Line::default();
+    let mut line = theme.empty_line();
     for (client, operation) in last {
         line.add(Tone::Client, format!("{client} {} ", operation.asked));
         match &operation.ending {
@@ -78,7 +79,7 @@ fn rows(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let widest = labels.iter().map(Line::width).max().unwrap_or(0) + 1;
     let in_row = (width / widest).max(1);
     let row = |labels: &[Line]| {
-        labels.iter().enumerate().fold(Line::default(), |line, (place, label)| {
+        labels.iter().enumerate().fold(theme.empty_line(), |line, (place, label)| {
             line.pad_to(place * widest).and(label.clone())
         })
     };

@@ -6,7 +6,6 @@ use orrery_sim::plan::Behaviour;
 use orrery_sim::{Duration, SimTime, Value};
 
 use crate::ui::navigation::index::Lane;
-use crate::ui::render::names::with_names;
 use crate::ui::render::text::Line;
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
@@ -40,7 +39,7 @@ pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     if !view.closed.is_empty() {
         let nodes = model.session().header().nodes;
         let text = format!("cut: {}", words::cut_words(&view.closed, nodes, theme));
-        lines.extend(Line::of(Tone::Fault, text).wrap(width, 5));
+        lines.extend(theme.line(Tone::Fault, text).wrap(width, 5));
     }
     if let Some(node) = model.selected_node() {
         lines.push(Line::default());
@@ -49,7 +48,7 @@ pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
             (false, true) => String::from("down"),
             (false, false) => String::from("has not started yet"),
         };
-        lines.extend(details(node, &health, view.time, width));
+        lines.extend(details(node, &health, view.time, theme, width));
     }
     lines
 }
@@ -72,7 +71,7 @@ fn table(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
         }
         shown.push(column);
     }
-    let mut heading = Line::of(Tone::Faint, "node");
+    let mut heading = theme.line(Tone::Faint, "node");
     let mut at = first;
     for column in &shown {
         heading = heading.pad_to(at);
@@ -84,7 +83,7 @@ fn table(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
         let is_selected = node.id == model.selected;
         let sign = if is_selected { theme.signs.cursor } else { " " };
         let tone = if is_selected { Tone::Selected } else { Tone::Title };
-        let mut line = Line::of(Tone::Focus, sign).then(tone, node.id.to_string());
+        let mut line = theme.line(Tone::Focus, sign).then(tone, node.id.to_string());
         let mut at = first;
         for column in &shown {
             line = line.pad_to(at);
@@ -229,13 +228,13 @@ fn in_cell(value: &Value, model: &Model, theme: &Theme) -> String {
         }
         Value::Null | Value::Bool(_) | Value::Int(_) | Value::Text(_) | Value::Id(..) => {
             let text = model.session().notation().write(value);
-            with_names(&clip(&text, WIDEST, theme.signs.ellipsis)).into()
+            theme.groups.with_names(&clip(&text, WIDEST, theme.signs.ellipsis)).into()
         }
     }
 }
 
 /// Details of the selected node, apart from its state.
-fn details(node: &NodeView, health: &str, now: SimTime, width: usize) -> Vec<Line> {
+fn details(node: &NodeView, health: &str, now: SimTime, theme: &Theme, width: usize) -> Vec<Line> {
     let id = node.id;
     let mut lines = Vec::new();
     // The incarnation already increases at the crash.
@@ -245,35 +244,47 @@ fn details(node: &NodeView, health: &str, now: SimTime, width: usize) -> Vec<Lin
         times => format!(", restarted {times} times"),
     };
     lines.push(
-        Line::of(Tone::Title, id.to_string()).then(Tone::Plain, format!(": {health}{starts}")),
+        theme.line(Tone::Title, id.to_string()).then(Tone::Plain, format!(": {health}{starts}")),
     );
     for (timer, due) in &node.timers {
         let due = due.map_or_else(
             || String::from("never: its clock has stopped"),
             |due| words::ahead(due, now),
         );
-        lines.push(Line::of(Tone::Plain, format!("  timer {timer} {due}")));
+        lines.push(theme.line(Tone::Plain, format!("  timer {timer} {due}")));
     }
     lines.extend(
-        node.disk.iter().map(|trouble| Line::of(Tone::Fault, format!("  its disk {trouble}"))),
+        node.disk.iter().map(|trouble| theme.line(Tone::Fault, format!("  its disk {trouble}"))),
     );
     let on_disk = "on disk (survives a crash)";
-    section(&mut lines, on_disk, (&node.journal, node.older_records), "nothing is on its disk");
-    section(&mut lines, "written, not yet on disk", (&node.unsynced, 0), "");
-    section(&mut lines, "waits for the disk", (&node.waiting, 0), "");
+    section(
+        &mut lines,
+        theme,
+        on_disk,
+        (&node.journal, node.older_records),
+        "nothing is on its disk",
+    );
+    section(&mut lines, theme, "written, not yet on disk", (&node.unsynced, 0), "");
+    section(&mut lines, theme, "waits for the disk", (&node.waiting, 0), "");
     lines.into_iter().flat_map(|line| line.wrap(width, 4)).collect()
 }
 
-fn section(lines: &mut Vec<Line>, title: &str, (items, older): (&[String], u64), empty: &str) {
+fn section(
+    lines: &mut Vec<Line>,
+    theme: &Theme,
+    title: &str,
+    (items, older): (&[String], u64),
+    empty: &str,
+) {
     if items.is_empty() {
         if !empty.is_empty() {
-            lines.push(Line::of(Tone::Faint, format!("  {empty}")));
+            lines.push(theme.line(Tone::Faint, format!("  {empty}")));
         }
         return;
     }
-    lines.push(Line::of(Tone::Faint, format!("  {title}: {}", items.len() as u64 + older)));
+    lines.push(theme.line(Tone::Faint, format!("  {title}: {}", items.len() as u64 + older)));
     // The newest first, because the next events refer to it.
     lines.extend(
-        items.iter().rev().take(50).map(|item| Line::of(Tone::Plain, format!("    {item}"))),
+        items.iter().rev().take(50).map(|item| theme.line(Tone::Plain, format!("    {item}"))),
     );
 }

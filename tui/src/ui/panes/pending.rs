@@ -3,7 +3,6 @@
 use orrery_harness::session::{FlightView, NodeView, WorldView};
 use orrery_sim::{NodeId, SimTime};
 
-use crate::ui::render::names::with_names;
 use crate::ui::render::text::Line;
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
@@ -15,7 +14,7 @@ pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let view = model.session().view();
     let mut lines = vec![heading("messages on the wire", view.in_flight.len())];
     if view.in_flight.is_empty() {
-        lines.push(Line::of(Tone::Faint, "  none: nothing was sent that has not arrived"));
+        lines.push(theme.line(Tone::Faint, "  none: nothing was sent that has not arrived"));
     }
     lines.extend(view.in_flight.iter().map(|flight| message(flight, view, theme, width)));
     if !view.kept_back.is_empty() {
@@ -25,12 +24,12 @@ pub fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let timers = timers(view);
     lines.push(heading("timers", timers.len()));
     if timers.is_empty() {
-        lines.push(Line::of(Tone::Faint, "  none is set"));
+        lines.push(theme.line(Tone::Faint, "  none is set"));
     }
     for (due, node, name) in timers {
         let text =
             format!("  {:<10}", due.map_or("never".into(), |due| words::ahead(due, view.time)));
-        lines.push(Line::of(Tone::Plain, text).then(Tone::Plain, format!("{node} {name}")));
+        lines.push(theme.line(Tone::Plain, text).then(Tone::Plain, format!("{node} {name}")));
     }
     lines
 }
@@ -46,8 +45,9 @@ fn message(flight: &FlightView, view: &WorldView, theme: &Theme, width: usize) -
         None => String::from("held"),
     };
     let way = format!("{}{}{}", address.from, theme.signs.to, address.to);
-    let mut line = Line::of(Tone::Plain, format!("  {when:<10}"))
-        .then(Tone::Message, format!("{:<7} ", with_names(&way)))
+    let mut line = theme
+        .line(Tone::Plain, format!("  {when:<10}"))
+        .then(Tone::Message, format!("{:<7} ", theme.groups.with_names(&way)))
         .then(Tone::Plain, flight.kind.clone());
     // Links are checked on arrival. So a message on a cut link is lost unless the link is healed before.
     if view.closed.binary_search(&(address.from, address.to)).is_ok() {

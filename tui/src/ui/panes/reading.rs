@@ -33,7 +33,7 @@ pub(in crate::ui) fn lines(
 fn message_lines(message: &MessageDetails, theme: &Theme, width: usize) -> Vec<Line> {
     let address = message.address;
     let heading = format!("{} {} {}  {}", address.from, theme.signs.to, address.to, message.label);
-    let mut lines = Line::of(Tone::Title, heading).wrap(width, 0);
+    let mut lines = theme.line(Tone::Title, heading).wrap(width, 0);
     lines.push(Line::default());
     let mut add = |name: &str, text: &str| lines.extend(entry(Tone::Faint, name, text, width));
     if let Some(value) = &message.value {

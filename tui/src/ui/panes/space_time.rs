@@ -234,7 +234,7 @@ fn draw_line(
         None => start_line(model),
         Some(row) if line.is_lost => {
             strip.draw_lost(&row);
-            lost_line(&row)
+            lost_line(&row, theme)
         }
         Some(row) => {
             if let Some(tone) = super::message_tone::of_arrival(model, &row) {
@@ -287,11 +287,12 @@ fn shaded(line: Line, is_future: bool) -> Line {
 }
 
 fn start_line(model: &Model) -> Line {
+    let theme = &model.theme();
     let words = if model.last() == 0 { "nothing happens in this run" } else { "start of the run" };
-    Line::of(Tone::Faint, words)
+    theme.line(Tone::Faint, words)
 }
 
-fn lost_line(row: &Row) -> Line {
+fn lost_line(row: &Row, theme: &Theme) -> Line {
     let lost: Vec<&str> =
         row.sent.iter().filter(|sent| sent.is_lost).map(|sent| sent.kind.as_str()).collect();
     let kind = lost.first().copied().unwrap_or_default();
@@ -300,7 +301,7 @@ fn lost_line(row: &Row) -> Line {
     } else {
         format!("{} {kind} lost in flight", lost.len())
     };
-    Line::of(Tone::Lost, words)
+    theme.line(Tone::Lost, words)
 }
 
 /// If the sender of a message has no lane: the last node with a lane among the causes of the message.

@@ -6,9 +6,8 @@ use orrery_sim::Value;
 use orrery_sim::figure::Strip;
 use orrery_sim::internal::{Difference, differences};
 
-use crate::ui::render::signs::Signs;
 use crate::ui::render::text::Line;
-use crate::ui::render::theme::Tone;
+use crate::ui::render::theme::{Theme, Tone};
 
 /// The number of items shown at the end of a long list.
 const ITEMS: usize = 100;
@@ -76,7 +75,7 @@ pub(super) struct Format<'a> {
     pub notation: Notation,
     pub numbers: &'a Numbers<'a>,
     pub width: usize,
-    pub signs: &'a Signs,
+    pub theme: &'a Theme,
 }
 
 /// One change: its place, the old value and the new value. A value is `None` if it is absent.
@@ -134,21 +133,21 @@ fn join(path: &str, label: &str) -> String {
 }
 
 /// `change` as a line: `voted_for None → n4`.
-pub fn change_line(change: &Change, width: usize, signs: &Signs) -> Line {
-    change_line_in(Notation::RUST, change, width, signs)
+pub fn change_line(change: &Change, width: usize, theme: &Theme) -> Line {
+    change_line_in(Notation::RUST, change, width, theme)
 }
 
 pub(super) fn change_line_in(
     notation: Notation,
     change: &Change,
     width: usize,
-    signs: &Signs,
+    theme: &Theme,
 ) -> Line {
     let room = (width.saturating_sub(change.path.len() + 8) / 2).max(8);
     let show = |value: &Option<Value>| {
-        value.as_ref().map(|value| clip(&notation.write(value), room, signs.ellipsis))
+        value.as_ref().map(|value| clip(&notation.write(value), room, theme.signs.ellipsis))
     };
-    let line = Line::of(Tone::Plain, "  ");
+    let line = theme.line(Tone::Plain, "  ");
     // If a variant became another one, the names are the most informative.
     let kinds = |value: &Option<Value>| value.as_ref().and_then(Value::kind).map(str::to_owned);
     let texts = match (kinds(&change.was), kinds(&change.is)) {
@@ -158,7 +157,7 @@ pub(super) fn change_line_in(
     match texts {
         (Some(was), Some(is)) => line
             .then(Tone::Changed, change.path.clone())
-            .then(Tone::Faint, format!(" {was} {} ", signs.to))
+            .then(Tone::Faint, format!(" {was} {} ", theme.signs.to))
             .then(Tone::Plain, is),
         (None, Some(is)) => line
             .then(Tone::Changed, format!("+ {}", change.path))
@@ -172,9 +171,9 @@ pub(super) fn change_line_in(
 
 /// The whole of `value` as lines of at most `width` cells. What differs from `before` is marked `~`, what is
 /// new `+`.
-pub fn lines(value: &Value, before: Option<&Value>, width: usize, signs: &Signs) -> Vec<Line> {
+pub fn lines(value: &Value, before: Option<&Value>, width: usize, theme: &Theme) -> Vec<Line> {
     let numbers = &Numbers::default();
-    lines_in(Format { notation: Notation::RUST, numbers, width, signs }, value, before)
+    lines_in(Format { notation: Notation::RUST, numbers, width, theme }, value, before)
 }
 
 pub(super) fn lines_in(format: Format<'_>, value: &Value, before: Option<&Value>) -> Vec<Line> {
@@ -197,7 +196,7 @@ fn grow(
     format: Format<'_>,
     out: &mut Vec<Line>,
 ) {
-    let Format { notation, numbers, width, signs } = format;
+    let Format { notation, numbers, width, theme } = format;
     let (sign, tone) = match earlier {
         Earlier::Was(was) if was != value => ("~ ", Tone::Changed),
         Earlier::Absent => ("+ ", Tone::Changed),
@@ -206,9 +205,9 @@ fn grow(
     let head = format!("{}{label}", "  ".repeat(depth));
     let room = width.saturating_sub(head.chars().count() + 3);
     // One more character than fits, to distinguish a value that just fits from one that does not.
-    let text = clip(&notation.write(value), room + 1, signs.ellipsis);
+    let text = clip(&notation.write(value), room + 1, theme.signs.ellipsis);
     let fits = text.chars().count() <= room;
-    let line = Line::of(tone_of_sign(tone), sign).then(Tone::Faint, head);
+    let line = theme.line(tone_of_sign(tone), sign).then(Tone::Faint, head);
     if fits || children(value, numbers).is_empty() || DEPTH <= depth {
         return out.push(line.then(Tone::Plain, " ").then(tone, text));
     }
@@ -263,7 +262,7 @@ fn count_words(value: &Value) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ui::render::theme::{Theme, ThemeName};
+    use crate::ui::render::theme::ThemeName;
 
     fn state(vote: Value, log: Vec<i128>) -> Value {
         let log = Value::List(log.into_iter().map(Value::Int).collect());
@@ -282,8 +281,8 @@ mod tests {
         let paths: Vec<&str> = found.iter().map(|change| change.path.as_str()).collect();
         assert_eq!(paths, ["vote", "log[1]", "log[2]"]);
         assert_eq!(found[2].was, None);
-        let signs = &Theme::new(ThemeName::Mono, false).signs;
-        assert_eq!(texts(&[change_line(&found[0], 40, signs)]), ["  vote None → 4"]);
+        let theme = &Theme::new(ThemeName::Mono, false);
+        assert_eq!(texts(&[change_line(&found[0], 40, theme)]), ["  vote None → 4"]);
         assert_eq!(changes(&after, &before)[2].is, None);
     }
 
@@ -307,20 +306,20 @@ mod tests {
 
     #[test]
     fn a_tree_opens_what_does_not_fit_and_marks_what_changed() {
-        let signs = &Theme::new(ThemeName::Mono, false).signs;
+        let theme = &Theme::new(ThemeName::Mono, false);
         let before = state(Value::Null, vec![1, 2]);
         let after = state(Value::Null, vec![1, 2, 3]);
         assert_eq!(
-            texts(&lines(&after, Some(&before), 40, signs)),
+            texts(&lines(&after, Some(&before), 40, theme)),
             ["  vote None", "~ log [1 2 3]"]
         );
-        let narrow = lines(&after, Some(&before), 12, signs);
+        let narrow = lines(&after, Some(&before), 12, theme);
         assert_eq!(
             texts(&narrow),
             ["  vote None", "~ log (3)", "    [0] 1", "    [1] 2", "+   [2] 3"]
         );
-        assert_eq!(texts(&lines(&Value::Null, None, 12, signs)), ["   None"]);
+        assert_eq!(texts(&lines(&Value::Null, None, 12, theme)), ["   None"]);
         let long = state(Value::Null, vec![7; 300]);
-        assert_eq!(lines(&long, None, 40, signs).len(), 1 + 1 + 1 + ITEMS);
+        assert_eq!(lines(&long, None, 40, theme).len(), 1 + 1 + 1 + ITEMS);
     }
 }

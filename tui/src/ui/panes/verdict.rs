@@ -14,7 +14,7 @@ use crate::ui::state::model::Model;
 /// The verdict on the run up to the cursor, such as "✓ Safe so far".
 pub(super) fn at_cursor(model: &Model, theme: &Theme) -> Line {
     if model.is_solved {
-        return Line::of(Tone::Good, format!("{} task solved", theme.signs.good));
+        return theme.line(Tone::Good, format!("{} task solved", theme.signs.good));
     }
     if let Some(failure) = &model.session().report().violation
         && model.reached_violation().is_some()
@@ -29,12 +29,12 @@ pub(super) fn at_cursor(model: &Model, theme: &Theme) -> Line {
     let results = model.shown_safety();
     match results.iter().find(|result| result.status == PropertyStatus::Violated) {
         // A lesson may be asking about the violation.
-        Some(_) if model.is_held => Line::of(Tone::Key, "hidden"),
+        Some(_) if model.is_held => theme.line(Tone::Key, "hidden"),
         Some(result) => violated(&result.name, theme),
         None if any_held(&results) => {
-            Line::of(Tone::Good, format!("{} Safe so far", theme.signs.good))
+            theme.line(Tone::Good, format!("{} Safe so far", theme.signs.good))
         }
-        None => Line::of(Tone::Faint, "nothing checked so far"),
+        None => theme.line(Tone::Faint, "nothing checked so far"),
     }
 }
 
@@ -44,7 +44,7 @@ pub(super) fn outlook(model: &Model, theme: &Theme) -> Option<Line> {
         return None;
     }
     if model.is_hiding() {
-        return Some(Line::of(Tone::Key, "the rest is hidden"));
+        return Some(theme.line(Tone::Key, "the rest is hidden"));
     }
     if !model.session().is_complete() {
         return Some(progress(model));
@@ -54,10 +54,12 @@ pub(super) fn outlook(model: &Model, theme: &Theme) -> Option<Line> {
     }
     let ending = match model.standing() {
         // The name of the rule would leave no room for the title.
-        Standing::Violated(_) => Line::of(Tone::Violation, format!("{} Violated", theme.signs.bad)),
+        Standing::Violated(_) => {
+            theme.line(Tone::Violation, format!("{} Violated", theme.signs.bad))
+        }
         _ => at_end(model, theme),
     };
-    Some(Line::of(Tone::Plain, "ends ").and(ending))
+    Some(theme.line(Tone::Plain, "ends ").and(ending))
 }
 
 /// Whether the run ends otherwise than its scenario expects. The scenario expects nothing of a run
@@ -79,7 +81,7 @@ fn at_end(model: &Model, theme: &Theme) -> Line {
     let standing = model.standing();
     if standing == Standing::Safe && !any_held(&model.shown_safety()) {
         let (sign, tone, word) = words::ending(model.session(), theme);
-        return Line::of(tone, format!("{sign} {word}"));
+        return theme.line(tone, format!("{sign} {word}"));
     }
     words::standing(&standing, theme)
 }
@@ -89,7 +91,7 @@ fn any_held(results: &[PropertyResult]) -> bool {
 }
 
 fn violated(rule: &str, theme: &Theme) -> Line {
-    Line::of(Tone::Violation, format!("{} Violated: {rule}", theme.signs.bad))
+    theme.line(Tone::Violation, format!("{} Violated: {rule}", theme.signs.bad))
 }
 
 /// How far an incomplete run has been made, or a recording has been read.

@@ -39,7 +39,7 @@ pub fn mark(mark: &Mark, theme: &Theme) -> Option<(&'static str, Tone)> {
 /// The text beside the diagram: the event, its effects, and as much of the payload as fits.
 pub fn row_line(row: &Row, nodes: u32, theme: &Theme, is_far: bool) -> Line {
     let signs = &theme.signs;
-    let mut line = Line::default();
+    let mut line = theme.empty_line();
     if let Some(name) = row.violated_rule() {
         // The history pane shows the source of the rule. Here there is only room for its name.
         line.add(Tone::Violation, format!("! {name}"));
@@ -242,15 +242,16 @@ pub(super) fn standing(standing: &Standing, theme: &Theme) -> Line {
         Standing::Violated(_) => (theme.signs.bad, Tone::Violation),
         _ => ("?", Tone::Bad),
     };
-    Line::of(tone, format!("{sign} {}", standing.headline()))
+    theme.line(tone, format!("{sign} {}", standing.headline()))
 }
 
 /// Why the run makes no progress, or which goal it has missed.
 pub(super) fn stall(model: &Model) -> Option<Line> {
+    let theme = &model.theme();
     let (Standing::Stalled(stall) | Standing::GoalMissed(stall)) = model.standing() else {
         return None;
     };
-    Some(Line::of(Tone::Fault, format!("{STALLED} {}", stall.reason())))
+    Some(theme.line(Tone::Fault, format!("{STALLED} {}", stall.reason())))
 }
 
 /// The sign and the tone of a verdict.

@@ -2,7 +2,6 @@
 
 pub mod frame;
 pub mod layout;
-pub(super) mod names;
 pub mod signs;
 pub mod text;
 pub mod theme;

@@ -5,31 +5,34 @@ use std::borrow::Cow;
 use orrery_check::text::{clip, fitting};
 use orrery_harness::text::shown;
 use orrery_sim::NodeId;
+use orrery_sim::groups::Groups;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 use unicode_width::UnicodeWidthStr;
 
-use super::names::with_names;
 use super::theme::{Theme, Tone};
 
 /// One line: pieces of text, each with its tone.
+///
+/// Ids reach the screen in the texts of all layers, and a line must know its width before it is laid out. So a line that
+/// [`Theme::line`] has begun replaces each id by the name of its node as the text enters: `n3` becomes `worker1`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Line {
     pieces: Vec<(Tone, String)>,
+    /// The groups that name the nodes in further pieces.
+    groups: Groups,
 }
 
 impl Line {
-    /// A line of one piece.
+    /// A line of one piece, in which ids stay as they are. This is for fixed words, and for what the user has typed.
     pub fn of(tone: Tone, text: impl Into<String>) -> Self {
         Self::default().then(tone, text)
     }
 
-    /// A line with the user's own text.
-    pub(in crate::ui) fn verbatim(tone: Tone, text: &str) -> Self {
-        let mut line = Self::default();
-        line.add_verbatim(tone, text);
-        line
+    /// An empty line that calls the nodes of `groups` by their names.
+    pub(super) const fn with_names_of(groups: Groups) -> Self {
+        Self { pieces: Vec::new(), groups }
     }
 
     /// One more piece.
@@ -41,7 +44,8 @@ impl Line {
 
     /// Adds a piece.
     pub fn add(&mut self, tone: Tone, text: impl Into<String>) {
-        self.add_verbatim(tone, &with_names(&text.into()));
+        let text = text.into();
+        self.add_verbatim(tone, &self.groups.with_names(&text));
     }
 
     /// Adds a piece in which no id becomes a name.
@@ -71,7 +75,7 @@ impl Line {
         if self.width() <= width {
             return self;
         }
-        let mut line = Self::default();
+        let mut line = Self::with_names_of(self.groups);
         let mut room = width;
         for (tone, text) in self.pieces {
             if text.width() < room {
@@ -106,7 +110,8 @@ impl Line {
         }
         let indent = if indent + 8 < width { indent } else { 0 };
         let mut lines = Vec::new();
-        let mut line = Self::default();
+        let empty = Self::with_names_of(self.groups);
+        let mut line = empty.clone();
         let mut used = 0;
         for (tone, text) in self.pieces {
             for word in text.split_inclusive(' ') {
@@ -116,7 +121,7 @@ impl Line {
                     let fits = rest.trim_end().width() <= room;
                     let start = if lines.is_empty() { 0 } else { indent };
                     if !fits && start < used {
-                        lines.push(std::mem::take(&mut line));
+                        lines.push(std::mem::replace(&mut line, empty.clone()));
                         line.add(Tone::Plain, " ".repeat(indent));
                         used = indent;
                         continue;

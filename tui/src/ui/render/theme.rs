@@ -5,9 +5,11 @@ use std::str::FromStr;
 
 use orrery_harness::figure::{Shape, Span};
 use orrery_sim::figure::{self, Stage};
+use orrery_sim::groups::Groups;
 use ratatui::style::{Color, Modifier, Style};
 
 use super::signs::{ASCII, Signs, UNICODE};
+use super::text::Line;
 
 /// A set of colours.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -115,19 +117,32 @@ pub enum Tone {
     Hit,
 }
 
-/// The appearance: a style for each tone, and the symbols.
+/// The appearance: a style for each tone, the symbols, and the names of the nodes.
 #[derive(Clone, Debug)]
 pub struct Theme {
     name: ThemeName,
     is_ascii: bool,
     /// The signs.
     pub signs: Signs,
+    /// The groups that give the nodes their names. Without any, a node is called by its id.
+    pub(in crate::ui) groups: Groups,
 }
 
 impl Theme {
     /// The theme of that name, with signs from ASCII only if asked for.
     pub const fn new(name: ThemeName, is_ascii: bool) -> Self {
-        Self { name, is_ascii, signs: if is_ascii { ASCII } else { UNICODE } }
+        let signs = if is_ascii { ASCII } else { UNICODE };
+        Self { name, is_ascii, signs, groups: Groups::NONE }
+    }
+
+    /// A line of one piece. It calls the nodes by their names, also in further pieces.
+    pub(in crate::ui) fn line(&self, tone: Tone, text: impl Into<String>) -> Line {
+        self.empty_line().then(tone, text)
+    }
+
+    /// Like [`line`](Self::line), without a first piece.
+    pub(in crate::ui) fn empty_line(&self) -> Line {
+        Line::with_names_of(self.groups.clone())
     }
 
     /// Whether only signs from ASCII are drawn.

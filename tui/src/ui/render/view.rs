@@ -5,7 +5,6 @@ use ratatui::layout::Rect;
 
 use super::frame::{self, Caption};
 use super::layout::{self, Arrangement, SMALLEST, Wishes};
-use super::names::Names;
 use super::text::{Line, Pen, draw_lines};
 use super::theme::{Theme, Tone};
 use crate::ui::input::action::Pane;
@@ -16,10 +15,18 @@ use crate::ui::panes::{
 };
 use crate::ui::state::model::{Model, Sheet};
 
+impl Model {
+    /// The appearance that the settings choose, with the names of this run's nodes.
+    pub(in crate::ui) fn theme(&self) -> Theme {
+        let mut theme = Theme::new(self.settings.theme, self.settings.is_ascii);
+        theme.groups = self.session().groups();
+        theme
+    }
+}
+
 /// Draws the debugger.
 pub fn draw(model: &Model, area: Rect, buffer: &mut Buffer) {
-    let _names = Names::of(model.session().groups());
-    let theme = Theme::new(model.settings.theme, model.settings.is_ascii);
+    let theme = model.theme();
     let Some(places) = arrangement(model, area) else {
         return too_small(&theme, area, buffer);
     };
@@ -70,7 +77,6 @@ pub fn too_small(theme: &Theme, area: Rect, buffer: &mut Buffer) {
 }
 
 fn arrangement(model: &Model, area: Rect) -> Option<Arrangement> {
-    let _names = Names::of(model.session().groups());
     let Model { focus, lower, is_zoomed, .. } = *model;
     let is_opening = about::is_opening(model);
     let focus = if is_opening && !is_zoomed { Pane::Event } else { focus };
@@ -139,9 +145,10 @@ fn draw_pane(
     let (width, height) = inner_size(place);
     let is_about = about::is_opening(model) && pane == Pane::Event;
     let title = if is_about {
-        Line::of(Tone::Title, "About (a shows all) ")
+        theme.line(Tone::Title, "About (a shows all) ")
     } else {
-        frame::title(pane, shared, is_focused, width)
+        // A pane may add words about nodes to its title.
+        theme.empty_line().and(frame::title(pane, shared, is_focused, width))
     };
     match pane {
         Pane::SpaceTime => return space_time::draw(model, theme, title, place, buffer),
@@ -199,7 +206,6 @@ fn anchor(model: &Model, pane: Pane, height: usize) -> usize {
 
 /// The text of a pane other than the diagram.
 pub fn lines_of(model: &Model, theme: &Theme, pane: Pane, width: usize) -> Vec<Line> {
-    let _names = Names::of(model.session().groups());
     match pane {
         Pane::SpaceTime | Pane::Network | Pane::Figure => Vec::new(),
         Pane::Nodes => nodes::lines(model, theme, width),
@@ -228,7 +234,7 @@ const LEAP: usize = 10;
 
 /// How many lines `pane` has that scroll.
 pub fn text_height(model: &Model, pane: Pane) -> usize {
-    let theme = Theme::new(model.settings.theme, model.settings.is_ascii);
+    let theme = model.theme();
     let place = place_now(model, pane);
     let lines = place.map_or(0, |place| match (pane, inner_size(place)) {
         (Pane::Figure, (width, height)) => figure::height(model, width, height),
@@ -250,7 +256,6 @@ pub fn body_now(model: &Model) -> Option<Rect> {
 
 /// The text over the panes.
 fn sheet(model: &Model, theme: &Theme, width: usize) -> (&'static str, Vec<Line>) {
-    let _names = Names::of(model.session().groups());
     match model.sheet {
         _ if let Some(page) = &model.reading => {
             (reading::title(page), reading::lines(model, page, theme, width))
@@ -274,6 +279,6 @@ pub fn help_page(model: &Model) -> usize {
 
 /// How many lines the text over the panes has.
 pub fn help_height(model: &Model) -> usize {
-    let theme = Theme::new(model.settings.theme, model.settings.is_ascii);
+    let theme = model.theme();
     body_now(model).map_or(0, |place| sheet(model, &theme, inner_size(place).0).1.len())
 }

@@ -96,7 +96,7 @@ fn draw_tiers(figure: &Figure, theme: &Theme, area: Rect, buffer: &mut Buffer) -
     let mut left = 0;
     for ((_, name), end) in tiers.keys().zip(ends.map(usize::from)) {
         let width = end.saturating_sub(left);
-        let name = Line::of(Tone::Title, format!("{name:^width$}"));
+        let name = theme.line(Tone::Title, format!("{name:^width$}"));
         pen.line(left, 0, &name.clipped(width, theme.signs.ellipsis));
         left = end + 1;
     }
@@ -148,7 +148,7 @@ impl Picture<'_> {
 
     /// Writes the kind of a message beside it, if there is room.
     fn label(&mut self, flight: &Flight<'_>) {
-        let text = Line::of(flight.tone, format!(" {} ", flight.kind));
+        let text = self.theme.line(flight.tone, format!(" {} ", flight.kind));
         let Ok(width) = u16::try_from(text.width()) else { return };
         let starts = [Some(flight.at.x + 1), flight.at.x.checked_sub(width)];
         let mut places = starts.into_iter().flatten().map(|x| Rect::new(x, flight.at.y, width, 1));
@@ -219,14 +219,18 @@ impl Picture<'_> {
         let row = |left: &str, text: Line, right: &str| {
             let text = text.clipped(inside, self.theme.signs.ellipsis);
             let edge = border.horizontal_top.repeat(inside - text.width());
-            Line::of(frame, left).and(text).then(frame, edge).then(frame, right)
+            self.theme.line(frame, left).and(text).then(frame, edge).then(frame, right)
         };
-        let role = Line::of(tone, format!("{:^inside$}", role(node)));
+        let role = self.theme.line(tone, format!("{:^inside$}", role(node)));
         let timer = next_timer(self.model, node).unwrap_or_default();
         vec![
-            row(border.top_left, Line::of(frame, " ").and(name).then(frame, " "), border.top_right),
+            row(
+                border.top_left,
+                self.theme.line(frame, " ").and(name).then(frame, " "),
+                border.top_right,
+            ),
             row(border.vertical_left, role, border.vertical_right),
-            row(border.bottom_left, Line::of(Tone::Faint, timer), border.bottom_right),
+            row(border.bottom_left, self.theme.line(Tone::Faint, timer), border.bottom_right),
         ]
     }
 }
@@ -261,7 +265,7 @@ pub(super) fn name(model: &Model, node: &NodeView, theme: &Theme) -> Line {
     let has_selection = !model.is_projecting() || model.is_free_play() || model.is_pinned;
     let name =
         if has_selection && node.id == model.target() { Tone::Selected } else { Tone::Title };
-    Line::of(name, node.id.to_string()).then(tone, sign)
+    theme.line(name, node.id.to_string()).then(tone, sign)
 }
 
 fn role(node: &NodeView) -> String {

@@ -65,7 +65,7 @@ impl DrawnMessage {
 
 /// The messages that the story view draws in `area`, in the order in which they were sent.
 pub fn drawn_messages(model: &Model, area: Rect) -> Vec<DrawnMessage> {
-    let theme = Theme::new(model.settings.theme, model.settings.is_ascii);
+    let theme = model.theme();
     super::draw(model, &theme, area, &mut Buffer::empty(area))
 }
 

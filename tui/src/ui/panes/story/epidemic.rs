@@ -219,12 +219,12 @@ impl<'a> Epidemic<'a> {
             names.splice(1..names.len() + 2 - MAX_HOPS, [self.theme.signs.ellipsis.into()]);
         }
         let way = names.join(&format!(" {} ", self.theme.signs.to));
-        Line::of(Tone::Faint, "last told: ").then(Tone::Plain, way)
+        self.theme.line(Tone::Faint, "last told: ").then(Tone::Plain, way)
     }
 
     /// The name of the update, and how many nodes are in each state.
     fn legend(&self, name: &str, nodes_per_tile: usize) -> Line {
-        let mut line = Line::of(Tone::Title, format!("{name}:"));
+        let mut line = self.theme.line(Tone::Title, format!("{name}:"));
         for (state, words) in [
             (State::Spreading, "spreading"),
             (State::Holding, "holding"),
@@ -261,7 +261,7 @@ impl<'a> Epidemic<'a> {
             format!("{share} messages lost"),
             format!("{share} lost"),
         ];
-        let lines = forms.map(|form| Line::of(Tone::Fault, form));
+        let lines = forms.map(|form| self.theme.line(Tone::Fault, form));
         lines.into_iter().find(|line| line.width() <= width)
     }
 }

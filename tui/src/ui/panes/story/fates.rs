@@ -96,7 +96,7 @@ pub(super) fn draw_column(
     let messages = drawn::in_order(messages);
 
     let mut footnotes = Vec::from_iter(labels::latency(&scene));
-    let mut title = Line::of(Tone::Title, &scene.title);
+    let mut title = theme.line(Tone::Title, &scene.title);
     let first_row = rows.nodes.values().min().copied().unwrap_or(0);
     if let Some(share) = labels::share_drawn(&scene, messages.len()) {
         if first_row > 0 && left + title.width() + 2 + share.len() <= pen.width() {
@@ -109,7 +109,7 @@ pub(super) fn draw_column(
         pen.line(left, first_row - 1, &title);
     }
     for (footnote, y) in footnotes.into_iter().zip(bottom + 1..) {
-        pen.line(left, y, &Line::of(Tone::Faint, footnote));
+        pen.line(left, y, &theme.line(Tone::Faint, footnote));
     }
     messages
 }
@@ -141,7 +141,8 @@ impl<'a> Column<'a> {
             if (milestone.is_outcome() || milestone.kind == MilestoneKind::Wipe)
                 && let Some(name) = labels::milestone_name(milestone.kind)
             {
-                let line = labels::milestone_sign(milestone.kind, self.theme).with(name);
+                let line =
+                    labels::milestone_sign(milestone.kind, self.theme).with(name, self.theme);
                 let entry =
                     Entry { event: milestone.event, rank: Rank::Milestone, line, arrows: vec![] };
                 self.add(milestone.node, entry);
@@ -218,9 +219,9 @@ impl<'a> Column<'a> {
 
     /// The sign with the first of the texts that fits, or else with the last.
     fn first_fitting(&self, sign: Sign, texts: &[String]) -> Line {
-        let mut line = Line::default();
+        let mut line = self.theme.empty_line();
         for text in texts {
-            line = sign.with(text);
+            line = sign.with(text, self.theme);
             if line.width() <= self.width {
                 break;
             }

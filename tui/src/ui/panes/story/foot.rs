@@ -82,7 +82,7 @@ fn line_without_selection(model: &Model, theme: &Theme, is_selected: bool) -> Li
         "the run goes on by itself"
     };
     ListLine {
-        text: marked(Line::of(Tone::Plain, words), " ", is_selected, theme),
+        text: marked(theme.line(Tone::Plain, words), " ", is_selected, theme),
         selection: None,
     }
 }
@@ -90,11 +90,11 @@ fn line_without_selection(model: &Model, theme: &Theme, is_selected: bool) -> Li
 /// `text` after the cursor's column and the key.
 fn marked(text: Line, key: &str, is_selected: bool, theme: &Theme) -> Line {
     if !is_selected {
-        return Line::of(Tone::Key, format!("  {key} ")).and(text);
+        return theme.line(Tone::Key, format!("  {key} ")).and(text);
     }
-    let mut line = Line::of(Tone::Key, format!("{} {key} ", theme.signs.cursor));
+    let mut line = theme.line(Tone::Key, format!("{} {key} ", theme.signs.cursor));
     for (_, piece) in text.pieces() {
-        line = line.and(Line::verbatim(Tone::Selected, piece));
+        line = line.and(Line::of(Tone::Selected, piece));
     }
     line
 }
@@ -102,7 +102,7 @@ fn marked(text: Line, key: &str, is_selected: bool, theme: &Theme) -> Line {
 /// The words for an offer. A long label is cut, so that the fate of its message fits into `width`.
 fn describe(model: &Model, offer: &Offer<'_>, theme: &Theme, width: usize) -> Line {
     let columns =
-        |tone, nodes: String, text: &str| Line::of(tone, format!("{nodes:<NODES_WIDTH$} {text}"));
+        |tone, nodes: String, text: &str| theme.line(tone, format!("{nodes:<NODES_WIDTH$} {text}"));
     match offer {
         Offer::Message(message) => {
             let address = message.address;
@@ -111,7 +111,7 @@ fn describe(model: &Model, offer: &Offer<'_>, theme: &Theme, width: usize) -> Li
             if offer.is_pending() {
                 return line;
             }
-            let fate = Line::of(Tone::Faint, format!("  ({})", fate_words(message.fate)));
+            let fate = theme.line(Tone::Faint, format!("  ({})", fate_words(message.fate)));
             line.clipped(width.saturating_sub(fate.width()), theme.signs.ellipsis).and(fate)
         }
         Offer::Timer(timer) => {

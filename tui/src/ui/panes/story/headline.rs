@@ -54,13 +54,14 @@ pub(super) fn lines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     }
     lines.extend(faults_in_effect(model));
     if let Some(note) = model.note(here) {
-        lines.push(labelled("your note", Line::of(Tone::Key, note)));
+        lines.push(labelled("your note", theme.line(Tone::Key, note)));
     }
     lines.into_iter().flat_map(|line| line.wrap(width, LABEL_WIDTH)).collect()
 }
 
 /// A preview of the headline that Enter leads to.
 pub(super) fn next(model: &Model) -> Line {
+    let theme = &model.theme();
     if model.is_animating() {
         return Line::default();
     }
@@ -70,7 +71,7 @@ pub(super) fn next(model: &Model) -> Line {
         Some(sentence) => sentence.text,
         None => String::from("The answers"),
     };
-    labelled("next", Line::of(Tone::Plain, text))
+    labelled("next", theme.line(Tone::Plain, text))
 }
 
 /// Whether the picture is that of the start of the run, before any headline.
@@ -93,12 +94,12 @@ fn opening(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
         None if model.cursor() == 0 => String::from("The run begins."),
         None => String::from("The nodes have started."),
     };
-    let mut description = Line::of(Tone::Plain, text).wrap(width, 0);
+    let mut description = theme.line(Tone::Plain, text).wrap(width, 0);
     if description.len() > MAX_DESCRIPTION_LINES {
         description.truncate(MAX_DESCRIPTION_LINES - 1);
-        description.push(Line::of(Tone::Faint, format!("{} a shows all", theme.signs.ellipsis)));
+        description.push(theme.line(Tone::Faint, format!("{} a shows all", theme.signs.ellipsis)));
     }
-    let mut lines = Line::of(Tone::Title, title).wrap(width, 0);
+    let mut lines = theme.line(Tone::Title, title).wrap(width, 0);
     lines.extend(description);
     lines.extend(faults_in_effect(model));
     lines
@@ -118,14 +119,19 @@ fn scenario_description(model: &Model) -> Option<String> {
 
 /// The sentences at `event` with their causes.
 fn headline(model: &Model, event: u64) -> Vec<Line> {
-    model.sentences_at(event).iter().flat_map(sentence_and_cause).collect()
+    let theme = &model.theme();
+    model
+        .sentences_at(event)
+        .iter()
+        .flat_map(|sentence| sentence_and_cause(sentence, theme))
+        .collect()
 }
 
-fn sentence_and_cause(sentence: &Sentence) -> Vec<Line> {
+fn sentence_and_cause(sentence: &Sentence, theme: &Theme) -> Vec<Line> {
     let tone = if sentence.is_fault { Tone::Fault } else { Tone::Title };
-    let mut lines = vec![labelled(&sentence.when, Line::of(tone, &sentence.text))];
+    let mut lines = vec![labelled(&sentence.when, theme.line(tone, &sentence.text))];
     if !sentence.cause.is_empty() {
-        lines.push(labelled("why", Line::of(Tone::Plain, &sentence.cause)));
+        lines.push(labelled("why", theme.line(Tone::Plain, &sentence.cause)));
     }
     lines
 }
@@ -135,7 +141,7 @@ fn sentence_and_cause(sentence: &Sentence) -> Vec<Line> {
 fn between_headlines(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let mut lines = vec![];
     if let Some((_, earlier)) = model.last_sentence() {
-        lines.push(labelled(&earlier.when, Line::of(Tone::Plain, earlier.text)));
+        lines.push(labelled(&earlier.when, theme.line(Tone::Plain, earlier.text)));
     }
     // In a motion, the events pass too fast to be read.
     if !model.is_animating()
@@ -165,33 +171,34 @@ fn remarks(model: &Model) -> Vec<Line> {
 fn answers(model: &Model, theme: &Theme) -> Vec<Line> {
     let mut lines = vec![];
     if let Some(walkthrough) = model.walkthrough() {
-        lines.extend(walkthrough.answers().iter().map(answer));
+        lines.extend(walkthrough.answers().iter().map(|explained| answer(explained, theme)));
     }
     let verdict = model.session().report().verdict;
     let fails_without_violation = verdict != Verdict::Pass && model.reached_violation().is_none();
     if lines.is_empty() || fails_without_violation {
         let (sign, tone) = words::verdict_sign(verdict, theme);
-        let line = Line::of(tone, format!("{sign} {}. ", verdict.word()));
+        let line = theme.line(tone, format!("{sign} {}. ", verdict.word()));
         let why =
-            words::stall(model).unwrap_or_else(|| Line::of(Tone::Plain, "Press ! to see why."));
-        lines.push(with_label(Line::of(Tone::Title, "Verdict"), line.and(why)));
+            words::stall(model).unwrap_or_else(|| theme.line(Tone::Plain, "Press ! to see why."));
+        lines.push(with_label(theme.line(Tone::Title, "Verdict"), line.and(why)));
     }
     lines
 }
 
-fn answer(explained: &Explained) -> Line {
+fn answer(explained: &Explained, theme: &Theme) -> Line {
     let tone = match explained.answer {
         Answer::Yes => Tone::Good,
         Answer::No => Tone::Violation,
         _ => Tone::Role,
     };
     let text =
-        Line::of(tone, format!("{}. ", explained.headline)).then(Tone::Plain, &explained.text);
-    with_label(Line::of(Tone::Title, explained.question.label()), text)
+        theme.line(tone, format!("{}. ", explained.headline)).then(Tone::Plain, &explained.text);
+    with_label(theme.line(Tone::Title, explained.question.label()), text)
 }
 
 /// The line `now`, such as "n1 is down". There is none while no fault is in effect.
 fn faults_in_effect(model: &Model) -> Option<Line> {
+    let theme = &model.theme();
     // Free play forgets its oldest events, so its timeline may lack the beginning of a fault.
     let faults: Vec<String> = if model.is_free_play() {
         lasting_faults(model.session().view()).iter().map(ToString::to_string).collect()
@@ -201,7 +208,7 @@ fn faults_in_effect(model: &Model) -> Option<Line> {
     if faults.is_empty() {
         return None;
     }
-    Some(labelled("now", Line::of(Tone::Fault, faults.join(". "))))
+    Some(labelled("now", theme.line(Tone::Fault, faults.join(". "))))
 }
 
 fn labelled(label: &str, text: Line) -> Line {

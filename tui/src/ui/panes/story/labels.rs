@@ -42,14 +42,14 @@ fn fault(model: &Model, row: &Row) -> Option<String> {
 /// The words for an event that is no headline: the protocol's general sentence, or else what the engine knows.
 pub(super) fn event(model: &Model, row: &Row, theme: &Theme) -> Line {
     if !row.narration.is_empty() {
-        return Line::of(Tone::Title, row.narration.join("; "));
+        return theme.line(Tone::Title, row.narration.join("; "));
     }
     if let Some(words) = fault(model, row) {
-        return Line::of(Tone::Fault, words);
+        return theme.line(Tone::Fault, words);
     }
     if let RowKind::Arrive { message, fate, .. } = row.kind {
         let label = row.payload.as_ref().unwrap_or(&row.title);
-        return Line::of(Tone::Title, arrival(message, label, fate));
+        return theme.line(Tone::Title, arrival(message, label, fate));
     }
     let mut row = Row { violation: None, title: row.title_with_sides(), ..row.clone() };
     if let Some(timer) = row.timer() {
@@ -67,8 +67,8 @@ pub(super) struct Sign {
 
 impl Sign {
     /// The sign, followed by words in the same colour.
-    pub(super) fn with(self, words: &str) -> Line {
-        Line::of(self.tone, format!("{} {words}", self.text))
+    pub(super) fn with(self, words: &str, theme: &Theme) -> Line {
+        theme.line(self.tone, format!("{} {words}", self.text))
     }
 }
 

@@ -105,7 +105,7 @@ fn line(
             .push(arrow);
     }
     let first = broadcast[0];
-    let mut line = Line::of(Tone::Faint, labels::time(first.logged.sent_at)).pad_to(TIME);
+    let mut line = theme.line(Tone::Faint, labels::time(first.logged.sent_at)).pad_to(TIME);
     line.add(Tone::Plain, format!("{label}: {} {} ", first.sender(), theme.signs.to));
     for (index, (group, arrows)) in groups.iter().enumerate() {
         let gap = if index == 0 { "" } else { "  " };

@@ -28,7 +28,6 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
 use crate::ui::input::mouse::Mouse;
-use crate::ui::render::names::Names;
 use crate::ui::render::text::{Line, Pen, draw_lines};
 use crate::ui::render::theme::Theme;
 use crate::ui::state::model::Model;
@@ -86,7 +85,7 @@ pub(in crate::ui) fn draw(
 
 /// The time below the mouse, if that is on the timeline of the view in `area`.
 pub(in crate::ui) fn time_at(model: &Model, area: Rect, mouse: Mouse) -> Option<SimTime> {
-    let theme = Theme::new(model.settings.theme, model.settings.is_ascii);
+    let theme = model.theme();
     let (place, chart) = arrange(model, &theme, area).timeline?;
     let is_inside = place.contains((mouse.x, mouse.y).into());
     is_inside.then(|| chart.time_at(usize::from(mouse.x - place.x)))
@@ -94,9 +93,7 @@ pub(in crate::ui) fn time_at(model: &Model, area: Rect, mouse: Mouse) -> Option<
 
 /// The offer below the mouse, in the view in `area`.
 pub(in crate::ui) fn selection_at(model: &Model, area: Rect, mouse: Mouse) -> Option<Selection> {
-    // The names of the nodes decide how wide the columns are.
-    let _names = Names::of(model.session().groups());
-    let theme = Theme::new(model.settings.theme, model.settings.is_ascii);
+    let theme = model.theme();
     let parts = arrange(model, &theme, area);
     let position = (mouse.x, mouse.y).into();
     if let Some(place) = parts.list.filter(|place| place.contains(position)) {

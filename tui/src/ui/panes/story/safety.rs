@@ -43,20 +43,21 @@ pub(super) fn facts(model: &Model) -> Vec<Fact> {
 
 /// The rule that is violated at the cursor, and its facts. Each line has a label.
 pub(super) fn violation(model: &Model) -> Vec<(Line, Line)> {
+    let theme = &model.theme();
     if model.reached_violation() != Some(model.cursor()) || model.is_animating() {
         return vec![];
     }
     let Some(failure) = &model.session().report().violation else { return vec![] };
-    let rule = Line::of(Tone::Violation, format!("NO. Violated: {}.", failure.rule));
+    let rule = theme.line(Tone::Violation, format!("NO. Violated: {}.", failure.rule));
     let mut lines = vec![(
-        Line::of(Tone::Title, failed_question(model)),
+        theme.line(Tone::Title, failed_question(model)),
         rule.then(Tone::Faint, " Press ! to see why."),
     )];
     for fact in facts(model) {
         let mark = fact.event.and_then(|event| model.mark(event));
         let time = mark.map(|mark| format!(" {}", seconds(mark.time))).unwrap_or_default();
-        let label = Line::of(Tone::Violation, fact.letter).then(Tone::Faint, time);
-        lines.push((label, Line::of(Tone::Plain, fact.text)));
+        let label = theme.line(Tone::Violation, fact.letter).then(Tone::Faint, time);
+        lines.push((label, theme.line(Tone::Plain, fact.text)));
     }
     lines
 }

@@ -114,10 +114,11 @@ impl Wire<'_> {
 
 /// The line below the diagram, such as `tx1   ○ no   9 of 12 messages   latency 8 to 12 ms`.
 fn legend(scene: &Scene, wires: &[Wire<'_>], theme: &Theme, width: usize) -> Line {
-    let mut line = Line::of(Tone::Title, &scene.title);
+    let mut line = theme.line(Tone::Title, &scene.title);
     if let Some(refusal) = wires.iter().find(|wire| wire.arrow.has_refused()) {
-        line =
-            line.then(Tone::Plain, "   ").and(labels::arrow_sign(refusal.arrow, theme).with("no"));
+        line = line
+            .then(Tone::Plain, "   ")
+            .and(labels::arrow_sign(refusal.arrow, theme).with("no", theme));
     }
     if let Some(share) = labels::share_drawn(scene, wires.len()) {
         line.add(Tone::Faint, format!("   {share}"));
@@ -171,8 +172,10 @@ impl Diagram<'_> {
                 match state {
                     Lane::Down if was_down => {}
                     Lane::Down => {
-                        self.canvas
-                            .write(Cell { column, line }, Line::of(Tone::Fault, signs.crash));
+                        self.canvas.write(
+                            Cell { column, line },
+                            self.theme.line(Tone::Fault, signs.crash),
+                        );
                     }
                     Lane::Paused => _ = pen.put(column, line, Tone::Fault, signs.wire_lost),
                     Lane::Up | Lane::Unborn => {
@@ -201,7 +204,7 @@ impl Diagram<'_> {
         };
         let tip = self.free_cell_for_tip(arrow, route.tip.cell());
         cells.push(tip);
-        self.canvas.write(tip, Line::of(tone, sign));
+        self.canvas.write(tip, self.theme.line(tone, sign));
         Some(Wire { arrow, tip, cells })
     }
 
@@ -220,7 +223,7 @@ impl Diagram<'_> {
     fn add_label(&mut self, wire: &Wire<'_>, all: &[Wire<'_>]) -> Option<Vec<Cell>> {
         let tone = labels::arrow_sign(wire.arrow, self.theme).tone;
         for text in label_texts(wire.arrow, self.theme) {
-            let label = Line::of(tone, format!(" {text} "));
+            let label = self.theme.line(tone, format!(" {text} "));
             if label.width() > MAX_LABEL {
                 continue;
             }
@@ -266,7 +269,7 @@ impl Diagram<'_> {
             let Some(&line) = self.rows.nodes.get(&milestone.node) else { continue };
             let cell = Cell { column: column_of(x), line };
             let sign = labels::milestone_sign(milestone.kind, self.theme);
-            self.canvas.write(cell, Line::of(sign.tone, sign.text));
+            self.canvas.write(cell, self.theme.line(sign.tone, sign.text));
             placed.push((milestone, cell));
         }
         placed.sort_by_key(|(milestone, _)| !milestone.is_outcome());
@@ -279,7 +282,7 @@ impl Diagram<'_> {
     fn name_milestone(&mut self, milestone: &Milestone, sign: Cell) {
         let Some(name) = labels::milestone_name(milestone.kind) else { return };
         let tone = labels::milestone_sign(milestone.kind, self.theme).tone;
-        let label = Line::of(tone, format!("{name} "));
+        let label = self.theme.line(tone, format!("{name} "));
         let centred = sign.column.saturating_sub(label.width() / 2);
         let rightmost = self.axis.columns.end.saturating_sub(label.width());
         let column = centred.min(rightmost).max(self.axis.columns.start);
@@ -302,7 +305,7 @@ impl Diagram<'_> {
         let starts = bursts.iter().map(|burst| (burst.start, burst.from));
         let end = bursts.last().map(|burst| (burst.end, burst.until));
         for (x, time) in starts.chain(end) {
-            let text = Line::of(Tone::Faint, format!("{} ", labels::time(time)));
+            let text = self.theme.line(Tone::Faint, format!("{} ", labels::time(time)));
             let column = column_of(x).min(self.axis.columns.end.saturating_sub(text.width()));
             self.canvas.write_if_free(Cell { column, line }, &text);
         }
