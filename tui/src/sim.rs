@@ -7,7 +7,7 @@ pub use orrery_sim::{
     Monitor, Node, NodeId, NodeSummary, OperationId, Order, PerNode, Position, Predicate,
     Probability, Protocol, Registration, Replayed, Results, Sequence, SimTime, Sketch, Start, Step,
     Summarize, TiePolicy, Topology, Value, Violation, Vocabulary, WallClock, WallTime, WorldRef,
-    of_count, protocol,
+    bug, bugs, of_count, protocol,
 };
 pub use orrery_sim::{
     borrowed, buggify, client, figure, foreign, journal, ledger, monitor, plan, registration, step,

@@ -2,10 +2,12 @@
 
 pub(crate) mod atomic_file;
 pub(crate) mod content;
+pub(crate) mod differing;
 pub(crate) mod interrupt;
 pub(crate) mod log;
 pub(crate) mod names;
 pub(crate) mod panics;
+pub(crate) mod parallel;
 pub mod text;
 pub mod traceback;
 pub(crate) mod wrap;

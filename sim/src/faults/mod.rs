@@ -2,7 +2,6 @@
 
 pub mod bug;
 pub mod buggify;
-mod compat;
 pub mod groups;
 pub mod ledger;
 pub mod plan;

@@ -7,10 +7,10 @@ use std::str::FromStr;
 
 use orrery_sim::{ClientId, Duration, DurationRange, NodeId, Probability, SimTime};
 
-use crate::compat::Rejection;
 use crate::error::{Problem, Problems};
 use crate::keys::paths_to;
 use crate::quantity::{Quantity, Ratio};
+use crate::rejection::Rejection;
 use crate::short_keys::{Kind as FaultKind, path_of};
 use crate::tree::{Entry, Table, Tree, Value};
 use crate::usual::{meant, path_meant, synonym};
@@ -52,6 +52,13 @@ impl<'t> Fields<'t> {
             self.asked.push(key);
         }
         self.table.get(key)
+    }
+
+    /// Notes that other code reads these keys. That gives them their place among the keys that an error lists.
+    pub(crate) fn mark_as_read(&mut self, keys: &[&'static str]) {
+        for key in keys {
+            self.entry(key);
+        }
     }
 
     /// Reports the keys that are not `declared`.

@@ -2,33 +2,37 @@
 
 use std::borrow::Cow;
 
+use orrery_check::text::{clip, fitting};
 use orrery_harness::text::shown;
 use orrery_sim::NodeId;
+use orrery_sim::groups::Groups;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
-use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+use unicode_width::UnicodeWidthStr;
 
-use super::names::with_names;
 use super::theme::{Theme, Tone};
 
 /// One line: pieces of text, each with its tone.
+///
+/// Ids reach the screen in the texts of all layers, and a line must know its width before it is laid out. So a line that
+/// [`Theme::line`] has begun replaces each id by the name of its node as the text enters: `n3` becomes `worker1`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Line {
     pieces: Vec<(Tone, String)>,
+    /// The groups that name the nodes in further pieces.
+    groups: Groups,
 }
 
 impl Line {
-    /// A line of one piece.
+    /// A line of one piece, in which ids stay as they are. This is for fixed words, and for what the user has typed.
     pub fn of(tone: Tone, text: impl Into<String>) -> Self {
         Self::default().then(tone, text)
     }
 
-    /// A line with the user's own text.
-    pub(in crate::ui) fn verbatim(tone: Tone, text: &str) -> Self {
-        let mut line = Self::default();
-        line.add_verbatim(tone, text);
-        line
+    /// An empty line that calls the nodes of `groups` by their names.
+    pub(super) const fn with_names_of(groups: Groups) -> Self {
+        Self { pieces: Vec::new(), groups }
     }
 
     /// One more piece.
@@ -40,7 +44,8 @@ impl Line {
 
     /// Adds a piece.
     pub fn add(&mut self, tone: Tone, text: impl Into<String>) {
-        self.add_verbatim(tone, &with_names(&text.into()));
+        let text = text.into();
+        self.add_verbatim(tone, &self.groups.with_names(&text));
     }
 
     /// Adds a piece in which no id becomes a name.
@@ -70,7 +75,7 @@ impl Line {
         if self.width() <= width {
             return self;
         }
-        let mut line = Self::default();
+        let mut line = Self::with_names_of(self.groups);
         let mut room = width;
         for (tone, text) in self.pieces {
             if text.width() < room {
@@ -105,7 +110,8 @@ impl Line {
         }
         let indent = if indent + 8 < width { indent } else { 0 };
         let mut lines = Vec::new();
-        let mut line = Self::default();
+        let empty = Self::with_names_of(self.groups);
+        let mut line = empty.clone();
         let mut used = 0;
         for (tone, text) in self.pieces {
             for word in text.split_inclusive(' ') {
@@ -115,7 +121,7 @@ impl Line {
                     let fits = rest.trim_end().width() <= room;
                     let start = if lines.is_empty() { 0 } else { indent };
                     if !fits && start < used {
-                        lines.push(std::mem::take(&mut line));
+                        lines.push(std::mem::replace(&mut line, empty.clone()));
                         line.add(Tone::Plain, " ".repeat(indent));
                         used = indent;
                         continue;
@@ -145,25 +151,8 @@ fn in_cells(text: &str) -> Cow<'_, str> {
 
 /// The longest beginning of `text` that fits into `width` cells, but at least one character, and the rest.
 fn split_at_width(text: &str, width: usize) -> (&str, &str) {
-    let mut used = 0;
-    for (position, letter) in text.char_indices() {
-        used += letter.width().unwrap_or(0);
-        if width < used && 0 < position {
-            return text.split_at(position);
-        }
-    }
-    (text, "")
-}
-
-/// `text` in at most `width` cells; where something is left out, it ends with `ellipsis`.
-pub fn clip(text: &str, width: usize, ellipsis: &str) -> String {
-    if text.width() <= width {
-        return text.into();
-    }
-    match width.checked_sub(ellipsis.width()) {
-        None | Some(0) => ellipsis.chars().take(width).collect(),
-        Some(room) => format!("{}{ellipsis}", split_at_width(text, room).0),
-    }
+    let first_letter = text.chars().next().map_or(0, char::len_utf8);
+    text.split_at(fitting(text, width).len().max(first_letter))
 }
 
 pub use orrery_harness::words::grouped;

@@ -1,5 +1,6 @@
 //! The words and signs of the story view: for an event that no headline tells, and for the parts of a scene.
 
+use orrery_check::text::clip;
 use orrery_harness::internal::Fate;
 use orrery_harness::session::{Row, RowKind};
 use orrery_harness::words::{arrival, grouped, span};
@@ -8,7 +9,7 @@ use orrery_sim::{NodeId, SimTime};
 
 use super::scene::{Arrow, Meaning, MilestoneKind, Scene};
 use crate::ui::panes::{message_tone, words};
-use crate::ui::render::text::{Line, clip};
+use crate::ui::render::text::Line;
 use crate::ui::render::theme::{Theme, Tone};
 use crate::ui::state::model::Model;
 
@@ -41,14 +42,14 @@ fn fault(model: &Model, row: &Row) -> Option<String> {
 /// The words for an event that is no headline: the protocol's general sentence, or else what the engine knows.
 pub(super) fn event(model: &Model, row: &Row, theme: &Theme) -> Line {
     if !row.narration.is_empty() {
-        return Line::of(Tone::Title, row.narration.join("; "));
+        return theme.line(Tone::Title, row.narration.join("; "));
     }
     if let Some(words) = fault(model, row) {
-        return Line::of(Tone::Fault, words);
+        return theme.line(Tone::Fault, words);
     }
     if let RowKind::Arrive { message, fate, .. } = row.kind {
         let label = row.payload.as_ref().unwrap_or(&row.title);
-        return Line::of(Tone::Title, arrival(message, label, fate));
+        return theme.line(Tone::Title, arrival(message, label, fate));
     }
     let mut row = Row { violation: None, title: row.title_with_sides(), ..row.clone() };
     if let Some(timer) = &row.timer {
@@ -66,8 +67,8 @@ pub(super) struct Sign {
 
 impl Sign {
     /// The sign, followed by words in the same colour.
-    pub(super) fn with(self, words: &str) -> Line {
-        Line::of(self.tone, format!("{} {words}", self.text))
+    pub(super) fn with(self, words: &str, theme: &Theme) -> Line {
+        theme.line(self.tone, format!("{} {words}", self.text))
     }
 }
 
