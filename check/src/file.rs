@@ -186,7 +186,7 @@ impl Judged {
         match &self.report.finding {
             Finding::Violated(explanation) => {
                 let mut faults = meanwhile(&self.faults, &explanation.window);
-                faults.truncate(MOST_FAULTS);
+                faults.truncate(MAX_FAULTS);
                 if facts.is_empty() {
                     return explanation.text(&faults);
                 }
@@ -247,7 +247,7 @@ impl Judged {
 }
 
 /// The largest number of faults that are drawn. More of them make lanes hard to read.
-const MOST_FAULTS: usize = 6;
+const MAX_FAULTS: usize = 6;
 
 /// Returns the faults that were active during one of these operations.
 fn meanwhile(faults: &[Band], operations: &[WindowOperation]) -> Vec<Band> {

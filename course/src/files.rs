@@ -16,9 +16,9 @@ use crate::environments::is_installed;
 use crate::submission::REPLACED;
 
 /// The largest number of bytes in the files of an assignment or a submission.
-pub(crate) const MOST_BYTES: usize = 16 << 20;
+pub(crate) const MAX_BYTES: usize = 16 << 20;
 /// The largest number of such files.
-pub(crate) const MOST_FILES: usize = 2_000;
+pub(crate) const MAX_FILES: usize = 2_000;
 
 /// The contents of files by their relative paths, which are written with `/`.
 pub type Files = BTreeMap<String, Vec<u8>>;
@@ -70,7 +70,7 @@ pub(crate) fn is_of_system(name: &str) -> bool {
 }
 
 pub(crate) fn too_large() -> String {
-    format!("it is too large: the limits are {MOST_FILES} files and {} MiB", MOST_BYTES >> 20)
+    format!("it is too large: the limits are {MAX_FILES} files and {} MiB", MAX_BYTES >> 20)
 }
 
 /// Reads a file of at most `most` bytes.
@@ -93,7 +93,7 @@ pub(crate) fn read(
     links: Links,
     is_wanted: impl Fn(&str) -> bool,
 ) -> io::Result<Files> {
-    let (mut files, mut room, mut folders) = (Files::new(), MOST_BYTES, vec![String::new()]);
+    let (mut files, mut room, mut folders) = (Files::new(), MAX_BYTES, vec![String::new()]);
     while let Some(folder) = folders.pop() {
         for entry in fs::read_dir(root.join(&folder))? {
             let entry = entry?;
@@ -117,7 +117,7 @@ pub(crate) fn read(
                 room -= bytes.len();
                 files.insert(path, bytes);
             }
-            if MOST_FILES < files.len() {
+            if MAX_FILES < files.len() {
                 return Err(io::Error::other(too_large()));
             }
         }

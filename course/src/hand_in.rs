@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::files::{self, Files};
-use crate::submission::MOST_ARCHIVE;
+use crate::submission::MAX_ARCHIVE;
 use crate::{Error, HandIn, Marker, zip};
 
 impl HandIn {
@@ -29,14 +29,14 @@ impl HandIn {
 
     /// Whether the file at `path` is a hand-in, edited or not.
     pub fn is_at(path: &Path) -> bool {
-        let archive = files::read_limited(path, MOST_ARCHIVE).unwrap_or_default();
+        let archive = files::read_limited(path, MAX_ARCHIVE).unwrap_or_default();
         zip::entries(&archive).is_ok_and(|all| all.iter().any(|entry| entry.path == Marker::FILE))
     }
 }
 
 /// Whether packing the content of this hand-in gives the same bytes again. Other programs pack differently.
 fn is_unedited(path: &Path) -> bool {
-    let archive = files::read_limited(path, MOST_ARCHIVE).unwrap_or_default();
+    let archive = files::read_limited(path, MAX_ARCHIVE).unwrap_or_default();
     let entries = zip::all_entries(&archive).unwrap_or_default();
     // We do not compress, so an archive with more content than bytes is not ours, and need not be unpacked.
     let size = entries.iter().map(|entry| entry.size).fold(0, usize::saturating_add);

@@ -8,7 +8,7 @@ use orrery_scenarios::read_text;
 use serde::{Deserialize, Serialize};
 
 use crate::assignment::{HIDDEN, Hints, RUNNING, STARTER, is_public};
-use crate::files::{self, Files, Links, MOST_BYTES};
+use crate::files::{self, Files, Links, MAX_BYTES};
 use crate::project::{self, Keep};
 use crate::{Assignment, Error, Language, zip};
 
@@ -23,7 +23,7 @@ pub(crate) const REPLACED: &str = ".replaced/";
 /// The folder for compiler output.
 pub(crate) const BUILD: &str = "build/";
 /// The most bytes of a zip file. It may also hold files that are not unpacked.
-pub(crate) const MOST_ARCHIVE: usize = 8 * MOST_BYTES;
+pub(crate) const MAX_ARCHIVE: usize = 8 * MAX_BYTES;
 /// The extensions of the files that belong to a submission.
 const SOURCES: [&str; 9] = ["py", "java", "go", "mod", "rs", "toml", "token", "md", "txt"];
 
@@ -215,7 +215,7 @@ impl Submission {
 /// The files in a folder or a zip file that count for this assignment.
 pub(crate) fn read(path: &Path, assignment: &Assignment) -> Result<Files, Error> {
     if path.is_file() {
-        let archive = files::read_limited(path, MOST_ARCHIVE).map_err(unreadable)?;
+        let archive = files::read_limited(path, MAX_ARCHIVE).map_err(unreadable)?;
         unpack(&archive, assignment).map_err(unreadable)
     } else if assignment.takes_projects() {
         project::read_folder(path, Keep::of(assignment)).map_err(unreadable)
@@ -238,13 +238,13 @@ pub(crate) fn read_nested(
     assignment: &Assignment,
 ) -> Result<Vec<(String, Files)>, Error> {
     /// An archive can contain itself.
-    const MOST_ARCHIVES: usize = 8;
+    const MAX_ARCHIVES: usize = 8;
     let is_zip =
         |path: &str| Path::new(path).extension().is_some_and(|end| end.eq_ignore_ascii_case("zip"));
     let (mut archives, mut found) = (read_wanted(path, is_zip)?, Vec::new());
     while let Some((name, archive)) = archives.pop_first() {
-        if found.len() == MOST_ARCHIVES {
-            return Err(unreadable(format!("it has over {MOST_ARCHIVES} zip files")));
+        if found.len() == MAX_ARCHIVES {
+            return Err(unreadable(format!("it has over {MAX_ARCHIVES} zip files")));
         }
         let damaged = |why| unreadable(format!("{name}: {why}"));
         let files = unpack(&archive, assignment).map_err(damaged)?;
@@ -260,7 +260,7 @@ fn read_wanted(path: &Path, is_wanted: fn(&str) -> bool) -> Result<Files, Error>
     if path.is_dir() {
         files::read(path, Links::Ignore, is_wanted).map_err(unreadable)
     } else if path.is_file() {
-        let archive = files::read_limited(path, MOST_ARCHIVE).map_err(unreadable)?;
+        let archive = files::read_limited(path, MAX_ARCHIVE).map_err(unreadable)?;
         zip::unpack(&archive, is_wanted).map_err(unreadable)
     } else {
         Err(unreadable("it is neither a folder nor a file"))
@@ -292,7 +292,7 @@ pub(crate) fn ignored_files(upload: &Path, assignment: &Assignment) -> Vec<Strin
     let paths = if upload.is_dir() {
         files::paths(upload)
     } else {
-        let archive = files::read_limited(upload, MOST_ARCHIVE).unwrap_or_default();
+        let archive = files::read_limited(upload, MAX_ARCHIVE).unwrap_or_default();
         zip::entries(&archive).into_iter().flatten().map(|entry| entry.path).collect()
     };
     let roots = paths.iter().filter_map(|path| root_of(path));

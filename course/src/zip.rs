@@ -9,7 +9,7 @@ use rawzip::time::UtcDateTime;
 use rawzip::{CompressionMethod, DataDescriptorOutput, ZipArchive, ZipArchiveWriter, crc32};
 
 use crate::environments::is_installed;
-use crate::files::{self, Files, MOST_BYTES, MOST_FILES};
+use crate::files::{self, Files, MAX_BYTES, MAX_FILES};
 
 const DAMAGED: &str = "it is not a zip file, or it is damaged or encrypted";
 
@@ -45,10 +45,10 @@ fn write_archive(files: &Files) -> Result<Vec<u8>, rawzip::Error> {
 /// # Errors
 /// Returns an error if the archive is damaged or too large.
 pub fn unpack(archive: &[u8], is_wanted: fn(&str) -> bool) -> Result<Files, String> {
-    let (mut files, mut room) = (Files::new(), MOST_BYTES);
+    let (mut files, mut room) = (Files::new(), MAX_BYTES);
     for entry in entries(archive)?.iter().filter(|entry| is_wanted(&entry.path)) {
         let cost = entry.cost();
-        if room < cost || files.len() == MOST_FILES {
+        if room < cost || files.len() == MAX_FILES {
             return Err(files::too_large());
         }
         room -= cost;

@@ -103,10 +103,10 @@ impl Checker {
         };
         match &step.event {
             // The hold is the fault, and a hunt delivers every message in this way.
-            Event::Deed(outcome)
+            Event::Action(outcome)
                 if ["deliver", "duplicate"].contains(&outcome.word)
                     && world.has_lasting_fault() => {}
-            Event::Deed(outcome) if outcome.changed && outcome.client.is_none() => {
+            Event::Action(outcome) if outcome.changed && outcome.client.is_none() => {
                 roles.retain(|id, _| world.node(*id).is_some());
                 let links =
                     outcome.pairs.iter().map(|(from, to)| [from.to_string(), to.to_string()]);
@@ -266,7 +266,7 @@ fn follow_unanswered(failure: &mut Failure, world: &World<AnyNode>, observed: &O
 fn disk_of(world: &World<AnyNode>) -> Option<NodeId> {
     match &world.last().event {
         Event::Synced { node, .. } => Some(*node),
-        Event::Deed(outcome) if outcome.changed => {
+        Event::Action(outcome) if outcome.changed => {
             outcome.node.filter(|id| world.node(*id).is_none())
         }
         _ => None,

@@ -105,7 +105,7 @@ impl Judges {
 
     pub(crate) fn observe<N: ProgramNode>(&self, world: &World<AnyNode>, observed: &mut Observed) {
         let step = world.last();
-        if matches!(&step.event, Event::Deed(outcome) if outcome.changed && outcome.client.is_none())
+        if matches!(&step.event, Event::Action(outcome) if outcome.changed && outcome.client.is_none())
         {
             observed.last_fault = step.time;
         }

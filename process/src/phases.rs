@@ -243,14 +243,14 @@ fn plan_final_reads(case: &mut Case, test: &Test, entries: Option<&[u32]>) {
 /// faults, and a plan cannot wait for that.
 #[cfg(all(feature = "linux", not(target_family = "wasm")))]
 pub(crate) fn repeat_final_reads(case: &mut Case, first: usize) {
-    const MOST_ROUNDS: u64 = 8;
+    const MAX_ROUNDS: u64 = 8;
     const SHORTEST_GAP: Duration = Duration::from_millis(500);
 
     let mut reads = case.plan.items[first..].to_vec();
     reads.retain(|item| matches!(item.action, Action::Request { .. }));
     let Some(&Item { trigger: Trigger::At(start), .. }) = reads.first() else { return };
     let rest = case.stop_at.since(start).as_nanos();
-    let rounds = (rest / SHORTEST_GAP.as_nanos()).min(MOST_ROUNDS);
+    let rounds = (rest / SHORTEST_GAP.as_nanos()).min(MAX_ROUNDS);
     for round in 1..rounds {
         let at = start.saturating_add(Duration::from_nanos(rest / rounds * round));
         case.plan.items.extend(reads.iter().map(|read| item(None, at, read.action.clone())));

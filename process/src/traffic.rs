@@ -61,7 +61,7 @@ pub(crate) fn inputs(runner: &mut Runner) -> Vec<Input> {
         let step = runner.world().last();
         let Some(node) = step.handled_by.and_then(|id| runner.world().node(id)) else { continue };
         let before = states.insert(step.handled_by, (Value::of(node), node.role(), node.epoch()));
-        if !matches!(step.event, Event::Start { .. } | Event::Deed(_)) {
+        if !matches!(step.event, Event::Start { .. } | Event::Action(_)) {
             set_later.extend(timers_set(step).map(|(name, _)| name));
         }
         let name = match &step.event {

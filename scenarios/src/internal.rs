@@ -2,13 +2,13 @@
 
 use orrery_harness::Registry;
 
-use crate::error::ScenarioErrors;
-use crate::overrides::Override;
-use crate::scenario::{Origin, Scenario};
+use crate::cases::overrides::Override;
+use crate::cases::scenario::{Origin, Scenario};
+use crate::document::error::ScenarioErrors;
 
 pub use crate::cases::assignment::for_assignment;
 pub use crate::cases::recording::{recorded_scenario, recorded_swarm};
-pub use crate::scenario::Expansion;
+pub use crate::cases::scenario::Expansion;
 
 /// Like [`Scenario::case`], with the notes and the expanded document.
 ///

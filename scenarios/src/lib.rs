@@ -27,45 +27,36 @@ pub mod internal;
 mod support;
 mod tools;
 
-// The modules of all folders, side by side.
-use cases::{
-    adaptive, catalogue, compare, experiment, groups, overrides, scenario, settings, token,
-};
-use document::{error, expression, knobs, paths, rejection, tree};
-use format::{
-    command, folders, key_value, keys, plan_file, property_test, read, saved, short_keys, write,
-};
-use support::{digits, installed, quantity, sources, text};
-use tools::{answers, fitted, golden, starter, worlds, written};
-
 pub use cases::{lesson, topics};
 #[doc(hidden)]
 pub use support::usual;
 
-pub use answers::{Answer, AnswerRow, AnswerTable};
-pub use catalogue::Catalogue;
-pub use digits::significant;
-pub use error::{ScenarioError, ScenarioErrors};
-pub use fitted::Fitted;
-pub use golden::Golden;
+pub use cases::catalogue::Catalogue;
+pub use cases::overrides::{Override, OverrideError};
+pub use cases::scenario::Scenario;
+pub use cases::settings::{Choice, Number, Outcome, Setting};
+pub use cases::token::{Resolved, Revised, Token, TokenError};
+pub use document::error::{ScenarioError, ScenarioErrors};
+pub use format::plan_file::{PlanFile, PlanFileError};
 #[doc(hidden)]
-pub use installed::installed_folder;
+pub use format::property_test::write_test_scenario;
+#[doc(hidden)]
+pub use format::saved::{read_test_failure, write_test_failure};
 pub use orrery_sim::suggest::did_you_mean;
-pub use overrides::{Override, OverrideError};
-pub use plan_file::{PlanFile, PlanFileError};
+pub use support::digits::significant;
 #[doc(hidden)]
-pub use property_test::write_test_scenario;
-#[doc(hidden)]
-pub use saved::{read_test_failure, write_test_failure};
-pub use scenario::Scenario;
-pub use settings::{Choice, Number, Outcome, Setting};
-pub use sources::{git_address, local_sources};
-pub use starter::{starter_lesson, starter_protocol, starter_protocol_from, starter_scenario};
-pub use text::read_text;
-pub use token::{Resolved, Revised, Token, TokenError};
+pub use support::installed::installed_folder;
+pub use support::sources::{git_address, local_sources};
+pub use support::text::read_text;
+pub use tools::answers::{Answer, AnswerRow, AnswerTable};
+pub use tools::fitted::Fitted;
+pub use tools::golden::Golden;
 pub use tools::schema::schema;
-pub use worlds::Worlds;
-pub use written::{WriteError, write_case};
+pub use tools::starter::{
+    starter_lesson, starter_protocol, starter_protocol_from, starter_scenario,
+};
+pub use tools::worlds::Worlds;
+pub use tools::written::{WriteError, write_case};
 
 pub use orrery_harness as harness;
 pub use orrery_harness::text::shell_word;

@@ -29,7 +29,7 @@ pub mod definition {
 
 /// The results of a hunt.
 pub mod hunt {
-    pub use orrery_harness::hunt::{Coverage, Finding, Method, Oracle, Suspect};
+    pub use orrery_harness::hunt::{Coverage, Method, Oracle, ShrunkFailure, Suspect};
 }
 
 /// The types of property tests.

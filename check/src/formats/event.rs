@@ -30,7 +30,7 @@ enum Actor {
 
 /// The time of an entry, as the file gives it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Told {
+enum EntryTime {
     /// The entry has no such field.
     Nothing,
     /// The time is -1. In jepsen.history this means that no clock was read.
@@ -46,7 +46,7 @@ pub(super) struct Event {
     function: String,
     key: Option<Value>,
     value: Value,
-    time: Told,
+    time: EntryTime,
     node: Option<u32>,
     recorded: Option<u64>,
     commit: Option<u64>,
@@ -63,7 +63,7 @@ impl Event {
         function: String::new(),
         key: None,
         value: Value::Nil,
-        time: Told::Nothing,
+        time: EntryTime::Nothing,
         node: None,
         recorded: None,
         commit: None,
@@ -191,12 +191,12 @@ fn whole(value: &Value) -> Option<i64> {
     value.int().or_else(decimal)
 }
 
-fn time(value: &Value, at: usize) -> Result<Told, Stop> {
+fn time(value: &Value, at: usize) -> Result<EntryTime, Stop> {
     if whole(value) == Some(-1) {
-        return Ok(Told::NoTime);
+        return Ok(EntryTime::NoTime);
     }
     let time = natural("time", "nanoseconds", value, at)?;
-    Ok(time.map_or(Told::Nothing, Told::At))
+    Ok(time.map_or(EntryTime::Nothing, EntryTime::At))
 }
 
 fn natural(field: &str, unit: &str, value: &Value, at: usize) -> Result<Option<u64>, Stop> {
@@ -224,7 +224,7 @@ fn node(value: &Value) -> Option<u32> {
 pub(super) struct Joiner {
     dialect: Dialect,
     /// The time that the first entry of a client gives.
-    first: Option<Told>,
+    first: Option<EntryTime>,
     /// Whether the order in the file takes precedence over the times.
     is_in_order: bool,
     /// The time of the previous entry. If entries are counted, this is its number.
@@ -269,9 +269,9 @@ impl Joiner {
         let process = match event.actor {
             Actor::Nemesis(name) => {
                 let time = match event.time {
-                    Told::At(time) if self.is_timed() => time,
+                    EntryTime::At(time) if self.is_timed() => time,
                     // The fault happened between the previous entry and the next one.
-                    Told::At(_) | Told::NoTime | Told::Nothing => self.next(),
+                    EntryTime::At(_) | EntryTime::NoTime | EntryTime::Nothing => self.next(),
                 };
                 self.faults.add(&name, &event.function, &event.value, time);
                 return Ok(None);
@@ -322,7 +322,7 @@ impl Joiner {
 
     /// Whether times are nanoseconds. Otherwise entries are counted.
     fn is_timed(&self) -> bool {
-        matches!(self.first, None | Some(Told::At(_)))
+        matches!(self.first, None | Some(EntryTime::At(_)))
     }
 
     /// Returns the time right after the previous entry.
@@ -330,25 +330,29 @@ impl Joiner {
         self.last.map_or(0, |last| last + 1)
     }
 
-    fn time(&mut self, told: Told, kind: RecordKind) -> Result<u64, String> {
+    fn time(&mut self, told: EntryTime, kind: RecordKind) -> Result<u64, String> {
         let is_return = kind != RecordKind::Invoke;
         let first = *self.first.get_or_insert(told);
-        self.is_in_order |= told == Told::NoTime;
+        self.is_in_order |= told == EntryTime::NoTime;
         let time = match (first, told) {
-            (Told::Nothing, Told::At(_)) => {
+            (EntryTime::Nothing, EntryTime::At(_)) => {
                 return Err(
                     "the entries before this one have no `time`: give every entry a `time`, or none"
                         .to_owned(),
                 );
             }
-            (Told::At(_), Told::Nothing) => {
+            (EntryTime::At(_), EntryTime::Nothing) => {
                 return Err(
                     "this entry has no `time`: give every entry a `time`, or none".to_owned()
                 );
             }
-            (Told::At(_), Told::At(time)) if !self.is_in_order || self.last < Some(time) => time,
+            (EntryTime::At(_), EntryTime::At(time))
+                if !self.is_in_order || self.last < Some(time) =>
+            {
+                time
+            }
             // A response at the time of the previous entry may have been concurrent with it.
-            (Told::At(_), Told::At(time))
+            (EntryTime::At(_), EntryTime::At(time))
                 if self.last == Some(time) && (is_return || !self.has_returned) =>
             {
                 time

@@ -75,7 +75,7 @@ enum Cursor {
 }
 
 #[derive(Clone, Copy)]
-enum Taken {
+enum Linearized {
     Completed(u32),
     Crashed { index: u32, before: u32 },
 }
@@ -83,7 +83,7 @@ enum Taken {
 /// An operation that was linearized, and what backtracking restores.
 #[derive(Clone, Copy)]
 struct Frame {
-    taken: Taken,
+    taken: Linearized,
     state_before: u32,
     is_pure: bool,
 }
@@ -349,7 +349,7 @@ impl<'a, M: Model> Search<'a, M> {
             self.lift(2 * number);
             self.lift(2 * number + 1);
             self.remaining -= 1;
-            self.push(Taken::Completed(number), state, candidate.is_pure);
+            self.push(Linearized::Completed(number), state, candidate.is_pure);
             return true;
         }
         clear(&mut self.done, number);
@@ -413,7 +413,7 @@ impl<'a, M: Model> Search<'a, M> {
         }
         set(&mut self.crashed_done, number);
         if self.is_new(state) {
-            self.push(Taken::Crashed { index: number, before }, state, false);
+            self.push(Linearized::Crashed { index: number, before }, state, false);
         } else {
             clear(&mut self.crashed_done, number);
         }
@@ -427,7 +427,7 @@ impl<'a, M: Model> Search<'a, M> {
             let Some(frame) = self.stack.pop() else { return false };
             self.state = frame.state_before;
             match frame.taken {
-                Taken::Completed(number) => {
+                Linearized::Completed(number) => {
                     clear(&mut self.done, number);
                     self.base = self.base.min(number as usize);
                     self.unlift(2 * number + 1);
@@ -435,7 +435,7 @@ impl<'a, M: Model> Search<'a, M> {
                     self.remaining += 1;
                     self.cursor = Cursor::Entry(self.next[2 * number as usize]);
                 }
-                Taken::Crashed { index, before } => {
+                Linearized::Crashed { index, before } => {
                     clear(&mut self.crashed_done, index);
                     self.cursor = Cursor::Crashed { index: index + 1, before };
                 }
@@ -446,7 +446,7 @@ impl<'a, M: Model> Search<'a, M> {
         }
     }
 
-    fn push(&mut self, taken: Taken, state: u32, is_pure: bool) {
+    fn push(&mut self, taken: Linearized, state: u32, is_pure: bool) {
         self.stack.push(Frame { taken, state_before: self.state, is_pure });
         self.state = state;
         let head = self.next.len() - 1;
@@ -543,8 +543,8 @@ impl<'a, M: Model> Search<'a, M> {
 
     fn order(&self) -> Vec<usize> {
         let index = |frame: &Frame| match frame.taken {
-            Taken::Completed(number) => self.completed[number as usize].index,
-            Taken::Crashed { index, .. } => self.crashed[index as usize].index,
+            Linearized::Completed(number) => self.completed[number as usize].index,
+            Linearized::Crashed { index, .. } => self.crashed[index as usize].index,
         };
         self.stack.iter().map(index).collect()
     }

@@ -11,7 +11,7 @@ use super::kv::{Input, Output};
 use super::provenance::shared_prefix;
 
 /// An automaton with more transitions would take too much memory.
-const MOST_TRANSITIONS: usize = 1 << 20;
+const MAX_TRANSITIONS: usize = 1 << 20;
 
 /// Returns `None` if the automaton is too large, or if a response does not belong to its input.
 pub(super) fn automaton(
@@ -88,7 +88,7 @@ impl<'a> Prefixes<'a> {
                         self.appends.extend(before.iter().map(|&from| (text, from, state)));
                     }
                 }
-                if self.appends.len() > MOST_TRANSITIONS {
+                if self.appends.len() > MAX_TRANSITIONS {
                     return None;
                 }
                 let is_state = self.appends.len() > known || end == value.len();

@@ -313,7 +313,7 @@ impl Analysis<'_> {
         let first_step = history.steps(first).iter().position(|micro| is_read_of(key, micro));
         let first_step = first_step.expect("an updater has read the key") as u32;
         // The lists can differ in the elements of transactions that have aborted, or that the explanation leaves out.
-        let deeds = if history.quoted_list(first, first_step) == history.quoted_list(txn, step) {
+        let writes = if history.quoted_list(first, first_step) == history.quoted_list(txn, step) {
             format!("{one} and {other} both read the same {name} and then appended to it")
         } else {
             let its = self.quote(first, first_step);
@@ -322,7 +322,7 @@ impl Analysis<'_> {
                 "{one} read {name} as {its} and {other} as {others}, and then both appended to it"
             )
         };
-        let sentence = format!("{deeds}, so one update is lost");
+        let sentence = format!("{writes}, so one update is lost");
         self.direct("lost-update", Rule::ParallelSnapshot, sentence, &[first, txn]);
     }
 

@@ -80,7 +80,7 @@ pub struct Requirement {
 
 impl Requirement {
     /// The largest number of seeds.
-    pub const MOST_SEEDS: u64 = 100_000;
+    pub const MAX_SEEDS: u64 = 100_000;
 
     /// The public seeds, which students test with.
     pub fn public_seeds(&self) -> Vec<u64> {
@@ -159,7 +159,7 @@ pub(crate) struct Variant(#[serde(deserialize_with = "overrides")] pub Vec<Overr
 
 impl Hunt {
     pub(crate) const KEY: &str = "hunt";
-    pub(crate) const MOST_EVENTS: u64 = 100_000_000;
+    pub(crate) const MAX_EVENTS: u64 = 100_000_000;
 
     /// The overrides of each world. There is at least one.
     pub(crate) fn worlds(&self) -> Vec<Vec<Override>> {

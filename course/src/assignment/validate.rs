@@ -10,7 +10,7 @@ use super::{
 };
 use crate::{Error, Language, Marker, files};
 
-const MOST_POINTS: u32 = 10_000;
+const MAX_POINTS: u32 = 10_000;
 const NAME: &str = "a name consists of letters, digits, `-` and `_`";
 
 /// A mistake at a path such as `requirements.2.needs`.
@@ -138,8 +138,8 @@ fn manual_requirements(assignment: &Assignment) -> Result<(), Mistake> {
         let message = "another requirement has this name: choose another";
         ensure(!names.contains(&&manual.name), &path("name"), message)?;
         names.push(&manual.name);
-        let message = format!("write a number from 1 to {MOST_POINTS}");
-        ensure((1..=MOST_POINTS).contains(&manual.points), &path("points"), &message)?;
+        let message = format!("write a number from 1 to {MAX_POINTS}");
+        ensure((1..=MAX_POINTS).contains(&manual.points), &path("points"), &message)?;
         let is_plain = |name: &str| {
             !name.is_empty() && !files::is_litter(name) && !name.contains(['\\', ':', '*'])
         };
@@ -185,7 +185,7 @@ fn names(requirement: &Requirement, earlier: &[Requirement]) -> Result<(), Mista
 }
 
 fn runs(requirement: &Requirement, assignment: &Assignment) -> Result<(), Mistake> {
-    let most = Requirement::MOST_SEEDS;
+    let most = Requirement::MAX_SEEDS;
     ensure(
         (1..=most).contains(&requirement.seeds),
         "seeds",
@@ -238,8 +238,8 @@ fn kind(requirement: &Requirement, answer: Answer) -> Result<(), Mistake> {
 fn hunt(requirement: &Requirement, assignment: &Assignment) -> Result<(), Mistake> {
     let Some(hunt) = &requirement.hunt else { return Ok(()) };
     ensure(requirement.kind == Kind::Safety, Hunt::KEY, "a hunt needs `kind = \"safety\"`")?;
-    let message = format!("write a number from 1 to {}", Hunt::MOST_EVENTS);
-    ensure((1..=Hunt::MOST_EVENTS).contains(&hunt.events), "hunt.events", &message)?;
+    let message = format!("write a number from 1 to {}", Hunt::MAX_EVENTS);
+    ensure((1..=Hunt::MAX_EVENTS).contains(&hunt.events), "hunt.events", &message)?;
     let is_hidden = hunt.scenario.as_ref().is_some_and(|name| name.starts_with(HIDDEN));
     ensure(!is_hidden, "hunt.scenario", "students run the hunt too: name a scenario in tests/")?;
     let Some(Err(error)) = hunt.scenario.as_ref().map(|name| assignment.scenario(name)) else {
@@ -281,8 +281,8 @@ fn corners(requirement: &Requirement, assignment: &Assignment) -> Result<(), Mis
 }
 
 fn points(requirement: &Requirement) -> Result<(), Mistake> {
-    let message = format!("write a number from 1 to {MOST_POINTS}");
-    ensure((1..=MOST_POINTS).contains(&requirement.points), "points", &message)?;
+    let message = format!("write a number from 1 to {MAX_POINTS}");
+    ensure((1..=MAX_POINTS).contains(&requirement.points), "points", &message)?;
     let Some(best) = requirement.bands.iter().map(|band| band.points).max() else { return Ok(()) };
     ensure(
         best == requirement.points,

@@ -16,7 +16,7 @@ use crate::assignment::Answer;
 use crate::{Counts, Error, Mishap, Requirement};
 
 /// The largest number of crash points in one run. If there are more, they are sampled evenly.
-const MOST_CRASH_POINTS: usize = 500;
+const MAX_CRASH_POINTS: usize = 500;
 
 /// One scenario with one seed, and its repetitions with crash points.
 pub(super) struct Trial<'a> {
@@ -166,7 +166,7 @@ fn crash_points<'a>(
     case: &Case,
 ) -> Result<Vec<Recipe<'a>>, Error> {
     let points = bench.pool.disk_events(case)?;
-    let step = points.len().div_ceil(MOST_CRASH_POINTS).max(1);
+    let step = points.len().div_ceil(MAX_CRASH_POINTS).max(1);
     let recipes = points.iter().step_by(step).map(|(event, node)| {
         recipe.clone().with("crash_event", &event.to_string()).with("crash_node", &node.to_string())
     });

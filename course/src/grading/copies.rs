@@ -20,7 +20,7 @@ use crate::{Assignment, Language};
 /// The tokens in a run.
 const RUN: usize = 12;
 /// The most tokens of one submission that are compared.
-const MOST_TOKENS: usize = 50_000;
+const MAX_TOKENS: usize = 50_000;
 /// The most references, and the most other submissions, that are named for one submission.
 const NAMED: usize = 3;
 /// The words that no renaming changes.
@@ -58,7 +58,7 @@ impl Code {
         for path in paths {
             let text = files::text(files, path).unwrap_or_default();
             let mut words = tokens(&text, has_hash_comments(path, &text));
-            words.truncate(MOST_TOKENS - code.places.len());
+            words.truncate(MAX_TOKENS - code.places.len());
             let runs = (code.places.len()..).zip(hashes(&words));
             code.runs.extend(runs.filter(|(_, hash)| !skeleton.contains(hash)));
             code.places.extend(words.iter().map(|(line, _)| (code.files.len(), *line)));
@@ -147,7 +147,7 @@ fn tokens(text: &str, is_python: bool) -> Vec<(usize, &str)> {
     };
     let is_word = |letter: char| letter.is_alphanumeric() || letter == '_';
     let (mut tokens, mut rest, mut line) = (Vec::new(), text, 1);
-    while let Some(first) = rest.chars().next().filter(|_| tokens.len() < MOST_TOKENS) {
+    while let Some(first) = rest.chars().next().filter(|_| tokens.len() < MAX_TOKENS) {
         let comment = comments.iter().find(|(start, _)| rest.starts_with(start));
         let length = if let Some((start, end)) = comment {
             rest[start.len()..].find(end).map(|at| start.len() + at + end.len())

@@ -12,7 +12,7 @@ use super::standings::{self, Standing, Standings};
 use super::student::Student;
 use super::uploads::{ANONYMOUS, CLASS, Listing, Upload, children, is_archive, name_of};
 use super::{Course, Unit};
-use crate::files::{self, Files, MOST_BYTES};
+use crate::files::{self, Files, MAX_BYTES};
 use crate::submission::{self, is_source};
 use crate::{Assignment, Error, Language, Marker, Submission};
 
@@ -47,7 +47,7 @@ impl Entry<'_> {
             } else if path.is_dir() || is_archive(path) || !is_wanted(file_name) {
                 sources.extend(read(path, assignment));
             } else {
-                match files::read_limited(path, MOST_BYTES) {
+                match files::read_limited(path, MAX_BYTES) {
                     Ok(content) => add_loose(&mut loose, file_name, path, content),
                     Err(error) => sources.push((name_of(path), Err(submission::unreadable(error)))),
                 }

@@ -66,7 +66,7 @@ impl Kit<'_> {
     /// The name of the [template for GitHub Actions](Self::github).
     pub const GITHUB: &'static str = "github";
     /// The longest timeout that Gradescope offers.
-    const MOST_MINUTES: u64 = 40;
+    const MAX_MINUTES: u64 = 40;
     /// The time in which Gradescope starts its container, and Orrery writes the results.
     const SPARE_MINUTES: u64 = 2;
 
@@ -137,7 +137,7 @@ impl Kit<'_> {
     }
 
     fn time_limit(&self) -> Duration {
-        let longest = Duration::from_secs(60 * (Self::MOST_MINUTES - Self::SPARE_MINUTES));
+        let longest = Duration::from_secs(60 * (Self::MAX_MINUTES - Self::SPARE_MINUTES));
         self.course.time_limit.unwrap_or(Duration::from_secs(480)).min(longest)
     }
 

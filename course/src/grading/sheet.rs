@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use orrery_harness::check::encoding::text_of;
 
 use crate::Error;
-use crate::files::{self, MOST_BYTES};
+use crate::files::{self, MAX_BYTES};
 
 /// The rows of a CSV file that are not empty.
 #[derive(Clone, Debug, Default)]
@@ -111,7 +111,7 @@ pub(super) fn key(text: &str) -> String {
 /// The text of a CSV file.
 fn read_table(path: &Path) -> Result<String, Error> {
     let bytes =
-        files::read_limited(path, MOST_BYTES).map_err(|error| Error::io("read", path, &error))?;
+        files::read_limited(path, MAX_BYTES).map_err(|error| Error::io("read", path, &error))?;
     if bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0") {
         return Err(Error::Other(format!("{} is a workbook: save it as CSV", path.display())));
     }

@@ -9,8 +9,8 @@ use super::gradescope::read_metadata;
 use super::mentions;
 use super::roster::Roster;
 use super::student::{Student, printable};
-use crate::files::{self, Files, MOST_BYTES, Scratch};
-use crate::submission::{MOST_ARCHIVE, is_source};
+use crate::files::{self, Files, MAX_BYTES, Scratch};
+use crate::submission::{MAX_ARCHIVE, is_source};
 use crate::zip::{self, EntryKind};
 use crate::{Assignment, Error};
 
@@ -21,7 +21,7 @@ const INDEX: &str = "index.html";
 /// How the name of an anonymous sender of Canvas begins.
 pub(super) const ANONYMOUS: &str = "anon_";
 /// The most bytes of a download, packed or unpacked.
-const MOST_DOWNLOAD: usize = 2 << 30;
+const MAX_DOWNLOAD: usize = 2 << 30;
 /// From so many students or solutions on, an upload is taken for that of a class. Two may be partners, or a copy.
 pub(super) const CLASS: usize = 3;
 /// The endings that are no part of a student's name.
@@ -159,7 +159,7 @@ fn is_sheet(name: &str) -> bool {
 }
 
 fn is_too_large(path: &Path) -> bool {
-    (MOST_DOWNLOAD as u64) < path.metadata().map_or(0, |metadata| metadata.len())
+    (MAX_DOWNLOAD as u64) < path.metadata().map_or(0, |metadata| metadata.len())
 }
 
 /// Whether a known platform has named all that is in this folder or zip file, or in its only folder, or whether most of these
@@ -183,7 +183,7 @@ fn is_download(path: &Path, roster: &Roster) -> bool {
         if is_too_large(path) {
             return true;
         }
-        let archive = files::read_limited(path, MOST_DOWNLOAD).unwrap_or_default();
+        let archive = files::read_limited(path, MAX_DOWNLOAD).unwrap_or_default();
         zip::entries(&archive).unwrap_or_default().into_iter().map(|entry| entry.path).collect()
     } else {
         let top = names(path);
@@ -213,12 +213,12 @@ fn is_download(path: &Path, roster: &Roster) -> bool {
 /// Unpacks a download. A file that no test reads is left empty, and one that is too large is cut off after its limit.
 fn unpack(path: &Path, has_projects: bool) -> Result<Scratch, Error> {
     let invalid = |why: String| Error::Other(format!("cannot read {}: {why}", path.display()));
-    let too_large = || invalid(format!("it has over {} GiB: unpack it", MOST_DOWNLOAD >> 30));
+    let too_large = || invalid(format!("it has over {} GiB: unpack it", MAX_DOWNLOAD >> 30));
     if is_too_large(path) {
         return Err(too_large());
     }
     let archive = fs::read(path).map_err(|error| invalid(error.to_string()))?;
-    let (scratch, mut room) = (Scratch::with(&Files::new())?, MOST_DOWNLOAD);
+    let (scratch, mut room) = (Scratch::with(&Files::new())?, MAX_DOWNLOAD);
     let entries = if has_projects { zip::all_entries(&archive) } else { zip::entries(&archive) };
     for entry in entries.map_err(invalid)? {
         if entry.kind != EntryKind::File {
@@ -226,7 +226,7 @@ fn unpack(path: &Path, has_projects: bool) -> Result<Scratch, Error> {
         }
         let is_large =
             has_projects || ends_with(&entry.path, ".zip") || entry.path.ends_with(METADATA);
-        let most = if is_large { MOST_ARCHIVE } else { MOST_BYTES };
+        let most = if is_large { MAX_ARCHIVE } else { MAX_BYTES };
         let content = match (is_large || is_source(&entry.path), most < entry.size) {
             (false, _) => Vec::new(),
             (true, true) => vec![0; most + 1],

@@ -13,7 +13,7 @@ use crate::environments::is_installed;
 use crate::files::{self, Files};
 use crate::zip::{self, EntryKind};
 
-const MOST_FILES: usize = 20_000;
+const MAX_FILES: usize = 20_000;
 /// How programs and object files begin on Linux, macOS and Windows. Java's classes begin like macOS's universal programs.
 const COMPILED: [&[u8]; 4] = [ELF, b"\xcf\xfa\xed\xfe", b"\xca\xfe\xba\xbe", b"MZ\x90\0"];
 
@@ -91,10 +91,10 @@ impl Tree {
         self.bytes = self.bytes.saturating_add(bytes);
         let most = self.keep.most_bytes();
         if self.bytes > most
-            || self.files.len() + self.folders.len() + self.links.len() >= MOST_FILES
+            || self.files.len() + self.folders.len() + self.links.len() >= MAX_FILES
         {
             return Err(format!(
-                "it is too large: the limits are {MOST_FILES} files and {} MiB",
+                "it is too large: the limits are {MAX_FILES} files and {} MiB",
                 most >> 20
             ));
         }

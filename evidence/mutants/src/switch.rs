@@ -6,9 +6,9 @@ use std::panic::{AssertUnwindSafe, catch_unwind, set_hook, take_hook};
 use crate::MUTANTS;
 
 /// A run that passes more switches is in an endless loop.
-const MOST_STEPS: u32 = 10_000_000;
+const MAX_STEPS: u32 = 10_000_000;
 /// A run whose stack grows by more bytes is in an endless recursion.
-const MOST_STACK: usize = 1 << 20;
+const MAX_STACK: usize = 1 << 20;
 
 // A run has one thread, and `with` resets all of this before each run.
 std::thread_local! {
@@ -62,7 +62,7 @@ pub(crate) fn step() {
         return;
     }
     let steps = STEPS.replace(STEPS.get() + 1);
-    assert!(steps < MOST_STEPS && STACK.get().abs_diff(stack_address()) < MOST_STACK, "endless");
+    assert!(steps < MAX_STEPS && STACK.get().abs_diff(stack_address()) < MAX_STACK, "endless");
 }
 
 /// A statement that the mutant leaves out.

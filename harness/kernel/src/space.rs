@@ -10,14 +10,14 @@ use crate::{Entry, Errno, Kernel};
 /// The length of the longest file of ext4.
 const LONGEST: u64 = (1 << 44) - PAGE;
 /// The most bytes that a file stores, unless the front end has its own limit. Files are kept in memory.
-const MOST_STORED: u64 = 1 << 30;
+const MAX_STORED: u64 = 1 << 30;
 
 impl Kernel {
     /// Checks that a file may reach this length, with so many more bytes of data.
     pub(crate) fn check_size(&self, entry: Entry, length: u64, more: u64) -> io::Result<()> {
         let has_room =
-            || self.options.is_traced || self.tree.content(entry).stored() + more <= MOST_STORED;
-        let fits = length <= MOST_STORED || length <= LONGEST && has_room();
+            || self.options.is_traced || self.tree.content(entry).stored() + more <= MAX_STORED;
+        let fits = length <= MAX_STORED || length <= LONGEST && has_room();
         if fits { Ok(()) } else { Errno::FileTooLarge.fail() }
     }
 

@@ -13,7 +13,7 @@ use crate::wire::{Inode, Item, Record};
 pub(crate) const LONGEST_NAME: usize = 255;
 pub(crate) const LONGEST_PATH: usize = 4095;
 /// The most symbolic links that Linux follows in one path.
-pub(crate) const MOST_LINKS: usize = 40;
+pub(crate) const MAX_LINKS: usize = 40;
 
 /// The usual permissions.
 pub(crate) const FILE_MODE: u32 = 0o644;
@@ -133,7 +133,7 @@ impl Tree {
             };
             if let Some(link @ Entry::Link(_)) = entry.filter(|_| follows || !names.is_empty()) {
                 links += 1;
-                if MOST_LINKS < links {
+                if MAX_LINKS < links {
                     return Errno::Loop.fail();
                 }
                 let target = self.target(link);

@@ -11,7 +11,7 @@ use std::thread;
 use std::time::{Duration, Instant, SystemTime};
 
 use orrery_harness::host::Host;
-use orrery_sim::alone::{Outside, Surroundings};
+use orrery_sim::alone::{Environment, Outside};
 use orrery_sim::erased::{AnyData, AnyMessage, AnyNode, AnyProtocol};
 use orrery_sim::journal::Change;
 use orrery_sim::real::{Call, Driver, Input, Origin, Readings, fingerprint};
@@ -218,7 +218,7 @@ impl<'s> Server<'s> {
         service.host().inspect(|host| host.serve());
         let (driver, outside) = Driver::start(
             (node, life, service.configs[node.index()].clone()),
-            (Surroundings::new(service.nodes(), service.topology, service.bugs.clone()), seed),
+            (Environment::new(service.nodes(), service.topology, service.bugs.clone()), seed),
             (records, Position(found)),
             now,
         );

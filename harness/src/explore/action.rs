@@ -14,7 +14,7 @@ pub struct Action<P: Protocol> {
     /// The node that it affects.
     pub node: NodeId,
     /// What happens.
-    pub deed: Event<P>,
+    pub event: Event<P>,
     /// The values that its handler draws, in order.
     pub drawn: Vec<u64>,
     /// Identifies the node and what happens to it, without the draws.
@@ -96,8 +96,8 @@ impl<P: Protocol> Event<P> {
 }
 
 impl<P: Protocol> Action<P> {
-    pub(super) fn new(node: NodeId, deed: Event<P>) -> Self {
-        let content = match &deed {
+    pub(super) fn new(node: NodeId, event: Event<P>) -> Self {
+        let content = match &event {
             Event::Deliver { message, .. }
             | Event::Duplicate { message, .. }
             | Event::Drop { message, .. } => digest_of_data::<P>(0, message),
@@ -105,7 +105,7 @@ impl<P: Protocol> Action<P> {
             Event::Ask(number) | Event::Start { survivors: number } => *number as u128,
             Event::Synced | Event::Crash => 0,
         };
-        Self::with_content(node, deed, content)
+        Self::with_content(node, event, content)
     }
 
     /// The request of the operation with this index, which its client has completed to `operation`.
@@ -115,9 +115,9 @@ impl<P: Protocol> Action<P> {
         Self { completed: Some(Box::new(operation)), ..action }
     }
 
-    /// Like [`Action::new`], if the digest of the message in `deed` is known.
-    pub(super) fn with_content(node: NodeId, deed: Event<P>, content: u128) -> Self {
-        let (kind, from) = match &deed {
+    /// Like [`Action::new`], if the digest of the message in `event` is known.
+    pub(super) fn with_content(node: NodeId, event: Event<P>, content: u128) -> Self {
+        let (kind, from) = match &event {
             Event::Deliver { from, .. } => (0_u8, from.0),
             Event::Duplicate { from, .. } => (1, from.0),
             Event::Drop { from, .. } => (2, from.0),
@@ -128,14 +128,14 @@ impl<P: Protocol> Action<P> {
             Event::Start { .. } => (7, 0),
         };
         let key = Fingerprint::of(&(content, node.0, from, kind));
-        Self { node, deed, drawn: Vec::new(), key, completed: None }
+        Self { node, event, drawn: Vec::new(), key, completed: None }
     }
 }
 
 impl<P: Protocol> PartialEq for Action<P> {
     fn eq(&self, other: &Self) -> bool {
         self.node == other.node
-            && self.deed == other.deed
+            && self.event == other.event
             && self.drawn == other.drawn
             && self.completed == other.completed
     }
@@ -146,7 +146,7 @@ impl<P: Protocol> Eq for Action<P> {}
 impl<P: Protocol> fmt::Debug for Action<P> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let node = self.node;
-        match &self.deed {
+        match &self.event {
             Event::Deliver { from, message } => write!(f, "{from}>{node} {message:?}")?,
             Event::Duplicate { from, message } => {
                 write!(f, "{from}>{node} {message:?}, and once more")?;

@@ -126,7 +126,7 @@ impl Runs<'_> {
     /// Whether the last step of `path` is a timer that breaks nothing if it expires at its time, with new messages held back.
     fn holds_with_punctual_timer(&self, path: &PathOf) -> bool {
         let mut before = path.clone();
-        let timer = before.steps.pop().filter(|(last, _)| matches!(last.deed, Event::Timer(_)));
+        let timer = before.steps.pop().filter(|(last, _)| matches!(last.event, Event::Timer(_)));
         let Some((timer, _)) = timer else { return false };
         let mut runner = retrace(self.calm.clone(), self.nodes, &before, Pace::Forced, 0).runner;
         if act(&mut runner, Intervention::Hold(MessageFilter::default())).is_err() {
@@ -178,7 +178,7 @@ impl Runs<'_> {
             return None;
         };
         let found_by = failed.found_by.clone();
-        let asked = path.actions().filter(|action| matches!(action.deed, Event::Ask(_))).count();
+        let asked = path.actions().filter(|action| matches!(action.event, Event::Ask(_))).count();
         let is_whole = !is_script(self.spec) && self.planned.case().plan.items.len() <= asked;
         if is_whole
             && !self.measures_delays()
@@ -268,7 +268,7 @@ pub(super) fn relies_on_time(runner: &Runner) -> bool {
 }
 
 fn has_timer(path: &PathOf) -> bool {
-    path.actions().any(|action| matches!(action.deed, Event::Timer(_)))
+    path.actions().any(|action| matches!(action.event, Event::Timer(_)))
 }
 
 /// Whether the plan has other items than requests.

@@ -37,7 +37,7 @@ fn path_to_leader(nodes: &Nodes<AnyNode>, candidate: NodeId) -> Option<PathOf> {
         let mut state = path.last().clone();
         let mut actions: Vec<Action<AnyProtocol>> = vec![];
         nodes.actions(&state, &mut actions);
-        let action = match actions.iter().find(|it| !matches!(it.deed, Event::Timer(_))) {
+        let action = match actions.iter().find(|it| !matches!(it.event, Event::Timer(_))) {
             Some(pending) => pending,
             None if has_leader(&state) => return Some(path),
             None => {

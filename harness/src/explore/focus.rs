@@ -59,7 +59,7 @@ pub(crate) fn search(runner: &Runner, bounds: &Bounds, goes_on: &dyn Fn() -> boo
     let explorer = Explorer::new(&model).order(Order::Depth);
     // A monitor may panic in a state that no run has.
     let report = panics::catch(|| explorer.run().ok());
-    let step = |action: &Action<AnyProtocol>| match &action.deed {
+    let step = |action: &Action<AnyProtocol>| match &action.event {
         Event::Ask(number) => (action.node, Event::Ask(number - open)),
         other => (action.node, other.clone()),
     };

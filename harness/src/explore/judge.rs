@@ -24,7 +24,7 @@ use super::cache::Cache;
 use super::memory::{History, Judged, Memory};
 use super::operations::Dependency;
 use super::state::{Letter, Placed};
-use super::told::Told;
+use super::told::ExploredEvent;
 use crate::run::histories::history::Judgement;
 use crate::run::histories::reads::Reads;
 
@@ -273,7 +273,7 @@ impl<N: Node + Clone + 'static> Judge<N> {
         &self,
         before: &Judged<N>,
         scene: &Scene<'_, N>,
-        tell: impl FnOnce() -> Told<N::Protocol>,
+        tell: impl FnOnce() -> ExploredEvent<N::Protocol>,
     ) -> Checked<Judged<N>> {
         scene.recall(&self.known.steps, before.digest, || self.check(before, scene, tell()))
     }
@@ -283,7 +283,7 @@ impl<N: Node + Clone + 'static> Judge<N> {
         &self,
         before: &Judged<N>,
         scene: &Scene<'_, N>,
-        told: Told<N::Protocol>,
+        told: ExploredEvent<N::Protocol>,
     ) -> Checked<Judged<N>> {
         let history = self.history_after(&before.history, &told);
         let has_response =
@@ -339,7 +339,7 @@ impl<N: Node + Clone + 'static> Judge<N> {
     fn history_after(
         &self,
         before: &Rc<History<N::Protocol>>,
-        told: &Told<N::Protocol>,
+        told: &ExploredEvent<N::Protocol>,
     ) -> Rc<History<N::Protocol>> {
         if told.asked_and_got.is_empty() {
             return Rc::clone(before);

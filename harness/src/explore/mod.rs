@@ -58,7 +58,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use orrery_explore::{Bound, Refusal, ReportOf};
-use orrery_sim::alone::{LoneNode, Surroundings};
+use orrery_sim::alone::{Environment, LoneNode};
 use orrery_sim::client::Completion;
 use orrery_sim::groups::Groups;
 use orrery_sim::world::{ClientState, Unsettled, WorldParts};
@@ -178,7 +178,7 @@ pub struct Nodes<N: Node + Clone> {
     letters: Vec<Rc<Letter<N::Protocol>>>,
     /// Whether the nodes have started.
     is_under_way: bool,
-    surroundings: Surroundings,
+    environment: Environment,
     tasks: Vec<Task<N::Protocol>>,
     /// Completes an operation when it is invoked.
     completion: Option<Completion<N::Protocol>>,
@@ -232,15 +232,15 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         let count = configs.len() as u32;
         let sites = configs.into_iter().zip(NodeId::all(count));
         let sites = sites.map(|(config, id)| Placed::new(LoneNode::new(id, config))).collect();
-        Self::of(sites, Surroundings::new(count, Topology::Clique, Bugs::default()))
+        Self::of(sites, Environment::new(count, Topology::Clique, Bugs::default()))
     }
 
-    fn of(sites: Vec<Rc<Placed<N>>>, surroundings: Surroundings) -> Self {
+    fn of(sites: Vec<Rc<Placed<N>>>, environment: Environment) -> Self {
         Self {
             sites,
             letters: Vec::new(),
             is_under_way: false,
-            surroundings,
+            environment,
             tasks: Vec::new(),
             completion: None,
             watch_call: None,
@@ -278,7 +278,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
     pub fn from_world(world: &World<N>, monitors: Box<dyn Panel<N>>) -> Result<Self, Unsettled> {
         let WorldParts { sites, wire, clients } = world.split()?;
         let sites = sites.into_iter().map(Placed::new).collect();
-        let mut nodes = Self::of(sites, world.surroundings());
+        let mut nodes = Self::of(sites, world.environment());
         nodes.is_under_way = true;
         let letters = wire.into_iter();
         let letters = letters.map(|(address, said)| Letter::new(address.from, address.to, said));
@@ -300,7 +300,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
     #[must_use]
     pub fn bugs(mut self, bugs: impl IntoIterator<Item = Bug>) -> Self {
         let count = self.sites.len() as u32;
-        self.surroundings = Surroundings::new(count, Topology::Clique, Bugs::new(bugs));
+        self.environment = Environment::new(count, Topology::Clique, Bugs::new(bugs));
         self
     }
 
@@ -443,13 +443,13 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         &'a self,
         action: &'a Action<N::Protocol>,
     ) -> Option<&'a <N::Protocol as Protocol>::Operation> {
-        let Event::Ask(number) = action.deed else { return None };
+        let Event::Ask(number) = action.event else { return None };
         action.completed.as_deref().or(self.tasks[number].operation.as_ref())
     }
 
     /// Describes a step of a path.
     fn describe(&self, action: &Action<N::Protocol>) -> String {
-        match &action.deed {
+        match &action.event {
             Event::Ask(number) => {
                 let id = self.tasks[*number].id;
                 let asked =

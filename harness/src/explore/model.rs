@@ -14,7 +14,7 @@ use super::action::{Action, Budget, Event};
 use super::judge::{Broken, PANIC, Scene};
 use super::outcome::{Done, KEPT, Outcome};
 use super::state::{Answer, Letter, NodesState};
-use super::told::{self, Told};
+use super::told::{self, ExploredEvent};
 use super::{Demand, ExploreError, Nodes, View, Wire};
 
 impl<N: Node + Clone + 'static> Model for Nodes<N> {
@@ -84,14 +84,14 @@ impl<N: Node + Clone + 'static> Model for Nodes<N> {
 
     fn step(&self, state: &mut NodesState<N>, action: &Action<N::Protocol>) {
         self.draws.count_step();
-        match action.deed.budget() {
+        match action.event.budget() {
             Some(Budget::Drops) => state.left.drops -= 1,
             Some(Budget::Duplicates) => state.left.duplicates -= 1,
             Some(Budget::Crashes) => state.left.crashes -= 1,
             Some(Budget::Timers) => state.timers_left = state.timers_left.map(|left| left - 1),
             None => {}
         }
-        match &action.deed {
+        match &action.event {
             Event::Deliver { from, message } | Event::Drop { from, message } => {
                 state.remove(action.node, *from, message);
             }
@@ -102,7 +102,7 @@ impl<N: Node + Clone + 'static> Model for Nodes<N> {
             | Event::Crash
             | Event::Start { .. } => {}
         }
-        if matches!(action.deed, Event::Drop { .. }) {
+        if matches!(action.event, Event::Drop { .. }) {
             return;
         }
         let outcomes = self.outcomes(state, action);
@@ -147,7 +147,10 @@ impl<N: Node + Clone + 'static> Model for Nodes<N> {
     /// others.
     fn independent(&self, first: &Action<N::Protocol>, second: &Action<N::Protocol>) -> bool {
         let budget = |action: &Action<N::Protocol>| {
-            action.deed.budget().filter(|budget| *budget != Budget::Timers || self.timers.is_some())
+            action
+                .event
+                .budget()
+                .filter(|budget| *budget != Budget::Timers || self.timers.is_some())
         };
         // Monitors may remember the order.
         let budgets = (budget(first), budget(second));
@@ -206,7 +209,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
                 continue;
             }
             let Letter { to, from, digest, ref message, .. } = **letter;
-            let action = |deed| Action::with_content(to, deed, digest);
+            let action = |event| Action::with_content(to, event, digest);
             self.branch(state, action(Event::Deliver { from, message: message.clone() }), actions);
             if 0 < state.left.duplicates && state.site(to).node().is_some() {
                 let duplicate = Event::Duplicate { from, message: message.clone() };
@@ -325,11 +328,11 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         action: &Action<N::Protocol>,
         notes: Vec<<N::Protocol as Protocol>::Note>,
         answers: &Answers<N::Protocol>,
-    ) -> Told<N::Protocol> {
+    ) -> ExploredEvent<N::Protocol> {
         let node = action.node;
         let is_up = before.node().is_some();
         let mut asked_and_got = Vec::new();
-        let event = match &action.deed {
+        let event = match &action.event {
             Event::Deliver { from, message } | Event::Drop { from, message } => {
                 told::arrival(*from, node, message, false, is_up)
             }
@@ -345,10 +348,10 @@ impl<N: Node + Clone + 'static> Nodes<N> {
                     asked_and_got.push((id, self.process(state, *number), invoke));
                     told::asked(node, id, operation)
                 }
-                None => told::deed("request", node),
+                None => told::action_event("request", node),
             },
-            Event::Crash => told::deed("crash", node),
-            Event::Start { .. } => told::deed("restart", node),
+            Event::Crash => told::action_event("crash", node),
+            Event::Start { .. } => told::action_event("restart", node),
         };
         for (number, ending) in answers {
             let what = match ending {
@@ -359,9 +362,9 @@ impl<N: Node + Clone + 'static> Nodes<N> {
             };
             asked_and_got.push((self.tasks[*number].id, self.process(state, *number), what));
         }
-        let is_handled = is_up && !matches!(action.deed, Event::Crash)
-            || matches!(action.deed, Event::Start { .. });
-        Told { node, event, is_handled, notes, asked_and_got }
+        let is_handled = is_up && !matches!(action.event, Event::Crash)
+            || matches!(action.event, Event::Start { .. });
+        ExploredEvent { node, event, is_handled, notes, asked_and_got }
     }
 
     /// The process of the client in an operation. Each operation with an unknown outcome is followed by a new process.

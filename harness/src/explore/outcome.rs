@@ -70,7 +70,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         let (node, input) = (action.node, self.input(action)?);
         self.calls.set(self.calls.get() + 1);
         let mut site = before.site.clone();
-        let call = || panics::catch(|| site.take(input, &self.surroundings, choices));
+        let call = || panics::catch(|| site.take(input, &self.environment, choices));
         let outside = self.watched(action, call);
         self.has_read_clock.set(self.has_read_clock.get() || choices.has_read_clock());
         if choices.has_read_clock() && !self.is_time_frozen {
@@ -79,7 +79,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
         }
         let drawn = choices.drawn();
         let done = outside.map(|Outside { sent, notes, answers }| {
-            let sent = sent.into_iter().filter(|(to, _)| self.surroundings.has_link(node, *to));
+            let sent = sent.into_iter().filter(|(to, _)| self.environment.has_link(node, *to));
             let input = (action.key, &drawn);
             let sent = sent.map(|(to, message)| self.letter(node, to, message)).collect();
             let placed = before.succeeded_by(site, &input);
@@ -97,7 +97,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
     /// Makes the call of `action`, so that a test notices if it does not return.
     fn watched<T>(&self, action: &Action<N::Protocol>, call: impl FnOnce() -> T) -> T {
         let Some(watch) = &self.watch_call else { return call() };
-        let Some(handler) = action.deed.handler() else { return call() };
+        let Some(handler) = action.event.handler() else { return call() };
         let mut call = Some(call);
         let mut result = None;
         watch(action.node, handler, &mut || result = call.take().map(|call| call()));
@@ -117,7 +117,7 @@ impl<N: Node + Clone + 'static> Nodes<N> {
 
     /// The input that `action` gives to its node.
     fn input(&self, action: &Action<N::Protocol>) -> Option<Input<N::Protocol>> {
-        Some(match &action.deed {
+        Some(match &action.event {
             Event::Deliver { from, message } | Event::Duplicate { from, message } => {
                 Input::Message(*from, message.clone())
             }

@@ -63,7 +63,7 @@ pub(super) fn retrace(
     let mut run = Retraced { runner, steps: 0, tries: 0, deviation: None };
     while let Some((action, _)) = path.steps.get(run.steps).filter(|_| !run.runner.has_ended()) {
         let is_same =
-            if pace == Pace::Timed && matches!(action.deed, Event::Timer(_) | Event::Ask(_)) {
+            if pace == Pace::Timed && matches!(action.event, Event::Timer(_) | Event::Ask(_)) {
                 wait_for(&mut run.runner, nodes, action).then_some(true)
             } else {
                 run.force(nodes, path, attempt)
@@ -98,17 +98,17 @@ impl Retraced {
                     && is_as_in(runner, action.node, state, survivors)
                     && has_sent(runner))
         };
-        let deed = deed(&self.runner, nodes, action).ok()?;
+        let intervention = intervention_for(&self.runner, nodes, action).ok()?;
         let mut take = |seed: Option<u64>| {
             self.tries += 1;
             let mut next = self.runner.clone();
             seed.map_or(Ok(()), |seed| act(&mut next, Intervention::Reseed(seed))).ok()?;
-            act(&mut next, deed.clone()).ok()?;
-            follow(&mut next, &action.deed);
+            act(&mut next, intervention.clone()).ok()?;
+            follow(&mut next, &action.event);
             Some(next)
         };
         // Another seed may give the draws that the path needs.
-        let seeds = if !action.drawn.is_empty() || matches!(action.deed, Event::Crash) {
+        let seeds = if !action.drawn.is_empty() || matches!(action.event, Event::Crash) {
             if self.deviation.is_none() { SEEDS } else { FEW_SEEDS }
         } else if self.deviation.is_none() && self.runner.definition().node_kind().is_external() {
             FEW_SEEDS
@@ -135,7 +135,7 @@ pub(super) fn wait_for(
         let last = runner.world().last();
         let Some(node) = last.handled_by else { continue };
         return node == action.node
-            && match (&last.event, &action.deed) {
+            && match (&last.event, &action.event) {
                 (Happened::Timer { timer, .. }, Event::Timer(wanted)) => timer == wanted,
                 (Happened::Ask { operation, .. }, Event::Ask(number)) => {
                     *operation == nodes.tasks[*number].id
@@ -147,8 +147,8 @@ pub(super) fn wait_for(
 }
 
 /// Lets the forced action happen. It is the next event.
-fn follow(runner: &mut Runner, deed: &Event<AnyProtocol>) {
-    let is_forced = match deed {
+fn follow(runner: &mut Runner, event: &Event<AnyProtocol>) {
+    let is_forced = match event {
         Event::Deliver { .. }
         | Event::Duplicate { .. }
         | Event::Timer(_)
@@ -162,14 +162,14 @@ fn follow(runner: &mut Runner, deed: &Event<AnyProtocol>) {
 }
 
 /// The intervention that causes `action`.
-fn deed(
+fn intervention_for(
     runner: &Runner,
     nodes: &Nodes<AnyNode>,
     action: &Action<AnyProtocol>,
 ) -> Result<Intervention<Json>, CaseError> {
     let node = Target::Node(action.node);
     let find = |from: &NodeId, message: &AnyMessage| address(runner, (*from, action.node), message);
-    Ok(match &action.deed {
+    Ok(match &action.event {
         Event::Deliver { from, message } => Intervention::Deliver(find(from, message)?),
         Event::Duplicate { from, message } => Intervention::Duplicate(find(from, message)?),
         Event::Drop { from, message } => Intervention::Drop(find(from, message)?),
@@ -209,7 +209,7 @@ fn address(
 fn survivors(path: &PathOf, place: usize) -> usize {
     let node = path.steps[place].0.node;
     let later = path.steps[place + 1..].iter().filter(|(action, _)| action.node == node);
-    let mut starts = later.filter_map(|(action, _)| match action.deed {
+    let mut starts = later.filter_map(|(action, _)| match action.event {
         Event::Start { survivors } => Some(survivors),
         _ => None,
     });

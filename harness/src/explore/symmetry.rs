@@ -257,7 +257,7 @@ fn is_pair(naming: &Naming) -> bool {
 
 /// The digest of an action under a permutation.
 fn print_of<P: orrery_sim::Protocol>(action: &Action<P>, naming: &Naming) -> u128 {
-    let (kind, from, content) = match &action.deed {
+    let (kind, from, content) = match &action.event {
         Event::Deliver { from, message } => (0, Some(*from), Value::whole(message)),
         Event::Duplicate { from, message } => (1, Some(*from), Value::whole(message)),
         Event::Drop { from, message } => (2, Some(*from), Value::whole(message)),

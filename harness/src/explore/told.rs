@@ -6,7 +6,7 @@ use orrery_sim::step::{ActionOutcome, Arrival, Event, Step};
 use orrery_sim::{Kind, NodeId, OperationId, Position, ProcessId, Protocol};
 
 /// What happened to a node, and its consequences.
-pub(super) struct Told<P: Protocol> {
+pub(super) struct ExploredEvent<P: Protocol> {
     pub node: NodeId,
     pub event: Event<P>,
     /// Whether a handler of the node ran.
@@ -16,7 +16,7 @@ pub(super) struct Told<P: Protocol> {
     pub asked_and_got: Vec<(OperationId, ProcessId, HistoryKind<P>)>,
 }
 
-impl<P: Protocol> Told<P> {
+impl<P: Protocol> ExploredEvent<P> {
     /// Makes it the last event of a world.
     pub(super) fn tell(self, step: &mut Step<P>) {
         let ended = self.asked_and_got.iter();
@@ -63,8 +63,8 @@ pub(super) fn asked<P: Protocol>(
 }
 
 /// The node crashes or restarts.
-pub(super) const fn deed<P: Protocol>(word: &'static str, node: NodeId) -> Event<P> {
-    Event::Deed(ActionOutcome {
+pub(super) const fn action_event<P: Protocol>(word: &'static str, node: NodeId) -> Event<P> {
+    Event::Action(ActionOutcome {
         item: None,
         word,
         node: Some(node),

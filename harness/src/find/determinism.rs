@@ -37,9 +37,9 @@ pub struct Difference {
 /// If the case cannot be run.
 pub fn verify(subject: &Subject, case: &Case) -> Result<Determinism, CaseError> {
     Ok(match examine(subject, case)? {
-        Finding::Same(report) => Determinism::Same(report),
-        Finding::RunsDiffer(difference) => Determinism::Differs(difference),
-        Finding::CopyDiffers(mut difference) => {
+        Examination::Same(report) => Determinism::Same(report),
+        Examination::RunsDiffer(difference) => Determinism::Differs(difference),
+        Examination::CopyDiffers(mut difference) => {
             difference.facts.push(String::from(
                 "runs without copies are equal, so `Clone` of the node is the cause: correct it, or use `Replayed`",
             ));
@@ -49,7 +49,7 @@ pub fn verify(subject: &Subject, case: &Case) -> Result<Determinism, CaseError> 
 }
 
 /// [`Determinism`], with the cause of a difference.
-pub(crate) enum Finding {
+pub(crate) enum Examination {
     Same(Box<Report>),
     /// The code depends on something besides its inputs.
     RunsDiffer(Difference),
@@ -58,25 +58,25 @@ pub(crate) enum Finding {
 }
 
 /// [`verify`], which also tells the cause of a difference.
-pub(crate) fn examine(subject: &Subject, case: &Case) -> Result<Finding, CaseError> {
+pub(crate) fn examine(subject: &Subject, case: &Case) -> Result<Examination, CaseError> {
     let first = subject.run(case, &WITH_COPIES)?;
     if let Some(failure) = first.violation.as_ref().filter(|it| it.kind == FailureKind::Purity) {
         let difference = Difference { event: failure.event, facts: failure.facts.clone() };
         // Programs are not copied at all.
         let is_of_copy = failure.is_of_copy() && subject.node_kind(case).is_cloned();
         return Ok(if is_of_copy && repeats(subject, case, failure.event)? {
-            Finding::CopyDiffers(difference)
+            Examination::CopyDiffers(difference)
         } else {
-            Finding::RunsDiffer(difference)
+            Examination::RunsDiffer(difference)
         });
     }
     let second = subject.run(case, &RunOptions::default())?;
     if first == second {
-        return Ok(Finding::Same(Box::new(first)));
+        return Ok(Examination::Same(Box::new(first)));
     }
     let make = |events: Range<u64>| subject.trace(case, events);
     if let Some(difference) = first_difference(make, make)? {
-        return Ok(Finding::RunsDiffer(difference));
+        return Ok(Examination::RunsDiffer(difference));
     }
     let is_repeated = subject.node_kind(case).is_cloned()
         && first == subject.run(case, &WITH_COPIES)?
@@ -84,12 +84,12 @@ pub(crate) fn examine(subject: &Subject, case: &Case) -> Result<Finding, CaseErr
     if is_repeated {
         let difference = with_and_without_copies(subject, case, &first)?;
         if repeats(subject, case, difference.event)? {
-            return Ok(Finding::CopyDiffers(difference));
+            return Ok(Examination::CopyDiffers(difference));
         }
     }
     // Runs that never repeat may agree by chance when they are made again, but the digests have already differed.
     let facts = vec![format!("one digest is {}, the other {}", first.digest, second.digest)];
-    Ok(Finding::RunsDiffer(Difference { event: 0, facts }))
+    Ok(Examination::RunsDiffer(Difference { event: 0, facts }))
 }
 
 /// Whether runs without copies are equal: as a whole, and in the states of their nodes after `event`.

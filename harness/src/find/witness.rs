@@ -72,7 +72,7 @@ impl Witness {
         let mut requests: BTreeMap<ClientId, VecDeque<u64>> = BTreeMap::new();
         while runner.step() {
             let step = runner.world().last();
-            let Event::Deed(outcome) = &step.event else { continue };
+            let Event::Action(outcome) = &step.event else { continue };
             let Some(place) = outcome.item else { continue };
             let now = Happened { time: step.time, node: outcome.node, changed: outcome.changed };
             // An item that waited for a node is recorded twice.

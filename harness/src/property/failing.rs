@@ -7,7 +7,7 @@ use orrery_sim::groups::Groups;
 use super::settings::variable;
 use super::watchdog;
 use crate::find::counterexample::{Counterexample, Style, unmarked_verdict};
-use crate::find::hunt::Finding;
+use crate::find::hunt::ShrunkFailure;
 use crate::find::shrink::{ShrinkOptions, Size, shrink_until};
 use crate::find::subject::Subject;
 use crate::run::spec::case::{Case, CaseError};
@@ -100,7 +100,7 @@ impl Failing {
     }
 }
 
-impl Finding {
+impl ShrunkFailure {
     /// What failed, in one line.
     pub fn summary(&self) -> String {
         summary(self.counterexample().report())

@@ -258,7 +258,7 @@ pub(super) fn find(
     (events, seed): (u64, u64),
     sometimes: Sometimes,
     adapter: Option<Adapter>,
-) -> Result<Option<crate::find::hunt::Finding>, CaseError> {
+) -> Result<Option<crate::find::hunt::ShrunkFailure>, CaseError> {
     let definition = subject.definition();
     let worlds = |_| Ok(case.clone());
     let search = Search::new(&*definition, &worlds).survey(Survey::of_case(case, seed));

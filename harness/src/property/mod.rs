@@ -53,7 +53,7 @@ use std::sync::Arc;
 
 use orrery_sim::{Duration, SimTime};
 
-use crate::find::hunt::{Coverage, Finding};
+use crate::find::hunt::{Coverage, ShrunkFailure};
 use crate::find::subject::Subject;
 use crate::find::sweep::SweepReport;
 use crate::run::protocol::definition::{ConfigOf, Testable};
@@ -345,7 +345,7 @@ impl<N: Testable> PropertyTest<N> {
     ///
     /// # Errors
     /// As there.
-    pub fn find_by_hunting(self, events: u64) -> Result<Option<Finding>, CaseError> {
+    pub fn find_by_hunting(self, events: u64) -> Result<Option<ShrunkFailure>, CaseError> {
         self.find_by_search(events, 1, Sometimes::Optional)
     }
 
@@ -353,7 +353,7 @@ impl<N: Testable> PropertyTest<N> {
     ///
     /// # Errors
     /// As there.
-    pub fn find_by_checking(self, seed: u64) -> Result<Option<Finding>, CaseError> {
+    pub fn find_by_checking(self, seed: u64) -> Result<Option<ShrunkFailure>, CaseError> {
         let events = self.usual_events();
         self.find_by_search(events, seed, Sometimes::Required)
     }
@@ -363,7 +363,7 @@ impl<N: Testable> PropertyTest<N> {
         events: u64,
         seed: u64,
         sometimes: Sometimes,
-    ) -> Result<Option<Finding>, CaseError> {
+    ) -> Result<Option<ShrunkFailure>, CaseError> {
         let adapter = self.adapter;
         let found = self.with_random_faults(None, move |subject, case| {
             hunt::find(

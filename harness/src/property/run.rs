@@ -8,7 +8,7 @@ use orrery_sim::groups::Groups;
 use orrery_sim::{Digest, Duration};
 
 use crate::find::counterexample::Counterexample;
-use crate::find::determinism::{self, Finding};
+use crate::find::determinism::{self, Examination};
 use crate::find::shrink::{self, Deadline, Stop};
 use crate::find::subject::{Conclusion, Subject};
 use crate::find::sweep::{FailedSeed, Shard, Sweep, SweepOptions, SweepReport, SweepResults};
@@ -200,8 +200,8 @@ impl Test<'_> {
             self.subject.run(&self.with(seed), &RunOptions::default()).map_err(told)?;
         }
         match determinism::examine(self.subject, &self.with(seed)).map_err(told)? {
-            Finding::Same(_) => self.verify_alone(seed),
-            Finding::RunsDiffer(difference) => Err(format!(
+            Examination::Same(_) => self.verify_alone(seed),
+            Examination::RunsDiffer(difference) => Err(format!(
                 "this code is not deterministic: two runs with seed {seed} differ at event {}.\n  {}\n\n{}",
                 difference.event,
                 difference.facts.join("\n  "),
@@ -211,12 +211,12 @@ impl Test<'_> {
                     |adapter| adapter.leak
                 )
             )),
-            Finding::CopyDiffers(difference) if let Some(Adapter { leak, .. }) = self.adapter => Err(format!(
+            Examination::CopyDiffers(difference) if let Some(Adapter { leak, .. }) = self.adapter => Err(format!(
                 "this code is not deterministic: a replayed node differs at event {} of seed {seed}.\n  {}\n\n{leak}",
                 difference.event,
                 difference.facts.join("\n  ")
             )),
-            Finding::CopyDiffers(difference) => Err(format!(
+            Examination::CopyDiffers(difference) => Err(format!(
                 "a copy of a node differs from its original, at event {} of seed {seed}.\n  {}\n\n\
                 Runs without copies are equal. So the cause is `Clone` of `{node}`, or of something in it: it leaves out, resets \
                 or shares some state. Orrery copies nodes to check them and to step back.\n\

@@ -17,7 +17,7 @@ use super::progress::tell;
 use super::run::{Test, name_of};
 use super::settings::variable;
 use crate::find::counterexample::Counterexample;
-use crate::find::hunt::{Finding, Found};
+use crate::find::hunt::{Found, ShrunkFailure};
 use crate::find::shrink::Deadline;
 use crate::run::spec::case::{Case, CaseError};
 use crate::run::verdict::report::Report;
@@ -50,17 +50,17 @@ impl Test<'_> {
         &self,
         found: &Found,
         deadline: &Deadline,
-    ) -> Result<Finding, CaseError> {
+    ) -> Result<ShrunkFailure, CaseError> {
         // Shrinking asks before each run. A hunt's runs are short, so only a limit that the user has set applies.
         let has_limit = variable("ORRERY_SHRINK").is_some();
-        let attempt: Attempt<'_, Finding> = &|_, is_due| {
+        let attempt: Attempt<'_, ShrunkFailure> = &|_, is_due| {
             let questions = Cell::new(0);
             found.clone().shrink_until(self.subject, &|| {
                 questions.set(questions.get() + 1);
                 has_limit && questions.get() > self.settings.shrink || is_due()
             })
         };
-        self.shrink(attempt, Finding::counterexample, deadline)
+        self.shrink(attempt, ShrunkFailure::counterexample, deadline)
     }
 
     fn shrink<T>(

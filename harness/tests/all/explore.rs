@@ -156,7 +156,7 @@ fn what_is_answered_before_it_is_durable_is_lost_by_some_crash() {
     let nodes = store(Kind::HastyStore, CRASH);
     let report = all(&nodes);
     let path = report.finding("durable").and_then(Finding::path).unwrap();
-    let events: Vec<_> = path.actions().map(|action| action.deed.clone()).collect();
+    let events: Vec<_> = path.actions().map(|action| action.event.clone()).collect();
     assert_eq!(events, [Event::Ask(0), Event::Crash, Event::Start { survivors: 0 }]);
     let told: Vec<_> = path.actions().map(|action| format!("{action:?}")).collect();
     assert_eq!(told, ["n1 is asked operation 0", "n1 crashes", "n1 restarts, 0 unsynced survive"]);
@@ -191,7 +191,7 @@ fn answers_wait_for_the_disk() {
     let nodes = nodes.sometimes("answered", |view: &View<'_, Part>| view.answer(0).is_some());
     let report = all(&nodes);
     let path = report.finding("answered").and_then(Finding::path).unwrap();
-    let events: Vec<_> = path.actions().map(|action| action.deed.clone()).collect();
+    let events: Vec<_> = path.actions().map(|action| action.event.clone()).collect();
     assert_eq!(events, [Event::Ask(0), Event::Synced]);
 }
 
@@ -257,7 +257,7 @@ fn whoever_asks_once_may_wait_for_good() {
     assert_eq!(home(Kind::Sender(&[1]), Faults::default()).verdict(), Verdict::Holds);
     let lost = home(Kind::Sender(&[1]), DROP);
     let path = lost.finding("home").and_then(Finding::path).unwrap();
-    let end = path.actions().last().map(|action| &action.deed);
+    let end = path.actions().last().map(|action| &action.event);
     assert!(matches!(end, Some(Event::Drop { .. })) && path.repeats_from.is_none(), "{path}");
     // Its timer may fire again and again, so the number of messages grows without bound and no depth is enough.
     assert_eq!(home(Kind::Stubborn, DROP).verdict(), Verdict::Unknown);

@@ -182,7 +182,9 @@ fn forbidden(layers: Layers, module: &str, code: &str) -> Vec<String> {
 
 #[test]
 fn no_layer_imports_a_higher_one() {
-    for (folder, layers) in [("sim", SIM), ("harness", HARNESS), ("check", CHECK)] {
+    for (folder, layers) in
+        [("sim", SIM), ("harness", HARNESS), ("scenarios", SCENARIOS), ("check", CHECK)]
+    {
         let mut wrong = vec![];
         for (module, code) in modules(folder) {
             for import in forbidden(layers, &module, &code) {
@@ -191,37 +193,6 @@ fn no_layer_imports_a_higher_one() {
         }
         assert!(wrong.is_empty(), "{wrong:#?}");
     }
-}
-
-/// `scenarios` names a module without its folder. This turns `crate::tree` into `crate::document::tree`.
-fn with_folders(code: &str, modules: &[(String, String)]) -> String {
-    let mut pieces = code.split("crate::");
-    let mut full = String::from(pieces.next().unwrap());
-    for piece in pieces {
-        let (named, rest) = paths(piece);
-        let qualified = named.iter().map(|path| {
-            let mut all = modules.iter().filter_map(|(module, _)| module.split_once("::"));
-            match all.find(|(_, inner)| is_within(path, inner)) {
-                Some((folder, _)) => format!("crate::{folder}::{path}"),
-                None => format!("crate::{path}"),
-            }
-        });
-        full += &qualified.collect::<Vec<_>>().join(", ");
-        full += rest;
-    }
-    full
-}
-
-#[test]
-fn no_folder_of_scenarios_imports_a_later_one() {
-    let modules = modules("scenarios");
-    let wrong =
-        |module: &str, code: &str| forbidden(SCENARIOS, module, &with_folders(code, &modules));
-    for (module, code) in &modules {
-        assert_eq!(wrong(module, code), [""; 0], "in scenarios::{module}");
-    }
-    let way_back = "use crate::{tree::Tree, scenario::Scenario, Override};";
-    assert_eq!(wrong("format::read", way_back), ["cases::scenario::Scenario", "Override"]);
 }
 
 #[test]

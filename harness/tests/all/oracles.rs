@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
-use orrery_harness::hunt::{Coverage, Finding, Method, Search};
+use orrery_harness::hunt::{Coverage, Method, Search, ShrunkFailure};
 use orrery_harness::prelude::*;
 use orrery_harness::{RunOptions, Verdict};
 use orrery_sim::plan::Action;
@@ -142,7 +142,7 @@ fn one_leader(flaw: Flaw) -> PropertyTest<Server> {
 }
 
 /// The coverage, the story of each kind of suspect, and the failure.
-fn hunt(test: PropertyTest<Server>) -> (Coverage, BTreeMap<String, String>, Option<Finding>) {
+fn hunt(test: PropertyTest<Server>) -> (Coverage, BTreeMap<String, String>, Option<ShrunkFailure>) {
     let (subject, case) = test.built();
     let (definition, worlds) = (subject.definition(), |_| Ok(case.clone()));
     let search = Search::new(&*definition, &worlds).methods(&[Method::Episodes]).events(40_000);

@@ -4,7 +4,7 @@ use crate::{Topology, Workload, isolation};
 
 pub(crate) const BILLION: u64 = 1_000_000_000;
 /// The limit on settings that determine the size of a request.
-const MOST_PER_REQUEST: u32 = 1_000;
+const MAX_PER_REQUEST: u32 = 1_000;
 
 /// A workload with its settings. A workload ignores the settings that do not apply to it.
 #[derive(Clone, Debug)]
@@ -58,8 +58,8 @@ impl Test {
     pub fn validate(&self) -> Result<(), String> {
         for (name, value, most) in [
             ("nodes", Some(self.nodes), u32::MAX),
-            ("key_count", self.key_count, MOST_PER_REQUEST),
-            ("max_txn_length", self.max_txn_length, MOST_PER_REQUEST),
+            ("key_count", self.key_count, MAX_PER_REQUEST),
+            ("max_txn_length", self.max_txn_length, MAX_PER_REQUEST),
             ("max_writes_per_key", self.max_writes_per_key, u32::MAX),
         ] {
             match value {

@@ -15,7 +15,7 @@ const COVERED: &str = "Orrery tests the labs in `raft`, `raft1`, `kvsrv`, `kvsrv
 /// The folders beside a Raft that are no labs of their own.
 const AROUND_RAFT: [&str; 7] = ["src", "raft", "raft1", "raftapi", "labrpc", "labgob", "tester1"];
 /// A part of the Raft lab gets no further runs after so many events, however few it has.
-const MOST_EVENTS: u64 = 200_000;
+const MAX_EVENTS: u64 = 200_000;
 
 /// The folders of a lab.
 #[derive(Clone, Debug)]
@@ -163,7 +163,7 @@ impl Layout {
             Part::Service | Part::Compaction => 9,
             _ => 4,
         };
-        (runs >= fewest_runs && events >= part.budget()) || (runs >= 8 && events >= MOST_EVENTS)
+        (runs >= fewest_runs && events >= part.budget()) || (runs >= 8 && events >= MAX_EVENTS)
     }
 
     /// A method that this part needs, and that is still as empty as in the skeleton.

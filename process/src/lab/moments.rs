@@ -64,7 +64,7 @@ pub(super) fn of(subject: &Subject, case: &Case) -> Result<Moments, CaseError> {
             ..Moment::default()
         };
         match &step.event {
-            Event::Deed(it) => {
+            Event::Action(it) => {
                 moment.is_milestone = it.client.is_none() && it.word != "moment" && it.changed;
             }
             // A keep-alive belongs to the network, not to the solution.

@@ -54,7 +54,7 @@ impl Progress {
         notes: &[Note],
         world: WorldRef<'_, Member>,
     ) {
-        if matches!(event, Event::Deed(outcome) if outcome.changed) {
+        if matches!(event, Event::Action(outcome) if outcome.changed) {
             (self.calm, self.reign, self.target, self.is_reached) = (None, None, None, false);
             self.recovered = None;
             self.started.clear();

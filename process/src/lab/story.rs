@@ -21,11 +21,11 @@ const MESSAGES: usize = 2;
 const ADDED_FIELDS: [&str; 4] = ["msg_id=", "in_reply_to=", "service=", "call="];
 
 /// The events of a story, by their numbers.
-pub(super) type Selection = BTreeMap<u64, Told>;
+pub(super) type Selection = BTreeMap<u64, EventSummary>;
 
 /// What a story says about an event.
 #[derive(Default)]
-pub(super) struct Told {
+pub(super) struct EventSummary {
     /// Whether its message or timer matters. A fault is always shown.
     pub shows_input: bool,
     pub changes: Vec<String>,
@@ -52,8 +52,10 @@ impl Explanation {
         let mut session = subject.open(case)?;
         session.use_labels(true);
         let selection = kv::select(&moments, failure).unwrap_or_else(|| {
-            let whole =
-                |event| Told { shows_input: true, changes: moments[&event].changes.clone() };
+            let whole = |event| EventSummary {
+                shows_input: true,
+                changes: moments[&event].changes.clone(),
+            };
             choose(&moments, failure).into_iter().map(|event| (event, whole(event))).collect()
         });
         let heading = if case.parameters["kv_lab"].is_null() {
@@ -105,7 +107,7 @@ fn beyond_the_lab(moments: &Moments) -> Vec<&'static str> {
     found
 }
 
-fn entry(row: &Row, fault: Option<&Fault>, moment: &Moment, told: &Told) -> Entry {
+fn entry(row: &Row, fault: Option<&Fault>, moment: &Moment, told: &EventSummary) -> Entry {
     let mut entry = Entry::of(row);
     for change in &told.changes {
         entry.add_change(change);

@@ -12,7 +12,7 @@ use orrery_sandbox::Instant;
 use orrery_sim::NodeId;
 
 use super::spec::without_byproducts;
-use super::transcript::{Place, Taken, Transcripts};
+use super::transcript::{Place, RecordedTurn, Transcripts};
 use super::verdict::{Halt, HaltKind};
 
 pub(super) struct Execution {
@@ -101,7 +101,7 @@ impl Execution {
     }
 
     /// The turns of all starts, by node.
-    pub(super) fn all_turns(&self) -> impl Iterator<Item = (NodeId, Arc<Taken>)> {
+    pub(super) fn all_turns(&self) -> impl Iterator<Item = (NodeId, Arc<RecordedTurn>)> {
         self.starts().flat_map(|(node, place)| repeat(node).zip(place.turns()))
     }
 
@@ -133,7 +133,7 @@ impl Execution {
         Ok(machine)
     }
 
-    fn replay(&self, machine: &mut Machine, turns: &[Arc<Taken>]) -> Result<(), Halt> {
+    fn replay(&self, machine: &mut Machine, turns: &[Arc<RecordedTurn>]) -> Result<(), Halt> {
         for taken in turns {
             let mut again =
                 self.execute(machine, taken.clocks, &taken.inputs, &taken.turn.handovers)?;

@@ -12,7 +12,7 @@ use orrery_sim::{NodeId, World};
 
 use super::host::Run;
 use super::text;
-use super::transcript::Taken;
+use super::transcript::RecordedTurn;
 use super::verdict::{Halt, HaltKind};
 use crate::{FLOODED, lock};
 
@@ -34,7 +34,7 @@ pub(super) struct Allowance {
 
 impl Allowance {
     /// Counts the messages of a turn. Returns the halt of a machine that has sent too many.
-    pub(super) fn spend(&mut self, run: &Run, taken: &Taken) -> Option<Halt> {
+    pub(super) fn spend(&mut self, run: &Run, taken: &RecordedTurn) -> Option<Halt> {
         if !run.is_grading || run.message_budget.is_some() {
             return None;
         }
@@ -52,7 +52,7 @@ impl Allowance {
     }
 }
 
-fn sends(taken: &Taken) -> impl Iterator<Item = (NodeId, &Packet)> {
+fn sends(taken: &RecordedTurn) -> impl Iterator<Item = (NodeId, &Packet)> {
     taken.turn.effects.iter().filter_map(|effect| match effect {
         Effect::Send(to, packet) => Some((*to, packet)),
         _ => None,
@@ -144,7 +144,7 @@ impl Run {
     /// Says what fills a run that has used up its events.
     fn use_of_events(&self, world: &World<AnyNode>) -> Option<String> {
         let is_idle =
-            |taken: &Taken| taken.inputs == [Input::Time] && taken.turn.effects.is_empty();
+            |taken: &RecordedTurn| taken.inputs == [Input::Time] && taken.turn.effects.is_empty();
         let idle = lock(&self.execution).all_turns().filter(|(_, it)| is_idle(it)).count() as u64;
         if idle > world.events() / 2 {
             return Some(format!(

@@ -16,7 +16,7 @@ use super::execution::Execution;
 use super::host::{Run, connect};
 use super::node::LinuxNode;
 use super::parameters::for_node;
-use super::transcript::Taken;
+use super::transcript::RecordedTurn;
 use crate::lock;
 
 /// The simulated time that a setup has by default, and at most.
@@ -32,7 +32,7 @@ pub(super) struct Prepared {
     /// One for each node.
     pub disks: Vec<Recovered>,
     /// Its turns with a declined request or a crashed process, which may explain a failure of any run.
-    pub incidents: Vec<(NodeId, Arc<Taken>)>,
+    pub incidents: Vec<(NodeId, Arc<RecordedTurn>)>,
 }
 
 type Outcome = Arc<OnceLock<Result<Arc<Prepared>, String>>>;

@@ -18,7 +18,7 @@ use crate::lock;
 const BRANCHES: u32 = 16;
 
 /// A turn with its inputs.
-pub(super) struct Taken {
+pub(super) struct RecordedTurn {
     pub clocks: Clocks,
     pub inputs: Vec<Input>,
     pub turn: Turn,
@@ -31,7 +31,7 @@ pub(super) struct Taken {
 #[derive(Default)]
 struct Vertex {
     /// `None` for the root.
-    taken: Option<Arc<Taken>>,
+    taken: Option<Arc<RecordedTurn>>,
     parent: Option<usize>,
     children: Vec<usize>,
 }
@@ -56,14 +56,14 @@ impl Place {
     }
 
     /// The turn that leads here.
-    pub(super) fn last_turn(&self) -> Option<Arc<Taken>> {
+    pub(super) fn last_turn(&self) -> Option<Arc<RecordedTurn>> {
         lock(&self.transcript.tree)[self.index].taken.clone()
     }
 
     /// The state after these inputs, if it is known.
     pub(super) fn after(&self, clocks: Clocks, inputs: &[Input]) -> Option<Self> {
         let tree = lock(&self.transcript.tree);
-        let is_same = |taken: &Arc<Taken>| taken.clocks == clocks && taken.inputs == inputs;
+        let is_same = |taken: &Arc<RecordedTurn>| taken.clocks == clocks && taken.inputs == inputs;
         let mut children = tree[self.index].children.iter();
         children
             .find(|child| tree[**child].taken.as_ref().is_some_and(is_same))
@@ -71,7 +71,7 @@ impl Place {
     }
 
     pub(super) fn add(&self, clocks: Clocks, inputs: Vec<Input>, turn: Turn) -> Self {
-        let taken = Taken {
+        let taken = RecordedTurn {
             clocks,
             inputs,
             turn,
@@ -86,12 +86,12 @@ impl Place {
     }
 
     /// All turns since the start.
-    pub(super) fn turns(&self) -> Vec<Arc<Taken>> {
+    pub(super) fn turns(&self) -> Vec<Arc<RecordedTurn>> {
         self.turns_since(&self.at(0)).unwrap_or_default()
     }
 
     /// The turns that lead from `earlier` to this state, if any do.
-    pub(super) fn turns_since(&self, earlier: &Self) -> Option<Vec<Arc<Taken>>> {
+    pub(super) fn turns_since(&self, earlier: &Self) -> Option<Vec<Arc<RecordedTurn>>> {
         if !Arc::ptr_eq(&self.transcript, &earlier.transcript) {
             return None;
         }

@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use super::execution::depends_on_real_resources;
 use super::node::{LinuxNode, Sockets};
-use super::transcript::Taken;
+use super::transcript::RecordedTurn;
 use super::{MANUAL, text};
 use crate::breach::shortened;
 use crate::monitors::PROGRAMS_DO_NOT_FAIL;
@@ -62,7 +62,7 @@ impl Halt {
         halt
     }
 
-    pub(super) fn of_difference(first: &Taken, again: &Turn) -> Self {
+    pub(super) fn of_difference(first: &RecordedTurn, again: &Turn) -> Self {
         if let Some(end) = &again.end
             && depends_on_real_resources(again)
         {

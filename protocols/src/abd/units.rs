@@ -1,7 +1,7 @@
 //! The units in which a run of ABD is told: operations, with their two phases.
 
 use orrery_sim::base::Base;
-use orrery_sim::units::{Fact, Key, Moment, Purpose, Taken, UnitKind, UnitStep};
+use orrery_sim::units::{Fact, Key, Moment, Purpose, TakenStep, UnitKind, UnitStep};
 
 use super::Note;
 
@@ -25,7 +25,7 @@ static QUERIED: UnitStep =
 static PROPAGATED: UnitStep = UnitStep::new("propagated").counted_as("stored at a majority");
 static COMPLETED: UnitStep = UnitStep::new("completed").succeeds("[is|are] completed in {took}");
 
-fn operation(fact: &Fact<'_>) -> Option<Taken> {
+fn operation(fact: &Fact<'_>) -> Option<TakenStep> {
     let (step, id) = match fact.note()? {
         Note::Began { operation, .. } => (&BEGAN, operation),
         Note::Queried { operation, .. } => (&QUERIED, operation),

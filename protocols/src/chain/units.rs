@@ -2,7 +2,7 @@
 
 use orrery_sim::NodeId;
 use orrery_sim::base::Base;
-use orrery_sim::units::{Fact, Key, Moment, Need, Purpose, Taken, UnitKind, UnitStep};
+use orrery_sim::units::{Fact, Key, Moment, Need, Purpose, TakenStep, UnitKind, UnitStep};
 
 use super::{MASTER, Note, Record};
 
@@ -33,7 +33,7 @@ static JOINED: UnitStep = UnitStep::new("joined")
     .needs(Need::First)
     .succeeds("[lengthens|lengthen] the chain");
 
-fn reconfiguration(fact: &Fact<'_>) -> Option<Taken> {
+fn reconfiguration(fact: &Fact<'_>) -> Option<TakenStep> {
     if fact.node != MASTER {
         return None;
     }

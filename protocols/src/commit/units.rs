@@ -6,7 +6,7 @@
 //! the plural.
 
 use orrery_sim::erased::AnyNode;
-use orrery_sim::units::{Fact, Key, Moment, Purpose, Taken, Topic, UnitKind, UnitStep};
+use orrery_sim::units::{Fact, Key, Moment, Purpose, TakenStep, Topic, UnitKind, UnitStep};
 
 use crate::shared::bank::TxId;
 
@@ -105,7 +105,7 @@ static COMMITTED: UnitStep =
     UnitStep::new("committed").says("{who} [commits|commit] {unit}").succeeds("[is|are] committed");
 
 /// The step that a node takes by this record, message or note, if any.
-fn transaction(fact: &Fact<'_>) -> Option<Taken> {
+fn transaction(fact: &Fact<'_>) -> Option<TakenStep> {
     if let Some(Record::PreCommitted { tx }) = fact.appended() {
         return Some(PRECOMMITTED.of(key(*tx)));
     }
@@ -142,7 +142,7 @@ fn is_prepared(site: &Site, tx: TxId) -> bool {
 }
 
 /// The transactions whose outcome a site does not know yet.
-fn waits(node: &AnyNode) -> Vec<Taken> {
+fn waits(node: &AnyNode) -> Vec<TakenStep> {
     let Some(site) = node.try_get::<Site>() else { return vec![] };
     let mut waits = vec![];
     // A bank that has voted yes waits for the decision (Bernstein, Hadzilacos and Goodman, §7.4).

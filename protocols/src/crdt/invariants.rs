@@ -217,7 +217,7 @@ impl Monitor<Replica> for Convergence {
 
     fn after(&mut self, step: &Step<Crdt>, world: WorldRef<'_, Replica>) -> Result<(), Violation> {
         let is_update = |note: &Note| matches!(note, Note::Updated { .. });
-        if matches!(step.event, Event::Deed(_)) || step.notes.iter().any(is_update) {
+        if matches!(step.event, Event::Action(_)) || step.notes.iter().any(is_update) {
             self.disturbed = step.time;
         }
         self.timeliness.after(step, world, self.disturbed);

@@ -242,7 +242,7 @@ impl DueSuspicion {
             | Event::SyncFailed { .. }
             | Event::Ask { .. }
             | Event::GiveUp { .. }
-            | Event::Deed(_) => Ok(()),
+            | Event::Action(_) => Ok(()),
         }
     }
 }

@@ -3,7 +3,7 @@
 //! Each unit is one step.
 
 use orrery_sim::base::Base;
-use orrery_sim::units::{Fact, Key, Moment, Purpose, Taken, UnitKind, UnitStep};
+use orrery_sim::units::{Fact, Key, Moment, Purpose, TakenStep, UnitKind, UnitStep};
 use orrery_sim::{Digest, NodeId};
 
 use super::{Message, Note, Record, Siblings};
@@ -30,7 +30,7 @@ fn key(fact: &Fact<'_>, siblings: &Siblings, subject: NodeId) -> Key {
 
 static HINTED: UnitStep = UnitStep::new("hinted").opens().succeeds("[is|are] stored at {owner}");
 
-fn hint(fact: &Fact<'_>) -> Option<Taken> {
+fn hint(fact: &Fact<'_>) -> Option<TakenStep> {
     let Record::Hinted { owner, siblings, .. } = fact.appended()? else { return None };
     // A record without versions drops the hint.
     (siblings.versions().len() > 0).then(|| HINTED.of(key(fact, siblings, *owner)))
@@ -39,7 +39,7 @@ fn hint(fact: &Fact<'_>) -> Option<Taken> {
 static HANDED_OVER: UnitStep =
     UnitStep::new("handed over").opens().succeeds("[reaches|reach] {owner}");
 
-fn handoff(fact: &Fact<'_>) -> Option<Taken> {
+fn handoff(fact: &Fact<'_>) -> Option<TakenStep> {
     let Message::HandoffReply { siblings, .. } = fact.sent()? else { return None };
     Some(HANDED_OVER.of(key(fact, siblings, fact.node)))
 }
@@ -48,7 +48,7 @@ static SIBLINGS: UnitStep = UnitStep::new("siblings").opens().succeeds("[finds|f
 static REPAIRED: UnitStep =
     UnitStep::new("repaired").opens().succeeds("[sends|send] a repair to another owner");
 
-fn read(fact: &Fact<'_>) -> Option<Taken> {
+fn read(fact: &Fact<'_>) -> Option<TakenStep> {
     match (fact.sent(), fact.note()) {
         (Some(Message::Repair { siblings, .. }), _) => {
             Some(REPAIRED.of(key(fact, siblings, fact.node)))

@@ -71,7 +71,7 @@ fn one_leader(
 }
 
 fn remember_fault(last: &mut Option<SimTime>, step: &Step<Election>, _: World<'_>) -> Facts {
-    if matches!(step.event, Event::Deed(_)) {
+    if matches!(step.event, Event::Action(_)) {
         *last = Some(step.time);
     }
     vec![]

@@ -1,7 +1,9 @@
 //! The units in which an election is told: candidacies. No algorithm numbers its elections, so a process's id is the key.
 
 use orrery_sim::base::Base;
-use orrery_sim::units::{Fact, FactKind, Key, Moment, Purpose, Taken, Topic, UnitKind, UnitStep};
+use orrery_sim::units::{
+    Fact, FactKind, Key, Moment, Purpose, TakenStep, Topic, UnitKind, UnitStep,
+};
 
 use super::process::{Message, Note, Process};
 
@@ -28,7 +30,7 @@ static ELECTED: UnitStep = UnitStep::new("elected")
 static DEPOSED: UnitStep =
     UnitStep::new("deposed").says("{who} steps down, on {message}").counted_as("deposed later");
 
-fn candidacy(fact: &Fact<'_>) -> Option<Taken> {
+fn candidacy(fact: &Fact<'_>) -> Option<TakenStep> {
     let step = match (fact.kind, fact.note()) {
         (_, Some(Note::Started { .. })) => &STARTED,
         (_, Some(Note::Elected { .. })) => &ELECTED,

@@ -1,6 +1,6 @@
 //! The units in which a run of Multi-Paxos is told: elections and commands.
 
-use orrery_sim::units::{Fact, Key, Moment, Purpose, Taken, Topic, UnitKind, UnitStep};
+use orrery_sim::units::{Fact, Key, Moment, Purpose, TakenStep, Topic, UnitKind, UnitStep};
 
 use super::{Ballot, Message, Note};
 
@@ -44,7 +44,7 @@ static DEPOSED: UnitStep = UnitStep::new("deposed")
     .says("{who} steps down: {message} carries ballot {text}")
     .counted_as("deposed by a higher ballot");
 
-fn election(fact: &Fact<'_>) -> Option<Taken> {
+fn election(fact: &Fact<'_>) -> Option<TakenStep> {
     match fact.note()? {
         Note::Scouting { ballot } => Some(CANDIDATE.of(key(*ballot))),
         Note::Adopted { ballot, promises } => Some(ELECTED.of(key(*ballot)).nodes(promises)),
@@ -58,7 +58,7 @@ fn election(fact: &Fact<'_>) -> Option<Taken> {
 static PROPOSED: UnitStep = UnitStep::new("proposed").opens().waits_for("a quorum");
 static CHOSEN: UnitStep = UnitStep::new("chosen").succeeds("[is|are] chosen");
 
-fn command(fact: &Fact<'_>) -> Option<Taken> {
+fn command(fact: &Fact<'_>) -> Option<TakenStep> {
     match fact.note()? {
         Note::Proposed { slot, ballot, .. } => Some(PROPOSED.of(key(*ballot).at(slot.0))),
         Note::Chosen { slot, ballot } => Some(CHOSEN.of(key(*ballot).at(slot.0))),
@@ -70,7 +70,7 @@ static DISK_LOST: UnitStep = UnitStep::new("disk lost")
     .says("{who} [has lost its|have lost their] promises, and may only learn from now on")
     .opens();
 
-fn lost_disk(fact: &Fact<'_>) -> Option<Taken> {
+fn lost_disk(fact: &Fact<'_>) -> Option<TakenStep> {
     matches!(fact.note()?, Note::DiskLost).then(|| DISK_LOST.of(Key::group(0)))
 }
 

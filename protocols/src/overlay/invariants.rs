@@ -293,7 +293,7 @@ impl PeersDeliver {
 
     fn remember(&mut self, step: &Step<Overlay>, world: WorldRef<'_, Peer>) {
         self.undisturbed.remember::<Peer>(step);
-        if let Event::Deed(outcome) = &step.event {
+        if let Event::Action(outcome) = &step.event {
             use ActionKind::{Calm, Clog, Cut, Disturb, Drop, Flap, Hold};
             match outcome.kind() {
                 Some(Calm) => self.calm = Some(step.time),

@@ -1,7 +1,7 @@
 //! The units in which a run of Paxos is told: ballots.
 
 use orrery_sim::Node;
-use orrery_sim::units::{Fact, Key, Moment, Need, Purpose, Taken, Topic, UnitKind, UnitStep};
+use orrery_sim::units::{Fact, Key, Moment, Need, Purpose, TakenStep, Topic, UnitKind, UnitStep};
 
 use super::{Ballot, Message, Note, Paxos, Process, Proposal};
 
@@ -56,7 +56,7 @@ static CHOSEN: UnitStep = UnitStep::new("chosen")
 static LEARNED: UnitStep =
     UnitStep::new(UnitStep::LEARNED).says("{who} [learns|learn] that {text} is chosen");
 
-fn ballot(fact: &Fact<'_>) -> Option<Taken> {
+fn ballot(fact: &Fact<'_>) -> Option<TakenStep> {
     let about = |step: &'static UnitStep, ballot: Ballot, proposal: &Proposal| {
         step.of(key(ballot)).text(proposal.value.clone())
     };
@@ -93,7 +93,7 @@ static DISK_LOST: UnitStep = UnitStep::new("disk lost")
     .says("{who} [has lost its|have lost their] promises, and may only learn from now on")
     .opens();
 
-fn lost_disk(fact: &Fact<'_>) -> Option<Taken> {
+fn lost_disk(fact: &Fact<'_>) -> Option<TakenStep> {
     let is_lost = matches!(fact.note()?, Note::LostDisk);
     (is_lost && fact.state::<Process>()?.role() == "learner").then(|| DISK_LOST.of(Key::group(0)))
 }

@@ -1,6 +1,6 @@
 //! The units in which a run of Raft is told: pre-votes, elections and entries.
 
-use orrery_sim::units::{Fact, Key, Moment, Purpose, Scope, Taken, Topic, UnitKind, UnitStep};
+use orrery_sim::units::{Fact, Key, Moment, Purpose, Scope, TakenStep, Topic, UnitKind, UnitStep};
 
 use super::message::Outcome;
 use super::{Message, Note, Record, Server};
@@ -37,7 +37,7 @@ const ENTRY_MOMENTS: &[Moment] = &[
 static PRE_CANDIDATE: UnitStep = UnitStep::new("pre-candidate").opens().waits_for("votes");
 static ENCOURAGED: UnitStep = UnitStep::new("encouraged").succeeds("");
 
-fn pre_vote(fact: &Fact<'_>) -> Option<Taken> {
+fn pre_vote(fact: &Fact<'_>) -> Option<TakenStep> {
     match fact.note()? {
         Note::BecamePreCandidate { term } => {
             Some(PRE_CANDIDATE.of(Key::group(term.0).of(fact.node)))
@@ -58,7 +58,7 @@ static RESIGNED: UnitStep = UnitStep::new("resigned")
     .says("{who} steps down: it has not heard from a majority")
     .counted_as("given up for lack of a majority");
 
-fn election(fact: &Fact<'_>) -> Option<Taken> {
+fn election(fact: &Fact<'_>) -> Option<TakenStep> {
     match fact.note()? {
         Note::BecameCandidate { term } => Some(CANDIDATE.of(Key::group(term.0))),
         Note::Elected { term, votes } => Some(ELECTED.of(Key::group(term.0)).nodes(votes)),
@@ -77,7 +77,7 @@ static DELETED: UnitStep = UnitStep::new("deleted")
     .applies_to(Scope::OwnFromIndex);
 static COMMITTED: UnitStep = UnitStep::new("committed").succeeds("[is|are] committed");
 
-fn entry(fact: &Fact<'_>) -> Option<Taken> {
+fn entry(fact: &Fact<'_>) -> Option<TakenStep> {
     if let Some(Record::Append { index, entry }) = fact.appended() {
         let is_own = fact.state::<Server>()?.is_leader();
         return is_own.then(|| APPENDED.of(Key::group(entry.term.0).at(index.0)));

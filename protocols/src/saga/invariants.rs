@@ -18,7 +18,7 @@ use super::{Note, Progress, Record, Saga, Settings, Site, StepId};
 /// The node that the event has restarted. A crash between a record and its note hides the note, so the monitors read
 /// what the node has recovered.
 fn restarted<'a>(step: &Step<Saga>, world: WorldRef<'a, Site>) -> Option<&'a Site> {
-    let id = step.handled_by.filter(|_| matches!(step.event, Event::Deed(_)))?;
+    let id = step.handled_by.filter(|_| matches!(step.event, Event::Action(_)))?;
     world.node(id)
 }
 

@@ -88,7 +88,7 @@ impl Timeliness {
         world: WorldRef<'_, N>,
         disturbed: SimTime,
     ) {
-        if let Event::Deed(outcome) = &step.event {
+        if let Event::Action(outcome) = &step.event {
             self.has_odd_clocks |= outcome.kind() == Some(ClockRate);
         }
         if disturbed == step.time {
@@ -124,7 +124,7 @@ impl Quiet {
 
     /// Records a step.
     pub(crate) fn remember<P: Protocol>(&mut self, step: &Step<P>) {
-        let Event::Deed(outcome) = &step.event else { return };
+        let Event::Action(outcome) = &step.event else { return };
         self.has_odd_clocks |= outcome.kind() == Some(ClockRate);
         match outcome.kind() {
             Some(Calm) if !self.has_odd_clocks => self.since = Some(step.time),
@@ -183,7 +183,7 @@ impl Undisturbed {
 
     /// Records a step.
     pub(crate) fn remember<N: Node>(&mut self, step: &Step<N::Protocol>) {
-        let Event::Deed(outcome) = &step.event else { return };
+        let Event::Action(outcome) = &step.event else { return };
         let Some(id) = outcome.node else { return };
         self.last[id.index()] = step.time;
         if outcome.kind() == Some(ClockRate) {

@@ -220,7 +220,8 @@ impl Transits {
     }
 
     fn remember(&mut self, step: &Step<Swim>, world: WorldRef<'_, Member>) {
-        if matches!(&step.event, Event::Deed(outcome) if outcome.kind() == Some(ActionKind::Calm)) {
+        if matches!(&step.event, Event::Action(outcome) if outcome.kind() == Some(ActionKind::Calm))
+        {
             *self = Self { sent_before: world.counters().total().sent, ..Self::new(self.period) };
         }
         self.recent.push_back((step.time, step.number));
@@ -290,7 +291,7 @@ impl DenialsAreHeard {
 
     fn remember(&mut self, step: &Step<Swim>) {
         self.quiet.remember(step);
-        if let Event::Deed(outcome) = &step.event
+        if let Event::Action(outcome) = &step.event
             && let (Some(ActionKind::Restart), true, Some(id)) =
                 (outcome.kind(), outcome.changed, outcome.node)
         {

@@ -3,7 +3,7 @@
 use orrery_sim::NodeId;
 use orrery_sim::erased::AnyNode;
 use orrery_sim::units::{
-    Fact, FactKind, Key, Moment, Need, Purpose, Scope, Taken, UnitKind, UnitStep,
+    Fact, FactKind, Key, Moment, Need, Purpose, Scope, TakenStep, UnitKind, UnitStep,
 };
 
 use super::{Member, Message, Note};
@@ -48,7 +48,7 @@ static KNOWN: UnitStep = UnitStep::new("known")
 /// News that the member is alive can arrive after its crash.
 static TRUSTED: UnitStep = UnitStep::new("trusted").stops_waiting();
 
-fn crash(fact: &Fact<'_>) -> Option<Taken> {
+fn crash(fact: &Fact<'_>) -> Option<TakenStep> {
     match (fact.kind, fact.note()) {
         (FactKind::Crashed, _) => Some(CRASHED.of(about(fact.node))),
         (FactKind::Restarted, _) => Some(REPAIRED.of(about(fact.node))),
@@ -65,7 +65,7 @@ static PROBING: UnitStep = UnitStep::new("probing").opens();
 /// The suspicion that follows has its own line.
 static UNANSWERED: UnitStep = UnitStep::new("unanswered").fails("");
 
-fn probe(fact: &Fact<'_>) -> Option<Taken> {
+fn probe(fact: &Fact<'_>) -> Option<TakenStep> {
     let key = |target: NodeId| Key::group(u64::from(fact.node.0)).of(target);
     match (fact.sent(), fact.note()) {
         (Some(Message::PingReq { target, .. }), _) => Some(PROBING.of(key(*target))),
@@ -93,7 +93,7 @@ static READMITTED: UnitStep = UnitStep::new("readmitted")
     .applies_to(Scope::Lower)
     .stops_waiting();
 
-fn suspicion(fact: &Fact<'_>) -> Option<Taken> {
+fn suspicion(fact: &Fact<'_>) -> Option<TakenStep> {
     let (step, member, incarnation) = match fact.note()? {
         Note::Suspects { member, incarnation, by } if *by == fact.node => {
             (&SUSPECTED, *member, incarnation)
@@ -106,7 +106,7 @@ fn suspicion(fact: &Fact<'_>) -> Option<Taken> {
     Some(step.of(about(member).at(incarnation.0)))
 }
 
-fn declared(node: &AnyNode) -> Vec<Taken> {
+fn declared(node: &AnyNode) -> Vec<TakenStep> {
     let faulty = node.try_get::<Member>().into_iter().flat_map(|member| &member.faulty);
     faulty.map(|member| DECLARED.of(about(*member))).collect()
 }

@@ -1,7 +1,9 @@
 //! The unit in which a run of plain two-phase commit is told: its one transaction.
 
 use orrery_sim::erased::AnyNode;
-use orrery_sim::units::{Fact, FactKind, Key, Moment, Purpose, Taken, Topic, UnitKind, UnitStep};
+use orrery_sim::units::{
+    Fact, FactKind, Key, Moment, Purpose, TakenStep, Topic, UnitKind, UnitStep,
+};
 
 use super::rules::{Decision, Message, Record, Site, State, Vote};
 
@@ -44,7 +46,7 @@ static COMMITTED: UnitStep =
 /// The site writes the decision to its log. It commits or aborts only once that is on disk.
 static LOGGED: UnitStep = UnitStep::new(UnitStep::LEARNED);
 
-fn transaction(fact: &Fact<'_>) -> Option<Taken> {
+fn transaction(fact: &Fact<'_>) -> Option<TakenStep> {
     if let Some(Record::Decided(_)) = fact.appended() {
         return Some(LOGGED.of(ONLY));
     }
@@ -61,7 +63,7 @@ fn transaction(fact: &Fact<'_>) -> Option<Taken> {
     Some(step.of(ONLY))
 }
 
-fn held(node: &AnyNode) -> Vec<Taken> {
+fn held(node: &AnyNode) -> Vec<TakenStep> {
     let step = node.try_get::<Site>().map(|site| match site.state {
         State::Initial => &READY,
         State::Collecting => &PREPARE,

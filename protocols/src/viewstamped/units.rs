@@ -1,7 +1,7 @@
 //! The units in which a run of Viewstamped Replication is told: view changes, entries and recoveries.
 
 use orrery_sim::base::Base;
-use orrery_sim::units::{Fact, Key, Moment, Need, Purpose, Taken, Topic, UnitKind, UnitStep};
+use orrery_sim::units::{Fact, Key, Moment, Need, Purpose, TakenStep, Topic, UnitKind, UnitStep};
 
 use super::{Message, Note, Replica, ViewNumber};
 
@@ -59,7 +59,7 @@ fn change_to(view: ViewNumber, fact: &Fact<'_>) -> Key {
 }
 
 /// The step, with the size of a quorum.
-fn among_replicas(taken: Taken, fact: &Fact<'_>) -> Taken {
+fn among_replicas(taken: TakenStep, fact: &Fact<'_>) -> TakenStep {
     taken.among(fact.state::<Replica>().map_or(0, |replica| replica.replicas as usize))
 }
 
@@ -69,7 +69,7 @@ static BEGUN: UnitStep = UnitStep::new("begun")
     .needs(Need::First)
     .succeeds("[is|are] completed");
 
-fn view_change(fact: &Fact<'_>) -> Option<Taken> {
+fn view_change(fact: &Fact<'_>) -> Option<TakenStep> {
     match fact.note()? {
         Note::ViewChange { view } => Some(among_replicas(ASKED.of(change_to(*view, fact)), fact)),
         Note::Leads { view, .. } => Some(BEGUN.of(change_to(*view, fact))),
@@ -81,7 +81,7 @@ static PREPARED: UnitStep = UnitStep::new("prepared").opens().waits_for("a quoru
 /// A primary also commits entries for which it has sent nothing: those of earlier views, or all if it is alone.
 static COMMITTED: UnitStep = UnitStep::new("committed").opens().succeeds("[is|are] committed");
 
-fn entry(fact: &Fact<'_>) -> Option<Taken> {
+fn entry(fact: &Fact<'_>) -> Option<TakenStep> {
     let key = |view: ViewNumber, op: u64| Key::group(view.0).at(op);
     let prepared = |view, op| Some(among_replicas(PREPARED.of(key(view, op)), fact));
     match (fact.sent(), fact.note()) {
@@ -104,7 +104,7 @@ fn entry(fact: &Fact<'_>) -> Option<Taken> {
 static RECOVERING: UnitStep = UnitStep::new("recovering").opens().waits_for("the state");
 static RECOVERED: UnitStep = UnitStep::new("recovered").succeeds("[is|are] completed in {took}");
 
-fn recovery(fact: &Fact<'_>) -> Option<Taken> {
+fn recovery(fact: &Fact<'_>) -> Option<TakenStep> {
     let key = Key::group(0).of(fact.node);
     match fact.note()? {
         Note::Recovers { .. } => Some(RECOVERING.of(key)),

@@ -6,11 +6,11 @@ use orrery_sim::ledger::{Drawn, Family};
 use orrery_sim::{Duration, SimTime};
 use serde_json::{Value as Json, json};
 
-use crate::catalogue::is_builtin;
-use crate::overrides::Override;
-use crate::property_test::case_of;
-use crate::scenario::{Origin, Scenario};
-use crate::tree::{Tree, Value};
+use crate::cases::catalogue::is_builtin;
+use crate::cases::overrides::Override;
+use crate::cases::scenario::{Origin, Scenario};
+use crate::document::tree::{Tree, Value};
+use crate::format::property_test::case_of;
 
 /// The keys that fix the length of a run.
 const LENGTH_KEYS: [&str; 4] = ["stop_at", "swarm.until", "clients.until", "liveness.at"];

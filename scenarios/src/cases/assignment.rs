@@ -2,9 +2,9 @@
 
 use super::adaptive::names_no_fault;
 use super::history::lacks_check;
-use crate::overrides::Override;
-use crate::scenario::Scenario;
-use crate::tree::Tree;
+use crate::cases::overrides::Override;
+use crate::cases::scenario::Scenario;
+use crate::document::tree::Tree;
 
 /// The `overrides` of a test, after those that switch off the defaults of other scenarios. A handout promises its students which
 /// faults occur and what is checked, and all students must get the same faults.

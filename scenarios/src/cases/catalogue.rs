@@ -3,11 +3,11 @@
 use std::borrow::Cow;
 use std::path::Path;
 
-use crate::error::{Problem, ScenarioErrors};
-use crate::lesson::Lesson;
-use crate::scenario::Scenario;
-use crate::text::read_text;
-use crate::topics::{Entry, Index, Suggestion};
+use crate::cases::lesson::Lesson;
+use crate::cases::scenario::Scenario;
+use crate::cases::topics::{Entry, Index, Suggestion};
+use crate::document::error::{Problem, ScenarioErrors};
+use crate::support::text::read_text;
 use orrery_sim::suggest::closest;
 
 /// The names and texts of scenarios below `programs/`.

@@ -4,12 +4,12 @@
 //! An entry is selected by an override (`compare=NAME`), so tokens, the debugger and sweeps need no code for
 //! comparisons.
 
-use crate::command::{CHECKER, CLIENT, COMMAND, COMMANDS, SETUP};
-use crate::error::{Place, Problem, Problems};
-use crate::overrides::Override;
-use crate::read::ONE_SEED;
-use crate::read::settings::{NUMBERS, SETTINGS};
-use crate::tree::{Entry, Table, Tree, Value};
+use crate::cases::overrides::Override;
+use crate::document::error::{Place, Problem, Problems};
+use crate::document::tree::{Entry, Table, Tree, Value};
+use crate::format::command::{CHECKER, CLIENT, COMMAND, COMMANDS, SETUP};
+use crate::format::read::ONE_SEED;
+use crate::format::read::settings::{NUMBERS, SETTINGS};
 use orrery_sim::suggest::did_you_mean;
 
 /// The key of the list, and of the override that selects an entry.
@@ -163,7 +163,7 @@ fn merged(document: &Tree, entry: &Tree) -> Tree {
         }
     }
     // The short keys of an entry replace the scenario's values, which is no conflict.
-    crate::experiment::short::expand(&mut merged, &mut Problems::default());
+    crate::cases::experiment::short::expand(&mut merged, &mut Problems::default());
     merged
 }
 

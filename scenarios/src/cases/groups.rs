@@ -6,14 +6,14 @@ use orrery_harness::Subject;
 use orrery_sim::groups::Groups;
 use serde_json::json;
 
-use crate::command::COMMAND;
-use crate::error::{Problem, Problems};
-use crate::keys;
-use crate::read::{Fields, list, node_count, one_or_more, parameter_names, text, whole};
-use crate::scenario::Scenario;
-use crate::tree::{Tree, Value};
+use crate::cases::scenario::Scenario;
+use crate::document::error::{Problem, Problems};
+use crate::document::tree::{Tree, Value};
+use crate::format::command::COMMAND;
+use crate::format::keys;
+use crate::format::read::{Fields, list, node_count, one_or_more, parameter_names, text, whole};
 
-pub(crate) use crate::keys::GROUPS;
+pub(crate) use crate::format::keys::GROUPS;
 
 const OF_PARAMETERS: &str = "parameters.groups";
 const OF_NEW_VERSION: &str = "new_version.groups";

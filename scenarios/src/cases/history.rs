@@ -3,9 +3,9 @@
 use orrery_harness::Subject;
 use serde_json::{Value as Json, json};
 
-use crate::experiment::history_of_base;
-use crate::property_test;
-use crate::tree::Tree;
+use crate::cases::experiment::history_of_base;
+use crate::document::tree::Tree;
+use crate::format::property_test;
 
 /// Adds `check.history` to a complete document whose clients make requests.
 pub(super) fn add_usual_check(document: &mut Tree, subject: &Subject) {

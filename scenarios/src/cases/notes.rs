@@ -2,11 +2,11 @@
 
 use orrery_sim::suggest::did_you_mean;
 
-use crate::error::{Problem, Problems};
-use crate::keys::{WITH, WITHOUT_BUGS};
-use crate::overrides::Override;
-use crate::scenario::{Scenario, plain};
-use crate::tree::{Entry, Tree, Value};
+use crate::cases::overrides::Override;
+use crate::cases::scenario::{Scenario, plain};
+use crate::document::error::{Problem, Problems};
+use crate::document::tree::{Entry, Tree, Value};
+use crate::format::keys::{WITH, WITHOUT_BUGS};
 
 impl Scenario {
     /// Removes the notes that need other settings, or the absence of a planted bug, from `document`.

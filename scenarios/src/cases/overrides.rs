@@ -5,17 +5,17 @@ use std::sync::Arc;
 
 use orrery_harness::subject::Subject;
 
-use crate::compare::{COMPARE, PROTOCOL};
-use crate::error::{Place, Problem, Problems};
-use crate::experiment::{AT_WORK_KEY, FaultKind, RANDOM_FAULTS, VICTIM, first_time, short};
-use crate::keys::paths_to;
-use crate::read::parameter_names;
-use crate::tree::{Entry, Table, Tree, Value, parse_value};
-use crate::usual::{mentions, path_meant};
+use crate::cases::compare::{COMPARE, PROTOCOL};
+use crate::cases::experiment::{AT_WORK_KEY, FaultKind, RANDOM_FAULTS, VICTIM, first_time, short};
+use crate::document::error::{Place, Problem, Problems};
+use crate::document::tree::{Entry, Table, Tree, Value, parse_value};
+use crate::format::keys::paths_to;
+use crate::format::read::parameter_names;
+use crate::support::usual::{mentions, path_meant};
 use orrery_sim::suggest::did_you_mean;
 use orrery_sim::text::quoted_list;
 
-pub use crate::key_value::{Override, OverrideError};
+pub use crate::format::key_value::{Override, OverrideError};
 
 /// The command line option. It precedes the key in the places of errors.
 const OPTION: &str = "--set ";
@@ -126,7 +126,7 @@ impl Override {
             let whole = place(0..self.value.len());
             Tree::new(
                 whole.clone(),
-                Value::Text(crate::tree::Text::verbatim(&self.value, whole.span.start)),
+                Value::Text(crate::document::tree::Text::verbatim(&self.value, whole.span.start)),
             )
         })
     }
@@ -145,7 +145,7 @@ impl Override {
         short(&self.key) == short(key)
     }
 
-    /// Whether it selects an entry of a comparison. This happens [before](crate::compare::choose) other overrides are
+    /// Whether it selects an entry of a comparison. This happens [before](crate::cases::compare::choose) other overrides are
     /// applied.
     pub(crate) fn chooses(&self) -> bool {
         [COMPARE, PROTOCOL].contains(&self.key.as_str())

@@ -7,17 +7,18 @@ use orrery_harness::recording::RecordedSwarm;
 use orrery_harness::saved::SavedFailure;
 use orrery_harness::subject::{Registry, Subject};
 
-use crate::catalogue::is_builtin;
-use crate::error::{Place, Problem, Problems, ScenarioErrors};
-use crate::expression::sole_knob;
-use crate::knobs::Knobs;
-use crate::overrides::{Override, check_bugs};
-use crate::plan_file::PlanFile;
-use crate::read::{self, Header};
-use crate::text::plain as plain_text;
-use crate::token::Token;
-use crate::tree::{Tree, Value, parse_document, parse_other_file};
-use crate::{command, compare, experiment, property_test};
+use crate::cases::catalogue::is_builtin;
+use crate::cases::overrides::{Override, check_bugs};
+use crate::cases::token::Token;
+use crate::cases::{compare, experiment};
+use crate::document::error::{Place, Problem, Problems, ScenarioErrors};
+use crate::document::expression::sole_knob;
+use crate::document::knobs::Knobs;
+use crate::document::tree::{Tree, Value, parse_document, parse_other_file};
+use crate::format::plan_file::PlanFile;
+use crate::format::read::{self, Header};
+use crate::format::{command, property_test};
+use crate::support::text::plain as plain_text;
 
 /// A parsed document, before seed, overrides and bugs are applied.
 #[derive(Clone, Debug)]
@@ -63,7 +64,7 @@ pub struct Expansion {
 impl Expansion {
     /// The scenario as TOML, with its overrides, variables and base filled in, and with its short faults as items of the plan.
     pub fn document(&self) -> String {
-        crate::write::document(&self.ready)
+        crate::format::write::document(&self.ready)
     }
 }
 
@@ -77,7 +78,7 @@ impl Scenario {
         let mut problems = Problems::default();
         let text: Arc<str> = plain_text(text).into();
         let mut document = parse_document(&text, &Place::in_file, &mut problems);
-        let saved = crate::saved::take(&mut document, &text, &mut problems).map(Arc::new);
+        let saved = crate::format::saved::take(&mut document, &text, &mut problems).map(Arc::new);
         experiment::short::expand(&mut document, &mut problems);
         if !problems.is_empty() {
             return Err(problems.into_errors(name, &text));
@@ -303,7 +304,7 @@ impl Scenario {
         };
         if case.swarm.is_some() {
             let written = self.document_for(overrides, subject);
-            crate::adaptive::apply(&mut case, &written, &ready, self.origin);
+            crate::cases::adaptive::apply(&mut case, &written, &ready, self.origin);
         }
         case.scenario.clone_from(&self.name);
         if document.at("title").is_none() {
@@ -339,7 +340,7 @@ impl Scenario {
         let mut ready = prepare(document, problems)?;
         if let Some(subject) = subject {
             let known = problems.len();
-            crate::groups::move_to_parameters(&mut ready, &self.name, subject, problems);
+            crate::cases::groups::move_to_parameters(&mut ready, &self.name, subject, problems);
             // Without its groups, each name of a node would be a further error.
             if problems.len() > known {
                 return None;
@@ -374,7 +375,7 @@ impl Scenario {
         };
         let known = subject.map(read::parameter_names).unwrap_or_default();
         if known.iter().any(|name| name == command::COMMAND) {
-            crate::folders::resolve(&mut document, &self.name, self.saved.is_some());
+            crate::format::folders::resolve(&mut document, &self.name, self.saved.is_some());
             command::move_to_parameters(&mut document, &self.name, overrides, &known);
         }
         let size = document.at("nodes").and_then(Tree::as_text).and_then(sole_knob);
@@ -467,7 +468,7 @@ fn is_literal(document: &Tree) -> bool {
     knobs.is_some_and(|entry| matches!(entry.value.value, Value::Boolean(false)))
 }
 
-fn knob_table(document: &Tree) -> Option<&crate::tree::Table> {
+fn knob_table(document: &Tree) -> Option<&crate::document::tree::Table> {
     document.as_table()?.get("knobs")?.value.as_table()
 }
 

@@ -10,12 +10,12 @@ use orrery_harness::{Case, Report, RunOptions};
 use orrery_sim::suggest::did_you_mean;
 use serde::{Serialize, Serializer};
 
-use crate::compare::COMPARE;
-use crate::digits::significant;
-use crate::error::{Problem, Problems};
-use crate::overrides::{Override, value_in};
-use crate::read::settings::{MOST, Offer, default_label};
-use crate::scenario::Scenario;
+use crate::cases::compare::COMPARE;
+use crate::cases::overrides::{Override, value_in};
+use crate::cases::scenario::Scenario;
+use crate::document::error::{Problem, Problems};
+use crate::format::read::settings::{MOST, Offer, default_label};
+use crate::support::digits::significant;
 
 /// A value that a scenario invites people to change.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -97,7 +97,7 @@ impl Scenario {
         let changed = self.settings(overrides).into_iter().filter(|setting| setting.current > 0);
         let words: Vec<_> =
             changed.map(|it| format!("{}: {}", it.label, it.chosen().label)).collect();
-        if crate::catalogue::is_builtin(self.name(), self.text())
+        if crate::cases::catalogue::is_builtin(self.name(), self.text())
             && words.is_empty()
             && self.is_off_script(overrides)
         {

@@ -124,7 +124,7 @@ impl Problem {
 
     /// Proposes the one of `known` that `word` means, or else lists some of these `things`.
     pub(crate) fn suggest<S: AsRef<str>>(self, word: &str, known: &[S], things: &str) -> Self {
-        match crate::usual::meant(word, known) {
+        match crate::support::usual::meant(word, known) {
             Some(right) => self.help(format!("did you mean `{right}`?")).fix(word, right),
             None => self.help(did_you_mean(word, known, things)),
         }
@@ -359,7 +359,7 @@ impl ScenarioErrors {
     #[doc(hidden)]
     pub fn of_typography(name: &str, text: &str, shown: &str) -> Option<Self> {
         let span = toml::de::DeTable::parse(text).err()?.span()?;
-        let problem = crate::tree::typographic(text, &span, &Place::in_file)?;
+        let problem = crate::document::tree::typographic(text, &span, &Place::in_file)?;
         Some(Problems::from(problem).into_errors(name, &shown.into()))
     }
 

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::quantity::Quantity;
+use crate::support::quantity::Quantity;
 
 /// The largest depth of nested brackets, so that no text can exhaust the stack.
 const DEPTH_MAX: u32 = 64;

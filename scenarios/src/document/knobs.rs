@@ -3,10 +3,12 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use crate::error::{Problem, Problems};
-use crate::expression::{Evaluated, ExpressionError, Knob, evaluate, mentions_knob, sole_knob};
-use crate::quantity::Quantity;
-use crate::tree::{Table, Text, Tree, Value};
+use crate::document::error::{Problem, Problems};
+use crate::document::expression::{
+    Evaluated, ExpressionError, Knob, evaluate, mentions_knob, sole_knob,
+};
+use crate::document::tree::{Table, Text, Tree, Value};
+use crate::support::quantity::Quantity;
 use orrery_sim::suggest::did_you_mean;
 
 /// Words with another meaning in a token, which also contains the overrides.
@@ -105,7 +107,7 @@ fn as_knob(tree: &Tree) -> Knob {
 }
 
 /// A quantity as a TOML value.
-fn typed(quantity: Quantity) -> Result<Value, crate::quantity::ArithmeticError> {
+fn typed(quantity: Quantity) -> Result<Value, crate::support::quantity::ArithmeticError> {
     let text = quantity.exact_text()?;
     Ok(match quantity {
         Quantity::Time(_) => Value::Text(Text::computed(text)),

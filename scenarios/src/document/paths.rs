@@ -3,7 +3,7 @@
 use orrery_sim::Duration;
 use serde_json::Value as Json;
 
-use crate::tree::{Entry, Table, Text, Tree, Value};
+use crate::document::tree::{Entry, Table, Text, Tree, Value};
 
 impl Tree {
     pub(crate) fn at(&self, path: &str) -> Option<&Self> {

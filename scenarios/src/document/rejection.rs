@@ -1,6 +1,6 @@
 //! Reads the text with which a protocol or a parser rejects a value. Users write such texts in `Registration::set_up`.
 
-use crate::error::Problem;
+use crate::document::error::Problem;
 
 /// The error of a protocol or a parser. Its text is `what is wrong: how to correct it`, with names in backticks.
 pub(crate) struct Rejection<'a> {

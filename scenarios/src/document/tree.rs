@@ -7,7 +7,7 @@ use serde_json::Value as Json;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use crate::error::{PROBLEMS_MAX, Place, Problem, Problems, Source};
+use crate::document::error::{PROBLEMS_MAX, Place, Problem, Problems, Source};
 
 /// A value and its place.
 #[derive(Clone, Debug)]

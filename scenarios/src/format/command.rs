@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use crate::key_value::Override;
-use crate::tree::{Entry, Table, Text, Tree, Value};
+use crate::document::tree::{Entry, Table, Text, Tree, Value};
+use crate::format::key_value::Override;
 
 /// The key, at the top level and among the parameters.
 pub(crate) const COMMAND: &str = "command";

@@ -6,9 +6,9 @@ use std::path::{Component, MAIN_SEPARATOR, Path, PathBuf};
 use orrery_harness::Case;
 use serde_json::{Map, Value as Json};
 
-use crate::command::{COMMAND, COMMANDS, PROGRAMS};
-use crate::keys::GROUPS;
-use crate::tree::{Table, Text, Tree, Value};
+use crate::document::tree::{Table, Text, Tree, Value};
+use crate::format::command::{COMMAND, COMMANDS, PROGRAMS};
+use crate::format::keys::GROUPS;
 
 /// The key by which a file says that its folders are relative to it, and not to the current folder.
 pub(crate) const RELATIVE_FOLDERS: &str = "relative_folders";

@@ -10,10 +10,10 @@ use orrery_sim::plan::{Action, Trigger};
 use orrery_sim::text::quoted_list;
 use serde_json::Value as Json;
 
-use crate::error::{Problem, Problems};
-use crate::tree::Tree;
-use crate::write::case::{Words, scenario_with};
-use crate::write::swarm::swarm;
+use crate::document::error::{Problem, Problems};
+use crate::document::tree::Tree;
+use crate::format::write::case::{Words, scenario_with};
+use crate::format::write::swarm::swarm;
 
 /// The value of `clients.mix` that stands for the operations of a test.
 pub(crate) const MIX_OF_TEST: &str = "test";

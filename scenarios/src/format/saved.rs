@@ -5,10 +5,10 @@ use orrery_harness::saved::SavedFailure;
 use serde::Deserialize;
 use serde_json::Value as Json;
 
-use crate::error::{Place, Problem, Problems};
-use crate::tree::{Tree, Value, parse_document};
-use crate::write::case::{Words, scenario};
-use crate::write::json;
+use crate::document::error::{Place, Problem, Problems};
+use crate::document::tree::{Tree, Value, parse_document};
+use crate::format::write::case::{Words, scenario};
+use crate::format::write::json;
 
 /// Removes the table from the `document` of `text`, so that no content of a message is taken for a knob.
 pub(crate) fn take(
@@ -79,10 +79,10 @@ pub fn write_test_failure(case: &Case, saved: &SavedFailure) -> String {
 #[doc(hidden)]
 pub fn read_test_failure(name: &str, text: &str) -> Result<(Case, SavedFailure), String> {
     let mut problems = Problems::default();
-    let text: std::sync::Arc<str> = crate::text::plain(text).into();
+    let text: std::sync::Arc<str> = crate::support::text::plain(text).into();
     let mut document = parse_document(&text, &Place::in_file, &mut problems);
     let saved = take(&mut document, &text, &mut problems);
-    let case = crate::read::case(&document, None, None, &mut problems);
+    let case = crate::format::read::case(&document, None, None, &mut problems);
     if !problems.is_empty() {
         return Err(problems.into_errors(name, &text).plain());
     }

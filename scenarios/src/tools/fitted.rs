@@ -3,7 +3,7 @@
 use orrery_harness::saved::Fit;
 use orrery_harness::{Case, CaseError, Subject};
 
-use crate::scenario::Scenario;
+use crate::cases::scenario::Scenario;
 
 /// A case that is ready to run, and the protocol to run it with.
 #[derive(Clone)]

@@ -2,7 +2,7 @@
 
 use orrery_harness::Report;
 
-use crate::overrides::Override;
+use crate::cases::overrides::Override;
 
 /// The committed result of a built-in scenario, or of one part of a scenario that compares.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -5,9 +5,9 @@ use serde_json::{Map, Value as Json, json};
 use orrery_harness::history::MODELS;
 use orrery_harness::subject::{Registry, Subject};
 
-use crate::experiment::protocol_named;
-use crate::keys;
-use crate::keys::declare::{Keys, either, keys, reference, tables};
+use crate::cases::experiment::protocol_named;
+use crate::format::keys;
+use crate::format::keys::declare::{Keys, either, keys, reference, tables};
 
 /// The schema of a scenario file for the protocols of `registry`.
 pub fn schema(registry: &Registry) -> Json {

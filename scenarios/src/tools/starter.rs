@@ -2,7 +2,7 @@
 
 use orrery_harness::text::shell_path;
 
-use crate::sources::{PLACEHOLDER, git_address, local_sources};
+use crate::support::sources::{PLACEHOLDER, git_address, local_sources};
 
 /// The placeholder for the name in a starter.
 const NAME: &str = "{name}";

@@ -4,12 +4,12 @@ use orrery_harness::saved::SavedFailure;
 use orrery_harness::subject::Registry;
 use orrery_harness::{Case, CaseError, RunOptions};
 
-use crate::error::ScenarioErrors;
-use crate::overrides::Override;
-use crate::plan_file::{Options, PlanFile, PlanFileError, checked};
-use crate::scenario::Scenario;
-use crate::write::case::{Words, scenario};
-use crate::{folders, property_test};
+use crate::cases::overrides::Override;
+use crate::cases::scenario::Scenario;
+use crate::document::error::ScenarioErrors;
+use crate::format::plan_file::{Options, PlanFile, PlanFileError, checked};
+use crate::format::write::case::{Words, scenario};
+use crate::format::{folders, property_test};
 
 /// Why a case cannot be written as a scenario.
 #[derive(Clone, Debug, thiserror::Error)]
@@ -66,7 +66,7 @@ pub fn write_case(
     let portable = if subject.runs_programs() { folders::relative_to(name, case) } else { None };
     words.has_relative_folders = portable.is_some();
     let text = scenario(portable.as_ref().unwrap_or(case), &words);
-    Ok(text + &saved.as_ref().map(crate::saved::table).unwrap_or_default())
+    Ok(text + &saved.as_ref().map(crate::format::saved::table).unwrap_or_default())
 }
 
 impl PlanFile {

@@ -224,7 +224,7 @@ fn event<P: Protocol>(event: &Event<AnyProtocol>) -> Event<P> {
             payload: None,
         },
         Event::GiveUp { operation } => Event::GiveUp { operation: *operation },
-        Event::Deed(performed) => Event::Deed(performed.clone()),
+        Event::Action(performed) => Event::Action(performed.clone()),
     }
 }
 

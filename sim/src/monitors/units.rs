@@ -19,7 +19,7 @@
 //! | word | by |
 //! |---|---|
 //! | `{who}` | the nodes that take the step |
-//! | `{text}`, `{nodes}` | what [`Taken::text`] and [`Taken::nodes`] have added |
+//! | `{text}`, `{nodes}` | what [`TakenStep::text`] and [`TakenStep::nodes`] have added |
 //! | `{message}` | the message that has led to the step: `Ack from n2` |
 //! | `{unit}`, `{key}`, `{number}` | the unit's name, its key, and its place among the units of its kind |
 //! | `{owner}`, `{subject}` | the nodes that have opened the unit, and the node of its key |
@@ -46,9 +46,9 @@ pub struct UnitKind {
     /// What the units are for.
     pub purpose: Purpose,
     /// The step that a fact is, if any.
-    pub read: fn(&Fact<'_>) -> Option<Taken>,
+    pub read: fn(&Fact<'_>) -> Option<TakenStep>,
     /// The steps that a running node's state shows at the end of the run. A crash may have undone others.
-    pub held: fn(&AnyNode) -> Vec<Taken>,
+    pub held: fn(&AnyNode) -> Vec<TakenStep>,
     /// Writes `{key}`.
     pub key: fn(Key) -> String,
     /// The outcome of a unit that no step ends. Without one, such a unit is not told.
@@ -74,7 +74,7 @@ impl UnitKind {
         noun: &'static str,
         name: &'static str,
         purpose: Purpose,
-        read: fn(&Fact<'_>) -> Option<Taken>,
+        read: fn(&Fact<'_>) -> Option<TakenStep>,
     ) -> Self {
         Self {
             noun,
@@ -118,7 +118,7 @@ impl UnitKind {
     }
 
     /// Sets [`held`](Self::held).
-    pub const fn with_held(self, held: fn(&AnyNode) -> Vec<Taken>) -> Self {
+    pub const fn with_held(self, held: fn(&AnyNode) -> Vec<TakenStep>) -> Self {
         Self { held, ..self }
     }
 
@@ -363,8 +363,8 @@ impl UnitStep {
     }
 
     /// This step, for the unit with this key.
-    pub const fn of(&'static self, key: Key) -> Taken {
-        Taken { step: self, key, text: Cow::Borrowed(""), nodes: vec![], quorum: 0 }
+    pub const fn of(&'static self, key: Key) -> TakenStep {
+        TakenStep { step: self, key, text: Cow::Borrowed(""), nodes: vec![], quorum: 0 }
     }
 }
 
@@ -388,7 +388,7 @@ pub enum Need {
     Each,
     /// One, and only the first is told.
     First,
-    /// As many as [`Taken::among`] says.
+    /// As many as [`TakenStep::among`] says.
     Quorum,
     /// All that are up.
     All,
@@ -409,7 +409,7 @@ pub enum Scope {
 /// A step that was taken.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
-pub struct Taken {
+pub struct TakenStep {
     /// The step.
     pub step: &'static UnitStep,
     /// The key of its unit.
@@ -422,7 +422,7 @@ pub struct Taken {
     pub quorum: u32,
 }
 
-impl Taken {
+impl TakenStep {
     /// Sets the text.
     pub fn text(self, text: impl Into<Cow<'static, str>>) -> Self {
         Self { text: text.into(), ..self }

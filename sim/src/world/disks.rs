@@ -369,7 +369,7 @@ impl<N: Node> World<N> {
             | Event::Synced { .. }
             | Event::Ask { .. }
             | Event::GiveUp { .. }
-            | Event::Deed(_) => None,
+            | Event::Action(_) => None,
         };
         self.crash(id);
 

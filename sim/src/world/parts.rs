@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use crate::faults::plan::MessageAddress;
-use crate::nodes::alone::{Asked, LoneNode, StoppedClock, Surroundings};
+use crate::nodes::alone::{Asked, Environment, LoneNode, StoppedClock};
 use crate::nodes::client::Client;
 use crate::nodes::node::{Node, Protocol};
 use crate::randomness::random::{Domain, StreamId};
@@ -44,8 +44,8 @@ pub struct Unsettled(String);
 
 impl<N: Node> World<N> {
     /// The data that all its nodes share.
-    pub fn surroundings(&self) -> Surroundings {
-        Surroundings::new(self.node_count(), self.network.topology(), self.bugs.clone())
+    pub fn environment(&self) -> Environment {
+        Environment::new(self.node_count(), self.network.topology(), self.bugs.clone())
     }
 
     /// Whether an action of the plan, or one of its consequences, happens before all other pending events.

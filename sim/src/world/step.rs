@@ -112,7 +112,7 @@ pub enum Event<P: Protocol> {
         operation: OperationId,
     },
     /// The plan or an intervention did something.
-    Deed(ActionOutcome),
+    Action(ActionOutcome),
 }
 
 impl<P: Protocol> Event<P> {
@@ -126,7 +126,7 @@ impl<P: Protocol> Event<P> {
             | Self::Ask { node, .. } => Some(*node),
             Self::Arrive { message, .. } => Some(message.to),
             Self::GiveUp { .. } => None,
-            Self::Deed(performed) => performed.node,
+            Self::Action(performed) => performed.node,
         }
     }
 }

@@ -89,7 +89,7 @@ pub fn may_match<N: Node>(world: &World<N>, predicate: &Predicate) -> bool {
             !world.step.ended.is_empty()
         }
         // An action can be a fact of any other kind.
-        _ if matches!(world.step.event, Event::Deed(_)) => true,
+        _ if matches!(world.step.event, Event::Action(_)) => true,
         Some(EventKind::Deliver) => matches!(world.step.event, Event::Arrive { .. }),
         Some(EventKind::Timer) => matches!(world.step.event, Event::Timer { .. }),
         Some(EventKind::Sync) => matches!(world.step.event, Event::Synced { .. }),
@@ -171,7 +171,7 @@ fn event_facts<N: Node>(world: &World<N>, visit: &mut dyn FnMut(&EventFacts<'_>)
         Event::SyncFailed { node, is_waiting, .. } if !is_waiting => {
             visit(&EventFacts { node: Some(*node), ..EventFacts::new(EventKind::Disk, "") });
         }
-        Event::Deed(outcome) => action_facts(world, outcome, visit),
+        Event::Action(outcome) => action_facts(world, outcome, visit),
         Event::Timer { .. }
         | Event::Synced { .. }
         | Event::SyncFailed { .. }

@@ -26,7 +26,7 @@ fn told(steps: &[Step<Lab>]) -> Vec<String> {
         Event::SyncFailed { .. } => "sync failed",
         Event::Ask { .. } => "ask",
         Event::GiveUp { .. } => "give up",
-        Event::Deed(outcome) => outcome.word,
+        Event::Action(outcome) => outcome.word,
     };
     steps.iter().map(|step| format!("{} {}", step.number, word(step))).collect()
 }
@@ -94,7 +94,7 @@ fn it_may_come_between_a_crash_inside_an_event_and_the_word_of_it() {
     let mut world = world(setup);
     let steps = run(&mut world, 1_000);
     let details = steps.iter().filter_map(|step| match &step.event {
-        Event::Deed(outcome) => Some(outcome.detail.as_str()),
+        Event::Action(outcome) => Some(outcome.detail.as_str()),
         _ => None,
     });
     assert_eq!(told(&steps)[2..5], ["3 arrive", "4 restart", "5 crash"]);
@@ -146,7 +146,7 @@ fn after_a_reseed_everything_is_drawn_under_the_other_seed() {
         let mut world = world(Setup { plan: Plan { items, ..Plan::default() }, ..chatter() });
         run(&mut world, 1_000)
             .iter()
-            .filter(|step| !matches!(step.event, Event::Deed(_)))
+            .filter(|step| !matches!(step.event, Event::Action(_)))
             .map(|step| (step.time, step.event.clone()))
             .collect::<Vec<_>>()
     };

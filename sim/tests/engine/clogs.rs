@@ -219,7 +219,7 @@ fn a_calm_leaves_who_is_down_and_says_whether_it_changed_anything() {
     let changes = |setup: Setup<Lab>| {
         let steps = run(&mut world(setup), 200);
         let outcomes = steps.into_iter().filter_map(|step| match step.event {
-            Event::Deed(outcome) if outcome.word == "calm" => Some(outcome.changed),
+            Event::Action(outcome) if outcome.word == "calm" => Some(outcome.changed),
             _ => None,
         });
         outcomes.collect::<Vec<_>>()

@@ -179,7 +179,7 @@ fn plans_can_wait_for_connections() {
     let paused: Vec<_> = run(&mut world, 100)
         .into_iter()
         .filter_map(|step| match step.event {
-            Event::Deed(outcome) if outcome.word == "pause" => outcome.node,
+            Event::Action(outcome) if outcome.word == "pause" => outcome.node,
             _ => None,
         })
         .collect();

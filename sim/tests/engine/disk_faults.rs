@@ -79,7 +79,7 @@ fn a_node_whose_sync_fails_stops_before_it_says_anything() {
     let failed = steps.iter().position(|step| matches!(step.event, Event::SyncFailed { .. }));
     let failed = failed.unwrap();
     assert_eq!(steps[failed].time.as_nanos(), 25_000_000);
-    let Event::Deed(outcome) = &steps[failed + 1].event else { panic!("no crash behind it") };
+    let Event::Action(outcome) = &steps[failed + 1].event else { panic!("no crash behind it") };
     assert_eq!((outcome.word, outcome.node, outcome.item), ("crash", Some(N1), None));
     assert_eq!(outcome.detail, "stops itself: a sync failed (write error)");
     assert_eq!(steps[failed + 1].cause, Some(steps[failed].number));

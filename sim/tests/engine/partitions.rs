@@ -102,7 +102,7 @@ fn flapping(shape: Cut, until: u64) -> Action<Wish> {
 fn outcomes(setup: Setup<Lab>) -> Vec<(SimTime, ActionOutcome)> {
     let steps = run(&mut world(setup), 2_000);
     let outcomes = steps.into_iter().filter_map(|step| match step.event {
-        Event::Deed(outcome) => Some((step.time, outcome)),
+        Event::Action(outcome) => Some((step.time, outcome)),
         _ => None,
     });
     outcomes.collect()

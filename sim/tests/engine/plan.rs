@@ -24,7 +24,7 @@ fn leads_at(millis: u64, term: u64) -> Script {
 /// Each action with its time in milliseconds and its node: `5ms crash n1`.
 fn outcomes(steps: &[Step<Lab>]) -> Vec<String> {
     let outcome = |step: &Step<Lab>| match &step.event {
-        Event::Deed(outcome) if outcome.changed => {
+        Event::Action(outcome) if outcome.changed => {
             let node = outcome.node.map_or_else(String::new, |node| format!(" {node}"));
             Some(format!("{}ms {}{node}", step.time.as_nanos() / 1_000_000, outcome.word))
         }
@@ -195,7 +195,7 @@ fn every_action_says_which_item_it_was_and_no_cause() {
     let items: Vec<_> = steps
         .iter()
         .filter_map(|step| match &step.event {
-            Event::Deed(outcome) => Some((outcome.item, step.cause, step.time)),
+            Event::Action(outcome) => Some((outcome.item, step.cause, step.time)),
             _ => None,
         })
         .collect();

@@ -43,7 +43,7 @@ fn played(setup: Setup<Lab>) -> (World<Puppet>, Vec<ActionOutcome>) {
 
 fn outcome(step: Step<Lab>) -> Option<ActionOutcome> {
     match step.event {
-        Event::Deed(outcome) => Some(outcome),
+        Event::Action(outcome) => Some(outcome),
         _ => None,
     }
 }

@@ -68,7 +68,7 @@ fn timers_disk_answers_and_operations_wait_in_the_order_in_which_they_came() {
         Event::Timer { is_waiting, .. }
         | Event::Synced { is_waiting, .. }
         | Event::SyncFailed { is_waiting, .. } => *is_waiting,
-        Event::Start { .. } | Event::GiveUp { .. } | Event::Deed(_) => false,
+        Event::Start { .. } | Event::GiveUp { .. } | Event::Action(_) => false,
     };
     assert_eq!(steps.iter().filter(|step| waits(&step.event)).count(), 4);
     assert_eq!((world.inbox_len(N1), world.is_slow(N1), world.is_paused(N1)), (4, true, false));

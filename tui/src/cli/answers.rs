@@ -11,7 +11,7 @@ use super::args::{self, Which};
 use super::output::Output;
 use super::resolve::resolve;
 use super::{Cli, CliError, Exit};
-use crate::ui::text::grouped;
+use crate::ui::render::text::grouped;
 
 /// Marks a cell whose values do not agree.
 const OFF: &str = " **off**";

@@ -21,7 +21,7 @@ use super::output_files::{OutputFiles, exit_after_writing};
 use super::resolve::{Resolved, is_query, resolve};
 use super::saved::{Destination, SavedFile, default_path, save};
 use super::{Cli, CliError, Exit, environment, plans};
-use crate::ui::text::grouped;
+use crate::ui::render::text::grouped;
 
 /// The JSON report of an exploration.
 #[derive(Serialize)]

@@ -9,7 +9,7 @@ use crate::export::{
     ExportError, Format, animation, export as file_of, press_all, screenshot, sequence,
 };
 use crate::ui::Place;
-use crate::ui::model::{Model, Settings};
+use crate::ui::state::model::{Model, Settings};
 
 use super::args::{Export, Which};
 use super::file_kind::FileKind;

@@ -6,10 +6,10 @@ use serde_json::{Value as Json, json};
 
 use crate::export::{keys_of, screen_text};
 use crate::terminal;
-use crate::ui::action::Action;
-use crate::ui::app::{App as _, press};
+use crate::ui::input::action::Action;
 use crate::ui::lesson::LessonApp;
-use crate::ui::model::Settings;
+use crate::ui::state::model::Settings;
+use crate::ui::terminal::app::{App as _, press};
 use crate::ui::{self, Options};
 
 use super::args::{Lesson as Arguments, Which};

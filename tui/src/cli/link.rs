@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use orrery_scenarios::{Catalogue, PlanFile, Scenario, Token};
 
 use crate::ui::Place;
-use crate::ui::model::{Model, Settings};
+use crate::ui::state::model::{Model, Settings};
 
 use super::args::{Link, Which};
 use super::export::complete;

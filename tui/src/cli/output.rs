@@ -12,8 +12,8 @@ use serde::Serialize;
 
 use super::{CliError, Exit};
 use crate::terminal;
-use crate::ui::text::Line;
-use crate::ui::theme;
+use crate::ui::render::text::Line;
+use crate::ui::render::theme;
 
 /// Standard output, with or without colours.
 pub(super) struct Output {

@@ -10,7 +10,7 @@ use orrery_scenarios::internal::for_stored_overrides;
 use orrery_scenarios::{Catalogue, Override, PlanFile, Token};
 use orrery_sim::real::fingerprint;
 
-use crate::ui::model::Model;
+use crate::ui::state::model::Model;
 use crate::ui::{Saved, last_change, played_overrides};
 
 use super::args::Which;

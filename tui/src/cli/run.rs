@@ -21,7 +21,7 @@ use super::resolve::{Resolved, TURNS, resolve};
 use super::settings::Baseline;
 use super::telling::{self, Telling, is_experiment};
 use super::{Cli, CliError, Exit, environment, gauge};
-use crate::ui::text::grouped;
+use crate::ui::render::text::grouped;
 use orrery_harness::Runner;
 
 /// A report, with additional data from the command.

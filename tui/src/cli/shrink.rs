@@ -18,7 +18,7 @@ use super::output_files::{OutputFiles, exit_after_writing};
 use super::resolve::{Resolved, is_recording, recorded, resolve};
 use super::saved::{Destination, SavedFile, default_path, save};
 use super::{Cli, CliError, Exit, environment};
-use crate::ui::text::grouped;
+use crate::ui::render::text::grouped;
 
 /// The JSON report of a shrunk failure.
 #[derive(Serialize)]

@@ -11,7 +11,7 @@ use orrery_sim::text::{in_seconds, plural};
 
 use super::output::{Output, Tone};
 use super::resolve::Resolved;
-use crate::ui::text::grouped;
+use crate::ui::render::text::grouped;
 
 pub(super) use orrery_harness::words::counted;
 

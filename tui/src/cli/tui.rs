@@ -12,8 +12,8 @@ use orrery_harness::{Case, Session};
 use orrery_scenarios::Token;
 use orrery_scenarios::lesson::Lesson;
 
-use crate::ui::model::{Model, Settings};
-use crate::ui::picker::Picker;
+use crate::ui::menus::picker::Picker;
+use crate::ui::state::model::{Model, Settings};
 use crate::{terminal, ui};
 
 use super::args::{Class, Tui, Which};

@@ -13,7 +13,7 @@ use super::args::{Seeds, Verify, Which};
 use super::output::{Output, Tone};
 use super::resolve::{Resolved, resolve};
 use super::{Cli, CliError, Exit};
-use crate::ui::text::grouped;
+use crate::ui::render::text::grouped;
 
 pub(super) fn verify(cli: &Cli, arguments: &Verify, output: &mut Output) -> Result<Exit, CliError> {
     if arguments.what.is_empty() || arguments.golden {

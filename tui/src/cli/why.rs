@@ -7,8 +7,8 @@ use orrery_harness::{Session, why};
 use serde_json::json;
 
 use crate::ui::Place;
-use crate::ui::model::{Model, Settings};
 use crate::ui::panes::words;
+use crate::ui::state::model::{Model, Settings};
 
 use super::args::Why;
 use super::output::{Output, Tone};

@@ -8,17 +8,17 @@ use std::ops::RangeInclusive;
 
 use super::screen::painted;
 use super::screenshot::{file, layers};
-use crate::ui::action::Action;
-use crate::ui::app::App as _;
-use crate::ui::model::Model;
-use crate::ui::update::TICK_MILLIS;
+use crate::ui::input::action::Action;
+use crate::ui::state::model::Model;
+use crate::ui::state::update::TICK_MILLIS;
+use crate::ui::terminal::app::App as _;
 
 /// A screen with room for the slanted lines of five nodes.
 const SIZE: (u16, u16) = (120, 33);
 const TICKS_PER_FRAME: u64 = 2;
 /// How many ticks the last screen stays.
 const ENDING: u64 = 120;
-const MOST_SENTENCES: usize = 40;
+const MAX_SENTENCES: usize = 40;
 
 /// Plays the sentences in `range`.
 ///
@@ -48,11 +48,11 @@ pub(crate) fn export(model: &mut Model, range: RangeInclusive<u64>) -> Result<St
 fn last_sentence(model: &Model, end: u64) -> Result<u64, String> {
     let told = model.told_within(model.cursor() + 1..u64::MAX).take_while(|event| *event <= end);
     let told: Vec<u64> =
-        told.filter(|it| !model.is_repeated(*it)).take(MOST_SENTENCES + 1).collect();
+        told.filter(|it| !model.is_repeated(*it)).take(MAX_SENTENCES + 1).collect();
     match told[..] {
         [] => Err(String::from("these events have no sentence to play: widen --from and --to")),
-        [.., fitting, _] if told.len() > MOST_SENTENCES => Err(format!(
-            "an animation has at most {MOST_SENTENCES} sentences: end it with --to {fitting}"
+        [.., fitting, _] if told.len() > MAX_SENTENCES => Err(format!(
+            "an animation has at most {MAX_SENTENCES} sentences: end it with --to {fitting}"
         )),
         [.., last] => Ok(last),
     }

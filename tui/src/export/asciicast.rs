@@ -10,9 +10,9 @@ use serde_json::json;
 
 use orrery_harness::Mark;
 
-use crate::ui::action::Action;
-use crate::ui::app::App;
-use crate::ui::model::Model;
+use crate::ui::input::action::Action;
+use crate::ui::state::model::Model;
+use crate::ui::terminal::app::App;
 
 use super::json_text;
 use super::screen::written;

@@ -5,8 +5,8 @@ use orrery_harness::figure::circle::{Circle, RADIUS, point};
 use orrery_harness::figure::{Chart, Figure, Grid, Layout, Shape, Span};
 use orrery_sim::figure::{Stage, TURN, Tone};
 
-use crate::ui::model::Model;
-use crate::ui::text::Line;
+use crate::ui::render::text::Line;
+use crate::ui::state::model::Model;
 
 use super::escaped;
 
@@ -98,7 +98,8 @@ pub(super) fn slide(model: &mut Model, event: u64) -> Picture {
     slide.width = slide.width.max(60 * COLUMN);
     let told = model.narration().map(|(_, text)| text);
     for text in model.note(event).into_iter().chain(told.as_deref()) {
-        for line in Line::of(crate::ui::theme::Tone::Plain, text).wrap(slide.width / COLUMN - 4, 0)
+        for line in
+            Line::of(crate::ui::render::theme::Tone::Plain, text).wrap(slide.width / COLUMN - 4, 0)
         {
             let text: String = line.pieces().iter().map(|(_, text)| escaped(text)).collect();
             let y = slide.height + 10;

@@ -9,7 +9,7 @@ use orrery_harness::report::Failure;
 use orrery_harness::session::{NodeView, SessionError};
 use serde_json::{Map, Value as Json, json};
 
-use crate::ui::model::Model;
+use crate::ui::state::model::Model;
 
 use super::changes::Changes;
 use super::film::Film;

@@ -36,9 +36,9 @@ use orrery_check::text::clip;
 use orrery_harness::session::{Row, Session, SessionError};
 use serde_json::Value as Json;
 
-use crate::ui::app::press;
-use crate::ui::key::Key;
-use crate::ui::model::Model;
+use crate::ui::input::key::Key;
+use crate::ui::state::model::Model;
+use crate::ui::terminal::app::press;
 
 #[cfg(feature = "cli")]
 pub(crate) use figure::SERIES;

@@ -5,7 +5,7 @@ use ratatui::buffer::Buffer;
 
 use super::asciicast;
 use super::figure::{self, Picture};
-use crate::ui::model::Model;
+use crate::ui::state::model::Model;
 
 /// The escape sequences that show this screen.
 pub fn screen(buffer: &Buffer) -> String {

@@ -5,9 +5,9 @@ use std::ops::RangeInclusive;
 use ratatui::buffer::{Buffer, Cell, CellWidth as _};
 use ratatui::layout::Rect;
 
-use crate::ui::action::Action;
-use crate::ui::app::App;
-use crate::ui::model::Model;
+use crate::ui::input::action::Action;
+use crate::ui::state::model::Model;
+use crate::ui::terminal::app::App;
 
 /// The size of the screen.
 pub(super) const SIZE: (u16, u16) = (120, 36);

@@ -5,7 +5,7 @@ use ratatui::style::{Color, Modifier};
 
 use super::escaped;
 use super::screen::{SIZE, painted, written};
-use crate::ui::model::Model;
+use crate::ui::state::model::Model;
 
 /// In pixels: the width and height of a cell, and the margin around the screen.
 const COLUMN: u16 = 9;

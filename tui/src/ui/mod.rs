@@ -7,16 +7,16 @@ mod analysis;
 #[doc(hidden)]
 pub mod dashboard;
 pub(crate) mod editor;
-mod input;
+pub(crate) mod input;
 #[doc(hidden)]
 pub mod lesson;
-mod menus;
+pub(crate) mod menus;
 mod navigation;
 #[doc(hidden)]
 pub mod panes;
-mod render;
-mod state;
-mod terminal;
+pub(crate) mod render;
+pub(crate) mod state;
+pub(crate) mod terminal;
 
 pub use self::{navigation::place, render::theme, state::keep};
 

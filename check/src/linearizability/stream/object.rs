@@ -18,13 +18,13 @@ use super::CallOf;
 const NONE: u32 = u32::MAX;
 
 /// How many nodes the search may visit for one entry.
-const MOST_STEPS: u32 = 1 << 20;
+const MAX_STEPS: u32 = 1 << 20;
 
 /// How many failed configurations are stored. Forgetting them costs only time.
-const MOST_FAILURES: usize = 1 << 16;
+const MAX_FAILURES: usize = 1 << 16;
 
 /// How many words of memory the states and the lists of pending calls may take: 200 MB.
-const MOST_WORDS: u64 = 25_000_000;
+const MAX_WORDS: u64 = 25_000_000;
 
 /// Why there is no path that is known to explain every response.
 pub(super) enum Failure {
@@ -319,7 +319,7 @@ impl<M: Model> Object<M> {
                 Some((call, state)) => self.push(call, state),
                 None if self.path.len() == 1 => return Err(self.violated(model, last, &frontier)),
                 None => {
-                    if self.failed.len() == MOST_FAILURES {
+                    if self.failed.len() == MAX_FAILURES {
                         self.failed = Visited::new();
                     }
                     let key = self.key();
@@ -329,7 +329,7 @@ impl<M: Model> Object<M> {
             }
             self.require_memory()?;
             steps += 1;
-            if steps == MOST_STEPS {
+            if steps == MAX_STEPS {
                 return Err(Failure::Unknown("too many orders may explain what was answered"));
             }
         }
@@ -337,7 +337,7 @@ impl<M: Model> Object<M> {
 
     fn require_memory(&self) -> Result<(), Failure> {
         // Each call may take some memory, so that the length of a history alone is no limit.
-        let allowed = MOST_WORDS + 64 * self.calls.len() as u64;
+        let allowed = MAX_WORDS + 64 * self.calls.len() as u64;
         if self.held + self.beside.len() as u64 / 2 > allowed {
             return Err(Failure::Unknown("the check has reached its memory limit"));
         }

@@ -13,7 +13,7 @@ use super::limits::{Down, Limits};
 use super::scenario::{Base, milliseconds};
 
 const FEWEST_PHASES: u64 = 3;
-const MOST_PHASES: u64 = 12;
+const MAX_PHASES: u64 = 12;
 /// The lengths of a phase, in the units of its corner.
 const LENGTHS: [u64; 7] = [1, 1, 2, 2, 3, 4, 8];
 /// The shortest unit if the limits state no latency.
@@ -39,7 +39,7 @@ impl Phases {
         let unit = latency << draw.below(u64::from(doublings) + 1);
         let mut bounds = vec![0];
         let mut total = 0;
-        for _ in 0..FEWEST_PHASES + draw.below(MOST_PHASES - FEWEST_PHASES + 1) {
+        for _ in 0..FEWEST_PHASES + draw.below(MAX_PHASES - FEWEST_PHASES + 1) {
             total = time.min(total + unit * any(&LENGTHS, draw));
             bounds.push(total);
         }
@@ -114,7 +114,7 @@ impl Plan<'_, '_> {
 
     fn add_short_pause(&mut self, start: u64, end: u64) {
         // The pauses of all phases may hit one node.
-        let limit = self.base.limits.pause.map_or(0, milliseconds) / MOST_PHASES;
+        let limit = self.base.limits.pause.map_or(0, milliseconds) / MAX_PHASES;
         let length = (end - start - 1).min(limit);
         if length > 0 {
             self.add_pause(start, length);

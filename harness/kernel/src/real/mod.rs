@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use std::io;
 
 use crate::mounts::Mount;
-use crate::tree::{LONGEST_NAME, MOST_LINKS};
+use crate::tree::{LONGEST_NAME, MAX_LINKS};
 use crate::{Entry, Errno, Fd, Kernel, ROOT, Status};
 
 pub use isolation::Isolation;
@@ -120,7 +120,7 @@ impl Kernel {
                 Some(link) if follows || wants_folder || !names.is_empty() => {
                     links += 1;
                     is_distrusted |= self.isolation.distrusts(&next.path);
-                    if links > MOST_LINKS {
+                    if links > MAX_LINKS {
                         return Errno::Loop.fail();
                     }
                     if link.starts_with('/') {

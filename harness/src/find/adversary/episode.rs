@@ -366,7 +366,7 @@ impl<'a> Game<'a> {
                 syncs[id.index()] = syncs[id.index()].saturating_sub(1);
             }
             // A crash discards the open syncs.
-            (Event::Deed(_), Some(id)) if world.node(id).is_none() => syncs[id.index()] = 0,
+            (Event::Action(_), Some(id)) if world.node(id).is_none() => syncs[id.index()] = 0,
             // What a node sends after a timer or an operation is no response.
             (Event::Timer { .. } | Event::Ask { .. }, Some(id)) => answering[id.index()] = None,
             _ => {}

@@ -155,7 +155,7 @@ impl Game<'_> {
             return;
         }
         // Only the report that a node has stopped itself can come first.
-        while self.step() && matches!(self.world().last().event, Event::Deed(_)) {}
+        while self.step() && matches!(self.world().last().event, Event::Action(_)) {}
     }
 
     /// The ways in which a message is late, as flags: it is a duplicate, its epoch is over, or either node has restarted.

@@ -109,7 +109,7 @@ fn inputs(definition: &dyn Definition, spec: &Case) -> Result<Vec<(SimTime, Inpu
     while runner.step() {
         let step = runner.world().last();
         let action = match &step.event {
-            Event::Deed(outcome) if outcome.changed => {
+            Event::Action(outcome) if outcome.changed => {
                 outcome.item.map(|place| &runner.case().plan.items[place].action)
             }
             _ => None,
@@ -153,13 +153,13 @@ fn input(
             operation: payload.clone()?,
             to: Some(*node),
         },
-        Event::Deed(outcome)
+        Event::Action(outcome)
             if outcome.changed
                 && let Some(version) = outcome.kind().and_then(ActionKind::version) =>
         {
             Decision::Fault(Fault::Install(version), outcome.node?)
         }
-        Event::Deed(outcome) if outcome.changed => {
+        Event::Action(outcome) if outcome.changed => {
             let fault = match outcome.kind()? {
                 ActionKind::Crash => Fault::Crash,
                 ActionKind::Wipe => Fault::Wipe,

@@ -21,7 +21,7 @@ use crate::run::spec::case::{Case, CaseError};
 use crate::run::verdict::fact::Fact;
 use crate::run::verdict::report::{Failure, Report};
 use crate::view::figure::Figure;
-use crate::view::trace::{self, Entry, Extras, LONGEST_TRACE, Notation, Outline, Story};
+use crate::view::trace::{self, Entry, Excerpt, Extras, LONGEST_TRACE, Notation, Outline};
 
 pub use crate::view::trace::table::Ink;
 pub use print::{Page, Style};
@@ -33,7 +33,7 @@ pub(crate) use verdict::unmarked_verdict;
 pub struct Counterexample {
     case: Case,
     pub(crate) report: Report,
-    pub(crate) story: Story,
+    pub(crate) story: Excerpt,
     groups: Groups,
     /// The parameters that differ from the defaults.
     pub(crate) parameters: Vec<String>,
@@ -100,7 +100,7 @@ impl Counterexample {
         let groups = subject.groups(case);
         let parameters = trace::changed_parameters(definition, case);
         let mut story = if trace::last_event(report) <= LONGEST_TRACE {
-            Story::of(definition, case, report, extras, notation)?
+            Excerpt::of(definition, case, report, extras, notation)?
         } else {
             outline(subject, case, report)?
         };
@@ -122,11 +122,11 @@ impl Counterexample {
         figure: Figure,
         legend: String,
     ) -> Self {
-        let story = Story::new(entries, report.events, figure);
+        let story = Excerpt::new(entries, report.events, figure);
         Self { legend: Some(legend), ..Self::new(case, report, story) }
     }
 
-    fn new(case: &Case, report: &Report, story: Story) -> Self {
+    fn new(case: &Case, report: &Report, story: Excerpt) -> Self {
         Self {
             case: case.clone(),
             report: report.clone(),
@@ -205,7 +205,7 @@ fn legend(definition: &dyn Definition, case: &Case, report: &Report) -> Option<S
     if sentences.is_empty() { None } else { Some(sentences.join(" ")) }
 }
 
-fn outline(subject: &Subject, case: &Case, report: &Report) -> Result<Story, CaseError> {
+fn outline(subject: &Subject, case: &Case, report: &Report) -> Result<Excerpt, CaseError> {
     let outline = RefCell::new(Outline::new(report));
     let wants = |event, mark: &_| outline.borrow().wants(event, mark);
     let told = subject.illustrate(case, &wants, &mut |row| outline.borrow_mut().add(&row))?;

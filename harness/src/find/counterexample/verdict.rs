@@ -7,13 +7,13 @@ use crate::run::verdict::fact::Fact;
 use crate::run::verdict::report::{Failure, Report};
 use crate::support::text::shown;
 use crate::support::wrap::hanging;
-use crate::view::trace::Story;
+use crate::view::trace::Excerpt;
 
 /// The letters of the cited events.
 pub(super) type Marks = BTreeMap<u64, char>;
 
 /// Gives a letter to each event that a fact cites and the story shows.
-pub(super) fn marks(facts: &[Fact], story: &Story) -> Marks {
+pub(super) fn marks(facts: &[Fact], story: &Excerpt) -> Marks {
     let mut rows: BTreeMap<u64, Vec<u64>> = BTreeMap::new();
     for event in facts.iter().filter_map(Fact::event) {
         if let Some(row) = story.row_of(event) {

@@ -36,7 +36,7 @@ pub(super) enum Find {
 /// The smallest form of a failure.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
-pub struct Finding {
+pub struct ShrunkFailure {
     /// A case without a swarm, whose plan has all that happens.
     pub case: Case,
     /// The report of its run.
@@ -48,7 +48,7 @@ pub struct Finding {
     counterexample: Box<Counterexample>,
 }
 
-impl Finding {
+impl ShrunkFailure {
     pub(super) fn new(counterexample: Counterexample, report: Report) -> Self {
         let case = counterexample.case().clone();
         Self {
@@ -71,7 +71,7 @@ impl Finding {
     }
 }
 
-impl fmt::Display for Finding {
+impl fmt::Display for ShrunkFailure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.counterexample.fmt(f)
     }
@@ -107,7 +107,7 @@ impl Found {
     ///
     /// # Errors
     /// If the failure does not repeat, because the nodes are not deterministic.
-    pub fn shrink(self, subject: &Subject) -> Result<Finding, CaseError> {
+    pub fn shrink(self, subject: &Subject) -> Result<ShrunkFailure, CaseError> {
         self.shrink_until(subject, &|| false)
     }
 
@@ -119,7 +119,7 @@ impl Found {
         self,
         subject: &Subject,
         is_due: &dyn Fn() -> bool,
-    ) -> Result<Finding, CaseError> {
+    ) -> Result<ShrunkFailure, CaseError> {
         self.shrink_with(subject, Knowledge::default(), is_due)
     }
 
@@ -133,7 +133,7 @@ impl Found {
         subject: &Subject,
         knowledge: Knowledge,
         is_due: &dyn Fn() -> bool,
-    ) -> Result<Finding, CaseError> {
+    ) -> Result<ShrunkFailure, CaseError> {
         let substitute = self.shrunk_substitute(subject, is_due);
         let mut added_to_limits = None;
         let (mut case, report) = match (substitute, self.find) {
@@ -173,7 +173,7 @@ impl Found {
                 _ => {}
             }
         }
-        Ok(Finding::new(found, report))
+        Ok(ShrunkFailure::new(found, report))
     }
 
     /// The smallest form of an episode that fails like the whole run, and what was added to its stated limits. After

@@ -27,7 +27,7 @@ use crate::run::verdict::report::Report;
 
 pub use crate::run::checks::oracles::Oracle;
 pub use coverage::{Coverage, Unreached};
-pub use found::{Finding, Found};
+pub use found::{Found, ShrunkFailure};
 pub use portfolio::Method;
 pub use search::{Search, Worlds};
 pub use survey::{Survey, Unvisited};

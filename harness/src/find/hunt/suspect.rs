@@ -3,7 +3,7 @@
 //! A suspect is stored as the seed of its campaign. Its short run is made by repeating that campaign, so a progress
 //! file holds no episodes.
 
-use super::found::Finding;
+use super::found::ShrunkFailure;
 use super::search::Worlds;
 use crate::find::adversary::dice::Dice;
 use crate::find::adversary::{self, Arena, Sighting};
@@ -42,7 +42,7 @@ impl<'a> Suspect<'a> {
     }
 
     /// What is printed about it: the end of the story of its [example](Self::example), or else its fact.
-    pub fn lines(&self, example: Option<&Finding>) -> Vec<String> {
+    pub fn lines(&self, example: Option<&ShrunkFailure>) -> Vec<String> {
         let Some(example) = example else { return vec![format!("  - {}", one_line(self.fact()))] };
         let (earlier, last) = example.story.split_at(example.story.len().saturating_sub(LINES));
         let mut lines = vec![format!("  {}", example.setting())];
@@ -60,7 +60,7 @@ impl<'a> Suspect<'a> {
         &self,
         subject: &Subject,
         worlds: &Worlds<'_>,
-    ) -> Result<Option<Finding>, CaseError> {
+    ) -> Result<Option<ShrunkFailure>, CaseError> {
         let Sighting { seed, events, .. } = *self.sighting;
         let world = Case { seed, ..Case::from(worlds(seed)?) };
         let definition = subject.definition();
@@ -69,6 +69,6 @@ impl<'a> Suspect<'a> {
         let Some((spec, report, step)) = example.transpose()?.flatten() else { return Ok(None) };
         let told = Report { violation: Some(step.clone()), ..report.clone() };
         let example = Counterexample::with_extras(subject, &spec, &told, Extras::Doubt)?;
-        Ok(Some(Finding::new(example, report)))
+        Ok(Some(ShrunkFailure::new(example, report)))
     }
 }

@@ -130,7 +130,7 @@ impl Name {
             Event::Start { node } => Self::Event(format!("start {node}")),
             Event::Ask { operation, node, .. } => Self::Event(format!("{operation} to {node}")),
             Event::GiveUp { operation } => Self::Event(format!("give up {operation}")),
-            Event::Deed(outcome) => {
+            Event::Action(outcome) => {
                 let node = outcome.node.map(|node| format!(" {node}")).unwrap_or_default();
                 outcome
                     .item

@@ -36,7 +36,7 @@ pub(super) const LONG_PLAN: usize = 30;
 /// The events that each stage gets for each run of the limit: the passes before the hunt, the hunt, the reduction of a short
 /// episode, and that of a long transcript.
 const PASS_EVENTS: u64 = 25;
-const MOST_HUNT_EVENTS: u64 = 1_000;
+const MAX_HUNT_EVENTS: u64 = 1_000;
 const REDUCTION_EVENTS: u64 = 150;
 const TRANSCRIPT_EVENTS: u64 = 750;
 /// A program returns to a state by repeating its turns, so its hunt has at most so many events.
@@ -110,7 +110,7 @@ impl Search<'_> {
     fn hunt_events(&self) -> u64 {
         let expected_runs = 150 + 15 * self.best.plan.items.len() as u64;
         let of_passes = self.options.runs.min(expected_runs).saturating_mul(self.report.events);
-        self.budget(MOST_HUNT_EVENTS).min(of_passes / 3)
+        self.budget(MAX_HUNT_EVENTS).min(of_passes / 3)
     }
 
     pub(super) fn arena(&self, spec: &Case) -> Option<Arena> {

@@ -109,7 +109,7 @@ fn held(witness: &Witness) -> Vec<Case> {
 
 /// Whether the last event lets a message overtake another on a link that keeps the order. The removal of a step can cause that.
 pub(super) fn overtakes(spec: &Case, world: &World<AnyNode>) -> bool {
-    let Event::Deed(outcome) = &world.last().event else { return false };
+    let Event::Action(outcome) = &world.last().event else { return false };
     let Some(message) = outcome.message else { return false };
     let delivers = matches!(outcome.kind(), Some(ActionKind::Deliver | ActionKind::Duplicate));
     let order = spec.links.law(message.from, message.to).order;

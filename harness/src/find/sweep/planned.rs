@@ -30,7 +30,7 @@ pub struct PlannedFault {
 pub fn run_with_faults(mut runner: Runner, case: &Case) -> (Report, Checklist, Vec<PlannedFault>) {
     let changing = RefCell::new(BTreeSet::new());
     runner.run_while(&|world| {
-        if let Event::Deed(outcome) = &world.last().event
+        if let Event::Action(outcome) = &world.last().event
             && outcome.changed
         {
             changing.borrow_mut().extend(outcome.item);

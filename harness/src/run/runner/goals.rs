@@ -326,7 +326,7 @@ impl Runner {
     /// Nodes that were equal before a fault have shown nothing about it. Nor have nodes that are equal because they have just started.
     fn restart_convergence_at_fault(&mut self) {
         let event = &self.world.last().event;
-        let is_fault = matches!(event, Event::Deed(outcome) if begins_or_ends_fault(outcome));
+        let is_fault = matches!(event, Event::Action(outcome) if begins_or_ends_fault(outcome));
         for (state, goal) in self.goals.iter_mut().zip(&self.spec.checks.goals) {
             let is_first_start = goal.after.is_none() && matches!(event, Event::Start { .. });
             let counts = state.since.is_some() && state.lasting.is_none();
@@ -539,7 +539,7 @@ impl Runner {
 
 /// The name of the plan's item that the last event has completed, if a goal waits for it.
 fn awaited_item<'a>(world: &World<AnyNode>, spec: &'a Case) -> Option<&'a str> {
-    let Event::Deed(outcome) = &world.last().event else { return None };
+    let Event::Action(outcome) = &world.last().event else { return None };
     let index = outcome.item?;
     let name = spec.plan.items[index].name.as_deref()?;
     let is_awaited = spec.checks.goals.iter().any(|goal| goal.after.as_deref() == Some(name));

@@ -21,7 +21,7 @@ impl Runner {
     #[inline]
     pub(super) fn observe_event(&mut self) {
         // A fault can take the run outside of the fault model. The assertions must know that before they see its effect.
-        if let Event::Deed(action) = &self.world.last().event
+        if let Event::Action(action) = &self.world.last().event
             && action.message.is_none()
         {
             if action.changed && action.client.is_none() {

@@ -83,7 +83,7 @@ impl Upgrades {
     #[inline(never)]
     pub(super) fn observe(&mut self, world: &World<AnyNode>) {
         let step = world.last();
-        if let Event::Deed(outcome) = &step.event
+        if let Event::Action(outcome) = &step.event
             && let Some(node) = outcome.node
             && let Some(installed) = world.installed(node)
             && let Some(version) = self.versions.get_mut(node.index())

@@ -158,13 +158,13 @@ impl Fault {
 
     /// The last event of a run, if that is a fault with an effect.
     pub(crate) fn of_run(runner: &Runner) -> Option<Self> {
-        let Event::Deed(_) = runner.world().last().event else { return None };
+        let Event::Action(_) = runner.world().last().event else { return None };
         Self::of_last(runner.world(), runner.definition().base().map_or(LEADER, |base| base.leader))
     }
 
     /// The last event of `world`, if that is a fault with an effect. `leader` is the protocol's word for that role.
     pub(crate) fn of_last<N: Node>(world: &World<N>, leader: &'static str) -> Option<Self> {
-        let Event::Deed(outcome) = &world.last().event else { return None };
+        let Event::Action(outcome) = &world.last().event else { return None };
         let mut fault = Self::new(FaultKind::of(outcome, world)?, outcome.node);
         fault.changes_no_link =
             outcome.kind() == Some(ActionKind::Heal) && outcome.pairs.is_empty();

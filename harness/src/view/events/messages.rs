@@ -193,7 +193,7 @@ impl MessageLog {
                 }
                 arrived = self.add_arrival(*message, fate, step.number, step.time);
             }
-            Event::Deed(action) => {
+            Event::Action(action) => {
                 self.cut_links = world.closed_pairs();
                 self.cut_links.sort_unstable();
                 if action.changed

@@ -74,7 +74,7 @@ pub(crate) fn event<P: Protocol>(
             row.kind = RowKind::GiveUp { client: operation.client };
             row.title = format!("{operation} given up");
         }
-        Event::Deed(performed) => {
+        Event::Action(performed) => {
             row.kind = RowKind::Fault { word: word(performed), pairs: performed.pairs.clone() };
             row.title = action_title(performed);
         }

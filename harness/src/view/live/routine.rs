@@ -43,7 +43,7 @@ impl Routine {
     }
 
     fn repeats(&mut self, step: &Step<AnyProtocol>) -> Option<bool> {
-        if matches!(step.event, Event::Deed(_)) || REMEMBERED <= self.last.len() {
+        if matches!(step.event, Event::Action(_)) || REMEMBERED <= self.last.len() {
             self.last.clear();
         }
         let (key, digest) = match &step.event {

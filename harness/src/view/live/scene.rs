@@ -54,7 +54,7 @@ impl Extras {
             timer_causes: nodes().map(|id| world.timer_causes(id).collect()).collect(),
             clock_rates: nodes().map(|id| world.clock_state(id).ppb()).collect(),
             undecided: OnceCell::new(),
-            had_no_effect: matches!(&world.last().event, Event::Deed(done) if !done.changed),
+            had_no_effect: matches!(&world.last().event, Event::Action(done) if !done.changed),
         }
     }
 }

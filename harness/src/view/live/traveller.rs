@@ -16,7 +16,7 @@ use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::support::panics;
-use crate::view::events::describe::{self, Describer, Pace, Told};
+use crate::view::events::describe::{self, Annotations, Describer, Pace};
 use crate::view::events::marks::{Mark, MarkKind};
 use crate::view::events::row::{Row, RowKind};
 use crate::view::figure::{Curve, Figure, Point, Sampler};
@@ -74,11 +74,11 @@ impl Traveller {
     }
 
     /// Makes the next event and describes it. `None` if the run has ended.
-    pub(super) fn step(&mut self) -> Option<Told> {
+    pub(super) fn step(&mut self) -> Option<Annotations> {
         self.runner.step().then(|| self.describer.look(self.runner.world()))
     }
 
-    pub(super) fn mark(&self, told: &Told) -> Mark {
+    pub(super) fn mark(&self, told: &Annotations) -> Mark {
         let mut mark = describe::mark(self.runner.world(), told);
         if self.runner.has_panicked() {
             mark.kind = MarkKind::Panic;
@@ -86,7 +86,7 @@ impl Traveller {
         mark
     }
 
-    pub(super) fn row(&self, told: Told, has_labels: bool) -> Row {
+    pub(super) fn row(&self, told: Annotations, has_labels: bool) -> Row {
         let world = self.runner.world();
         let mut row = describe::row_in(world, told, &self.words(has_labels));
         if has_labels && matches!(world.last().event, Event::Synced { is_waiting: false, .. }) {

@@ -4,7 +4,7 @@ use super::LiveSession;
 use crate::run::verdict::properties::{PropertyResult, PropertyStatus};
 use crate::run::verdict::report::Verdict;
 use crate::view::session::safety::{self, Interim};
-use crate::view::trace::{Extras, Story, last_event};
+use crate::view::trace::{Excerpt, Extras, last_event};
 
 /// A person waits while a failure is traced, so later failures are not.
 const LONGEST_TRACE: u64 = 3_000;
@@ -39,7 +39,7 @@ impl LiveSession {
         if !is_violation || self.play.is_some() || last > LONGEST_TRACE {
             return None;
         }
-        let story = Story::of(&*self.definition, &self.case, report, Extras::None, None).ok()?;
+        let story = Excerpt::of(&*self.definition, &self.case, report, Extras::None, None).ok()?;
         Some((1..=last).filter(|event| story.row_of(*event).is_some()).collect())
     }
 }

@@ -92,9 +92,9 @@ impl<N: Node> Tracker<N> {
         let step = world.last();
         let (may_move, node) = match &step.event {
             _ if has_panicked => return self.everything(world),
-            Event::Deed(action) if world.is_connection_event() => (false, action.node),
+            Event::Action(action) if world.is_connection_event() => (false, action.node),
             // An action of the plan may change any node.
-            Event::Deed(_) => return self.everything(world),
+            Event::Action(_) => return self.everything(world),
             Event::Arrive { message, .. } => (true, Some(message.to)),
             Event::Start { node }
             | Event::Timer { node, .. }

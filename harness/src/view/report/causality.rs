@@ -75,7 +75,7 @@ impl Causality {
                 (Trigger::Sync, *is_waiting)
             }
             Event::Ask { arrival, .. } => (Trigger::Request(*arrival), false),
-            Event::Deed(_) => (Trigger::Fault, false),
+            Event::Action(_) => (Trigger::Fault, false),
             Event::Start { .. } | Event::GiveUp { .. } => (Trigger::Other, false),
         };
         let direct_cause = step.cause.unwrap_or(0);

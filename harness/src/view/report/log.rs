@@ -12,7 +12,7 @@ use orrery_sim::erased::{AnyNode, AnyProtocol};
 use orrery_sim::journal::Change;
 use orrery_sim::predicate::LEADER;
 use orrery_sim::step::{Arrival, Event, Outcome};
-use orrery_sim::units::{Fact, FactKind, Taken, UnitKind};
+use orrery_sim::units::{Fact, FactKind, TakenStep, UnitKind};
 use orrery_sim::{Effect, Ending, Node, NodeId, OperationId, SimTime, World};
 
 use super::bugs::PlantedBug;
@@ -36,7 +36,7 @@ pub(crate) struct Mark {
     pub event: u64,
     pub time: SimTime,
     pub node: NodeId,
-    pub taken: Taken,
+    pub taken: TakenStep,
 }
 
 /// A node has taken a role. The role of a node that is down is the empty text.
@@ -72,7 +72,7 @@ pub(crate) struct Log {
     pub(super) marks: Vec<Vec<Mark>>,
     pub(crate) causality: Causality,
     /// The step that the receiver of a message takes when it handles the message, by the message's index.
-    carried: BTreeMap<usize, Taken>,
+    carried: BTreeMap<usize, TakenStep>,
     pub(crate) faults: Vec<Timed<Fault>>,
     /// The current role of each node.
     roles: Vec<&'static str>,
@@ -131,7 +131,7 @@ impl Log {
         let mut next_message = self.causality.messages().all().len();
         let arrived = self.add_messages(world);
         match &step.event {
-            Event::Deed(_) => self.add_fault(world),
+            Event::Action(_) => self.add_fault(world),
             Event::Ask { operation, node, arrival, .. } => {
                 self.add_attempt(world, *operation, *node, *arrival);
             }
@@ -194,7 +194,7 @@ impl Log {
         }
         self.read(world, node, FactKind::Became(role));
         self.roles[node.index()] = role;
-        let is_initial = matches!(world.last().event, Event::Start { .. } | Event::Deed(_));
+        let is_initial = matches!(world.last().event, Event::Start { .. } | Event::Action(_));
         self.new_roles[node.index()].push(timed(world, NewRole { node, role, is_initial }));
     }
 
@@ -260,7 +260,7 @@ impl Log {
     }
 
     /// Marks a step that a message has carried to `node`. Only the answers to a quorum carry steps, so it belongs to the kind with one.
-    fn add_carried(&mut self, world: &World<AnyNode>, node: NodeId, taken: Taken) {
+    fn add_carried(&mut self, world: &World<AnyNode>, node: NodeId, taken: TakenStep) {
         if let Some(index) = self.kinds.iter().position(|kind| kind.quorum.is_some()) {
             add_mark(&mut self.marks[index], world, node, taken);
         }
@@ -343,7 +343,7 @@ fn fact<'a>(
 }
 
 /// Adds a mark, unless the same event has just made it: a broadcast is one step.
-fn add_mark(marks: &mut Vec<Mark>, world: &World<AnyNode>, node: NodeId, taken: Taken) {
+fn add_mark(marks: &mut Vec<Mark>, world: &World<AnyNode>, node: NodeId, taken: TakenStep) {
     let event = world.events();
     let is_repeated = marks.last().is_some_and(|last| {
         last.event == event && last.taken.step == taken.step && last.taken.key == taken.key

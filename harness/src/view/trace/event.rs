@@ -163,7 +163,7 @@ impl Event {
                 (input, kind, Value::of(payload))
             }
             step::Event::GiveUp { operation } => (Input::GiveUp(*operation), "", Value::Null),
-            step::Event::Deed(action) => {
+            step::Event::Action(action) => {
                 target = action.message;
                 (input_of(action), action.word, Value::Null)
             }

@@ -1,4 +1,4 @@
-//! Makes the *trace* of a failure: the events that led to it, one row for each step. A `Story` holds it until it is printed.
+//! Makes the *trace* of a failure: the events that led to it, one row for each step. A `Excerpt` holds it until it is printed.
 //!
 //! 1. `replay` repeats the run, and records each `event` with the `changes` that it made.
 //! 2. `select` takes all events of a shrunk run. Of a long run, it takes the `nearest` ones when `slice` follows the data back from
@@ -107,7 +107,7 @@ pub(crate) enum Extras {
 
 /// The events that led to a failure.
 #[derive(Clone, Debug)]
-pub(crate) struct Story {
+pub(crate) struct Excerpt {
     pub entries: Vec<Entry>,
     /// The number of all events up to the failure.
     pub events: u64,
@@ -123,7 +123,7 @@ pub(crate) struct Story {
     origins: BTreeMap<u64, u64>,
 }
 
-impl Story {
+impl Excerpt {
     pub(crate) fn new(entries: Vec<Entry>, events: u64, figure: Figure) -> Self {
         Self {
             entries,

@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, VecDeque};
 
 use super::highlights::is_highlight;
 use super::nearest::MAX_NEAREST;
-use super::{Entry, Story, consequences, last_event};
+use super::{Entry, Excerpt, consequences, last_event};
 use crate::run::verdict::report::{Failure, Report};
 use crate::view::events::marks::Mark;
 use crate::view::events::row::Row;
@@ -45,11 +45,11 @@ impl Outline {
         }
     }
 
-    pub(crate) fn finish(self, figure: Figure) -> Story {
+    pub(crate) fn finish(self, figure: Figure) -> Excerpt {
         let mut entries = self.of_cited;
         entries.extend(self.recent);
         entries.sort_by_key(|entry| entry.events[0]);
         let left_out = "Left out: all but the cited events, and the last faults and elections.";
-        Story { left_out: Some(left_out.into()), ..Story::new(entries, self.last, figure) }
+        Excerpt { left_out: Some(left_out.into()), ..Excerpt::new(entries, self.last, figure) }
     }
 }

@@ -75,10 +75,10 @@ pub(super) fn is_in_panic_hook() -> bool {
     std::thread::panicking() && (!HAS_RESUMED.get() || is_in_panic() == Some(true))
 }
 
-/// Fails the run if this thread is in a panic hook of the program. After this `deed`, the panic may never unwind.
-pub(crate) fn check_panic_hook(deed: &str) {
+/// Fails the run if this thread is in a panic hook of the program. After this `action`, the panic may never unwind.
+pub(crate) fn check_panic_hook(action: &str) {
     if is_in_panic_hook() {
         let printed = print::last_line().map(|line| format!(", after printing: {line}"));
-        panic(format!("its panic hook {deed}{}", printed.unwrap_or_default()));
+        panic(format!("its panic hook {action}{}", printed.unwrap_or_default()));
     }
 }

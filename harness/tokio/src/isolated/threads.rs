@@ -58,7 +58,7 @@ pub(super) fn describe(mut threads: Vec<(Place, Activity<'_>)>) -> Vec<String> {
 /// `None` for an idle thread of Orrery.
 fn line(Place { name, stack }: &Place, activity: &Activity<'_>) -> Option<String> {
     let name = name.as_ref().map(|name| format!("`{name}` ")).unwrap_or_default();
-    let deed = match activity {
+    let action = match activity {
         Activity::Runs => String::from("runs"),
         Activity::Ready => String::from("is ready to run"),
         Activity::Waits { causes: [], .. } if stack.has("scheduler::preempt") => {
@@ -75,7 +75,7 @@ fn line(Place { name, stack }: &Place, activity: &Activity<'_>) -> Option<String
     };
     let frames = stack.shown(FRAMES);
     let lead = if frames.is_empty() { "" } else { ", in " };
-    Some(format!("{name}{deed}{lead}{}", frames.join(", called by ")))
+    Some(format!("{name}{action}{lead}{}", frames.join(", called by ")))
 }
 
 /// All of these wait at a futex, so only the stack tells them apart. The first that fits applies.

@@ -46,9 +46,9 @@ pub(crate) fn of_system_call(name: &str) -> String {
 }
 
 /// The run fails even if the program handles the error.
-pub(super) fn refuse(deed: &str, remedy: &str) -> io::Error {
+pub(super) fn refuse(action: &str, remedy: &str) -> io::Error {
     if !failure::has_happened() {
-        failure::report(format!("it {deed}{}. {remedy}", callers()));
+        failure::report(format!("it {action}{}. {remedy}", callers()));
     }
     Errno::NotPermitted.into()
 }

@@ -52,7 +52,7 @@ impl Tracer {
             if self.clients.is_idle(process.session) {
                 continue;
             }
-            let (rank, deed) =
+            let (rank, action) =
                 match (thread.call.as_ref().and_then(Call::name), self.scheduler.causes(*id)) {
                     // The child has a line of its own.
                     (Some(Sysno::wait4 | Sysno::waitid), _) => continue,
@@ -76,7 +76,7 @@ impl Tracer {
                     }
                     (Some(name), _) => (Rank::Call, format!("waits in `{name}`")),
                 };
-            *counts.entry((rank, format!("{} {deed}", process.name))).or_default() += 1;
+            *counts.entry((rank, format!("{} {action}", process.name))).or_default() += 1;
         }
         let line =
             |((_, text), count)| if count > 1 { format!("{text} ({count} threads)") } else { text };

@@ -16,10 +16,10 @@ const SLICE: u32 = 500;
 /// The pauses grow within these bounds. All slices together last about half a second.
 const FIRST_PAUSE: Duration = Duration::from_micros(50);
 const LONGEST_PAUSE: Duration = Duration::from_millis(10);
-const MOST_SLICES: u32 = 80;
+const MAX_SLICES: u32 = 80;
 /// Each handover repeats all turns. These are the most between two calls of a thread, and in one start of a machine.
-const MOST_IN_A_ROW: u32 = 3;
-const MOST_HANDOVERS: u32 = 32;
+const MAX_IN_A_ROW: u32 = 3;
+const MAX_HANDOVERS: u32 = 32;
 
 #[derive(Default)]
 pub(super) struct Handovers {
@@ -65,8 +65,8 @@ impl Tracer {
             || self.mappings.is_any_shared
             || !self.process().actions.is_empty();
         let slices = &self.thread().slices;
-        let is_short = slices.count < MOST_SLICES && slices.handovers < MOST_IN_A_ROW;
-        if can_be_ended && is_short && self.handovers.count < MOST_HANDOVERS {
+        let is_short = slices.count < MAX_SLICES && slices.handovers < MAX_IN_A_ROW;
+        if can_be_ended && is_short && self.handovers.count < MAX_HANDOVERS {
             Some(self.handovers.step)
         } else {
             None
@@ -119,7 +119,7 @@ impl Tracer {
             slices.handovers += 1;
             slices.state = State::Approaching(BTreeSet::new());
         } else if self.handovers.places.contains(&place)
-            && let Slices { state: state @ State::Free, count: ..MOST_SLICES, .. } =
+            && let Slices { state: state @ State::Free, count: ..MAX_SLICES, .. } =
                 &mut self.thread().slices
         {
             *state = State::Looping;
@@ -140,7 +140,7 @@ impl Tracer {
         }
         let slices = &mut self.thread().slices;
         slices.count += 1;
-        let is_last = slices.count >= MOST_SLICES;
+        let is_last = slices.count >= MAX_SLICES;
         let state = match std::mem::take(&mut slices.state) {
             _ if is_last => return Ok(None),
             State::Approaching(mut seen) => {

@@ -16,7 +16,7 @@ const INTERVAL: Duration = Duration::from_millis(50);
 /// About what the engine keeps for a record, a packet or a line, apart from its bytes.
 const OVERHEAD: u64 = 256;
 /// An eighth of the memory limit, if that is more.
-const MOST_OUTPUT: u64 = 128 << 20;
+const MAX_OUTPUT: u64 = 128 << 20;
 
 pub(super) struct Usage {
     measured: Instant,
@@ -117,7 +117,7 @@ impl Tracer {
                 self.spec.limits.line
             ));
         }
-        let most = MOST_OUTPUT.max(self.spec.limits.memory / 8);
+        let most = MAX_OUTPUT.max(self.spec.limits.memory / 8);
         if self.usage.output > most {
             return exceeded(format!(
                 "its programs printed more than fits into {} MiB, which grows with `memory_limit`",

@@ -305,17 +305,17 @@ impl Tracer {
     }
 
     /// Ends the machine, because the running program has done something that is not simulated, and that no Linux would decline.
-    fn refusal(&mut self, deed: &str) -> Halt {
+    fn refusal(&mut self, action: &str) -> Halt {
         End::new(
             Cause::NotSimulated,
-            format!("{} {deed}, which is not simulated", self.process().name),
+            format!("{} {action}, which is not simulated", self.process().name),
         )
         .into()
     }
 
     /// Notes an error that the program would not get on a real machine.
-    fn note_denial(&mut self, deed: &str) {
-        let text = format!("{} {deed}", self.process().name);
+    fn note_denial(&mut self, action: &str) {
+        let text = format!("{} {action}", self.process().name);
         self.note_hidden_error(text);
     }
 

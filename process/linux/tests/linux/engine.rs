@@ -10,7 +10,7 @@ use orrery_sim::erased::AnyData;
 use orrery_sim::groups::Groups;
 use orrery_sim::{ClientId, Ending, NodeId, OperationId, Position};
 
-const MOST_TURNS: usize = 20_000;
+const MAX_TURNS: usize = 20_000;
 
 /// One start of a machine, until it has ended or has nothing left to do.
 pub(crate) struct Run {
@@ -61,7 +61,7 @@ impl Run {
         let mut machine = Machine::start(boot, spec).unwrap();
         let mut turns = vec![];
         let mut inputs = vec![operations.next().unwrap_or(Input::Time)];
-        while !inputs.is_empty() && turns.len() < MOST_TURNS {
+        while !inputs.is_empty() && turns.len() < MAX_TURNS {
             let turn = machine.turn(clocks, std::mem::take(&mut inputs));
             for effect in &turn.effects {
                 match effect {

@@ -161,7 +161,7 @@ impl Process {
     #[cfg(unix)]
     fn output_after(&mut self, signal: rustix::process::Signal) -> String {
         const WAIT: Duration = Duration::from_secs(1);
-        const MOST_BYTES: usize = 1 << 20;
+        const MAX_BYTES: usize = 1 << 20;
         self.enclosure.signal(signal);
         let end = Instant::now() + WAIT;
         let Pipes { output, error, .. } = &mut self.pipes;
@@ -171,7 +171,7 @@ impl Process {
             drop(pipes::wait(interests, EXIT_CHECK));
             for (bytes, pipe) in written.iter_mut().zip([&mut *error, &mut *output]) {
                 let new = pipe.read();
-                if bytes.len() < MOST_BYTES {
+                if bytes.len() < MAX_BYTES {
                     bytes.extend_from_slice(new);
                 }
             }

@@ -67,7 +67,7 @@ impl Progress {
         notes: &[Note],
         world: WorldRef<'_, Member>,
     ) {
-        if matches!(event, Event::Deed(outcome) if outcome.changed) {
+        if matches!(event, Event::Action(outcome) if outcome.changed) {
             self.calm = None;
             self.is_reached = false;
         }

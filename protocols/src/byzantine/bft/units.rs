@@ -3,7 +3,7 @@
 //! Only loyal replicas take steps. `HotStuff` has another view for each entry, so its views are not told.
 
 use orrery_sim::base::Base;
-use orrery_sim::units::{Fact, Key, Moment, Need, Purpose, Taken, Topic, UnitKind, UnitStep};
+use orrery_sim::units::{Fact, Key, Moment, Need, Purpose, TakenStep, Topic, UnitKind, UnitStep};
 
 use super::messages::{HotStuffMessage, Message, Note, PbftMessage, Phase};
 use super::{Algorithm, Bft, Config};
@@ -45,7 +45,7 @@ fn change_to(view: u64, config: &Config) -> Key {
 }
 
 /// The step, with the n − f replicas that a quorum has.
-fn with_quorum(mut taken: Taken, config: &Config) -> Taken {
+fn with_quorum(mut taken: TakenStep, config: &Config) -> TakenStep {
     taken.quorum = config.quorum() as u32;
     taken
 }
@@ -56,7 +56,7 @@ static BEGUN: UnitStep = UnitStep::new("begun")
     .needs(Need::First)
     .succeeds("[is|are] completed");
 
-fn view_change(fact: &Fact<'_>) -> Option<Taken> {
+fn view_change(fact: &Fact<'_>) -> Option<TakenStep> {
     let config = fact.config::<Bft>()?;
     if config.is_traitor || config.parameters.algorithm != Algorithm::Pbft {
         return None;
@@ -79,7 +79,7 @@ static PROPOSED: UnitStep = UnitStep::new("proposed").opens().waits_for("a quoru
 /// It opens the entries that a traitor has proposed, and those that fill a gap.
 static EXECUTED: UnitStep = UnitStep::new("executed").opens().succeeds("[is|are] executed");
 
-fn entry(fact: &Fact<'_>) -> Option<Taken> {
+fn entry(fact: &Fact<'_>) -> Option<TakenStep> {
     match fact.note()? {
         Note::Proposed { sequence, .. } => {
             Some(with_quorum(PROPOSED.of(place(*sequence)), fact.config::<Bft>()?))

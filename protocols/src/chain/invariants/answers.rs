@@ -67,7 +67,7 @@ impl Monitor<Station> for RepliedEverywhere {
     fn after(&mut self, step: &Step<Chain>, world: WorldRef<'_, Station>) -> Result<(), Violation> {
         let Some(id) = step.handled_by else { return Ok(()) };
         let has_changed = self.ghost.look(step, world);
-        let is_restart = matches!(step.event, Event::Deed(_));
+        let is_restart = matches!(step.event, Event::Action(_));
         if has_changed || is_restart {
             self.furthest.iter().try_for_each(|furthest| self.check(furthest, world))?;
         }

@@ -26,7 +26,7 @@ impl Ghost {
         }
         let mut has_changed = false;
         // A crash can keep the record of a decision and lose its note. The restarted master goes by the record.
-        if step.handled_by == Some(MASTER) && matches!(step.event, Event::Deed(_)) {
+        if step.handled_by == Some(MASTER) && matches!(step.event, Event::Action(_)) {
             for record in world.journal(MASTER).records() {
                 if let Record::Configured(known) = record
                     && self.tail(known.number).is_none()

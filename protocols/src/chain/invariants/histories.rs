@@ -56,7 +56,7 @@ impl Monitor<Station> for UpdatePropagation {
     fn after(&mut self, step: &Step<Chain>, world: WorldRef<'_, Station>) -> Result<(), Violation> {
         let Some(id) = step.handled_by else { return Ok(()) };
         let has_changed = self.ghost.look(step, world);
-        let is_restart = matches!(step.event, Event::Deed(_));
+        let is_restart = matches!(step.event, Event::Action(_));
         if has_changed || is_restart {
             for pair in self.ghost.pairs(None, world) {
                 for place in (1..=pair[1].1.hist.last().0).map(Place) {

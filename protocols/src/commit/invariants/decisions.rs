@@ -190,7 +190,7 @@ impl Monitor<Site> for Decisions {
             self.deadlines.get_or_insert_default().watch(by, step, world);
         }
         let needs_votes = matches!(self.rule, Rule::Unanimity | Rule::NonTriviality);
-        if needs_votes && matches!(step.event, Event::Deed(_)) {
+        if needs_votes && matches!(step.event, Event::Action(_)) {
             self.restarts(by, world);
         }
         for note in &step.notes {

@@ -253,7 +253,7 @@ impl Monitor<Site> for EverybodyDecides {
     }
 
     fn after(&mut self, step: &Step<Commit>, world: WorldRef<'_, Site>) -> Result<(), Violation> {
-        if let Event::Deed(performed) = &step.event {
+        if let Event::Action(performed) = &step.event {
             self.notice(performed.kind(), step.time);
         }
         let Some(id) = step.handled_by else { return Ok(()) };

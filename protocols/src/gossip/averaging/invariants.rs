@@ -194,7 +194,7 @@ impl Monitor<Site> for Agreement {
         step: &Step<Averaging>,
         _world: WorldRef<'_, Site>,
     ) -> Result<(), Violation> {
-        if matches!(step.event, Event::Deed(_)) {
+        if matches!(step.event, Event::Action(_)) {
             self.disturbed = step.time;
         }
         Ok(())

@@ -270,7 +270,7 @@ impl Monitor<Site> for Convergence {
     }
 
     fn after(&mut self, step: &Step<Database>, world: WorldRef<'_, Site>) -> Result<(), Violation> {
-        if let Event::Deed(_) = &step.event {
+        if let Event::Action(_) = &step.event {
             self.disturbed = step.time;
         }
         for note in &step.notes {

@@ -1,7 +1,7 @@
 //! The units in which a run of gossip is told: updates.
 
 use orrery_sim::erased::AnyNode;
-use orrery_sim::units::{Fact, Key, Moment, Need, Purpose, Taken, UnitKind, UnitStep};
+use orrery_sim::units::{Fact, Key, Moment, Need, Purpose, TakenStep, UnitKind, UnitStep};
 use orrery_sim::{Digest, Duration};
 
 use super::parameters::Distribution;
@@ -35,7 +35,7 @@ static SPREAD: UnitStep = UnitStep::new("spread")
     .needs(Need::All)
     .succeeds("[reaches|reach] {all} in {took}");
 
-fn update(fact: &Fact<'_>) -> Option<Taken> {
+fn update(fact: &Fact<'_>) -> Option<TakenStep> {
     match fact.note()? {
         Note::Updated { key: name, entry, .. } => {
             let step = if entry.is_death() { &DELETED } else { &WRITTEN };
@@ -52,7 +52,7 @@ fn update(fact: &Fact<'_>) -> Option<Taken> {
     }
 }
 
-fn entries(node: &AnyNode) -> Vec<Taken> {
+fn entries(node: &AnyNode) -> Vec<TakenStep> {
     let entries = node.try_get::<Site>().into_iter().flat_map(|site| &site.entries);
     entries.map(|(name, entry)| SPREAD.of(key(name, entry))).collect()
 }

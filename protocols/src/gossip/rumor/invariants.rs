@@ -146,7 +146,7 @@ impl Monitor<Site> for LossOfInterest {
             Event::Timer { .. } if site.state == State::Susceptible => *streak = Streak::default(),
             Event::Timer { .. } => streak.fold(self.settings.counting),
             // A connection was made or broken, which changes no counter.
-            Event::Deed(outcome) if outcome.kind().is_none() => {}
+            Event::Action(outcome) if outcome.kind().is_none() => {}
             // The site starts without any state.
             _ => *streak = Streak::default(),
         }
@@ -223,7 +223,7 @@ impl Monitor<Site> for EverybodyLearns {
     }
 
     fn after(&mut self, step: &Step<Rumor>, _world: WorldRef<'_, Site>) -> Result<(), Violation> {
-        if matches!(step.event, Event::Deed(_)) {
+        if matches!(step.event, Event::Action(_)) {
             self.disturbed = step.time;
         }
         Ok(())

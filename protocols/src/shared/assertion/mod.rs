@@ -27,7 +27,7 @@ pub struct Turn<'a, N: Node> {
 impl<'a, N: Node> Turn<'a, N> {
     /// Whether the node has just restarted.
     pub fn is_restart(&self) -> bool {
-        matches!(&self.step.event, Event::Deed(it) if it.word == const { ActionKind::Restart.word() })
+        matches!(&self.step.event, Event::Action(it) if it.word == const { ActionKind::Restart.word() })
     }
 
     /// The sender, if the event is a message of this kind.
@@ -121,7 +121,9 @@ where
 
     fn after(&mut self, step: &Step<N::Protocol>, world: WorldRef<'_, N>) -> Result<(), Violation> {
         let wiped = match &step.event {
-            Event::Deed(action) if action.word == const { ActionKind::Wipe.word() } => action.node,
+            Event::Action(action) if action.word == const { ActionKind::Wipe.word() } => {
+                action.node
+            }
             _ => None,
         };
         let Some(id) = step.handled_by.or(wiped) else { return Ok(()) };

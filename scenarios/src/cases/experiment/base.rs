@@ -7,12 +7,12 @@ use orrery_sim::ledger::Family;
 use serde_json::json;
 
 use super::{FaultKind, RANDOM_FAULTS, short};
-use crate::catalogue::Catalogue;
-use crate::error::Problems;
-use crate::overrides::Override;
-use crate::read::boolean;
-use crate::scenario::{Scenario, plain};
-use crate::tree::{Tree, Value, parse_other_file};
+use crate::cases::catalogue::Catalogue;
+use crate::cases::overrides::Override;
+use crate::cases::scenario::{Scenario, plain};
+use crate::document::error::Problems;
+use crate::document::tree::{Tree, Value, parse_other_file};
+use crate::format::read::boolean;
 
 /// The setting of a protocol without a base.
 const PLAIN: &str = r#"
@@ -58,7 +58,7 @@ pub(crate) fn inherit_before(
     for path in deep {
         let outer = path[..2].join(".");
         // Another distribution replaces that of the base.
-        let is_law = crate::keys::LAW.names.contains(&path[2]);
+        let is_law = crate::format::keys::LAW.names.contains(&path[2]);
         if let Some(value) = base.at(&outer)
             && document.at(&outer).is_none()
             && (value.at(path[2]).is_some() || !is_law)

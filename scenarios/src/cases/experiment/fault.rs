@@ -2,10 +2,10 @@
 
 use orrery_sim::Duration;
 
-use crate::error::{Problem, Problems};
-use crate::tree::{Tree, Value};
+use crate::document::error::{Problem, Problems};
+use crate::document::tree::{Tree, Value};
 
-pub(crate) use crate::short_keys::Kind;
+pub(crate) use crate::format::short_keys::Kind;
 
 impl Kind {
     /// The settings of all links. They are faults only with a time or a kind of message, as in `50%@2s..5s` and `Vote:50%`.

@@ -11,10 +11,10 @@ use super::fault::{self, Fault, Kind};
 use super::names::builtin_registry;
 use super::plan::{clock_change, nodes_and_change};
 use super::spans::Effect;
-use crate::catalogue::Catalogue;
-use crate::error::Problems;
-use crate::overrides::Override;
-use crate::scenario::Scenario;
+use crate::cases::catalogue::Catalogue;
+use crate::cases::overrides::Override;
+use crate::cases::scenario::Scenario;
+use crate::document::error::Problems;
 
 /// The fault model of the protocol of `case`, for its parameters and its size.
 fn model_of(case: &Case, definition: &dyn Definition) -> Option<FaultModel> {
@@ -99,7 +99,7 @@ fn most_nodes_away(case: &Case, definition: &dyn Definition) -> Option<u32> {
     let mut most = 0;
     while runner.step() {
         let world = runner.world();
-        if let Event::Deed(_) = world.last().event {
+        if let Event::Action(_) = world.last().event {
             let is_away = |id: &NodeId| world.node(*id).is_none() || world.is_paused(*id);
             most = most.max(NodeId::all(case.nodes).filter(is_away).count() as u32);
         }

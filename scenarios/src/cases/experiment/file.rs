@@ -5,11 +5,11 @@ use serde_json::Value as Json;
 
 use super::base::usual;
 use super::{FaultKind, RANDOM_FAULTS, starts_from_base};
-use crate::error::{Problems, ScenarioErrors};
-use crate::overrides::Override;
-use crate::scenario::Scenario;
-use crate::tree::Tree;
-use crate::write;
+use crate::cases::overrides::Override;
+use crate::cases::scenario::Scenario;
+use crate::document::error::{Problems, ScenarioErrors};
+use crate::document::tree::Tree;
+use crate::format::write;
 
 impl Scenario {
     /// The text of a file whose run is that of this scenario with a seed, overrides and bugs.
@@ -84,7 +84,7 @@ fn lines(document: &Tree) -> Vec<String> {
             }
             // JSON would sort the groups, whose order gives the nodes their ids.
             _ if let Some(groups) = entry.value.as_table()
-                && key == crate::groups::GROUPS =>
+                && key == crate::cases::groups::GROUPS =>
             {
                 for group in &groups.0 {
                     let value = write::json(&group.value.to_json());

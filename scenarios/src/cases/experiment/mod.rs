@@ -26,9 +26,9 @@ mod who;
 
 use orrery_harness::Subject;
 
-use crate::error::Problems;
-use crate::scenario::Origin;
-use crate::tree::Tree;
+use crate::cases::scenario::Origin;
+use crate::document::error::Problems;
+use crate::document::tree::Tree;
 
 pub(crate) use base::{inherit_before, starts_from_base};
 pub(crate) use fault::{Kind as FaultKind, first_time};
@@ -54,7 +54,7 @@ pub(crate) fn complete(
     // Release 0.1.6 read an empty fault as the option alone.
     faults.retain(|fault| !fault.is_empty() || origin == Origin::RecordingOf016);
     base::inherit(document, subject, fault::last_time(&faults), problems);
-    crate::adaptive::complete(document, subject);
+    crate::cases::adaptive::complete(document, subject);
     if starts_from_base(document) {
         short::restart_crashed_roles(document);
     }

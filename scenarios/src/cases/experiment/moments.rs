@@ -9,11 +9,11 @@ use orrery_sim::units::Moment;
 
 use super::fault::{self, Begin};
 use super::who::Planned;
-use crate::error::{Problems, ScenarioErrors};
-use crate::overrides::Override;
-use crate::scenario::Scenario;
-use crate::tree::Tree;
-use crate::usual::normal;
+use crate::cases::overrides::Override;
+use crate::cases::scenario::Scenario;
+use crate::document::error::{Problems, ScenarioErrors};
+use crate::document::tree::Tree;
+use crate::support::usual::normal;
 
 fn moments_of(subject: Option<&Subject>) -> Vec<&'static Moment> {
     let base = subject.and_then(|subject| subject.definition().base());

@@ -4,12 +4,12 @@ use orrery_sim::NodeId;
 
 use super::names::{builtin_base, protocol_in};
 use super::{VICTIM, fault};
-use crate::catalogue::is_builtin;
-use crate::error::{Problem, Problems};
-use crate::overrides::Override;
-use crate::scenario::Scenario;
-use crate::tree::Tree;
-use crate::usual::normal;
+use crate::cases::catalogue::is_builtin;
+use crate::cases::overrides::Override;
+use crate::cases::scenario::Scenario;
+use crate::document::error::{Problem, Problems};
+use crate::document::tree::Tree;
+use crate::support::usual::normal;
 
 /// The name and the text of each file. `build.rs` lists them.
 const FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/bases.rs"));

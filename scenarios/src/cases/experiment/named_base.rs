@@ -11,13 +11,13 @@ use super::base::{self, base_of, starts_from_base};
 use super::named::Named;
 use super::names::{builtin_registry, protocol_named};
 use super::{FaultKind, RANDOM_FAULTS, fault, short};
-use crate::catalogue::Catalogue;
-use crate::compare::{self, PROTOCOL};
-use crate::error::Problems;
-use crate::expression::sole_knob;
-use crate::overrides::Override;
-use crate::scenario::{Scenario, plain};
-use crate::tree::{Tree, Value};
+use crate::cases::catalogue::Catalogue;
+use crate::cases::compare::{self, PROTOCOL};
+use crate::cases::overrides::Override;
+use crate::cases::scenario::{Scenario, plain};
+use crate::document::error::Problems;
+use crate::document::expression::sole_knob;
+use crate::document::tree::{Tree, Value};
 
 /// The parameters by which one protocol runs different algorithms, as `mutex` does by `algorithm` and `service` by `parts`.
 pub(crate) const ALGORITHM_KEYS: [&str; 6] =

@@ -7,11 +7,11 @@ use orrery_sim::base::Base;
 
 use super::base::base_of;
 use super::named::Named;
-use crate::catalogue::Catalogue;
-use crate::scenario::Scenario;
-use crate::topics::{Entry, Kind, members_of};
-use crate::usual::{normal, synonym};
-use crate::write::quoted;
+use crate::cases::catalogue::Catalogue;
+use crate::cases::scenario::Scenario;
+use crate::cases::topics::{Entry, Kind, members_of};
+use crate::format::write::quoted;
+use crate::support::usual::{normal, synonym};
 
 /// A name that runs a base, its protocol and its title.
 type BaseName = (&'static str, &'static str, &'static str);

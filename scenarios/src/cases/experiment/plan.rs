@@ -12,10 +12,10 @@ use super::fault::{Begin, Fault, Kind, last_time, sum};
 use super::spans::{Effect, Span, Spans};
 use super::who::{Planned, Who};
 use super::{AT_WORK_KEY, VICTIM, moments};
-use crate::error::Problems;
-use crate::read::{NODES_MAX, scaled};
-use crate::scenario::Origin;
-use crate::tree::{Tree, Value};
+use crate::cases::scenario::Origin;
+use crate::document::error::Problems;
+use crate::document::tree::{Tree, Value};
+use crate::format::read::{NODES_MAX, scaled};
 
 /// When a fault without a time hits a protocol that is always at work. In a short run, it is a fifth of the run.
 const AT_WORK: Duration = Duration::from_secs(2);
@@ -61,7 +61,7 @@ pub(super) fn add(
     let who = Who {
         subject,
         nodes: document.at("nodes").and_then(Tree::as_count).filter(|nodes| *nodes <= NODES_MAX),
-        groups: crate::groups::of(document, subject),
+        groups: crate::cases::groups::of(document, subject),
         victim: victim.unwrap_or_else(|| base.map_or("n1", |base| base.target).into()),
         aliases: base.map_or(&[], |base| base.aliases),
         problems,

@@ -7,11 +7,11 @@ use serde_json::json;
 
 use super::base::{chaos, leaves_out_goals, usual};
 use super::fault_model::tolerates_no_faults;
-use crate::catalogue::is_builtin;
-use crate::overrides::Override;
-use crate::scenario::Scenario;
-use crate::tree::Tree;
-use crate::write;
+use crate::cases::catalogue::is_builtin;
+use crate::cases::overrides::Override;
+use crate::cases::scenario::Scenario;
+use crate::document::tree::Tree;
+use crate::format::write;
 
 impl Scenario {
     /// What was not checked in the runs of `case`, and how to change that. `is_idle` says that no node has sent a message.

@@ -7,10 +7,10 @@ use orrery_sim::Predicate;
 
 use super::base::base_of;
 use super::{RANDOM_FAULTS, short};
-use crate::catalogue::is_builtin;
-use crate::overrides::Override;
-use crate::scenario::Scenario;
-use crate::tree::{Tree, Value};
+use crate::cases::catalogue::is_builtin;
+use crate::cases::overrides::Override;
+use crate::cases::scenario::Scenario;
+use crate::document::tree::{Tree, Value};
 
 impl Scenario {
     /// Whether it is a built-in story, whose goals only say how that story goes.

@@ -6,11 +6,11 @@ use serde_json::json;
 
 use super::FaultKind;
 use super::base::{add_clients, starts_from_base};
-use crate::error::Problems;
-use crate::tree::{Tree, Value};
-use crate::usual::synonym;
+use crate::document::error::Problems;
+use crate::document::tree::{Tree, Value};
+use crate::support::usual::synonym;
 
-pub(crate) use crate::short_keys::{KEYS, path_of};
+pub(crate) use crate::format::short_keys::{KEYS, path_of};
 
 /// Moves the short keys of a file to their paths.
 pub(crate) fn expand(document: &mut Tree, problems: &mut Problems) {

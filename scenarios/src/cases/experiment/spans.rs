@@ -13,8 +13,8 @@ use serde_json::{Value as Json, json};
 
 use super::fault::{Begin, Fault, sum};
 use super::who::Planned;
-use crate::error::Problems;
-use crate::tree::Tree;
+use crate::document::error::Problems;
+use crate::document::tree::Tree;
 
 /// What a fault does to its node.
 #[derive(Clone, PartialEq, Eq)]

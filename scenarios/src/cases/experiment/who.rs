@@ -12,8 +12,8 @@ use serde_json::{Value as Json, json};
 
 use super::fault::Fault;
 use super::moments::role_at;
-use crate::error::{Problem, Problems};
-use crate::read::NODES_MAX;
+use crate::document::error::{Problem, Problems};
+use crate::format::read::NODES_MAX;
 
 pub(super) type Planned<T> = Result<T, Box<Problem>>;
 

@@ -19,13 +19,13 @@ use std::sync::Arc;
 use orrery_harness::report::Verdict;
 use orrery_sim::Predicate;
 
-use crate::catalogue::Catalogue;
-use crate::error::{Place, Problem, Problems, ScenarioErrors, Source};
-use crate::overrides::Override;
-use crate::scenario::Scenario;
-use crate::text::{plain, read_text};
-use crate::topics::{Entry, Index};
-use crate::tree::{Tree, parse_document};
+use crate::cases::catalogue::Catalogue;
+use crate::cases::overrides::Override;
+use crate::cases::scenario::Scenario;
+use crate::cases::topics::{Entry, Index};
+use crate::document::error::{Place, Problem, Problems, ScenarioErrors, Source};
+use crate::document::tree::{Tree, parse_document};
+use crate::support::text::{plain, read_text};
 use orrery_sim::suggest::did_you_mean;
 
 pub use builtin::{FAMILIES, Family};

@@ -6,9 +6,9 @@ use orrery_harness::case::{Checks, Goal};
 use orrery_harness::{Case, CaseError, Registry, RunOptions, Session, Subject};
 use orrery_sim::{NodeId, Predicate};
 
-use crate::catalogue::Catalogue;
-use crate::error::{Problem, Problems, ScenarioErrors};
-use crate::read::in_words_of;
+use crate::cases::catalogue::Catalogue;
+use crate::document::error::{Problem, Problems, ScenarioErrors};
+use crate::format::read::in_words_of;
 
 use super::{At, Choice, Kind, Lesson, Question, Rule, Step, Written};
 

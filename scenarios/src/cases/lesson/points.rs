@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use orrery_harness::figure::Figure;
 
-use crate::error::{Problem, Problems, ScenarioErrors};
+use crate::document::error::{Problem, Problems, ScenarioErrors};
 use orrery_sim::suggest::did_you_mean;
 
 use super::{Lesson, Prepared, Written};

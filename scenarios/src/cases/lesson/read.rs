@@ -6,10 +6,10 @@ use std::sync::Arc;
 use orrery_harness::report::Verdict;
 use orrery_sim::Predicate;
 
-use crate::error::{Place, Problem, Problems};
-use crate::overrides::Override;
-use crate::read::{Fields, list, lone_predicate, text, whole};
-use crate::tree::{Tree, Value};
+use crate::cases::overrides::Override;
+use crate::document::error::{Place, Problem, Problems};
+use crate::document::tree::{Tree, Value};
+use crate::format::read::{Fields, list, lone_predicate, text, whole};
 use orrery_sim::suggest::did_you_mean;
 
 use super::schema::{CHOICE, LESSON, SOLUTION, STEP, TASK};
@@ -117,7 +117,7 @@ fn overrides(tree: &Tree, problems: &mut Problems) -> Vec<Override> {
         problems.push(tree.problem(message).help("write `set = { servers = 7 }`"));
         return vec![];
     };
-    let change = |entry: &crate::tree::Entry| {
+    let change = |entry: &crate::document::tree::Entry| {
         let value = match entry.value.as_text() {
             Some(text) => text.to_string(),
             None => entry.value.shown().trim_matches('`').to_string(),
@@ -244,7 +244,7 @@ fn choice(tree: &Tree, problems: &mut Problems) -> Option<Choice> {
     let why = optional_text(&mut fields, "why", problems);
     let when = fields.get("when");
     let ends = fields.get("verdict");
-    let right = fields.get("right").and_then(|tree| crate::read::boolean(tree, problems));
+    let right = fields.get("right").and_then(|tree| crate::format::read::boolean(tree, problems));
     fields.finish(&CHOICE.names, problems);
     let rule = match (when, ends, right) {
         (Some(tree), None, None) => predicate(tree, problems).map(Rule::When),

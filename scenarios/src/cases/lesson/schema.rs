@@ -2,7 +2,7 @@
 
 use serde_json::{Value as Json, json};
 
-use crate::keys::declare::{keys, list, tables, text, texts};
+use crate::format::keys::declare::{keys, list, tables, text, texts};
 
 use super::read::PANES;
 

@@ -4,12 +4,12 @@ use orrery_harness::report::{Verdict, is_same_rule};
 use orrery_harness::{Case, CaseError, Registry, RunOptions, Subject};
 use orrery_sim::Predicate;
 
-use crate::catalogue::Catalogue;
-use crate::error::{Place, Problem, ScenarioErrors};
-use crate::overrides::Override;
-use crate::plan_file::PlanFile;
-use crate::scenario::Scenario;
-use crate::tree::Tree;
+use crate::cases::catalogue::Catalogue;
+use crate::cases::overrides::Override;
+use crate::cases::scenario::Scenario;
+use crate::document::error::{Place, Problem, ScenarioErrors};
+use crate::document::tree::Tree;
+use crate::format::plan_file::PlanFile;
 
 use super::place::{Prepared, reached};
 use super::{Lesson, Written};

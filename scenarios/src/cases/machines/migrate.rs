@@ -1,7 +1,7 @@
 //! Releases up to 0.1.8 had several kernels, and the parameter `kernel_revision` selected one. It is still read, and has no effect.
 
-use crate::overrides::Override;
-use crate::scenario::Scenario;
+use crate::cases::overrides::Override;
+use crate::cases::scenario::Scenario;
 
 const KEY: &str = "kernel_revision";
 

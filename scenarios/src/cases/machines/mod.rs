@@ -4,11 +4,11 @@ mod migrate;
 
 use orrery_harness::{Case, Subject};
 
-use crate::error::Problems;
-use crate::overrides::Override;
-use crate::read::{EVENT_BUDGET, has_slow_syncs};
-use crate::scenario::Scenario;
-use crate::tree::Tree;
+use crate::cases::overrides::Override;
+use crate::cases::scenario::Scenario;
+use crate::document::error::Problems;
+use crate::document::tree::Tree;
+use crate::format::read::{EVENT_BUDGET, has_slow_syncs};
 
 const USUAL_SYNC: &str = r#"{ uniform = "1ms..20ms" }"#;
 

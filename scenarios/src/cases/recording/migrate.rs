@@ -2,8 +2,8 @@
 //!
 //! Before 0.2.0, a recording did not hold the faults of its swarm. Before 0.1.8, it held no expanded scenario either.
 
-use crate::scenario::{Origin, Scenario};
-use crate::tree::Tree;
+use crate::cases::scenario::{Origin, Scenario};
+use crate::document::tree::Tree;
 
 /// The scenario as the release that is named in `engine` has read it.
 pub(super) fn as_read_by(engine: &str, scenario: Scenario) -> Scenario {

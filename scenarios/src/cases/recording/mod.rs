@@ -13,11 +13,11 @@ use orrery_harness::{Case, Registry, RunOptions};
 use orrery_sim::SimTime;
 use orrery_sim::plan::CrashLimit;
 
-use crate::error::ScenarioErrors;
-use crate::plan_file::PlanFile;
-use crate::property_test;
-use crate::scenario::Scenario;
-use crate::write::case::{Words, scenario};
+use crate::cases::scenario::Scenario;
+use crate::document::error::ScenarioErrors;
+use crate::format::plan_file::PlanFile;
+use crate::format::property_test;
+use crate::format::write::case::{Words, scenario};
 
 /// The scenario of a recording, whose `text` is in its `header`. With the header's seed, overrides and bugs, it gives the recorded case.
 ///

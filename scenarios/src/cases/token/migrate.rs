@@ -3,10 +3,10 @@
 use orrery_sim::Digest;
 
 use super::{Token, first_digits};
-use crate::overrides::Override;
-use crate::read::ONE_SEED;
-use crate::read::settings::{NUMBERS, SETTINGS};
-use crate::scenario::Scenario;
+use crate::cases::overrides::Override;
+use crate::cases::scenario::Scenario;
+use crate::format::read::ONE_SEED;
+use crate::format::read::settings::{NUMBERS, SETTINGS};
 
 /// The code of the tokens of release 0.1.0. No release has made a smaller one.
 pub(super) const OLDEST_CODE: usize = 0x2e6;

@@ -9,16 +9,16 @@ use std::str::FromStr;
 use orrery_harness::text::{shell_path, shell_word};
 use orrery_sim::Digest;
 
-use crate::catalogue::Catalogue;
-use crate::compare::COMPARE;
-use crate::error::ScenarioErrors;
-use crate::overrides::Override;
-use crate::plan_file::PlanFile;
-use crate::read::ONE_SEED;
-use crate::read::settings::{NUMBERS, SETTINGS};
-use crate::scenario::{Origin, Scenario};
-use crate::tree::{Tree, Value};
-use crate::write;
+use crate::cases::catalogue::Catalogue;
+use crate::cases::compare::COMPARE;
+use crate::cases::overrides::Override;
+use crate::cases::scenario::{Origin, Scenario};
+use crate::document::error::ScenarioErrors;
+use crate::document::tree::{Tree, Value};
+use crate::format::plan_file::PlanFile;
+use crate::format::read::ONE_SEED;
+use crate::format::read::settings::{NUMBERS, SETTINGS};
+use crate::format::write;
 
 /// The key under which a token names bugs.
 const BUG: &str = "bug";

@@ -5,9 +5,9 @@ mod table;
 
 use serde::Serialize;
 
-use crate::catalogue::Catalogue;
-use crate::lesson::Lesson;
-use crate::usual::normal;
+use crate::cases::catalogue::Catalogue;
+use crate::cases::lesson::Lesson;
+use crate::support::usual::normal;
 
 use table::{MORE, OTHER, TOPICS};
 

@@ -53,7 +53,7 @@ impl Keys {
 /// A list of keys: `"name": schema`, or `"name"("what it means alone"): schema`.
 macro_rules! keys {
     ($($name:tt $(($alone:literal))? : $schema:expr),+ $(,)?) => {
-        vec![$($crate::keys::declare::Key {
+        vec![$($crate::format::keys::declare::Key {
             name: $name,
             alone: concat!("" $(, $alone)?),
             schema: std::sync::Arc::new((|| $schema) as fn() -> serde_json::Value),
@@ -64,11 +64,11 @@ macro_rules! keys {
 /// Declares tables: `NAME("description", "required key", ..) = lists of keys;`.
 macro_rules! tables {
     ($($table:ident($about:literal $(, $required:literal)*) = $($keys:expr),+;)+) => {$(
-        pub(crate) static $table: std::sync::LazyLock<$crate::keys::declare::Keys> =
+        pub(crate) static $table: std::sync::LazyLock<$crate::format::keys::declare::Keys> =
             std::sync::LazyLock::new(|| {
-                let all: Vec<$crate::keys::declare::Key> = [$($keys),+].concat();
+                let all: Vec<$crate::format::keys::declare::Key> = [$($keys),+].concat();
                 let names = all.iter().map(|key| key.name).collect();
-                $crate::keys::declare::Keys { about: $about, required: &[$($required),*], names, all }
+                $crate::format::keys::declare::Keys { about: $about, required: &[$($required),*], names, all }
             });
     )+};
 }

@@ -8,8 +8,8 @@ use orrery_sim::ledger::{Drawn, Family};
 use super::declare::{
     Key, described, either, flag, keys, list, reference, tables, text, texts, whole,
 };
-use crate::property_test::MIX_OF_TEST;
-use crate::short_keys::Kind as FaultKind;
+use crate::format::property_test::MIX_OF_TEST;
+use crate::format::short_keys::Kind as FaultKind;
 
 /// The key, at the top level, among the parameters, in `new_version` and in `check`.
 pub(crate) const GROUPS: &str = "groups";

@@ -11,11 +11,11 @@ use serde_json::Value as Json;
 
 use orrery_sim::plan::Item;
 
-use crate::error::{Place, Problem, Problems, ScenarioErrors, Source};
-use crate::key_value::Override;
-use crate::read::{Fields, boolean, list, text, whole};
-use crate::text::{plain, read_text};
-use crate::tree::{Tree, Value, parse_document};
+use crate::document::error::{Place, Problem, Problems, ScenarioErrors, Source};
+use crate::document::tree::{Tree, Value, parse_document};
+use crate::format::key_value::Override;
+use crate::format::read::{Fields, boolean, list, text, whole};
+use crate::support::text::{plain, read_text};
 
 pub use write::PlanFileError;
 pub(crate) use write::checked;

@@ -4,10 +4,10 @@ use serde_json::Value as Json;
 
 use orrery_sim::plan::Item;
 
-use crate::error::Problems;
-use crate::read;
-use crate::write::case::item as entries;
-use crate::write::quoted;
+use crate::document::error::Problems;
+use crate::format::read;
+use crate::format::write::case::item as entries;
+use crate::format::write::quoted;
 
 use super::{Options, PlanFile};
 

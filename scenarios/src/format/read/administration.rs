@@ -2,24 +2,24 @@
 
 use orrery_harness::case::Administration;
 
-use super::Surroundings;
+use super::ReadContext;
 use super::actions::operation;
 use super::fields::{Fields, list};
 use super::state_checks::paths;
-use crate::error::Problems;
-use crate::keys;
-use crate::tree::Tree;
+use crate::document::error::Problems;
+use crate::document::tree::Tree;
+use crate::format::keys;
 
 pub(super) fn administration(
     tree: &Tree,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Option<Administration> {
     let mut fields = Fields::of(tree, "`administration`", problems)?;
     let mut administration = Administration::default();
     if let Some(requests) = fields.get("requests") {
         for request in list(requests, "`requests`", problems) {
-            administration.requests.extend(operation(request, around, problems));
+            administration.requests.extend(operation(request, context, problems));
         }
     }
     if let Some(members) = fields.get("members") {

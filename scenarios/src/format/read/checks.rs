@@ -11,13 +11,13 @@ use orrery_harness::subject::Subject;
 use orrery_harness::sweep::Column;
 use orrery_sim::ledger::Family;
 
-use crate::error::Problems;
-use crate::keys;
-use crate::property_test::case_of;
-use crate::tree::Tree;
+use crate::document::error::Problems;
+use crate::document::tree::Tree;
+use crate::format::keys;
+use crate::format::property_test::case_of;
 use orrery_sim::suggest::did_you_mean;
 
-use super::Surroundings;
+use super::ReadContext;
 use super::fields::{Fields, boolean, duration, list, one_or_more, text};
 use super::predicate::{never, predicate};
 
@@ -25,18 +25,18 @@ use super::predicate::{never, predicate};
 pub(super) fn checks(
     tree: Option<&Tree>,
     parameters: &Json,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Checks {
     let mut checks = Checks::default();
     let Some(tree) = tree else { return checks };
     let Some(mut fields) = Fields::of(tree, "`check`", problems) else { return checks };
-    let subject = around.subject;
+    let subject = context.subject;
     if let Some(always) = fields.get("always")
         && always.as_text() != Some("all")
     {
         // Parameters can add invariants. While they are wrong, an error about a name could be false.
-        let nodes = around.nodes.unwrap_or(1);
+        let nodes = context.nodes.unwrap_or(1);
         let known = subject
             .filter(|it| problems.is_empty() || it.complete_parameters(parameters, nodes).is_ok())
             .map(|it| it.invariants_with(parameters, nodes));
@@ -65,14 +65,14 @@ pub(super) fn checks(
             .for_each(|kind| checks.harmless_suspects.push(kind.into()));
     }
     add_ignored(fields.get("ignore"), &mut checks, problems);
-    for check in super::state_checks::all(&mut fields, around.parts.groups(), problems) {
+    for check in super::state_checks::all(&mut fields, context.parts.groups(), problems) {
         checks.add_state_check(check);
     }
-    add_never(fields.get("never"), &mut checks, around, problems);
+    add_never(fields.get("never"), &mut checks, context, problems);
     if let Some(history) = fields.get("history") {
         history_checks(history, &mut checks, subject, problems);
     }
-    add_goals(&mut fields, &mut checks, around, problems);
+    add_goals(&mut fields, &mut checks, context, problems);
     if let Some(sometimes) = fields.get("sometimes") {
         let of_test =
             subject.and_then(case_of).map(|test| test.checks.sometimes).unwrap_or_default();
@@ -98,12 +98,12 @@ pub(super) fn checks(
 fn add_goals(
     fields: &mut Fields<'_>,
     checks: &mut Checks,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) {
     if let Some(goals) = fields.get("goals") {
         for tree in list(goals, "`goals`", problems) {
-            let Some((goal, lasting)) = goal(tree, around, problems) else { continue };
+            let Some((goal, lasting)) = goal(tree, context, problems) else { continue };
             if let Some(lasting) = lasting {
                 checks.set_lasting(&goal.name, lasting);
             }
@@ -114,7 +114,7 @@ fn add_goals(
         }
     }
     if let Some(tree) = fields.get("converge") {
-        if !around.items.contains_key(Swarm::QUIET) {
+        if !context.items.contains_key(Swarm::QUIET) {
             let help = "add a `swarm`, or write a goal with `name`, `converge` and `after`";
             problems.push(tree.problem("the end of the faults is unknown").help(help));
         }
@@ -132,11 +132,11 @@ fn converging(tree: &Tree, problems: &mut Problems) -> Vec<String> {
 fn add_never(
     tree: Option<&Tree>,
     checks: &mut Checks,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) {
     for entry in tree.map(one_or_more).unwrap_or_default() {
-        if let Some(rule) = never(entry, around, problems) {
+        if let Some(rule) = never(entry, context, problems) {
             checks.add_never(rule);
         }
     }
@@ -278,7 +278,7 @@ fn known(tree: &Tree, what: &str, names: &[&str], problems: &mut Problems) -> Op
 
 fn goal(
     tree: &Tree,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Option<(Goal, Option<Lasting>)> {
     let mut fields = Fields::of(tree, "a goal", problems)?;
@@ -297,17 +297,19 @@ fn goal(
         problems.push(tree.problem("this goal has no name").help(help));
     }
     // A property test recognizes its own goals by their names.
-    let watch = || around.subject?.definition().watch(name?);
+    let watch = || context.subject?.definition().watch(name?);
     if when.is_none() && !converges && watch().is_none() {
         let help = "write what must happen, as in `when = \"note Elected\"`";
         problems.push(tree.problem("this goal does not say `when` it is reached").help(help));
     }
     let after = after.and_then(|tree| {
         let name = text(tree, problems)?;
-        around.check_item(name, problems, |message| tree.problem(message)).then(|| name.to_string())
+        context
+            .check_item(name, problems, |message| tree.problem(message))
+            .then(|| name.to_string())
     });
     let when = match when {
-        Some(tree) => Some(predicate(tree, around, problems)?),
+        Some(tree) => Some(predicate(tree, context, problems)?),
         None => None,
     };
     let problem = match lasting[..] {
@@ -349,7 +351,7 @@ pub(super) fn expect(tree: Option<&Tree>, problems: &mut Problems) -> Verdict {
 /// Reads `notes`.
 pub(super) fn notes(
     tree: Option<&Tree>,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Vec<Narration> {
     let mut notes = Vec::new();
@@ -358,13 +360,13 @@ pub(super) fn notes(
         let (when, say) = (fields.get("when"), fields.get("say"));
         // The scenario has already selected the notes by these keys.
         fields.mark_as_read(&[keys::WITH]);
-        super::bugs(fields.get(keys::WITHOUT_BUGS), around.subject, problems);
+        super::bugs(fields.get(keys::WITHOUT_BUGS), context.subject, problems);
         fields.finish(&keys::NOTE.names, problems);
         if when.is_none() || say.is_none() {
             let help = "write `{ when = \"note Elected\", say = \"{node} leads\" }`";
             problems.push(tree.problem("a note needs `when` and `say`").help(help));
         }
-        let when = when.and_then(|tree| predicate(tree, around, problems));
+        let when = when.and_then(|tree| predicate(tree, context, problems));
         let say = say.and_then(|tree| text(tree, problems));
         if let (Some(when), Some(say)) = (when, say) {
             notes.push(Narration { when, say: say.into() });

@@ -7,11 +7,11 @@ use orrery_harness::subject::Subject;
 use orrery_sim::registration::Workload;
 use orrery_sim::{Duration, Law};
 
-use crate::error::Problems;
-use crate::keys;
-use crate::property_test::{MIX_OF_TEST, case_of};
-use crate::rejection::Rejection;
-use crate::tree::Tree;
+use crate::document::error::Problems;
+use crate::document::rejection::Rejection;
+use crate::document::tree::Tree;
+use crate::format::keys;
+use crate::format::property_test::{MIX_OF_TEST, case_of};
 
 use super::fields::{Fields, duration, limited, list, millionths, time, whole};
 use super::law::law;
@@ -95,7 +95,7 @@ fn think(fields: &mut Fields<'_>, count: u32, problems: &mut Problems) -> Option
             rate.problem("`rate` and `think` both set the pause").help("leave one of them out"),
         );
     }
-    if matches!(rate.value, crate::tree::Value::Integer(0)) {
+    if matches!(rate.value, crate::document::tree::Value::Integer(0)) {
         return Some(Law::Constant(NEVER));
     }
     let per_megasecond = millionths(rate, problems)?;
@@ -151,7 +151,7 @@ fn workload(
         let rejection = Rejection::of(&message);
         let guilty = rejection.names().find_map(|name| table.get(name));
         let place = guilty.map_or(&clients.place, |entry| &entry.key_place);
-        problems.push(rejection.problem(|wrong| crate::error::Problem::at(place, wrong)));
+        problems.push(rejection.problem(|wrong| crate::document::error::Problem::at(place, wrong)));
     }
     Some(workload)
 }

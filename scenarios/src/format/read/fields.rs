@@ -7,17 +7,17 @@ use std::str::FromStr;
 
 use orrery_sim::{ClientId, Duration, DurationRange, NodeId, Probability, SimTime};
 
-use crate::error::{Problem, Problems};
-use crate::keys::paths_to;
-use crate::quantity::{Quantity, Ratio};
-use crate::rejection::Rejection;
-use crate::short_keys::{Kind as FaultKind, path_of};
-use crate::tree::{Entry, Table, Tree, Value};
-use crate::usual::{meant, path_meant, synonym};
+use crate::document::error::{Problem, Problems};
+use crate::document::rejection::Rejection;
+use crate::document::tree::{Entry, Table, Tree, Value};
+use crate::format::keys::paths_to;
+use crate::format::short_keys::{Kind as FaultKind, path_of};
+use crate::support::quantity::{Quantity, Ratio};
+use crate::support::usual::{meant, path_meant, synonym};
 use orrery_sim::suggest::did_you_mean;
 use orrery_sim::text::quoted_list;
 
-pub(crate) use crate::paths::one_or_more;
+pub(crate) use crate::document::paths::one_or_more;
 
 /// The name of the outermost table in messages.
 pub(crate) const SCENARIO: &str = "a scenario";

@@ -2,9 +2,9 @@
 
 use orrery_sim::{Geography, Law, Links, Topology};
 
-use crate::error::{Problem, Problems};
-use crate::keys;
-use crate::tree::{Table, Tree};
+use crate::document::error::{Problem, Problems};
+use crate::document::tree::{Table, Tree};
+use crate::format::keys;
 use orrery_sim::suggest::did_you_mean;
 
 use super::fields::{Fields, limited, list, needed, text, whole};

@@ -4,9 +4,10 @@ use std::sync::Arc;
 
 use orrery_sim::{Burst, Duration, Law, Millionths};
 
-use crate::error::{Problem, Problems};
-use crate::keys::{self, declare::Keys};
-use crate::tree::{Entry, Tree};
+use crate::document::error::{Problem, Problems};
+use crate::document::tree::{Entry, Tree};
+use crate::format::keys;
+use crate::format::keys::declare::Keys;
 use orrery_sim::suggest::did_you_mean;
 
 use super::fields::{Fields, duration, duration_range, list, millionths, needed, probability};

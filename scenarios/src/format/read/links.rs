@@ -2,9 +2,9 @@
 
 use orrery_sim::{Bandwidth, Link, Links, NodeId, Order};
 
-use crate::error::{Problem, Problems};
-use crate::keys;
-use crate::tree::{Tree, Value};
+use crate::document::error::{Problem, Problems};
+use crate::document::tree::{Tree, Value};
+use crate::format::keys;
 
 use super::fields::{Fields, boolean, list, probability};
 use super::law::{burst, law};

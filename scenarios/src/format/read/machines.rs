@@ -4,9 +4,9 @@ use orrery_harness::subject::Subject;
 use orrery_sim::plan::ActionKind;
 use orrery_sim::{Clock, Correction, DamageBudget, Disk, Duration, WallClock};
 
-use crate::error::{Problem, Problems};
-use crate::keys;
-use crate::tree::Tree;
+use crate::document::error::{Problem, Problems};
+use crate::document::tree::Tree;
+use crate::format::keys;
 
 use super::fields::{Fields, drift, duration, list, needed, probability, signed_duration, whole};
 use super::law::law;

@@ -32,12 +32,12 @@ use orrery_sim::plan::{Item, Plan};
 use orrery_sim::registration::NodeLimit;
 use orrery_sim::{Predicate, SimTime, TiePolicy, Vocabulary, vocabulary};
 
-use crate::command::{CHECKER, CLIENT, COMMAND, COMMANDS, SETUP};
-use crate::error::{Problem, Problems};
-use crate::keys::{self, GROUPS};
-use crate::plan_file::PlanFile;
-use crate::short_keys::{KEYS, Kind as FaultKind};
-use crate::tree::{Entry, Tree, Value};
+use crate::document::error::{Problem, Problems};
+use crate::document::tree::{Entry, Tree, Value};
+use crate::format::command::{CHECKER, CLIENT, COMMAND, COMMANDS, SETUP};
+use crate::format::keys::{self, GROUPS};
+use crate::format::plan_file::PlanFile;
+use crate::format::short_keys::{KEYS, Kind as FaultKind};
 use orrery_sim::suggest::did_you_mean;
 
 use names::Named;
@@ -70,7 +70,7 @@ pub(crate) struct Header {
 }
 
 /// The context that the parts of a document are read in.
-pub(crate) struct Surroundings<'a> {
+pub(crate) struct ReadContext<'a> {
     pub nodes: Option<u32>,
     pub parts: &'a Parts,
     pub clients: u32,
@@ -114,7 +114,7 @@ fn is_drawn(item: &Tree) -> bool {
     has_drawn_name && item.at("within").and_then(Tree::as_text) == Some("0s")
 }
 
-impl Surroundings<'_> {
+impl ReadContext<'_> {
     /// The names that the protocol declares.
     fn vocabulary(&self) -> Option<Vocabulary> {
         self.subject.and_then(Subject::vocabulary)
@@ -219,8 +219,11 @@ pub(crate) fn header(document: &Tree, problems: &mut Problems) -> Header {
 }
 
 fn missing(key: &str, help: &str) -> Problem {
-    Problem::at(&crate::error::Place::in_file(0..0), format!("the scenario has no `{key}`"))
-        .help(help)
+    Problem::at(
+        &crate::document::error::Place::in_file(0..0),
+        format!("the scenario has no `{key}`"),
+    )
+    .help(help)
 }
 
 /// Reads a whole document, as a case without the scenario's name and without a token. Returns `None` only if there are
@@ -266,7 +269,7 @@ pub(crate) fn case(
     let plans = plans(fields.get("plan"), plan_file, has_drawn, problems);
     // The number of nodes may be drawn. Nodes that are named must exist in every run.
     let least = swarm.as_ref().and_then(|swarm| swarm.nodes_at_least).or(nodes);
-    let around = Surroundings {
+    let context = ReadContext {
         nodes: least,
         parts,
         clients: clients.count,
@@ -276,24 +279,25 @@ pub(crate) fn case(
         others: if plan_file.is_some() && has_drawn { Others::Drawn } else { Others::None },
     };
     let PlanItems { written, own_count, places } =
-        plan_items(plans.own, plan_file, &around, problems);
+        plan_items(plans.own, plan_file, &context, problems);
     order::check(&written, stop_at, problems);
     machines::check_terminations(&written, subject, problems);
     let new_version = upgrade::new_version(&mut fields, &written, counted, subject, problems);
     let mut items: Vec<Item<Json>> = written.into_iter().map(|(item, _)| item).collect();
     let interventions = items.split_off(own_count);
-    items.extend(swarm::moments(fields.get("swarm"), &around, problems));
+    items.extend(swarm::moments(fields.get("swarm"), &context, problems));
     // Goals and notes may refer to items that a plan file removes. These items then never happen.
-    let around = Surroundings { items: plans.mentioned, ..around };
+    let context = ReadContext { items: plans.mentioned, ..context };
     let check = fields.get("check");
-    let mut checks = checks::checks(check, &parameters, &around, problems);
-    let of_test = || Some(crate::property_test::case_of(subject?)?.checks.administration.clone());
+    let mut checks = checks::checks(check, &parameters, &context, problems);
+    let of_test =
+        || Some(crate::format::property_test::case_of(subject?)?.checks.administration.clone());
     let administration = (fields.get("administration"))
-        .map_or_else(of_test, |tree| administration::administration(tree, &around, problems));
+        .map_or_else(of_test, |tree| administration::administration(tree, &context, problems));
     checks.administration = administration.unwrap_or_default();
-    fields.get("play").and_then(|tree| play::play(tree, &around, problems));
+    fields.get("play").and_then(|tree| play::play(tree, &context, problems));
     let expect = checks::expect(fields.get("expect"), problems);
-    let narration = checks::notes(fields.get("notes"), &around, problems);
+    let narration = checks::notes(fields.get("notes"), &context, problems);
     let declared = remaining_keys(subject);
     fields.finish_with(&declared, || subject.map(parameter_names).unwrap_or_default(), problems);
     let mut case = Case {
@@ -324,7 +328,7 @@ pub(crate) fn case(
         token: String::new(),
     };
     swarm::fit_outage(&mut case, document, subject);
-    if let Some(test) = subject.and_then(crate::property_test::case_of) {
+    if let Some(test) = subject.and_then(crate::format::property_test::case_of) {
         checks::inherit(&mut case, check, &test.checks);
     }
     Some(case)
@@ -343,7 +347,7 @@ fn check_keys_of_earlier_steps(
     // The header has these, and the knobs have been replaced by their values.
     fields.mark_as_read(&["format", "title", "about", "protocol", "seed", ONE_SEED]);
     fields.mark_as_read(&["knobs", SETTINGS, NUMBERS]);
-    if let Some(flag) = fields.get(crate::folders::RELATIVE_FOLDERS) {
+    if let Some(flag) = fields.get(crate::format::folders::RELATIVE_FOLDERS) {
         boolean(flag, problems);
     }
     // At this point, the command of a protocol that takes one has been moved to its parameters.
@@ -417,13 +421,13 @@ struct PlanItems<'t> {
 fn plan_items<'t>(
     own: Option<&'t Tree>,
     plan_file: Option<&'t PlanFile>,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> PlanItems<'t> {
-    let mut written = plan::items(own, around, problems);
+    let mut written = plan::items(own, context, problems);
     let own_count = written.len();
     let places = plan::places(&written, problems);
-    let others = plan::items(plan_file.map(|file| &file.items), around, problems);
+    let others = plan::items(plan_file.map(|file| &file.items), context, problems);
     plan::no_places(&others, problems);
     written.extend(others);
     PlanItems { written, own_count, places }
@@ -476,7 +480,7 @@ fn plans<'t>(
 }
 
 /// Surroundings without a scenario, which accept every name.
-const ANYTHING: Surroundings<'_> = Surroundings {
+const ANYTHING: ReadContext<'_> = ReadContext {
     nodes: None,
     parts: Parts::NONE,
     clients: u32::MAX,

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use orrery_harness::case::Swarm;
 
-use crate::error::Problems;
-use crate::tree::{Tree, Value};
+use crate::document::error::Problems;
+use crate::document::tree::{Tree, Value};
 
 use super::actions::{WORDS, has_node};
 

@@ -7,8 +7,8 @@ use serde_json::Value as Json;
 use orrery_sim::SimTime;
 use orrery_sim::plan::{Action, Item, Target, Trigger};
 
-use crate::error::{Place, Problem, Problems};
-use crate::tree::Tree;
+use crate::document::error::{Place, Problem, Problems};
+use crate::document::tree::Tree;
 
 use super::plan::Written;
 
@@ -147,7 +147,7 @@ fn shown(item: &Item<Json>) -> String {
 /// The place of an item's trigger in the file.
 fn trigger_place(tree: &Tree) -> Place {
     let table = tree.as_table();
-    let found = crate::keys::TRIGGERS.iter().find_map(|key| table?.get(key));
+    let found = crate::format::keys::TRIGGERS.iter().find_map(|key| table?.get(key));
     found.map_or_else(|| tree.place.clone(), |entry| entry.value.place.clone())
 }
 

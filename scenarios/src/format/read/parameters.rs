@@ -5,10 +5,10 @@ use serde_json::Value as Json;
 use orrery_harness::subject::Subject;
 
 use super::fields::{MOVE_UP, explained};
-use crate::error::{Problem, Problems};
-use crate::rejection::Rejection;
-use crate::short_keys::{Kind as FaultKind, path_of};
-use crate::tree::{Entry, Table, Tree, Value};
+use crate::document::error::{Problem, Problems};
+use crate::document::rejection::Rejection;
+use crate::document::tree::{Entry, Table, Tree, Value};
+use crate::format::short_keys::{Kind as FaultKind, path_of};
 
 /// The parameters with all defaults filled in, if they are valid.
 pub(super) fn parameters(

@@ -6,8 +6,8 @@ use orrery_sim::NodeId;
 use orrery_sim::groups::Groups;
 use orrery_sim::suggest::did_you_mean;
 
-use crate::error::Problems;
-use crate::tree::Tree;
+use crate::document::error::Problems;
+use crate::document::tree::Tree;
 
 use super::fields::{node, one_or_more};
 

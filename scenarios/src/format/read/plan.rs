@@ -8,12 +8,12 @@ use orrery_sim::Duration;
 use orrery_sim::plan::{Action, Item, Trigger};
 use orrery_sim::predicate::EventKind;
 
-use crate::error::{Problem, Problems};
-use crate::keys::{ITEM, TRIGGERS};
-use crate::tree::{Entry, Table, Tree};
-use crate::usual::meant;
+use crate::document::error::{Problem, Problems};
+use crate::document::tree::{Entry, Table, Tree};
+use crate::format::keys::{ITEM, TRIGGERS};
+use crate::support::usual::meant;
 
-use super::Surroundings;
+use super::ReadContext;
 use super::actions::{WORDS, action, crash_inside_problem};
 use super::fields::{duration, explained, in_order, list, text, time, whole};
 use super::predicate::predicate;
@@ -29,14 +29,14 @@ pub(super) type Written<'t> = Vec<(Item<Json>, &'t Tree)>;
 /// Reads a list of items. Items with problems are omitted and reported.
 pub(super) fn items<'t>(
     tree: Option<&'t Tree>,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Written<'t> {
     let written = tree.map(|tree| list(tree, "`plan`", problems)).unwrap_or_default();
-    written.iter().filter_map(|tree| Some((item(tree, around, problems)?, tree))).collect()
+    written.iter().filter_map(|tree| Some((item(tree, context, problems)?, tree))).collect()
 }
 
-fn item(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Option<Item<Json>> {
+fn item(tree: &Tree, context: &ReadContext<'_>, problems: &mut Problems) -> Option<Item<Json>> {
     let Some(table) = tree.as_table() else {
         let message = format!("an item of the plan is a table, not {}", tree.kind());
         problems.push(tree.problem(message).help("write `{ at = \"2s\", crash = \"n1\" }`"));
@@ -47,7 +47,7 @@ fn item(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Opti
     let within = table.get("within").and_then(|entry| duration(&entry.value, problems));
     let triggers = entries(table, &TRIGGERS);
     let trigger = match triggers.as_slice() {
-        [entry] => trigger(entry, around, problems),
+        [entry] => trigger(entry, context, problems),
         [] if TRIGGERS.iter().any(|key| corrected.contains(key)) => None,
         [] => {
             let help = "say when it happens: `at = \"2s\"`, `after = \"ITEM + 1s\"`, \
@@ -67,7 +67,7 @@ fn item(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Opti
     };
     let actions = entries(table, &WORDS);
     let action = match actions.as_slice() {
-        [entry] => action(entry, around, problems).map(|action| (action, *entry)),
+        [entry] => action(entry, context, problems).map(|action| (action, *entry)),
         [] if WORDS.iter().any(|key| corrected.contains(key)) => None,
         [] => {
             let help = "write one such as `crash = \"n1\"`, `restart = \"n1\"`, `cut = \"halves\"` or `heal = \"all\"`";
@@ -141,17 +141,17 @@ fn unknown_keys(table: &Table, problems: &mut Problems) -> Vec<&'static str> {
     corrected
 }
 
-fn trigger(entry: &Entry, around: &Surroundings<'_>, problems: &mut Problems) -> Option<Trigger> {
+fn trigger(entry: &Entry, context: &ReadContext<'_>, problems: &mut Problems) -> Option<Trigger> {
     match entry.key.as_str() {
         "at" => time(&entry.value, problems).map(Trigger::At),
-        "when" => predicate(&entry.value, around, problems).map(Trigger::When),
+        "when" => predicate(&entry.value, context, problems).map(Trigger::When),
         "behind" => whole(&entry.value, 0, problems).map(Trigger::Behind),
-        _ => after(&entry.value, around, problems),
+        _ => after(&entry.value, context, problems),
     }
 }
 
 /// `ITEM`, or `ITEM + DURATION` with any number of summands.
-fn after(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Option<Trigger> {
+fn after(tree: &Tree, context: &ReadContext<'_>, problems: &mut Problems) -> Option<Trigger> {
     let written = text(tree, problems)?;
     // A `-` inside a name is part of the name. One after a space is a sign.
     let ends = [written.find('+'), written.find(" -")];
@@ -159,7 +159,7 @@ fn after(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Opt
     let item = written[..end].trim();
     let start = written.find(item).unwrap_or(0);
     let problem = |message| tree.problem_in(&(start..start + item.len()), message);
-    let is_there = around.check_item(item, problems, problem);
+    let is_there = context.check_item(item, problems, problem);
     let mut nanos: i128 = 0;
     let mut rest = written[end..].trim_start();
     let signs = written.len() - rest.len();

@@ -2,13 +2,13 @@
 
 use orrery_harness::play::{FreePlay, Request};
 
-use crate::error::Problems;
-use crate::keys;
-use crate::tree::Tree;
+use crate::document::error::Problems;
+use crate::document::tree::Tree;
+use crate::format::keys;
 
 use super::actions::operation;
 use super::fields::{Fields, list, needed, text};
-use super::{ANYTHING, Surroundings};
+use super::{ANYTHING, ReadContext};
 
 const EXAMPLE: &str = r#"write `{ label = "read x", operation = { Get = { key = "x" } } }`"#;
 
@@ -19,22 +19,22 @@ pub(crate) fn free_play(document: &Tree) -> Option<FreePlay> {
 
 pub(super) fn play(
     tree: &Tree,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Option<FreePlay> {
     let mut fields = Fields::of(tree, "`play`", problems)?;
     let mut play = FreePlay::default();
     play.needs = fields.get("needs").and_then(|tree| text(tree, problems)).map(String::from);
     if let Some(tree) = fields.get("linearizable") {
-        super::checks::linearizable_model(tree, around.subject, problems);
+        super::checks::linearizable_model(tree, context.subject, problems);
         play.linearizable = tree.as_text().map(String::from);
     }
     let lists = [("requests", &mut play.requests), ("node_requests", &mut play.node_requests)];
     for (key, requests) in lists {
         let Some(tree) = fields.get(key) else { continue };
         let trees = list(tree, &format!("`{key}`"), problems).iter();
-        *requests = trees.filter_map(|tree| request(tree, around, problems)).collect();
-        if around.clients == 0 && !requests.is_empty() {
+        *requests = trees.filter_map(|tree| request(tree, context, problems)).collect();
+        if context.clients == 0 && !requests.is_empty() {
             let help = "write `clients = { count = 1 }`";
             problems.push(tree.problem("these requests have no client").help(help));
         }
@@ -43,10 +43,10 @@ pub(super) fn play(
     Some(play)
 }
 
-fn request(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Option<Request> {
+fn request(tree: &Tree, context: &ReadContext<'_>, problems: &mut Problems) -> Option<Request> {
     let mut fields = Fields::of(tree, "a request", problems)?;
     let label = needed(&mut fields, "label", tree, EXAMPLE, problems);
     let asked = needed(&mut fields, "operation", tree, EXAMPLE, problems);
     fields.finish(&keys::REQUEST.names, problems);
-    Some(Request::new(text(label?, problems)?, operation(asked?, around, problems)?))
+    Some(Request::new(text(label?, problems)?, operation(asked?, context, problems)?))
 }

@@ -4,42 +4,42 @@ use orrery_harness::never::Never;
 use orrery_sim::predicate::{PredicateError, Who};
 use orrery_sim::{Predicate, Vocabulary};
 
-use crate::error::{Problem, Problems};
-use crate::tree::Tree;
+use crate::document::error::{Problem, Problems};
+use crate::document::tree::Tree;
 
-use super::Surroundings;
+use super::ReadContext;
 use super::fields::{is_in_run, text};
 
 /// Reads a predicate. It may refer only to nodes, clients and items that the scenario has.
 pub(super) fn predicate(
     tree: &Tree,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Option<Predicate> {
     let written = text(tree, problems)?;
-    let read = Predicate::parse(&around.parts.groups().with_padded_ids(written));
-    let predicate = in_words_of(around.vocabulary().as_ref(), read, tree, problems)?;
+    let read = Predicate::parse(&context.parts.groups().with_padded_ids(written));
+    let predicate = in_words_of(context.vocabulary().as_ref(), read, tree, problems)?;
     for name in predicate.names() {
         let problem = |message| tree.problem_in(&name.span, message);
         match &name.who {
             Who::Node(node) => {
-                is_in_run(*node, around.nodes, problems, problem);
+                is_in_run(*node, context.nodes, problems, problem);
             }
-            Who::Client(client) if around.clients < client.0 => {
+            Who::Client(client) if context.clients < client.0 => {
                 let help =
-                    format!("the scenario has {} clients: raise `clients.count`", around.clients);
+                    format!("the scenario has {} clients: raise `clients.count`", context.clients);
                 problems.push(problem(format!("there is no {client}")).help(help));
             }
             Who::ItemNode(item) => {
-                around.check_item_node(item, problems, problem);
+                context.check_item_node(item, problems, problem);
             }
             // As in `role = "worker"`, which means no node.
             Who::Role(role) if written.contains(&format!("{role:?}")) => {}
             // As in `deliver to worker`, which means any node of the group.
             Who::Role(role)
-                if around.parts.groups().named(role).is_ok()
+                if context.parts.groups().named(role).is_ok()
                     && !written.contains(&format!("{role}.")) => {}
-            Who::Role(role) if let Some(help) = around.parts.groups().correction_of(role) => {
+            Who::Role(role) if let Some(help) = context.parts.groups().correction_of(role) => {
                 problems.push(problem(format!("`{role}` is not a node")).help(help));
             }
             Who::Client(_) | Who::Role(_) => {}
@@ -65,14 +65,14 @@ pub(crate) fn in_words_of(
 /// Reads an entry of `check.never`.
 pub(super) fn never(
     tree: &Tree,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Option<Never> {
-    let nodes = around.nodes.unwrap_or(u32::MAX);
+    let nodes = context.nodes.unwrap_or(u32::MAX);
     let written = text(tree, problems)?;
-    let groups = around.parts.groups();
+    let groups = context.parts.groups();
     let parse =
-        |text: &str| Never::parse(text, around.vocabulary().as_ref(), nodes, around.clients);
+        |text: &str| Never::parse(text, context.vocabulary().as_ref(), nodes, context.clients);
     // Only an error needs the columns of the file. The text of a rule becomes its name.
     let read =
         parse(&groups.with_ids(written)).or_else(|_| parse(&groups.with_padded_ids(written)));

@@ -1,9 +1,9 @@
 //! Reads `settings` and `numbers`: what a scenario invites people to change, and what shows the effect.
 
 use super::fields::{Fields, list, mismatch, needed, text};
-use crate::error::{Place, Problems};
-use crate::keys;
-use crate::tree::Tree;
+use crate::document::error::{Place, Problems};
+use crate::document::tree::Tree;
+use crate::format::keys;
 
 /// The key of the settings.
 pub(crate) const SETTINGS: &str = "settings";

@@ -1,7 +1,7 @@
 //! Reads sizes in bytes, and rates.
 
-use crate::error::Problems;
-use crate::tree::Tree;
+use crate::document::error::Problems;
+use crate::document::tree::Tree;
 
 use super::fields::{mismatch, scaled};
 

@@ -4,9 +4,9 @@ use orrery_harness::case::{LogFields, StateCheck};
 use orrery_sim::groups::Groups;
 
 use super::fields::{Fields, one_or_more, text, whole};
-use crate::error::{Problem, Problems};
-use crate::keys::{self, GROUPS};
-use crate::tree::{Entry, Tree};
+use crate::document::error::{Problem, Problems};
+use crate::document::tree::{Entry, Tree};
+use crate::format::keys::{self, GROUPS};
 
 const LOG_KEYS: [&str; 4] = ["log", "committed", "compacted", "first_index"];
 

@@ -8,11 +8,11 @@ use orrery_sim::ledger::{Drawn, Family};
 use orrery_sim::plan::Item;
 use orrery_sim::{Duration, DurationRange, SimTime};
 
-use crate::error::Problems;
-use crate::keys;
-use crate::tree::{Tree, Value};
+use crate::document::error::Problems;
+use crate::document::tree::{Tree, Value};
+use crate::format::keys;
 
-use super::Surroundings;
+use super::ReadContext;
 use super::fields::{
     Fields, boolean, drift, duration, duration_range, limited, list, probability, time,
 };
@@ -119,13 +119,13 @@ fn check_aimed(fields: &mut Fields<'_>, problems: &mut Problems) {
 /// Reads `moments` of the swarm `tree`, as the plan items that aim its faults at these moments.
 pub(super) fn moments(
     tree: Option<&Tree>,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Vec<Item<Json>> {
     let Some(entry) = tree.and_then(|tree| tree.as_table()?.get("moments")) else { return vec![] };
     let written = list(&entry.value, "`moments`", problems);
     let read = |tree: &Tree| {
-        let moment = predicate(tree, around, problems)?;
+        let moment = predicate(tree, context, problems)?;
         if moment.event.is_none() {
             let help = "begin with an event, as in `note Elected` or `become leader`";
             problems

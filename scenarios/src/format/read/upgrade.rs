@@ -8,8 +8,8 @@ use orrery_harness::upgrade::NewVersion;
 use super::fields::{Fields, boolean};
 use super::parameters::parameters;
 use super::plan::Written;
-use crate::error::{Problem, Problems};
-use crate::tree::{Entry, Tree, Value};
+use crate::document::error::{Problem, Problems};
+use crate::document::tree::{Entry, Tree, Value};
 
 /// The key in a swarm.
 pub(super) const ROLLBACKS: &str = "rollbacks";

@@ -9,7 +9,7 @@ use super::{
     burst, drift, duration, json, law, list, probability, quoted, signed_duration, span, table,
     time,
 };
-use crate::keys::{CLOCK_ACTION, CUT, DISK_ACTION, DISTURBANCE, FILTER, FLAPPING, ONE_WAY};
+use crate::format::keys::{CLOCK_ACTION, CUT, DISK_ACTION, DISTURBANCE, FILTER, FLAPPING, ONE_WAY};
 
 /// A node, a role, or the node of an item, without quotes.
 pub(crate) fn target(target: &Target) -> String {

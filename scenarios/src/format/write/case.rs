@@ -15,11 +15,12 @@ use super::{
     action, burst, drift, duration, json, law, list, probability, quoted, signed_duration, table,
     time, trigger,
 };
-use crate::expression::mentions_knob;
-use crate::folders::RELATIVE_FOLDERS;
-use crate::keys::{self, CHECK, SCENARIO, declare::Keys};
-use crate::property_test::MIX_OF_TEST;
-use crate::read::{EVENT_BUDGET, has_slow_syncs};
+use crate::document::expression::mentions_knob;
+use crate::format::folders::RELATIVE_FOLDERS;
+use crate::format::keys::declare::Keys;
+use crate::format::keys::{self, CHECK, SCENARIO};
+use crate::format::property_test::MIX_OF_TEST;
+use crate::format::read::{EVENT_BUDGET, has_slow_syncs};
 
 /// The parts of the file that are not in the case.
 pub(crate) struct Words<'a> {

@@ -11,8 +11,9 @@ use serde_json::Value as Json;
 use orrery_sim::plan::Trigger;
 use orrery_sim::{Burst, Duration, DurationRange, Law, Millionths, Probability, SimTime};
 
-use crate::keys::{self, LAW, declare::Keys};
-use crate::tree::{Tree, Value};
+use crate::document::tree::{Tree, Value};
+use crate::format::keys::declare::Keys;
+use crate::format::keys::{self, LAW};
 
 pub(crate) use actions::{action, target};
 

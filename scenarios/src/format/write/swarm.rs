@@ -5,7 +5,7 @@ use orrery_sim::Predicate;
 use orrery_sim::ledger::{Drawn, Family};
 
 use super::{drift, duration, list, probability, quoted, time};
-use crate::keys::SWARM;
+use crate::format::keys::SWARM;
 
 /// The table of the swarm of `case`, with the keys that a test sets.
 pub(crate) fn swarm(case: &Case, moments: &[Predicate]) -> Option<String> {

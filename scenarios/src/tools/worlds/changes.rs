@@ -7,7 +7,7 @@ use orrery_harness::Case;
 use orrery_sim::Duration;
 
 use super::{Alternatives, NODES, of_protocol, set};
-use crate::overrides::Override;
+use crate::cases::overrides::Override;
 
 /// The names that can change, each with its values. Without values, they follow from the value in the scenario.
 #[derive(Default)]

@@ -15,11 +15,11 @@ use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
 
 use self::changes::Changes;
 use self::name::Algorithm;
-use crate::catalogue::Catalogue;
-use crate::compare::COMPARE;
-use crate::error::ScenarioErrors;
-use crate::overrides::Override;
-use crate::scenario::Scenario;
+use crate::cases::catalogue::Catalogue;
+use crate::cases::compare::COMPARE;
+use crate::cases::overrides::Override;
+use crate::cases::scenario::Scenario;
+use crate::document::error::ScenarioErrors;
 
 /// What may vary in the protocols that come with Orrery.
 const DECLARED: &str = include_str!("../../../worlds.toml");
@@ -379,7 +379,7 @@ fn of_protocol(protocol: &str) -> impl Iterator<Item = Declared> {
 }
 
 fn set(key: &str, value: &serde_json::Value) -> Override {
-    Override { key: key.into(), value: crate::write::json(value) }
+    Override { key: key.into(), value: crate::format::write::json(value) }
 }
 
 fn declared(protocol: &str) -> Vec<Alternatives> {

@@ -4,11 +4,11 @@ use orrery_harness::{Case, Registry};
 use serde_json::Value as Json;
 
 use super::{Worlds, candidates};
-use crate::catalogue::Catalogue;
-use crate::error::ScenarioErrors;
-use crate::experiment::{ALGORITHM_KEYS, RANDOM_FAULTS};
-use crate::overrides::Override;
-use crate::scenario::Scenario;
+use crate::cases::catalogue::Catalogue;
+use crate::cases::experiment::{ALGORITHM_KEYS, RANDOM_FAULTS};
+use crate::cases::overrides::Override;
+use crate::cases::scenario::Scenario;
+use crate::document::error::ScenarioErrors;
 
 /// The parameters that select an algorithm, with their values. Without any, each algorithm will do.
 #[derive(Default)]

@@ -6,7 +6,7 @@ use orrery_harness::Case;
 use orrery_harness::hunt::Survey;
 
 use super::{NODES, Worlds, stream};
-use crate::compare::COMPARE;
+use crate::cases::compare::COMPARE;
 
 /// The most worlds that are built in the search for one visit.
 const TRIES: usize = 8;

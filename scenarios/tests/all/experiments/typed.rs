@@ -13,15 +13,15 @@ use super::overrides;
 use crate::support::{case, case_of, load, run};
 
 /// An action that has changed something: its time in milliseconds, its word, and its node or 0.
-type Deed = (u64, &'static str, u32);
+type ActionRecord = (u64, &'static str, u32);
 
-fn deeds(case: &Case) -> (BTreeSet<Deed>, Verdict) {
+fn actions(case: &Case) -> (BTreeSet<ActionRecord>, Verdict) {
     let definition = registry().get(&case.protocol).unwrap().shared_definition();
     let mut runner = Runner::new(&*definition, case, &RunOptions::default()).unwrap();
-    let mut deeds = BTreeSet::new();
+    let mut actions = BTreeSet::new();
     while runner.step() {
         let world = runner.world();
-        if let Event::Deed(outcome) = &world.last().event
+        if let Event::Action(outcome) = &world.last().event
             && let Some(item) = outcome.item
             && outcome.changed
             && item < case.plan.items.len()
@@ -29,10 +29,10 @@ fn deeds(case: &Case) -> (BTreeSet<Deed>, Verdict) {
                 .contains(&outcome.word)
         {
             let node = outcome.node.map_or(0, |id| id.0);
-            deeds.insert((world.now().as_nanos() / 1_000_000, outcome.word, node));
+            actions.insert((world.now().as_nanos() / 1_000_000, outcome.word, node));
         }
     }
-    (deeds, runner.conclude().verdict)
+    (actions, runner.conclude().verdict)
 }
 
 fn refusal(name: &str, settings: &[&str]) -> String {
@@ -64,7 +64,7 @@ impl Typed {
         }
     }
 
-    fn deeds(&self) -> [Deed; 2] {
+    fn actions(&self) -> [ActionRecord; 2] {
         let (begin, end, node) = match self.kind {
             "crash" => ("crash", "restart", self.node),
             "pause" => ("pause", "resume", self.node),
@@ -100,7 +100,7 @@ fn the_faults_of_a_run_are_those_that_were_typed() {
     let mut errors = vec![];
     for name in catalogue.base_names() {
         let plain = case(name, &[]);
-        let (own, verdict) = deeds(&plain);
+        let (own, verdict) = actions(&plain);
         assert_eq!((own, verdict), (BTreeSet::new(), Verdict::Pass), "{name}");
         let mut kinds = vec!["crash", "pause", "loss", "latency"];
         kinds.extend((plain.nodes > 1).then_some("partition"));
@@ -118,8 +118,8 @@ fn the_faults_of_a_run_are_those_that_were_typed() {
         let result = TestRunner::new(config).run(&shuffled, |(faults, options, seed)| {
             let set = overrides(&options.iter().map(String::as_str).collect::<Vec<_>>());
             let case = load(name).case(&registry(), Some(seed), &set, &[]);
-            let (happened, verdict) = deeds(&case.map_err(|it| TestCaseError::fail(it.plain()))?);
-            let typed: BTreeSet<Deed> = faults.iter().flat_map(Typed::deeds).collect();
+            let (happened, verdict) = actions(&case.map_err(|it| TestCaseError::fail(it.plain()))?);
+            let typed: BTreeSet<ActionRecord> = faults.iter().flat_map(Typed::actions).collect();
             if verdict == Verdict::Fail && !load(name).outside_fault_model(&set).is_empty() {
                 prop_assert!(happened.is_subset(&typed), "{happened:?}");
             } else {
@@ -133,10 +133,10 @@ fn the_faults_of_a_run_are_those_that_were_typed() {
     assert!(errors.is_empty(), "{}", errors.join("\n"));
 }
 
-/// The deeds of a short run of Raft.
-fn of_raft(faults: &[&str]) -> Vec<Deed> {
+/// The actions of a short run of Raft.
+fn of_raft(faults: &[&str]) -> Vec<ActionRecord> {
     let quiet = ["clients=0", "duration=1s"];
-    deeds(&case("raft", &[&quiet, faults].concat())).0.into_iter().collect()
+    actions(&case("raft", &[&quiet, faults].concat())).0.into_iter().collect()
 }
 
 #[test]
@@ -147,7 +147,7 @@ fn an_overlap_ends_with_the_outer_fault() {
     assert_eq!(of_raft(&chain), [(100, "crash", 2), (400, "restart", 2)]);
     assert_eq!(of_raft(&["faults.crash=n2@100ms", "faults.wipe=n2@200ms"]), [(100, "crash", 2)]);
     let of_role = of_raft(&["faults.pause=all@400ms..800ms", "faults.pause=leader@500ms..600ms"]);
-    assert!(of_role.iter().all(|deed| [400, 800].contains(&deed.0)), "{of_role:?}");
+    assert!(of_role.iter().all(|action| [400, 800].contains(&action.0)), "{of_role:?}");
     let apart = ["faults.pause=n2@100ms..200ms", "faults.pause=n2@200ms..300ms"];
     assert_eq!(of_raft(&apart).len(), 4);
 
@@ -176,8 +176,8 @@ fn a_restart_finds_the_crashes_of_the_options_and_of_the_file() {
     );
     // Without a crash, each restart reboots the usual victim.
     assert_eq!(of_raft(&["faults.restart=400ms", "faults.restart=900ms"]).len(), 4);
-    let scripted = deeds(&case("raft/leader-crash", &["faults.restart=3s", "clients=0"])).0;
-    let words: Vec<_> = scripted.iter().map(|deed| (deed.0, deed.1)).collect();
+    let scripted = actions(&case("raft/leader-crash", &["faults.restart=3s", "clients=0"])).0;
+    let words: Vec<_> = scripted.iter().map(|action| (action.0, action.1)).collect();
     assert_eq!(words, [(2000, "crash"), (3000, "restart")]);
 }
 
@@ -216,7 +216,7 @@ fn a_moment_that_never_comes_is_an_error() {
 fn a_participant_crashes_at_its_vote_and_not_after_the_decision() {
     let first = |who: &str| {
         let fault = format!("faults.crash={who}@voted");
-        deeds(&case("2pc", &[&fault, "duration=1s"])).0.first().unwrap().0
+        actions(&case("2pc", &[&fault, "duration=1s"])).0.first().unwrap().0
     };
     assert_eq!(first("participant"), first("coordinator"));
 }

@@ -76,7 +76,7 @@ fn drawn_crashes_spare_the_others_while_a_vr_replica_recovers() {
         case.plan.crash_limit = Some(CrashLimit { items, nodes });
         let mut runner = start(&case);
         while !runner.world().undone_items().is_empty() && runner.step() {}
-        let Event::Deed(outcome) = &runner.world().last().event else { panic!("no fault") };
+        let Event::Action(outcome) = &runner.world().last().event else { panic!("no fault") };
         assert_eq!(
             (outcome.word, outcome.node, outcome.item),
             (action.word(), Some(NodeId(2)), Some(3))

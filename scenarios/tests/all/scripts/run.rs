@@ -119,8 +119,8 @@ fn predicate(runner: &Runner, text: &str) -> Result<Predicate, String> {
 /// The faults, notes and responses of the last event.
 fn trace_lines(runner: &Runner) -> Vec<String> {
     let (world, mut lines) = (runner.world(), vec![]);
-    if let Event::Deed(_) = world.last().event {
-        lines.push(describe::row(world, describe::Told::default()).title);
+    if let Event::Action(_) = world.last().event {
+        lines.push(describe::row(world, describe::Annotations::default()).title);
     }
     facts(world, &mut |fact| {
         use EventKind::{Complete, Fail, Note, Unknown};

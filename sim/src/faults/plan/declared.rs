@@ -175,7 +175,7 @@ actions! {
     "disconnect" Disconnect(
         /// Which links.
         links: Cut as Cut = Cut::Halves
-    ) => Some(Family::Disconnect), event: Some(EventKind::Deed(ActionKind::Disconnect)), is_offered: true;
+    ) => Some(Family::Disconnect), event: Some(EventKind::Action(ActionKind::Disconnect)), is_offered: true;
 
     /// The messages that match are lost, damaged, duplicated or delayed, until the item is healed.
     "disturb" Disturb(

@@ -239,7 +239,7 @@ impl<'t> Parser<'t> {
         match self.advance() {
             Token::Word(word) if as_node_or_client(word) => {
                 let place = match kind {
-                    EventKind::Deed(_) => "on`, `from` or `to",
+                    EventKind::Action(_) => "on`, `from` or `to",
                     _ if kind.has_link() => "from` or `to",
                     _ => "on` or `by",
                 };

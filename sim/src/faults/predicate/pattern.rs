@@ -11,7 +11,7 @@ macro_rules! kinds {
         pub enum EventKind {
             $($(#[$doc])* $kind,)*
             /// The plan, or a person, did something that has no kind of its own here.
-            Deed(ActionKind),
+            Action(ActionKind),
         }
 
         impl EventKind {
@@ -22,7 +22,7 @@ macro_rules! kinds {
             pub const fn word(self) -> &'static str {
                 match self {
                     $(Self::$kind => $word,)*
-                    Self::Deed(kind) => kind.word(),
+                    Self::Action(kind) => kind.word(),
                 }
             }
         }
@@ -107,7 +107,7 @@ impl EventKind {
     /// All of them.
     pub fn all() -> impl Iterator<Item = Self> {
         let events = ActionKind::ALL.iter().filter_map(|kind| kind.traits().event);
-        let actions = events.filter(|event| matches!(event, Self::Deed(_)));
+        let actions = events.filter(|event| matches!(event, Self::Action(_)));
         Self::ALL.iter().copied().chain(actions)
     }
 
@@ -128,7 +128,7 @@ impl EventKind {
                 | Self::Disturb
                 | Self::Heal
                 | Self::Hold
-                | Self::Deed(_)
+                | Self::Action(_)
         )
     }
 

@@ -14,7 +14,7 @@ use crate::support::id::NodeId;
 use crate::time::clock::WallClock;
 use crate::time::{LocalTime, SimTime, WallTime};
 
-use super::{Choices, LoneNode, Outside, Surroundings};
+use super::{Choices, Environment, LoneNode, Outside};
 
 /// What a node's clocks show during one call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,7 +36,7 @@ impl Readings {
 /// One life of a node, from a start to a crash. It draws what the same node draws in a world with the same seed.
 pub struct Driver<N: Node> {
     lone: LoneNode<N>,
-    surroundings: Surroundings,
+    environment: Environment,
     stream: Stream,
     deadlines: BTreeMap<<N::Protocol as Protocol>::Timer, LocalTime>,
     /// How many of the open syncs the caller has taken.
@@ -47,15 +47,15 @@ impl<P: Protocol, N: Node<Protocol = P>> Driver<N> {
     /// Starts a node after `incarnation` earlier starts, with the records of its disk and their position.
     pub fn start(
         (id, incarnation, config): (NodeId, u32, P::Config),
-        (surroundings, seed): (Surroundings, u64),
+        (environment, seed): (Environment, u64),
         (records, issued): (Vec<P::Record>, Position),
         readings: Readings,
     ) -> (Self, Outside<P>) {
-        surroundings.randomness.replace(Randomness::new(seed));
+        environment.randomness.replace(Randomness::new(seed));
         let journal = Journal::recovered(records, issued);
         let lone = LoneNode { incarnation, journal, issued, ..LoneNode::new(id, config) };
         let stream = Stream::new(StreamId::new(Domain::Node, id.0, incarnation));
-        let mut driver = Self { lone, surroundings, stream, deadlines: BTreeMap::new(), taken: 0 };
+        let mut driver = Self { lone, environment, stream, deadlines: BTreeMap::new(), taken: 0 };
         let outside = driver.run(readings, false, Outside::default(), N::on_start);
         (driver, outside)
     }
@@ -109,12 +109,12 @@ impl<P: Protocol, N: Node<Protocol = P>> Driver<N> {
         mut outside: Outside<P>,
         handler: impl FnOnce(Start<'_, P>, &mut Context<'_, P>) -> N,
     ) -> Outside<P> {
-        let Self { lone, surroundings, stream, deadlines, .. } = self;
+        let Self { lone, environment, stream, deadlines, .. } = self;
         lone.clock.local = readings.local;
         let wall_clocks = vec![readings.wall_at(lone.id, SimTime::ZERO); lone.id.index() + 1];
         let real = Some((stream, &wall_clocks[..]));
         let (node, effects) =
-            lone.with_context(surroundings, &Choices::default(), real, is_first, handler);
+            lone.with_context(environment, &Choices::default(), real, is_first, handler);
         for effect in &effects {
             if let Effect::SetTimer { timer, deadline } = effect {
                 deadlines.insert(timer.clone(), *deadline);

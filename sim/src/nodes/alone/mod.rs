@@ -27,14 +27,14 @@ pub use choices::{Choices, StoppedClock};
 
 /// What all nodes of a run share.
 #[derive(Clone, Debug)]
-pub struct Surroundings {
+pub struct Environment {
     node_count: u32,
     topology: Topology,
     bugs: Bugs,
     randomness: RefCell<Randomness>,
 }
 
-impl Surroundings {
+impl Environment {
     /// The surroundings of a run with `node_count` nodes.
     pub fn new(node_count: u32, topology: Topology, bugs: Bugs) -> Self {
         // Nothing is drawn from this source.
@@ -168,7 +168,7 @@ impl<N: Node> LoneNode<N> {
     pub fn take(
         &mut self,
         input: Input<N::Protocol>,
-        surroundings: &Surroundings,
+        environment: &Environment,
         choices: &Choices,
     ) -> Outside<N::Protocol> {
         let mut outside = Outside::default();
@@ -188,13 +188,13 @@ impl<N: Node> LoneNode<N> {
                 return outside;
             }
             Input::Start { survivors } => {
-                self.start(survivors, surroundings, choices, &mut outside);
+                self.start(survivors, environment, choices, &mut outside);
                 return outside;
             }
         };
         let Some(mut node) = self.node.take() else { return outside };
         let is_first = call.is_first_attempt();
-        let effects = self.with_context(surroundings, choices, None, is_first, |_, ctx| {
+        let effects = self.with_context(environment, choices, None, is_first, |_, ctx| {
             node.on_call(call, ctx);
         });
         self.node = Some(node);
@@ -215,7 +215,7 @@ impl<N: Node> LoneNode<N> {
     /// Runs a handler, and returns its result and its effects. A `real` stream and wall clocks replace the choices.
     fn with_context<T>(
         &mut self,
-        surroundings: &Surroundings,
+        environment: &Environment,
         choices: &Choices,
         real: Option<(&mut Stream, &[WallClockState])>,
         is_first_attempt: bool,
@@ -228,17 +228,17 @@ impl<N: Node> LoneNode<N> {
         let (stream, wall_clocks) = real.unwrap_or((unused, &[]));
         let mut ctx = Context {
             id: self.id,
-            node_count: surroundings.node_count,
-            topology: surroundings.topology,
+            node_count: environment.node_count,
+            topology: environment.topology,
             now: self.clock.local,
             true_now: SimTime::ZERO,
             wall_clocks,
             fault_flags: FaultFlags::default(),
             written: self.issued,
             is_first_attempt,
-            bugs: &surroundings.bugs,
+            bugs: &environment.bugs,
             stream,
-            randomness: &mut surroundings.randomness.borrow_mut(),
+            randomness: &mut environment.randomness.borrow_mut(),
             shared: &mut SharedState::default(),
             effects: Effects::Known(&mut effects),
             choices,
@@ -263,7 +263,7 @@ impl<N: Node> LoneNode<N> {
     fn start(
         &mut self,
         survivors: usize,
-        surroundings: &Surroundings,
+        environment: &Environment,
         choices: &Choices,
         outside: &mut Outside<N::Protocol>,
     ) {
@@ -271,7 +271,7 @@ impl<N: Node> LoneNode<N> {
         self.journal.rely();
         // Positions continue from the surviving changes, as if the lost ones had never been written.
         self.issued = self.journal.written();
-        let (node, effects) = self.with_context(surroundings, choices, None, false, N::on_start);
+        let (node, effects) = self.with_context(environment, choices, None, false, N::on_start);
         self.deferrable = self.issued;
         self.node = Some(node);
         self.settle(effects, outside);

@@ -93,7 +93,7 @@ impl<N: Node> World<N> {
     pub fn has_stopped_itself(&self) -> bool {
         // The crash of an upgrade is followed by its restart.
         let is_upgrade = matches!(self.urgent.front(), Some(Urgent::Upgrading(_)));
-        matches!(self.step.event, Event::Deed(ActionOutcome { word: "crash", item: None, .. }))
+        matches!(self.step.event, Event::Action(ActionOutcome { word: "crash", item: None, .. }))
             && self.step.cause.is_some()
             && !is_upgrade
             && self.replay_log.is_none()
@@ -341,7 +341,7 @@ impl<N: Node> World<N> {
             node,
             &(outcome.word, &outcome.pairs, outcome.message),
         );
-        self.step.event = Event::Deed(outcome);
+        self.step.event = Event::Action(outcome);
     }
 
     /// Schedules the waiting items that have found a node to act on.

@@ -12,7 +12,7 @@ use orrery_sim::text::decimal;
 use super::args::{Bench, Measured};
 use super::output::Output;
 use super::{Cli, CliError, Exit};
-use crate::ui::text::grouped;
+use crate::ui::render::text::grouped;
 
 use meter::{Reading, measure};
 use states::Counted;

@@ -9,7 +9,7 @@ use crate::cli::CliError;
 use crate::cli::args::Bench;
 use crate::cli::clocks::clock_ns;
 use crate::cli::output::Output;
-use crate::ui::text::grouped;
+use crate::ui::render::text::grouped;
 
 /// Five servers with clients that never pause, so that journals, logs and the history grow all the time.
 const SCENARIO: &str = r#"

@@ -10,10 +10,10 @@ use crate::cli::args::Bench;
 use crate::cli::clocks::clock_ns;
 use crate::cli::export::complete;
 use crate::cli::output::Output;
-use crate::ui::action::Action;
-use crate::ui::app::App as _;
-use crate::ui::model::{Model, Settings};
-use crate::ui::text::grouped;
+use crate::ui::input::action::Action;
+use crate::ui::render::text::grouped;
+use crate::ui::state::model::{Model, Settings};
+use crate::ui::terminal::app::App as _;
 
 const SCREEN: Rect = Rect::new(0, 0, 140, 42);
 /// The number of jumps, and the step between their places in the run. Both are prime, so the jumps go back and forth.

@@ -12,7 +12,7 @@ use crate::cli::output::Output;
 use crate::cli::resolve::{Resolved, resolve};
 use crate::cli::shrink::search;
 use crate::cli::{Cli, CliError};
-use crate::ui::text::grouped;
+use crate::ui::render::text::grouped;
 
 /// Cells of a row of the table, from the first `|` on.
 const EVENTS: usize = 9;

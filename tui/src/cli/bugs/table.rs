@@ -19,7 +19,7 @@ use crate::cli::output_files::{OutputFiles, cannot_write};
 use crate::cli::resolve::{Resolved, resolve};
 use crate::cli::sweep::progress;
 use crate::cli::{Cli, CliError, Exit};
-use crate::ui::text::grouped;
+use crate::ui::render::text::grouped;
 
 /// The distance between the first seeds of two searches.
 const BASE: u64 = 1_000_000;

@@ -8,7 +8,7 @@ use std::ops::{ControlFlow, Range};
 use std::path::PathBuf;
 use std::time::Duration;
 
-use orrery_harness::hunt::{Coverage, Finding, Found, Method, Search, Suspect, Violated};
+use orrery_harness::hunt::{Coverage, Found, Method, Search, ShrunkFailure, Suspect, Violated};
 use orrery_harness::never::Never;
 use orrery_harness::saved::Fit;
 use orrery_harness::shrink::{Deadline, Stop, TIME_LIMIT};
@@ -23,7 +23,7 @@ use super::output_files::OutputFiles;
 use super::resolve::{base_named, is_query, resolve};
 use super::saved::{Destination, SavedFile, save};
 use super::{Cli, CliError, Exit, sweep};
-use crate::ui::text::grouped;
+use crate::ui::render::text::grouped;
 
 use progress::Progress;
 
@@ -35,7 +35,7 @@ const EVENTS_OF_MACHINES: u64 = 200_000;
 const EXAMPLES: usize = 5;
 
 /// What is searched.
-struct Ground {
+struct SearchSpace {
     subject: Subject,
     worlds: Worlds,
     seed: u64,
@@ -47,7 +47,7 @@ struct Ground {
     question: Option<Never>,
 }
 
-impl Ground {
+impl SearchSpace {
     fn draw(&self, seed: u64) -> Result<Case, CaseError> {
         let case = self.worlds.draw(seed).map_err(|errors| CaseError(errors.plain()))?;
         Ok(match &self.question {
@@ -59,7 +59,7 @@ impl Ground {
 
 /// A failure that is shrunk and saved.
 struct Saved {
-    finding: Finding,
+    finding: ShrunkFailure,
     /// `None` if it cannot be written.
     file: Option<SavedFile>,
     /// The method that found it.
@@ -82,7 +82,7 @@ struct Outcome {
     /// Why the search has tested nothing, if it has.
     untested: Option<String>,
     /// Short runs for the first suspects, if nothing has failed.
-    examples: Vec<Option<Finding>>,
+    examples: Vec<Option<ShrunkFailure>>,
 }
 
 #[expect(clippy::disallowed_types, reason = "how long it took is told beside it, not in it")]
@@ -90,8 +90,8 @@ pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<E
     if !arguments.verbose {
         output.fit_screen();
     }
-    let ground = ground(cli, arguments)?;
-    let inputs = ground.worlds.scenarios().flat_map(|scenario| {
+    let space = space(cli, arguments)?;
+    let inputs = space.worlds.scenarios().flat_map(|scenario| {
         let plan = scenario.plan_file().map(PlanFile::name);
         plan.into_iter().chain([scenario.name()])
     });
@@ -101,15 +101,15 @@ pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<E
         .check("--progress", arguments.progress.as_deref(), FileKind::Progress)?;
     let started = std::time::Instant::now();
     if let Some(text) = &arguments.find {
-        return question::hunt(cli, ground, text, arguments, &|| started.elapsed(), output);
+        return question::hunt(cli, space, text, arguments, &|| started.elapsed(), output);
     }
-    let mut outcome = find_failures(cli, &ground, arguments, &|| started.elapsed(), output)?;
+    let mut outcome = find_failures(cli, &space, arguments, &|| started.elapsed(), output)?;
     if outcome.found.is_empty() {
-        let example = |it: Suspect<'_>| it.example(&ground.subject, &|seed| ground.draw(seed));
+        let example = |it: Suspect<'_>| it.example(&space.subject, &|seed| space.draw(seed));
         let most = if arguments.quiet { 0 } else { EXAMPLES };
         let listed = listed_suspects(&outcome.coverage, arguments).take(most);
         outcome.examples = listed.map(example).collect::<Result<_, _>>()?;
-        outcome.untested = why_nothing_was_tested(&ground, &outcome.coverage);
+        outcome.untested = why_nothing_was_tested(&space, &outcome.coverage);
     }
     let (word, exit) = match (outcome.found.first(), &outcome.untested) {
         (Some(_), _) => ("fail", Exit::NotAsExpected),
@@ -117,11 +117,11 @@ pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<E
         (None, None) => ("unknown", Exit::Unknown),
     };
     if arguments.json {
-        report::json(&ground, arguments, &outcome, started.elapsed(), output)?;
+        report::json(&space, arguments, &outcome, started.elapsed(), output)?;
     } else if arguments.quiet {
         output.line(word)?;
     } else {
-        report::text(&ground, arguments, &outcome, output)?;
+        report::text(&space, arguments, &outcome, output)?;
     }
     Ok(exit)
 }
@@ -129,7 +129,7 @@ pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<E
 /// Searches, and prints and saves each failure when it is found.
 fn find_failures(
     cli: &Cli,
-    ground: &Ground,
+    space: &SearchSpace,
     arguments: &Hunt,
     elapsed: &dyn Fn() -> Duration,
     output: &mut Output,
@@ -138,12 +138,12 @@ fn find_failures(
     loop {
         let not_searched = elapsed().saturating_sub(outcome.searched);
         let searched = || elapsed().saturating_sub(not_searched);
-        let (coverage, found) = search(cli, ground, arguments, &outcome, &searched)?;
+        let (coverage, found) = search(cli, space, arguments, &outcome, &searched)?;
         outcome.searched = searched();
         outcome.coverage = coverage;
         let Some(found) = found else { return Ok(outcome) };
         let is_new = found.failure().is_some_and(|failure| outcome.violated.add(failure));
-        let saved = shrink(cli, ground, arguments, found, &outcome, output)?;
+        let saved = shrink(cli, space, arguments, found, &outcome, output)?;
         if !(arguments.json || arguments.quiet) {
             report::where_saved(&saved, output)?;
             if arguments.keep_going {
@@ -159,10 +159,10 @@ fn find_failures(
     }
 }
 
-fn why_nothing_was_tested(ground: &Ground, coverage: &Coverage) -> Option<String> {
-    let subject = &ground.subject;
+fn why_nothing_was_tested(space: &SearchSpace, coverage: &Coverage) -> Option<String> {
+    let subject = &space.subject;
     let has_own_invariants = !subject.runs_programs() && !subject.invariants().is_empty();
-    coverage.why_nothing_was_tested(&ground.worlds.as_written(), has_own_invariants)
+    coverage.why_nothing_was_tested(&space.worlds.as_written(), has_own_invariants)
 }
 
 fn listed_suspects<'a>(
@@ -172,9 +172,9 @@ fn listed_suspects<'a>(
     coverage.suspects().filter(|it| arguments.all_suspects || !it.is_common())
 }
 
-fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
+fn space(cli: &Cli, arguments: &Hunt) -> Result<SearchSpace, CliError> {
     let which = &arguments.which;
-    let mut ground = if let Some(base) = base_named(cli, &which.what) {
+    let mut space = if let Some(base) = base_named(cli, &which.what) {
         if which.plan.is_some() {
             return Err(CliError::Input(format!(
                 "`--plan` needs a scenario, and `{}` is a protocol",
@@ -184,7 +184,7 @@ fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
         let set = which.shorthands.and(&which.set);
         let worlds = Worlds::of_name(&base, &cli.catalogue, &cli.registry, &set, &which.bugs)?;
         let subject = cli.registry.get(base.protocol()).expect("its worlds have this protocol");
-        Ground {
+        SearchSpace {
             subject: subject.clone(),
             worlds,
             seed: which.seed.unwrap_or(1),
@@ -213,7 +213,7 @@ fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
             &resolved.overrides,
             &resolved.bugs,
         );
-        Ground {
+        SearchSpace {
             subject: resolved.subject,
             worlds,
             seed: resolved.case.seed,
@@ -223,9 +223,9 @@ fn ground(cli: &Cli, arguments: &Hunt) -> Result<Ground, CliError> {
         }
     };
     for vary in &arguments.vary {
-        ground.worlds = ground.worlds.vary(&vary.key, &super::compare::values(vary)?)?;
+        space.worlds = space.worlds.vary(&vary.key, &super::compare::values(vary)?)?;
     }
-    Ok(ground)
+    Ok(space)
 }
 
 /// Refuses a word that is no path, token or topic. For a topic, `resolve` suggests scenarios.
@@ -250,12 +250,12 @@ fn refuse_unknown_name(cli: &Cli, what: &str) -> Result<(), CliError> {
 /// Searches for the next failure after those of `so_far`.
 fn search(
     cli: &Cli,
-    ground: &Ground,
+    space: &SearchSpace,
     arguments: &Hunt,
     so_far: &Outcome,
     elapsed: &dyn Fn() -> Duration,
 ) -> Result<(Coverage, Option<Found>), CliError> {
-    let definition = ground.subject.definition();
+    let definition = space.subject.definition();
     let is_first = so_far.found.is_empty();
     let shard = sweep::shard(arguments.shard, arguments.quiet || !is_first)?;
     let time = arguments.time.map(|time| Duration::from_nanos(time.as_nanos()));
@@ -263,23 +263,23 @@ fn search(
     let events = arguments.events.unwrap_or(if time.is_some() { u64::MAX } else { usual });
     // The file stays before the first failure, so that the same command finds it again.
     let mut progress =
-        is_first.then(|| Progress::open(cli, ground, arguments, shard)).transpose()?;
+        is_first.then(|| Progress::open(cli, space, arguments, shard)).transpose()?;
     let covered = progress.as_ref().map_or_else(|| so_far.coverage.clone(), Progress::coverage);
 
     // The bar counts thousandths of the limit that is nearer.
     let bar = bar(1_000, "{bar:30} {elapsed}  {msg}", arguments.json || arguments.quiet);
     let mut problem = None;
-    let worlds = |seed| ground.draw(seed);
+    let worlds = |seed| space.draw(seed);
     let mut search =
-        Search::new(&*definition, &worlds).seed(ground.seed).events(events).shard(shard);
+        Search::new(&*definition, &worlds).seed(space.seed).events(events).shard(shard);
     if !arguments.method.is_empty() {
         search = search.methods(&arguments.method);
     }
     // A survey has its own cases, with the checks of their scenarios.
-    if !ground.is_saved && ground.question.is_none() {
-        search = search.survey(ground.worlds.survey(ground.seed));
+    if !space.is_saved && space.question.is_none() {
+        search = search.survey(space.worlds.survey(space.seed));
     }
-    if let Some((case, seeds)) = &ground.plain {
+    if let Some((case, seeds)) = &space.plain {
         search = search.with_runs(case, seeds.clone());
     }
     let result =
@@ -317,7 +317,7 @@ fn search(
 /// Shrinks the failure and prints it. It then writes it as a scenario, which may be impossible.
 fn shrink(
     cli: &Cli,
-    ground: &Ground,
+    space: &SearchSpace,
     arguments: &Hunt,
     found: Found,
     so_far: &Outcome,
@@ -330,7 +330,7 @@ fn shrink(
         "found: {}. Shrinking it",
         found.failure().map_or("a failure", |failure| &failure.rule)
     ));
-    let finding = found.shrink_until(&ground.subject, &|| deadline.is_due());
+    let finding = found.shrink_until(&space.subject, &|| deadline.is_due());
     bar.finish_and_clear();
     let finding = finding?;
     let is_told = !(arguments.json || arguments.quiet);
@@ -340,7 +340,7 @@ fn shrink(
     let case = &finding.case;
     let default = || {
         let parts =
-            [ground.subject.name(), "hunt"].into_iter().chain(case.bugs.iter().map(String::as_str));
+            [space.subject.name(), "hunt"].into_iter().chain(case.bugs.iter().map(String::as_str));
         let name =
             parts.collect::<Vec<_>>().join("-").replace(|c: char| !c.is_ascii_alphanumeric(), "-");
         PathBuf::from(format!("{name}-{}.toml", case.seed))

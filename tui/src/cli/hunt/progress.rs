@@ -13,7 +13,7 @@ use orrery_scenarios::Token;
 use same_file::Handle;
 use serde::{Deserialize, Serialize};
 
-use super::{Ground, report};
+use super::{SearchSpace, report};
 use crate::cli::args::Hunt;
 use crate::cli::output::Output;
 use crate::cli::output_files::cannot_write;
@@ -49,16 +49,16 @@ pub(super) struct Progress<'a> {
 impl<'a> Progress<'a> {
     pub(super) fn open(
         cli: &Cli,
-        ground: &Ground,
+        space: &SearchSpace,
         arguments: &'a Hunt,
         shard: Shard,
     ) -> Result<Self, CliError> {
         let which = &arguments.which;
         let set = which.shorthands.and(&which.set);
-        let tokens = ground
+        let tokens = space
             .worlds
             .scenarios()
-            .map(|scenario| Token::of(scenario, ground.seed, &set, &which.bugs));
+            .map(|scenario| Token::of(scenario, space.seed, &set, &which.bugs));
         let mut hunt: Vec<String> = tokens.map(|token| token.to_string()).collect();
         hunt.extend(arguments.vary.iter().map(ToString::to_string));
         hunt.extend(arguments.method.iter().map(|method| format!("method {}", method.word())));
@@ -66,8 +66,8 @@ impl<'a> Progress<'a> {
         hunt.push(format!("shard {}/{}", shard.number(), shard.count()));
         let path = arguments.progress.as_deref();
         // `--vary` can give the worlds different programs.
-        let worlds = (0..WORLDS).filter_map(|seed| ground.worlds.draw(seed).ok());
-        let program = path.map_or(Ok(None), |_| fingerprint::of(cli, &ground.subject, worlds))?;
+        let worlds = (0..WORLDS).filter_map(|seed| space.worlds.draw(seed).ok());
+        let program = path.map_or(Ok(None), |_| fingerprint::of(cli, &space.subject, worlds))?;
         let mut file = File { orrery_hunt: FORMAT, hunt, program, coverage: Coverage::default() };
         let mut reserved = NewFiles::default();
         let locked = path.map(|path| lock(path, &mut reserved)).transpose()?.flatten();

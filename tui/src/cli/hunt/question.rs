@@ -5,7 +5,7 @@ use std::time::Duration;
 use orrery_harness::motif::Motif;
 use orrery_harness::shrink::{Deadline, TIME_LIMIT};
 
-use super::{Ground, Outcome, report, search};
+use super::{Outcome, SearchSpace, report, search};
 use crate::cli::args::Hunt;
 use crate::cli::output::Output;
 use crate::cli::question::{self, Answer, Example};
@@ -18,16 +18,16 @@ const WORLDS: u64 = 16;
 
 pub(super) fn hunt(
     cli: &Cli,
-    mut ground: Ground,
+    mut space: SearchSpace,
     text: &str,
     arguments: &Hunt,
     elapsed: &dyn Fn() -> Duration,
     output: &mut Output,
 ) -> Result<Exit, CliError> {
-    let cases = (0..WORLDS).map(|seed| ground.draw(seed)).collect::<Result<Vec<_>, _>>()?;
-    let rule = &question::parse(text, &ground.subject, &cases)?;
-    ground.question = Some(rule.clone());
-    if let Some((case, _)) = &mut ground.plain {
+    let cases = (0..WORLDS).map(|seed| space.draw(seed)).collect::<Result<Vec<_>, _>>()?;
+    let rule = &question::parse(text, &space.subject, &cases)?;
+    space.question = Some(rule.clone());
+    if let Some((case, _)) = &mut space.plain {
         *case = rule.alone_in(case);
     }
     if cases.iter().all(|case| case.clients.count == 0) && needs_clients(rule.text()) {
@@ -36,13 +36,13 @@ pub(super) fn hunt(
         return answer.print(arguments.json, arguments.quiet, output);
     }
     // The search may still meet the field, but nobody should wait for its end to learn of a typing error.
-    let samples = if ground.subject.runs_programs() { &cases[..1] } else { &cases[..] };
-    if let Some(mistake) = question::mistakes(rule, &ground.subject, samples)?.first() {
+    let samples = if space.subject.runs_programs() { &cases[..1] } else { &cases[..] };
+    if let Some(mistake) = question::mistakes(rule, &space.subject, samples)?.first() {
         question::warn(mistake);
     }
-    let (coverage, found) = search(cli, &ground, arguments, &Outcome::default(), elapsed)?;
+    let (coverage, found) = search(cli, &space, arguments, &Outcome::default(), elapsed)?;
     let deadline = Deadline::after(TIME_LIMIT);
-    let finding = found.map(|found| found.shrink_until(&ground.subject, &|| deadline.is_due()));
+    let finding = found.map(|found| found.shrink_until(&space.subject, &|| deadline.is_due()));
     let example = finding.transpose()?.map(|finding| {
         Example::save(cli, finding.counterexample().clone(), rule, arguments.out.as_deref())
     });

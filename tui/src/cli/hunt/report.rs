@@ -10,13 +10,13 @@ use orrery_harness::report::Failure;
 use orrery_harness::text::{one_line, shell_path};
 use serde::Serialize;
 
-use super::{Ground, Outcome, Saved, listed_suspects};
+use super::{Outcome, Saved, SearchSpace, listed_suspects};
 use crate::cli::args::Hunt;
 use crate::cli::output::{Output, Tone};
 use crate::cli::saved::SavedFile;
 use crate::cli::summary::counted;
 use crate::cli::{CliError, counterexample, environment};
-use crate::ui::text::grouped;
+use crate::ui::render::text::grouped;
 
 #[derive(Serialize)]
 struct Json<'a> {
@@ -97,7 +97,7 @@ struct SuspectJson<'a> {
 }
 
 pub(super) fn json(
-    ground: &Ground,
+    space: &SearchSpace,
     arguments: &Hunt,
     outcome: &Outcome,
     wall: Duration,
@@ -121,14 +121,14 @@ pub(super) fn json(
     let is_cut_short = !found.is_empty() && !arguments.keep_going;
     output.json(&Json {
         scenario: &arguments.which.what,
-        seed: ground.seed,
+        seed: space.seed,
         strategy: serde_json::json!({ "priorities": 3 }),
         worlds: coverage.worlds(),
         runs: coverage.episodes(),
         events: coverage.events(),
         states: coverage.steps(),
         new_states: coverage.new_steps(),
-        unreached: unreached(ground, coverage),
+        unreached: unreached(space, coverage),
         unvisited: coverage.unvisited(),
         tried_no_crash: !is_cut_short && coverage.tried_no_crash(),
         untried_faults: if is_cut_short { vec![] } else { coverage.untried_faults() },
@@ -138,7 +138,7 @@ pub(super) fn json(
             .collect(),
         longest_timer_ns: coverage.longest_timer().map(orrery_sim::Duration::as_nanos),
         nothing_tested: untested.as_deref(),
-        left_out: if is_cut_short { vec![] } else { not_checked(ground, outcome) },
+        left_out: if is_cut_short { vec![] } else { not_checked(space, outcome) },
         suspects: suspects.collect(),
         first: found.first().map(FailureJson::of).unwrap_or_default(),
         all: arguments.keep_going.then(|| AllJson {
@@ -152,7 +152,7 @@ pub(super) fn json(
 }
 
 pub(super) fn text(
-    ground: &Ground,
+    space: &SearchSpace,
     arguments: &Hunt,
     outcome: &Outcome,
     output: &mut Output,
@@ -166,9 +166,9 @@ pub(super) fn text(
     let Some(last) = outcome.found.last() else {
         let listed: Vec<_> = listed_suspects(coverage, arguments).collect();
         suspects(&listed, outcome, output)?;
-        return nothing(ground, outcome, &listed, output);
+        return nothing(space, outcome, &listed, output);
     };
-    if arguments.keep_going { all_failures(ground, outcome, last, output) } else { Ok(()) }
+    if arguments.keep_going { all_failures(space, outcome, last, output) } else { Ok(()) }
 }
 
 /// What follows the counterexample of a failure.
@@ -193,7 +193,7 @@ pub(super) fn where_saved(saved: &Saved, output: &mut Output) -> Result<(), CliE
 
 /// Lists the violated rules, and what was checked after the `last` of them was found.
 fn all_failures(
-    ground: &Ground,
+    space: &SearchSpace,
     outcome: &Outcome,
     last: &Saved,
     output: &mut Output,
@@ -221,7 +221,7 @@ fn all_failures(
     if !checked.is_empty() {
         output.line(format!("  still checked: {}", one_line(&checked.join(", "))))?;
     }
-    for result in not_checked(ground, outcome) {
+    for result in not_checked(space, outcome) {
         left_out(result, output)?;
     }
     for line in coverage.unvisited().lines() {
@@ -252,17 +252,17 @@ fn suspects(
 }
 
 /// The properties that the search has not checked, and the plan's requests that its episodes never issue.
-fn not_checked(ground: &Ground, outcome: &Outcome) -> Vec<PropertyResult> {
-    let cases = ground.worlds.as_written();
+fn not_checked(space: &SearchSpace, outcome: &Outcome) -> Vec<PropertyResult> {
+    let cases = space.worlds.as_written();
     let mut results = outcome.violated.left_out(&outcome.coverage, &cases);
     if let [case] = &cases[..] {
-        results.extend(case.requests_left_out(ground.subject.definition()));
+        results.extend(case.requests_left_out(space.subject.definition()));
     }
     results
 }
 
 fn nothing(
-    ground: &Ground,
+    space: &SearchSpace,
     outcome: &Outcome,
     suspects: &[Suspect<'_>],
     output: &mut Output,
@@ -284,8 +284,8 @@ fn nothing(
         let label = output.paint(Tone::Doubtful, "no pause or partition outlasted that timer:");
         output.line(format!("  {label} raise `swarm.outage` and the length of the run"))?;
     }
-    let unreached = unreached(ground, coverage);
-    for result in not_checked(ground, outcome) {
+    let unreached = unreached(space, coverage);
+    for result in not_checked(space, outcome) {
         // The line on probes names these.
         if result.kind == PropertyKind::Sometimes && unreached.probes.contains(&&*result.name) {
             continue;
@@ -321,12 +321,12 @@ fn nothing(
     Ok(())
 }
 
-fn unreached(ground: &Ground, coverage: &Coverage) -> Unreached {
+fn unreached(space: &SearchSpace, coverage: &Coverage) -> Unreached {
     let of_probes = orrery_sim::Vocabulary {
-        probes: ground.subject.definition().probes(),
+        probes: space.subject.definition().probes(),
         ..orrery_sim::Vocabulary::EMPTY
     };
-    coverage.unreached(&ground.subject.vocabulary().unwrap_or(of_probes))
+    coverage.unreached(&space.subject.vocabulary().unwrap_or(of_probes))
 }
 
 /// How far a search has come.

@@ -41,7 +41,7 @@ pub(in crate::cli) struct Calibrate {
     /// Assignments of the course, built-in ones or folders [default: all of the course]
     pub assignments: Vec<String>,
     /// The number of seeds for each requirement. Its public and hidden seeds are always tried
-    #[arg(long, value_name = "N", default_value_t = 1_000, value_parser = value_parser!(u64).range(1..=Requirement::MOST_SEEDS))]
+    #[arg(long, value_name = "N", default_value_t = 1_000, value_parser = value_parser!(u64).range(1..=Requirement::MAX_SEEDS))]
     pub seeds: u64,
     /// The course file [default: course.toml]
     #[arg(long, value_name = "FILE")]

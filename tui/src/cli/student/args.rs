@@ -59,7 +59,7 @@ pub(in crate::cli) struct Test {
     #[arg(long)]
     pub watch: bool,
     /// Try this many seeds for each scenario [default: as the requirement says]
-    #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..=Requirement::MOST_SEEDS))]
+    #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..=Requirement::MAX_SEEDS))]
     pub seeds: Option<u64>,
     /// How many runs to make at a time [default: one per core]
     #[arg(long)]
@@ -107,7 +107,7 @@ pub(in crate::cli) struct NewAssignment {
     #[arg(long)]
     pub check: bool,
     /// Try the reference with this many seeds for each scenario
-    #[arg(long, requires = "check", value_name = "N", value_parser = value_parser!(u64).range(1..=Requirement::MOST_SEEDS))]
+    #[arg(long, requires = "check", value_name = "N", value_parser = value_parser!(u64).range(1..=Requirement::MAX_SEEDS))]
     pub seeds: Option<u64>,
     /// Check only this requirement, or try only the mutants whose names contain this; can be repeated
     #[arg(long, requires = "trial", value_name = "NAME")]

@@ -11,7 +11,7 @@ use orrery_sim::Duration;
 use crate::cli::environment;
 use crate::cli::output::Output;
 use crate::cli::resolve::Resolved;
-use crate::ui::text::grouped;
+use crate::ui::render::text::grouped;
 
 /// Runs a sweep. After Ctrl-C, it finishes the current runs, prints the failures, and lets the signal end the process.
 pub(super) fn results(

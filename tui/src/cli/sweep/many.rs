@@ -10,7 +10,7 @@ use crate::cli::args::{Sweep, Which};
 use crate::cli::output::Output;
 use crate::cli::resolve::{Resolved, resolve};
 use crate::cli::{Cli, CliError, Exit};
-use crate::ui::text::grouped;
+use crate::ui::render::text::grouped;
 
 use super::{exit, interrupt, progress, report};
 

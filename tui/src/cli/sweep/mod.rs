@@ -21,7 +21,7 @@ use super::output_files::OutputFiles;
 use super::plot::Plot;
 use super::resolve::{Resolved, introduction_to_topic, is_protocol_or_topic, is_token, resolve};
 use super::{Cli, CliError, Exit, environment, fingerprint};
-use crate::ui::text::grouped;
+use crate::ui::render::text::grouped;
 
 pub(super) use merge::merge;
 

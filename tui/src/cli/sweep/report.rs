@@ -18,7 +18,7 @@ use crate::cli::output::{Output, Tone};
 use crate::cli::resolve::Resolved;
 use crate::cli::summary::{PAGE, counted, counts, wrapped};
 use crate::cli::{CliError, counterexample, environment};
-use crate::ui::text::grouped;
+use crate::ui::render::text::grouped;
 
 /// What only the command knows that has made the runs.
 #[derive(Default)]

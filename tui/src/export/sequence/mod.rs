@@ -13,8 +13,8 @@ use orrery_sim::step::Arrival;
 
 use super::spans::{Being, Span, spans};
 use super::{ExportError, Format, chosen, escaped};
-use crate::ui::text::Line;
-use crate::ui::theme::Tone;
+use crate::ui::render::text::Line;
+use crate::ui::render::theme::Tone;
 use steps::{Hidden, Step, first_word, steps};
 
 /// In pixels: the first lane, its upper end, and the height of a line of text.

@@ -270,7 +270,7 @@ const NAMED: [(&str, Action); 96] = [
     ("landmarks-all", Action::LandmarksOf(Landmarks::All)),
     ("landmarks-faults", Action::LandmarksOf(Landmarks::Faults)),
     ("landmarks-roles", Action::LandmarksOf(Landmarks::Roles)),
-    ("landmarks-told", Action::LandmarksOf(Landmarks::Told)),
+    ("landmarks-told", Action::LandmarksOf(Landmarks::Narrated)),
     ("landmarks-clients", Action::LandmarksOf(Landmarks::Clients)),
     ("landmarks-losses", Action::LandmarksOf(Landmarks::Losses)),
     ("hide", Action::Hide),

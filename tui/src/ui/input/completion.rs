@@ -278,7 +278,7 @@ fn about(kind: EventKind) -> &'static str {
         EventKind::Clock => "a clock changes its rate, or jumps",
         EventKind::Write => "a node writes to its journal",
         EventKind::Become => "a node changes its role",
-        EventKind::Deed(kind) => kind.declaration().about[0].trim(),
+        EventKind::Action(kind) => kind.declaration().about[0].trim(),
     }
 }
 

@@ -17,7 +17,7 @@ pub enum Landmarks {
     /// Changes of a node's role.
     Roles,
     /// The sentences of the story.
-    Told,
+    Narrated,
     /// Operations that clients invoke or give up.
     Clients,
     /// Lost messages.
@@ -30,7 +30,7 @@ impl Landmarks {
         (Self::All, "all: faults, new roles, narration, violated rules"),
         (Self::Faults, "faults and other interventions"),
         (Self::Roles, "changes of role"),
-        (Self::Told, "the scenario's narration, violated rules and the end"),
+        (Self::Narrated, "the scenario's narration, violated rules and the end"),
         (Self::Clients, "requests, and clients that give up"),
         (Self::Losses, "messages that are lost"),
     ];
@@ -41,7 +41,7 @@ impl Landmarks {
             Self::All => mark.is_landmark(),
             Self::Faults => matches!(mark.kind, MarkKind::Fault(_) | MarkKind::Panic),
             Self::Roles => mark.has_new_role() && mark.kind != MarkKind::Start,
-            Self::Told => mark.is_narrated(),
+            Self::Narrated => mark.is_narrated(),
             Self::Clients => matches!(mark.kind, MarkKind::Ask | MarkKind::GiveUp),
             Self::Losses => {
                 use orrery_sim::step::Arrival::{CutOff, Damaged, Down};
@@ -54,7 +54,7 @@ impl Landmarks {
 impl Model {
     /// The next or the previous landmark of the selected kind. Of repeated sentences, only the last one counts.
     pub fn landmark(&self, is_forward: bool) -> Option<u64> {
-        let merges = matches!(self.landmarks, Landmarks::All | Landmarks::Told);
+        let merges = matches!(self.landmarks, Landmarks::All | Landmarks::Narrated);
         let mut event = self.landmark_from(self.cursor(), is_forward)?;
         while merges && self.is_repeated(event) {
             event = self.landmark_from(event, is_forward)?;
@@ -65,7 +65,7 @@ impl Model {
     /// The story view stops at its sentences, unless the user has chosen one kind.
     pub(in crate::ui) fn landmarks_in_use(&self) -> Landmarks {
         match self.landmarks {
-            Landmarks::All if self.is_projecting() || self.follows_report() => Landmarks::Told,
+            Landmarks::All if self.is_projecting() || self.follows_report() => Landmarks::Narrated,
             chosen => chosen,
         }
     }
@@ -75,8 +75,8 @@ impl Model {
         match (self.landmarks_in_use(), is_forward) {
             (Landmarks::All, true) => index.landmark_after(here),
             (Landmarks::All, false) => index.landmark_before(here),
-            (Landmarks::Told, true) => self.told_within(here + 1..u64::MAX).next(),
-            (Landmarks::Told, false) => self.told_within(0..here).next_back(),
+            (Landmarks::Narrated, true) => self.told_within(here + 1..u64::MAX).next(),
+            (Landmarks::Narrated, false) => self.told_within(0..here).next_back(),
             (kind, true) => (here + 1..=self.last()).find(|event| self.is_one_of(kind, *event)),
             (kind, false) => (1..here).rev().find(|event| self.is_one_of(kind, *event)),
         }
@@ -84,7 +84,7 @@ impl Model {
 
     pub(in crate::ui) fn is_one_of(&self, kind: Landmarks, event: u64) -> bool {
         self.mark(event).is_some_and(|mark| kind.has(mark))
-            || kind == Landmarks::Told && self.is_told(event)
+            || kind == Landmarks::Narrated && self.is_told(event)
     }
 
     /// Asks at which landmarks to stop.

@@ -231,7 +231,7 @@ fn caption_lines(model: &Model, theme: &Theme) -> Vec<Line> {
     let note = model.note(model.cursor());
     lines.extend(note.map(|note| theme.line(Tone::Key, format!("Note: {note}"))));
     let is_story =
-        model.landmarks == Landmarks::Told && model.index().violation() != Some(model.cursor());
+        model.landmarks == Landmarks::Narrated && model.index().violation() != Some(model.cursor());
     let told = is_story.then(|| model.told(model.cursor())).flatten();
     lines.push(match told.map(|text| (model.cursor(), text)).or_else(|| model.narration()) {
         None if !model.session().remarks().is_empty() => return lines,

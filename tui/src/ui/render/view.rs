@@ -88,7 +88,7 @@ fn arrangement(model: &Model, area: Rect) -> Option<Arrangement> {
             let (width, height) = inner_size(most);
             figure::height(model, width, height).min(height) as u16 + 2
         });
-        if model.session().header().nodes as usize <= cluster::MOST_NODES {
+        if model.session().header().nodes as usize <= cluster::MAX_NODES {
             // The description and a pane in use need their room.
             if matches!(focus, Pane::SpaceTime | Pane::Figure) {
                 places.stack_network();

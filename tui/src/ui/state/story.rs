@@ -17,7 +17,7 @@ impl Model {
     /// Lets "next" go to the next sentence, if the scenario has notes.
     pub(crate) fn follow_narration(&mut self) {
         if self.is_narrated() {
-            self.landmarks = Landmarks::Told;
+            self.landmarks = Landmarks::Narrated;
         }
     }
 
@@ -72,7 +72,7 @@ impl Model {
 
     /// Tells the next sentence. Returns whether there is one.
     pub(super) fn next_sentence(&mut self) -> bool {
-        if self.landmarks_in_use() == Landmarks::Told {
+        if self.landmarks_in_use() == Landmarks::Narrated {
             self.make_next_sentence();
         }
         // The report knows its next line before the run is made that far.

@@ -255,7 +255,7 @@ fn travel(model: &mut Model, action: &Action) {
     if *action == Action::Next && model.cursor() == model.last() {
         model.make(1);
     }
-    if *action == Action::NextLandmark && model.landmarks == Landmarks::Told {
+    if *action == Action::NextLandmark && model.landmarks == Landmarks::Narrated {
         model.make_next_sentence();
     }
     let (here, node) = (model.cursor(), model.selected);
@@ -297,7 +297,9 @@ fn travel(model: &mut Model, action: &Action) {
         None if is_quiet(model) && matches!(action, Action::Next | Action::NextLandmark) => {
             model.say(QUIET);
         }
-        None if *action == Action::NextLandmark && model.landmarks_in_use() == Landmarks::Told => {
+        None if *action == Action::NextLandmark
+            && model.landmarks_in_use() == Landmarks::Narrated =>
+        {
             model.say(if !model.session().is_complete() {
                 "no further sentence so far: the run has not been made to its end"
             } else if model.opened_from == Some(OpenedFrom::List) {

@@ -21,11 +21,11 @@ use std::mem;
 use super::{Discipline, NEVER, Put, Reason};
 
 /// The maximum number of assignments of takes to values that are tried for one entry.
-const MOST_TRIES: u32 = 20_000;
+const MAX_TRIES: u32 = 20_000;
 
 /// The maximum number of stored values that may lie below others. Only takes of unknown outcome can
 /// lead to so many.
-const MOST_TAKEN: usize = 500;
+const MAX_TAKEN: usize = 500;
 
 /// A value that came out, or that a pending take is assumed to have taken.
 #[derive(Clone, Copy)]
@@ -101,7 +101,7 @@ impl Discipline for Lifo {
     }
 
     fn judge(&mut self, takes: &[u64], begun: u64) -> Result<(), Reason> {
-        if self.taken.len() > MOST_TAKEN {
+        if self.taken.len() > MAX_TAKEN {
             return Err(Reason::Unfollowed);
         }
         let first = takes.first().map_or(begun, |&take| take.min(begun));
@@ -111,7 +111,7 @@ impl Discipline for Lifo {
         if !self.explain(&mut brought, &mut takes) {
             brought.clear();
             if !self.explain(&mut brought, &mut takes) {
-                let is_spent = takes.tries > MOST_TRIES;
+                let is_spent = takes.tries > MAX_TRIES;
                 return Err(if is_spent { Reason::Unfollowed } else { takes.reason });
             }
         }
@@ -129,7 +129,7 @@ impl Lifo {
         for &(put, take) in &*brought {
             add(&mut inside, put, take);
         }
-        if takes.tries > MOST_TRIES || !self.nest(&inside, takes) {
+        if takes.tries > MAX_TRIES || !self.nest(&inside, takes) {
             return false;
         }
         let missing = match self.missing(&inside, brought) {

@@ -54,7 +54,7 @@ impl Follower<'_> {
                 age.zip(definition.message_lifetime())
                     .is_some_and(|(age, lifetime)| lifetime <= age)
             }
-            Event::Deed(outcome)
+            Event::Action(outcome)
                 if matches!(outcome.kind(), Some(ActionKind::Crash | ActionKind::Wipe)) =>
             {
                 let is_away = |id| world.node(id).is_none_or(Node::is_recovering);

@@ -147,7 +147,7 @@ impl NeverMonitor {
             // A node that has yet to start would count as crashed.
             return self.starting == 0 && world.last().number >= rule.from;
         };
-        if event.kind == EventKind::Crash && matches!(world.last().event, Event::Deed(_)) {
+        if event.kind == EventKind::Crash && matches!(world.last().event, Event::Action(_)) {
             // Whether the leader has crashed depends on all nodes. An exploration reuses a result unless they were read.
             world.with_role(LEADER);
         }

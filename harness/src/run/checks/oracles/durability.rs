@@ -168,7 +168,7 @@ const fn is_collection(value: &Value) -> bool {
 
 /// The node that has lost its disk in the last event.
 pub(super) fn wiped(world: &World<AnyNode>) -> Option<NodeId> {
-    let Event::Deed(outcome) = &world.last().event else { return None };
+    let Event::Action(outcome) = &world.last().event else { return None };
     outcome.node.filter(|_| outcome.word == ActionKind::Wipe.word())
 }
 

@@ -87,7 +87,7 @@ impl Messages {
     ) -> Option<Alarm> {
         let step = world.last();
         // The action announces an arrival, so the state before it can still be read.
-        if let Event::Deed(outcome) = &step.event
+        if let Event::Action(outcome) = &step.event
             && outcome.word != ActionKind::Drop.word()
             && let Some(place) = outcome.message.and_then(|address| self.place(address))
             && let Some(lateness) = self.lateness(world, place)

@@ -74,7 +74,7 @@ impl<I: Invariant> Monitor<AnyNode> for Named<I> {
     ) -> Result<(), Violation> {
         let Some(id) = step.handled_by else { return Ok(()) };
         // The only action that calls a handler is a restart.
-        if matches!(step.event, Event::Start { .. } | Event::Deed(_)) {
+        if matches!(step.event, Event::Start { .. } | Event::Action(_)) {
             self.invariant.forget(id);
         }
         let Some(node) = world.node(id) else { return Ok(()) };

@@ -48,7 +48,7 @@ pub struct Describer {
 
 /// Additional information about an event.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Told {
+pub struct Annotations {
     /// The node's role after the event, if it changed.
     pub new_role: Option<&'static str>,
     /// The scenario's narration of the event.
@@ -86,8 +86,8 @@ impl Describer {
     }
 
     /// Processes the last event of `world`. Returns additional information about it.
-    pub fn look<N: Node>(&mut self, world: &World<N>) -> Told {
-        Told { new_role: self.role_change(world), narration: self.narrate(world) }
+    pub fn look<N: Node>(&mut self, world: &World<N>) -> Annotations {
+        Annotations { new_role: self.role_change(world), narration: self.narrate(world) }
     }
 
     /// Describes the last event of `world`, which must be tracing.
@@ -110,7 +110,7 @@ impl Describer {
             let note = note.or_else(|| self.narrator.as_mut()?.tell(world, Pace::FreePlay));
             return sentence::with_request(world, note).into_iter().collect();
         }
-        if let Event::Deed(ActionOutcome { item: Some(place), .. }) = world.last().event {
+        if let Event::Action(ActionOutcome { item: Some(place), .. }) = world.last().event {
             self.has_left_plan |= self.first_intervention <= place;
         }
         if let Some(narrator) = &mut self.narrator
@@ -166,12 +166,16 @@ impl Describer {
 }
 
 /// Describes the last event of `world`, which must be tracing, with this additional information.
-pub fn row<N: Node>(world: &World<N>, told: Told) -> Row {
+pub fn row<N: Node>(world: &World<N>, told: Annotations) -> Row {
     row_in(world, told, &Words::VALUES)
 }
 
 /// Like [`row`], with these words for the protocol's data.
-pub(crate) fn row_in<N: Node>(world: &World<N>, told: Told, words: &Words<'_, N::Protocol>) -> Row {
+pub(crate) fn row_in<N: Node>(
+    world: &World<N>,
+    told: Annotations,
+    words: &Words<'_, N::Protocol>,
+) -> Row {
     let step = world.last();
     let mut row = Row {
         number: step.number,
@@ -202,7 +206,7 @@ pub(crate) fn row_in<N: Node>(world: &World<N>, told: Told, words: &Words<'_, N:
 }
 
 /// The mark of the last event of `world`, which must be tracing, with this additional information.
-pub fn mark<N: Node>(world: &World<N>, told: &Told) -> Mark {
+pub fn mark<N: Node>(world: &World<N>, told: &Annotations) -> Mark {
     let step = world.last();
     let kind = match &step.event {
         Event::Start { .. } => MarkKind::Start,
@@ -212,7 +216,7 @@ pub fn mark<N: Node>(world: &World<N>, told: &Told) -> Mark {
         Event::SyncFailed { .. } => MarkKind::Fault(FaultWord::of("sync")),
         Event::Ask { .. } => MarkKind::Ask,
         Event::GiveUp { .. } => MarkKind::GiveUp,
-        Event::Deed(performed) => MarkKind::Fault(FaultWord::of(recorded_text::word(performed))),
+        Event::Action(performed) => MarkKind::Fault(FaultWord::of(recorded_text::word(performed))),
     };
     let is_lost = |outcome: &Outcome<N::Protocol>| matches!(outcome, Outcome::Sent { passage, .. } if passage.is_lost());
     Mark::new(step.time, step.cause, step.event.node(), kind)

@@ -54,7 +54,7 @@ impl Narrator {
     /// The sentence for the last event of `world`.
     pub(super) fn tell<N: Node>(&mut self, world: &World<N>, pace: Pace) -> Option<String> {
         let event = &world.last().event;
-        if let Event::Deed(action) = event {
+        if let Event::Action(action) = event {
             // A person who delivers a message or makes a request wants to read what follows.
             if pace == Pace::Steps && action.changed {
                 self.told.clear();

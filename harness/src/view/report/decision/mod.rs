@@ -15,7 +15,7 @@
 mod agreement;
 mod spreading;
 
-use orrery_sim::units::{Fact, FactKind, Key, Purpose, Taken, UnitKind};
+use orrery_sim::units::{Fact, FactKind, Key, Purpose, TakenStep, UnitKind};
 use orrery_sim::{NodeId, SimTime};
 
 use super::Ending;
@@ -88,12 +88,12 @@ impl Finished<'_> {
     }
 
     /// Asks the protocol which step of a unit a fact about `node` is.
-    fn read(&self, kind: &UnitKind, node: NodeId, fact: FactKind<'_>) -> Option<Taken> {
+    fn read(&self, kind: &UnitKind, node: NodeId, fact: FactKind<'_>) -> Option<TakenStep> {
         (kind.read)(&Fact::new(node, fact, self.runner.world().config(node)))
     }
 
     /// Each running node, with the steps at which its last state shows it to be.
-    fn last_steps(&self, kind: &UnitKind) -> impl Iterator<Item = (NodeId, Vec<Taken>)> {
+    fn last_steps(&self, kind: &UnitKind) -> impl Iterator<Item = (NodeId, Vec<TakenStep>)> {
         self.runner.world().up().map(|(node, state)| (node, (kind.held)(state)))
     }
 

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use orrery_sim::units::{FactKind, Key, Taken, UnitKind};
+use orrery_sim::units::{FactKind, Key, TakenStep, UnitKind};
 use orrery_sim::{NodeId, SimTime};
 
 use super::{Decision, Finished, Stuck};
@@ -154,7 +154,7 @@ impl Finished<'_> {
         }
         let mut waits = vec![];
         for (observer, steps) in self.last_steps(kind) {
-            for Taken { step, key, .. } in steps {
+            for TakenStep { step, key, .. } in steps {
                 let member = key.node;
                 if world.node(member).is_none() {
                     continue;

@@ -184,7 +184,7 @@ impl Writer<'_> {
             self.add_state(&mut parts, turn, input);
         }
         for Scene { row, event, .. } in turn {
-            // The checkpoint of a traced node is the kernel's copy of its disk, and no deed of its program.
+            // The checkpoint of a traced node is the kernel's copy of its disk, and no action of its program.
             if !(self.kind.is_traced && event.has_checkpoint()) {
                 self.add_writes(&mut parts, event, has_figure);
             }

@@ -6,7 +6,7 @@ use std::cell::Cell;
 use super::threads::{answer, scheduler};
 
 /// A thread that reads the clock this often, without another call, is waiting for it. A task that keeps yielding does that too.
-const MOST_READINGS: u32 = 1_000;
+const MAX_READINGS: u32 = 1_000;
 
 thread_local! {
     static READINGS: Cell<u32> = const { Cell::new(0) };
@@ -21,7 +21,7 @@ pub(super) fn note_call() {
 }
 
 pub(super) fn before_reading_the_clock() {
-    if READINGS.get() < MOST_READINGS {
+    if READINGS.get() < MAX_READINGS {
         READINGS.set(READINGS.get() + 1);
     } else if let Some(scheduler) = scheduler() {
         answer(|| {

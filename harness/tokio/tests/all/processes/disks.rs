@@ -19,7 +19,7 @@ const PAGE: u64 = 4096;
 
 /// What the first start does after 200 ms, to a durable file with one page of `a`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-enum Deed {
+enum DiskOperation {
     Appends,
     GrowsAndWritesHeader,
     Replaces,
@@ -34,7 +34,7 @@ type Posix = Files<false>;
 type Ext4 = Files<true>;
 
 impl<const IS_EXT4: bool, const HANDLES_ERRORS: bool> App for Files<IS_EXT4, HANDLES_ERRORS> {
-    type Config = Deed;
+    type Config = DiskOperation;
     type Operation = ();
     type Output = ();
     /// The first byte of each page.
@@ -55,33 +55,33 @@ impl<const IS_EXT4: bool, const HANDLES_ERRORS: bool> App for Files<IS_EXT4, HAN
     }
 }
 
-fn act(deed: Deed) -> std::io::Result<()> {
+fn act(operation: DiskOperation) -> std::io::Result<()> {
     let file = File::create("data")?;
     file.write_all_at(b"a", 0)?;
     file.sync_all()?;
     File::open("/")?.sync_all()?;
     sleep(millis(200));
-    match deed {
-        Deed::Appends => file.write_all_at(b"b", PAGE),
-        Deed::GrowsAndWritesHeader => {
+    match operation {
+        DiskOperation::Appends => file.write_all_at(b"b", PAGE),
+        DiskOperation::GrowsAndWritesHeader => {
             file.set_len(2 * PAGE).and_then(|()| file.write_all_at(b"b", 0))
         }
-        Deed::Replaces => fs::write("next", "b").and_then(|()| fs::rename("next", "data")),
-        Deed::CreatesAndSyncs => {
+        DiskOperation::Replaces => fs::write("next", "b").and_then(|()| fs::rename("next", "data")),
+        DiskOperation::CreatesAndSyncs => {
             fs::write("newer", "b").and_then(|()| File::open("newer")?.sync_all())
         }
-        Deed::RepeatsSync | Deed::RepeatsWrite => {
+        DiskOperation::RepeatsSync | DiskOperation::RepeatsWrite => {
             let other = File::open("data")?;
             file.write_all_at(b"b", 0)?;
             assert!(file.sync_all().is_err());
             sleep(millis(150));
             assert!(other.sync_all().is_err(), "each open file gets the error");
-            if deed == Deed::RepeatsWrite {
+            if operation == DiskOperation::RepeatsWrite {
                 file.write_all_at(b"any byte of the page", 1_000)?;
             }
             file.sync_all()
         }
-        Deed::FillsDisk => {
+        DiskOperation::FillsDisk => {
             assert_eq!(file.write_at(&[b'b'; 5_000], 0)?, PAGE as usize);
             assert_eq!(
                 file.write_at(b"c", PAGE).unwrap_err().kind(),
@@ -93,12 +93,12 @@ fn act(deed: Deed) -> std::io::Result<()> {
     }
 }
 
-fn outcomes<A>(deed: Deed, plan: &[Item<()>], seeds: u64) -> Vec<String>
+fn outcomes<A>(operation: DiskOperation, plan: &[Item<()>], seeds: u64) -> Vec<String>
 where
-    A: App<Config = Deed, Operation = (), Output = (), View = String>,
+    A: App<Config = DiskOperation, Operation = (), Output = (), View = String>,
 {
     let outcome = |seed| {
-        let mut setup = Setup::new(seed, vec![deed]);
+        let mut setup = Setup::new(seed, vec![operation]);
         setup.disk.torn = Probability::ratio(1, 2);
         setup.disk.reordered = Probability::ratio(1, 2);
         setup.plan.items = plan.to_vec();
@@ -116,39 +116,39 @@ fn for_a_while(fault: DiskFault) -> Vec<Item<()>> {
 
 #[test]
 fn a_header_can_survive_without_its_length() {
-    assert_eq!(outcomes::<Ext4>(Deed::GrowsAndWritesHeader, &reboot(), 80), ["a", "a0", "b", "b0"]);
+    assert_eq!(outcomes::<Ext4>(DiskOperation::GrowsAndWritesHeader, &reboot(), 80), ["a", "a0", "b", "b0"]);
 }
 
 #[test]
 fn ext4_keeps_no_append_without_its_data() {
-    assert_eq!(outcomes::<Posix>(Deed::Appends, &reboot(), 60), ["a", "a0", "ab"]);
-    assert_eq!(outcomes::<Ext4>(Deed::Appends, &reboot(), 60), ["a", "ab"]);
+    assert_eq!(outcomes::<Posix>(DiskOperation::Appends, &reboot(), 60), ["a", "a0", "ab"]);
+    assert_eq!(outcomes::<Ext4>(DiskOperation::Appends, &reboot(), 60), ["a", "ab"]);
 }
 
 #[test]
 fn ext4_keeps_no_replacement_without_its_data() {
-    assert!(outcomes::<Posix>(Deed::Replaces, &reboot(), 60).contains(&String::new()));
-    assert_eq!(outcomes::<Ext4>(Deed::Replaces, &reboot(), 60), ["a", "b"]);
+    assert!(outcomes::<Posix>(DiskOperation::Replaces, &reboot(), 60).contains(&String::new()));
+    assert_eq!(outcomes::<Ext4>(DiskOperation::Replaces, &reboot(), 60), ["a", "b"]);
 }
 
 #[test]
 fn ext4_keeps_the_name_of_a_synced_file() {
-    assert_eq!(outcomes::<Posix>(Deed::CreatesAndSyncs, &reboot(), 20), ["a", "b"]);
-    assert_eq!(outcomes::<Ext4>(Deed::CreatesAndSyncs, &reboot(), 20), ["b"]);
+    assert_eq!(outcomes::<Posix>(DiskOperation::CreatesAndSyncs, &reboot(), 20), ["a", "b"]);
+    assert_eq!(outcomes::<Ext4>(DiskOperation::CreatesAndSyncs, &reboot(), 20), ["b"]);
 }
 
 #[test]
 fn a_failed_sync_drops_its_pages_until_they_are_written_again() {
     let plan = [for_a_while(DiskFault::Error), reboot()].concat();
-    assert_eq!(outcomes::<Posix>(Deed::RepeatsSync, &plan, 10), ["a", "b"]);
-    assert_eq!(outcomes::<Posix>(Deed::RepeatsWrite, &plan, 10), ["b"]);
+    assert_eq!(outcomes::<Posix>(DiskOperation::RepeatsSync, &plan, 10), ["a", "b"]);
+    assert_eq!(outcomes::<Posix>(DiskOperation::RepeatsWrite, &plan, 10), ["b"]);
     // A process that stops leaves the page cache as it is.
-    assert_eq!(outcomes::<Files<false, false>>(Deed::RepeatsSync, &plan, 10), ["b"]);
+    assert_eq!(outcomes::<Files<false, false>>(DiskOperation::RepeatsSync, &plan, 10), ["b"]);
 }
 
 #[test]
 fn a_write_finds_the_disk_full() {
-    assert_eq!(outcomes::<Posix>(Deed::FillsDisk, &for_a_while(DiskFault::Full), 1), ["bd"]);
+    assert_eq!(outcomes::<Posix>(DiskOperation::FillsDisk, &for_a_while(DiskFault::Full), 1), ["bd"]);
 }
 
 /// It replaces a file in two steps, once and without a pause, so no crash at a random time comes between them.

@@ -14,7 +14,7 @@ use crate::tracer::process::Id;
 use crate::tracer::real::PAGE;
 
 /// The default of `aio-max-nr`.
-const MOST_REQUESTS: u32 = 65_536;
+const MAX_REQUESTS: u32 = 65_536;
 
 /// The commands and the flag of an `iocb`, from `linux/aio_abi.h`.
 const READ: u16 = 0;
@@ -55,7 +55,7 @@ impl Tracer {
         if self.tracee.word(result)? != 0 || count == 0 {
             return fail(libc::EINVAL);
         }
-        if count > MOST_REQUESTS {
+        if count > MAX_REQUESTS {
             return fail(libc::EAGAIN);
         }
         // Libraries look for a ring of events at this address. They make the system call if they find only zeros.

@@ -10,8 +10,8 @@ use crate::tracer::real::{bytes_of, pair};
 
 const HEADER: usize = size_of::<libc::cmsghdr>();
 /// Linux's limits for one call.
-const MOST_DESCRIPTORS: usize = 253;
-const MOST_BYTES: u64 = 20 << 10;
+const MAX_DESCRIPTORS: usize = 253;
+const MAX_BYTES: u64 = 20 << 10;
 
 /// The control messages for one `recvmsg`.
 pub(super) struct Control {
@@ -42,7 +42,7 @@ impl Control {
 impl Tracer {
     /// The descriptors in the control messages at this address.
     pub(super) fn passed_descriptors(&mut self, address: u64, length: u64) -> Result<Vec<Fd>> {
-        if length > MOST_BYTES {
+        if length > MAX_BYTES {
             return fail(libc::ENOBUFS);
         }
         let mut passed = vec![];
@@ -69,7 +69,7 @@ impl Tracer {
             }
             offset += size.next_multiple_of(8);
         }
-        if passed.len() > MOST_DESCRIPTORS { fail(libc::EINVAL) } else { Ok(passed) }
+        if passed.len() > MAX_DESCRIPTORS { fail(libc::EINVAL) } else { Ok(passed) }
     }
 
     /// Gives the descriptors that the call has received their numbers, as far as there is room.

@@ -17,7 +17,7 @@ use crate::tracer::termination::is_shell;
 
 /// How much of a script's first line counts, and how many scripts may name each other (execve(2)).
 const FIRST_LINE: usize = 256;
-const MOST_SCRIPTS: usize = 5;
+const MAX_SCRIPTS: usize = 5;
 
 /// The interpreter of a script, and its one argument if it has any.
 fn shebang(file: &File) -> Option<Vec<String>> {
@@ -33,7 +33,7 @@ impl Tracer {
         let path = String::from_utf8_lossy(&self.tracee.text(path)?).into_owned();
         // These replace the first argument.
         let mut words = vec![path.clone()];
-        for _ in 0..=MOST_SCRIPTS {
+        for _ in 0..=MAX_SCRIPTS {
             let program = self.executable(&words[0])?;
             let file = self.real_file(program.existing()?)?;
             if let Some(interpreter) = shebang(&file) {

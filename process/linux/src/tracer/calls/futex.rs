@@ -11,7 +11,7 @@ use crate::tracer::real::Tracee;
 
 const ANY: u32 = u32::MAX;
 /// Linux follows a list of robust locks so far.
-const MOST_ROBUST_LOCKS: usize = 2048;
+const MAX_ROBUST_LOCKS: usize = 2048;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Key {
@@ -159,7 +159,7 @@ impl Tracer {
         &Thread { tracee, robust_list, .. }: &Thread,
     ) -> io::Result<()> {
         let [mut entry, offset] = tracee.words(robust_list)?;
-        for _ in 0..MOST_ROBUST_LOCKS {
+        for _ in 0..MAX_ROBUST_LOCKS {
             if entry == robust_list {
                 break;
             }

@@ -102,13 +102,13 @@ impl Tracer {
             && !self.kernel.real.shows(path)
             && (is_of_process || Path::new(path).exists())
         {
-            let deed = format!("did not find {path}, which nodes do not see");
+            let action = format!("did not find {path}, which nodes do not see");
             if path.starts_with("/proc") || path.starts_with("/dev") {
-                return self.note_denial(&deed);
+                return self.note_denial(&action);
             }
             let known = self.denied.len();
             self.note_denial(&format!(
-                "{deed}: if it is needed, add it or its folder to `readable`"
+                "{action}: if it is needed, add it or its folder to `readable`"
             ));
             if self.denied.len() > known {
                 self.turn.hidden_paths.push(path.into());

@@ -78,7 +78,7 @@ impl Churn {
             _ => matches!(note, Note::Joined | Note::Left),
         };
         let is_change = match step.event {
-            Event::Deed(_) => true,
+            Event::Action(_) => true,
             // All founders say hello at the start.
             Event::Timer { timer: Timer::Hello, .. } => SimTime::ZERO < step.time,
             _ => false,
@@ -290,7 +290,7 @@ fn members(world: World<'_>) -> Vec<&Chord> {
 /// Every member has a live successor, and the first live successors form one cycle, which goes around the ring once.
 /// A skipped node counts as a successor, because it is asked in every round once the nodes before it are silent.
 fn one_ordered_ring((): &mut (), step: &Step<Dht>, world: World<'_>) -> Option<Facts> {
-    let is_changed = matches!(step.event, Event::Deed(_))
+    let is_changed = matches!(step.event, Event::Action(_))
         || step.notes.iter().any(|note| matches!(note, Note::Successor { .. } | Note::Left));
     let is_founded = || world.up().all(|(_, peer)| peer.joins || peer.is_member());
     (is_changed && is_founded()).then(|| ring_defects(world))

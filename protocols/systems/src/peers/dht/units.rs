@@ -2,7 +2,7 @@
 
 use orrery_sim::LocalTime;
 use orrery_sim::base::Base;
-use orrery_sim::units::{Fact, Key, Moment, Purpose, Taken, UnitKind, UnitStep};
+use orrery_sim::units::{Fact, Key, Moment, Purpose, TakenStep, UnitKind, UnitStep};
 
 use super::peer::{Message, Note, Peer};
 use super::{Algorithm, Dht};
@@ -31,7 +31,7 @@ static REROUTED: UnitStep =
 /// It opens a look-up that needs no message.
 static FOUND: UnitStep = UnitStep::new("found").opens().succeeds("[gets|get] a result in {took}");
 
-fn chord_lookup(fact: &Fact<'_>) -> Option<Taken> {
+fn chord_lookup(fact: &Fact<'_>) -> Option<TakenStep> {
     let chord = fact.state::<Peer>()?.chord.as_ref()?;
     // A node can look for one key several times at once.
     let about = |step: &'static UnitStep, key: u64, start: LocalTime| {
@@ -51,7 +51,7 @@ fn chord_lookup(fact: &Fact<'_>) -> Option<Taken> {
 
 static ENDED: UnitStep = UnitStep::new("ended").opens().succeeds("[gets|get] a result");
 
-fn kademlia_lookup(fact: &Fact<'_>) -> Option<Taken> {
+fn kademlia_lookup(fact: &Fact<'_>) -> Option<TakenStep> {
     let Note::Found { key, .. } = fact.note()? else { return None };
     let is_kademlia = fact.config::<Dht>()?.algorithm == Algorithm::Kademlia;
     is_kademlia.then(|| ENDED.of(Key::group(*key).of(fact.node)))
@@ -59,6 +59,6 @@ fn kademlia_lookup(fact: &Fact<'_>) -> Option<Taken> {
 
 static JOINED: UnitStep = UnitStep::new("joined").opens().succeeds("[is|are] completed by {owner}");
 
-fn join(fact: &Fact<'_>) -> Option<Taken> {
+fn join(fact: &Fact<'_>) -> Option<TakenStep> {
     matches!(fact.note()?, Note::Joined).then(|| JOINED.of(Key::group(0).of(fact.node)))
 }

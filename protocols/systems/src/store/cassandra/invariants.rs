@@ -119,7 +119,7 @@ fn calm(since: &mut Option<SimTime>, step: &Step<Cassandra>, _: World<'_>) -> Fa
     let is_write = |note: &Note| {
         matches!(note, Note::Stored { via: Via::Write | Via::Hint, .. } | Note::Collected { .. })
     };
-    if let Event::Deed(outcome) = &step.event {
+    if let Event::Action(outcome) = &step.event {
         *since = match outcome.kind() {
             Some(Calm) => Some(step.time),
             Some(Resume | Restart | Heal | Release | Request | Moment) => {

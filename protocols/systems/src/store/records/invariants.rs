@@ -133,7 +133,7 @@ fn read_as_written(
 }
 
 pub(super) fn is_wipe(step: &Step<Records>) -> bool {
-    matches!(&step.event, Event::Deed(outcome) if outcome.kind() == Some(ActionKind::Wipe))
+    matches!(&step.event, Event::Action(outcome) if outcome.kind() == Some(ActionKind::Wipe))
 }
 
 fn is_on_disk(node: NodeId, key: &str, entry: &str, world: World<'_>) -> bool {

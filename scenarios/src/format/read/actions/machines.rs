@@ -4,11 +4,11 @@ use serde_json::Value as Json;
 
 use orrery_sim::plan::{Action, DiskFault};
 
-use crate::error::Problems;
-use crate::keys;
-use crate::tree::Tree;
+use crate::document::error::Problems;
+use crate::document::tree::Tree;
+use crate::format::keys;
 
-use super::super::Surroundings;
+use super::super::ReadContext;
 use super::super::fields::{Fields, boolean, drift, needed, signed_duration, whole};
 use super::parts::word;
 use super::target::target;
@@ -19,14 +19,14 @@ const CLOCK_HELP: &str = "write `{ node = \"n1\", drift = \"200ppm\" }`, `{ node
 /// `{ node = "n1" }` with one of `drift`, `freeze` and `jump`.
 pub(super) fn clock(
     tree: &Tree,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Option<Action<Json>> {
     let mut fields = Fields::of(tree, "`clock`", problems)?;
     let node = needed(&mut fields, "node", tree, CLOCK_HELP, problems);
     let (rate, freeze, jump) = (fields.get("drift"), fields.get("freeze"), fields.get("jump"));
     fields.finish(&keys::CLOCK_ACTION.names, problems);
-    let node = node.and_then(|tree| target(tree, around, problems));
+    let node = node.and_then(|tree| target(tree, context, problems));
     match (rate, freeze, jump) {
         (Some(rate), None, None) => {
             let ppb = drift(rate, problems);
@@ -67,7 +67,7 @@ pub(super) const DISK_FAULTS: [(&str, DiskFault); 6] = [
 /// `{ node = "n1", fault = "corrupt", record = 3 }`.
 pub(super) fn disk(
     tree: &Tree,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Option<Action<Json>> {
     const HELP: &str = "write `disk = { node = \"n1\", fault = \"stall\" }`";
@@ -76,7 +76,7 @@ pub(super) fn disk(
     let fault = needed(&mut fields, "fault", tree, HELP, problems);
     let record_tree = fields.get("record");
     fields.finish(&keys::DISK_ACTION.names, problems);
-    let node = node.and_then(|tree| target(tree, around, problems));
+    let node = node.and_then(|tree| target(tree, context, problems));
     if let Some(tree) = fault.filter(|tree| tree.as_text() == Some("mend")) {
         problems.push(tree.problem("a repair is not a fault").help("write `mend = \"n1\"`"));
         return None;
@@ -107,17 +107,17 @@ pub(super) fn disk(
 /// `"n1"`: repairs its disk.
 pub(super) fn mend(
     tree: &Tree,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Option<Action<Json>> {
-    Some(Action::Disk { node: target(tree, around, problems)?, fault: DiskFault::Mend })
+    Some(Action::Disk { node: target(tree, context, problems)?, fault: DiskFault::Mend })
 }
 
 /// `"n1"`: makes its disk answer the earliest open sync.
 pub(super) fn sync(
     tree: &Tree,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Option<Action<Json>> {
-    Some(Action::Disk { node: target(tree, around, problems)?, fault: DiskFault::Answer })
+    Some(Action::Disk { node: target(tree, context, problems)?, fault: DiskFault::Answer })
 }

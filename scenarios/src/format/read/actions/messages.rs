@@ -4,11 +4,11 @@ use orrery_harness::subject::Subject;
 use orrery_sim::NodeId;
 use orrery_sim::plan::{Disturbance, LinkFault, MessageAddress, MessageFilter};
 
-use crate::error::Problems;
-use crate::keys;
-use crate::tree::Tree;
+use crate::document::error::Problems;
+use crate::document::tree::Tree;
+use crate::format::keys;
 
-use super::super::Surroundings;
+use super::super::ReadContext;
 use super::super::fields::{Fields, explained, is_in_run, probability, text};
 use super::super::law::{burst, law};
 use super::super::links::bandwidth;
@@ -18,12 +18,12 @@ use super::target::target;
 fn filter(
     fields: &mut Fields<'_>,
     may_select_requests: bool,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> MessageFilter {
     let [from, to] = ["from", "to"].map(|key| {
         let tree = fields.get(key);
-        tree.and_then(|tree| target(tree, around, problems))
+        tree.and_then(|tree| target(tree, context, problems))
     });
     let (kind, from_role) = (fields.get("kind"), fields.get("from_role"));
     let clients = from_role.filter(|tree| tree.as_text() == Some(MessageFilter::CLIENTS));
@@ -33,12 +33,12 @@ fn filter(
     }
     let kind = kind.and_then(|tree| {
         if of_requests {
-            around.declared(tree, "operation", |all| all.operations, problems)
+            context.declared(tree, "operation", |all| all.operations, problems)
         } else {
-            around.declared(tree, "message", |all| all.messages, problems)
+            context.declared(tree, "message", |all| all.messages, problems)
         }
     });
-    let mut role = |tree| around.declared(tree, "role", |all| all.roles, problems);
+    let mut role = |tree| context.declared(tree, "role", |all| all.roles, problems);
     let from_role = if of_requests {
         Some(MessageFilter::CLIENTS.into())
     } else {
@@ -52,11 +52,11 @@ fn filter(
 pub(super) fn filtered(
     tree: &Tree,
     what: &str,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Option<MessageFilter> {
     let mut fields = Fields::of(tree, &format!("`{what}`"), problems)?;
-    let filter = filter(&mut fields, true, around, problems);
+    let filter = filter(&mut fields, true, context, problems);
     fields.finish(&keys::FILTER.names, problems);
     Some(filter)
 }
@@ -64,12 +64,12 @@ pub(super) fn filtered(
 /// Reads a filter and exactly one fault.
 pub(super) fn disturb(
     tree: &Tree,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Option<Disturbance> {
     const FAULTS: [&str; 6] = ["loss", "burst", "corruption", "duplicate", "delay", "bandwidth"];
     let mut fields = Fields::of(tree, "`disturb`", problems)?;
-    let filter = filter(&mut fields, false, around, problems);
+    let filter = filter(&mut fields, false, context, problems);
     let written: Vec<_> = FAULTS.into_iter().filter_map(|key| fields.entry(key)).collect();
     fields.finish(&keys::DISTURBANCE.names, problems);
     let [entry] = written.as_slice() else {
@@ -100,7 +100,7 @@ pub(super) fn disturb(
 /// `"n1>n2#17"`.
 pub(super) fn message(
     tree: &Tree,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Option<MessageAddress> {
     let written = text(tree, problems)?;
@@ -109,9 +109,9 @@ pub(super) fn message(
     let ends = [address.from, address.to];
     let problem = |message| tree.problem(message);
     // The services of programs are one further node.
-    let has_services = around.subject.is_some_and(Subject::runs_programs);
+    let has_services = context.subject.is_some_and(Subject::runs_programs);
     let is_service =
-        |id: NodeId| has_services && around.nodes.is_some_and(|nodes| id.0 == nodes + 1);
-    let is_known = |id| is_service(id) || is_in_run(id, around.nodes, problems, problem);
+        |id: NodeId| has_services && context.nodes.is_some_and(|nodes| id.0 == nodes + 1);
+    let is_known = |id| is_service(id) || is_in_run(id, context.nodes, problems, problem);
     ends.into_iter().all(is_known).then_some(address)
 }

@@ -13,17 +13,17 @@ use serde_json::Value as Json;
 use orrery_sim::plan::{Action, ActionKind, Part};
 use orrery_sim::text::joined;
 
-use crate::error::{Problem, Problems};
-use crate::keys::{ACTIONS, action_kinds};
-use crate::tree::{Entry, Tree};
+use crate::document::error::{Problem, Problems};
+use crate::document::tree::{Entry, Tree};
+use crate::format::keys::{ACTIONS, action_kinds};
 
-use super::Surroundings;
+use super::ReadContext;
 use super::fields::{in_order, text};
 
 pub(super) use parts::operation;
 
 /// A function that reads an action.
-type Read = fn(&Tree, &Surroundings<'_>, &mut Problems) -> Option<Action<Json>>;
+type Read = fn(&Tree, &ReadContext<'_>, &mut Problems) -> Option<Action<Json>>;
 
 /// Keys that are not read part by part.
 const OTHERS: [(&str, Read); 4] = [
@@ -43,14 +43,14 @@ pub(super) static WORDS: LazyLock<Vec<&'static str>> = LazyLock::new(|| {
 /// Reads the action in `entry`.
 pub(super) fn action(
     entry: &Entry,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Option<Action<Json>> {
     let tree = &entry.value;
     if let Some((_, read)) = OTHERS.iter().find(|(word, _)| *word == entry.key) {
-        return read(tree, around, problems);
+        return read(tree, context, problems);
     }
-    parts::action(ActionKind::of_word(&entry.key)?, tree, around, problems)
+    parts::action(ActionKind::of_word(&entry.key)?, tree, context, problems)
 }
 
 /// Whether the action `word` with the value `tree` acts on one node, so that `ITEM.node` refers to it.
@@ -99,7 +99,7 @@ impl Ended {
 fn ended(
     tree: &Tree,
     what: &str,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Option<Ended> {
     let ends = |kind: &ActionKind| kind.traits().ended_by.is_some_and(|end| end.word() == what);
@@ -108,10 +108,10 @@ fn ended(
     if name == "all" {
         return Some(Ended::All);
     }
-    if !around.check_item(name, problems, |message| tree.problem(message)) {
+    if !context.check_item(name, problems, |message| tree.problem(message)) {
         return None;
     }
-    let action = around.items.get(name).map(|named| named.word.as_str());
+    let action = context.items.get(name).map(|named| named.word.as_str());
     if let Some(action) = action.filter(|word| !words.contains(word)) {
         let wanted = either(&words);
         let message = format!("the item `{name}` is a `{action}`, not {wanted}");

@@ -4,12 +4,12 @@ use serde_json::{Value as Json, json};
 
 use orrery_sim::plan::{Action, ActionKind, Behaviour, PartMut, PartText, Target};
 
-use crate::error::Problems;
-use crate::tree::{Tree, Value};
-use crate::write;
+use crate::document::error::Problems;
+use crate::document::tree::{Tree, Value};
+use crate::format::write;
 use orrery_sim::suggest::did_you_mean;
 
-use super::super::Surroundings;
+use super::super::ReadContext;
 use super::super::fields::{
     Fields, boolean, client, drift, duration, explained, needed, probability, signed_duration,
     text, whole,
@@ -23,7 +23,7 @@ use super::{ended, messages, reach};
 pub(super) fn action(
     kind: ActionKind,
     tree: &Tree,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Option<Action<Json>> {
     let mut action = kind.example::<Json>();
@@ -32,9 +32,9 @@ pub(super) fn action(
     let needs_one = is_needed.iter().filter(|needed| **needed).count() == 1;
     match names {
         [] => return boolean_alone(kind, tree, problems).then_some(action),
-        [_] => read_all(&mut action, &[Some(tree)], around, problems)?,
+        [_] => read_all(&mut action, &[Some(tree)], context, problems)?,
         [_, ..] if needs_one && tree.as_table().is_none() => {
-            read_all(&mut action, &[Some(tree)], around, problems)?;
+            read_all(&mut action, &[Some(tree)], context, problems)?;
         }
         [_, ..] => {
             let help = usage(kind);
@@ -48,7 +48,7 @@ pub(super) fn action(
             };
             let found: Vec<_> = names.iter().zip(&is_needed).map(&mut field).collect();
             fields.finish(&names.iter().map(|text| text.name).collect::<Vec<_>>(), problems);
-            read_all(&mut action, &found, around, problems)?;
+            read_all(&mut action, &found, context, problems)?;
             let is_whole =
                 found.iter().zip(&is_needed).all(|(tree, is_needed)| tree.is_some() || !is_needed);
             return is_whole.then_some(action);
@@ -83,14 +83,14 @@ fn usage(kind: ActionKind) -> String {
 fn read_all(
     action: &mut Action<Json>,
     found: &[Option<&Tree>],
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Option<()> {
     let word = action.word();
     let mut is_right = true;
     for (part, tree) in action.parts_mut().into_iter().zip(found) {
         if let Some(tree) = tree {
-            is_right &= read(part, word, tree, around, problems).is_some();
+            is_right &= read(part, word, tree, context, problems).is_some();
         }
     }
     is_right.then_some(())
@@ -101,21 +101,21 @@ fn read(
     part: PartMut<'_, Json>,
     what: &'static str,
     tree: &Tree,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Option<()> {
     match part {
-        PartMut::Node(node) => *node = target(tree, around, problems)?,
-        PartMut::DownNode(node) => *node = down_node(tree, around, problems)?,
-        PartMut::Entry(node) => *node = Some(target(tree, around, problems)?),
-        PartMut::Cut(cut) => *cut = reach::cut(tree, what, around, problems)?,
-        PartMut::Flapping(flapping) => *flapping = reach::flap(tree, around, problems)?,
+        PartMut::Node(node) => *node = target(tree, context, problems)?,
+        PartMut::DownNode(node) => *node = down_node(tree, context, problems)?,
+        PartMut::Entry(node) => *node = Some(target(tree, context, problems)?),
+        PartMut::Cut(cut) => *cut = reach::cut(tree, what, context, problems)?,
+        PartMut::Flapping(flapping) => *flapping = reach::flap(tree, context, problems)?,
         PartMut::Disturbance(disturbance) => {
-            *disturbance = messages::disturb(tree, around, problems)?;
+            *disturbance = messages::disturb(tree, context, problems)?;
         }
-        PartMut::Filter(filter) => *filter = messages::filtered(tree, what, around, problems)?,
-        PartMut::Message(message) => *message = messages::message(tree, around, problems)?,
-        PartMut::Ended(item) => *item = ended(tree, what, around, problems)?.into_name(),
+        PartMut::Filter(filter) => *filter = messages::filtered(tree, what, context, problems)?,
+        PartMut::Message(message) => *message = messages::message(tree, context, problems)?,
+        PartMut::Ended(item) => *item = ended(tree, what, context, problems)?.into_name(),
         PartMut::Later(by) => *by = duration(tree, problems)?,
         PartMut::Service(service) => *service = law(tree, problems)?,
         PartMut::Behaviour(behaviour) => {
@@ -126,23 +126,23 @@ fn read(
             *fault = word(tree, &super::machines::DISK_FAULTS, "fault", problems)?;
         }
         PartMut::Timer(timer) => {
-            *timer = around.declared(tree, "timer", |all| all.timers, problems)?;
+            *timer = context.declared(tree, "timer", |all| all.timers, problems)?;
         }
-        PartMut::Site(name) => *name = site(tree, around, problems)?,
+        PartMut::Site(name) => *name = site(tree, context, problems)?,
         PartMut::Share(share) => *share = probability(tree, problems)?,
         PartMut::Effects(effects) => *effects = Some(whole(tree, 0, problems)?),
         PartMut::Rate(ppb) => *ppb = drift(tree, problems)?,
         PartMut::Jump(by) => *by = signed_duration(tree, problems)?,
-        PartMut::Client(id) => *id = client(tree, around.clients, problems)?,
-        PartMut::Operation(asked) => *asked = operation(tree, around, problems)?,
+        PartMut::Client(id) => *id = client(tree, context.clients, problems)?,
+        PartMut::Operation(asked) => *asked = operation(tree, context, problems)?,
         PartMut::Seed(seed) => *seed = whole(tree, 0, problems)?,
     }
     Some(())
 }
 
 /// Reads a node that is down. It cannot be given by role.
-fn down_node(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Option<Target> {
-    let target = target(tree, around, problems)?;
+fn down_node(tree: &Tree, context: &ReadContext<'_>, problems: &mut Problems) -> Option<Target> {
+    let target = target(tree, context, problems)?;
     if let Target::Role(role) = &target {
         let message = format!("no node that is down has the role `{role}`");
         let help = "name the node (`n1`) or the item that crashed it (`crash.node`)";
@@ -171,7 +171,7 @@ pub(super) fn word<T: Copy>(
 
 pub(in crate::format::read) fn operation(
     tree: &Tree,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Option<Json> {
     if !matches!(tree.value, Value::Table(_) | Value::Text(_)) {
@@ -181,7 +181,7 @@ pub(in crate::format::read) fn operation(
     }
     let json = tree.to_json();
     if let Some(Err(message)) =
-        around.subject.map(|subject| subject.definition().operation(&json).map(drop))
+        context.subject.map(|subject| subject.definition().operation(&json).map(drop))
     {
         problems.push(explained(tree, &message));
     }
@@ -189,9 +189,9 @@ pub(in crate::format::read) fn operation(
 }
 
 /// Reads the name of a site of the protocol.
-fn site(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Option<String> {
+fn site(tree: &Tree, context: &ReadContext<'_>, problems: &mut Problems) -> Option<String> {
     let name = text(tree, problems)?;
-    let known = around.subject.map(|subject| subject.definition().sites());
+    let known = context.subject.map(|subject| subject.definition().sites());
     if let Some(known) = known.filter(|known| known.iter().all(|known| known.name != name)) {
         let names: Vec<&str> = known.iter().map(|site| site.name).collect();
         let hint = match names.as_slice() {

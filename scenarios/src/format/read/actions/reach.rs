@@ -2,13 +2,12 @@
 
 use orrery_sim::plan::{Cut, Flapping, Target};
 
-use crate::error::Problems;
-use crate::keys;
-use crate::tree::Tree;
-use crate::write;
+use crate::document::error::Problems;
+use crate::document::tree::Tree;
+use crate::format::{keys, write};
 use orrery_sim::suggest::did_you_mean;
 
-use super::super::Surroundings;
+use super::super::ReadContext;
 use super::super::fields::{Fields, list, needed, span, text, time};
 use super::target::{target, targets};
 
@@ -20,7 +19,7 @@ const CUT_HELP: &str = "write `\"halves\"`, `\"minority\"`, `\"ring\"`, `{ isola
 pub(super) fn cut(
     tree: &Tree,
     what: &str,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Option<Cut> {
     if tree.as_text().is_some() {
@@ -37,16 +36,16 @@ pub(super) fn cut(
     let (from, to) = (fields.get("from"), fields.get("to"));
     fields.finish(&[&keys::CUT.names[..], &keys::ONE_WAY.names[..]].concat(), problems);
     match (groups, isolate, between, bridge, from, to) {
-        (Some(tree), None, None, None, None, None) => cut_groups(tree, around, problems),
+        (Some(tree), None, None, None, None, None) => cut_groups(tree, context, problems),
         (None, Some(tree), None, None, None, None) => {
-            target(tree, around, problems).map(Cut::Isolate)
+            target(tree, context, problems).map(Cut::Isolate)
         }
-        (None, None, Some(tree), None, None, None) => cut_between(tree, around, problems),
+        (None, None, Some(tree), None, None, None) => cut_between(tree, context, problems),
         (None, None, None, Some(tree), None, None) => {
-            target(tree, around, problems).map(Cut::Bridge)
+            target(tree, context, problems).map(Cut::Bridge)
         }
         (None, None, None, None, Some(from), Some(to)) => {
-            let (from, to) = (targets(from, around, problems), targets(to, around, problems));
+            let (from, to) = (targets(from, context, problems), targets(to, context, problems));
             Some(Cut::OneWay(from, to))
         }
         _ => {
@@ -76,11 +75,11 @@ fn plain(tree: &Tree, problems: &mut Problems) -> Option<Cut> {
     }
 }
 
-fn cut_groups(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Option<Cut> {
+fn cut_groups(tree: &Tree, context: &ReadContext<'_>, problems: &mut Problems) -> Option<Cut> {
     let mut seen: Vec<Target> = Vec::new();
     let mut groups = Vec::new();
     for group in list(tree, "`groups`", problems) {
-        let members = targets(group, around, problems);
+        let members = targets(group, context, problems);
         if let Some(twice) = members.iter().find(|member| seen.contains(member)) {
             let name = write::target(twice);
             let help = "each node belongs to one side of a partition";
@@ -96,7 +95,7 @@ fn cut_groups(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -
     Some(Cut::Groups(groups))
 }
 
-fn cut_between(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) -> Option<Cut> {
+fn cut_between(tree: &Tree, context: &ReadContext<'_>, problems: &mut Problems) -> Option<Cut> {
     let known = problems.len();
     let sides = list(tree, "`between`", problems);
     let [one, other] = sides else {
@@ -108,7 +107,7 @@ fn cut_between(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) 
         }
         return None;
     };
-    let (left, right) = (targets(one, around, problems), targets(other, around, problems));
+    let (left, right) = (targets(one, context, problems), targets(other, context, problems));
     if let Some(twice) = right.iter().find(|member| left.contains(member)) {
         let name = write::target(twice);
         let help = "each node belongs to one side of a partition";
@@ -120,7 +119,7 @@ fn cut_between(tree: &Tree, around: &Surroundings<'_>, problems: &mut Problems) 
 /// `{ cut = "halves", on = "1s..2s", off = "500ms..1s", until = "8s" }`.
 pub(super) fn flap(
     tree: &Tree,
-    around: &Surroundings<'_>,
+    context: &ReadContext<'_>,
     problems: &mut Problems,
 ) -> Option<Flapping> {
     const HELP: &str =
@@ -130,7 +129,7 @@ pub(super) fn flap(
     let ranges = ["on", "off"].map(|key| needed(&mut fields, key, tree, HELP, problems));
     let until = needed(&mut fields, "until", tree, HELP, problems);
     fields.finish(&keys::FLAPPING.names, problems);
-    let shape = shape.and_then(|tree| cut(tree, "cut", around, problems));
+    let shape = shape.and_then(|tree| cut(tree, "cut", context, problems));
     let [on, off] = ranges.map(|tree| {
         let tree = tree?;
         let range = span(tree, problems)?;

@@ -241,8 +241,8 @@ impl Run {
                 event.request = Some(request.clone());
                 self.attempts.push(Attempt { event: number, node: node.0, request, is_handled });
             }
-            step::Event::Deed(deed) => {
-                let fault = Fault::of(deed, world).map(|fault| fault.after(self.faults.last()));
+            step::Event::Action(outcome) => {
+                let fault = Fault::of(outcome, world).map(|fault| fault.after(self.faults.last()));
                 let has_effect = fault.as_ref().is_some_and(|it| it.has_effect(self.faults.last()));
                 if has_effect {
                     self.faults.extend(fault);

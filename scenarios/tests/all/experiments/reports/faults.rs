@@ -43,12 +43,12 @@ fn kind_and_amount<O>(action: &Action<O>) -> (&'static str, String) {
 }
 
 impl Fault {
-    pub(super) fn of(deed: &ActionOutcome, world: &World<AnyNode>) -> Option<Self> {
-        let kind = deed.kind()?;
-        if !deed.changed && kind != ActionKind::ClockRate {
+    pub(super) fn of(outcome: &ActionOutcome, world: &World<AnyNode>) -> Option<Self> {
+        let kind = outcome.kind()?;
+        if !outcome.changed && kind != ActionKind::ClockRate {
             return None;
         }
-        let action = deed.item.map(|item| &world.items()[item].action);
+        let action = outcome.item.map(|item| &world.items()[item].action);
         let (what, amount) = match (kind, action) {
             (ActionKind::Crash, _) => ("crash", String::new()),
             (ActionKind::Wipe, _) => ("wipe", String::new()),
@@ -57,7 +57,7 @@ impl Fault {
             (ActionKind::Resume, _) => ("resume", String::new()),
             (ActionKind::Cut, _) => ("partition", String::new()),
             (ActionKind::ClockRate, _) => {
-                ("rate", (world.clock_state(deed.node?).ppb() / 10_000_000).to_string())
+                ("rate", (world.clock_state(outcome.node?).ppb() / 10_000_000).to_string())
             }
             (_, Some(Action::Heal(name))) => {
                 let named = world.items().iter().filter(|it| name.is_none() || it.name == *name);
@@ -70,7 +70,7 @@ impl Fault {
         Some(Self {
             event: world.events() as usize,
             what,
-            node: deed.node.map_or(0, |node| node.0),
+            node: outcome.node.map_or(0, |node| node.0),
             amount,
             cut: world.closed_pairs().iter().map(|(from, to)| (from.0, to.0)).collect(),
             leaves_links: false,

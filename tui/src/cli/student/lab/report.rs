@@ -9,7 +9,7 @@ use super::Outcome;
 use super::runs::RUN_MINUTES;
 use crate::cli::output::{Output, Tone};
 use crate::cli::{counterexample, environment};
-use crate::ui::text::grouped;
+use crate::ui::render::text::grouped;
 
 pub(super) fn verdict(outcome: &Outcome, output: &mut Output) -> std::io::Result<()> {
     let Outcome { part, verdict, runs, events, not_checked, .. } = outcome;

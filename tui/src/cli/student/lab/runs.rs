@@ -22,7 +22,7 @@ use crate::cli::resolve::{Resolved, complete};
 use crate::cli::student::args::Test;
 use crate::cli::student::progress::Progress;
 use crate::cli::{Cli, CliError};
-use crate::ui::text::grouped;
+use crate::ui::render::text::grouped;
 
 /// A run that takes more real time has no verdict. Events alone are no bound, because their cost grows with the log.
 pub(super) const RUN_MINUTES: u64 = 5;

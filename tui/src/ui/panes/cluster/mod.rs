@@ -20,10 +20,10 @@ use crate::ui::state::model::Model;
 use places::Places;
 
 /// The most nodes and messages in a picture.
-pub(in crate::ui) const MOST_NODES: usize = 16;
-const MOST_MESSAGES: usize = 40;
+pub(in crate::ui) const MAX_NODES: usize = 16;
+const MAX_MESSAGES: usize = 40;
 /// With more messages, trails and labels would hide the nodes.
-const MOST_LABELS: usize = 10;
+const MAX_LABELS: usize = 10;
 /// How many events of its sender are searched for a message.
 const SENDER_EVENTS: usize = 32;
 /// The sizes of a node: a box, a line with its role, and its name alone.
@@ -34,7 +34,7 @@ const NAME: Size = Size::new(4, 1);
 /// Draws the picture, with the largest nodes that fit. Returns false if none do.
 pub(super) fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) -> bool {
     let view = model.session().view();
-    if view.nodes.len() > MOST_NODES {
+    if view.nodes.len() > MAX_NODES {
         return false;
     }
     // A ring that is higher than wide only makes the ways longer.
@@ -51,8 +51,8 @@ pub(super) fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer
     let pen = Pen::new(buffer, area, theme);
     let mut picture = Picture { model, theme, places: &places, pen, taken: places.nodes.clone() };
     let flights: Vec<Flight<'_>> =
-        view.in_flight.iter().take(MOST_MESSAGES).filter_map(|it| picture.flight(it)).collect();
-    let detailed = if flights.len() <= MOST_LABELS { &flights[..] } else { &[] };
+        view.in_flight.iter().take(MAX_MESSAGES).filter_map(|it| picture.flight(it)).collect();
+    let detailed = if flights.len() <= MAX_LABELS { &flights[..] } else { &[] };
     for flight in detailed {
         picture.trail(flight);
     }

@@ -174,7 +174,7 @@ pub(super) fn emphasis(model: &Model, figure: &Figure, facts: &[Fact], is_brief:
         }
     }
     emphasis.columns = vec!["side".into(), "role".into()];
-    for node in figure.nodes.iter().take(cluster::MOST_NODES) {
+    for node in figure.nodes.iter().take(cluster::MAX_NODES) {
         let headings = node.sketch.columns.iter().map(|(heading, _)| heading);
         emphasis.columns.extend(headings.filter(|heading| is_named(heading, &said)).cloned());
     }

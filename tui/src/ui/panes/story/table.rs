@@ -197,7 +197,7 @@ impl<'a> Table<'a> {
 
 /// Whether a figure has more nodes than a class can follow one by one. It is then drawn as its protocol sketches it.
 fn is_large(figure: &Figure) -> bool {
-    figure.nodes.len() > cluster::MOST_NODES
+    figure.nodes.len() > cluster::MAX_NODES
 }
 
 /// The grid with `pitch` lines for each node but the last, and with blank lines for its walls. Also says where the rows have come to lie.

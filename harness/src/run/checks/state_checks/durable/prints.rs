@@ -52,7 +52,7 @@ impl Monitor<AnyNode> for Prints {
     ) -> Result<(), Violation> {
         let Some(id) = step.handled_by.or_else(|| step.event.node()) else { return Ok(()) };
         let is_wiped =
-            matches!(&step.event, Event::Deed(action) if action.kind() == Some(ActionKind::Wipe));
+            matches!(&step.event, Event::Action(action) if action.kind() == Some(ActionKind::Wipe));
         // A crash within an event hides what that has printed.
         let is_interrupted = step.handled_by.is_some() && world.node(id).is_none();
         if is_wiped || is_interrupted || has_faulty_disk(id, world) {

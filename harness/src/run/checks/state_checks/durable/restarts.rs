@@ -104,7 +104,7 @@ impl Monitor<AnyNode> for Restarts {
     ) -> Result<(), Violation> {
         let Some(id) = step.handled_by.or_else(|| step.event.node()) else { return Ok(()) };
         let acknowledged = self.acknowledgements.observe(id, step, world);
-        if matches!(&step.event, Event::Deed(action) if action.kind() == Some(ActionKind::Wipe)) {
+        if matches!(&step.event, Event::Action(action) if action.kind() == Some(ActionKind::Wipe)) {
             self.last.remove(&id);
         }
         if step.handled_by.is_none() {

@@ -14,7 +14,7 @@ use crate::tracer::real::{PAGE, Region, bytes_of, pair};
 use crate::{Cause, End};
 
 /// Each takes one of Orrery's own descriptors.
-const MOST_SEGMENTS: usize = 128;
+const MAX_SEGMENTS: usize = 128;
 /// In the mode of a segment that ends with its last attachment.
 const SHM_DEST: i32 = 0o1000;
 
@@ -65,8 +65,8 @@ impl Tracer {
         let limit = self.spec.limits.memory;
         let amount = if used.saturating_add(size) > limit {
             format!("{} MiB of shared memory (`memory_limit`)", limit >> 20)
-        } else if segments.len() == MOST_SEGMENTS {
-            format!("{MOST_SEGMENTS} segments of shared memory, which is the most that it has")
+        } else if segments.len() == MAX_SEGMENTS {
+            format!("{MAX_SEGMENTS} segments of shared memory, which is the most that it has")
         } else {
             return Ok(());
         };

@@ -25,9 +25,9 @@ use crate::tracer::real::bytes_of;
 /// Linux's defaults.
 const LARGEST_VALUE: i32 = 32_767;
 const LARGEST_SET: usize = 32_000;
-const MOST_OPERATIONS: u32 = 500;
+const MAX_OPERATIONS: u32 = 500;
 /// In all sets together.
-const MOST_SEMAPHORES: usize = 1 << 18;
+const MAX_SEMAPHORES: usize = 1 << 18;
 
 #[derive(Clone, Default)]
 struct Semaphore {
@@ -151,8 +151,8 @@ impl Tracer {
             return fail(libc::EINVAL);
         }
         let used: usize = sets.objects.values().map(|set| set.content.semaphores.len()).sum();
-        if used + count > MOST_SEMAPHORES {
-            let request = format!("`semget` beyond {MOST_SEMAPHORES} semaphores");
+        if used + count > MAX_SEMAPHORES {
+            let request = format!("`semget` beyond {MAX_SEMAPHORES} semaphores");
             return Err(self.decline(&request, libc::ENOSPC));
         }
         let set = Set { semaphores: vec![Semaphore::default(); count], ..Set::default() };
@@ -171,7 +171,7 @@ impl Tracer {
         if count == 0 {
             return fail(libc::EINVAL);
         }
-        if count > MOST_OPERATIONS {
+        if count > MAX_OPERATIONS {
             return fail(libc::E2BIG);
         }
         let bytes = self.tracee.read(list, count as usize * size_of::<libc::sembuf>())?;
