@@ -16,7 +16,7 @@ use super::theme::{Theme, Tone};
 /// One line: pieces of text, each with its tone.
 ///
 /// Ids reach the screen in the texts of all layers, and a line must know its width before it is laid out. So a line that
-/// [`Theme::line`] has begun replaces each id by the name of its node as the text enters: `n3` becomes `worker1`.
+/// `Theme::line` has begun replaces each id by the name of its node as the text enters: `n3` becomes `worker1`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Line {
     pieces: Vec<(Tone, String)>,
