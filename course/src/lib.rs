@@ -46,7 +46,8 @@ pub use calibrate::{
     Calibration, Rejection, calibrate, calibrate_with_problems, calibrate_with_shown_runs,
 };
 pub use error::Error;
-pub use evaluate::{Observer, Options, evaluate, evaluate_in_detail, untested_timeouts};
+pub(crate) use evaluate::evaluate_in_detail;
+pub use evaluate::{Observer, Options, evaluate, untested_timeouts};
 pub use language::Language;
 pub use mutants::{Fate, Measurement, Mutant, Sample, measure};
 pub use refresh::FileChange;

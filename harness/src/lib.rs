@@ -53,20 +53,22 @@ pub mod node {
 
 pub use paths::*;
 
-pub use case::Case;
-pub use definition::{Definition, Testable};
-pub use marks::{FaultWord, Mark, MarkKind};
+pub use find::subject::{Registry, Subject};
 pub use property::{prelude, sweep, sweep_groups};
 pub use registered::{defined, registered, registered_with, servable, servable_as};
-pub use report::{Report, Verdict};
-pub use runner::Runner;
-pub use session::{Session, WorldView};
-pub use subject::{CaseError, Registry, RunOptions, Subject};
+pub use run::protocol::definition::{Definition, Testable};
+pub use run::runner::Runner;
+pub use run::spec::case::{Case, CaseError};
+pub use run::spec::options::RunOptions;
+pub use run::verdict::report::{Report, Verdict};
 pub use support::atomic_file::write_atomically;
 #[doc(hidden)]
 pub use support::content::digest_of_bytes;
 #[doc(hidden)]
 pub use support::names::constant as intern;
+pub use view::events::marks::{FaultWord, Mark, MarkKind};
+pub use view::events::snapshot::WorldView;
+pub use view::session::Session;
 
 pub use orrery_check as check;
 pub use orrery_sim as sim;

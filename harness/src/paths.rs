@@ -4,9 +4,7 @@
 
 pub use crate::find::{counterexample, determinism, hunt, inevitable, saved, search, sweep};
 pub use crate::run::checks::statistics;
-pub use crate::run::histories::service;
 pub use crate::run::protocol::{definition, host, upgrade};
-pub use crate::run::runner;
 pub use crate::run::spec::{case, motif};
 pub use crate::run::verdict::report;
 pub use crate::support::text;

@@ -33,7 +33,7 @@ pub fn of(subject: &Subject, case: &Case) -> Result<BTreeSet<Conversion>, CaseEr
     if definition.node_kind().has_kernel() {
         return Ok(found);
     }
-    let mut runner = Runner::new(&*definition, case, &RunOptions::default())?;
+    let mut runner = Runner::new(definition, case, &RunOptions::default())?;
     while runner.world().events() < EVENTS && runner.step() {
         let world = runner.world();
         let node = world.last().handled_by.and_then(|id| world.node(id)?.get::<Member>().process());

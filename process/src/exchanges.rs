@@ -17,7 +17,7 @@ pub fn exchanges(subject: &Subject, case: &Case) -> Result<Vec<(Json, Json)>, Ca
     if definition.node_kind().has_kernel() {
         return Ok(Vec::new());
     }
-    let mut runner = Runner::new(&*definition, case, &RunOptions::default())?;
+    let mut runner = Runner::new(definition, case, &RunOptions::default())?;
     while runner.step() {}
     let (mut requests, mut exchanges) = (BTreeMap::new(), Vec::new());
     for entry in runner.world().history() {

@@ -54,7 +54,7 @@ impl Inputs {
             return Err(unfit());
         }
         let definition = subject.definition();
-        let mut runner = Runner::new(&*definition, case, &RunOptions::default())?;
+        let mut runner = Runner::new(definition, case, &RunOptions::default())?;
         runner.trace();
         let mut run = None;
         let mut by_node: BTreeMap<NodeId, Vec<Input>> = BTreeMap::new();

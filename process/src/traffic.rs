@@ -22,7 +22,7 @@ const FLOOD_EVENTS: u64 = 10_000;
 const LISTED_SYNCS: usize = 12;
 
 /// For each type of request and type of its replies: the fields that any such reply had.
-pub type ReplyFields = BTreeMap<(String, String), BTreeSet<String>>;
+pub(crate) type ReplyFields = BTreeMap<(String, String), BTreeSet<String>>;
 
 /// All messages of one type, or all timers of one name.
 #[derive(Clone, Debug)]

@@ -7,9 +7,9 @@ pub use crate::faults::{bug, buggify, ledger, plan, predicate, vocabulary};
 #[doc(hidden)]
 pub use crate::monitors::{base, election, units};
 pub use crate::monitors::{monitor, registration};
-pub use crate::nodes::{alone, client, context, figure, foreign, node, replayed};
-pub use crate::randomness::{law, probability, random};
-pub use crate::support::{data, digest, id, measure, sequence, value};
+pub use crate::nodes::{alone, client, context, figure, foreign};
+pub use crate::randomness::random;
+pub use crate::support::{digest, measure, sequence};
 #[doc(hidden)]
 pub use crate::support::{suggest, text};
 
@@ -17,11 +17,6 @@ pub use crate::support::{suggest, text};
 pub mod borrowed {
     pub use crate::monitors::world_ref::WorldRef;
     pub use crate::nodes::borrowed::*;
-}
-
-/// A node's own clock, which has an offset and a rate relative to true time.
-pub mod clock {
-    pub use crate::time::clock::*;
 }
 
 /// Nodes of any protocol behind one type, so that one compiled engine serves all protocols. Data, digests and random draws
@@ -60,9 +55,5 @@ pub mod step {
     pub use crate::world::step::*;
 }
 
-/// The order of events in the same nanosecond.
-pub mod tie {
-    pub use crate::time::tie::*;
-}
 #[doc(hidden)]
 pub use crate::support::field;

@@ -25,7 +25,7 @@ fn links_to(text: &str, path: &str) -> bool {
 
 impl Assignment {
     /// The files that students get. Their `assignment.toml` names no hidden scenario.
-    pub fn public_files(&self) -> Files {
+    pub(crate) fn public_files(&self) -> Files {
         let handout = self.handout();
         let mut files = self.files.clone();
         files.retain(|path, _| includes(path, &handout));

@@ -83,7 +83,7 @@ impl Requirement {
     pub const MAX_SEEDS: u64 = 100_000;
 
     /// The public seeds, which students test with.
-    pub fn public_seeds(&self) -> Vec<u64> {
+    pub(crate) fn public_seeds(&self) -> Vec<u64> {
         (0..self.seeds).collect()
     }
 }

@@ -41,7 +41,7 @@ pub(super) fn search(
             world.checks.harmless_suspects.push(Oracle::Epoch.name().into());
         }
         let definition = bench.subject(&world).definition();
-        let searched = Search::new(&*definition, &|_| Ok(world.clone()))
+        let searched = Search::new(definition, &|_| Ok(world.clone()))
             .seed(first.seed.wrapping_add(place))
             .events(events)
             .methods(if hunt.methods.is_empty() { DEFAULT_METHODS } else { &hunt.methods })

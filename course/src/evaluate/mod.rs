@@ -127,7 +127,7 @@ pub fn evaluate(
 ///
 /// # Errors
 /// Returns the same errors as [`evaluate()`].
-pub fn evaluate_in_detail(
+pub(crate) fn evaluate_in_detail(
     registry: &Registry,
     assignment: &Assignment,
     built: &Built,

@@ -122,7 +122,7 @@ fn run_once(bench: &Bench<'_>, case: &Case) -> Result<Run, CaseError> {
     let subject = bench.subject(case);
     let options = RunOptions::default();
     let definition = subject.definition();
-    Ok(run_with_faults(Runner::new(&*definition, case, &options)?, case))
+    Ok(run_with_faults(Runner::new(definition, case, &options)?, case))
 }
 
 /// The error of a case that cannot run. It is the submission's if only the rules on its state prevent that, as when it lacks a field.

@@ -38,12 +38,12 @@ impl Content {
     }
 
     /// The first offset from `start` on that is in no hole.
-    pub fn next_data(&self, start: usize) -> Option<usize> {
+    pub(crate) fn next_data(&self, start: usize) -> Option<usize> {
         self.parts(start, self.length).next().map(|(offset, _)| offset)
     }
 
     /// The first offset from `start` on that is in a hole. The end of the file counts as one.
-    pub fn next_hole(&self, start: usize) -> usize {
+    pub(crate) fn next_hole(&self, start: usize) -> usize {
         let mut end = start;
         for (offset, part) in self.parts(start, self.length) {
             if offset > end {

@@ -43,7 +43,7 @@ impl Hosts {
     }
 
     /// The node that has this address.
-    pub fn node_at(&self, address: IpAddr) -> io::Result<NodeId> {
+    pub(crate) fn node_at(&self, address: IpAddr) -> io::Result<NodeId> {
         let number = match address.to_canonical() {
             own if own.is_loopback() || own.is_unspecified() => return Ok(self.own),
             IpAddr::V4(address) => address.to_bits().checked_sub(BASE),

@@ -118,7 +118,7 @@ pub enum Effect {
 }
 
 /// Hands an operation to the program. Returns false if that takes none.
-pub type OperationHandler = Box<dyn Fn(OperationId, AnyData) -> bool + Send>;
+pub(crate) type OperationHandler = Box<dyn Fn(OperationId, AnyData) -> bool + Send>;
 
 pub struct Kernel {
     pub hosts: Hosts,

@@ -40,7 +40,7 @@ pub const PIPES: Mount = Mount::in_memory("", "pipefs", 0x5049_5045, 13, 0);
 pub const ANONYMOUS: Mount = Mount::in_memory("", "anon_inodefs", 0x0904_1934, 14, 0);
 
 /// Each comes after the one that it is mounted on.
-pub static MOUNTS: [Mount; 9] = [
+pub(crate) static MOUNTS: [Mount; 9] = [
     DISK,
     DEVICES,
     Mount::in_memory("/dev/shm", "tmpfs", TMPFS, 22, TMPFS_SIZE),

@@ -193,7 +193,7 @@ impl Kernel {
     }
 
     /// Tells all epolls that a descriptor has changed.
-    pub fn mark_changed(&mut self, fd: Fd) {
+    pub(crate) fn mark_changed(&mut self, fd: Fd) {
         for pollable in self.pollables.all() {
             pollable.mark(fd);
         }

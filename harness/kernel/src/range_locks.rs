@@ -30,7 +30,7 @@ impl RangeLock {
 }
 
 impl Kernel {
-    pub fn range_lock(
+    pub(crate) fn range_lock(
         &mut self,
         fd: Fd,
         is_of_process: bool,
@@ -42,7 +42,7 @@ impl Kernel {
         Ok(RangeLock { entry: file.entry, owner, range, kind })
     }
 
-    pub fn conflicting_lock(&self, wanted: &RangeLock) -> Option<&RangeLock> {
+    pub(crate) fn conflicting_lock(&self, wanted: &RangeLock) -> Option<&RangeLock> {
         let is_exclusive = wanted.kind? == Lock::Exclusive;
         let mut others = self.range_locks.iter().filter(|held| held.owner != wanted.owner);
         others.find(|held| {

@@ -51,13 +51,13 @@ pub enum Waiter<'a> {
 
 /// All who wait for one thing.
 #[derive(Default)]
-pub struct Waiters {
+pub(crate) struct Waiters {
     tasks: Vec<Waker>,
     descriptors: Vec<Fd>,
 }
 
 impl Waiters {
-    pub fn add(&mut self, waiter: Waiter<'_>) {
+    pub(crate) fn add(&mut self, waiter: Waiter<'_>) {
         match waiter {
             Waiter::Task(waker) if !self.tasks.iter().any(|known| known.will_wake(waker)) => {
                 self.tasks.push(waker.clone());
@@ -67,7 +67,7 @@ impl Waiters {
         }
     }
 
-    pub fn wake(&mut self) {
+    pub(crate) fn wake(&mut self) {
         for waker in self.tasks.drain(..) {
             notify(|| waker.wake());
         }

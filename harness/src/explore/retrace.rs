@@ -26,7 +26,7 @@ pub(super) type PathOf = Path<NodesState<AnyNode>, Action<AnyProtocol>>;
 /// Applies an intervention directly after the last event of a run, and lets its immediate consequences happen.
 pub(super) fn act(runner: &mut Runner, action: Intervention<Json>) -> Result<(), CaseError> {
     let trigger = Trigger::Behind(runner.world().events());
-    runner.add_item(PlanItem::new(trigger, action.into()))?;
+    runner.add_item(PlanItem::new(trigger, action))?;
     while runner.step() && runner.world().is_interrupted() {}
     Ok(())
 }

@@ -79,7 +79,7 @@ fn begin(
     crate::run::protocol::kernel::refuse_traced(definition, "an exploration")?;
     let Some(event) = from else {
         let mut planned = Runner::new(definition, spec, &RunOptions::default())?;
-        let calm = PlanItem::new(Trigger::Behind(0), Intervention::Calm.into());
+        let calm = PlanItem::new(Trigger::Behind(0), Intervention::Calm);
         let spec = Case { only_interventions: true, interventions: vec![calm], ..spec.clone() };
         let mut runner = Runner::new(definition, &spec, &RunOptions::default())?;
         let starts = u64::from(runner.world().node_count());

@@ -120,7 +120,7 @@ const LOG_HEADING: &str = "The last lines that the nodes logged:";
 /// print.
 fn observe(subject: &Subject, case: &Case) -> Result<(bool, Vec<String>), CaseError> {
     let definition = subject.definition();
-    let mut runner = Runner::new(&*definition, case, &RunOptions::default())?;
+    let mut runner = Runner::new(definition, case, &RunOptions::default())?;
     let mut lines = vec![];
     while runner.step() && !runner.has_panicked() {
         let world = runner.world();

@@ -217,7 +217,7 @@ fn search(subject: &Subject, case: &Case, bounds: Bounds) -> Result<Explored, St
         groups.with_names(&error.0).replace("`--freeze-time`", "`Bounds::freeze_time`")
     };
     let definition = subject.definition();
-    let explored = explore::explore_properties(&*definition, &case, &options).map_err(for_tests)?;
+    let explored = explore::explore_properties(definition, &case, &options).map_err(for_tests)?;
     if matches!(explored.exploration.verdict, Verdict::Pass | Verdict::Fail) {
         return Ok(explored);
     }

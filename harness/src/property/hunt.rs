@@ -68,7 +68,7 @@ pub(super) fn hunt(test: &Test<'_>, events: u64, sometimes: Sometimes) -> Result
     let mut coverage = Coverage::default();
     while violated.can_be_passed() {
         let before = coverage.events();
-        let search = Search::new(&*definition, &worlds).survey(Survey::of_case(case, seed));
+        let search = Search::new(definition, &worlds).survey(Survey::of_case(case, seed));
         let search = search.seed(seed).events(events).past(&violated).after(coverage);
         let searched = search.run(&mut |coverage| {
             progress.reached(coverage.events());
@@ -79,7 +79,7 @@ pub(super) fn hunt(test: &Test<'_>, events: u64, sometimes: Sometimes) -> Result
         let Some(found) = found else {
             if messages.is_empty() {
                 complete_evidence(test, &coverage, sometimes)?;
-                tell_coverage(test, &*definition, &coverage).map_err(|error| error.0)?;
+                tell_coverage(test, definition, &coverage).map_err(|error| error.0)?;
                 return Ok(coverage);
             }
             messages.push(conclusion(case, &violated, &coverage, coverage.events() - before));
@@ -227,7 +227,7 @@ fn complete_evidence(
     let definition = test.subject.definition();
     let mut drawn = test.case.clone();
     definition.draw(&mut drawn);
-    for result in drawn.requests_left_out(&*definition) {
+    for result in drawn.requests_left_out(definition) {
         let reason = result.reason.unwrap_or_default();
         tell(&format!("{}: the hunt left out `{}`: {reason}", name_of(test.case), result.name));
     }
@@ -261,7 +261,7 @@ pub(super) fn find(
 ) -> Result<Option<crate::find::hunt::ShrunkFailure>, CaseError> {
     let definition = subject.definition();
     let worlds = |_| Ok(case.clone());
-    let search = Search::new(&*definition, &worlds).survey(Survey::of_case(case, seed));
+    let search = Search::new(definition, &worlds).survey(Survey::of_case(case, seed));
     let (coverage, found) =
         search.seed(seed).events(events).run(&mut |_| ControlFlow::Continue(()))?;
     if let Some(found) = found {

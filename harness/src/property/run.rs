@@ -166,7 +166,7 @@ impl Test<'_> {
         if definition.test_settings().stated().is_none_or(|stated| stated.outage) {
             return;
         }
-        let Some(long) = long_timeout(&*definition, self.case) else { return };
+        let Some(long) = long_timeout(definition, self.case) else { return };
         let millis = long.suitable.as_nanos().div_ceil(1_000_000);
         let end = match millis % 1_000 {
             0 => format!("secs({})", millis / 1_000),

@@ -61,7 +61,7 @@ impl Test<'_> {
         if case.checks.has_oracles {
             written.checks.has_oracles = true;
         }
-        written.checks.ignored = case.checks.ignored.clone();
+        written.checks.ignored.clone_from(&case.checks.ignored);
         saved.test = Some(TestSettings {
             conditions: conditions(self.subject, self.case, &saved.rule),
             workload: written.clients.workload.take_if(|it| it.mix.is_empty()).is_some(),
@@ -224,7 +224,7 @@ impl SavedFailure {
         if case.checks.has_oracles {
             checks.has_oracles = true;
         }
-        checks.ignored = case.checks.ignored.clone();
+        checks.ignored.clone_from(&case.checks.ignored);
         if settings.workload {
             case.clients.workload = test.clients.workload;
         }

@@ -16,6 +16,6 @@ pub(crate) mod faults;
 pub(crate) mod histories;
 pub(crate) mod notation;
 pub(crate) mod protocol;
-pub mod runner;
+pub(crate) mod runner;
 pub(crate) mod spec;
 pub(crate) mod verdict;

@@ -145,7 +145,7 @@ fn one_leader(flaw: Flaw) -> PropertyTest<Server> {
 fn hunt(test: PropertyTest<Server>) -> (Coverage, BTreeMap<String, String>, Option<ShrunkFailure>) {
     let (subject, case) = test.built();
     let (definition, worlds) = (subject.definition(), |_| Ok(case.clone()));
-    let search = Search::new(&*definition, &worlds).methods(&[Method::Episodes]).events(40_000);
+    let search = Search::new(definition, &worlds).methods(&[Method::Episodes]).events(40_000);
     let (coverage, found) = search.run(&mut |_| ControlFlow::Continue(())).unwrap();
     let stories = coverage.suspects().filter(|_| found.is_none()).map(|suspect| {
         let example = suspect.example(&subject, &worlds).unwrap().expect("the step repeats");

@@ -77,7 +77,7 @@ fn race(has_incarnations: bool, seed: u64) -> Option<Found> {
     let (subject, case) = test.built();
     let definition = subject.definition();
     let worlds = |_| Ok(case.clone());
-    let search = Search::new(&*definition, &worlds).methods(&[Method::Races]).seed(seed);
+    let search = Search::new(definition, &worlds).methods(&[Method::Races]).seed(seed);
     search.events(5_000).run(&mut |_| ControlFlow::Continue(())).unwrap().1
 }
 

@@ -160,7 +160,7 @@ fn elections(code: Code) -> PropertyTest<Voter> {
 pub(crate) fn hunted<N: orrery_harness::Testable>(test: PropertyTest<N>) -> Case {
     let (subject, case) = test.built();
     let (definition, worlds) = (subject.definition(), |_| Ok(case.clone()));
-    let search = Search::new(&*definition, &worlds).events(200_000).jobs(1);
+    let search = Search::new(definition, &worlds).events(200_000).jobs(1);
     let (_, found) = search.run(&mut |_| ControlFlow::Continue(())).unwrap();
     let calls = Cell::new(0);
     let is_due = || 200 < calls.replace(calls.get() + 1);

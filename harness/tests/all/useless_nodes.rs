@@ -318,12 +318,12 @@ fn no_way_passes_a_violated_rule_that_is_ignored() {
         assert_eq!(sweep_of(&subject, &case, 3).verdict, expected);
 
         let options = ExploreOptions { operations: 1, ..ExploreOptions::default() };
-        let exploration = explore(&*definition, &case, &options).unwrap();
+        let exploration = explore(definition, &case, &options).unwrap();
         assert_eq!(exploration.verdict, expected, "{exploration:?}");
         assert_eq!(exploration.doubt.is_some_and(|it| it.contains("the rule")), !passes);
 
         let worlds = |_| Ok(case.clone());
-        let search = Search::new(&*definition, &worlds).events(500).jobs(1);
+        let search = Search::new(definition, &worlds).events(500).jobs(1);
         let (coverage, found) = search.run(&mut |_| ControlFlow::Continue(())).unwrap();
         let is_named = coverage.left_out(&[case.clone()]).iter().any(|it| it.name == "the rule");
         assert_eq!((found.is_none(), is_named), (true, !passes));

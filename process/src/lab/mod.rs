@@ -184,5 +184,5 @@ fn run_until_recovered(runner: &mut Runner, part: Part, is_due: &dyn Fn(u64) -> 
 
 fn runner(subject: &Subject, case: &Case) -> Result<Runner, CaseError> {
     let definition = subject.definition();
-    Runner::new(&*definition, case, &RunOptions::default())
+    Runner::new(definition, case, &RunOptions::default())
 }

@@ -60,8 +60,7 @@ impl Override {
     }
 
     /// Whether it is `--random-faults`.
-    #[doc(hidden)]
-    pub fn asks_for_random_faults(&self) -> bool {
+    pub(crate) fn asks_for_random_faults(&self) -> bool {
         self.key == RANDOM_FAULTS && self.value == "true"
     }
 

@@ -449,9 +449,9 @@ fn subject<'r>(
     // A scenario without a protocol was refused earlier.
     let name = name?;
     if let Some(subject) = registry.get(name) {
-        return Some(&subject);
+        return Some(subject);
     }
-    let known: Vec<&str> = registry.all().map(|subject| subject.name()).collect();
+    let known: Vec<&str> = registry.all().map(Subject::name).collect();
     let problem = Problem::at(&place, format!("there is no protocol `{name}`"));
     problems.push(match name {
         "linux" => {

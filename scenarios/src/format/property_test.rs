@@ -90,9 +90,9 @@ pub(crate) fn owner<'r>(
     if let Some(named) = registry.get(node) {
         return Some(named);
     }
-    let all = registry.all().map(|subject| subject);
+    let all = registry.all();
     let tests: Vec<&Subject> =
-        all.filter(|test| case_of(*test).is_some_and(|case| case.protocol == node)).collect();
+        all.filter(|test| case_of(test).is_some_and(|case| case.protocol == node)).collect();
     let function = title.rsplit([' ', ':']).next();
     let namesake = tests.iter().find(|test| Some(&*test.name().replace('-', "_")) == function);
     let help = match (namesake, &tests[..]) {

@@ -18,9 +18,9 @@ pub fn schema(registry: &Registry) -> Json {
     history["properties"]["linearizable"]["enum"] = json!(models);
     let mut cases = Vec::new();
     for subject in registry.all() {
-        cases.push(protocol_case(&subject, &mut definitions));
+        cases.push(protocol_case(subject, &mut definitions));
     }
-    let mut protocols: Vec<&str> = registry.all().map(|subject| subject.name()).collect();
+    let mut protocols: Vec<&str> = registry.all().map(Subject::name).collect();
     for usual in ["2pc", "gossip"] {
         if protocol_named(usual).is_some_and(|name| protocols.contains(&name)) {
             protocols.push(usual);

@@ -78,7 +78,7 @@ impl Trial<'_> {
             ..ExploreOptions::default()
         };
         let definition = self.subject.definition();
-        let mut explored = match explore_properties(&*definition, &self.case, &options) {
+        let mut explored = match explore_properties(definition, &self.case, &options) {
             Ok(explored) => explored,
             Err(error) => {
                 let reasons = ["cannot be explored", "conformance", "while its nodes start"];
@@ -88,7 +88,7 @@ impl Trial<'_> {
         let is_proof = explored.properties.iter().all(|it| it.status == PropertyStatus::Held)
             && explored.left_out.is_empty();
         self.require(!(is_proof && sweep_fails), "all orders pass, and a sweep fails");
-        explored.compare_with_runs(&*definition, &self.case, 0..0).unwrap();
+        explored.compare_with_runs(definition, &self.case, 0..0).unwrap();
         let has = |status| explored.properties.iter().any(|it| it.status == status);
         let mut required = explored.properties.iter().filter(|it| it.is_required);
         let lacks_required = required.any(|it| it.status == PropertyStatus::NotChecked);
@@ -144,8 +144,7 @@ fn run_sweep_hunt_and_explore_agree() {
         let correct = own().map(|(_, scenario)| (scenario, vec![]));
         for (scenario, bugs) in correct.take(most).chain(planted.take(most)) {
             let case = scenario.case(&registry, None, &[], &bugs).unwrap();
-            Trial { subject: subject, scenario, case, contradictions: &mut contradictions }
-                .compare(&faults);
+            Trial { subject, scenario, case, contradictions: &mut contradictions }.compare(&faults);
         }
     }
     assert!(contradictions.is_empty(), "{}", contradictions.join("\n"));

@@ -101,7 +101,7 @@ fn aimed_faults_find_deep_bugs_and_shrink_to_ordinary_plans() {
         let case = cases.find(|case| run(case).verdict == Verdict::Fail).expect(bug);
         let subject = registry.get(&case.protocol).unwrap();
         let options = ShrinkOptions { runs: 100, ..ShrinkOptions::default() };
-        let shrunk = shrink(&subject, &case, &options).unwrap();
+        let shrunk = shrink(subject, &case, &options).unwrap();
         assert!(shrunk.is_explicit && shrunk.has_control, "{bug}");
         let text = write_case(&shrunk.case, "small.toml", "small", &[], &registry).unwrap();
         // An episode can have moments too, but they have times.

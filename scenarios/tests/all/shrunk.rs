@@ -11,8 +11,8 @@ use crate::support::{PLANTED_RUNS, PlantedRun, case, case_of, case_with, run};
 fn shrunk(name: &str, seed: u64, bug: &str) -> Shrunk {
     let (registry, case) = (registry(), case_with(name, Some(seed), &[], &[bug]));
     let subject = registry.get(&case.protocol).unwrap();
-    let shrunk = shrink(&subject, &case, &ShrinkOptions::default()).unwrap();
-    let about = Counterexample::of(&subject, &shrunk.case, &shrunk.report).unwrap().story();
+    let shrunk = shrink(subject, &case, &ShrinkOptions::default()).unwrap();
+    let about = Counterexample::of(subject, &shrunk.case, &shrunk.report).unwrap().story();
     assert!(!about.is_empty());
     let text = write_case(&shrunk.case, "small.toml", "small", &about, &registry).unwrap();
     let scenario = Scenario::from_text("small.toml", &text).unwrap();

@@ -1,5 +1,5 @@
 //! Random streams, probabilities and distributions, all in integer arithmetic.
 
-pub mod law;
-pub mod probability;
+pub(crate) mod law;
+pub(crate) mod probability;
 pub mod random;

@@ -217,7 +217,7 @@ impl Stream {
 
     /// Skips a group without generating it, because its words are not needed.
     #[inline]
-    pub const fn skip_group(&mut self) {
+    pub(crate) const fn skip_group(&mut self) {
         self.position += GROUP as u64;
     }
 

@@ -1,9 +1,9 @@
 //! What all other folders use: ids, collections, texts, and the digest, size and tree of any value.
 
-pub mod data;
+pub(crate) mod data;
 pub mod digest;
 pub mod field;
-pub mod id;
+pub(crate) mod id;
 pub mod measure;
 pub(crate) mod per_node;
 pub(crate) mod reuse;
@@ -12,4 +12,4 @@ pub mod sequence;
 pub mod suggest;
 #[doc(hidden)]
 pub mod text;
-pub mod value;
+pub(crate) mod value;

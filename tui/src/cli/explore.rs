@@ -205,17 +205,17 @@ fn search_with(
     let resources = resources(arguments);
     // Given bounds are part of a question, and runs go beyond them.
     if arguments.find.is_some() && has_bounds(arguments) {
-        return explore_steps_with(&*definition, case, options, &resources);
+        return explore_steps_with(definition, case, options, &resources);
     }
     let explore = if has_bounds(arguments) { explore_with } else { explore_rising };
     let mut explored = match least {
         Some(least) => {
-            explore_rising_from(&*definition, case, &least.applied_to(options), &resources)?
+            explore_rising_from(definition, case, &least.applied_to(options), &resources)?
         }
-        None => explore(&*definition, case, options, &resources)?,
+        None => explore(definition, case, options, &resources)?,
     };
     let seeds = if options.from.is_none() { resolved.other_seeds() } else { 0..0 };
-    explored.compare_with_runs(&*definition, case, seeds)?;
+    explored.compare_with_runs(definition, case, seeds)?;
     Ok(explored)
 }
 

@@ -279,7 +279,7 @@ pub(super) fn unknown_protocol(cli: &Cli, protocol: &str) -> Option<String> {
     if cli.registry.get(protocol).is_some() {
         return None;
     }
-    let known: Vec<&str> = cli.registry.all().map(|subject| subject.name()).collect();
+    let known: Vec<&str> = cli.registry.all().map(Subject::name).collect();
     let known = known.join(", ");
     Some(format!(
         "this program does not have the protocol `{protocol}`; it has {known}, and others come with `orrery::Cli::builtin().with(..)`"

@@ -162,7 +162,7 @@ impl Format {
     }
 
     /// The default range of events: all of them, or as many as fit, up to the cursor if that is far enough.
-    pub fn range_around(self, session: &dyn Session) -> RangeInclusive<u64> {
+    pub(crate) fn range_around(self, session: &dyn Session) -> RangeInclusive<u64> {
         let events = session.events().max(1);
         match self.most(session) {
             _ if self == Self::Figure => 1..=session.cursor().max(1),
@@ -297,7 +297,7 @@ fn chosen(
 ///
 /// # Errors
 /// If there is no key with that name.
-pub fn keys_of(text: &str) -> Result<Vec<Key>, String> {
+pub(crate) fn keys_of(text: &str) -> Result<Vec<Key>, String> {
     let (mut keys, mut rest) = (Vec::new(), text);
     while let Some(first) = rest.chars().next() {
         let named = rest.strip_prefix('<').and_then(|rest| rest.split_once('>'));
@@ -315,7 +315,7 @@ pub fn keys_of(text: &str) -> Result<Vec<Key>, String> {
 ///
 /// # Errors
 /// If there is no key with that name.
-pub fn press_all(model: &mut Model, keys: &str) -> Result<(), String> {
+pub(crate) fn press_all(model: &mut Model, keys: &str) -> Result<(), String> {
     for key in keys_of(keys)? {
         press(model, key);
     }

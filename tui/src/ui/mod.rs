@@ -52,13 +52,16 @@ use theme::{ThemeName, Tone};
 use update::Command;
 
 #[doc(inline)]
-pub use model::{Exporter, Saved, Saver};
+pub use model::Saved;
+pub(crate) use model::{Exporter, Saver};
 #[cfg(feature = "cli")]
 pub(crate) use state::free_play::{last_change, played_overrides};
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use terminal::in_terminal::run_in_test;
 #[cfg(not(target_family = "wasm"))]
-pub use terminal::in_terminal::{follow, pick, run, run_beside, take_lesson};
+pub(crate) use terminal::in_terminal::take_lesson;
+#[cfg(not(target_family = "wasm"))]
+pub use terminal::in_terminal::{follow, pick, run};
 #[cfg(feature = "cli")]
 pub(crate) use terminal::in_terminal::{pick_with, present, present_before};
 

@@ -9,7 +9,7 @@ use crate::polling::Trigger;
 use crate::{Fd, Flags, Kernel, Ready};
 
 pub use ranges::{
-    Flock, allocate, clear, is_allocation_simulated, lock_range, seek, seek_target, wanted_lock,
+    allocate, clear, is_allocation_simulated, lock_range, seek, seek_target, wanted_lock,
 };
 
 /// The flags of epoll and `poll`.

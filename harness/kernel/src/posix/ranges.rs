@@ -7,7 +7,7 @@ use crate::range_locks::RangeLock;
 use crate::{Errno, Fd, Kernel, Lock};
 
 /// The type, the start and the length of a `flock`.
-pub type Flock = (i32, i64, i64);
+pub(crate) type Flock = (i32, i64, i64);
 
 /// The bytes that a `flock` means. A length of zero has no end, and a negative one counts backwards.
 fn locked_range(

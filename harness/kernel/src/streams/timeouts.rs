@@ -124,7 +124,7 @@ impl Streams {
 
 impl Kernel {
     /// Applies the timeouts of a socket to its stream, if it has one to another node.
-    pub fn apply_timeouts(&mut self, fd: Fd) {
+    pub(crate) fn apply_timeouts(&mut self, fd: Fd) {
         if self.is_like_linux
             && let Ok(socket) = self.sockets.get(fd)
             && let State::Stream(key @ (peer, _)) = socket.state

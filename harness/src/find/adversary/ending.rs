@@ -232,7 +232,7 @@ impl Game<'_> {
         let action = Action::Heal(None);
         if self.has_ended() {
             // The nodes are idle for good. Their state can still be judged.
-            self.record(&action.into());
+            self.record(&action);
         } else {
             self.act(action);
         }

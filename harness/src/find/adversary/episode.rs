@@ -91,7 +91,7 @@ impl<'a> Game<'a> {
         let moment = |decision: &Decision| {
             let Decision::Until(time) = decision else { return None };
             let trigger = Trigger::At(*time);
-            Some(PlanItem::new(trigger, Action::Moment.into()))
+            Some(PlanItem::new(trigger, Action::Moment))
         };
         let mut spec = arena.spec.clone();
         spec.plan.items = decisions.iter().filter_map(moment).collect();
@@ -306,7 +306,7 @@ impl<'a> Game<'a> {
             return;
         }
         let events = self.world().events();
-        let action = action.into();
+        let action = action;
         self.record(&action);
         self.episode.runner.act(action);
         if self.world().events() > events {

@@ -183,7 +183,7 @@ impl Game<'_> {
         if self.episode.faults.hold.is_none() && self.episode.runner.intervene(&items).is_ok() {
             self.episode.faults.hold = Some((to, name));
             if let Some(plan) = &mut self.episode.plan {
-                plan.push(item.into());
+                plan.push(item);
             }
             self.step();
         }
@@ -213,7 +213,7 @@ impl Game<'_> {
             let when = format!("{} on {id} #{count}", last.0.word());
             let trigger = Trigger::When(when.parse().expect("this is a predicate"));
             let action = Action::Crash { node: Target::Node(id), after_effects };
-            plan.push(PlanItem::new(trigger, action.into()));
+            plan.push(PlanItem::new(trigger, action));
         }
         // The crash is reported in an event of its own.
         self.step();

@@ -102,7 +102,7 @@ impl Script {
     pub(in crate::find) fn written(&self) -> Result<(Case, Report), CaseError> {
         let (mut spec, _) = self.as_spec()?;
         let is_same =
-            |report: &Report| report.failing().is_some_and(|failure| self.is_same(&failure));
+            |report: &Report| report.failing().is_some_and(|failure| self.is_same(failure));
         let mut report = self.run(&spec)?;
         // Monitors that judge the end of a run expect a fair one.
         if !is_same(&report) && self.failure.is_of_history() {

@@ -124,7 +124,7 @@ fn pause_in_turn(
 }
 
 fn at(time: SimTime, action: Action<Json>) -> PlanItem {
-    PlanItem::new(Trigger::At(time), action.into())
+    PlanItem::new(Trigger::At(time), action)
 }
 
 fn disturb(spec: &mut Case, disturbance: Disturbance, period: (SimTime, Option<SimTime>)) {

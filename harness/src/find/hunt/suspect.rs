@@ -62,9 +62,9 @@ impl<'a> Suspect<'a> {
         worlds: &Worlds<'_>,
     ) -> Result<Option<ShrunkFailure>, CaseError> {
         let Sighting { seed, events, .. } = *self.sighting;
-        let world = Case { seed, ..Case::from(worlds(seed)?) };
+        let world = Case { seed, ..worlds(seed)? };
         let definition = subject.definition();
-        let arena = Arena::new(&*definition, &world, &mut Dice::new(seed, 0))?;
+        let arena = Arena::new(definition, &world, &mut Dice::new(seed, 0))?;
         let example = arena.map(|arena| adversary::example(arena, self.kind, events));
         let Some((spec, report, step)) = example.transpose()?.flatten() else { return Ok(None) };
         let told = Report { violation: Some(step.clone()), ..report.clone() };

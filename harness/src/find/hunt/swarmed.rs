@@ -130,7 +130,7 @@ pub(super) fn run(
         if !is_finding(&report, spec, is_fair) {
             continue;
         }
-        let has_missed_goal = report.violation.as_ref().is_some_and(|it| it.is_goal());
+        let has_missed_goal = report.violation.as_ref().is_some_and(Failure::is_goal);
         let found = with_clients_of(&runner, seeded.clone(), !has_missed_goal);
         if !has_missed_goal {
             return Ok(Some(Find::Run(Box::new((found, report)))));

@@ -200,7 +200,7 @@ impl<'a> Search<'a> {
             return Ok(());
         };
         let run = Run::of(self.definition, &spec)?;
-        if run.failure().is_some_and(|failure| self.saved.has_rule_of(&failure)) {
+        if run.failure().is_some_and(|failure| self.saved.has_rule_of(failure)) {
             return Err(Stop::Failure(Fit::FailsNearby, Box::new(run)));
         }
         Ok(())
@@ -283,7 +283,7 @@ impl<'a> Search<'a> {
         let run = Run::of(self.definition, &attempt.spec)?;
         let Some(failure) = run.failure() else { return Ok(attempt) };
         let is_confirmed = suspected.is_some_and(|it| it.rule == failure.rule);
-        if self.saved.has_rule_of(&failure) && (is_confirmed || attempt.has_same_end) {
+        if self.saved.has_rule_of(failure) && (is_confirmed || attempt.has_same_end) {
             return Err(Stop::Failure(fit, Box::new(run)));
         }
         // Other checks of the end do not count, because a shrunk run leaves correct code no time to spare.

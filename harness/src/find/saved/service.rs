@@ -91,7 +91,7 @@ pub(super) fn with_repeated_reads(saved: &SavedFailure, fitted: &Runner) -> Opti
     let mut spec = fitted.case().clone();
     let end = if spec.stop_at == SimTime::MAX { fitted.world().now() } else { spec.stop_at };
     let rested = end.saturating_add(REST);
-    let item = |at, action: Action<_>| PlanItem::new(Trigger::At(at), action.into());
+    let item = |at, action: Action<_>| PlanItem::new(Trigger::At(at), action);
     spec.plan.items.extend(repairs(fitted).into_iter().map(|action| item(end, action)));
     for Request { client, operation, .. } in unserved.into_iter().rev().take(REQUESTS) {
         let operation = serde_json::to_value(&operation).ok()?;

@@ -42,7 +42,7 @@ pub(super) fn explicit(witness: &Witness, extent: Extent, heal: Option<&Heal>) -
         } else if extent.effective && is_spared(witness, place, item) {
             // A file cannot express the crash limit. Other items may count their time from this one.
             let mut moment = item.clone();
-            moment.action = Action::Moment.into();
+            moment.action = Action::Moment;
             Some(moment)
         } else {
             Some(item.clone())
@@ -101,7 +101,7 @@ pub(super) fn requests(witness: &Witness) -> impl Iterator<Item = PlanItem> + '_
             operation: asked.operation.clone(),
             to: asked.node.map(Target::Node),
         };
-        PlanItem::new(Trigger::At(asked.time), request.into())
+        PlanItem::new(Trigger::At(asked.time), request)
     })
 }
 

@@ -135,7 +135,7 @@ impl Search<'_> {
         let action = start_of_episode();
         let hold = Item { name: None, trigger: Trigger::At(start), within: None, action };
         let mut silent = self.best.clone();
-        silent.plan = Plan { items: vec![hold.into()], ..Plan::default() };
+        silent.plan = Plan { items: vec![hold], ..Plan::default() };
         silent.clients.workload = None;
         silent.stop_at = first.stop_at.saturating_add(start.since(SimTime::ZERO));
         silent.event_budget = SILENT_EVENTS + 2 * self.report.events;

@@ -90,7 +90,7 @@ impl Heal {
             if spec.plan.items.iter().any(pauses) {
                 return None;
             }
-            item.action = Action::Restart(Target::Node(node)).into();
+            item.action = Action::Restart(Target::Node(node));
         }
         (healed.plan != spec.plan).then_some(healed)
     }

@@ -191,7 +191,7 @@ impl<'a> Search<'a> {
 
     fn run_or_panic(&self, spec: &Case) -> Option<Report> {
         let definition = self.subject.definition();
-        let mut runner = Runner::new(&*definition, spec, &RunOptions::default()).ok()?;
+        let mut runner = Runner::new(definition, spec, &RunOptions::default()).ok()?;
         runner.skip_explanation();
         while runner.step() {
             if self.has_steps && overtakes(spec, runner.world()) {
@@ -218,7 +218,11 @@ impl<'a> Search<'a> {
 
     /// Explains the history of the best run. No candidate has an explanation.
     pub(super) fn explain(&mut self) {
-        if self.report.violation.as_ref().is_some_and(|it| it.is_of_history())
+        if self
+            .report
+            .violation
+            .as_ref()
+            .is_some_and(crate::run::verdict::failure::Failure::is_of_history)
             && let Ok(Ok(report)) =
                 panics::catch(|| self.subject.run(&self.best, &RunOptions::default()))
             && let Some(failure) = report.failing()

@@ -97,7 +97,7 @@ fn held(witness: &Witness) -> Vec<Case> {
         let mut spec = without(&spec, |_, item| item.action == Action::Calm);
         let action = start_of_episode();
         let hold = Item { name: None, trigger: Trigger::Behind(0), within: None, action };
-        spec.plan.items.insert(0, hold.into());
+        spec.plan.items.insert(0, hold);
         spec.plan.places.insert(0, witness.case.plan.items.len() as u32);
         spec
     };

@@ -177,7 +177,7 @@ impl<'a> Sweep<'a> {
     ///
     /// # Errors
     /// If the case cannot be run, or if the progress file cannot be written.
-    pub fn run_counting(
+    pub(crate) fn run_counting(
         self,
         token: &(dyn Fn(u64) -> String + Sync),
         statistic: Option<&str>,

@@ -79,7 +79,7 @@ impl Driver {
         if self.world().last().time == self.now || self.runner.has_ended_early() {
             return;
         }
-        self.actions.push(Item::new(Trigger::At(self.now), Action::Moment.into()));
+        self.actions.push(Item::new(Trigger::At(self.now), Action::Moment));
         self.runner.continue_until(self.now, self.runner.case().event_budget);
         self.runner.idle_until(self.now);
         self.runner.act(Action::Moment);

@@ -69,7 +69,7 @@ impl<N: Testable> TestRun<N> {
         }
         let continuation = self.continuation()?;
         let quiet = self.now().saturating_add(INSTANT);
-        let mut end_of_faults = PlanItem::new(Trigger::At(quiet), Action::Heal(None).into());
+        let mut end_of_faults = PlanItem::new(Trigger::At(quiet), Action::Heal(None));
         end_of_faults.name = Some(Swarm::QUIET.into());
         let test = Case { stop_at: quiet.saturating_add(rest), ..self.case.clone() };
         let mut spec = continuation.with_checks_of(&test);
@@ -92,7 +92,7 @@ impl<N: Testable> TestRun<N> {
             }
         }
         for action in actions {
-            self.driver.act(action.into());
+            self.driver.act(action);
         }
     }
 

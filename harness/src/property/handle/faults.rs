@@ -89,7 +89,7 @@ impl<N: Testable> TestRun<N> {
     #[track_caller]
     pub fn inject(&mut self, action: Action<OperationOf<N>>) {
         let refusal = |_| "a request is no fault: use `request` or `invoke`";
-        let action: Action<AnyData> = or_panic(action.try_map(|it| Err(refusal(it)))).into();
+        let action: Action<AnyData> = or_panic(action.try_map(|it| Err(refusal(it))));
         or_panic(self.check_action(&action));
         self.act(action);
         self.expect_no_failure();

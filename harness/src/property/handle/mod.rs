@@ -98,7 +98,7 @@ impl<N: Testable> PropertyTest<N> {
         spec.checks.sometimes.clear();
         let invocations = Invocations::new(spec.clients.count);
         spec.clients.count = invocations.most_clients();
-        let driver = or_panic(Driver::new(&*definition, spec));
+        let driver = or_panic(Driver::new(definition, spec));
         let mut run = TestRun {
             test: self,
             subject,

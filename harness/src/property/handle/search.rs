@@ -59,7 +59,7 @@ impl Continuation {
         if let Some(item) = plan.items.iter_mut().find(|item| starts_workload(item)) {
             *item = start_of_workload(workload_start);
         }
-        let reseed = Action::Reseed(drawn.seed).into();
+        let reseed = Action::Reseed(drawn.seed);
         plan.items.push(PlanItem::new(Trigger::Behind(self.events), reseed));
         if let Some(CrashLimit { items, nodes }) = &drawn.plan.crash_limit {
             let first = plan.items.len();
@@ -167,7 +167,7 @@ fn hunt(test: Test<'_>, continuation: &Continuation, budget: u64) -> Result<(), 
     let mut events = 0;
     let mut runs = 0;
     let mut seed = 0;
-    let stated = continuation.with_checks_of(&test.case).checks;
+    let stated = continuation.with_checks_of(test.case).checks;
     while events < budget {
         seed += 1;
         let start = |attempt| {
@@ -228,6 +228,6 @@ fn start(
     if seed.is_multiple_of(2) && !settings.has_own_swarm && !settings.has_shortest_outage() {
         spec.set_aimed(spec.aimed().max(AIMED));
     }
-    let drawn = Runner::attempt(&*definition, &spec, &RunOptions::default(), attempt)?;
-    Runner::new(&*definition, &continuation.with_faults_of(drawn.case()), &RunOptions::default())
+    let drawn = Runner::attempt(definition, &spec, &RunOptions::default(), attempt)?;
+    Runner::new(definition, &continuation.with_faults_of(drawn.case()), &RunOptions::default())
 }

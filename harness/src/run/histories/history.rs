@@ -130,7 +130,7 @@ pub(crate) fn judged<M: Model>(
 }
 
 /// The client behind each process of a history.
-pub fn client_names<P: Protocol>(history: &Sequence<HistoryEntry<P>>) -> ClientNames {
+pub(crate) fn client_names<P: Protocol>(history: &Sequence<HistoryEntry<P>>) -> ClientNames {
     history.iter().map(|entry| client_name(entry.process, entry.operation)).collect()
 }
 

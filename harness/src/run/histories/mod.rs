@@ -5,5 +5,5 @@ pub(crate) mod history;
 pub mod model;
 pub(crate) mod reads;
 pub(crate) mod replies;
-pub mod service;
+pub(crate) mod service;
 pub(crate) mod vacuity;

@@ -6,11 +6,11 @@ use orrery_sim::client::{HistoryEntry, HistoryKind};
 use orrery_sim::{Duration, OperationId, Protocol, Sequence, SimTime};
 
 /// The length of a window. A window counts as served if an operation completes in it.
-pub const WINDOW: Duration = Duration::from_millis(100);
+pub(crate) const WINDOW: Duration = Duration::from_millis(100);
 
 /// The service that clients got in a run. All times are simulated, in nanoseconds.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Service {
+pub(crate) struct Service {
     /// The time from invocation to answer of each operation that took effect, sorted.
     latencies: Vec<u64>,
     /// The number of operations with an unknown outcome.
@@ -26,7 +26,10 @@ pub struct Service {
 
 impl Service {
     /// The service in a run whose clients invoked operations until `until`; `None` if there were no operations.
-    pub fn of<P: Protocol>(history: &Sequence<HistoryEntry<P>>, until: SimTime) -> Option<Self> {
+    pub(crate) fn of<P: Protocol>(
+        history: &Sequence<HistoryEntry<P>>,
+        until: SimTime,
+    ) -> Option<Self> {
         let mut open: BTreeMap<OperationId, SimTime> = BTreeMap::new();
         let (mut latencies, mut completed) = (Vec::new(), Vec::new());
         let mut given_up = 0;
@@ -58,7 +61,7 @@ impl Service {
     }
 
     /// The latency that `percent` of the operations do not exceed; `None` if none took effect.
-    pub fn latency(&self, percent: usize) -> Option<u64> {
+    pub(crate) fn latency(&self, percent: usize) -> Option<u64> {
         let place = (self.latencies.len() * percent).div_ceil(100).saturating_sub(1);
         self.latencies.get(place).copied()
     }

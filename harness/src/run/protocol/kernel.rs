@@ -23,7 +23,7 @@ pub const UNSYNCED_KILL: &str = "kill-before-sync";
 pub const UNSYNCED_POWER_FAILURE: &str = "power-failure-before-sync";
 
 /// The kinds of packets that carry what a program has sent.
-pub const PACKETS_WITH_CONTENT: [&str; 2] = ["Data", "Datagram"];
+pub(crate) const PACKETS_WITH_CONTENT: [&str; 2] = ["Data", "Datagram"];
 
 /// It is asked once in each event.
 pub const LONG_PREEMPTION: Site = Site {
@@ -48,7 +48,7 @@ pub fn is_traced(definition: &dyn Definition) -> bool {
 ///
 /// # Errors
 /// If the nodes cannot be copied.
-pub fn refuse_traced(definition: &dyn Definition, search: &str) -> Result<(), CaseError> {
+pub(crate) fn refuse_traced(definition: &dyn Definition, search: &str) -> Result<(), CaseError> {
     if definition.node_kind().can_be_copied() {
         return Ok(());
     }

@@ -52,7 +52,7 @@ pub struct NodeKind {
 
 impl NodeKind {
     /// Values of a type that implements [`Node`](orrery_sim::Node).
-    pub const fn state_machines() -> Self {
+    pub(crate) const fn state_machines() -> Self {
         Self {
             groups: Groups::NONE,
             copying: Copying::Clone,
@@ -135,23 +135,23 @@ impl NodeKind {
     }
 
     /// Whether a clone holds the whole state of a node. Otherwise a node returns to a state by repeating its turns.
-    pub fn is_cloned(&self) -> bool {
+    pub(crate) fn is_cloned(&self) -> bool {
         self.copying == Copying::Clone
     }
 
     /// Whether the fields of their states, and the types of these, are fixed before the run.
-    pub const fn has_typed_state(&self) -> bool {
+    pub(crate) const fn has_typed_state(&self) -> bool {
         matches!(self.state, State::Typed)
     }
 
     /// Whether all that is known of their states comes from the lines that they print.
-    pub fn has_printed_state(&self) -> bool {
+    pub(crate) fn has_printed_state(&self) -> bool {
         self.state == State::Printed
     }
 
     /// Whether their code is outside of the simulator. It then declares no fault model, may rely on the requests of its
     /// scenario, and gets the time and a random number in every turn.
-    pub const fn is_external(&self) -> bool {
+    pub(crate) const fn is_external(&self) -> bool {
         !self.has_typed_state()
     }
 
@@ -161,7 +161,7 @@ impl NodeKind {
     }
 
     /// Whether their commands or files name their peers, so that the number of nodes cannot change.
-    pub const fn names_own_peers(&self) -> bool {
+    pub(crate) const fn names_own_peers(&self) -> bool {
         self.is_external() && self.has_kernel
     }
 
@@ -171,17 +171,17 @@ impl NodeKind {
     }
 
     /// An event takes about as long as so many events of a state machine.
-    pub const fn event_cost(&self) -> u64 {
+    pub(crate) const fn event_cost(&self) -> u64 {
         self.event_cost
     }
 
     /// The start of a run takes about as long as so many of its events.
-    pub const fn start_cost(&self) -> u64 {
+    pub(crate) const fn start_cost(&self) -> u64 {
         self.start_cost
     }
 
     /// Whether searches need smaller budgets than for state machines.
-    pub const fn has_slow_events(&self) -> bool {
+    pub(crate) const fn has_slow_events(&self) -> bool {
         self.event_cost > 1
     }
 

@@ -76,7 +76,7 @@ impl GoalState {
                     definition.name()
                 )));
             };
-            watch.insert(closure).begin(&spec);
+            watch.insert(closure).begin(spec);
         }
         Ok(Self {
             occurrences: Occurrences::default(),

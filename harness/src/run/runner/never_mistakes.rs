@@ -45,7 +45,7 @@ impl Never {
     pub fn alone_in(&self, case: &Case) -> Case {
         let administration = case.checks.administration.clone();
         let never = vec![self.clone()];
-        let checks = Checks { never, administration, ..Checks::none() }.into();
+        let checks = Checks { never, administration, ..Checks::none() };
         Case { checks, expect: Verdict::Pass, ..case.clone() }
     }
 

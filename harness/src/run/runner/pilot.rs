@@ -48,7 +48,7 @@ impl Pilot {
     fn run(definition: &dyn Definition, spec: &Case, calm_until: SimTime) -> Option<Self> {
         let kind = definition.node_kind();
         let is_real_time = match definition.host() {
-            Some(host) => host.hosting(&spec).ok()?.is_real_time,
+            Some(host) => host.hosting(spec).ok()?.is_real_time,
             None => false,
         };
         if is_real_time || kind.has_own_tester() {

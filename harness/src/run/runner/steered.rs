@@ -15,7 +15,7 @@ impl Runner {
         if self.has_ended {
             return;
         }
-        let action = action.into();
+        let action = action;
         self.stop_deferring();
         self.observe_programs();
         match panics::catch_payload(|| self.world.intervene(&action)) {

@@ -124,7 +124,7 @@ pub const HISTORY: &str = "history";
 pub const PURITY: &str = "purity";
 
 /// The words before the name of a missed goal.
-pub const GOAL_NOT_REACHED: &str = "goal not reached: ";
+pub(crate) const GOAL_NOT_REACHED: &str = "goal not reached: ";
 
 /// A failure's [title](Failure::title) as a statement: the rule is violated, or the goal is not reached.
 pub fn statement(title: &str) -> String {

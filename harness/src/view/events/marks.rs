@@ -144,22 +144,22 @@ impl Mark {
     }
 
     /// Sets whether the node's role changed, and whether the new one leads.
-    pub fn with_new_role(self, role: Option<&str>) -> Self {
+    pub(crate) fn with_new_role(self, role: Option<&str>) -> Self {
         self.with(NEW_ROLE, role.is_some()).with(LEADS, role.is_some_and(leads))
     }
 
     /// Sets whether the scenario narrates the event.
-    pub const fn with_narration(self, is_so: bool) -> Self {
+    pub(crate) const fn with_narration(self, is_so: bool) -> Self {
         self.with(NARRATED, is_so)
     }
 
     /// Sets whether a rule was violated.
-    pub const fn with_violation(self, is_so: bool) -> Self {
+    pub(crate) const fn with_violation(self, is_so: bool) -> Self {
         self.with(VIOLATED, is_so)
     }
 
     /// Sets whether a message that the node sent was lost at once.
-    pub const fn with_loss(self, is_so: bool) -> Self {
+    pub(crate) const fn with_loss(self, is_so: bool) -> Self {
         self.with(LOSES, is_so)
     }
 

@@ -95,7 +95,7 @@ impl Grid {
     }
 
     /// Adds `other` to the right, after `gap` empty columns.
-    pub fn put_beside(&mut self, gap: usize, other: Self) {
+    pub(crate) fn put_beside(&mut self, gap: usize, other: Self) {
         let x = self.width() + gap;
         for (y, line) in other.lines.into_iter().enumerate() {
             for span in line {
@@ -105,7 +105,7 @@ impl Grid {
     }
 
     /// Adds `other` below, with `gap` empty lines between the two.
-    pub fn put_below(&mut self, gap: usize, other: Self) {
+    pub(crate) fn put_below(&mut self, gap: usize, other: Self) {
         if !self.lines.is_empty() && !other.lines.is_empty() {
             self.lines.resize_with(self.height() + gap, Vec::new);
         }

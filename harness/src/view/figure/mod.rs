@@ -217,7 +217,7 @@ impl Figure {
     }
 
     /// The default figure of a view: plain fields as columns, and sequences as strips.
-    pub fn of_view(view: &WorldView) -> Self {
+    pub(crate) fn of_view(view: &WorldView) -> Self {
         let nodes = view.nodes.iter().map(|node| Rc::new(NodeFigure::of_view(node)));
         Self { nodes: nodes.collect() }
     }
@@ -372,7 +372,7 @@ impl Figure {
     }
 
     /// The [text](Self::text) in at most `width` columns.
-    pub fn text_within(&self, curves: &[Curve], width: usize) -> Vec<String> {
+    pub(crate) fn text_within(&self, curves: &[Curve], width: usize) -> Vec<String> {
         let chart = curves.first().filter(|_| self.is_crowd()).map(Chart::whole);
         // A thousand dots fit.
         let height = (self.nodes.len() / 60 + 1).clamp(10, 17);

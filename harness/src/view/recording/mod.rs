@@ -46,7 +46,7 @@ pub struct Source {
 }
 
 /// The last release in which the engine changed runs. Sweep files stay valid as long as it stays.
-pub const RUNS_VERSION: &str = "0.1.0";
+pub(crate) const RUNS_VERSION: &str = "0.1.0";
 
 /// The version of this release and of its random streams, as in the header of a recording.
 pub fn engine() -> String {

@@ -49,9 +49,9 @@ impl Scenario {
         let registry = builtin_registry();
         let case = self.case(&registry, None, overrides, &[]).ok()?;
         let definition = registry.get(&case.protocol)?.definition();
-        let model = model_of(&case, &*definition)?;
+        let model = model_of(&case, definition)?;
 
-        let has_too_many_down = most_nodes_away(&case, &*definition)? > model.down_at_most;
+        let has_too_many_down = most_nodes_away(&case, definition)? > model.down_at_most;
         let drifts_too_much = case.plan.items.iter().any(|item| {
             matches!(item.action, Action::ClockRate { ppb, .. } if ppb.unsigned_abs() > model.drift_ppb)
         });

@@ -118,7 +118,7 @@ fn reached_in(
         case.interventions.push(Item { name, trigger, within: None, action: Action::Moment });
     }
     let definition = subject.definition();
-    let mut runner = Runner::new(&*definition, &case, &RunOptions::default()).ok()?;
+    let mut runner = Runner::new(definition, &case, &RunOptions::default()).ok()?;
     while runner.step() {}
     let world = runner.world();
     let missed: Vec<_> =

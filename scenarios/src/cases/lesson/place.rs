@@ -169,7 +169,7 @@ pub(super) fn reached(
     let mut checks = Checks { goals, ..Checks::default() };
     checks.administration = case.checks.administration.clone();
     // Invariants and conformance rules are kept, because a violation ends the run.
-    checks.invariants = case.checks.invariants.clone();
+    checks.invariants.clone_from(&case.checks.invariants);
     case.checks.never.clone().into_iter().for_each(|rule| checks.add_never(rule));
     if case.checks.has_conformance {
         checks.has_conformance = true;

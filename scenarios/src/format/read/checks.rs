@@ -48,7 +48,7 @@ pub(super) fn checks(
     {
         checks.has_conformance = true;
         if let Some(subject) =
-            subject.filter(|subject| !subject.definition().conformance().is_some())
+            subject.filter(|subject| subject.definition().conformance().is_none())
         {
             let help = "leave this out; CONTRIBUTING.md lists the protocols that have rules";
             let problem = tree.problem(format!("`{}` has no conformance rules", subject.name()));

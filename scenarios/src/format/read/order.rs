@@ -161,7 +161,7 @@ fn awaited_item(item: &Item<Json>) -> Option<&str> {
 
 /// The items whose nodes an action uses.
 fn used_items(action: &Action<Json>) -> Vec<&str> {
-    let items = action.targets().into_iter().filter_map(|target| match target {
+    let items = action.targets().filter_map(|target| match target {
         Target::Item(name) => Some(name.as_str()),
         Target::Node(_) | Target::Role(_) => None,
     });

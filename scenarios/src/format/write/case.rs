@@ -60,7 +60,7 @@ pub(crate) fn scenario_with(case: &Case, words: &Words<'_>, further: Vec<String>
     }
     let parameters = &case.parameters;
     if parameters.as_object().is_some_and(|parameters| !parameters.is_empty()) {
-        lines.push(SCENARIO.line("parameters", json(&parameters)));
+        lines.push(SCENARIO.line("parameters", json(parameters)));
     }
     // Shrinking may have removed all upgrades.
     let is_used = case.plan.items.iter().any(|item| item.action.version().is_some());

@@ -318,7 +318,7 @@ fn with_general_goals(mut case: Case, plain: &Case) -> Case {
 
 /// Whether the plan asks for other members, another leader, or the like.
 fn is_administered(case: &Case, registry: &Registry) -> bool {
-    let definition = registry.get(&case.protocol).map(|subject| subject.definition());
+    let definition = registry.get(&case.protocol).map(orrery_harness::Subject::definition);
     let names = definition.map_or(&[][..], |definition| definition.administrative());
     case.plan.items.iter().any(|item| {
         matches!(&item.action, Action::Request { operation, .. } if names.iter().any(|name| operation.get(name).is_some()))

@@ -254,7 +254,8 @@ fn a_saved_plan_has_the_goals_of_its_run() {
 fn every_protocol_and_topic_has_a_run() {
     let catalogue = Catalogue::builtin();
     let registry = registry();
-    let protocols = registry.all().filter(|it| !it.runs_programs()).map(|it| it.name());
+    let protocols =
+        registry.all().filter(|it| !it.runs_programs()).map(orrery_harness::Subject::name);
     for name in protocols.chain(["Clocks", "peer-to-peer", "3pc", "vector clock"]) {
         assert!(catalogue.introduction(name).is_some(), "{name}");
     }

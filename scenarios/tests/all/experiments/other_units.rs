@@ -91,7 +91,7 @@ impl Told {
         assert_eq!(progress.map(|it| it.answers).unwrap_or_default(), answers);
 
         let definition = subject.definition();
-        let mut runner = Runner::new(&*definition, &case, &RunOptions::default()).unwrap();
+        let mut runner = Runner::new(definition, &case, &RunOptions::default()).unwrap();
         runner.trace();
         let mut facts = vec![];
         while runner.step() {

@@ -6,7 +6,7 @@ use crate::time::{Interval, LocalTime, WallTime};
 
 /// The constant readings of a node's clocks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct StoppedClock {
+pub(crate) struct StoppedClock {
     /// The node's own clock.
     pub local: LocalTime,
     /// The wall clock.

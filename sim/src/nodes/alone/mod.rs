@@ -23,7 +23,8 @@ use crate::storage::{Draws, Journal, Position};
 use crate::support::id::{NodeId, OperationId};
 use crate::time::SimTime;
 
-pub use choices::{Choices, StoppedClock};
+pub use choices::Choices;
+pub(crate) use choices::StoppedClock;
 
 /// What all nodes of a run share.
 #[derive(Clone, Debug)]

@@ -221,7 +221,7 @@ fn separated<T: fmt::Display>(
 }
 
 /// The letter with which ids of this newtype print: the first letter of its name in lower case (`t` for `Term`).
-pub fn id_letter(name: &str) -> String {
+pub(crate) fn id_letter(name: &str) -> String {
     name.chars().take(1).flat_map(char::to_lowercase).collect()
 }
 

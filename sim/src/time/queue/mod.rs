@@ -52,7 +52,7 @@ impl<T> Queue<T> {
     /// The next number in the order of simultaneous entries. It is taken when something is decided, even if the entry
     /// is queued later.
     #[inline]
-    pub fn next_order(&mut self) -> u64 {
+    pub(crate) fn next_order(&mut self) -> u64 {
         self.orders = self.orders.wrapping_add(1);
         self.orders
     }
@@ -126,7 +126,7 @@ impl<T> Queue<T> {
     }
 
     /// The time of the first entry.
-    pub fn peek_time(&self) -> Option<SimTime> {
+    pub(crate) fn peek_time(&self) -> Option<SimTime> {
         // The entry of the first key may have been removed out of turn. The first existing entry is then not earlier.
         self.sorted_keys.first_time(&self.slab)
     }

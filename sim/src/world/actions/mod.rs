@@ -168,6 +168,7 @@ impl<N: Node> World<N> {
     }
 
     /// Executes an action and records it. Returns false if there is no node to act on.
+    #[expect(clippy::too_many_lines, reason = "it has an arm for each kind of action")]
     fn execute(
         &mut self,
         item: Option<usize>,

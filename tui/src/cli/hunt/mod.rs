@@ -270,8 +270,7 @@ fn search(
     let bar = bar(1_000, "{bar:30} {elapsed}  {msg}", arguments.json || arguments.quiet);
     let mut problem = None;
     let worlds = |seed| space.draw(seed);
-    let mut search =
-        Search::new(&*definition, &worlds).seed(space.seed).events(events).shard(shard);
+    let mut search = Search::new(definition, &worlds).seed(space.seed).events(events).shard(shard);
     if !arguments.method.is_empty() {
         search = search.methods(&arguments.method);
     }

@@ -108,10 +108,10 @@ impl<'a> Question<'a> {
             let definition = subject.definition();
             let first_state = ExploreOptions { depth: Some(0), ..self.options(None) };
             let mut explored =
-                explore_steps_with(&*definition, case, &first_state, &resources(self.arguments))?;
+                explore_steps_with(definition, case, &first_state, &resources(self.arguments))?;
             let seeds =
                 if self.arguments.from.is_none() { self.resolved.other_seeds() } else { 0..0 };
-            explored.compare_with_runs(&*definition, case, seeds)?;
+            explored.compare_with_runs(definition, case, seeds)?;
             if let Some(Ok((case, report))) = explored.exploration.counterexample.map(|it| it.run) {
                 return self.found(&case, &report, counted(1, "state"));
             }

@@ -80,7 +80,7 @@ impl Model {
     }
 
     /// Compares the current run with the one with this number.
-    pub fn compare_with(&mut self, other: u32) {
+    pub(crate) fn compare_with(&mut self, other: u32) {
         let here = self.branches.here().id();
         let Some(there) = self.branches.get(other).filter(|_| other != here) else {
             return self.say("this is the run that you are in: choose another one");
@@ -106,12 +106,12 @@ impl Model {
     }
 
     /// Whether the search for the first difference is still in progress.
-    pub fn is_comparing(&self) -> bool {
+    pub(crate) fn is_comparing(&self) -> bool {
         self.difference.as_ref().is_some_and(|difference| !difference.is_found)
     }
 
     /// Compares more events. If a run has not been made that far, continues it first.
-    pub fn compare_on(&mut self) {
+    pub(crate) fn compare_on(&mut self) {
         if !self.is_comparing() {
             return;
         }
@@ -182,7 +182,7 @@ impl Model {
     }
 
     /// Executes `action` in the comparison.
-    pub fn in_difference(&mut self, action: &Action) -> Option<Command> {
+    pub(crate) fn in_difference(&mut self, action: &Action) -> Option<Command> {
         let difference = self.difference.as_mut()?;
         let (last, chosen) = (difference.lines.len().saturating_sub(1), difference.chosen);
         difference.chosen = match action {

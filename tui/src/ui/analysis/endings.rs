@@ -48,7 +48,7 @@ impl Model {
     }
 
     /// Starts an inquiry into a failing run, or removes its results.
-    pub fn inquire(&mut self) {
+    pub(crate) fn inquire(&mut self) {
         if self.is_free_play() {
             return self.problem(ENDLESS);
         }
@@ -71,7 +71,7 @@ impl Model {
     }
 
     /// Stops the examination. Returns whether there was one.
-    pub fn stop_drawing(&mut self) -> bool {
+    pub(crate) fn stop_drawing(&mut self) -> bool {
         let was_drawing = self.drawn.is_under_way();
         self.drawn.outcomes = None;
         self.drawn.is_inquiring = false;
@@ -79,7 +79,7 @@ impl Model {
     }
 
     /// Makes up to `events` more events of other endings, and reports the progress.
-    pub fn draw_on(&mut self, events: u64) {
+    pub(crate) fn draw_on(&mut self, events: u64) {
         let here = self.cursor();
         let mut drawn = std::mem::take(&mut self.drawn);
         let session = self.session_mut();

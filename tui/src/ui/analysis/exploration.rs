@@ -46,7 +46,7 @@ pub fn menu(event: u64) -> Menu {
 
 impl Model {
     /// Asks what the exploration looks for, and then which faults it allows.
-    pub fn ask_explore(&mut self) {
+    pub(crate) fn ask_explore(&mut self) {
         self.ask(Question::StopWhere, String::new());
         self.sought.is_typed = true;
     }
@@ -62,7 +62,7 @@ impl Model {
     }
 
     /// Explores one round. If it finds a violation, opens the run that shows it.
-    pub fn explore_on(&mut self) {
+    pub(crate) fn explore_on(&mut self) {
         let Some(round) = self.exploration.take() else { return };
         if round.event != self.cursor() {
             return self.say("you moved on, so the exploration was stopped");

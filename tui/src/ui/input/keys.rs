@@ -549,7 +549,7 @@ fn lines(context: Context) -> impl Iterator<Item = &'static Binding> {
 }
 
 /// The action of `key` in a context. In a prompt, every character is typed.
-pub fn action_of(context: Context, key: Key) -> Option<Action> {
+pub(crate) fn action_of(context: Context, key: Key) -> Option<Action> {
     let bound = lines(context).find(|line| line.keys.contains(&key));
     match (bound, context, key) {
         (Some(line), _, _) => Some(line.action.clone()),

@@ -39,7 +39,7 @@ pub enum Gesture {
 
 impl Gesture {
     /// The action that is equivalent to a notch of the wheel.
-    pub const fn as_step(self) -> Option<Action> {
+    pub(crate) const fn as_step(self) -> Option<Action> {
         match self {
             Self::Press | Self::Drag => None,
             Self::WheelDown => Some(Action::Next),

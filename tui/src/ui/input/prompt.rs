@@ -225,7 +225,7 @@ impl Model {
     }
 
     /// Does `action` while a question is open.
-    pub fn in_prompt(&mut self, action: &Action) {
+    pub(crate) fn in_prompt(&mut self, action: &Action) {
         let Some(mut prompt) = self.prompt.take() else { return };
         prompt.problem = None;
         let last = prompt.offers.len().saturating_sub(1);

@@ -14,7 +14,7 @@ use crate::ui::state::update::{Command, in_run};
 const PAGE: usize = 10;
 
 /// Executes `action` in an open list.
-pub fn in_menu(model: &mut Model, action: &Action) -> Option<Command> {
+pub(crate) fn in_menu(model: &mut Model, action: &Action) -> Option<Command> {
     if model.is_in_fault_menu()
         && let Action::Type(letter) = action
         && let Some(place) = model.entry_with(*letter)
@@ -145,13 +145,13 @@ impl Model {
     }
 
     /// Asks for a note on `event`.
-    pub fn ask_note(&mut self, event: u64) {
+    pub(crate) fn ask_note(&mut self, event: u64) {
         let note = self.branches.here().marks.get(&event).cloned();
         self.ask(Question::NoteOn(event), note.unwrap_or_default());
     }
 
     /// Updates the open list. If it has become empty, closes it.
-    pub fn refresh_list(&mut self) {
+    pub(crate) fn refresh_list(&mut self) {
         let Some((list, chosen)) =
             self.menus.last().and_then(|menu| Some((menu.list?, menu.chosen)))
         else {
@@ -170,7 +170,7 @@ impl Model {
     }
 
     /// Opens the list of breakpoints, or asks for the first breakpoint.
-    pub fn open_stops(&mut self) {
+    pub(crate) fn open_stops(&mut self) {
         if self.watches.stops.is_empty() {
             return self.ask(Question::StopWhere, String::new());
         }

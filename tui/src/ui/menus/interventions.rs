@@ -296,7 +296,7 @@ fn network(selected: NodeId) -> Vec<Entry> {
 
 /// The ways to partition `side` from the other nodes, and the assignment of nodes to sides. `moved`, the node that
 /// changed sides last, is selected.
-pub fn of_sides(nodes: u32, side: &BTreeSet<NodeId>, moved: Option<NodeId>) -> Menu {
+pub(crate) fn of_sides(nodes: u32, side: &BTreeSet<NodeId>, moved: Option<NodeId>) -> Menu {
     let all = || NodeId::all(nodes);
     let rest: Vec<NodeId> = all().filter(|node| !side.contains(node)).collect();
     let side: Vec<NodeId> = side.iter().copied().collect();

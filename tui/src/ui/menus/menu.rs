@@ -86,13 +86,17 @@ impl Menu {
     }
 
     /// A list of events, each with a description. The first selectable one is `chosen`.
-    pub fn of_events(title: impl Into<String>, events: Vec<(u64, String)>, chosen: usize) -> Self {
+    pub(crate) fn of_events(
+        title: impl Into<String>,
+        events: Vec<(u64, String)>,
+        chosen: usize,
+    ) -> Self {
         let entry = |(event, text): (u64, String)| Entry { text, then: Then::Go(event) };
         Self { chosen, ..Self::new(title, events.into_iter().map(entry).collect()) }
     }
 
     /// The kinds of files that a run can be written as.
-    pub fn of_exports() -> Self {
+    pub(crate) fn of_exports() -> Self {
         let entry = |format: Format| {
             let (name, summary) = format.name_and_summary();
             Entry { text: format!("{name:<10} {summary}"), then: Then::Export(format) }
@@ -103,7 +107,7 @@ impl Menu {
     }
 
     /// All actions whose texts contain the typed filter, ignoring case.
-    pub fn of_everything(typed: String) -> Self {
+    pub(crate) fn of_everything(typed: String) -> Self {
         let wanted = typed.to_lowercase();
         let entry = |line: &Binding| {
             let keys: Vec<String> = line.keys.iter().map(Key::to_string).collect();

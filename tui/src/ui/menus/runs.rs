@@ -31,7 +31,7 @@ impl Row<'_> {
 
 impl Model {
     /// Opens the list of runs.
-    pub fn open_branches(&mut self) {
+    pub(crate) fn open_branches(&mut self) {
         self.branches.unfolded.clear();
         let here = self.branches.here().id();
         let chosen = self.rows().iter().position(|row| row.runs[0].id() == here);
@@ -74,7 +74,7 @@ impl Model {
     }
 
     /// The list of runs as they are now.
-    pub fn branches_menu(&self, chosen: usize) -> Menu {
+    pub(crate) fn branches_menu(&self, chosen: usize) -> Menu {
         let theme = Theme::new(self.settings.theme, self.settings.is_ascii);
         let ellipsis = theme.signs.ellipsis;
         let rows = self.rows();

@@ -34,7 +34,7 @@ impl Model {
     ///
     /// # Errors
     /// If no event contains it.
-    pub fn search_for(&mut self, text: &str) -> Result<(), String> {
+    pub(crate) fn search_for(&mut self, text: &str) -> Result<(), String> {
         self.watches.asked = None;
         if text.is_empty() {
             self.search = None;
@@ -53,7 +53,7 @@ impl Model {
     }
 
     /// Goes to the next or previous match of the search or of the requested predicate.
-    pub fn next_hit(&mut self, is_forward: bool) {
+    pub(crate) fn next_hit(&mut self, is_forward: bool) {
         if self.watches.asked.is_some() {
             return self.head(is_forward, true);
         }
@@ -86,7 +86,7 @@ impl Model {
     }
 
     /// Opens the chain of events that led to the one at the cursor.
-    pub fn open_why(&mut self) {
+    pub(crate) fn open_why(&mut self) {
         let here = self.cursor();
         let cone = why::cone(self.session(), here);
         let grounds = why::grounds(self.session(), here);
@@ -107,7 +107,7 @@ impl Model {
     }
 
     /// Marks the event at the cursor, or takes its mark away.
-    pub fn bookmark(&mut self) {
+    pub(crate) fn bookmark(&mut self) {
         let here = self.cursor();
         let marks = &mut self.branches.here_mut().marks;
         if marks.remove(&here).is_some() {
@@ -118,7 +118,7 @@ impl Model {
     }
 
     /// Opens the list of marked events.
-    pub fn open_bookmarks(&mut self) {
+    pub(crate) fn open_bookmarks(&mut self) {
         if self.branches.here().marks.is_empty() {
             return self.say("nothing is marked: m marks the event at the cursor");
         }
@@ -126,7 +126,7 @@ impl Model {
     }
 
     /// The list of marked events as they are now.
-    pub fn bookmarks_menu(&self, chosen: usize) -> Menu {
+    pub(crate) fn bookmarks_menu(&self, chosen: usize) -> Menu {
         let entry = |(event, note): (&u64, &String)| {
             let row = self.session().row(*event);
             let text = row.map(|row| format!("{} {}", row.time, row.title));

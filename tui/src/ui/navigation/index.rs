@@ -223,7 +223,7 @@ impl Index {
     }
 
     /// The first landmark after `event`.
-    pub fn landmark_after(&self, event: u64) -> Option<u64> {
+    pub(crate) fn landmark_after(&self, event: u64) -> Option<u64> {
         after(&self.landmarks, event)
     }
 
@@ -238,12 +238,12 @@ impl Index {
     }
 
     /// The first event on `node` after `event`.
-    pub fn on_node_after(&self, node: NodeId, event: u64) -> Option<u64> {
+    pub(crate) fn on_node_after(&self, node: NodeId, event: u64) -> Option<u64> {
         self.by_node.get(node.index()).and_then(|list| after(list, event))
     }
 
     /// The last event on `node` before `event`.
-    pub fn on_node_before(&self, node: NodeId, event: u64) -> Option<u64> {
+    pub(crate) fn on_node_before(&self, node: NodeId, event: u64) -> Option<u64> {
         self.by_node.get(node.index()).and_then(|list| before(list, event))
     }
 

@@ -88,7 +88,7 @@ impl Model {
     }
 
     /// Asks at which landmarks to stop.
-    pub fn open_landmarks(&mut self) {
+    pub(crate) fn open_landmarks(&mut self) {
         let entry = |(kind, words): (Landmarks, &str)| Entry {
             text: words.to_owned(),
             then: Then::Act(Action::LandmarksOf(kind)),
@@ -99,7 +99,7 @@ impl Model {
     }
 
     /// Stops at landmarks of this kind from now on.
-    pub fn stop_at_landmarks(&mut self, kind: Landmarks) {
+    pub(crate) fn stop_at_landmarks(&mut self, kind: Landmarks) {
         self.landmarks = kind;
         let words = Landmarks::KINDS
             .iter()

@@ -160,12 +160,12 @@ impl Watches {
     }
 
     /// The places that were asked for, for the diagram.
-    pub fn is_asked_for(&self, event: u64) -> bool {
+    pub(crate) fn is_asked_for(&self, event: u64) -> bool {
         self.asked.as_ref().is_some_and(|asked| asked.is_at(event))
     }
 
     /// Whether the run stops at `event`.
-    pub fn is_stop(&self, event: u64) -> bool {
+    pub(crate) fn is_stop(&self, event: u64) -> bool {
         self.active().any(|stop| stop.is_at(event))
     }
 
@@ -175,7 +175,7 @@ impl Watches {
     }
 
     /// Starts the same searches in another run, from its beginning.
-    pub fn begin_anew(&mut self, session: &dyn Session) {
+    pub(crate) fn begin_anew(&mut self, session: &dyn Session) {
         let again = |watch: Watch| {
             let new = match watch.wanted {
                 Wanted::Motif(motif, _) => Watch::new(session, motif).ok()?,
@@ -202,7 +202,7 @@ impl Model {
     }
 
     /// Whether there is something to search in the events made so far.
-    pub fn is_looking(&self) -> bool {
+    pub(crate) fn is_looking(&self) -> bool {
         let last = self.last();
         let watches = &self.watches;
         let mut all = watches.stops.iter().chain(&watches.asked).chain(&watches.typed);

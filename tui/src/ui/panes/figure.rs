@@ -131,7 +131,7 @@ fn first_box(grid: &Grid) -> usize {
 }
 
 /// Draws a grid with its box width and line spacing scaled by these factors.
-pub fn draw_grid(
+pub(crate) fn draw_grid(
     grid: &Grid,
     (across, down): (usize, usize),
     pointed: &[String],

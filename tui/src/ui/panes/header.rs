@@ -147,7 +147,7 @@ fn play_words(model: &Model, theme: &Theme, wording: Wording) -> String {
 
 /// Draws the last line or the last two: the message and the keys. If there is only one line, a message replaces the
 /// keys.
-pub fn draw_foot(
+pub(crate) fn draw_foot(
     model: &Model,
     theme: &Theme,
     status: Option<Rect>,
@@ -273,7 +273,7 @@ pub(in crate::ui) fn draw_shortcuts(model: &Model, theme: &Theme, area: Rect, bu
 }
 
 /// As many hints as fit. The first one is always shown, at the end.
-pub fn hint_line(hints: Vec<(String, &'static str)>, theme: &Theme, width: usize) -> Line {
+pub(crate) fn hint_line(hints: Vec<(String, &'static str)>, theme: &Theme, width: usize) -> Line {
     let dot = format!(" {} ", theme.signs.dot);
     let piece = |line: Line, (keys, words): &(String, &str)| {
         line.then(Tone::Key, keys.clone()).then(Tone::Plain, format!(" {words}"))

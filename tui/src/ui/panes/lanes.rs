@@ -63,7 +63,7 @@ impl Lanes {
     }
 
     /// Whether some lanes are not seen.
-    pub const fn is_window(&self) -> bool {
+    pub(crate) const fn is_window(&self) -> bool {
         self.count < self.nodes.len()
     }
 
@@ -136,7 +136,7 @@ impl<'a> Strip<'a> {
 
     /// Draws the event of `row`. If the sender of its message has no lane, `origin` is the last node with a lane among
     /// the causes.
-    pub fn draw_row(&mut self, row: &Row, origin: Option<NodeId>) {
+    pub(crate) fn draw_row(&mut self, row: &Row, origin: Option<NodeId>) {
         if let RowKind::Arrive { message, fate, .. } = &row.kind {
             let signs = &self.theme.signs;
             let way = match *fate {
@@ -161,7 +161,7 @@ impl<'a> Strip<'a> {
     }
 
     /// Draws the messages sent at `row` that the network lost.
-    pub fn draw_lost(&mut self, row: &Row) {
+    pub(crate) fn draw_lost(&mut self, row: &Row) {
         let lost = || row.sent.iter().filter(|sent| sent.is_lost);
         for sent in lost() {
             let way = (Tone::Lost, self.theme.signs.wire_lost);

@@ -91,7 +91,7 @@ fn box_place(
 }
 
 /// Draws what can be typed next, above the line in which it is typed.
-pub fn draw_offers(prompt: &Prompt, theme: &Theme, area: Rect, buffer: &mut Buffer) {
+pub(crate) fn draw_offers(prompt: &Prompt, theme: &Theme, area: Rect, buffer: &mut Buffer) {
     if prompt.offers.is_empty() {
         return;
     }

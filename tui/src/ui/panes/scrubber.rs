@@ -25,7 +25,7 @@ const NAME: usize = 27;
 const TALL: u16 = 34;
 
 /// The number of lines on a screen with this height.
-pub fn height(model: &Model, screen: u16) -> u16 {
+pub(crate) fn height(model: &Model, screen: u16) -> u16 {
     if model.is_projecting() && model.drawing.curve.is_none() && model.drawn.curve().is_none() {
         return 0;
     }
@@ -75,7 +75,7 @@ fn slices(model: &Model, area: Rect) -> (Slices, usize, String) {
 }
 
 /// The last event of the slice below the mouse.
-pub fn event_at(model: &Model, area: Rect, x: u16) -> u64 {
+pub(crate) fn event_at(model: &Model, area: Rect, x: u16) -> u64 {
     let (slices, at, _) = slices(model, area);
     let x = usize::from(x.saturating_sub(area.x));
     match x.checked_sub(at) {
@@ -89,7 +89,7 @@ pub fn event_at(model: &Model, area: Rect, x: u16) -> u64 {
 
 /// Draws the lines: the share of other endings that fail, if it is known; the curve; the number of events over
 /// time; the landmarks.
-pub fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
+pub(crate) fn draw(model: &Model, theme: &Theme, area: Rect, buffer: &mut Buffer) {
     if area.height < 2 {
         return;
     }

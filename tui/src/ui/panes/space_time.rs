@@ -41,7 +41,7 @@ struct Columns {
 }
 
 /// Draws the diagram with its frame.
-pub fn draw(model: &Model, theme: &Theme, title: Line, area: Rect, buffer: &mut Buffer) {
+pub(crate) fn draw(model: &Model, theme: &Theme, title: Line, area: Rect, buffer: &mut Buffer) {
     let columns = columns(model, usize::from(area.width.saturating_sub(2)));
     let caption = Caption {
         title: with_window(model, title, &columns.lanes),
@@ -130,7 +130,7 @@ fn draw_fold(
 
 /// What a cell of the diagram shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Spot {
+pub(crate) enum Spot {
     /// The name of a node.
     Node(NodeId),
     /// An event; 0 is the start of the run.
@@ -138,7 +138,7 @@ pub enum Spot {
 }
 
 /// What is below the mouse in the diagram with this area.
-pub fn spot(model: &Model, area: Rect, mouse: Mouse) -> Option<Spot> {
+pub(crate) fn spot(model: &Model, area: Rect, mouse: Mouse) -> Option<Spot> {
     let y = usize::from(mouse.y).checked_sub(usize::from(area.y) + 1)?;
     let x = usize::from(mouse.x).saturating_sub(usize::from(area.x) + 1);
     if let Some(line) = y.checked_sub(1) {

@@ -133,7 +133,7 @@ fn join(path: &str, label: &str) -> String {
 }
 
 /// `change` as a line: `voted_for None → n4`.
-pub fn change_line(change: &Change, width: usize, theme: &Theme) -> Line {
+pub(crate) fn change_line(change: &Change, width: usize, theme: &Theme) -> Line {
     change_line_in(Notation::RUST, change, width, theme)
 }
 

@@ -8,11 +8,10 @@ use orrery_harness::marks::{Mark, MarkKind};
 use orrery_harness::report::Verdict;
 use orrery_harness::session::{Row, RowKind, Session};
 use orrery_harness::standing::Standing;
-use orrery_harness::story::Notation;
 use orrery_harness::words;
 use orrery_sim::step::Arrival;
 use orrery_sim::text::{in_seconds, separated};
-use orrery_sim::{ClientId, Duration, NodeId, SimTime, Value};
+use orrery_sim::{ClientId, Duration, NodeId, SimTime};
 
 use crate::ui::render::text::Line;
 use crate::ui::render::theme::{Theme, Tone};
@@ -37,7 +36,7 @@ pub fn mark(mark: &Mark, theme: &Theme) -> Option<(&'static str, Tone)> {
 }
 
 /// The text beside the diagram: the event, its effects, and as much of the payload as fits.
-pub fn row_line(row: &Row, nodes: u32, theme: &Theme, is_far: bool) -> Line {
+pub(crate) fn row_line(row: &Row, nodes: u32, theme: &Theme, is_far: bool) -> Line {
     let signs = &theme.signs;
     let mut line = theme.empty_line();
     if let Some(name) = row.violated_rule() {
@@ -87,7 +86,7 @@ pub fn row_line(row: &Row, nodes: u32, theme: &Theme, is_far: bool) -> Line {
 }
 
 /// What the scenario did, with the links that it cut or healed where the title does not say.
-pub fn fault_words(row: &Row, nodes: u32, theme: &Theme) -> Option<String> {
+pub(crate) fn fault_words(row: &Row, nodes: u32, theme: &Theme) -> Option<String> {
     let RowKind::Fault { word, pairs } = &row.kind else { return None };
     let title = with_node(&row.title, row.node);
     if pairs.is_empty() || row.title != *word {
@@ -142,7 +141,7 @@ pub fn seconds(time: SimTime) -> String {
 }
 
 /// A time in a few letters: `1.2s`, `340ms`.
-pub fn short_time(time: SimTime) -> String {
+pub(crate) fn short_time(time: SimTime) -> String {
     rounded(time.since(SimTime::ZERO))
 }
 
@@ -167,13 +166,8 @@ pub fn ahead(time: SimTime, now: SimTime) -> String {
     if time <= now { String::from("now") } else { format!("+{}", rounded(time.since(now))) }
 }
 
-/// `value` in one line of at most about `limit` letters.
-pub fn short_value(value: &Value, limit: usize, ellipsis: &str) -> String {
-    orrery_check::text::clip(&Notation::RUST.write(value), limit, ellipsis)
-}
-
 /// The links that are cut, in words: `{n1 n2} ╳ {n3 n4 n5}`, or one by one.
-pub fn cut_words(closed: &[(NodeId, NodeId)], nodes: u32, theme: &Theme) -> String {
+pub(crate) fn cut_words(closed: &[(NodeId, NodeId)], nodes: u32, theme: &Theme) -> String {
     let signs = &theme.signs;
     if let Some(groups) = groups(closed, nodes) {
         let name = |group: &Vec<NodeId>| format!("{{{}}}", separated(group, " "));
@@ -255,7 +249,7 @@ pub(super) fn stall(model: &Model) -> Option<Line> {
 }
 
 /// The sign and the tone of a verdict.
-pub const fn verdict_sign(verdict: Verdict, theme: &Theme) -> (&'static str, Tone) {
+pub(crate) const fn verdict_sign(verdict: Verdict, theme: &Theme) -> (&'static str, Tone) {
     match verdict {
         Verdict::Pass => (theme.signs.good, Tone::Good),
         Verdict::Fail | Verdict::Error => (theme.signs.bad, Tone::Bad),
@@ -298,12 +292,5 @@ mod tests {
         assert_eq!(beyond_title("put x 1", "asks"), "put x 1");
         assert_eq!(with_node("crash n5", Some(NodeId(5))), "crash n5");
         assert_eq!(with_node("crash", Some(NodeId(5))), "n5 crash");
-    }
-
-    #[test]
-    fn long_values_are_cut() {
-        let list = Value::List(vec![Value::Int(1_000); 10_000]);
-        assert_eq!(short_value(&list, 10, "…"), "[1000 100…");
-        assert_eq!(short_value(&Value::Null, 10, "…"), "None");
     }
 }

@@ -65,7 +65,7 @@ pub fn title(pane: Pane, shared: &[Pane], is_focused: bool, width: usize) -> Lin
 }
 
 /// The pane whose tab is below the mouse, if several share `area`.
-pub fn tab_at(pane: Pane, shared: &[Pane], area: Rect, mouse: Mouse) -> Option<Pane> {
+pub(crate) fn tab_at(pane: Pane, shared: &[Pane], area: Rect, mouse: Mouse) -> Option<Pane> {
     let width = usize::from(area.width.saturating_sub(2));
     let x = usize::from(mouse.x).checked_sub(usize::from(area.x) + 1)?;
     if mouse.y != area.y || title(pane, shared, false, width).width() < x {

@@ -48,7 +48,7 @@ impl Arrangement {
     /// Puts the figure above the other panes, which share places if they must. `needs` returns its height for the largest
     /// area that it can have. A single pane keeps the screen.
     #[must_use]
-    pub fn with_figure(self, wishes: Wishes, needs: impl Fn(Rect) -> u16) -> Self {
+    pub(crate) fn with_figure(self, wishes: Wishes, needs: impl Fn(Rect) -> u16) -> Self {
         let body = self.panes.iter().map(|(_, area)| *area).reduce(Rect::union);
         let Some(body) = body.filter(|_| 1 < self.panes.len()) else { return self };
         let (most, _) = split_top(body, body.height / 5 * 3);

@@ -50,7 +50,7 @@ pub struct Signs {
 }
 
 /// The symbols for terminals with Unicode.
-pub const UNICODE: Signs = Signs {
+pub(crate) const UNICODE: Signs = Signs {
     local: "●",
     arrived: "◉",
     star: "★",

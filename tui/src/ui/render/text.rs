@@ -57,7 +57,7 @@ impl Line {
 
     /// Fills the line with blanks up to `width` cells.
     #[must_use]
-    pub fn pad_to(self, width: usize) -> Self {
+    pub(crate) fn pad_to(self, width: usize) -> Self {
         let missing = width.saturating_sub(self.width());
         self.then(Tone::Plain, " ".repeat(missing))
     }
@@ -158,7 +158,7 @@ fn split_at_width(text: &str, width: usize) -> (&str, &str) {
 pub use orrery_harness::words::grouped;
 
 /// Writes into one area of a buffer and nowhere else. Positions count from the area's corner.
-pub struct Pen<'a> {
+pub(crate) struct Pen<'a> {
     buffer: &'a mut Buffer,
     area: Rect,
     theme: &'a Theme,
@@ -174,7 +174,7 @@ pub(in crate::ui) struct NodeArea {
 
 impl<'a> Pen<'a> {
     /// A pen for `area`.
-    pub fn new(buffer: &'a mut Buffer, area: Rect, theme: &'a Theme) -> Self {
+    pub(crate) fn new(buffer: &'a mut Buffer, area: Rect, theme: &'a Theme) -> Self {
         let area = area.intersection(buffer.area);
         Self { buffer, area, theme, nodes: vec![] }
     }
@@ -209,17 +209,17 @@ impl<'a> Pen<'a> {
     }
 
     /// The width of its area.
-    pub const fn width(&self) -> usize {
+    pub(crate) const fn width(&self) -> usize {
         self.area.width as usize
     }
 
     /// The height of its area.
-    pub const fn height(&self) -> usize {
+    pub(crate) const fn height(&self) -> usize {
         self.area.height as usize
     }
 
     /// Writes `text` and returns the position after it.
-    pub fn put(&mut self, x: usize, y: usize, tone: Tone, text: &str) -> usize {
+    pub(crate) fn put(&mut self, x: usize, y: usize, tone: Tone, text: &str) -> usize {
         self.put_styled(x, y, self.theme.style(tone), text)
     }
 
@@ -245,7 +245,7 @@ impl<'a> Pen<'a> {
     }
 
     /// Writes `line` from `x` on. What does not fit ends with an ellipsis.
-    pub fn line(&mut self, x: usize, y: usize, line: &Line) -> usize {
+    pub(crate) fn line(&mut self, x: usize, y: usize, line: &Line) -> usize {
         let ellipsis = self.theme.signs.ellipsis;
         let is_cut = self.width() < x + line.width();
         let mut x = x;
@@ -262,7 +262,7 @@ impl<'a> Pen<'a> {
     }
 
     /// Adds the style of `tone` to a whole line.
-    pub fn wash(&mut self, y: usize, tone: Tone) {
+    pub(crate) fn wash(&mut self, y: usize, tone: Tone) {
         if y < self.height() {
             let row = Rect { y: self.area.y + y as u16, height: 1, ..self.area };
             self.buffer.set_style(row, self.theme.style(tone));
@@ -270,7 +270,7 @@ impl<'a> Pen<'a> {
     }
 
     /// Adds the style of `tone` to `count` cells.
-    pub fn wash_cells(&mut self, x: usize, y: usize, count: usize, tone: Tone) {
+    pub(crate) fn wash_cells(&mut self, x: usize, y: usize, count: usize, tone: Tone) {
         if x < self.width() && y < self.height() {
             let (left, top) = (self.area.x + x as u16, self.area.y + y as u16);
             let width = count.min(self.width() - x) as u16;
@@ -279,7 +279,7 @@ impl<'a> Pen<'a> {
     }
 
     /// Makes the area empty.
-    pub fn clear(&mut self) {
+    pub(crate) fn clear(&mut self) {
         for position in self.area.positions() {
             self.buffer[position].reset();
         }
@@ -287,7 +287,7 @@ impl<'a> Pen<'a> {
 }
 
 /// Draws `lines` from `offset` on.
-pub fn draw_lines(pen: &mut Pen<'_>, lines: &[Line], offset: usize) {
+pub(crate) fn draw_lines(pen: &mut Pen<'_>, lines: &[Line], offset: usize) {
     for (y, line) in lines.iter().skip(offset).take(pen.height()).enumerate() {
         pen.line(0, y, line);
     }

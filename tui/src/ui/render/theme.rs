@@ -151,7 +151,7 @@ impl Theme {
     }
 
     /// The style of a piece of a figure. A box is filled with its colour once it is committed.
-    pub fn figure_style(&self, span: &Span) -> Style {
+    pub(crate) fn figure_style(&self, span: &Span) -> Style {
         self.shape_style(span.shape, span.tone)
     }
 

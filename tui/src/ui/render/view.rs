@@ -65,7 +65,7 @@ pub fn draw(model: &Model, area: Rect, buffer: &mut Buffer) {
 }
 
 /// Says which size is needed.
-pub fn too_small(theme: &Theme, area: Rect, buffer: &mut Buffer) {
+pub(crate) fn too_small(theme: &Theme, area: Rect, buffer: &mut Buffer) {
     let (width, height) = SMALLEST;
     let sign = if theme.is_ascii() { "x" } else { "×" };
     let text = format!(
@@ -190,7 +190,7 @@ fn offset(model: &Model, pane: Pane, height: usize, total: usize) -> usize {
 }
 
 /// The line of the text of a pane that the mouse is at.
-pub fn line_at(model: &Model, pane: Pane, area: Rect, mouse: Mouse) -> Option<usize> {
+pub(crate) fn line_at(model: &Model, pane: Pane, area: Rect, mouse: Mouse) -> Option<usize> {
     let (_, height) = inner_size(area);
     let y = usize::from(mouse.y).checked_sub(usize::from(area.y) + 1).filter(|y| *y < height)?;
     let fixed = fixed(pane);
@@ -233,7 +233,7 @@ pub fn page(model: &Model, pane: Pane) -> usize {
 const LEAP: usize = 10;
 
 /// How many lines `pane` has that scroll.
-pub fn text_height(model: &Model, pane: Pane) -> usize {
+pub(crate) fn text_height(model: &Model, pane: Pane) -> usize {
     let theme = model.theme();
     let place = place_now(model, pane);
     let lines = place.map_or(0, |place| match (pane, inner_size(place)) {
@@ -250,7 +250,7 @@ fn body(places: &Arrangement) -> Rect {
 }
 
 /// The current area for lists and texts over the panes.
-pub fn body_now(model: &Model) -> Option<Rect> {
+pub(crate) fn body_now(model: &Model) -> Option<Rect> {
     arrangement_now(model).map(|places| body(&places))
 }
 
@@ -273,12 +273,12 @@ fn sheet(model: &Model, theme: &Theme, width: usize) -> (&'static str, Vec<Line>
 }
 
 /// How many lines of the text over the panes are seen at once.
-pub fn help_page(model: &Model) -> usize {
+pub(crate) fn help_page(model: &Model) -> usize {
     body_now(model).map_or(LEAP, |place| inner_size(place).1)
 }
 
 /// How many lines the text over the panes has.
-pub fn help_height(model: &Model) -> usize {
+pub(crate) fn help_height(model: &Model) -> usize {
     let theme = model.theme();
     body_now(model).map_or(0, |place| sheet(model, &theme, inner_size(place).0).1.len())
 }

@@ -139,7 +139,7 @@ impl Branches {
     }
 
     /// The current branch for modification.
-    pub fn here_mut(&mut self) -> &mut Branch {
+    pub(crate) fn here_mut(&mut self) -> &mut Branch {
         &mut self.all[self.here]
     }
 
@@ -159,7 +159,7 @@ impl Branches {
     }
 
     /// Makes the branch with this number the current one. Returns whether it exists.
-    pub fn turn_to(&mut self, id: u32) -> bool {
+    pub(crate) fn turn_to(&mut self, id: u32) -> bool {
         let place = self.all.iter().position(|branch| branch.id == id);
         self.here = place.unwrap_or(self.here);
         place.is_some()
@@ -316,7 +316,7 @@ impl Model {
     }
 
     /// Switches to the run with this number.
-    pub fn turn_to(&mut self, id: u32) {
+    pub(crate) fn turn_to(&mut self, id: u32) {
         if self.branches.turn_to(id) {
             self.show_other();
             let name = self.branches.here().name.clone();
@@ -325,7 +325,7 @@ impl Model {
     }
 
     /// Removes the run with this number and its descendants.
-    pub fn remove_branch(&mut self, id: u32) {
+    pub(crate) fn remove_branch(&mut self, id: u32) {
         match self.branches.remove(id) {
             Ok(1) => self.say("deleted"),
             Ok(count) => self.say(format!("deleted, with {} branching from it", count - 1)),

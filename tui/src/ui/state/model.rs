@@ -33,7 +33,7 @@ use crate::ui::navigation::watches::Watches;
 use crate::ui::render::theme::ThemeName;
 
 /// The playback speeds, in events per second.
-pub const SPEEDS: [u64; 10] = [1, 2, 4, 8, 16, 32, 64, 128, 256, 1_000];
+pub(crate) const SPEEDS: [u64; 10] = [1, 2, 4, 8, 16, 32, 64, 128, 256, 1_000];
 
 /// Whether and how fast the run plays.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -96,10 +96,10 @@ pub(in crate::ui) enum OpenedFrom {
 }
 
 /// Saves the interventions in a run to a plan file.
-pub type Saver = Rc<dyn Fn(&Case) -> Result<Saved, String>>;
+pub(crate) type Saver = Rc<dyn Fn(&Case) -> Result<Saved, String>>;
 
 /// Writes a file with this stem, extension and content. Returns its path, or why it failed.
-pub type Exporter = Rc<dyn Fn(&str, &str, &str) -> Result<String, String>>;
+pub(crate) type Exporter = Rc<dyn Fn(&str, &str, &str) -> Result<String, String>>;
 
 type Callback = Box<dyn Fn(&Model)>;
 
@@ -377,7 +377,7 @@ impl Model {
     }
 
     /// The selected node as it is at the cursor.
-    pub fn selected_node(&self) -> Option<&NodeView> {
+    pub(crate) fn selected_node(&self) -> Option<&NodeView> {
         self.session().view().nodes.iter().find(|node| node.id == self.selected)
     }
 

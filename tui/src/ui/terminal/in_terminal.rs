@@ -26,7 +26,7 @@ impl Options {
         clippy::disallowed_methods,
         reason = "it decides how a run looks, not what happens in it"
     )]
-    pub fn from_environment() -> Self {
+    pub(crate) fn from_environment() -> Self {
         let of = |name: &str| std::env::var(name).ok().filter(|value| !value.is_empty());
         let locale = of("LC_ALL").or_else(|| of("LC_CTYPE")).or_else(|| of("LANG"));
         let is_plain = of("TERM").as_deref() == Some("linux");
@@ -59,7 +59,7 @@ pub(crate) fn run_in_test(session: Box<dyn Session>, options: &Options) -> Resul
 ///
 /// # Errors
 /// As [`run`].
-pub fn run_beside(
+pub(crate) fn run_beside(
     session: Box<dyn Session>,
     beside: Vec<Box<dyn Session>>,
     options: &Options,
@@ -94,7 +94,11 @@ pub(crate) fn present(
 ///
 /// # Errors
 /// If the output is not a terminal, if the terminal fails, or if the run cannot be made.
-pub fn take_lesson(lesson: Prepared, options: &Options, files: Files) -> Result<(), UiError> {
+pub(crate) fn take_lesson(
+    lesson: Prepared,
+    options: &Options,
+    files: Files,
+) -> Result<(), UiError> {
     let app = LessonApp::new(lesson, options.settings(false), |model| model.with_files(files));
     let mut app = app.map_err(UiError::Run)?;
     on_screen(options, move |screen, theme| {

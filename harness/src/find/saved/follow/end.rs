@@ -77,7 +77,7 @@ pub(super) fn plan_final_reads(
                 operation: operation.clone(),
                 to: Some(Target::Node(node)),
             };
-            spec.plan.items.push(PlanItem::new(Trigger::At(at), action.into()));
+            spec.plan.items.push(PlanItem::new(Trigger::At(at), action));
         }
     }
     Ok(())

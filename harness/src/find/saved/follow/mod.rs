@@ -295,7 +295,7 @@ impl<'a> Follower<'a> {
 
     fn act(&mut self, action: Action<Json>) {
         // These actions only steer. The run is valid without one that is refused.
-        let _ = self.add(PlanItem::new(Trigger::Behind(0), action.into()));
+        let _ = self.add(PlanItem::new(Trigger::Behind(0), action));
     }
 
     /// Makes `item` the next event.
@@ -380,7 +380,7 @@ fn take_numbered(spec: &mut Case) -> (BTreeMap<usize, PlanItem>, Vec<usize>) {
                 continue;
             }
             // It keeps its trigger, and acts when its message is known.
-            (item.name, item.action) = (None, Action::Moment.into());
+            (item.name, item.action) = (None, Action::Moment);
         }
         places.push(place);
         spec.plan.places.push(plan.address(place));

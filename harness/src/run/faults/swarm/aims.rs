@@ -229,7 +229,7 @@ impl Faults<'_> {
     ) {
         let trigger = Trigger::When(moment.not_before(window.0));
         let within = Some(window.1.since(SimTime::ZERO));
-        self.spec.plan.items.push(Item { name: Some(name), trigger, within, action }.into());
+        self.spec.plan.items.push(Item { name: Some(name), trigger, within, action });
     }
 
     fn aimed_fault(

@@ -30,7 +30,7 @@ pub(super) fn heal(
     let (core, outside) = core(spec.nodes, draw, limits.is_core)?;
     let mut push = |name: Option<&str>, action: Action<Json>| {
         let (name, trigger) = (name.map(String::from), Trigger::At(liveness.at));
-        spec.plan.items.push(Item { name, trigger, within: None, action }.into());
+        spec.plan.items.push(Item { name, trigger, within: None, action });
     };
     push(None, Action::Calm);
     for node in &core {

@@ -347,7 +347,7 @@ impl Faults<'_> {
 
     /// Adds an item to the plan. If no node has the role at that time, the fault is skipped rather than delayed.
     fn push(&mut self, name: Option<String>, trigger: Trigger, action: Action<serde_json::Value>) {
-        let mut item = PlanItem::new(trigger, action.into());
+        let mut item = PlanItem::new(trigger, action);
         item.name = name;
         item.within = Some(Duration::ZERO);
         self.spec.plan.items.push(item);
@@ -359,7 +359,7 @@ impl Faults<'_> {
 fn quieten(plan: &mut Plan<serde_json::Value>, at: SimTime, nodes: u32, restarts: bool) {
     let mut push = |name: Option<&str>, action| {
         let (name, trigger) = (name.map(String::from), Trigger::At(at));
-        plan.items.push(Item { name, trigger, within: None, action }.into());
+        plan.items.push(Item { name, trigger, within: None, action });
     };
     push(None, Action::Calm);
     for node in NodeId::all(nodes) {

@@ -31,7 +31,7 @@ pub(crate) use narrator::Pace;
 
 /// Turns the events of one run into rows and marks. [`Describer::look`] must see each event once, in order.
 #[derive(Clone)]
-pub struct Describer {
+pub(crate) struct Describer {
     /// The last known role of each node.
     roles: Vec<&'static str>,
     narration: Arc<[Narration]>,
@@ -57,7 +57,7 @@ pub struct Annotations {
 
 impl Describer {
     /// For a run of `nodes` nodes with this narration.
-    pub fn new(nodes: u32, narration: &[Narration]) -> Self {
+    pub(crate) fn new(nodes: u32, narration: &[Narration]) -> Self {
         Self {
             roles: vec![""; nodes as usize],
             occurrences: vec![Occurrences::default(); narration.len()],
@@ -86,12 +86,12 @@ impl Describer {
     }
 
     /// Processes the last event of `world`. Returns additional information about it.
-    pub fn look<N: Node>(&mut self, world: &World<N>) -> Annotations {
+    pub(crate) fn look<N: Node>(&mut self, world: &World<N>) -> Annotations {
         Annotations { new_role: self.role_change(world), narration: self.narrate(world) }
     }
 
     /// Describes the last event of `world`, which must be tracing.
-    pub fn row<N: Node>(&mut self, world: &World<N>) -> Row {
+    pub(crate) fn row<N: Node>(&mut self, world: &World<N>) -> Row {
         let told = self.look(world);
         row(world, told)
     }
@@ -235,7 +235,7 @@ pub fn intervention<O>(item: &Item<O>) -> String {
 pub fn action<O>(action: &Action<O>) -> String {
     let mut parts = vec![action.word().to_string()];
     parts.extend(action.message().map(|message| message.to_string()));
-    parts.extend(action.targets().into_iter().map(target));
+    parts.extend(action.targets().map(target));
     parts.extend(action.ended_item().map(String::from));
     parts.extend(action.parts().into_iter().filter_map(|part| match part {
         Part::Later(by) => Some(format!("by {by}")),

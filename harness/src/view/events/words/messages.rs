@@ -4,7 +4,7 @@ use orrery_sim::plan::MessageAddress;
 use orrery_sim::step::Arrival;
 
 /// The fate in one or two words, for a narrow column. `None` if the receiver has handled the message.
-pub const fn short_fate(arrival: Arrival) -> Option<&'static str> {
+pub(crate) const fn short_fate(arrival: Arrival) -> Option<&'static str> {
     match arrival {
         Arrival::Handled => None,
         Arrival::Waits | Arrival::Clogged => Some("waits"),

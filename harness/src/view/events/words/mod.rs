@@ -4,7 +4,8 @@ pub(crate) mod faults;
 mod messages;
 
 pub use faults::clock_rate;
-pub use messages::{arrival, fate, short_fate};
+pub(crate) use messages::short_fate;
+pub use messages::{arrival, fate};
 pub use orrery_sim::internal::{counted, grouped, listed, seconds, span};
 pub(crate) use orrery_sim::internal::{inflected, listed_clients, rough};
 pub(crate) use orrery_sim::text::joined;
