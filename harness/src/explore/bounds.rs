@@ -68,16 +68,16 @@ impl fmt::Display for SearchBounds {
 }
 
 impl Faults {
-    /// The faults that can strike anywhere in a run of `spec`: those of its links and its swarm. A fault of the plan has its
+    /// The faults that can strike anywhere in a run of `case`: those of its links and its swarm. A fault of the plan has its
     /// time and place, so it is not among them.
-    pub(super) fn of_scenario(spec: &Case) -> Self {
-        let swarm = spec.swarm.as_ref();
+    pub(super) fn of_scenario(case: &Case) -> Self {
+        let swarm = case.swarm.as_ref();
         let is_drawn = |family| {
             swarm.and_then(|swarm| swarm.shares.get(&family)).is_some_and(|it| !it.is_never())
         };
-        let loses = is_drawn(Family::Loss) || spec.links.all().any(|link| !link.loss.is_never());
+        let loses = is_drawn(Family::Loss) || case.links.all().any(|link| !link.loss.is_never());
         let duplicates = is_drawn(Family::Duplication)
-            || spec.links.all().any(|link| !link.duplicate.is_never());
+            || case.links.all().any(|link| !link.duplicate.is_never());
         let crashes = swarm.and_then(|swarm| swarm.counts.get(&Family::Crash));
         Self {
             drops: if loses { u32::MAX } else { 0 },

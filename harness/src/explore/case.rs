@@ -252,12 +252,12 @@ impl Explored {
         if !self.ends_search() {
             let mut limit = None;
             let seeds = std::iter::once(case.seed).chain(seeds);
-            if let Some((spec, report)) =
+            if let Some((case, report)) =
                 sample::failing_run(definition, case, seeds, &mut |run| {
                     limit = run.reached_limit();
                 })?
             {
-                self.fail(Counterexample::of_run(&spec, report, vec![]));
+                self.fail(Counterexample::of_run(&case, report, vec![]));
             } else if let Some(limit) = limit {
                 self.stop_at_limit(&limit);
             }

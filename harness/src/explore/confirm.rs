@@ -26,7 +26,7 @@ const ATTEMPTS: u64 = 8;
 
 /// The runs of one exploration.
 pub(super) struct Runs<'a> {
-    pub spec: &'a Case,
+    pub case: &'a Case,
     pub nodes: &'a Nodes<AnyNode>,
     /// The run whose state is the first of the exploration.
     pub calm: &'a Runner,
@@ -69,7 +69,7 @@ impl Runs<'_> {
         for attempt in 0..ATTEMPTS {
             let Retraced { mut runner, steps, deviation, .. } =
                 retrace(self.start(pace), self.nodes, path, pace, attempt);
-            let spec = self.spec_of(&runner);
+            let case = self.ignored_in(&runner);
             runner.run_to_end();
             let report = runner.conclude();
             if let Some(limit) = report.reached_limit() {
@@ -87,7 +87,7 @@ impl Runs<'_> {
                 .filter(|it| !it.is_goal())
                 .map(|it| it.found_by == rule || it.is_of_history());
             if let Some(is_same) = is_same {
-                let found = Counterexample::of_run(&spec, report, self.steps(path, steps));
+                let found = Counterexample::of_run(&case, report, self.steps(path, steps));
                 return Ok(if is_same { Counterexample { rule, facts, ..found } } else { found });
             }
             self.note_ignored(&runner);
@@ -150,9 +150,9 @@ impl Runs<'_> {
         let is_open = |goal: &&Goal| {
             self.nodes.goal(goal).is_none_or(|place| !path.last().has_reached(place))
         };
-        let open: Vec<&Goal> = self.spec.checks.goals.iter().filter(is_open).collect();
+        let open: Vec<&Goal> = self.case.checks.goals.iter().filter(is_open).collect();
         // The goals of a script describe what its faults do at their times.
-        if open.is_empty() || (is_script(self.spec) && !path.steps.is_empty()) {
+        if open.is_empty() || (is_script(self.case) && !path.steps.is_empty()) {
             return None;
         }
         self.timed(path, &|failure| {
@@ -179,14 +179,14 @@ impl Runs<'_> {
         };
         let found_by = failed.found_by.clone();
         let asked = path.actions().filter(|action| matches!(action.event, Event::Ask(_))).count();
-        let is_whole = !is_script(self.spec) && self.planned.case().plan.items.len() <= asked;
+        let is_whole = !is_script(self.case) && self.planned.case().plan.items.len() <= asked;
         if is_whole
             && !self.measures_delays()
             && !has_timer(path)
-            && self.spec.clients.workload.is_none()
+            && self.case.clients.workload.is_none()
         {
             return Some(Counterexample::of_run(
-                &self.spec_of(&run.runner),
+                &self.ignored_in(&run.runner),
                 report,
                 self.steps(path, run.steps),
             ));
@@ -195,7 +195,7 @@ impl Runs<'_> {
         if self.nodes.end(path.last()).is_some() {
             self.doubts.insert(found_by.clone(), NEEDS_TIME.into());
         }
-        if is_script(self.spec) || path.steps.is_empty() || self.measures_delays() {
+        if is_script(self.case) || path.steps.is_empty() || self.measures_delays() {
             return None;
         }
         self.timed(path, &|failure| failure.found_by == found_by)
@@ -209,7 +209,11 @@ impl Runs<'_> {
     ) -> Option<Counterexample> {
         let (run, report) = self.run(path, Pace::Timed)?;
         report.failing().is_some_and(counts).then(|| {
-            Counterexample::of_run(&self.spec_of(&run.runner), report, self.steps(path, run.steps))
+            Counterexample::of_run(
+                &self.ignored_in(&run.runner),
+                report,
+                self.steps(path, run.steps),
+            )
         })
     }
 
@@ -238,9 +242,9 @@ impl Runs<'_> {
         if pace == Pace::Timed { self.planned } else { self.calm }.clone()
     }
 
-    fn spec_of(&self, runner: &Runner) -> Case {
+    fn ignored_in(&self, runner: &Runner) -> Case {
         let Case { only_interventions, interventions, .. } = runner.case().clone();
-        Case { interventions, only_interventions, ..self.spec.clone() }
+        Case { interventions, only_interventions, ..self.case.clone() }
     }
 
     fn steps(&self, path: &PathOf, count: usize) -> Vec<String> {
@@ -250,13 +254,13 @@ impl Runs<'_> {
 
 impl Counterexample {
     /// The failure of a run that begins with these steps.
-    pub(super) fn of_run(spec: &Case, report: Report, steps: Vec<String>) -> Self {
+    pub(super) fn of_run(case: &Case, report: Report, steps: Vec<String>) -> Self {
         let (rule, facts) = report
             .violation
             .clone()
             .map(|failure| (failure.found_by, failure.facts))
             .unwrap_or_default();
-        Self { rule, facts, steps, run: Ok((Box::new(spec.clone()), Box::new(report))) }
+        Self { rule, facts, steps, run: Ok((Box::new(case.clone()), Box::new(report))) }
     }
 }
 
@@ -272,7 +276,7 @@ fn has_timer(path: &PathOf) -> bool {
 }
 
 /// Whether the plan has other items than requests.
-pub(super) fn is_script(spec: &Case) -> bool {
-    let mut items = spec.plan.items.iter().chain(&spec.interventions);
+pub(super) fn is_script(case: &Case) -> bool {
+    let mut items = case.plan.items.iter().chain(&case.interventions);
     items.any(|item| !matches!(item.action, Intervention::Request { .. }))
 }

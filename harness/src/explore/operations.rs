@@ -128,7 +128,7 @@ pub(super) struct Operations {
 /// Up to `count` operations for the clients of `calm`, in turn: first the requests that are among `items`,
 /// and then drawn ones.
 pub(super) fn choose(
-    spec: &Case,
+    case: &Case,
     calm: &Runner,
     items: Vec<&PlanItem>,
     count: usize,
@@ -138,7 +138,7 @@ pub(super) fn choose(
     let mut requests = planned_requests(calm, items, reads)?;
     let mut drawn = vec![];
     for client in clients().take(count.max(1)) {
-        let operations = next_operations(spec, calm, client, count + CANDIDATES)?;
+        let operations = next_operations(case, calm, client, count + CANDIDATES)?;
         drawn.extend(
             operations.into_iter().map(|operation| Candidate::new(client, operation, reads)),
         );
@@ -165,21 +165,21 @@ pub(super) fn choose(
     })
 }
 
-/// The operations that `client` would invoke next, with the mix that `spec` states.
+/// The operations that `client` would invoke next, with the mix that `case` states.
 fn next_operations(
-    spec: &Case,
+    case: &Case,
     calm: &Runner,
     client: ClientId,
     count: usize,
 ) -> Result<Vec<AnyData>, CaseError> {
     // A swarm draws a mix for each run, which may lack all reads.
-    let has_drawn_mix = spec.clients.workload != calm.case().clients.workload;
-    let workload = match &spec.clients.workload {
-        Some(stated) if has_drawn_mix && spec.swarm.is_some() => stated,
+    let has_drawn_mix = case.clients.workload != calm.case().clients.workload;
+    let workload = match &case.clients.workload {
+        Some(stated) if has_drawn_mix && case.swarm.is_some() => stated,
         _ => return Ok(calm.world().next_operations(client, count)),
     };
     let generator = calm.definition().generator(workload).map_err(CaseError)?;
-    let randomness = Randomness::new(spec.seed);
+    let randomness = Randomness::new(case.seed);
     let stream = StreamId::new(Domain::Workload, client.0, 0);
     let invoked = calm.world().history().iter().map(|entry| entry.operation);
     let last = invoked.filter(|id| id.client == client).map(|id| id.number).max().unwrap_or(0);
@@ -192,12 +192,12 @@ fn planned_requests(
     items: Vec<&PlanItem>,
     reads: &Reads,
 ) -> Result<VecDeque<Candidate>, CaseError> {
-    let spec = calm.case();
+    let case = calm.case();
     let mut requests = VecDeque::new();
     for item in items {
         if let Action::Request { client, operation, .. } = &item.action {
             let operation = calm.definition().operation(operation).map_err(|error| {
-                CaseError(format!("an operation of `{}`: {error}", spec.protocol))
+                CaseError(format!("an operation of `{}`: {error}", case.protocol))
             })?;
             requests.push_back(Candidate::new(*client, operation, reads));
         }

@@ -136,7 +136,7 @@ impl Evidence<'_> {
         let rules = properties.iter().map(|rule| found(rule, Finding::Unknown)).collect();
         let mut goals = Vec::new();
         if let Some(ends) = self.ends {
-            for (goal, before) in runs.spec.checks.goals.iter().zip(runs.calm.goal_reports()) {
+            for (goal, before) in runs.case.checks.goals.iter().zip(runs.calm.goal_reports()) {
                 let doubt = self.doubt_of_goal(goal, before.reached_at_event.is_some(), ends);
                 let result = result(PropertyKind::Goal, &goal.name, doubt);
                 goals.push(found(
@@ -202,7 +202,7 @@ impl Evidence<'_> {
         let mut checklist = Checklist::default();
         for result in properties {
             result.is_required = match result.kind {
-                PropertyKind::Goal => goals::is_safety(&self.runs.spec.checks, &result.name),
+                PropertyKind::Goal => goals::is_safety(&self.runs.case.checks, &result.name),
                 PropertyKind::Invariant => {
                     needs_all || result.name == PANIC || named.requires(result.kind, &result.name)
                 }
@@ -330,8 +330,8 @@ impl Evidence<'_> {
 
     /// Why a goal is not known to be reached in every order.
     fn doubt_of_goal(&self, goal: &Goal, was_reached: bool, ends: &Ends) -> Option<String> {
-        let Runs { spec, nodes, .. } = self.runs;
-        if spec.checks.lasting(&goal.name).is_some() {
+        let Runs { case, nodes, .. } = self.runs;
+        if case.checks.lasting(&goal.name).is_some() {
             return Some("it must last, and an exploration has no time".into());
         }
         if was_reached {
@@ -373,23 +373,23 @@ impl Evidence<'_> {
     }
 
     fn left_out(&self) -> Vec<&'static str> {
-        let Runs { spec, nodes, calm, .. } = self.runs;
+        let Runs { case, nodes, calm, .. } = self.runs;
         let faults = self.options.faults;
-        let requests = spec
+        let requests = case
             .plan
             .items
             .iter()
             .filter(|item| matches!(item.action, orrery_sim::plan::Action::Request { .. }));
-        let has_workload = spec.clients.count > 0 && spec.clients.workload.is_some();
+        let has_workload = case.clients.count > 0 && case.clients.workload.is_some();
         let all = [
-            (is_script(spec), "the plan's faults"),
-            (spec.swarm.is_some(), "the swarm's faults"),
+            (is_script(case), "the plan's faults"),
+            (case.swarm.is_some(), "the swarm's faults"),
             (
-                faults.drops == 0 && spec.links.all().any(|link| !link.loss.is_never()),
+                faults.drops == 0 && case.links.all().any(|link| !link.loss.is_never()),
                 "lost messages",
             ),
             (
-                faults.duplicates == 0 && spec.links.all().any(|link| !link.duplicate.is_never()),
+                faults.duplicates == 0 && case.links.all().any(|link| !link.duplicate.is_never()),
                 "duplicates",
             ),
             (has_workload || self.options.operations < requests.count(), "more operations"),

@@ -41,12 +41,12 @@ pub struct Attempt {
 /// Searches with rising bounds, each time with at least the timers, operations and faults of `options`.
 pub(super) fn explore(
     definition: &dyn Definition,
-    spec: &Case,
+    case: &Case,
     options: &ExploreOptions<'_>,
     resources: &Resources,
 ) -> Result<Explored, CaseError> {
-    let budget = resources.budget.unwrap_or_else(|| default_budget(definition, spec));
-    let search = Search::new(definition, spec, options, resources);
+    let budget = resources.budget.unwrap_or_else(|| default_budget(definition, case));
+    let search = Search::new(definition, case, options, resources);
     let mut rising =
         Rising { search, budget, spent: 0, attempts: Vec::new(), lack_of_memory: None };
     let mut explored = rising.run()?;
@@ -71,18 +71,18 @@ pub(super) fn explore(
     Ok(explored)
 }
 
-fn default_budget(definition: &dyn Definition, spec: &Case) -> u64 {
-    let steps = BUDGET * u64::from(FEW_NODES) / u64::from(spec.nodes.max(FEW_NODES));
+fn default_budget(definition: &dyn Definition, case: &Case) -> u64 {
+    let steps = BUDGET * u64::from(FEW_NODES) / u64::from(case.nodes.max(FEW_NODES));
     steps / definition.node_kind().event_cost()
 }
 
 /// The most faults that a search gets.
-fn allowed_faults(definition: &dyn Definition, spec: &Case) -> Result<Faults, CaseError> {
-    let definition = definition.with(&spec.parameters).map_err(CaseError)?;
+fn allowed_faults(definition: &dyn Definition, case: &Case) -> Result<Faults, CaseError> {
+    let definition = definition.with(&case.parameters).map_err(CaseError)?;
     if definition.node_kind().is_external() {
-        return Ok(Faults::of_scenario(spec));
+        return Ok(Faults::of_scenario(case));
     }
-    Ok(Faults::of_model(&definition.fault_model(spec.nodes)))
+    Ok(Faults::of_model(&definition.fault_model(case.nodes)))
 }
 
 /// A bound that can be raised.
@@ -157,14 +157,14 @@ impl Rising<'_> {
 
     /// Why the bounds of `explored` have no fault, although the nodes should survive one.
     fn why_no_fault(&self, explored: &Explored) -> Result<Option<&'static str>, CaseError> {
-        let Search { definition, spec, .. } = self.search;
+        let Search { definition, case, .. } = self.search;
         let has_fault = |bounds: SearchBounds| bounds.faults != Faults::default();
         if has_fault(explored.bounds) {
             return Ok(None);
         }
-        if allowed_faults(definition, spec)? == Faults::default() {
+        if allowed_faults(definition, case)? == Faults::default() {
             let plans_crash =
-                spec.plan.items.iter().any(|it| matches!(it.action, Action::Crash { .. }));
+                case.plan.items.iter().any(|it| matches!(it.action, Action::Crash { .. }));
             return Ok(plans_crash
                 .then_some("only the plan has a crash; `--crashes 1` tries one at every step"));
         }
@@ -182,7 +182,7 @@ impl Rising<'_> {
         if !largest.is_complete || largest.ends_search() {
             return Ok(largest);
         }
-        let mut faults = allowed_faults(self.search.definition, self.search.spec)?;
+        let mut faults = allowed_faults(self.search.definition, self.search.case)?;
         faults.crashes = faults.crashes.max(bounds.faults.crashes);
         let operations = self.search.start(ROUNDS)?.operations.list.len().max(bounds.operations);
         let mut exhausted = Vec::new();

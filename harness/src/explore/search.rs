@@ -26,7 +26,7 @@ const STEPS_PER_STATE: u64 = 64;
 #[derive(Clone, Copy)]
 pub(super) struct Search<'a> {
     pub definition: &'a dyn Definition,
-    pub spec: &'a Case,
+    pub case: &'a Case,
     pub options: ExploreOptions<'a>,
     pub resources: Resources,
     /// The most steps that it takes.
@@ -43,13 +43,13 @@ pub(super) struct Search<'a> {
 impl<'a> Search<'a> {
     pub(super) fn new(
         definition: &'a dyn Definition,
-        spec: &'a Case,
+        case: &'a Case,
         options: &ExploreOptions<'a>,
         resources: &Resources,
     ) -> Self {
         Self {
             definition,
-            spec,
+            case,
             options: *options,
             resources: *resources,
             steps: STEPS_PER_STATE * u64::from(options.states).max(1 << 13),
@@ -63,11 +63,11 @@ impl<'a> Search<'a> {
     /// Its start, with up to so many operations.
     pub(super) fn start(&self, operations: usize) -> Result<Start, CaseError> {
         let options = ExploreOptions { operations, ..self.options };
-        Start::new(self.definition, self.spec, &options, self.variation)
+        Start::new(self.definition, self.case, &options, self.variation)
     }
 
     pub(super) fn run(&self) -> Result<Explored, CaseError> {
-        refuse_unsupported(self.spec)?;
+        refuse_unsupported(self.case)?;
         let start = self.start(self.options.operations)?;
         let first = self.run_from(&start)?;
         let verdict = first.exploration.verdict;
@@ -84,15 +84,15 @@ impl<'a> Search<'a> {
     }
 
     fn run_from(&self, start: &Start) -> Result<Explored, CaseError> {
-        let Self { definition, spec, ref options, checks_ends, .. } = *self;
+        let Self { definition, case, ref options, checks_ends, .. } = *self;
         let Start { calm, planned, .. } = start;
         let memory = Arc::new(MemoryLimit::new(self.resources.memory, self.follows_incomplete));
-        let mut nodes = start::nodes(spec, start, options, checks_ends)?;
+        let mut nodes = start::nodes(case, start, options, checks_ends)?;
         nodes.draws.memory = Some(Arc::clone(&memory));
         let nodes = &nodes;
         let progress = |progress: Progress| {
             // A state has a pointer for each node and message, and its share of the tables and caches.
-            memory.check(progress.states * (512 + 16 * u64::from(spec.nodes)));
+            memory.check(progress.states * (512 + 16 * u64::from(case.nodes)));
             (options.progress)(progress);
         };
         let explorer = self.explorer(nodes).progress(&progress).interrupt(&memory.is_reached);
@@ -109,7 +109,7 @@ impl<'a> Search<'a> {
             let limit = self.limit_reached(&report, &memory);
             let events = self.events_of_runs(&report);
             let mut runs = Runs {
-                spec,
+                case,
                 nodes,
                 calm,
                 planned,
@@ -162,7 +162,7 @@ impl<'a> Search<'a> {
         &self,
         memory: &Arc<MemoryLimit>,
     ) -> impl Fn() -> Option<Nodes<AnyNode>> + Sync {
-        let Self { definition, spec, checks_ends, variation, .. } = *self;
+        let Self { definition, case, checks_ends, variation, .. } = *self;
         // The options themselves cannot cross threads, because of `progress`.
         let ExploreOptions { from, depth, states, order, faults, timers, .. } = self.options;
         let ExploreOptions { operations, is_time_frozen, has_symmetry, .. } = self.options;
@@ -179,8 +179,8 @@ impl<'a> Search<'a> {
                 has_symmetry,
                 progress: &|_| {},
             };
-            let start = Start::new(definition, spec, &options, variation).ok()?;
-            let mut nodes = start::nodes(spec, &start, &options, checks_ends).ok()?;
+            let start = Start::new(definition, case, &options, variation).ok()?;
+            let mut nodes = start::nodes(case, &start, &options, checks_ends).ok()?;
             nodes.draws.memory = Some(Arc::clone(memory));
             Some(nodes)
         }
@@ -223,13 +223,13 @@ impl<'a> Search<'a> {
     }
 }
 
-fn refuse_unsupported(spec: &Case) -> Result<(), CaseError> {
-    if spec.checks.has_conformance {
+fn refuse_unsupported(case: &Case) -> Result<(), CaseError> {
+    if case.checks.has_conformance {
         return Err(CaseError(String::from(
             "an exploration cannot check conformance rules: add `--set check.conformance=false`, or use a sweep",
         )));
     }
-    if spec.new_version.is_some() {
+    if case.new_version.is_some() {
         return Err(CaseError(String::from(
             "an exploration cannot upgrade nodes: use a hunt or a sweep, or remove `new_version`",
         )));

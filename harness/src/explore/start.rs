@@ -43,11 +43,11 @@ pub(super) struct Start {
 impl Start {
     pub(super) fn new(
         definition: &dyn Definition,
-        spec: &Case,
+        case: &Case,
         options: &ExploreOptions<'_>,
         variation: Variation,
     ) -> Result<Self, CaseError> {
-        let (mut calm, planned) = begin(definition, spec, options.from)?;
+        let (mut calm, planned) = begin(definition, case, options.from)?;
         let mut elected = None;
         if variation.skips_election
             && let Some(later) = election::after_election(&calm)
@@ -57,12 +57,12 @@ impl Start {
         }
         let items = &planned.case().plan.items;
         let requests = match options.from {
-            None => items[..items.len() - spec.interventions.len()].iter().collect(),
+            None => items[..items.len() - case.interventions.len()].iter().collect(),
             Some(_) => {
                 planned.world().undone_items().into_iter().map(|index| &items[index]).collect()
             }
         };
-        let mut operations = operations::choose(spec, &calm, requests, options.operations)?;
+        let mut operations = operations::choose(case, &calm, requests, options.operations)?;
         if variation.is_reversed {
             operations.list.reverse();
         }
@@ -73,15 +73,15 @@ impl Start {
 /// Makes the run up to the event at which the exploration starts: with its faults ended, and as it is planned.
 fn begin(
     definition: &dyn Definition,
-    spec: &Case,
+    case: &Case,
     from: Option<u64>,
 ) -> Result<(Runner, Runner), CaseError> {
     crate::run::protocol::kernel::refuse_traced(definition, "an exploration")?;
     let Some(event) = from else {
-        let mut planned = Runner::new(definition, spec, &RunOptions::default())?;
+        let mut planned = Runner::new(definition, case, &RunOptions::default())?;
         let calm = PlanItem::new(Trigger::Behind(0), Intervention::Calm);
-        let spec = Case { only_interventions: true, interventions: vec![calm], ..spec.clone() };
-        let mut runner = Runner::new(definition, &spec, &RunOptions::default())?;
+        let case = Case { only_interventions: true, interventions: vec![calm], ..case.clone() };
+        let mut runner = Runner::new(definition, &case, &RunOptions::default())?;
         let starts = u64::from(runner.world().node_count());
         while runner.world().events() <= starts && runner.step() {}
         if let Some(failure) = runner.failure() {
@@ -91,9 +91,9 @@ fn begin(
         while planned.world().events() < starts && planned.step() {}
         return Ok((runner, planned));
     };
-    let mut spec = spec.clone();
-    spec.interventions.retain(|item| item.behind().is_none_or(|behind| behind < event));
-    let mut runner = Runner::new(definition, &spec, &RunOptions::default())?;
+    let mut case = case.clone();
+    case.interventions.retain(|item| item.behind().is_none_or(|behind| behind < event));
+    let mut runner = Runner::new(definition, &case, &RunOptions::default())?;
     while runner.world().events() < event && runner.step() {}
     let last = runner.world().events();
     if runner.has_ended() || last < event {
@@ -113,7 +113,7 @@ fn begin(
 
 /// The nodes in the run's current state, with everything that may happen to them, and the monitors.
 pub(super) fn nodes(
-    spec: &Case,
+    case: &Case,
     start: &Start,
     options: &ExploreOptions<'_>,
     follows_goals: bool,
@@ -141,18 +141,18 @@ pub(super) fn nodes(
     nodes.groups = definition.groups();
     nodes.watch_call = settings.watch_call;
     nodes.draws = Draws::for_each_state(options.states);
-    nodes.own_faults = Faults::of_scenario(spec);
+    nodes.own_faults = Faults::of_scenario(case);
     nodes.seeks_cycles =
         !options.has_symmetry && (options.order == Order::Breadth || options.depth.is_none());
     if let Some(judge) = &mut nodes.judge {
         judge.reads = settings.reads;
-        let goals = spec.checks.goals.iter().zip(runner.goal_reports());
+        let goals = case.checks.goals.iter().zip(runner.goal_reports());
         let open = goals.filter(|(_, report)| follows_goals && report.reached_at_event.is_none());
         let followed = open.filter_map(|(goal, _)| {
             Some(Possible { name: goal.name.clone(), when: goals::predicate(goal).ok()?.clone() })
         });
         judge.goals = followed.take(goals::MOST).collect();
-        check_histories(judge, spec, runner);
+        check_histories(judge, case, runner);
         if !judge.models.is_empty() {
             judge.needed = start.operations.needed;
         }
@@ -163,10 +163,10 @@ pub(super) fn nodes(
     Ok(nodes)
 }
 
-/// Lets `judge` check the clients' history as a run of `spec` does.
-pub(super) fn check_histories(judge: &mut Judge<AnyNode>, spec: &Case, runner: &Runner) {
+/// Lets `judge` check the clients' history as a run of `case` does.
+pub(super) fn check_histories(judge: &mut Judge<AnyNode>, case: &Case, runner: &Runner) {
     let definition = runner.shared_definition();
-    if let Some(model) = spec.checks.linearizable.clone() {
+    if let Some(model) = case.checks.linearizable.clone() {
         let definition = runner.shared_definition();
         let kinds = runner.administrative().clone();
         let check = move |history: &_| {
@@ -174,7 +174,7 @@ pub(super) fn check_histories(judge: &mut Judge<AnyNode>, spec: &Case, runner: &
         };
         judge.models.push((LINEARIZABILITY.into(), Box::new(check)));
     }
-    if let Some(kept) = spec.checks.history.clone() {
+    if let Some(kept) = case.checks.history.clone() {
         let name = kept.asked().into();
         let kinds = runner.administrative().clone();
         let check = move |history: &_| history::kept(&kept, history, kinds.all());

@@ -207,7 +207,7 @@ impl SavedFailure {
         };
         let settings = settings.ok_or_else(other)?;
         let test = test.clone();
-        let installable = test.clone().installable();
+        let installable = test.installable();
         let items = case.clone().plan.items;
         let mut installed = items.iter().filter_map(|item| item.action.version());
         if let Some(version) = installed.find(|it| !installable.contains(it)) {

@@ -203,6 +203,7 @@ fn a_workload_writes_each_value_once() {
 }
 
 #[test]
+#[expect(clippy::large_stack_arrays, reason = "the rows of the table are whole tests")]
 fn a_wrong_name_is_an_error() {
     let test = || test(Saving::Syncs);
     for (test, message) in [

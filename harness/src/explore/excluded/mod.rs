@@ -47,17 +47,17 @@ struct Need {
     named: u32,
 }
 
-/// What `rule` names, and a search of `spec` with these options excludes. `None` also if no search can start.
+/// What `rule` names, and a search of `case` with these options excludes. `None` also if no search can start.
 pub(super) fn exclusion(
     rule: &Never,
     definition: &dyn Definition,
-    spec: &Case,
+    case: &Case,
     options: &ExploreOptions<'_>,
 ) -> Option<Exclusion> {
     let steps = rule.steps();
     let start_with = |operations| {
         let options = ExploreOptions { operations, ..*options };
-        Start::new(definition, spec, &options, Variation::default()).ok()
+        Start::new(definition, case, &options, Variation::default()).ok()
     };
     let start = start_with(options.operations)?;
     if let Some(reason) = unexplorable(&steps, start.calm.world().now()) {

@@ -31,7 +31,7 @@ const MAX_EVENTS: u64 = 200_000;
 pub(in crate::find) struct Arena {
     pub definition: Arc<dyn Definition>,
     /// The case without plan, swarm and workload.
-    pub spec: Case,
+    pub case: Case,
     /// The faults that both the protocol and the scenario allow.
     families: Vec<Family>,
     /// The most nodes that the fault model allows to be down at once.
@@ -79,23 +79,23 @@ pub(in crate::find) struct Arena {
 }
 
 impl Arena {
-    /// `None` if the adversary cannot play in the world of `spec`, because messages must arrive in time there.
+    /// `None` if the adversary cannot play in the world of `case`, because messages must arrive in time there.
     pub(in crate::find) fn new(
         definition: &dyn Definition,
-        spec: &Case,
+        case: &Case,
         dice: &mut Dice,
     ) -> Result<Option<Self>, CaseError> {
-        let stated_goals = has_stated_limits(definition, spec).then_some(&spec.checks.goals[..]);
-        let Some((definition, spec)) = &prepared(definition, spec)? else { return Ok(None) };
-        let nodes = spec.nodes;
+        let stated_goals = has_stated_limits(definition, case).then_some(&case.checks.goals[..]);
+        let Some((definition, case)) = &prepared(definition, case)? else { return Ok(None) };
+        let nodes = case.nodes;
         let kind = definition.node_kind();
-        let model = upgrade::fault_model(&**definition, spec);
+        let model = upgrade::fault_model(&**definition, case);
         if !model.families.contains(&Family::Delay) || nodes > MAX_NODES {
             return Ok(None);
         }
-        let orders = || spec.links.all().map(|link| link.order);
+        let orders = || case.links.all().map(|link| link.order);
 
-        let mut families = allowed_families(&**definition, spec, &model);
+        let mut families = allowed_families(&**definition, case, &model);
         let lifetime = definition.message_lifetime();
         if lifetime.is_some() {
             // These would keep messages too, and an old one must be lost.
@@ -106,27 +106,27 @@ impl Arena {
         }
 
         // The moves take the time that the scenario gives to its faults.
-        let half = SimTime::from_nanos(spec.stop_at.as_nanos() / 2);
-        let horizon = spec.swarm.as_ref().map_or(half, |swarm| swarm.until);
-        let busy_until = Some(spec.clients.until).filter(|until| *until < spec.stop_at);
-        let mut base = base_spec(spec);
+        let half = SimTime::from_nanos(case.stop_at.as_nanos() / 2);
+        let horizon = case.swarm.as_ref().map_or(half, |swarm| swarm.until);
+        let busy_until = Some(case.clients.until).filter(|until| *until < case.stop_at);
+        let mut base = base_case(case);
         if !(families.contains(&Family::TornWrite) && dice.percent(odds::world::TORN_WRITES)) {
-            base.disk.torn = spec.disk.torn;
+            base.disk.torn = case.disk.torn;
         }
 
-        let operations = Operations::new(&**definition, spec, nodes, dice)?;
+        let operations = Operations::new(&**definition, case, nodes, dice)?;
         let entries = base.clients.entries.clone().unwrap_or_else(|| definition.entries(nodes));
         let keeps_clients = kind.is_external() && operations.is_scripted();
         let known = if kind.is_external() { &[] } else { &entries[..] };
         let has_one_entry = !keeps_clients && draw_clients(&**definition, &mut base, known, dice);
-        let relaxed = relax_goals(&mut base, spec.stop_at, horizon);
+        let relaxed = relax_goals(&mut base, case.stop_at, horizon);
         let goal_time =
             stated_goals.and_then(|it| restore_limits(&mut base, it)).unwrap_or(relaxed);
         let has_lasting_goal =
-            base.checks.goals.iter().any(|goal| spec.checks.lasting(&goal.name).is_some());
+            base.checks.goals.iter().any(|goal| case.checks.lasting(&goal.name).is_some());
         // The claims of a property test find the core in the plan of a swarm.
-        let converges = |goal: &Goal| spec.checks.converging(&goal.name).is_some();
-        let heals_core = spec.liveness.is_some()
+        let converges = |goal: &Goal| case.checks.converging(&goal.name).is_some();
+        let heals_core = case.liveness.is_some()
             && base.checks.goals.iter().all(|goal| goal.when.is_some() || converges(goal));
         let end_share = if has_one_entry { None } else { Some(draw_end_share(&kind, dice)) };
         Ok(Some(Self {
@@ -137,16 +137,16 @@ impl Arena {
             majorities: Majorities::draw(nodes, kind.groups(), dice),
             end_share,
             definition: Arc::clone(definition),
-            spec: base,
-            wipes: if families.contains(&Family::Amnesia) { wipes_of(spec) } else { 0 },
-            crashes_inside: families.contains(&Family::Crash) && has_crashes_inside(spec),
+            case: base,
+            wipes: if families.contains(&Family::Amnesia) { wipes_of(case) } else { 0 },
+            crashes_inside: families.contains(&Family::Crash) && has_crashes_inside(case),
             families,
             installable: if upgrade::may_draw(&**definition, &model) {
-                spec.installable()
+                case.installable()
             } else {
                 &[]
             },
-            has_strict_oracles: spec.checks.has_oracles,
+            has_strict_oracles: case.checks.has_oracles,
             oracle: None,
             suspect: None,
             explains: true,
@@ -158,20 +158,20 @@ impl Arena {
             lifetime,
             heals_core,
             has_lasting_goal,
-            horizon: if spec.is_episode() { extended_horizon(spec.stop_at) } else { horizon },
+            horizon: if case.is_episode() { extended_horizon(case.stop_at) } else { horizon },
             goal_time,
-            rest: spec.stop_at.since(busy_until.map_or(horizon, |until| until.max(horizon))),
+            rest: case.stop_at.since(busy_until.map_or(horizon, |until| until.max(horizon))),
         }))
     }
 
-    /// The same rules, for episodes that repeat the run of `spec`. They have no goals and no end.
-    pub(super) fn repeating(mut self, spec: &Case) -> Self {
-        self.spec.clients = spec.clients.clone();
+    /// The same rules, for episodes that repeat the run of `case`. They have no goals and no end.
+    pub(super) fn repeating(mut self, case: &Case) -> Self {
+        self.case.clients = case.clients.clone();
         // Each operation is a decision.
-        self.spec.clients.workload = None;
-        self.spec.disk = spec.disk.clone();
-        self.spec.checks.goals.clear();
-        Self { horizon: spec.stop_at, end_share: None, ..self }
+        self.case.clients.workload = None;
+        self.case.disk = case.disk.clone();
+        self.case.checks.goals.clear();
+        Self { horizon: case.stop_at, end_share: None, ..self }
     }
 
     /// Whether the nodes may rely on the requests of the plan, with their order and their clients.
@@ -184,8 +184,8 @@ impl Arena {
         if self.definition.is_property_test() {
             return;
         }
-        if self.spec.clients.count > 0 && !self.keeps_requests() {
-            self.spec.clients.count = count;
+        if self.case.clients.count > 0 && !self.keeps_requests() {
+            self.case.clients.count = count;
         }
     }
 
@@ -194,20 +194,20 @@ impl Arena {
         if self.definition.test_settings().never_retries {
             return;
         }
-        if self.spec.clients.count == 0 || self.keeps_requests() {
+        if self.case.clients.count == 0 || self.keeps_requests() {
             return;
         }
-        let clients = &mut self.spec.clients;
+        let clients = &mut self.case.clients;
         for time in [&mut clients.timeout, &mut clients.patience, &mut clients.retry] {
             *time = Duration::from_nanos(time.as_nanos().saturating_mul(20));
         }
-        self.spec.checks.goals.clear();
+        self.case.checks.goals.clear();
         self.end_share = None;
     }
 
     /// Whether a wrong response to a read fails a run. The workload of a program has its own checker.
     pub(in crate::find) const fn checks_history(&self) -> bool {
-        let checks = &self.spec.checks;
+        let checks = &self.case.checks;
         checks.linearizable.is_some() || checks.history.is_some() || self.kind.is_external()
     }
 
@@ -257,31 +257,31 @@ fn draw_end_share(kind: &NodeKind, dice: &mut Dice) -> u64 {
 type Prepared = (Arc<dyn Definition>, Case);
 
 /// `None` for nodes that cannot be copied, and for programs that run in real time.
-fn prepared(definition: &dyn Definition, spec: &Case) -> Result<Option<Prepared>, CaseError> {
-    let definition = definition.with(&spec.parameters).map_err(CaseError)?;
+fn prepared(definition: &dyn Definition, case: &Case) -> Result<Option<Prepared>, CaseError> {
+    let definition = definition.with(&case.parameters).map_err(CaseError)?;
     if !definition.node_kind().can_be_copied() {
         return Ok(None);
     }
-    let (mut spec, _) = adaptation::adapted(&*definition, spec, adaptive::Limits::Grown);
-    spec.nodes = spec.drawn_nodes();
-    if spec.swarm.is_some() {
-        definition.draw(&mut spec);
+    let (mut case, _) = adaptation::adapted(&*definition, case, adaptive::Limits::Grown);
+    case.nodes = case.drawn_nodes();
+    if case.swarm.is_some() {
+        definition.draw(&mut case);
     }
-    let Some(host) = definition.host() else { return Ok(Some((definition, spec))) };
-    if host.hosting(&spec).map_err(CaseError)?.is_real_time {
+    let Some(host) = definition.host() else { return Ok(Some((definition, case))) };
+    if host.hosting(&case).map_err(CaseError)?.is_real_time {
         return Ok(None);
     }
-    Ok(Some((host.prepare(&mut spec).map_err(CaseError)?, spec)))
+    Ok(Some((host.prepare(&mut case).map_err(CaseError)?, case)))
 }
 
 /// Draws the number of clients and their timeouts, unless a test sets them. Returns whether they know only one of `entries`.
 fn draw_clients(
     definition: &dyn Definition,
-    spec: &mut Case,
+    case: &mut Case,
     entries: &[NodeId],
     dice: &mut Dice,
 ) -> bool {
-    let clients = &mut spec.clients;
+    let clients = &mut case.clients;
     if clients.count == 0 {
         return false;
     }
@@ -303,7 +303,7 @@ fn draw_clients(
         clients.entries.is_none() && entries.len() > 1 && dice.percent(odds::world::ONE_ENTRY);
     if has_one_entry {
         clients.entries = Some(vec![dice.pick(entries)]);
-        spec.checks.goals.clear();
+        case.checks.goals.clear();
     }
     has_one_entry
 }
@@ -324,8 +324,8 @@ fn relax_goals(base: &mut Case, end: SimTime, quiet: SimTime) -> Duration {
 }
 
 /// Whether the user has stated the limits of the goals for any faults. Those of a built-in scenario or an assignment fit only its own.
-fn has_stated_limits(definition: &dyn Definition, spec: &Case) -> bool {
-    spec.adaptation().map_or(definition.is_property_test(), |stated| !stated.leaves_limits)
+fn has_stated_limits(definition: &dyn Definition, case: &Case) -> bool {
+    case.adaptation().map_or(definition.is_property_test(), |stated| !stated.leaves_limits)
 }
 
 /// Gives the goals of `base` the limits that they have in `stated`, plus the time of an [open operation](open_time). Returns
@@ -352,11 +352,11 @@ fn open_time(base: &Case) -> Duration {
     Duration::from_nanos(base.clients.timeout.as_nanos().saturating_mul(nodes.into()))
 }
 
-fn has_general_goals(spec: &Case) -> bool {
-    let converges = |goal: &Goal| spec.checks.converging(&goal.name).is_some();
+fn has_general_goals(case: &Case) -> bool {
+    let converges = |goal: &Goal| case.checks.converging(&goal.name).is_some();
     // Links between single nodes can make some of them too slow for a core.
-    spec.links.overrides.is_empty()
-        && spec
+    case.links.overrides.is_empty()
+        && case
             .checks
             .goals
             .iter()
@@ -373,23 +373,23 @@ fn allows_loss(families: &[Family]) -> bool {
     families.contains(&Family::Loss) || families.contains(&Family::Partition)
 }
 
-fn actions(spec: &Case) -> impl Iterator<Item = &Action<serde_json::Value>> {
-    spec.plan.items.iter().chain(&spec.interventions).map(|item| &item.action)
+fn actions(case: &Case) -> impl Iterator<Item = &Action<serde_json::Value>> {
+    case.plan.items.iter().chain(&case.interventions).map(|item| &item.action)
 }
 
-fn wipes_of(spec: &Case) -> u32 {
-    let planned = actions(spec).filter(|action| matches!(action, Action::Wipe(_))).count();
-    planned as u32 + spec.swarm.as_ref().map_or(0, |swarm| swarm.count(Family::Amnesia))
+fn wipes_of(case: &Case) -> u32 {
+    let planned = actions(case).filter(|action| matches!(action, Action::Wipe(_))).count();
+    planned as u32 + case.swarm.as_ref().map_or(0, |swarm| swarm.count(Family::Amnesia))
 }
 
 /// A swarm can aim its crashes into events.
-fn has_crashes_inside(spec: &Case) -> bool {
-    spec.swarm.is_some() || actions(spec).any(|action| action.crashes_after().is_some())
+fn has_crashes_inside(case: &Case) -> bool {
+    case.swarm.is_some() || actions(case).any(|action| action.crashes_after().is_some())
 }
 
-/// The families of `spec` that episodes may use. Any other fault would blame a correct protocol.
-fn allowed_families(definition: &dyn Definition, spec: &Case, model: &FaultModel) -> Vec<Family> {
-    let mut families = families_of(spec);
+/// The families of `case` that episodes may use. Any other fault would blame a correct protocol.
+fn allowed_families(definition: &dyn Definition, case: &Case, model: &FaultModel) -> Vec<Family> {
+    let mut families = families_of(case);
     families.retain(|family| model.families.contains(family));
     // An outage of an episode has any length, so only whole runs keep a stated range. A crash can outlast it there too.
     let settings = definition.test_settings();
@@ -402,32 +402,32 @@ fn allowed_families(definition: &dyn Definition, spec: &Case, model: &FaultModel
     families
 }
 
-/// The family of faults that episodes may use because the plan of `spec` has this action.
-fn allowed_by(action: &Action<serde_json::Value>, spec: &Case) -> Option<Family> {
+/// The family of faults that episodes may use because the plan of `case` has this action.
+fn allowed_by(action: &Action<serde_json::Value>, case: &Case) -> Option<Family> {
     match action {
         Action::Hold(filter) if filter.selects_requests() => Some(Family::Pause),
-        Action::Duplicate(_) if spec.is_episode() => Some(Family::Duplication),
+        Action::Duplicate(_) if case.is_episode() => Some(Family::Duplication),
         // It counts as a crash, but a node that bears it need not bear one at any moment.
         _ if action.kind().is_planned_restart() => None,
         _ => action.family(),
     }
 }
 
-/// The families of faults that the swarm, the plan or the links of `spec` have.
-fn families_of(spec: &Case) -> Vec<Family> {
-    let family = |action| allowed_by(action, spec);
-    let mut families: Vec<Family> = actions(spec).filter_map(family).collect();
-    let link = &spec.links.default;
+/// The families of faults that the swarm, the plan or the links of `case` have.
+fn families_of(case: &Case) -> Vec<Family> {
+    let family = |action| allowed_by(action, case);
+    let mut families: Vec<Family> = actions(case).filter_map(family).collect();
+    let link = &case.links.default;
     let of_link = [(Family::Loss, link.loss), (Family::Duplication, link.duplicate)];
-    let shares = spec.swarm.iter().flat_map(|swarm| swarm.shares.clone()).chain(of_link);
+    let shares = case.swarm.iter().flat_map(|swarm| swarm.shares.clone()).chain(of_link);
     families.extend(shares.filter(|(_, share)| !share.is_never()).map(|(family, _)| family));
-    if let Some(swarm) = &spec.swarm {
+    if let Some(swarm) = &case.swarm {
         use Family::{Crash, Duplication, Partition, Pause, Restart};
         families.extend(Family::ALL.into_iter().filter(|family| swarm.count(*family) > 0));
         if swarm.count(Crash) > 0 {
             families.push(Restart);
         }
-        if spec.aimed() > 0 {
+        if case.aimed() > 0 {
             families.extend([Crash, Restart, Pause, Partition, Duplication]);
         }
     }
@@ -435,7 +435,7 @@ fn families_of(spec: &Case) -> Vec<Family> {
 }
 
 /// The case in which nothing happens unless the adversary decides it.
-fn base_spec(spec: &Case) -> Case {
+fn base_case(case: &Case) -> Case {
     let mut base = Case {
         plan: Plan::default(),
         liveness: None,
@@ -443,22 +443,22 @@ fn base_spec(spec: &Case) -> Case {
         event_budget: MAX_EVENTS,
         narration: vec![],
         token: String::new(),
-        ..spec.clone().with_plan_only()
+        ..case.clone().with_plan_only()
     };
-    let torn = spec.swarm.as_ref().and_then(|swarm| swarm.shares.get(&Family::TornWrite));
+    let torn = case.swarm.as_ref().and_then(|swarm| swarm.shares.get(&Family::TornWrite));
     base.disk.torn = torn.copied().unwrap_or(Probability::NEVER);
     base.clients.workload = None;
     base.clients.until = SimTime::MAX;
     // A client that is sent from node to node would spend most events of an episode.
-    let quarter = Duration::from_nanos(spec.clients.timeout.as_nanos() / 4);
-    base.clients.retry = spec.clients.retry.max(quarter);
+    let quarter = Duration::from_nanos(case.clients.timeout.as_nanos() / 4);
+    base.clients.retry = case.clients.retry.max(quarter);
     if let Some(entries) = &mut base.clients.entries {
-        entries.retain(|entry| entry.0 <= spec.nodes);
+        entries.retain(|entry| entry.0 <= case.nodes);
     }
     base.checks.sometimes.clear();
-    base.checks.goals.retain(|goal| why_goal_is_unfair(goal, spec).is_none());
+    base.checks.goals.retain(|goal| why_goal_is_unfair(goal, case).is_none());
     for goal in &mut base.checks.goals {
-        if let Some(of_episodes) = final_state::for_episodes(goal, spec) {
+        if let Some(of_episodes) = final_state::for_episodes(goal, case) {
             *goal = of_episodes;
         }
     }
@@ -468,14 +468,14 @@ fn base_spec(spec: &Case) -> Case {
 }
 
 /// Episodes check only the goals that must be reached after any faults. For another goal, this says how to make it such a one.
-pub(in crate::find) fn why_goal_is_unfair(goal: &Goal, spec: &Case) -> Option<&'static str> {
-    if goal.after.as_deref() == Some(Swarm::QUIET) || (spec.is_episode() && is_final(goal)) {
+pub(in crate::find) fn why_goal_is_unfair(goal: &Goal, case: &Case) -> Option<&'static str> {
+    if goal.after.as_deref() == Some(Swarm::QUIET) || (case.is_episode() && is_final(goal)) {
         return None;
     }
     // Episodes replace the plan and the clients' operations, and keep messages back for any time.
     let depends_on_scenario =
-        goal.after.is_some() || goal.within.is_some() || spec.clients.count > 0 || spec.has_plan();
-    match (spec.swarm.is_some(), depends_on_scenario) {
+        goal.after.is_some() || goal.within.is_some() || case.clients.count > 0 || case.has_plan();
+    match (case.swarm.is_some(), depends_on_scenario) {
         (true, false) => None,
         (true, true) => Some("give it `after = \"quiet\"` if it must hold after any faults"),
         (false, false) => Some("add a `swarm` if it must hold under any delays"),

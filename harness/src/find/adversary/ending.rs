@@ -71,12 +71,12 @@ impl Game<'_> {
     }
 
     fn has_goals_before_rest(&self) -> bool {
-        !self.arena.spec.checks.goals.iter().all(is_final)
+        !self.arena.case.checks.goals.iter().all(is_final)
     }
 
     /// How long the goals about the final state may take, if there are any.
     fn time_of_final_goals(&self) -> Option<Duration> {
-        self.arena.spec.checks.goals.iter().find(|goal| is_final(goal))?.within
+        self.arena.case.checks.goals.iter().find(|goal| is_final(goal))?.within
     }
 
     /// Draws nodes without which the others must make progress.
@@ -110,7 +110,7 @@ impl Game<'_> {
         let mut core: Vec<NodeId> = self.nodes().collect();
         order.retain(|node| {
             let rest: Vec<NodeId> = core.iter().copied().filter(|other| other != node).collect();
-            let is_core = arena.definition.is_core(arena.spec.nodes, &rest);
+            let is_core = arena.definition.is_core(arena.case.nodes, &rest);
             if is_core {
                 core = rest;
             }
@@ -217,7 +217,7 @@ impl Game<'_> {
     /// The client that works after the faults. An open operation blocks those behind it, so a waiting client shows a stall best.
     fn draw_last_client(&self, ending: &Ending, dice: &mut Dice) -> ClientId {
         let mut clients: Vec<ClientId> =
-            (1..=self.arena.spec.clients.count).map(ClientId).collect();
+            (1..=self.arena.case.clients.count).map(ClientId).collect();
         // An administrator may wait for a node that stays down, such as the one that it adds. That is no stall.
         if !ending.outside.is_empty() {
             let administrators = self.waiting_administrators();
@@ -270,7 +270,7 @@ impl Game<'_> {
     /// Releases the messages that were held into a network in which all links are cut.
     fn lose_messages(&mut self) {
         let mut left = self.episode.messages.iter().filter(|message| message.is_held).count();
-        if left == 0 || self.arena.spec.nodes < 2 {
+        if left == 0 || self.arena.case.nodes < 2 {
             return;
         }
         let alone = self.nodes().map(|node| vec![Target::Node(node)]);
@@ -287,7 +287,7 @@ impl Game<'_> {
         let mut dice = Dice::new(ending.seed, 0);
         let has_lasting_goal = arena.has_lasting_goal;
         let pause = Duration::from_nanos(arena.goal_time.as_nanos() / (BATCHES + 1));
-        let has_workload = arena.spec.clients.count > 0 && arena.operations.has_workload();
+        let has_workload = arena.case.clients.count > 0 && arena.operations.has_workload();
         let mut batches = if has_workload { BATCHES } else { 0 };
         let mut next_batch = SimTime::ZERO;
         let client = self.draw_last_client(ending, &mut dice);

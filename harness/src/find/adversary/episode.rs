@@ -79,7 +79,7 @@ impl<'a> Game<'a> {
         arena: &'a Arena,
         observer: Option<Observer<'a>>,
     ) -> Result<Self, CaseError> {
-        Self::begin(arena, &arena.spec, observer, false)
+        Self::begin(arena, &arena.case, observer, false)
     }
 
     /// Starts all nodes, in a world that has an event at each moment that `decisions` wait for.
@@ -93,18 +93,18 @@ impl<'a> Game<'a> {
             let trigger = Trigger::At(*time);
             Some(PlanItem::new(trigger, Action::Moment))
         };
-        let mut spec = arena.spec.clone();
-        spec.plan.items = decisions.iter().filter_map(moment).collect();
-        Self::begin(arena, &spec, None, is_recorded)
+        let mut case = arena.case.clone();
+        case.plan.items = decisions.iter().filter_map(moment).collect();
+        Self::begin(arena, &case, None, is_recorded)
     }
 
     fn begin(
         arena: &'a Arena,
-        spec: &Case,
+        case: &Case,
         observer: Option<Observer<'a>>,
         is_recorded: bool,
     ) -> Result<Self, CaseError> {
-        let mut runner = Runner::new(&*arena.definition, spec, &RunOptions::default())?;
+        let mut runner = Runner::new(&*arena.definition, case, &RunOptions::default())?;
         // The adversary learns of messages and syncs from the effects of each event.
         runner.trace_effects();
         if !arena.explains {
@@ -120,16 +120,16 @@ impl<'a> Game<'a> {
             syncs: vec![0; nodes as usize],
             answering: vec![None; nodes as usize],
             faults: Faults::default(),
-            is_waiting: vec![false; spec.clients.count as usize],
-            drawn: vec![0; spec.clients.count as usize],
+            is_waiting: vec![false; case.clients.count as usize],
+            drawn: vec![0; case.clients.count as usize],
             next_request: 0,
             summaries: NodeSummaries::new(nodes),
             knowledge: Knowledge::new(nodes),
-            oracles: Oracles::new(nodes, spec.checks.harmless_suspects.clone())
+            oracles: Oracles::new(nodes, case.checks.harmless_suspects.clone())
                 .sharing_nodes(arena.kind.is_cloned()),
             lateness: 0,
             deadline: None,
-            plan: is_recorded.then(|| spec.plan.items.clone()),
+            plan: is_recorded.then(|| case.plan.items.clone()),
         };
         let mut game = Self::resume(arena, episode, observer);
         // The hold comes first, so that it also catches what the nodes send when they start.
@@ -155,7 +155,7 @@ impl<'a> Game<'a> {
     }
 
     pub(super) fn nodes(&self) -> impl Iterator<Item = NodeId> + use<> {
-        NodeId::all(self.arena.spec.nodes)
+        NodeId::all(self.arena.case.nodes)
     }
 
     pub(super) const fn has_ended(&self) -> bool {
@@ -227,7 +227,7 @@ impl<'a> Game<'a> {
 
     /// Lets time pass until anything happens. Returns false if nothing will.
     pub(super) fn wait_for_any(&mut self) -> bool {
-        let clients = (1..=self.arena.spec.clients.count).map(|id| Due::Client(ClientId(id)));
+        let clients = (1..=self.arena.case.clients.count).map(|id| Due::Client(ClientId(id)));
         let is_any_pending =
             self.nodes().map(Due::Sync).chain(clients).any(|due| self.is_pending(due))
                 || self.nodes().any(|node| self.timers(node).next().is_some());

@@ -58,7 +58,7 @@ pub(in crate::find) fn explore(
     let start = Game::start(&arena, None)?.episode;
     while campaign.goes_on() {
         campaign.episodes += 1;
-        let mut dice = Dice::new(arena.spec.seed, campaign.episodes);
+        let mut dice = Dice::new(arena.case.seed, campaign.episodes);
         let mut game = Game::resume(&arena, start.clone(), None);
         game.play_without_faults(&mut dice);
         let events = (campaign.budget - campaign.events).min(dice.pick(&EVENTS));
@@ -107,7 +107,7 @@ impl Game<'_> {
         // The second half only finishes what is under way.
         for step in 0..2 * steps {
             let is_idle =
-                self.arena.spec.clients.count > 0 && !self.is_pending(Due::Client(client));
+                self.arena.case.clients.count > 0 && !self.is_pending(Due::Client(client));
             let first = self.episode.messages.iter().position(|it| self.can_arrive(it));
             if let Some(index) = first {
                 self.play(self.delivery(index, false));
@@ -156,11 +156,11 @@ impl Game<'_> {
 
     /// One or two requests, often at a leader. They differ in kind if possible, because it takes a read to see a wrong write.
     fn draw_requests(&mut self, dice: &mut Dice) -> Vec<(ClientId, AnyData, NodeId)> {
-        let Arena { spec, entries, operations, .. } = self.arena;
+        let Arena { case, entries, operations, .. } = self.arena;
         let mut requests = vec![];
         let mut last_kind = None;
         let kind = |operation: &AnyData| Some(AnyProtocol::kind(operation).name);
-        for client in (1..=spec.clients.count)
+        for client in (1..=case.clients.count)
             .rev()
             .take(dice.pick(odds::exhaustive::OPERATIONS))
             .map(ClientId)

@@ -148,7 +148,7 @@ impl Game<'_> {
                 || (is_halted(id) && self.arena.limits_pauses())
         };
         let others = self.nodes().filter(|other| *other != id && is_down(*other));
-        id.0 <= self.arena.spec.nodes
+        id.0 <= self.arena.case.nodes
             && others.count() < self.arena.down_at_most
             && world.groups().can_spare(id, &is_down)
     }

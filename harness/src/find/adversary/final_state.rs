@@ -16,12 +16,12 @@ pub(super) fn is_final(goal: &Goal) -> bool {
     goal.after.as_deref() == Some(RESTED)
 }
 
-/// A goal of `spec` as episodes judge it, if it is about the final state.
-pub(super) fn for_episodes(goal: &Goal, spec: &Case) -> Option<Goal> {
+/// A goal of `case` as episodes judge it, if it is about the final state.
+pub(super) fn for_episodes(goal: &Goal, case: &Case) -> Option<Goal> {
     if goal.after.as_deref() != Some(Swarm::QUIET) || goal.within.is_some() {
         return None;
     }
-    let when = without_time(goal.when.clone()?, spec.swarm.as_ref()?.until)?;
+    let when = without_time(goal.when.clone()?, case.swarm.as_ref()?.until)?;
     Some(Goal { when: Some(when), after: Some(RESTED.into()), ..goal.clone() })
 }
 

@@ -39,7 +39,7 @@ pub(super) enum FollowUp {
 impl FollowUp {
     /// The follow-ups of one suspect.
     pub(super) fn all(arena: &Arena, dice: &mut Dice) -> Vec<Self> {
-        let nodes = arena.spec.nodes;
+        let nodes = arena.case.nodes;
         let mut restarts = vec![];
         if arena.allows_restarts() {
             restarts.extend(NodeId::all(nodes).map(Self::Restart));
@@ -77,7 +77,7 @@ impl Adversary {
                 }
             }
             FollowUp::Majority(group) => {
-                self.strategy.connectivity = Connectivity::split(game.arena.spec.nodes, group);
+                self.strategy.connectivity = Connectivity::split(game.arena.case.nodes, group);
                 for node in game.nodes().filter(|node| group >> node.index() & 1 == 1) {
                     game.repair(node);
                     self.actor = node;

@@ -114,7 +114,7 @@ impl Game<'_> {
         // The node of the services comes after the others, and expects each request once.
         let may_copy = self.arena.allows(Family::Duplication)
             && !self.arena.is_fifo
-            && from.max(to).0 <= self.arena.spec.nodes;
+            && from.max(to).0 <= self.arena.case.nodes;
         self.deliver(index, keeps_copy && may_copy);
     }
 

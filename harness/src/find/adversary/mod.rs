@@ -148,7 +148,7 @@ fn failing_episode(
     let mut end_events = 0;
     while campaign.goes_on() {
         campaign.episodes += 1;
-        let mut dice = Dice::new(arena.spec.seed, campaign.episodes);
+        let mut dice = Dice::new(arena.case.seed, campaign.episodes);
 
         // Most episodes continue from a rare state, so that several rare steps can add up.
         let archived = if dice.percent(odds::episode::CONTINUES) {

@@ -33,7 +33,7 @@ pub(super) struct Adversary {
 
 impl Adversary {
     pub(super) fn new(game: &Game<'_>, strategy: Strategy, mut dice: Dice) -> Self {
-        let actor = NodeId::from_index(dice.below(game.arena.spec.nodes as usize));
+        let actor = NodeId::from_index(dice.below(game.arena.case.nodes as usize));
         Self { dice, strategy, actor, has_stopped: false, crash_in: None }
     }
 
@@ -54,7 +54,7 @@ impl Adversary {
             odds::moves::NEW_ACTOR
         };
         // The node of the services comes after the others, and no move begins there.
-        let is_service = self.actor.0 > game.arena.spec.nodes;
+        let is_service = self.actor.0 > game.arena.case.nodes;
         if is_service || self.dice.percent(share) {
             self.actor = self.choose_node(game);
         }
@@ -185,7 +185,7 @@ impl Adversary {
     }
 
     pub(super) fn idle_client(&mut self, game: &Game<'_>) -> Option<ClientId> {
-        let clients = (1..=game.arena.spec.clients.count).map(ClientId);
+        let clients = (1..=game.arena.case.clients.count).map(ClientId);
         self.dice.any(clients.filter(|id| !game.is_pending(Due::Client(*id))))
     }
 
@@ -210,7 +210,7 @@ impl Adversary {
 
     /// Lets a client with an open operation ask again.
     fn await_retry(&mut self, game: &mut Game<'_>) {
-        let clients = (1..=game.arena.spec.clients.count).map(|id| Due::Client(ClientId(id)));
+        let clients = (1..=game.arena.case.clients.count).map(|id| Due::Client(ClientId(id)));
         if let Some(due) = self.dice.any(clients.filter(|due| game.is_pending(*due))) {
             game.play(Decision::Await(due));
             self.actor = game.world().last().event.node().unwrap_or(self.actor);

@@ -38,11 +38,11 @@ pub(super) struct Operations {
 impl Operations {
     pub(super) fn new(
         definition: &dyn Definition,
-        spec: &Case,
+        case: &Case,
         nodes: u32,
         dice: &mut Dice,
     ) -> Result<Self, CaseError> {
-        let mut workload = spec.clients.workload.clone();
+        let mut workload = case.clients.workload.clone();
         if let Some(workload) = &mut workload
             && dice.percent(odds::world::FEW_KEYS)
         {
@@ -55,7 +55,7 @@ impl Operations {
             }
         }
         let generator = workload.map(|workload| definition.generator(&workload));
-        let items = spec.plan.items.iter().chain(&spec.interventions);
+        let items = case.plan.items.iter().chain(&case.interventions);
         let requests = items.filter_map(|item| match &item.action {
             Action::Request { operation, to: Some(Target::Node(to)), .. } => {
                 Some((operation, Some(*to)))
@@ -63,10 +63,10 @@ impl Operations {
             Action::Request { operation, .. } => Some((operation, None)),
             _ => None,
         });
-        let kinds = Kinds::of(definition, spec)?;
+        let kinds = Kinds::of(definition, case)?;
         let (mut administrative, scripted): (Vec<_>, Vec<_>) =
             requests.partition(|(request, _)| kinds.includes(definition, request));
-        let listed = &spec.checks.administration.requests;
+        let listed = &case.checks.administration.requests;
         administrative.splice(..0, listed.iter().map(|request| (request, None)));
         // The written changes of membership would reach only the few configurations that their author chose.
         let groups = definition.groups();

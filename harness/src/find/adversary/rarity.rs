@@ -33,7 +33,7 @@ impl Rarity {
         let world = game.world();
         let summaries = &game.episode.summaries;
         let newest_epoch = game.nodes().map(|id| summaries.epoch(id)).max().unwrap_or(0);
-        let nodes = game.arena.spec.nodes as usize;
+        let nodes = game.arena.case.nodes as usize;
         let mut node_states = Vec::with_capacity(nodes);
         let mut details = Vec::with_capacity(nodes);
         for id in game.nodes() {

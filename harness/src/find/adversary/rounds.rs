@@ -54,7 +54,7 @@ pub(in crate::find) fn play_rounds(
     let mut last_round = None;
     while campaign.goes_on() {
         campaign.episodes += 1;
-        let mut dice = Dice::new(arena.spec.seed, campaign.episodes);
+        let mut dice = Dice::new(arena.case.seed, campaign.episodes);
         let archived = if dice.percent(odds::episode::CONTINUES) {
             archive.take(&mut dice, &mut spares)
         } else {
@@ -140,7 +140,7 @@ impl<'a> Rounds<'a> {
         for _ in 0..ACTORS_AFTER_SUCCESS {
             self.silent = game.nodes().filter(|id| game.episode.knowledge.is_aware(*id)).collect();
             // The others can go on alone only if they are a majority.
-            if 2 * self.silent.len() >= game.arena.spec.nodes as usize {
+            if 2 * self.silent.len() >= game.arena.case.nodes as usize {
                 self.silent.clear();
             }
             if self.play_actor(game) && self.silent.is_empty() {

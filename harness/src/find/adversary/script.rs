@@ -43,11 +43,11 @@ impl Script {
     }
 
     /// The ordinary case whose plan has the decisions, and the failure of their episode.
-    fn as_spec(&self) -> Result<(Case, Option<Failure>), CaseError> {
+    fn as_case(&self) -> Result<(Case, Option<Failure>), CaseError> {
         let mut game = Game::timed(&self.arena, &self.decisions, true)?;
         play(&mut game, &self.decisions);
-        let mut spec = self.arena.spec.clone();
-        spec.plan.items = game.episode.plan.take().unwrap_or_default();
+        let mut case = self.arena.case.clone();
+        case.plan.items = game.episode.plan.take().unwrap_or_default();
         // The run stops right after the failure, which leaves no time for other goals.
         let mut end = game.world().now();
         // The failure can precede the last moment, and a scenario refuses an item after its end.
@@ -56,21 +56,21 @@ impl Script {
                 end = end.max(*time);
             }
         }
-        spec.stop_at = end.saturating_add(Duration::from_nanos(1));
-        spec.checks.goals.retain(|goal| self.failure.is_goal() && goal.name == self.failure.rule);
+        case.stop_at = end.saturating_add(Duration::from_nanos(1));
+        case.checks.goals.retain(|goal| self.failure.is_goal() && goal.name == self.failure.rule);
         if let Some(deadline) = game.episode.deadline
             && self.failure.is_goal()
         {
-            spec.stop_at = spec.stop_at.max(deadline);
+            case.stop_at = case.stop_at.max(deadline);
         }
         if Oracle::of_failure(&self.failure).is_some() {
-            spec.checks.has_oracles = true;
+            case.checks.has_oracles = true;
         }
-        Ok((spec, game.episode.runner.failure().cloned()))
+        Ok((case, game.episode.runner.failure().cloned()))
     }
 
-    fn run(&self, spec: &Case) -> Result<Report, CaseError> {
-        Runner::new(&*self.arena.definition, spec, &RunOptions::default()).map(Runner::finish)
+    fn run(&self, case: &Case) -> Result<Report, CaseError> {
+        Runner::new(&*self.arena.definition, case, &RunOptions::default()).map(Runner::finish)
     }
 
     /// The limit at which a program has ended the episode, if that is no failure of an ordinary run.
@@ -78,7 +78,7 @@ impl Script {
         if !self.arena.kind.is_external() || self.failure.is_of_history() {
             return Ok(None);
         }
-        Ok(self.run(&self.as_spec()?.0)?.reached_limit())
+        Ok(self.run(&self.as_case()?.0)?.reached_limit())
     }
 
     /// A short run that ends with the suspect of the arena, its report, and that step.
@@ -88,26 +88,26 @@ impl Script {
         let others = others.collect::<Result<Vec<_>, _>>()?;
         let shortest = others.into_iter().chain([self.decisions.clone()]).min_by_key(Vec::len);
         self.decisions = reduce(&self, shortest.unwrap_or_default(), EXAMPLE_EVENTS, &|| false)?;
-        let (mut spec, step) = self.as_spec()?;
-        let mut report = self.run(&spec)?;
+        let (mut case, step) = self.as_case()?;
+        let mut report = self.run(&case)?;
         // Monitors that judge the end of a run expect a fair one.
         if report.verdict == Verdict::Fail {
-            spec.checks.invariants = Some(vec![]);
-            report = self.run(&spec)?;
+            case.checks.invariants = Some(vec![]);
+            report = self.run(&case)?;
         }
-        Ok(step.map(|step| (spec, report, step)))
+        Ok(step.map(|step| (case, report, step)))
     }
 
     /// The ordinary case whose plan has the decisions, and the report of its failing run.
     pub(in crate::find) fn written(&self) -> Result<(Case, Report), CaseError> {
-        let (mut spec, _) = self.as_spec()?;
+        let (mut case, _) = self.as_case()?;
         let is_same =
             |report: &Report| report.failing().is_some_and(|failure| self.is_same(failure));
-        let mut report = self.run(&spec)?;
+        let mut report = self.run(&case)?;
         // Monitors that judge the end of a run expect a fair one.
         if !is_same(&report) && self.failure.is_of_history() {
-            spec.checks.invariants = Some(vec![]);
-            report = self.run(&spec)?;
+            case.checks.invariants = Some(vec![]);
+            report = self.run(&case)?;
         }
         if !is_same(&report) {
             return Err(CaseError(format!(
@@ -116,7 +116,7 @@ impl Script {
                 self.failure.rule
             )));
         }
-        Ok((spec, report))
+        Ok((case, report))
     }
 
     /// Whether `other` is the failure of this script.
@@ -137,18 +137,18 @@ impl Script {
             self.decisions = found;
             return self.written();
         };
-        let (spec, report) = written?;
+        let (case, report) = written?;
         let has_end = matches!(self.decisions.last(), Some(Decision::End(_)));
         if has_end
             && let Some(failure) = &report.violation.as_ref()
             && !failure.is_goal()
-            && let Ok(other) = panics::catch(|| shrunk_in(self.arena, &spec, failure, is_cancelled))
-            && let Some((other_spec, other_report)) = other?
+            && let Ok(other) = panics::catch(|| shrunk_in(self.arena, &case, failure, is_cancelled))
+            && let Some((other_case, other_report)) = other?
             && other_report.events < report.events
         {
-            return Ok((other_spec, other_report));
+            return Ok((other_case, other_report));
         }
-        Ok((spec, report))
+        Ok((case, report))
     }
 
     /// Removes decisions for so many events. Returns the ordinary case with the rest, which has not been run.
@@ -158,7 +158,7 @@ impl Script {
         is_cancelled: &dyn Fn() -> bool,
     ) -> Result<Case, CaseError> {
         self.decisions = reduce(&self, self.decisions.clone(), events, is_cancelled)?;
-        Ok(self.as_spec()?.0)
+        Ok(self.as_case()?.0)
     }
 
     /// Makes the script short. Each decision of a detour can be needed, so a long script is compared with other episodes

@@ -144,7 +144,7 @@ impl Shrinker<'_> {
             Decision::Await(Due::Sync(node)) | Decision::Fault(_, node) => (None, Some(*node), ""),
             _ => (None, None, ""),
         };
-        for node in NodeId::all(self.script.arena.spec.nodes).map(Some) {
+        for node in NodeId::all(self.script.arena.case.nodes).map(Some) {
             self.try_without(|_, decision| {
                 let (from, to, _) = class(decision);
                 from == node || to == node

@@ -67,7 +67,7 @@ impl Strategy {
         match before {
             Some(before) if dice.percent(odds::strategy::IS_KEPT) => before,
             Some(Self { connectivity, .. }) => Self::draw(game, connectivity, dice),
-            None => Self::draw(game, Connectivity::everything(game.arena.spec.nodes), dice),
+            None => Self::draw(game, Connectivity::everything(game.arena.case.nodes), dice),
         }
     }
 

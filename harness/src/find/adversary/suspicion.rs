@@ -127,7 +127,7 @@ impl Game<'_> {
         }
         if is_suspect {
             let events = suspicion.events;
-            let seed = self.arena.spec.seed;
+            let seed = self.arena.case.seed;
             suspicion.sightings.entry(kind).or_insert(Sighting { events, seed, fact });
         }
     }

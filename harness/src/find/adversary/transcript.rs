@@ -28,31 +28,31 @@ enum Input {
     Other(Decision),
 }
 
-/// A smaller run than that of `spec` with the same `failure`, as an episode. `None` if the adversary cannot repeat the run,
+/// A smaller run than that of `case` with the same `failure`, as an episode. `None` if the adversary cannot repeat the run,
 /// for example because it has faults that no episode has.
 pub(super) fn shrunk_in(
     arena: Arena,
-    spec: &Case,
+    case: &Case,
     failure: &Failure,
     is_cancelled: &dyn Fn() -> bool,
 ) -> Result<Option<(Case, Report)>, CaseError> {
     if arena.kind.has_slow_events() || is_cancelled() {
         return Ok(None);
     }
-    let Some(mut script) = transcribe(arena, spec, failure)? else { return Ok(None) };
+    let Some(mut script) = transcribe(arena, case, failure)? else { return Ok(None) };
     script.shrink(is_cancelled)?;
     Ok(script.written().ok())
 }
 
-/// The run of `spec` as decisions. `None` if they do not lead to its `failure`.
+/// The run of `case` as decisions. `None` if they do not lead to its `failure`.
 pub(in crate::find) fn transcribe(
     arena: Arena,
-    spec: &Case,
+    case: &Case,
     failure: &Failure,
 ) -> Result<Option<Script>, CaseError> {
-    let mut script = Script::new(arena.repeating(spec), vec![], failure.clone());
+    let mut script = Script::new(arena.repeating(case), vec![], failure.clone());
     let arena = &script.arena;
-    let inputs = inputs(&*arena.definition, spec)?;
+    let inputs = inputs(&*arena.definition, case)?;
     // A message that arrives several times must leave a copy at each arrival but its last.
     let last_arrivals: BTreeMap<MessageAddress, usize> = (inputs.iter().enumerate())
         .filter_map(|(index, (_, input))| match input {
@@ -98,9 +98,9 @@ pub(in crate::find) fn transcribe(
     Ok(Some(script))
 }
 
-/// What reached the nodes in the run of `spec`, with its time. A timer is among it only if something else follows at once.
-fn inputs(definition: &dyn Definition, spec: &Case) -> Result<Vec<(SimTime, Input)>, CaseError> {
-    let mut runner = Runner::new(definition, spec, &RunOptions::default())?;
+/// What reached the nodes in the run of `case`, with its time. A timer is among it only if something else follows at once.
+fn inputs(definition: &dyn Definition, case: &Case) -> Result<Vec<(SimTime, Input)>, CaseError> {
+    let mut runner = Runner::new(definition, case, &RunOptions::default())?;
     runner.trace();
     runner.skip_explanation();
     let mut inputs: Vec<(SimTime, Input)> = vec![];

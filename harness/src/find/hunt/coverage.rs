@@ -61,9 +61,9 @@ pub fn is_still_growing(coverage: &Coverage) -> bool {
 }
 
 impl Coverage {
-    /// The coverage of one campaign in the world of `spec`.
-    pub(super) fn of(spec: &Case, campaign: Campaign<'_>) -> Self {
-        let world = Digest::of(&(spec.nodes, spec.parameters.to_string(), &spec.new_version));
+    /// The coverage of one campaign in the world of `case`.
+    pub(super) fn of(case: &Case, campaign: Campaign<'_>) -> Self {
+        let world = Digest::of(&(case.nodes, case.parameters.to_string(), &case.new_version));
         // Most whole runs are not observed, so the observed steps stand for all events of the campaign.
         let observed = campaign.novelty.observed.max(1);
         let first_seen = campaign.novelty.first_seen.iter();

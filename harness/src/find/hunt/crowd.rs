@@ -10,9 +10,9 @@ const FACTOR: u32 = 8;
 const PER_KEY: u32 = 6;
 
 /// Spreads the same rate of operations over more clients, if the swarm may vary the workload.
-pub(super) fn gather(spec: &mut Case) {
-    let clients = &mut spec.clients;
-    if spec.swarm.as_ref().is_some_and(|swarm| swarm.workload)
+pub(super) fn gather(case: &mut Case) {
+    let clients = &mut case.clients;
+    if case.swarm.as_ref().is_some_and(|swarm| swarm.workload)
         && let (Law::Exponential(mean), Some(workload)) = (&clients.think, &clients.workload)
         && let Some(room) = workload.keys.saturating_mul(PER_KEY).checked_div(clients.count)
         && let factor = room.clamp(1, FACTOR)

@@ -96,11 +96,11 @@ impl Found {
     /// # Errors
     /// If the failure does not repeat, because the nodes are not deterministic.
     pub fn run(&self) -> Result<(Case, Report), CaseError> {
-        let (spec, report) = match &self.find {
+        let (case, report) = match &self.find {
             Find::Script(script) => script.written()?,
             Find::Run(run) => (**run).clone(),
         };
-        Ok((spec.clone(), report))
+        Ok((case, report))
     }
 
     /// Shrinks the failure and tells its story. `subject` is the protocol that was searched.
@@ -137,14 +137,14 @@ impl Found {
         let substitute = self.shrunk_substitute(subject, is_due);
         let mut added_to_limits = None;
         let (mut case, report) = match (substitute, self.find) {
-            (Some((spec, report, added)), _) => {
+            (Some((case, report, added)), _) => {
                 added_to_limits = added;
-                (spec.clone(), report)
+                (case, report)
             }
             (None, Find::Script(script)) => {
                 added_to_limits = script.arena.added_to_limits;
-                let (spec, report) = script.shrunk(is_due)?;
-                (spec.clone(), report)
+                let (case, report) = script.shrunk(is_due)?;
+                (case, report)
             }
             (None, Find::Run(run)) => {
                 let shrunk =
@@ -192,7 +192,7 @@ impl Found {
             substitute::episode(subject.definition(), world, run.1.violation.as_ref()?, is_due);
         let script = script.ok()??;
         let added_to_limits = script.arena.added_to_limits;
-        let (spec, report) = script.shrunk(is_due).ok()?;
-        Some((spec, report, added_to_limits))
+        let (case, report) = script.shrunk(is_due).ok()?;
+        Some((case, report, added_to_limits))
     }
 }

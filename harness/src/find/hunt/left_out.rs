@@ -11,9 +11,9 @@ impl Coverage {
     /// with the reason. `cases` are the searched scenarios as they are written.
     pub fn left_out(&self, cases: &[Case]) -> Vec<PropertyResult> {
         let mut list = Checklist::default();
-        for spec in cases {
-            list.merge(&Checklist::of_case(spec));
-            for name in spec.checks.sometimes.iter().filter(|name| !self.has_reached(name)) {
+        for case in cases {
+            list.merge(&Checklist::of_case(case));
+            for name in case.checks.sometimes.iter().filter(|name| !self.has_reached(name)) {
                 let reason = "it was never reached, which only a sweep requires";
                 list.require(PropertyKind::Sometimes, name, reason);
             }
@@ -21,7 +21,7 @@ impl Coverage {
         list.merge(&self.evidence.checklist);
         let mut left_out: Vec<PropertyResult> = list.missing().cloned().collect();
         for (rule, property) in &self.evidence.reach.ignored {
-            if cases.iter().any(|spec| spec.checks.ignores(rule)) {
+            if cases.iter().any(|case| case.checks.ignores(rule)) {
                 left_out.retain(|result| result.name != *property);
                 let reason = "it is violated, and ignored";
                 left_out.push(PropertyKind::Invariant.undecided(rule, reason));
@@ -29,9 +29,9 @@ impl Coverage {
         }
 
         let Some(of_episodes) = &self.evidence.goals_of_episodes else { return left_out };
-        for spec in cases {
-            for goal in spec.checks.goals.iter().filter(|goal| !of_episodes.contains(&goal.name)) {
-                let why = why_goal_is_unfair(goal, spec).unwrap_or("a longer hunt may");
+        for case in cases {
+            for goal in case.checks.goals.iter().filter(|goal| !of_episodes.contains(&goal.name)) {
+                let why = why_goal_is_unfair(goal, case).unwrap_or("a longer hunt may");
                 let is_this =
                     |it: &PropertyResult| it.kind == PropertyKind::Goal && it.name == goal.name;
                 let reason = if list.missing().any(is_this) {

@@ -22,45 +22,45 @@ const HARSH_SHARE: Probability = Probability::ratio(1, 10);
 const PAUSES_AT_MOST: usize = 200;
 
 /// Adds the noise of the run with this number: none, duplicates and losses in turn. It adds none that the swarm of
-/// `spec` never draws.
-pub(super) fn add(spec: &mut Case, run: u64, model: &FaultModel) {
+/// `case` never draws.
+pub(super) fn add(case: &mut Case, run: u64, model: &FaultModel) {
     let (family, fault) = match run % 3 {
         0 => return,
         1 => (Family::Duplication, LinkFault::Duplication(SHARE)),
         _ => (Family::Loss, LinkFault::Loss(SHARE)),
     };
-    let Some(swarm) = &spec.swarm else { return };
+    let Some(swarm) = &case.swarm else { return };
     let is_drawn = swarm.shares.get(&family).is_some_and(|most| 0 < most.as_ppb());
     if !is_drawn || !model.families.contains(&family) {
         return;
     }
     let period = (swarm.from, Some(swarm.until));
-    disturb(spec, Disturbance { filter: MessageFilter::default(), fault }, period);
+    disturb(case, Disturbance { filter: MessageFilter::default(), fault }, period);
 }
 
 /// In every second run, delays all messages to one node, if the protocol tolerates that.
-pub(super) fn delay(spec: &mut Case, run: u64, model: &FaultModel) {
+pub(super) fn delay(case: &mut Case, run: u64, model: &FaultModel) {
     if run.is_multiple_of(2) || !model.families.contains(&Family::Delay) {
         return;
     }
     let mut dice = Dice::new(run, 0);
-    let node = NodeId::from_index(dice.below(spec.drawn_nodes() as usize));
+    let node = NodeId::from_index(dice.below(case.drawn_nodes() as usize));
     let filter = MessageFilter { to: Some(Target::Node(node)), ..MessageFilter::default() };
     // Delays matter only in relation to timeouts, which differ by protocol.
     let mean = Duration::from_millis(dice.scaled(1, 6) as u64);
     let period =
-        spec.swarm.as_ref().map_or((SimTime::ZERO, None), |swarm| (swarm.from, Some(swarm.until)));
-    disturb(spec, Disturbance { filter, fault: LinkFault::Delay(Law::Exponential(mean)) }, period);
+        case.swarm.as_ref().map_or((SimTime::ZERO, None), |swarm| (swarm.from, Some(swarm.until)));
+    disturb(case, Disturbance { filter, fault: LinkFault::Delay(Law::Exponential(mean)) }, period);
 }
 
 /// Adds most of these, as far as `arena` allows: delays with a long tail, losses, duplicates, and either partitions or pauses
 /// that follow each other.
-pub(super) fn harsh(spec: &mut Case, arena: &Arena) {
-    let mut dice = Dice::new(spec.seed, 0);
-    let from = spec.swarm.as_ref().map_or(SimTime::ZERO, |swarm| swarm.from);
+pub(super) fn harsh(case: &mut Case, arena: &Arena) {
+    let mut dice = Dice::new(case.seed, 0);
+    let from = case.swarm.as_ref().map_or(SimTime::ZERO, |swarm| swarm.from);
     let (until, phase) = (arena.horizon, arena.horizon.since(from).as_nanos());
     // A scenario chooses its outages to outlast the protocol's timeouts.
-    let outage = spec.swarm.as_ref().map_or(phase, |swarm| swarm.outage.as_nanos()).min(phase / 3);
+    let outage = case.swarm.as_ref().map_or(phase, |swarm| swarm.outage.as_nanos()).min(phase / 3);
     if outage == 0 {
         return;
     }
@@ -74,37 +74,37 @@ pub(super) fn harsh(spec: &mut Case, arena: &Arena) {
     // The last late message arrives before the faults end.
     let last = SimTime::from_nanos(until.as_nanos() - longest);
     if dice.percent(70) {
-        disturb(spec, of_all(LinkFault::Delay(tail)), (from, Some(last)));
+        disturb(case, of_all(LinkFault::Delay(tail)), (from, Some(last)));
     }
     for fault in [LinkFault::Loss(HARSH_SHARE), LinkFault::Duplication(HARSH_SHARE)] {
         if fault.family().is_some_and(|family| arena.allows(family)) && dice.percent(70) {
-            disturb(spec, of_all(fault), (from, Some(until)));
+            disturb(case, of_all(fault), (from, Some(until)));
         }
     }
     let may_cut = arena.allows(Family::Partition) || arena.allows_loss();
     // The limit on nodes that are down spares them only the faults of the swarm.
     if arena.allows(Family::Pause) && !arena.limits_pauses() && dice.percent(50) {
-        pause_in_turn(spec, (from, until), outage, may_cut, &mut dice);
+        pause_in_turn(case, (from, until), outage, may_cut, &mut dice);
     } else if may_cut && dice.percent(80) {
         let up_to = |most: u64| {
             DurationRange::new(Duration::from_nanos(most / 4 + 1), Duration::from_nanos(most + 2))
         };
         let (on, off) = (up_to(outage), up_to(outage / 2));
         let action = Action::Flap(Flapping { cut: Cut::Minority, on, off, until });
-        spec.interventions.push(at(from.saturating_add(dice.0.between(on)), action));
+        case.interventions.push(at(from.saturating_add(dice.0.between(on)), action));
     }
 }
 
 /// Pauses one node after the other, for up to `outage` nanoseconds. A node then finds several timers and messages due at once.
 /// Every second one is cut off before, so that the pause interrupts its reaction to that.
 fn pause_in_turn(
-    spec: &mut Case,
+    case: &mut Case,
     (mut now, until): (SimTime, SimTime),
     outage: u64,
     may_cut: bool,
     dice: &mut Dice,
 ) {
-    let nodes = spec.drawn_nodes() as usize;
+    let nodes = case.drawn_nodes() as usize;
     let longest = Duration::from_nanos((outage >> dice.below(3)) + 2);
     let lengths = DurationRange::new(Duration::from_nanos(1), longest);
     for turn in 0..PAUSES_AT_MOST {
@@ -116,9 +116,9 @@ fn pause_in_turn(
         }
         let node = Target::Node(NodeId::from_index(dice.below(nodes)));
         if may_cut && turn % 2 == 0 {
-            add_for(spec, Action::Cut(Cut::Isolate(node.clone())), (before, Some(start)));
+            add_for(case, Action::Cut(Cut::Isolate(node.clone())), (before, Some(start)));
         }
-        spec.interventions
+        case.interventions
             .extend([at(start, Action::Pause(node.clone())), at(now, Action::Resume(node))]);
     }
 }
@@ -127,16 +127,16 @@ fn at(time: SimTime, action: Action<Json>) -> PlanItem {
     PlanItem::new(Trigger::At(time), action)
 }
 
-fn disturb(spec: &mut Case, disturbance: Disturbance, period: (SimTime, Option<SimTime>)) {
-    add_for(spec, Action::Disturb(disturbance), period);
+fn disturb(case: &mut Case, disturbance: Disturbance, period: (SimTime, Option<SimTime>)) {
+    add_for(case, Action::Disturb(disturbance), period);
 }
 
 /// Adds a fault that is healed at the end of a period.
-fn add_for(spec: &mut Case, fault: Action<Json>, (from, until): (SimTime, Option<SimTime>)) {
+fn add_for(case: &mut Case, fault: Action<Json>, (from, until): (SimTime, Option<SimTime>)) {
     // A plan file may have such an item already.
-    let name = format!("noise-{}", spec.interventions.len() + 1);
+    let name = format!("noise-{}", case.interventions.len() + 1);
     let mut begin = at(from, fault);
     begin.name = Some(name.clone());
-    spec.interventions.push(begin);
-    spec.interventions.extend(until.map(|until| at(until, Action::Heal(Some(name)))));
+    case.interventions.push(begin);
+    case.interventions.extend(until.map(|until| at(until, Action::Heal(Some(name)))));
 }

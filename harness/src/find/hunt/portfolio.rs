@@ -76,21 +76,21 @@ impl Found {
     }
 }
 
-/// Searches with those of the `chosen` or default methods that work in the world of `spec`, or else with whole runs.
+/// Searches with those of the `chosen` or default methods that work in the world of `case`, or else with whole runs.
 pub(super) fn search(
     definition: &dyn Definition,
-    spec: &Case,
+    case: &Case,
     chosen: Option<&[Method]>,
     campaign: &mut Campaign<'_>,
 ) -> Result<Option<Found>, CaseError> {
-    let mut arena = Arena::new(definition, spec, &mut Dice::new(spec.seed, 0))?;
+    let mut arena = Arena::new(definition, case, &mut Dice::new(case.seed, 0))?;
     if let Some(arena) = &mut arena {
         arena.has_strict_oracles |= campaign.has_strict_oracles;
     }
     let methods = possible(chosen.unwrap_or(Method::DEFAULT), arena.as_ref())?;
     let checks_history = arena.as_ref().is_some_and(Arena::checks_history);
     let is_default = chosen.is_none();
-    let share_of_runs = share_of_runs(definition, spec)?;
+    let share_of_runs = share_of_runs(definition, case)?;
     let share = |method: &Method| method.share(checks_history, is_default, share_of_runs);
     let shares: u64 = methods.iter().map(share).sum();
     let budget = campaign.budget;
@@ -111,7 +111,7 @@ pub(super) fn search(
             (Method::Exhaustive, Some(arena)) => {
                 adversary::explore(arena, campaign)?.map(of_script)
             }
-            (_, arena) => swarmed::run(definition, spec, arena.as_ref(), campaign)?,
+            (_, arena) => swarmed::run(definition, case, arena.as_ref(), campaign)?,
         };
         if let Some(find) = find {
             return Ok(Some(Found::new(find, method)));
@@ -121,9 +121,9 @@ pub(super) fn search(
 }
 
 /// The weight of whole runs. In an adaptive world they try all time scales, and only they can wait for hundreds of ticks.
-fn share_of_runs(definition: &dyn Definition, spec: &Case) -> Result<u64, CaseError> {
-    let definition = definition.with(&spec.parameters).map_err(CaseError)?;
-    Ok(match adaptation::adapted(&*definition, spec, adaptive::Limits::Grown).1 {
+fn share_of_runs(definition: &dyn Definition, case: &Case) -> Result<u64, CaseError> {
+    let definition = definition.with(&case.parameters).map_err(CaseError)?;
+    Ok(match adaptation::adapted(&*definition, case, adaptive::Limits::Grown).1 {
         None => 5,
         Some(adaptation) if adaptation.counts_ticks() => 80,
         Some(_) => 20,

@@ -152,8 +152,8 @@ impl<'a> Search<'a> {
         let Some((case, seeds)) = self.plain.take() else {
             return self.run_stages(coverage, watch);
         };
-        let spec = &self.violated.spec_of(case);
-        let mut failed = failing_run(self.definition, spec, [spec.seed], &mut |runner| {
+        let case = &self.violated.ignored_in(case);
+        let mut failed = failing_run(self.definition, case, [case.seed], &mut |runner| {
             coverage.evidence.add_run(runner);
         })?;
         if failed.is_none() && !coverage.evidence.is_at_limit() {
@@ -161,20 +161,20 @@ impl<'a> Search<'a> {
                 (coverage, None) => coverage,
                 found => return Ok(found),
             };
-            failed = failing_run(self.definition, spec, seeds, &mut |runner| {
+            failed = failing_run(self.definition, case, seeds, &mut |runner| {
                 coverage.evidence.add_run(runner);
             })?;
         }
-        let Some((spec, report)) = failed else { return Ok((coverage, None)) };
+        let Some((case, report)) = failed else { return Ok((coverage, None)) };
         let mut campaign = Campaign::new(0, &|| false);
         (campaign.episodes, campaign.events) = (1, report.events);
-        coverage.add_run(Coverage::of(&spec, campaign));
-        Ok((coverage, Some(self.found_by_run(spec, report))))
+        coverage.add_run(Coverage::of(&case, campaign));
+        Ok((coverage, Some(self.found_by_run(case, report))))
     }
 
-    fn found_by_run(&self, spec: Case, report: Report) -> Found {
-        let world = spec.clone();
-        self.in_world(Found::new(Find::Run(Box::new((spec, report))), Method::Runs), &world)
+    fn found_by_run(&self, case: Case, report: Report) -> Found {
+        let world = case.clone();
+        self.in_world(Found::new(Find::Run(Box::new((case, report))), Method::Runs), &world)
     }
 
     /// Lets shrinking replace a whole run by an episode in `world`, unless the methods were chosen.
@@ -219,8 +219,8 @@ impl<'a> Search<'a> {
             // No seed of an adaptive case is special, so searches with other seeds need not repeat these runs.
             let first = if case.is_adaptive() { self.seed.wrapping_sub(1) } else { 0 };
             let seed = first.wrapping_mul(SEEDS).wrapping_add(seed);
-            let spec = Case { seed, ..self.violated.spec_of(case) };
-            let mut runner = Runner::at_end(self.definition, &spec, &RunOptions::default())?;
+            let case = Case { seed, ..self.violated.ignored_in(case) };
+            let mut runner = Runner::at_end(self.definition, &case, &RunOptions::default())?;
             let report = runner.conclude();
 
             let mut campaign = Campaign::new(0, &|| false);
@@ -229,10 +229,10 @@ impl<'a> Search<'a> {
             campaign.evidence.add_run(&runner);
             campaign.evidence.add_recovery(&runner);
             campaign.novelty.note_report(&report);
-            coverage.add_run(Coverage::of(&spec, campaign));
+            coverage.add_run(Coverage::of(&case, campaign));
             coverage.survey.unswept.remove(name);
             if report.verdict == Verdict::Fail {
-                return Ok((coverage, Some(self.found_by_run(spec, report))));
+                return Ok((coverage, Some(self.found_by_run(case, report))));
             }
             if watch(&coverage).is_break() {
                 break;
@@ -332,16 +332,16 @@ impl<'a> Search<'a> {
     fn campaign(&self, planned: Planned, is_cancelled: &dyn Fn() -> bool) -> Outcome {
         let Planned { seed, events } = planned;
         let mut campaign = Campaign::new(events, is_cancelled);
-        let spec = Case { seed, ..self.violated.spec_of(&(self.worlds)(seed)?) };
+        let case = Case { seed, ..self.violated.ignored_in(&(self.worlds)(seed)?) };
         campaign.has_strict_oracles = self.has_strict_oracles;
         let find =
-            portfolio::search(self.definition, &spec, self.methods.as_deref(), &mut campaign)?;
+            portfolio::search(self.definition, &case, self.methods.as_deref(), &mut campaign)?;
         if let Some(Found { find: Find::Script(script), .. }) = &find
             && let Some(limit) = script.reached_limit()?
         {
             campaign.evidence.add_limit(&limit);
-            return Ok((Coverage::of(&spec, campaign), None));
+            return Ok((Coverage::of(&case, campaign), None));
         }
-        Ok((Coverage::of(&spec, campaign), find.map(|found| self.in_world(found, &spec))))
+        Ok((Coverage::of(&case, campaign), find.map(|found| self.in_world(found, &case))))
     }
 }

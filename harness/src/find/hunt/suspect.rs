@@ -66,9 +66,9 @@ impl<'a> Suspect<'a> {
         let definition = subject.definition();
         let arena = Arena::new(definition, &world, &mut Dice::new(seed, 0))?;
         let example = arena.map(|arena| adversary::example(arena, self.kind, events));
-        let Some((spec, report, step)) = example.transpose()?.flatten() else { return Ok(None) };
-        let told = Report { violation: Some(step.clone()), ..report.clone() };
-        let example = Counterexample::with_extras(subject, &spec, &told, Extras::Doubt)?;
+        let Some((case, report, step)) = example.transpose()?.flatten() else { return Ok(None) };
+        let told = Report { violation: Some(step), ..report.clone() };
+        let example = Counterexample::with_extras(subject, &case, &told, Extras::Doubt)?;
         Ok(Some(ShrunkFailure::new(example, report)))
     }
 }

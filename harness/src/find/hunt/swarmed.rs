@@ -64,24 +64,24 @@ const ADAPTIVE_STYLES: [Style; 6] =
 /// Makes runs until the campaign is over or one fails. `arena` has the adversary's rules, if it can play in this world.
 pub(super) fn run(
     definition: &dyn Definition,
-    spec: &Case,
+    case: &Case,
     arena: Option<&Arena>,
     campaign: &mut Campaign<'_>,
 ) -> Result<Option<Find>, CaseError> {
-    let initial = definition.with(&spec.parameters).map_err(CaseError)?;
-    let model = crate::run::protocol::upgrade::fault_model(&*initial, spec);
+    let initial = definition.with(&case.parameters).map_err(CaseError)?;
+    let model = crate::run::protocol::upgrade::fault_model(&*initial, case);
     let options = RunOptions::default();
     let kind = initial.node_kind();
     // The arena has this time scale too.
-    let (scaled, _) = adaptation::adapted(&*initial, spec, adaptive::Limits::Grown);
-    for style in styles(&*initial, spec).iter().copied().cycle() {
+    let (scaled, _) = adaptation::adapted(&*initial, case, adaptive::Limits::Grown);
+    for style in styles(&*initial, case).iter().copied().cycle() {
         if !campaign.goes_on() {
             break;
         }
-        let seed = Dice::new(spec.seed, campaign.episodes + 1).0.word().into();
+        let seed = Dice::new(case.seed, campaign.episodes + 1).0.word().into();
         campaign.episodes += 1;
-        let is_adaptive = style == Style::Plain && spec.is_adaptive();
-        let world = if is_adaptive { spec } else { &scaled };
+        let is_adaptive = style == Style::Plain && case.is_adaptive();
+        let world = if is_adaptive { case } else { &scaled };
         let mut seeded = styled(Case { seed, ..world.clone() }, style, arena, &model);
         // One run in six keeps its clients, so that its goals count.
         if style != Style::Plain && !seed.is_multiple_of(6) && !definition.is_property_test() {
@@ -89,7 +89,7 @@ pub(super) fn run(
         }
         let mut runner = Runner::attempt(definition, &seeded, &options, Attempt::First)?;
         // Only a scenario with a swarm leaves time to recover from any faults.
-        let is_unfair = style == Style::Harsh && arena.is_some() && spec.swarm.is_none();
+        let is_unfair = style == Style::Harsh && arena.is_some() && case.swarm.is_none();
         // Where the adversary can play, the checks are right for a run that stops anywhere.
         let stop = arena.map(|arena| if is_unfair { arena.horizon } else { SimTime::MAX });
         advance(&mut runner, stop.filter(|_| !is_adaptive), campaign);
@@ -120,14 +120,14 @@ pub(super) fn run(
         }
         campaign.novelty.note_report(&report);
         // A hunt may have made the swarm adaptive.
-        let has_same_faults = !spec.is_adaptive()
-            && seeded.swarm == spec.swarm
-            && seeded.interventions == spec.interventions;
+        let has_same_faults = !case.is_adaptive()
+            && seeded.swarm == case.swarm
+            && seeded.interventions == case.interventions;
         let is_fair = |goal: &Goal| {
             let follows_faults = goal.after.as_deref() == Some(Swarm::QUIET);
             seeded.clients == world.clients && (follows_faults || has_same_faults)
         };
-        if !is_finding(&report, spec, is_fair) {
+        if !is_finding(&report, case, is_fair) {
             continue;
         }
         let has_missed_goal = report.violation.as_ref().is_some_and(Failure::is_goal);
@@ -137,64 +137,64 @@ pub(super) fn run(
         }
         let patient = if is_as_stated { found } else { with_slack(found) };
         let report = finished(definition, &patient)?;
-        if is_finding(&report, spec, is_fair) {
+        if is_finding(&report, case, is_fair) {
             return Ok(Some(Find::Run(Box::new((patient, report)))));
         }
     }
     Ok(None)
 }
 
-fn finished(definition: &dyn Definition, spec: &Case) -> Result<Report, CaseError> {
-    Ok(Runner::at_end(definition, spec, &RunOptions::default())?.conclude())
+fn finished(definition: &dyn Definition, case: &Case) -> Result<Report, CaseError> {
+    Ok(Runner::at_end(definition, case, &RunOptions::default())?.conclude())
 }
 
-/// The whole run of `spec`, if it confirms the violation that its unfinished `runner` has found. After faults that are
+/// The whole run of `case`, if it confirms the violation that its unfinished `runner` has found. After faults that are
 /// unfair to goals, only a violation of the same rule does so.
 fn confirm_early_failure(
     definition: &dyn Definition,
     runner: &Runner,
-    spec: Case,
+    case: Case,
     is_unfair: bool,
 ) -> Result<Option<Find>, CaseError> {
     let Some(early) = runner.failure().filter(|it| !it.is_goal()) else { return Ok(None) };
-    let spec = with_clients_of(runner, spec, true);
-    let report = finished(definition, &spec)?;
+    let case = with_clients_of(runner, case, true);
+    let report = finished(definition, &case)?;
     let is_confirmed = report
         .violation
         .as_ref()
         .is_some_and(|it| it.rule == early.rule || !(is_unfair || it.is_goal()));
-    Ok(is_confirmed.then(|| Find::Run(Box::new((spec, report)))))
+    Ok(is_confirmed.then(|| Find::Run(Box::new((case, report)))))
 }
 
-/// `spec` with the clients that its first attempt `runner` has drawn, if their mix lacks an operation and the hunt has added faults.
+/// `case` with the clients that its first attempt `runner` has drawn, if their mix lacks an operation and the hunt has added faults.
 /// Without those faults, the same seed could miss a goal, and then have other clients. A missed goal needs the stated mix.
-fn with_clients_of(runner: &Runner, mut spec: Case, keeps_drawn_mix: bool) -> Case {
-    if spec.interventions.is_empty() || !runner.lacks_operation() {
-        return spec;
+fn with_clients_of(runner: &Runner, mut case: Case, keeps_drawn_mix: bool) -> Case {
+    if case.interventions.is_empty() || !runner.lacks_operation() {
+        return case;
     }
-    let stated = std::mem::replace(&mut spec.clients, runner.case().clients.clone());
+    let stated = std::mem::replace(&mut case.clients, runner.case().clients.clone());
     if !keeps_drawn_mix {
-        spec.clients.workload = stated.workload;
+        case.clients.workload = stated.workload;
     }
-    if let Some(swarm) = &mut spec.swarm {
+    if let Some(swarm) = &mut case.swarm {
         swarm.workload = false;
     }
-    spec
+    case
 }
 
-/// The styles of consecutive runs of `spec`.
-fn styles(definition: &dyn Definition, spec: &Case) -> &'static [Style] {
+/// The styles of consecutive runs of `case`.
+fn styles(definition: &dyn Definition, case: &Case) -> &'static [Style] {
     // Further faults would exceed the swarm of a test, or end an outage early.
     let settings = definition.test_settings();
     if settings.has_own_swarm || settings.has_shortest_outage() {
         return &[Style::Plain];
     }
     if definition.node_kind().can_be_copied() {
-        return if spec.is_adaptive() { &ADAPTIVE_STYLES } else { &STYLES };
+        return if case.is_adaptive() { &ADAPTIVE_STYLES } else { &STYLES };
     }
     // No adversary knows what these nodes tolerate, and aimed faults include crashes.
-    let has_crashes = spec.swarm.as_ref().is_some_and(|swarm| swarm.count(Family::Crash) > 0);
-    match (has_crashes, spec.is_adaptive()) {
+    let has_crashes = case.swarm.as_ref().is_some_and(|swarm| swarm.count(Family::Crash) > 0);
+    match (has_crashes, case.is_adaptive()) {
         (true, true) => &[Style::Plain, Style::Plain, Style::Plain, Style::Aimed],
         (true, false) => &[Style::Plain, Style::Aimed],
         (false, _) => &[Style::Plain],
@@ -202,28 +202,28 @@ fn styles(definition: &dyn Definition, spec: &Case) -> &'static [Style] {
 }
 
 /// Adds the faults of a style. Without an arena, a harsh run is an aimed one.
-fn styled(mut spec: Case, style: Style, arena: Option<&Arena>, model: &FaultModel) -> Case {
-    let seed = spec.seed;
+fn styled(mut case: Case, style: Style, arena: Option<&Arena>, model: &FaultModel) -> Case {
+    let seed = case.seed;
     match (style, arena) {
         (Style::Plain, _) => {}
-        (Style::Harsh, Some(arena)) => noise::harsh(&mut spec, arena),
+        (Style::Harsh, Some(arena)) => noise::harsh(&mut case, arena),
         // Aimed faults include crashes. A program declares no fault model, so only its scenario says whether it tolerates them.
         (Style::Aimed, Some(arena))
-            if arena.kind.is_external() && spec.swarm.is_some() && !arena.allows(Family::Crash) =>
+            if arena.kind.is_external() && case.swarm.is_some() && !arena.allows(Family::Crash) =>
         {
-            noise::harsh(&mut spec, arena);
+            noise::harsh(&mut case, arena);
         }
         _ => {
-            if spec.aimed() == 0
-                && let Some(swarm) = &spec.swarm
+            if case.aimed() == 0
+                && let Some(swarm) = &case.swarm
             {
-                spec.set_aimed(aimed_for(swarm));
+                case.set_aimed(aimed_for(swarm));
             }
-            noise::add(&mut spec, seed, model);
-            noise::delay(&mut spec, seed, model);
+            noise::add(&mut case, seed, model);
+            noise::delay(&mut case, seed, model);
         }
     }
-    spec
+    case
 }
 
 /// Makes the events of a run. With `stop`, it stops early at that time, or when the campaign is over.
@@ -252,19 +252,19 @@ fn advance(runner: &mut Runner, stop: Option<SimTime>, campaign: &mut Campaign<'
 }
 
 /// The case with more time for the goals that follow its faults.
-fn with_slack(mut spec: Case) -> Case {
-    let Some(quiet) = spec.swarm.as_ref().map(|swarm| swarm.until) else { return spec };
+fn with_slack(mut case: Case) -> Case {
+    let Some(quiet) = case.swarm.as_ref().map(|swarm| swarm.until) else { return case };
     let longer = |time: Duration| Duration::from_nanos(time.as_nanos().saturating_mul(SLACK));
-    let checks = spec.checks.clone();
+    let checks = case.checks.clone();
     if checks.goals.iter().any(|goal| checks.lasting(&goal.name).is_some()) {
-        return spec;
+        return case;
     }
-    for goal in &mut spec.checks.goals {
+    for goal in &mut case.checks.goals {
         goal.within = goal.within.map(longer);
     }
-    spec.stop_at = quiet.saturating_add(longer(spec.stop_at.since(quiet)));
-    spec.event_budget = spec.event_budget.saturating_mul(SLACK);
-    spec
+    case.stop_at = quiet.saturating_add(longer(case.stop_at.since(quiet)));
+    case.event_budget = case.event_budget.saturating_mul(SLACK);
+    case
 }
 
 /// The number of aimed faults for a swarm that has none.
@@ -275,9 +275,9 @@ fn aimed_for(swarm: &Swarm) -> u32 {
 
 /// Whether a run has failed. An additional fault or client can make a correct protocol miss a goal, so a missed goal
 /// counts only if it `is_fair` to demand it.
-fn is_finding(report: &Report, spec: &Case, is_fair: impl Fn(&Goal) -> bool) -> bool {
+fn is_finding(report: &Report, case: &Case, is_fair: impl Fn(&Goal) -> bool) -> bool {
     let counts = |failure: &Failure| {
-        let mut goals = spec.checks.goals.iter();
+        let mut goals = case.checks.goals.iter();
         !failure.is_goal() || goals.any(|goal| goal.name == failure.rule && is_fair(goal))
     };
     report.failing().is_some_and(counts)

@@ -56,11 +56,11 @@ impl Violated {
     }
 
     /// The run of `case`, which these rules do not fail.
-    pub(super) fn spec_of(&self, case: &Case) -> Case {
-        let mut spec = case.clone();
-        spec.checks.ignored.extend_from_slice(&self.rules);
-        spec.checks.goals.retain(|goal| !self.rules.contains(&goal.name));
-        spec
+    pub(super) fn ignored_in(&self, case: &Case) -> Case {
+        let mut case = case.clone();
+        case.checks.ignored.extend_from_slice(&self.rules);
+        case.checks.goals.retain(|goal| !self.rules.contains(&goal.name));
+        case
     }
 }
 

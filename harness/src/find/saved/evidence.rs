@@ -18,18 +18,18 @@ const RULES: &str = "rules";
 
 /// An ordinary run that has ended.
 pub(super) struct Run {
-    pub spec: Case,
+    pub case: Case,
     pub report: Report,
     pub runner: Runner,
     is_cut_short: bool,
 }
 
 impl Run {
-    pub(super) fn of(definition: &dyn Definition, spec: &Case) -> Result<Self, CaseError> {
-        let mut runner = Runner::new(definition, spec, &RunOptions::default())?;
+    pub(super) fn of(definition: &dyn Definition, case: &Case) -> Result<Self, CaseError> {
+        let mut runner = Runner::new(definition, case, &RunOptions::default())?;
         runner.run_to_end();
         let is_cut_short = runner.is_cut_short();
-        Ok(Self { spec: spec.clone(), report: runner.conclude(), runner, is_cut_short })
+        Ok(Self { case: case.clone(), report: runner.conclude(), runner, is_cut_short })
     }
 
     pub(super) fn failure(&self) -> Option<&Failure> {
@@ -85,7 +85,7 @@ impl Run {
     fn is_rule_of_checker(&self, saved: &SavedFailure) -> bool {
         saved.kind() == FailureKind::History
             && saved.property.is_none()
-            && !self.spec.parameters[CHECKER].is_null()
+            && !self.case.parameters[CHECKER].is_null()
     }
 
     /// What the checks of this run say about the saved rule.
@@ -111,7 +111,7 @@ impl Run {
             });
         }
         // Shrinking removes the upgrades that a failure does not need. The new version then has no part in it.
-        if self.spec.plan.items.iter().any(|item| item.action.version().is_some()) {
+        if self.case.plan.items.iter().any(|item| item.action.version().is_some()) {
             let all = self.runner.properties().iter();
             results.extend(all.filter(|result| result.kind == PropertyKind::NewVersion));
         }
@@ -133,10 +133,10 @@ impl Run {
         if self.report.verdict == Verdict::Pass {
             return Ok(None);
         }
-        let mut spec = self.spec.clone();
-        spec.parameters[RULES] = vec![rule].into();
-        spec.checks = Checks::none();
-        Ok(Self::of(definition, &spec)?.reason())
+        let mut case = self.case.clone();
+        case.parameters[RULES] = vec![rule].into();
+        case.checks = Checks::none();
+        Ok(Self::of(definition, &case)?.reason())
     }
 }
 
@@ -152,7 +152,7 @@ impl Evidence {
         saved: &SavedFailure,
         attempt: Attempt,
     ) -> Result<Self, CaseError> {
-        let run = Run::of(definition, &attempt.spec)?;
+        let run = Run::of(definition, &attempt.case)?;
         let mut fit = match run.unapplied_item(&attempt).or(attempt.refusal) {
             Some(why) => Fit::DoesNotFit(why),
             None => run.judge(definition, saved)?,

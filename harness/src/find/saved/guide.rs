@@ -16,7 +16,7 @@ const RECOVERY: Duration = Duration::from_millis(500);
 
 #[derive(Clone)]
 pub(super) struct Guide {
-    pub spec: Case,
+    pub case: Case,
     pub saved: SavedFailure,
 }
 
@@ -28,7 +28,7 @@ impl Guide {
             message.kind = new.into();
             message.content = message.content.replacen(&format!("{old:?}"), &format!("{new:?}"), 1);
         }
-        for item in &mut guide.spec.plan.items {
+        for item in &mut guide.case.plan.items {
             let filter = match &mut item.action {
                 Action::Hold(filter) => filter,
                 Action::Disturb(disturbance) => &mut disturbance.filter,
@@ -86,7 +86,7 @@ impl Guide {
         let mut follows_fault = true;
         for entry in &self.saved.events {
             let Name::Item(place) = entry.name else { continue };
-            let action = self.spec.plan.items.get(place).map(|item| &item.action);
+            let action = self.case.plan.items.get(place).map(|item| &item.action);
             let is_request = matches!(action, Some(Action::Request { .. }));
             if is_request && follows_fault {
                 times.push(entry.at);
@@ -101,7 +101,7 @@ impl Guide {
 
     /// The same run, in which requests go to the leader. The plan names the node that led with the saved draws.
     pub(super) fn asking_leader(mut self) -> Self {
-        for item in &mut self.spec.plan.items {
+        for item in &mut self.case.plan.items {
             if let Action::Request { to, .. } = &mut item.action {
                 *to = Some(Target::Role(LEADER.into()));
             }
@@ -112,7 +112,7 @@ impl Guide {
     /// `change` must keep the order of times.
     fn retimed(&self, change: impl Fn(Duration) -> Duration) -> Self {
         // The time limit of a goal stays, so the requests within it must keep their places.
-        let goal_start = self.saved.goal_start(&self.spec);
+        let goal_start = self.saved.goal_start(&self.case);
         let change = |time: Duration| match goal_start {
             Some(start) if time > start => change(start).saturating_add(time.saturating_sub(start)),
             _ => change(time),
@@ -123,7 +123,7 @@ impl Guide {
             }
         };
         let mut guide = self.clone();
-        for item in &mut guide.spec.plan.items {
+        for item in &mut guide.case.plan.items {
             if let Trigger::At(time) = &mut item.trigger {
                 change_time(time);
             }
@@ -131,8 +131,8 @@ impl Guide {
                 change_time(&mut flapping.until);
             }
         }
-        change_time(&mut guide.spec.stop_at);
-        change_time(&mut guide.spec.clients.until);
+        change_time(&mut guide.case.stop_at);
+        change_time(&mut guide.case.clients.until);
         for entry in &mut guide.saved.events {
             entry.at = change(entry.at);
         }

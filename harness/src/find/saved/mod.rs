@@ -140,7 +140,7 @@ impl SavedFailure {
             Err(Stop::Failure(fit, run)) => (fit, *run),
             Err(Stop::Error(error)) => return Err(error),
         };
-        Ok(self.conclude(fit, run.spec.clone(), run.report))
+        Ok(self.conclude(fit, run.case.clone(), run.report))
     }
 
     /// Makes the verdict of a replay, and gives it to the `report` of the run that shows it.

@@ -28,7 +28,7 @@ pub(super) struct Network<'a> {
 }
 
 impl<'a> Network<'a> {
-    pub(super) fn new(saved: &'a SavedFailure, spec: &Case) -> Self {
+    pub(super) fn new(saved: &'a SavedFailure, case: &Case) -> Self {
         let mut network = Self::default();
         for message in &saved.messages {
             let MessageAddress { from, to, .. } = message.label.0;
@@ -37,7 +37,7 @@ impl<'a> Network<'a> {
         }
         for entry in &saved.events {
             if let Name::Item(place) = entry.name
-                && spec
+                && case
                     .plan
                     .items
                     .get(place)
@@ -74,14 +74,14 @@ impl<'a> Network<'a> {
     /// The actions that replace the `drawn` delays of a message that is sent `now`. They do only what its link could have done.
     pub(super) fn steer(
         &mut self,
-        spec: &Case,
+        case: &Case,
         (message, saved): (MessageAddress, Option<&Message>),
         now: Duration,
         drawn: &[Duration],
     ) -> Vec<Action<Json>> {
         let (link, order) =
-            ((message.from, message.to), spec.links.law(message.from, message.to).order);
-        if drawn.is_empty() || order != Order::Free && spec.tie == TiePolicy::Shuffled {
+            ((message.from, message.to), case.links.law(message.from, message.to).order);
+        if drawn.is_empty() || order != Order::Free && case.tie == TiePolicy::Shuffled {
             return vec![];
         }
         let phase = |time: Duration| self.changes.partition_point(|change| *change <= time);
@@ -123,12 +123,12 @@ impl<'a> Network<'a> {
 }
 
 /// Makes links lose, damage and duplicate nothing by chance, because no action could undo that.
-pub(super) fn make_reliable(spec: &mut Case) {
+pub(super) fn make_reliable(case: &mut Case) {
     let never = Probability::NEVER;
-    for link in spec.links.overrides.values_mut().chain([&mut spec.links.default]) {
+    for link in case.links.overrides.values_mut().chain([&mut case.links.default]) {
         (link.loss, link.corruption, link.duplicate, link.burst) = (never, never, never, None);
     }
-    for item in &mut spec.plan.items {
+    for item in &mut case.plan.items {
         if let Action::Disturb(disturbance) = &mut item.action
             && !matches!(disturbance.fault, LinkFault::Delay(_) | LinkFault::Bandwidth(_))
         {

@@ -170,14 +170,14 @@ impl SavedFailure {
     /// The version of the table that this release writes. It reads all earlier ones.
     pub const VERSION: u32 = 2;
 
-    /// Runs `spec`, which must have no swarm, and lists what happens. `None` if the run does not fail.
+    /// Runs `case`, which must have no swarm, and lists what happens. `None` if the run does not fail.
     pub(super) fn of_run(
         definition: &dyn Definition,
-        spec: &Case,
+        case: &Case,
     ) -> Result<Option<Self>, CaseError> {
-        let mut runner = Runner::new(definition, spec, &RunOptions::default())?;
+        let mut runner = Runner::new(definition, case, &RunOptions::default())?;
         runner.trace();
-        let items = &spec.plan.items;
+        let items = &case.plan.items;
         let last_named =
             items.iter().filter_map(PlanItem::behind).max().map_or(0, |event| event as usize + 1);
         let (mut messages, mut events, mut complete) = (vec![], vec![], true);
@@ -228,8 +228,8 @@ impl SavedFailure {
             messages,
             events,
         };
-        if let Some(start) = saved.goal_start(spec)
-            && spec.bugs.is_empty()
+        if let Some(start) = saved.goal_start(case)
+            && case.bugs.is_empty()
         {
             let start = SimTime::ZERO.saturating_add(start);
             saved.successes_for_goal = Some(service::successes_since(runner.world(), start));
@@ -252,24 +252,24 @@ impl SavedFailure {
         is_same_rule(&self.found_by, &finding.found_by) && is_same_rule(&self.rule, &finding.rule)
     }
 
-    /// The goal of `spec` that was missed.
-    pub(super) fn goal<'a>(&self, spec: &'a Case) -> Option<&'a Goal> {
+    /// The goal of `case` that was missed.
+    pub(super) fn goal<'a>(&self, case: &'a Case) -> Option<&'a Goal> {
         if self.kind() != FailureKind::Goal {
             return None;
         }
-        spec.checks.goals.iter().find(|goal| goal.name == self.rule)
+        case.checks.goals.iter().find(|goal| goal.name == self.rule)
     }
 
     /// The place in the plan of the item from which that goal counts.
-    pub(super) fn awaited_item(&self, spec: &Case) -> Option<usize> {
-        let name = self.goal(spec)?.after.as_ref()?;
-        spec.plan.items.iter().position(|item| item.name.as_ref() == Some(name))
+    pub(super) fn awaited_item(&self, case: &Case) -> Option<usize> {
+        let name = self.goal(case)?.after.as_ref()?;
+        case.plan.items.iter().position(|item| item.name.as_ref() == Some(name))
     }
 
     /// The time from which that goal counted. `None` if the rule is no goal.
-    pub(super) fn goal_start(&self, spec: &Case) -> Option<Duration> {
-        self.goal(spec)?;
-        let item = self.awaited_item(spec).map(Name::Item);
+    pub(super) fn goal_start(&self, case: &Case) -> Option<Duration> {
+        self.goal(case)?;
+        let item = self.awaited_item(case).map(Name::Item);
         let entry = self.events.iter().find(|entry| Some(&entry.name) == item.as_ref());
         Some(entry.map_or(Duration::ZERO, |entry| entry.at))
     }

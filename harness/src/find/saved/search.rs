@@ -94,8 +94,8 @@ impl<'a> Search<'a> {
     }
 
     /// Stops at the first failure. Without one, it returns what the fitted run shows about the saved rule.
-    pub(super) fn run(&mut self, spec: &Case) -> Result<Evidence, Stop> {
-        let mut fitted = self.fit(&Guide { spec: spec.clone(), saved: self.saved.clone() })?;
+    pub(super) fn run(&mut self, case: &Case) -> Result<Evidence, Stop> {
+        let mut fitted = self.fit(&Guide { case: case.clone(), saved: self.saved.clone() })?;
         while let Some(guide) = self.find_renamed_kind(&fitted.guide)? {
             fitted = self.fit(&guide)?;
         }
@@ -109,7 +109,7 @@ impl<'a> Search<'a> {
     /// Tries the ways that keep the seeds, and returns the one that has matched best.
     fn fit(&mut self, guide: &Guide) -> Result<Candidate, Stop> {
         let mut candidates = vec![];
-        for way in Way::close(&guide.spec) {
+        for way in Way::close(&guide.case) {
             let attempt = self.attempt(guide, &way, Fit::Fails)?;
             candidates.push(Candidate::new(guide.clone(), way, &attempt));
         }
@@ -147,13 +147,13 @@ impl<'a> Search<'a> {
         let mut attempt = self.attempt(guide, &way, Fit::FailsNearby)?;
         let mut starts = vec![Candidate::new(guide.clone(), way.clone(), &attempt)];
         // The items of an episode follow events, so they move by themselves.
-        if guide.spec.is_episode() {
+        if guide.case.is_episode() {
             return Ok(starts);
         }
         let Some((saved, now)) = attempt.moved_timer else { return Ok(starts) };
         let mut variants = vec![guide.scaled(saved, now), guide.relaxed()];
         // A request finds no node while none leads, and a goal may need that request.
-        if attempt.has_leader && guide.saved.goal(&guide.spec).is_none() {
+        if attempt.has_leader && guide.saved.goal(&guide.case).is_none() {
             variants.push(guide.relaxed().asking_leader());
         }
         for variant in variants {
@@ -196,10 +196,10 @@ impl<'a> Search<'a> {
 
     /// Repeats the reads that the fitted run has not served after its end, and checks that history.
     fn read_again(&self, fitted: &Run) -> Result<(), Stop> {
-        let Some(spec) = service::with_repeated_reads(self.saved, &fitted.runner) else {
+        let Some(case) = service::with_repeated_reads(self.saved, &fitted.runner) else {
             return Ok(());
         };
-        let run = Run::of(self.definition, &spec)?;
+        let run = Run::of(self.definition, &case)?;
         if run.failure().is_some_and(|failure| self.saved.has_rule_of(failure)) {
             return Err(Stop::Failure(Fit::FailsNearby, Box::new(run)));
         }
@@ -209,9 +209,9 @@ impl<'a> Search<'a> {
     /// If the saved run has a restart, adds one at each moment at which a node has told something before its sync.
     fn crash_before_syncs(&mut self, Candidate { guide, way, .. }: &Candidate) -> Result<(), Stop> {
         let has_restart =
-            guide.spec.plan.items.iter().any(|item| matches!(item.action, Action::Restart(_)));
+            guide.case.plan.items.iter().any(|item| matches!(item.action, Action::Restart(_)));
         // A further fault could make correct code miss a goal.
-        if !has_restart || guide.saved.goal(&guide.spec).is_some() {
+        if !has_restart || guide.saved.goal(&guide.case).is_some() {
             return Ok(());
         }
         let mut way = Way { has_sequel: true, delivers_new: way.delivers_new, ..Way::loosest() };
@@ -235,9 +235,9 @@ impl<'a> Search<'a> {
         let (mut left, start) = self.budget();
         for (number, place) in (0..NEAR_RUNS).zip((0..candidates.len()).cycle()) {
             let Candidate { guide, way, fitting, differences, .. } = &candidates[place];
-            let mut dice = Dice::new(guide.spec.seed, number);
-            let way = way.near(&guide.spec, (*fitting, guide.saved.events.len()), &mut dice);
-            let is_jittered = !guide.spec.is_episode() && dice.percent(30);
+            let mut dice = Dice::new(guide.case.seed, number);
+            let way = way.near(&guide.case, (*fitting, guide.saved.events.len()), &mut dice);
+            let is_jittered = !guide.case.is_episode() && dice.percent(30);
             let tried = if is_jittered { guide.jittered(&mut dice) } else { guide.clone() };
             let attempt = self.attempt(&tried, &way, Fit::FailsNearby)?;
             if !is_jittered && attempt.differences <= *differences {
@@ -280,7 +280,7 @@ impl<'a> Search<'a> {
         if !(attempt.is_legal && (is_suspect || attempt.has_same_end)) {
             return Ok(attempt);
         }
-        let run = Run::of(self.definition, &attempt.spec)?;
+        let run = Run::of(self.definition, &attempt.case)?;
         let Some(failure) = run.failure() else { return Ok(attempt) };
         let is_confirmed = suspected.is_some_and(|it| it.rule == failure.rule);
         if self.saved.has_rule_of(failure) && (is_confirmed || attempt.has_same_end) {

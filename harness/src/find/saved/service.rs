@@ -88,18 +88,18 @@ pub(super) fn with_repeated_reads(saved: &SavedFailure, fitted: &Runner) -> Opti
     if unserved.is_empty() {
         return None;
     }
-    let mut spec = fitted.case().clone();
-    let end = if spec.stop_at == SimTime::MAX { fitted.world().now() } else { spec.stop_at };
+    let mut case = fitted.case().clone();
+    let end = if case.stop_at == SimTime::MAX { fitted.world().now() } else { case.stop_at };
     let rested = end.saturating_add(REST);
     let item = |at, action: Action<_>| PlanItem::new(Trigger::At(at), action);
-    spec.plan.items.extend(repairs(fitted).into_iter().map(|action| item(end, action)));
+    case.plan.items.extend(repairs(fitted).into_iter().map(|action| item(end, action)));
     for Request { client, operation, .. } in unserved.into_iter().rev().take(REQUESTS) {
         let operation = serde_json::to_value(&operation).ok()?;
-        spec.plan.items.push(item(rested, Action::Request { client, operation, to: None }));
+        case.plan.items.push(item(rested, Action::Request { client, operation, to: None }));
     }
-    spec.clients.until = spec.clients.until.min(end);
-    spec.stop_at = rested.saturating_add(REST);
-    Some(spec)
+    case.clients.until = case.clients.until.min(end);
+    case.stop_at = rested.saturating_add(REST);
+    Some(case)
 }
 
 /// Why the history of the `fitted` run says nothing about the saved rule. `None` if it does, or if the rule is not about it.
@@ -155,11 +155,11 @@ pub(super) fn why_unserved(
 
 /// The fitted run once more, followed by the end of all faults. Nothing checks it, because a check may expect unique values.
 fn after_faults(definition: &dyn Definition, fitted: &Runner) -> Result<Runner, CaseError> {
-    let mut spec =
+    let mut case =
         Case { stop_at: SimTime::MAX, checks: Checks::default(), ..fitted.case().clone() };
-    spec.checks.invariants = Some(vec![]);
-    spec.clients.until = spec.clients.until.min(fitted.case().stop_at);
-    let mut runner = Runner::new(definition, &spec, &RunOptions::default())?;
+    case.checks.invariants = Some(vec![]);
+    case.clients.until = case.clients.until.min(fitted.case().stop_at);
+    let mut runner = Runner::new(definition, &case, &RunOptions::default())?;
     while runner.world().events() < fitted.world().events() && runner.step() {}
     for action in repairs(&runner) {
         runner.act(action);

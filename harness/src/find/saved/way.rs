@@ -43,12 +43,12 @@ pub(super) struct EarlyCrash {
 
 impl Way {
     /// The ways that keep the seeds, the strictest first.
-    pub(super) fn close(spec: &Case) -> Vec<Self> {
+    pub(super) fn close(case: &Case) -> Vec<Self> {
         let steered =
             |(is_elastic, is_loose)| Self { steers: true, is_elastic, is_loose, ..Self::default() };
         let mut ways = vec![Self::default()];
         ways.extend([(false, false), (false, true), (true, false), (true, true)].map(steered));
-        if spec.is_episode() {
+        if case.is_episode() {
             ways.push(Self { delivers_new: true, ..Self::loosest() });
         }
         ways
@@ -63,20 +63,20 @@ impl Way {
     /// timeouts. A new seed in the middle draws the later ones again, and keeps those that fit.
     pub(super) fn near(
         &self,
-        spec: &Case,
+        case: &Case,
         (fitting, all): (usize, usize),
         dice: &mut Dice,
     ) -> Self {
         let (is_loose, has_sequel) = (dice.percent(50), dice.percent(50));
         let mut way = Self { is_elastic: true, is_loose, has_sequel, ..self.clone() };
-        if spec.is_episode() && dice.percent(20) {
+        if case.is_episode() && dice.percent(20) {
             way.delivers_new = !way.delivers_new;
         }
         let is_inside = |item: &PlanItem| item.action.crashes_after().is_some();
-        if spec.plan.items.iter().any(is_inside) && dice.percent(30) {
+        if case.plan.items.iter().any(is_inside) && dice.percent(30) {
             // The handler may have lost an effect, or gained a timer and a broadcast.
-            way.effects = (dice.below(spec.nodes as usize + 3) as u32).cast_signed() - 1;
-        } else if dice.percent(if spec.is_episode() { 25 } else { 75 }) {
+            way.effects = (dice.below(case.nodes as usize + 3) as u32).cast_signed() - 1;
+        } else if dice.percent(if case.is_episode() { 25 } else { 75 }) {
             (way.seed, way.steers) = (Some(dice.0.word().into()), dice.percent(40));
             way.reseeds.clear();
         } else {
@@ -87,12 +87,12 @@ impl Way {
     }
 
     /// The saved case with the changes of this way.
-    pub(super) fn applied(&self, spec: &Case) -> Case {
-        let mut spec = Case { seed: self.seed.unwrap_or(spec.seed), ..spec.clone() };
+    pub(super) fn applied(&self, case: &Case) -> Case {
+        let mut case = Case { seed: self.seed.unwrap_or(case.seed), ..case.clone() };
         if self.steers {
-            make_reliable(&mut spec);
+            make_reliable(&mut case);
         }
-        for item in &mut spec.plan.items {
+        for item in &mut case.plan.items {
             match &mut item.action {
                 Action::Reseed(seed) => *seed ^= self.seed.unwrap_or(0),
                 Action::Crash { after_effects: Some(effects), .. } => {
@@ -101,6 +101,6 @@ impl Way {
                 _ => {}
             }
         }
-        spec
+        case
     }
 }

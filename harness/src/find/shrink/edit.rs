@@ -45,9 +45,9 @@ pub(super) fn takes_node_away(item: &PlanItem) -> bool {
 }
 
 /// The case without the items for which `is_out` is true, and without those that depend on them.
-pub(super) fn without(spec: &Case, is_out: impl Fn(u32, &PlanItem) -> bool) -> Case {
-    let mut smaller = spec.clone();
-    let plan = &spec.plan;
+pub(super) fn without(case: &Case, is_out: impl Fn(u32, &PlanItem) -> bool) -> Case {
+    let mut smaller = case.clone();
+    let plan = &case.plan;
     let mut kept: Vec<(u32, &PlanItem)> = Vec::new();
     for (place, item) in plan.items.iter().enumerate() {
         let address = plan.address(place);
@@ -86,30 +86,30 @@ fn mentioned(item: &PlanItem) -> Vec<&str> {
 }
 
 /// Removes item names to which nothing refers any more.
-fn forget_names(spec: &mut Case) {
+fn forget_names(case: &mut Case) {
     let mut spoken: BTreeSet<String> = BTreeSet::new();
-    for item in &spec.plan.items {
+    for item in &case.plan.items {
         spoken.extend(mentioned(item).into_iter().map(String::from));
         if let Trigger::When(predicate) = &item.trigger {
             // A predicate may refer to the node of an item.
-            spoken.extend(names_in(spec, &predicate.to_string()));
+            spoken.extend(names_in(case, &predicate.to_string()));
         }
     }
-    for goal in &spec.checks.goals {
+    for goal in &case.checks.goals {
         spoken.extend(goal.after.clone());
         if let Some(when) = &goal.when {
-            spoken.extend(names_in(spec, &when.to_string()));
+            spoken.extend(names_in(case, &when.to_string()));
         }
     }
-    for item in &mut spec.plan.items {
+    for item in &mut case.plan.items {
         if item.name.as_ref().is_some_and(|name| !spoken.contains(name)) && !starts_workload(item) {
             item.name = None;
         }
     }
 }
 
-fn names_in(spec: &Case, text: &str) -> Vec<String> {
-    let names = spec.plan.items.iter().filter_map(|item| item.name.clone());
+fn names_in(case: &Case, text: &str) -> Vec<String> {
+    let names = case.plan.items.iter().filter_map(|item| item.name.clone());
     names.filter(|name| text.contains(&format!("{name}.node"))).collect()
 }
 
@@ -228,13 +228,13 @@ pub(super) fn lengths(plan: &Plan<Json>, end: SimTime) -> BTreeMap<u32, Duration
 }
 
 /// The case without so much time after `start`. All that comes later keeps its distances.
-pub(super) fn without_time(spec: &Case, start: SimTime, removed: Duration) -> Case {
+pub(super) fn without_time(case: &Case, start: SimTime, removed: Duration) -> Case {
     let advance = |time: &mut SimTime| {
         if *time > start && *time != SimTime::MAX {
             *time = start.saturating_add(time.since(start).saturating_sub(removed));
         }
     };
-    let mut shorter = spec.clone();
+    let mut shorter = case.clone();
     for item in &mut shorter.plan.items {
         if let Trigger::At(time) = &mut item.trigger {
             advance(time);
@@ -249,9 +249,9 @@ pub(super) fn without_time(spec: &Case, start: SimTime, removed: Duration) -> Ca
 }
 
 /// The case with its end at `stop_at`, without later items.
-pub(super) fn until(spec: &Case, stop_at: SimTime) -> Case {
+pub(super) fn until(case: &Case, stop_at: SimTime) -> Case {
     let is_late = |_: u32, item: &PlanItem| time_of(item).is_some_and(|time| stop_at < time);
-    let mut shorter = without(spec, is_late);
+    let mut shorter = without(case, is_late);
     shorter.stop_at = stop_at;
     for item in &mut shorter.plan.items {
         for part in item.action.parts_mut() {
@@ -264,9 +264,9 @@ pub(super) fn until(spec: &Case, stop_at: SimTime) -> Case {
 }
 
 /// The case with the nodes up to `n{count}` only, without actions on the others.
-pub(super) fn with_nodes(spec: &Case, count: u32) -> Case {
+pub(super) fn with_nodes(case: &Case, count: u32) -> Case {
     let is_there = |id: &NodeId| id.0 <= count;
-    let mut smaller = spec.clone();
+    let mut smaller = case.clone();
     for item in &mut smaller.plan.items {
         for part in item.action.parts_mut() {
             match part {
@@ -349,8 +349,8 @@ pub(super) fn is_in_order(plan: &Plan<Json>) -> bool {
 }
 
 /// The largest number of nodes that the plan keeps down at one time.
-pub(super) fn down_at_once(spec: &Case) -> usize {
-    let mut timed: Vec<(SimTime, usize)> = spec
+pub(super) fn down_at_once(case: &Case) -> usize {
+    let mut timed: Vec<(SimTime, usize)> = case
         .plan
         .items
         .iter()
@@ -361,7 +361,7 @@ pub(super) fn down_at_once(spec: &Case) -> usize {
     let mut down: BTreeSet<NodeId> = BTreeSet::new();
     let mut most = 0;
     for (_, place) in timed {
-        let action = &spec.plan.items[place].action;
+        let action = &case.plan.items[place].action;
         let nodes = nodes_of(action);
         if action.traits().node == NodeChange::Down {
             down.extend(nodes);

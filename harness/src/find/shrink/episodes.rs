@@ -84,11 +84,11 @@ impl Search<'_> {
                 .clamp(self.budget(REDUCTION_EVENTS), self.budget(TRANSCRIPT_EVENTS));
             episode = shorter(episode, self.transcribed(events));
         }
-        let Some((spec, report)) = episode else { return false };
+        let Some((case, report)) = episode else { return false };
         if report.events >= self.report.events {
             return false;
         }
-        self.best = spec;
+        self.best = case;
         self.report = report;
         true
     }
@@ -113,9 +113,9 @@ impl Search<'_> {
         self.budget(MAX_HUNT_EVENTS).min(of_passes / 3)
     }
 
-    pub(super) fn arena(&self, spec: &Case) -> Option<Arena> {
+    pub(super) fn arena(&self, case: &Case) -> Option<Arena> {
         let definition = self.subject.definition();
-        let arena = panics::catch(|| Arena::new(&*definition, spec, &mut Dice::new(spec.seed, 0)));
+        let arena = panics::catch(|| Arena::new(&*definition, case, &mut Dice::new(case.seed, 0)));
         let Ok(Ok(Some(mut arena))) = arena else { return None };
         arena.explains = false;
         Some(arena)
@@ -181,10 +181,10 @@ impl Search<'_> {
         if self.control.is_some() && round % 3 != 2 && !self.keeps_nodes() {
             nodes = nodes.min(FEW_NODES);
         }
-        let mut spec = with_nodes(first, nodes);
-        spec.seed = first.seed.wrapping_add(round);
-        spec.checks.goals.clear();
-        let arena = self.arena(&spec)?;
+        let mut case = with_nodes(first, nodes);
+        case.seed = first.seed.wrapping_add(round);
+        case.checks.goals.clear();
+        let arena = self.arena(&case)?;
         let script = match round % 5 {
             1 => adversary::play_phases(arena, campaign),
             3 => adversary::play_races(arena, campaign),
@@ -197,21 +197,21 @@ impl Search<'_> {
     /// The run of the reduced script, if it is shorter than the best run and fails in the same way.
     fn reduced(&self, mut script: Script, events: u64) -> Option<Run> {
         script.are_same = are_same;
-        let Ok(Ok(mut spec)) = panics::catch(|| script.reduced(events, self.is_due)) else {
+        let Ok(Ok(mut case)) = panics::catch(|| script.reduced(events, self.is_due)) else {
             return None;
         };
-        let mut report = self.fails(&spec);
+        let mut report = self.fails(&case);
         // Monitors that judge the end of a run expect a fair one, and would hide a wrong history.
         if report.is_none() && self.report.violation.as_ref()?.is_of_history() {
-            spec.checks.invariants = Some(vec![]);
-            report = self.fails(&spec);
+            case.checks.invariants = Some(vec![]);
+            report = self.fails(&case);
         }
         let report = report?;
         // A swarm counts a paused node as away, and the adversary does not.
-        if self.under_crash_limit(&spec).is_some_and(|it| !self.has_digest(&it, &report.digest)) {
+        if self.under_crash_limit(&case).is_some_and(|it| !self.has_digest(&it, &report.digest)) {
             return None;
         }
-        (report.events < self.report.events && self.passes_control(&spec)).then_some((spec, report))
+        (report.events < self.report.events && self.passes_control(&case)).then_some((case, report))
     }
 }
 

@@ -29,10 +29,10 @@ pub(super) struct Extent {
 
 /// The explicit case of a run. It has all items of `heal`.
 pub(super) fn explicit(witness: &Witness, extent: Extent, heal: Option<&Heal>) -> Case {
-    let mut spec = witness.case.clone().with_plan_only();
-    spec.liveness = None;
-    spec.token = String::new();
-    let drawn = std::mem::take(&mut spec.plan);
+    let mut case = witness.case.clone().with_plan_only();
+    case.liveness = None;
+    case.token = String::new();
+    let drawn = std::mem::take(&mut case.plan);
     let mut items = Vec::new();
     let mut followers = BTreeSet::new();
     for (place, item) in drawn.items.iter().enumerate() {
@@ -55,27 +55,27 @@ pub(super) fn explicit(witness: &Witness, extent: Extent, heal: Option<&Heal>) -
     if extent.operations {
         let first = drawn.items.len() as u32;
         items.extend((first..).zip(requests(witness)));
-        spec.clients = Clients { workload: None, think: Clients::default().think, ..spec.clients };
+        case.clients = Clients { workload: None, think: Clients::default().think, ..case.clients };
     }
     if extent.moments {
         // Items without a time wait from the start, so they come first. An item that followed another one was queued during the
         // run, so it came after those that had its time from the start.
         items.sort_by_key(|(address, item)| (time_of(item), followers.contains(address)));
     } else if !extent.effective {
-        spec.plan.crash_limit.clone_from(&drawn.crash_limit);
+        case.plan.crash_limit.clone_from(&drawn.crash_limit);
     }
     let (places, items) = items.into_iter().unzip();
-    spec.plan = Plan { items, places, ..spec.plan };
+    case.plan = Plan { items, places, ..case.plan };
     // A cut between the node of an item and only that same node has lost a side.
     let is_emptied = |address: u32, item: &PlanItem| {
         let place = || (0..drawn.items.len()).find(|place| drawn.address(*place) == address);
         is_empty(&item.action) && place().is_some_and(|place| !is_empty(&drawn.items[place].action))
     };
-    let mut items = spec.plan.items.iter().zip(&spec.plan.places);
+    let mut items = case.plan.items.iter().zip(&case.plan.places);
     if items.any(|(item, address)| is_emptied(*address, item)) {
-        return without(&spec, is_emptied);
+        return without(&case, is_emptied);
     }
-    spec
+    case
 }
 
 /// Whether the item at `place` was to take a node away, and has not.

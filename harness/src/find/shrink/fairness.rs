@@ -54,11 +54,11 @@ pub(super) struct Limits {
 }
 
 /// The most nodes that are down at one time, without the items at these addresses.
-fn down_apart_from(spec: &Case, addresses: &BTreeSet<u32>) -> usize {
+fn down_apart_from(case: &Case, addresses: &BTreeSet<u32>) -> usize {
     if addresses.is_empty() {
-        return down_at_once(spec);
+        return down_at_once(case);
     }
-    down_at_once(&edit::without(spec, |address, _| addresses.contains(&address)))
+    down_at_once(&edit::without(case, |address, _| addresses.contains(&address)))
 }
 
 impl Search<'_> {
@@ -157,7 +157,7 @@ impl Search<'_> {
         {
             return true;
         }
-        let endless = |spec: &Case| lasting(&spec.plan, SimTime::MAX);
+        let endless = |case: &Case| lasting(&case.plan, SimTime::MAX);
         if (self.is_stall() || self.is_late_panic)
             && !endless(candidate).is_subset(&endless(&self.best))
         {
@@ -172,10 +172,10 @@ impl Search<'_> {
     }
 
     /// Whether more nodes are down than the fault model allows for a cluster of this size.
-    fn exceeds_model(&self, spec: &Case) -> bool {
-        let definition = self.subject.definition().with(&spec.parameters).ok();
+    fn exceeds_model(&self, case: &Case) -> bool {
+        let definition = self.subject.definition().with(&case.parameters).ok();
         definition
-            .is_some_and(|it| down_at_once(spec) > it.fault_model(spec.nodes).down_at_most as usize)
+            .is_some_and(|it| down_at_once(case) > it.fault_model(case.nodes).down_at_most as usize)
     }
 
     /// Whether nodes may lie, or only more than three of them can spare one. The thresholds of such a protocol can be unsafe in a smaller cluster.
@@ -206,15 +206,15 @@ impl Search<'_> {
             && !self.outlives_heal(&plan)
     }
 
-    /// The plan of `spec`, in which the items that wait for something have the times at which they happen.
-    fn as_happened(&self, spec: &Case) -> Option<Plan<Json>> {
-        let mut plan = spec.plan.clone();
+    /// The plan of `case`, in which the items that wait for something have the times at which they happen.
+    fn as_happened(&self, case: &Case) -> Option<Plan<Json>> {
+        let mut plan = case.plan.clone();
         if plan.items.iter().all(|item| matches!(item.trigger, Trigger::At(_) | Trigger::Behind(0)))
         {
             return Some(plan);
         }
         let witness =
-            panics::catch(|| Witness::unexplained(self.subject.definition(), spec)).ok()?.ok()?;
+            panics::catch(|| Witness::unexplained(self.subject.definition(), case)).ok()?.ok()?;
         for (place, item) in plan.items.iter_mut().enumerate() {
             if let Some(happened) = witness.happened.get(&place) {
                 item.trigger = Trigger::At(happened.time);
@@ -223,10 +223,10 @@ impl Search<'_> {
         Some(plan)
     }
 
-    /// Whether the run of `spec`, which has this digest, stays the same under the crash limit of the swarm. A plan does
+    /// Whether the run of `case`, which has this digest, stays the same under the crash limit of the swarm. A plan does
     /// not show which nodes stop after a failed sync, or for how long they recover.
-    pub(super) fn keeps_to_crash_limit(&mut self, spec: &Case, digest: &str) -> bool {
-        let Some(limited) = self.under_crash_limit(spec) else { return true };
+    pub(super) fn keeps_to_crash_limit(&mut self, case: &Case, digest: &str) -> bool {
+        let Some(limited) = self.under_crash_limit(case) else { return true };
         if self.is_spent() {
             return false;
         }
@@ -234,19 +234,19 @@ impl Search<'_> {
         self.has_digest(&limited, digest)
     }
 
-    /// `spec` with the crash limit of the swarm. `None` if it cannot exceed that.
-    pub(super) fn under_crash_limit(&self, spec: &Case) -> Option<Case> {
-        let faults = spec.plan.items.iter().filter(|item| edit::takes_node_away(item)).count();
-        let has_groups = !self.subject.node_kind(spec).groups().is_empty();
+    /// `case` with the crash limit of the swarm. `None` if it cannot exceed that.
+    pub(super) fn under_crash_limit(&self, case: &Case) -> Option<Case> {
+        let faults = case.plan.items.iter().filter(|item| edit::takes_node_away(item)).count();
+        let has_groups = !self.subject.node_kind(case).groups().is_empty();
         let can_exceed =
-            |nodes: &u32| has_groups || (*nodes < spec.nodes && (*nodes as usize) < faults);
+            |nodes: &u32| has_groups || (*nodes < case.nodes && (*nodes as usize) < faults);
         let nodes = self.limits.as_ref()?.crash_limit.filter(can_exceed)?;
-        let mut limited = spec.clone();
-        limited.plan.crash_limit = Some(CrashLimit { items: 0..spec.plan.items.len(), nodes });
+        let mut limited = case.clone();
+        limited.plan.crash_limit = Some(CrashLimit { items: 0..case.plan.items.len(), nodes });
         Some(limited)
     }
 
-    pub(super) fn has_digest(&self, spec: &Case, digest: &str) -> bool {
-        self.run(spec).is_some_and(|report| report.digest == digest)
+    pub(super) fn has_digest(&self, case: &Case, digest: &str) -> bool {
+        self.run(case).is_some_and(|report| report.digest == digest)
     }
 }

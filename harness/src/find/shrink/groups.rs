@@ -10,9 +10,9 @@ use crate::run::spec::case::Case;
 use crate::run::spec::never::Never;
 
 /// Whether a check names this node or a later one. Without the node, it would be about another.
-pub(super) fn is_needed_by_check(spec: &Case, id: NodeId) -> bool {
-    let rules = &spec.checks.never;
-    let of_goals = spec.checks.goals.iter().filter_map(|goal| goal.when.clone());
+pub(super) fn is_needed_by_check(case: &Case, id: NodeId) -> bool {
+    let rules = &case.checks.never;
+    let of_goals = case.checks.goals.iter().filter_map(|goal| goal.when.clone());
     rules.iter().flat_map(Never::steps).chain(of_goals).any(|predicate| {
         let mut words = predicate.text().split(|sign: char| !sign.is_alphanumeric());
         words.any(|word| {
@@ -24,19 +24,19 @@ pub(super) fn is_needed_by_check(spec: &Case, id: NodeId) -> bool {
 /// The case without the node `removed` of `group`. Ids in operations and predicates stay, so the result may not fail.
 pub(super) fn without_node(
     definition: &dyn Definition,
-    spec: &Case,
+    case: &Case,
     group: &NodeGroup,
     removed: NodeId,
 ) -> Case {
     // The node becomes the last one, which is then cut off.
     let renumber = |id: &mut NodeId| {
         if *id == removed {
-            id.0 = spec.nodes;
+            id.0 = case.nodes;
         } else if *id > removed {
             id.0 -= 1;
         }
     };
-    let mut moved = spec.clone();
+    let mut moved = case.clone();
     for item in &mut moved.plan.items {
         item.action.parts_mut().into_iter().flat_map(ids_in).for_each(renumber);
     }
@@ -53,7 +53,7 @@ pub(super) fn without_node(
         moved.wall_clocks.remove(removed.index());
     }
     definition.resize_group(&mut moved.parameters, &group.name, group.count - 1);
-    with_nodes(&moved, spec.nodes - 1)
+    with_nodes(&moved, case.nodes - 1)
 }
 
 fn ids_in<O>(part: PartMut<'_, O>) -> Vec<&mut NodeId> {

@@ -76,10 +76,10 @@ impl Heal {
     }
 
     /// The case in which all nodes are healed, not only a core. `None` if a node would stay paused.
-    pub(super) fn of_all_nodes(&self, spec: &Case) -> Option<Case> {
-        let mut healed = spec.clone();
+    pub(super) fn of_all_nodes(&self, case: &Case) -> Option<Case> {
+        let mut healed = case.clone();
         for (place, item) in healed.plan.items.iter_mut().enumerate() {
-            if !self.has(spec.plan.address(place)) {
+            if !self.has(case.plan.address(place)) {
                 continue;
             }
             let Some(node) = shut_out_by(&item.action) else { continue };
@@ -87,19 +87,19 @@ impl Heal {
                 matches!(candidate.action, Action::Pause(_))
                     && nodes_of(&candidate.action).iter().all(|id| *id == node)
             };
-            if spec.plan.items.iter().any(pauses) {
+            if case.plan.items.iter().any(pauses) {
                 return None;
             }
             item.action = Action::Restart(Target::Node(node));
         }
-        (healed.plan != spec.plan).then_some(healed)
+        (healed.plan != case.plan).then_some(healed)
     }
 
     /// The case without the repairs that find nothing to repair in its run, `witness`.
-    pub(super) fn without_idle_repairs(&self, spec: &Case, witness: &Witness) -> Case {
+    pub(super) fn without_idle_repairs(&self, case: &Case, witness: &Witness) -> Case {
         let idle = witness.happened.iter().filter(|(_, happened)| !happened.changed);
-        let idle: BTreeSet<u32> = idle.map(|(place, _)| spec.plan.address(*place)).collect();
-        without(spec, |address, item| {
+        let idle: BTreeSet<u32> = idle.map(|(place, _)| case.plan.address(*place)).collect();
+        without(case, |address, item| {
             self.has(address)
                 && address != self.awaited
                 && !is_fault(item)

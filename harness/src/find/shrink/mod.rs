@@ -102,26 +102,26 @@ pub struct Size {
 
 impl Size {
     /// The size of a case and its run.
-    pub(crate) fn of(spec: &Case, report: &Report) -> Self {
-        Self::counted(spec, report, spec.is_episode())
+    pub(crate) fn of(case: &Case, report: &Report) -> Self {
+        Self::counted(case, report, case.is_episode())
     }
 
     /// The same. If the run `is_steered`, the items that only order its events do not count.
-    fn counted(spec: &Case, report: &Report, is_steered: bool) -> Self {
-        let operations = spec.plan.items.iter().filter(|item| edit::is_operation(item)).count();
-        let mut items = spec.plan.items.len() - operations;
+    fn counted(case: &Case, report: &Report, is_steered: bool) -> Self {
+        let operations = case.plan.items.iter().filter(|item| edit::is_operation(item)).count();
+        let mut items = case.plan.items.len() - operations;
         if is_steered {
-            items -= spec.plan.items.iter().filter(|item| edit::only_steers(item)).count();
+            items -= case.plan.items.iter().filter(|item| edit::only_steers(item)).count();
         } else {
-            items -= spec.plan.items.iter().filter(|item| starts_workload(item)).count();
-            items -= ends_of_faults(spec);
+            items -= case.plan.items.iter().filter(|item| starts_workload(item)).count();
+            items -= ends_of_faults(case);
         }
         Self {
             items,
             operations,
-            nodes: spec.nodes,
+            nodes: case.nodes,
             events: report.events,
-            stop_at_ns: spec.stop_at.as_nanos(),
+            stop_at_ns: case.stop_at.as_nanos(),
         }
     }
 
@@ -153,8 +153,8 @@ impl Size {
 }
 
 /// The number of items with which a swarm ends all faults, whether there were any or not.
-fn ends_of_faults(spec: &Case) -> usize {
-    let items = &spec.plan.items;
+fn ends_of_faults(case: &Case) -> usize {
+    let items = &case.plan.items;
     let Some(quiet) = items.iter().find(|item| item.name.as_deref() == Some(Swarm::QUIET)) else {
         return 0;
     };
@@ -284,13 +284,13 @@ fn size(witness: &Witness, has_steps: bool) -> Size {
 /// How the run ends without its planted bugs. `None` if they do not cause the failure.
 fn control(
     subject: &Subject,
-    spec: &Case,
+    case: &Case,
     fingerprint: &Fingerprint,
 ) -> Result<Option<Control>, CaseError> {
-    if spec.bugs.is_empty() {
+    if case.bugs.is_empty() {
         return Ok(None);
     }
-    let without = Case { bugs: vec![], ..spec.clone() };
+    let without = Case { bugs: vec![], ..case.clone() };
     let report = Witness::unexplained(subject.definition(), &without)?.report;
     Ok(match report.failing() {
         None => Some(Control::NoFailure),
@@ -318,9 +318,9 @@ fn start(search: &mut Search<'_>, witness: &Witness) -> Result<bool, CaseError> 
         let effective = planned.effective && !search.is_late_panic;
         let extent =
             Extent { operations: planned.operations && !keeps_workload, effective, ..planned };
-        let mut spec = explicit::explicit(witness, extent, search.heal.as_ref());
-        search.judge_only_what_failed(&mut spec);
-        if search.attempt(spec) {
+        let mut case = explicit::explicit(witness, extent, search.heal.as_ref());
+        search.judge_only_what_failed(&mut case);
+        if search.attempt(case) {
             return Ok(planned.operations && planned.moments);
         }
     }

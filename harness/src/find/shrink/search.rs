@@ -113,9 +113,9 @@ impl<'a> Search<'a> {
     }
 
     /// Removes the goals that were not missed, because a shorter run may not have the time to reach them.
-    pub(super) fn judge_only_what_failed(&self, spec: &mut Case) {
+    pub(super) fn judge_only_what_failed(&self, case: &mut Case) {
         let rule = &self.wanted.rule;
-        spec.checks.goals.retain(|goal| self.is_goal && goal.name == *rule);
+        case.checks.goals.retain(|goal| self.is_goal && goal.name == *rule);
     }
 
     /// Whether the failure is a [stall](super::stall): a missed goal whose run no control can judge.
@@ -131,11 +131,11 @@ impl<'a> Search<'a> {
             || self.best.checks.never.iter().any(|rule| rule.name() == self.wanted.rule)
     }
 
-    /// Whether the clients of `spec` must keep drawing operations. A goal that recurs needs that. So does a
+    /// Whether the clients of `case` must keep drawing operations. A goal that recurs needs that. So does a
     /// stall: stalled clients have made few requests, and these would not reach it in a run without faults either.
-    pub(super) fn keeps_workload(&self, spec: &Case) -> bool {
-        spec.checks.lasting(&self.wanted.rule) == Some(Lasting::Recurs)
-            || self.is_stall() && spec.clients.workload.is_some()
+    pub(super) fn keeps_workload(&self, case: &Case) -> bool {
+        case.checks.lasting(&self.wanted.rule) == Some(Lasting::Recurs)
+            || self.is_stall() && case.clients.workload.is_some()
     }
 
     /// Runs a candidate and keeps it if it fails in the same way as the first run.
@@ -184,25 +184,25 @@ impl<'a> Search<'a> {
     }
 
     /// The report of a candidate. `None` if it cannot be run, or if its run could blame correct nodes.
-    pub(super) fn run(&self, spec: &Case) -> Option<Report> {
+    pub(super) fn run(&self, case: &Case) -> Option<Report> {
         // A property, a configuration or a model may rely on something that the candidate lacks, such as a node.
-        panics::catch(|| self.run_or_panic(spec)).ok()?
+        panics::catch(|| self.run_or_panic(case)).ok()?
     }
 
-    fn run_or_panic(&self, spec: &Case) -> Option<Report> {
+    fn run_or_panic(&self, case: &Case) -> Option<Report> {
         let definition = self.subject.definition();
-        let mut runner = Runner::new(definition, spec, &RunOptions::default()).ok()?;
+        let mut runner = Runner::new(definition, case, &RunOptions::default()).ok()?;
         runner.skip_explanation();
         while runner.step() {
-            if self.has_steps && overtakes(spec, runner.world()) {
+            if self.has_steps && overtakes(case, runner.world()) {
                 return None;
             }
         }
         self.events.update(|events| events + runner.world().events());
         // Monitors that judge the end of a run expect that its messages have arrived.
-        let has_unfair_end = self.has_steps && spec.is_episode() && runner.failure().is_none();
+        let has_unfair_end = self.has_steps && case.is_episode() && runner.failure().is_none();
         let report = runner.conclude();
-        let kind = report.violation.as_ref().map(|finding| finding.kind);
+        let kind = report.violation.as_ref().map(|failure| failure.kind);
         if has_unfair_end && kind == Some(FailureKind::Invariant) {
             return None;
         }
@@ -210,8 +210,8 @@ impl<'a> Search<'a> {
     }
 
     /// Runs a case. Returns its report if it fails in the same way as the first run.
-    pub(super) fn fails(&self, spec: &Case) -> Option<Report> {
-        let report = self.run(spec)?;
+    pub(super) fn fails(&self, case: &Case) -> Option<Report> {
+        let report = self.run(case)?;
         let failure = report.failing()?;
         are_same(self.report.violation.as_ref()?, failure).then_some(report)
     }

@@ -123,11 +123,11 @@ impl Search<'_> {
         !self.stall.needs_faults || self.reaches_goal(&without_faults(candidate))
     }
 
-    fn reaches_goal(&self, spec: &Case) -> bool {
+    fn reaches_goal(&self, case: &Case) -> bool {
         let definition = self.subject.definition();
-        let must_last = spec.checks.lasting(&self.wanted.rule).is_some();
+        let must_last = case.checks.lasting(&self.wanted.rule).is_some();
         let reaches = || {
-            let Ok(mut runner) = Runner::new(&*definition, spec, &RunOptions::default()) else {
+            let Ok(mut runner) = Runner::new(&*definition, case, &RunOptions::default()) else {
                 return false;
             };
             runner.skip_explanation();
@@ -186,12 +186,12 @@ fn is_before(item: &PlanItem, end: SimTime) -> bool {
 }
 
 /// The addresses of the faults and their ends, apart from the item that the goal waits for.
-fn faults_of(spec: &Case) -> BTreeSet<u32> {
-    let plan = &spec.plan;
+fn faults_of(case: &Case) -> BTreeSet<u32> {
+    let plan = &case.plan;
     let mut begins = BTreeSet::new();
     let mut awaited = None;
     for (place, item) in plan.items.iter().enumerate() {
-        if item.name.is_some() && spec.checks.goals.iter().any(|goal| goal.after == item.name) {
+        if item.name.is_some() && case.checks.goals.iter().any(|goal| goal.after == item.name) {
             awaited = Some(plan.address(place));
         } else if is_fault(item) {
             begins.insert(plan.address(place));
@@ -201,21 +201,21 @@ fn faults_of(spec: &Case) -> BTreeSet<u32> {
     faults.flatten().filter(|address| Some(*address) != awaited).collect()
 }
 
-fn without_faults(spec: &Case) -> Case {
-    let faults = faults_of(spec);
-    without(spec, |address, _| faults.contains(&address))
+fn without_faults(case: &Case) -> Case {
+    let faults = faults_of(case);
+    without(case, |address, _| faults.contains(&address))
 }
 
 /// The case without faults, and without operations before `heal`.
-fn idle_until(spec: &Case, heal: SimTime) -> Case {
+fn idle_until(case: &Case, heal: SimTime) -> Case {
     let idle =
-        without(&without_faults(spec), |_, item| is_operation(item) && is_before(item, heal));
-    with_late_workload(&idle, vec![], heal.max(spec.workload_start()))
+        without(&without_faults(case), |_, item| is_operation(item) && is_before(item, heal));
+    with_late_workload(&idle, vec![], heal.max(case.workload_start()))
 }
 
 /// The case with these further `requests`, whose clients draw operations only from `start` on.
-fn with_late_workload(spec: &Case, requests: Vec<PlanItem>, start: SimTime) -> Case {
-    let mut late = without(spec, |_, item| starts_workload(item));
+fn with_late_workload(case: &Case, requests: Vec<PlanItem>, start: SimTime) -> Case {
+    let mut late = without(case, |_, item| starts_workload(item));
     let plan = &mut late.plan;
     assert_eq!(plan.places.len(), plan.items.len(), "`without` gives each item an address");
     // The first run had items that the plan has lost, so the new addresses come from the other end.

@@ -50,12 +50,12 @@ impl Search<'_> {
     }
 
     /// Whether the steps are all that happens, and the messages that they do not deliver may take any time.
-    fn may_hold(&self, spec: &Case) -> bool {
-        let definition = self.subject.definition().with(&spec.parameters).ok();
+    fn may_hold(&self, case: &Case) -> bool {
+        let definition = self.subject.definition().with(&case.parameters).ok();
         let Some(definition) = definition else { return false };
-        spec.only_interventions
+        case.only_interventions
             && !self.is_goal
-            && definition.fault_model(spec.nodes).families.contains(&Family::Delay)
+            && definition.fault_model(case.nodes).families.contains(&Family::Delay)
             && definition.message_lifetime().is_none()
     }
 }
@@ -92,14 +92,14 @@ fn held(witness: &Witness) -> Vec<Case> {
         let (mut spaced, end) = spaced(witness, gap);
         spaced.asked.clear();
         let extent = Extent { operations: true, moments: true, effective: false };
-        let spec = until(&explicit(&spaced, extent, None), end);
+        let case = until(&explicit(&spaced, extent, None), end);
         // `calm` would end the hold, and a held message suffers no fault of its link.
-        let mut spec = without(&spec, |_, item| item.action == Action::Calm);
+        let mut case = without(&case, |_, item| item.action == Action::Calm);
         let action = start_of_episode();
         let hold = Item { name: None, trigger: Trigger::Behind(0), within: None, action };
-        spec.plan.items.insert(0, hold);
-        spec.plan.places.insert(0, witness.case.plan.items.len() as u32);
-        spec
+        case.plan.items.insert(0, hold);
+        case.plan.places.insert(0, witness.case.plan.items.len() as u32);
+        case
     };
     // A crash cannot come before the end of a sync that takes no time.
     let mut slow_disk = with_gap(NARROW_GAP);
@@ -108,11 +108,11 @@ fn held(witness: &Witness) -> Vec<Case> {
 }
 
 /// Whether the last event lets a message overtake another on a link that keeps the order. The removal of a step can cause that.
-pub(super) fn overtakes(spec: &Case, world: &World<AnyNode>) -> bool {
+pub(super) fn overtakes(case: &Case, world: &World<AnyNode>) -> bool {
     let Event::Action(outcome) = &world.last().event else { return false };
     let Some(message) = outcome.message else { return false };
     let delivers = matches!(outcome.kind(), Some(ActionKind::Deliver | ActionKind::Duplicate));
-    let order = spec.links.law(message.from, message.to).order;
+    let order = case.links.law(message.from, message.to).order;
     if !delivers || !outcome.changed || order == Order::Free {
         return false;
     }

@@ -35,63 +35,63 @@ impl Search<'_> {
     }
 
     fn reliable_world(&mut self) {
-        self.try_change(|spec| {
-            spec.links.overrides.values_mut().for_each(reliable);
-            reliable(&mut spec.links.default);
-            spec.disk.torn = Probability::NEVER;
-            spec.disk.reordered = Probability::NEVER;
-            spec.clocks.fill(Clock::default());
+        self.try_change(|case| {
+            case.links.overrides.values_mut().for_each(reliable);
+            reliable(&mut case.links.default);
+            case.disk.torn = Probability::NEVER;
+            case.disk.reordered = Probability::NEVER;
+            case.clocks.fill(Clock::default());
             Some(())
         });
-        self.try_change(|spec| {
-            reliable(&mut spec.links.default);
+        self.try_change(|case| {
+            reliable(&mut case.links.default);
             Some(())
         });
         for way in self.best.links.overrides.keys().copied().collect::<Vec<_>>() {
-            self.try_change(|spec| {
-                let link = spec.links.overrides.remove(&way)?;
-                (link.order == spec.links.default.order).then_some(())
+            self.try_change(|case| {
+                let link = case.links.overrides.remove(&way)?;
+                (link.order == case.links.default.order).then_some(())
             });
         }
-        self.try_change(|spec| {
-            spec.disk.torn = Probability::NEVER;
+        self.try_change(|case| {
+            case.disk.torn = Probability::NEVER;
             Some(())
         });
-        self.try_change(|spec| {
-            spec.disk.reordered = Probability::NEVER;
+        self.try_change(|case| {
+            case.disk.reordered = Probability::NEVER;
             Some(())
         });
-        self.try_change(|spec| {
-            spec.tie = TiePolicy::Fifo;
+        self.try_change(|case| {
+            case.tie = TiePolicy::Fifo;
             Some(())
         });
         for place in 0..self.best.clocks.len() {
-            self.try_change(|spec| {
-                *spec.clocks.get_mut(place)? = Clock::default();
+            self.try_change(|case| {
+                *case.clocks.get_mut(place)? = Clock::default();
                 Some(())
             });
         }
         for place in 0..self.best.wall_clocks.len() {
-            self.try_change(|spec| {
-                *spec.wall_clocks.get_mut(place)? = WallClock::default();
+            self.try_change(|case| {
+                *case.wall_clocks.get_mut(place)? = WallClock::default();
                 Some(())
             });
         }
     }
 
     fn constant_delays(&mut self) {
-        self.try_change(|spec| {
-            let constant = constant(&spec.links.default.latency).map(rounded_law)?;
-            spec.links.default.latency = constant;
+        self.try_change(|case| {
+            let constant = constant(&case.links.default.latency).map(rounded_law)?;
+            case.links.default.latency = constant;
             Some(())
         });
-        self.try_change(|spec| {
-            let constant = constant(&spec.disk.sync).map(rounded_law)?;
-            spec.disk.sync = constant;
+        self.try_change(|case| {
+            let constant = constant(&case.disk.sync).map(rounded_law)?;
+            case.disk.sync = constant;
             Some(())
         });
-        self.try_change(|spec| {
-            spec.disk.sync = Law::default();
+        self.try_change(|case| {
+            case.disk.sync = Law::default();
             Some(())
         });
     }
@@ -109,8 +109,8 @@ impl Search<'_> {
             return;
         }
         for grain in GRAINS {
-            let all = |spec: &mut Case| {
-                places.iter().try_for_each(|place| round_item(spec, *place, grain))
+            let all = |case: &mut Case| {
+                places.iter().try_for_each(|place| round_item(case, *place, grain))
             };
             if self.try_change(all) {
                 break;
@@ -118,7 +118,7 @@ impl Search<'_> {
         }
         for place in places {
             for grain in GRAINS {
-                if self.try_change(|spec| round_item(spec, place, grain)) {
+                if self.try_change(|case| round_item(case, place, grain)) {
                     break;
                 }
             }
@@ -146,11 +146,11 @@ impl Search<'_> {
 
     fn plainer_item(&mut self, place: usize) {
         for _ in 0..HALVINGS {
-            if !self.try_change(|spec| halve(&mut spec.plan.items.get_mut(place)?.action)) {
+            if !self.try_change(|case| halve(&mut case.plan.items.get_mut(place)?.action)) {
                 break;
             }
         }
-        self.try_change(|spec| plain(&mut spec.plan.items.get_mut(place)?.action));
+        self.try_change(|case| plain(&mut case.plan.items.get_mut(place)?.action));
     }
 }
 
@@ -165,11 +165,11 @@ fn reliable(link: &mut Link) {
 
 /// Turns rare or bursty loss on connections into frequent loss. Loss hits a message by its number, so a run with rare loss needs all operations before
 /// that message.
-pub(super) fn raise_loss(spec: &mut Case) {
-    if !matches!(spec.links.default.order, Order::Connection(_)) {
+pub(super) fn raise_loss(case: &mut Case) {
+    if !matches!(case.links.default.order, Order::Connection(_)) {
         return;
     }
-    for part in spec.plan.items.iter_mut().flat_map(|item| item.action.parts_mut()) {
+    for part in case.plan.items.iter_mut().flat_map(|item| item.action.parts_mut()) {
         let PartMut::Disturbance(disturbance) = part else { continue };
         if let LinkFault::Burst(_) = disturbance.fault {
             disturbance.fault = LinkFault::Loss(Probability::NEVER);
@@ -181,9 +181,9 @@ pub(super) fn raise_loss(spec: &mut Case) {
 }
 
 /// Rounds all times of the item at `place`.
-fn round_item(spec: &mut Case, place: usize, grain: Duration) -> Option<()> {
-    let stop_at = spec.stop_at;
-    let item = spec.plan.items.get_mut(place)?;
+fn round_item(case: &mut Case, place: usize, grain: Duration) -> Option<()> {
+    let stop_at = case.stop_at;
+    let item = case.plan.items.get_mut(place)?;
     if let Trigger::At(time) = &mut item.trigger {
         let near = SimTime::from_nanos(nearest(time.as_nanos(), grain));
         *time = if near <= stop_at { near } else { *time };

@@ -86,31 +86,31 @@ impl Driver {
     }
 
     /// The run so far, as a plan.
-    pub(super) fn spec(&self) -> Result<Case, CaseError> {
+    pub(super) fn case(&self) -> Result<Case, CaseError> {
         let event_budget = self.runner.case().event_budget;
-        let mut spec = Case { stop_at: self.now, event_budget, ..self.start.clone() };
+        let mut case = Case { stop_at: self.now, event_budget, ..self.start.clone() };
         for action in &self.actions {
             let written = action.clone().try_map(|operation| serde_json::to_value(&operation));
             let unwritten = |error| CaseError(format!("an operation has no JSON: {error}"));
-            spec.plan.items.push(written.map_err(unwritten)?);
+            case.plan.items.push(written.map_err(unwritten)?);
         }
-        Ok(spec)
+        Ok(case)
     }
 
-    /// The run of `spec` after as many events as this one has. `None` unless these events are the same.
-    pub(super) fn repeated(&self, spec: &Case) -> Result<Option<Runner>, CaseError> {
-        let mut runner = Runner::new(self.runner.definition(), spec, &RunOptions::default())?;
+    /// The run of `case` after as many events as this one has. `None` unless these events are the same.
+    pub(super) fn repeated(&self, case: &Case) -> Result<Option<Runner>, CaseError> {
+        let mut runner = Runner::new(self.runner.definition(), case, &RunOptions::default())?;
         let events = self.world().events();
         runner.run_while(&|world| world.events() < events);
         Ok((runner.world().digest() == self.world().digest()).then_some(runner))
     }
 
-    /// Replaces the run by the whole run of `spec`, which begins with it.
-    pub(super) fn finish_as(&mut self, spec: Case) -> Result<(), CaseError> {
-        self.runner = self.repeated(&spec)?.ok_or_else(not_deterministic)?;
+    /// Replaces the run by the whole run of `case`, which begins with it.
+    pub(super) fn finish_as(&mut self, case: Case) -> Result<(), CaseError> {
+        self.runner = self.repeated(&case)?.ok_or_else(not_deterministic)?;
         self.runner.run_to_end();
-        self.now = spec.stop_at;
-        self.start = spec;
+        self.now = case.stop_at;
+        self.start = case;
         self.actions.clear();
         Ok(())
     }

@@ -72,9 +72,9 @@ impl<N: Testable> TestRun<N> {
         let mut end_of_faults = PlanItem::new(Trigger::At(quiet), Action::Heal(None));
         end_of_faults.name = Some(Swarm::QUIET.into());
         let test = Case { stop_at: quiet.saturating_add(rest), ..self.case.clone() };
-        let mut spec = continuation.with_checks_of(&test);
-        spec.plan.items.push(end_of_faults);
-        self.driver.finish_as(spec)
+        let mut case = continuation.with_checks_of(&test);
+        case.plan.items.push(end_of_faults);
+        self.driver.finish_as(case)
     }
 
     fn end_faults(&mut self) {
@@ -131,8 +131,7 @@ impl<N: Testable> TestRun<N> {
         let subject = &self.subject;
         let viewer = self.test.viewer.as_ref();
         let is_drawn = self.is_drawn;
-        let told = self.spec().and_then(|spec| {
-            let case = spec.clone();
+        let told = self.case().and_then(|case| {
             // A thread that panics cannot open the debugger, which sets a panic hook.
             let tell = || tell(subject, &case, report, viewer, is_drawn);
             let joined = std::thread::scope(|scope| scope.spawn(tell).join());

@@ -90,15 +90,15 @@ impl<N: Testable> PropertyTest<N> {
         let mut drawn = Case { seed, clients, liveness: None, ..case.clone() };
         definition.draw(&mut drawn);
 
-        let mut spec = drawn.clone().with_plan_only();
-        spec.take_moments();
+        let mut scripted = drawn.clone().with_plan_only();
+        scripted.take_moments();
         // Goals count from the end of the faults, which only `check` knows.
-        spec.checks.goals.clear();
-        spec.checks.lasting_goals.clear();
-        spec.checks.sometimes.clear();
-        let invocations = Invocations::new(spec.clients.count);
-        spec.clients.count = invocations.most_clients();
-        let driver = or_panic(Driver::new(definition, spec));
+        scripted.checks.goals.clear();
+        scripted.checks.lasting_goals.clear();
+        scripted.checks.sometimes.clear();
+        let invocations = Invocations::new(scripted.clients.count);
+        scripted.clients.count = invocations.most_clients();
+        let driver = or_panic(Driver::new(definition, scripted));
         let mut run = TestRun {
             test: self,
             subject,
@@ -177,12 +177,12 @@ impl<N: Testable> TestRun<N> {
     }
 
     /// The run so far, without the clients that it has not needed.
-    fn spec(&self) -> Result<Case, CaseError> {
-        let mut spec = self.driver.spec()?;
-        if spec.clients.workload.is_none() {
-            spec.clients.count = self.invocations.clients();
+    fn case(&self) -> Result<Case, CaseError> {
+        let mut case = self.driver.case()?;
+        if case.clients.workload.is_none() {
+            case.clients.count = self.invocations.clients();
         }
-        Ok(spec)
+        Ok(case)
     }
 }
 

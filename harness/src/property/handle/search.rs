@@ -28,7 +28,7 @@ const AIMED: u32 = 50;
 
 /// A scripted run, after which the test's clients begin to work.
 pub(super) struct Continuation {
-    spec: Case,
+    case: Case,
     /// The number of the script's events, and their digest.
     events: u64,
     digest: Digest,
@@ -39,23 +39,23 @@ pub(super) struct Continuation {
 impl Continuation {
     /// The script, with the checks and the end of `test`.
     pub(super) fn with_checks_of(&self, test: &Case) -> Case {
-        let mut spec = self.spec.clone();
-        spec.checks = test.checks.clone();
-        for goal in &mut spec.checks.goals {
+        let mut case = self.case.clone();
+        case.checks = test.checks.clone();
+        for goal in &mut case.checks.goals {
             goal.within = goal.within.map(|within| within.saturating_add(self.slack));
         }
-        spec.stop_at = test.stop_at.saturating_add(self.slack);
-        spec.event_budget = test.event_budget.saturating_add(self.events);
-        spec
+        case.stop_at = test.stop_at.saturating_add(self.slack);
+        case.event_budget = test.event_budget.saturating_add(self.events);
+        case
     }
 
     /// The script, and then the random faults and delays of `drawn`.
     fn with_faults_of(&self, drawn: &Case) -> Case {
-        let mut spec = self.with_checks_of(drawn);
-        spec.clients.think = drawn.clients.think.clone();
-        spec.clients.until = spec.clients.until.min(drawn.clients.until);
-        let workload_start = spec.workload_start().max(drawn.workload_start());
-        let plan = &mut spec.plan;
+        let mut case = self.with_checks_of(drawn);
+        case.clients.think = drawn.clients.think.clone();
+        case.clients.until = case.clients.until.min(drawn.clients.until);
+        let workload_start = case.workload_start().max(drawn.workload_start());
+        let plan = &mut case.plan;
         if let Some(item) = plan.items.iter_mut().find(|item| starts_workload(item)) {
             *item = start_of_workload(workload_start);
         }
@@ -67,7 +67,7 @@ impl Continuation {
             plan.crash_limit =
                 Some(CrashLimit { items: first..first + items.len(), nodes: *nodes });
         }
-        spec
+        case
     }
 }
 
@@ -102,7 +102,7 @@ impl<N: Testable> TestRun<N> {
     pub fn explore(&mut self, mut bounds: Bounds) -> Exploration {
         let continuation = self.begin_search();
         let later = postponed(&self.case, self.now().since(SimTime::ZERO));
-        let case = continuation.with_checks_of(&later.clone()).clone();
+        let case = continuation.with_checks_of(&later);
         bounds.from = Some(continuation.events);
         let test = self.test.clone();
         let viewer = test.viewer.clone();
@@ -131,20 +131,20 @@ impl<N: Testable> TestRun<N> {
     pub(super) fn continuation(&mut self) -> Result<Continuation, CaseError> {
         self.driver.synchronize();
         let clients = &self.case.clients;
-        let mut spec = self.spec()?;
-        spec.clients.count = spec.clients.count.max(clients.count);
-        spec.clients.workload.clone_from(&clients.workload);
-        spec.plan.items.push(start_of_workload(self.now().saturating_add(INSTANT)));
+        let mut case = self.case()?;
+        case.clients.count = case.clients.count.max(clients.count);
+        case.clients.workload.clone_from(&clients.workload);
+        case.plan.items.push(start_of_workload(self.now().saturating_add(INSTANT)));
 
         // The clients retry as the test says, unless they would then have done so in the script.
         let mut slack = Duration::ZERO;
-        spec.clients.timeout = clients.timeout;
-        if self.driver.repeated(&spec)?.is_none() {
-            spec.clients.timeout = clients.patience;
+        case.clients.timeout = clients.timeout;
+        if self.driver.repeated(&case)?.is_none() {
+            case.clients.timeout = clients.patience;
             slack = clients.patience;
         }
         let world = self.driver.world();
-        Ok(Continuation { spec, events: world.events(), digest: world.digest(), slack })
+        Ok(Continuation { case, events: world.events(), digest: world.digest(), slack })
     }
 }
 
@@ -222,12 +222,12 @@ fn start(
     attempt: Attempt,
 ) -> Result<Runner, CaseError> {
     let definition = subject.definition();
-    let mut spec = Case { seed, ..case.clone() };
+    let mut case = Case { seed, ..case.clone() };
     // Further faults would exceed the swarm of a test, or end an outage early.
     let settings = definition.test_settings();
     if seed.is_multiple_of(2) && !settings.has_own_swarm && !settings.has_shortest_outage() {
-        spec.set_aimed(spec.aimed().max(AIMED));
+        case.set_aimed(case.aimed().max(AIMED));
     }
-    let drawn = Runner::attempt(definition, &spec, &RunOptions::default(), attempt)?;
+    let drawn = Runner::attempt(definition, &case, &RunOptions::default(), attempt)?;
     Runner::new(definition, &continuation.with_faults_of(drawn.case()), &RunOptions::default())
 }

@@ -32,10 +32,10 @@ pub(crate) struct Kinds {
 }
 
 impl Kinds {
-    pub(crate) fn of(definition: &dyn Definition, spec: &Case) -> Result<Self, CaseError> {
+    pub(crate) fn of(definition: &dyn Definition, case: &Case) -> Result<Self, CaseError> {
         let mut all = Cow::Borrowed(definition.administrative());
         let mut listed = vec![];
-        for request in &spec.checks.administration.requests {
+        for request in &case.checks.administration.requests {
             let wrong = |why| CaseError(format!("the administrative request {request}: {why}"));
             let kind = kind_of(definition, request).map_err(wrong)?;
             if kind.is_empty() {
@@ -50,18 +50,18 @@ impl Kinds {
         }
         let kinds = Self { all, listed };
         if !kinds.listed.is_empty() {
-            kinds.check_nodes(definition, spec)?;
+            kinds.check_nodes(definition, case)?;
         }
         Ok(kinds)
     }
 
     /// Refuses a plan whose listed requests name a missing node. Shrinking could otherwise make a member of one, and stall the others.
-    fn check_nodes(&self, definition: &dyn Definition, spec: &Case) -> Result<(), CaseError> {
-        for item in &spec.plan.items {
+    fn check_nodes(&self, definition: &dyn Definition, case: &Case) -> Result<(), CaseError> {
+        for item in &case.plan.items {
             if let Action::Request { operation, .. } = &item.action
                 && let Ok(read) = definition.operation(operation)
                 && self.listed.contains(&AnyProtocol::kind(&read).name)
-                && names_node_beyond(&Value::of(&read), spec.nodes)
+                && names_node_beyond(&Value::of(&read), case.nodes)
             {
                 let problem = format!("the request {operation} names a node that the run lacks");
                 return Err(CaseError(problem));
@@ -161,9 +161,9 @@ pub(crate) fn advice(definition: &dyn Definition) -> &'static str {
 }
 
 /// The kinds of the plan's requests that no episode issues, because the clients' workload takes their place.
-fn left_out(definition: &dyn Definition, spec: &Case) -> Vec<PropertyResult> {
-    let generator = spec.clients.workload.as_ref().map(|it| definition.generator(it));
-    let (Some(Ok(generator)), Ok(kinds)) = (generator, Kinds::of(definition, spec)) else {
+fn left_out(definition: &dyn Definition, case: &Case) -> Vec<PropertyResult> {
+    let generator = case.clients.workload.as_ref().map(|it| definition.generator(it));
+    let (Some(Ok(generator)), Ok(kinds)) = (generator, Kinds::of(definition, case)) else {
         return vec![];
     };
     let draw = &mut Randomness::new(0).at(StreamId::new(Domain::Config, 0, 0), 0);
@@ -172,7 +172,7 @@ fn left_out(definition: &dyn Definition, spec: &Case) -> Vec<PropertyResult> {
     known.extend(kinds.all());
     let reason = format!("the plan requests it, but no episode does. {}", advice(definition));
     let mut results = vec![];
-    for item in &spec.plan.items {
+    for item in &case.plan.items {
         if let Action::Request { operation, .. } = &item.action
             && let Ok(kind) = kind_of(definition, operation)
             && known.insert(kind)

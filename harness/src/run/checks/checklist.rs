@@ -52,25 +52,25 @@ impl Checklist {
     /// The reason of an item about which no check has said anything.
     pub(crate) const NO_RESULT: &str = "no run has a result for it";
 
-    /// What `spec` names: invariants, checks of the history, goals and a new version. None of it is checked.
-    pub fn of_case(spec: &Case) -> Self {
+    /// What `case` names: invariants, checks of the history, goals and a new version. None of it is checked.
+    pub fn of_case(case: &Case) -> Self {
         let mut list = Self::default();
-        for name in spec.checks.invariants.iter().flatten() {
+        for name in case.checks.invariants.iter().flatten() {
             list.require(PropertyKind::Invariant, name, Self::NO_RESULT);
         }
-        for check in &spec.checks.state_checks {
+        for check in &case.checks.state_checks {
             list.require(PropertyKind::Invariant, &check.name(), Self::NO_RESULT);
         }
-        for rule in &spec.checks.never {
+        for rule in &case.checks.never {
             list.require(PropertyKind::Invariant, &rule.name(), Self::NO_RESULT);
         }
-        for (model, consistency) in spec.checks.judged() {
+        for (model, consistency) in case.checks.judged() {
             list.require(PropertyKind::History, &history_name(model, consistency), Self::NO_RESULT);
         }
-        for goal in &spec.checks.goals {
+        for goal in &case.checks.goals {
             list.require(PropertyKind::Goal, &goal.name, Self::NO_RESULT);
         }
-        if spec.new_version.is_some() {
+        if case.new_version.is_some() {
             list.require(PropertyKind::NewVersion, NEW_VERSION_RUNS, Self::NO_RESULT);
         }
         list

@@ -64,12 +64,12 @@ type Slot = Arc<OnceLock<Option<Arc<Pilot>>>>;
 pub(crate) struct Pilots(Arc<Mutex<BTreeMap<String, Slot>>>);
 
 impl Pilots {
-    pub(crate) fn slot(&self, spec: &Case) -> Slot {
+    pub(crate) fn slot(&self, case: &Case) -> Slot {
         let mut slots = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if slots.len() == REMEMBERED {
             slots.clear();
         }
-        Arc::clone(slots.entry(format!("{spec:?}")).or_default())
+        Arc::clone(slots.entry(format!("{case:?}")).or_default())
     }
 }
 

@@ -34,13 +34,13 @@ impl Case {
     }
 }
 
-/// The faults that all versions of `spec` tolerate. `old` has its initial parameters.
-pub(crate) fn fault_model(old: &dyn Definition, spec: &Case) -> FaultModel {
-    let mut model = old.fault_model(spec.nodes);
-    if let Some(Ok(new)) = spec.upgraded().map(|spec| old.with(&spec.parameters))
-        && new.set_up(spec.nodes).is_ok()
+/// The faults that all versions of `case` tolerate. `old` has its initial parameters.
+pub(crate) fn fault_model(old: &dyn Definition, case: &Case) -> FaultModel {
+    let mut model = old.fault_model(case.nodes);
+    if let Some(Ok(new)) = case.upgraded().map(|case| old.with(&case.parameters))
+        && new.set_up(case.nodes).is_ok()
     {
-        let new = new.fault_model(spec.nodes);
+        let new = new.fault_model(case.nodes);
         model.families.retain(|family| new.families.contains(family));
         model.down_at_most = model.down_at_most.min(new.down_at_most);
         model.drift_ppb = model.drift_ppb.min(new.drift_ppb);
@@ -59,13 +59,13 @@ pub(crate) fn may_draw(definition: &dyn Definition, model: &FaultModel) -> bool 
 /// Refuses a new version that only the swarm could install, if the swarm may not.
 pub(crate) fn check_restarts(
     definition: &dyn Definition,
-    spec: &Case,
+    case: &Case,
     model: &FaultModel,
 ) -> Result<(), CaseError> {
-    if spec.swarm.is_none() || spec.new_version.is_none() || may_draw(definition, model) {
+    if case.swarm.is_none() || case.new_version.is_none() || may_draw(definition, model) {
         return Ok(());
     }
-    let mut items = spec.plan.items.iter().chain(&spec.interventions);
+    let mut items = case.plan.items.iter().chain(&case.interventions);
     if items.any(|item| item.action.version().is_some()) {
         return Ok(());
     }
@@ -77,8 +77,8 @@ pub(crate) fn check_restarts(
 }
 
 /// Refuses an upgrade in a case without a new version.
-pub(crate) fn check(spec: &Case, item: &PlanItem) -> Result<(), CaseError> {
-    if item.action.version().is_some() && spec.new_version.is_none() {
+pub(crate) fn check(case: &Case, item: &PlanItem) -> Result<(), CaseError> {
+    if item.action.version().is_some() && case.new_version.is_none() {
         return Err(CaseError(format!(
             "`{}` needs a new version: add `new_version` to the scenario, or `.upgrade_to` to the test",
             item.action.word()
@@ -87,34 +87,34 @@ pub(crate) fn check(spec: &Case, item: &PlanItem) -> Result<(), CaseError> {
     Ok(())
 }
 
-/// Gives `world` the new version of `spec`, if there is one, and returns its definition.
+/// Gives `world` the new version of `case`, if there is one, and returns its definition.
 pub(crate) fn set_up(
     old: &dyn Definition,
-    spec: &Case,
+    case: &Case,
     world: &mut World<AnyNode>,
 ) -> Result<Option<Arc<dyn Definition>>, CaseError> {
-    let Some(mut upgraded) = spec.upgraded() else {
-        return spec.plan.items.iter().try_for_each(|item| check(spec, item)).map(|()| None);
+    let Some(mut upgraded) = case.upgraded() else {
+        return case.plan.items.iter().try_for_each(|item| check(case, item)).map(|()| None);
     };
     let wrong = |problem: String| CaseError(format!("`new_version`: {problem}"));
     let mut new = old.with(&upgraded.parameters).map_err(wrong)?;
     if let Some(host) = new.host() {
         new = host.prepare(&mut upgraded).map_err(wrong)?;
-        if [spec, &upgraded].iter().any(|spec| spec.parameters[REAL_TIME] == true) {
+        if [case, &upgraded].iter().any(|case| case.parameters[REAL_TIME] == true) {
             return Err(wrong(String::from(
                 "a program that runs in real time cannot be upgraded; add `--turns` for Python or Node.js, or use a library in both versions",
             )));
         }
     }
-    let configs = new.set_up_upgraded(spec.nodes).map_err(wrong)?;
+    let configs = new.set_up_upgraded(case.nodes).map_err(wrong)?;
     let shape = |it: &dyn Definition| (it.parts(), it.groups(), it.host().and_then(Host::workload));
     if configs.len() != world.node_count() as usize || shape(old) != shape(&*new) {
         return Err(wrong("it must have the nodes and the workload of the old version".into()));
     }
-    let checked = old.monitors(spec.nodes).names();
-    let mut claimed = new.monitors(spec.nodes).names().into_iter();
+    let checked = old.monitors(case.nodes).names();
+    let mut claimed = new.monitors(case.nodes).names().into_iter();
     if let Some(name) = claimed.find(|name| !checked.contains(name))
-        && spec.checks.invariants.is_none()
+        && case.checks.invariants.is_none()
     {
         return Err(wrong(format!(
             "its invariant `{name}` cannot be checked, because the old version lacks it; list the others in `check.always`"

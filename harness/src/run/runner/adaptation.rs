@@ -17,15 +17,15 @@ const FURTHER_PILOTS: usize = 2;
 /// The case at the time scale that its seed draws. A case that is not adaptive stays as it is.
 pub(crate) fn adapted(
     definition: &dyn Definition,
-    spec: &Case,
+    case: &Case,
     limits: Limits,
 ) -> (Case, Option<Adaptation>) {
-    let mut fixed = spec.clone();
+    let mut fixed = case.clone();
     let Some(stated) = fixed.take_adaptation() else { return (fixed, None) };
     let Some(pilot) = pilot_at_own_scale(definition, &fixed, stated) else { return (fixed, None) };
     let scales = Scales::new(definition, &fixed, stated, &pilot);
     let outage = if limits == Limits::OfOwnScale { scales.shortest() } else { scales.draw() };
-    let mut scaled = scales.spec_with(outage);
+    let mut scaled = scales.case_with(outage);
     let mut time_after_goals = scales.time_after_goals(outage);
     if limits == Limits::Stated
         && let Some(limit) = scales.keep_stated_limits(&mut scaled)
@@ -35,13 +35,13 @@ pub(crate) fn adapted(
     (scaled, Some(Adaptation { pilot, time_after_goals }))
 }
 
-/// The longest timeout of the nodes, if the swarm of `spec` cannot outlast it.
-pub fn long_timeout(definition: &dyn Definition, spec: &Case) -> Option<LongTimeout> {
-    let definition = &*definition.with(&spec.parameters).ok()?;
-    let mut fixed = spec.clone();
+/// The longest timeout of the nodes, if the swarm of `case` cannot outlast it.
+pub fn long_timeout(definition: &dyn Definition, case: &Case) -> Option<LongTimeout> {
+    let definition = &*definition.with(&case.parameters).ok()?;
+    let mut fixed = case.clone();
     let stated = fixed.take_adaptation();
     let swarm = fixed.swarm.as_ref()?;
-    let families = definition.fault_model(spec.nodes).families;
+    let families = definition.fault_model(case.nodes).families;
     let occurs = |family| swarm.count(family) > 0 && families.contains(&family);
     if ![Family::Pause, Family::Partition, Family::Clog].into_iter().any(occurs) {
         return None;
@@ -61,18 +61,18 @@ pub fn long_timeout(definition: &dyn Definition, spec: &Case) -> Option<LongTime
 /// A pilot run that is long enough for the timeouts that it sees.
 fn pilot_at_own_scale(
     definition: &dyn Definition,
-    spec: &Case,
+    case: &Case,
     stated: Stated,
 ) -> Option<Arc<Pilot>> {
-    let mut pilot = Pilot::of(definition, spec)?;
-    let mut outage = spec.swarm.as_ref()?.outage;
+    let mut pilot = Pilot::of(definition, case)?;
+    let mut outage = case.swarm.as_ref()?.outage;
     for _ in 0..FURTHER_PILOTS {
-        let scales = Scales::new(definition, spec, stated, &pilot);
+        let scales = Scales::new(definition, case, stated, &pilot);
         if stated.length || scales.main().as_nanos() / 2 <= outage.as_nanos() {
             break;
         }
         outage = scales.main();
-        pilot = Pilot::of(definition, &scales.spec_with(outage))?;
+        pilot = Pilot::of(definition, &scales.case_with(outage))?;
     }
     Some(pilot)
 }

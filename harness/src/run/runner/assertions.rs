@@ -14,7 +14,7 @@ impl Runner {
     pub(super) fn review_assertions(&mut self) {
         let Some(reason) = self.why_assertions_do_not_apply() else { return };
         let names = self.monitors.assertions();
-        if self.spec.checks.invariants.is_some() || names.is_empty() {
+        if self.case.checks.invariants.is_some() || names.is_empty() {
             return;
         }
         self.disabled_assertions = Some(PropertyKind::Invariant.not_checked("Assertions", &reason));
@@ -22,7 +22,7 @@ impl Runner {
     }
 
     fn why_assertions_do_not_apply(&self) -> Option<String> {
-        if self.world.events() == 0 && !self.spec.bugs.is_empty() {
+        if self.world.events() == 0 && !self.case.bugs.is_empty() {
             return Some("they would stop a planted bug early".into());
         }
         let ledger = self.world.ledger();
@@ -32,7 +32,7 @@ impl Runner {
                     family.traits().group,
                     Some(Group::Amnesia | Group::Rot | Group::Byzantine)
                 )
-                && !self.definition.fault_model(self.spec.nodes).families.contains(family)
+                && !self.definition.fault_model(self.case.nodes).families.contains(family)
         };
         let family = Family::ALL.into_iter().find(is_outside)?;
         Some(format!("`{}` is outside the fault model", family.name()))

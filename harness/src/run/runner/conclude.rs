@@ -159,10 +159,10 @@ impl Runner {
         let definition = &*self.definition;
         let entries = &*self.administrative.for_checkers(self.world.history());
         let mut checks = vec![];
-        if let Some(model) = &self.spec.checks.linearizable {
+        if let Some(model) = &self.case.checks.linearizable {
             checks.push(("linearizable", (self.check_linearizable)(definition, model, entries)));
         }
-        if let Some(check) = &self.spec.checks.history {
+        if let Some(check) = &self.case.checks.history {
             checks
                 .push((check.asked(), history::kept(check, entries, definition.administrative())));
         }
@@ -199,7 +199,7 @@ impl Runner {
 
     /// If a trigger of the scenario never fired, it is unknown what the run would have shown.
     fn check_triggers_fired(&mut self) {
-        let plan = &self.spec.plan;
+        let plan = &self.case.plan;
         let swarm_items = plan.crash_limit.as_ref().map_or(0..0, |limit| limit.items.clone());
         for index in self.world.undone_items() {
             let item = &plan.items[index];
@@ -219,14 +219,14 @@ impl Runner {
             self.incomplete.push(format!("a `when` of the plan cannot be decided: {absence}"));
         }
         // A test declares no kinds of message, so only a run can show that its scenario has misspelt one.
-        if self.definition.test_case().is_some() && self.spec.swarm.is_none() {
+        if self.definition.test_case().is_some() && self.case.swarm.is_none() {
             self.incomplete.extend(self.misspelt_kind());
         }
     }
 
     fn misspelt_kind(&self) -> Option<String> {
         let sent: Vec<&str> = self.world.counters().messages().map(|(kind, _)| kind).collect();
-        self.spec.plan.items.iter().find_map(|item| {
+        self.case.plan.items.iter().find_map(|item| {
             let (Action::Hold(filter) | Action::Disturb(Disturbance { filter, .. })) = &item.action
             else {
                 return None;
@@ -244,7 +244,7 @@ impl Runner {
 
     /// All that the user has named, and none of it checked.
     pub(crate) fn empty_checklist(&self) -> Checklist {
-        let mut list = Checklist::of_case(&self.spec);
+        let mut list = Checklist::of_case(&self.case);
         // A protocol brings invariants that a scenario may have no use for. In a property test, the user has written each.
         if self.definition.is_property_test() {
             for name in self.monitors.names() {
@@ -294,10 +294,10 @@ impl Runner {
     /// and a goal shows what they have done.
     fn was_idle(&self) -> bool {
         // Clients without a workload wait for a person, as in free play. Nobody steps through a sweep.
-        let awaits_person = 0 < self.spec.clients.count && self.spec.swarm.is_none();
+        let awaits_person = 0 < self.case.clients.count && self.case.swarm.is_none();
         self.definition.base().is_some()
             && !awaits_person
-            && self.spec.checks.goals.is_empty()
+            && self.case.checks.goals.is_empty()
             && self.world.history().is_empty()
             && self.world.counters().total().sent == 0
     }
@@ -323,7 +323,7 @@ impl Runner {
 
     pub(super) fn report(&self, verdict: Verdict) -> Report {
         let world = &self.world;
-        let spec = &self.spec;
+        let case = &self.case;
         let mut invariants = BTreeMap::new();
         for (index, name) in self.monitors.names().into_iter().enumerate() {
             invariants.insert(name.to_string(), !self.violated.contains_key(&index));
@@ -335,12 +335,12 @@ impl Runner {
             probes.insert(property.name.clone(), u64::from(property.was_true));
         }
         let mut report = Report {
-            scenario: spec.scenario.clone(),
-            seed: spec.seed,
+            scenario: case.scenario.clone(),
+            seed: case.seed,
             verdict,
-            expected: spec.expect,
-            as_expected: verdict == spec.expect,
-            token: spec.token.clone(),
+            expected: case.expect,
+            as_expected: verdict == case.expect,
+            token: case.token.clone(),
             digest: world.digest().to_string(),
             events: world.events(),
             messages: world.counters().total().sent,
@@ -354,7 +354,7 @@ impl Runner {
             message_kinds: report::message_kinds(world.counters()),
         };
         if let Some(failure) = &mut report.violation {
-            failure.facts.extend(upgrade::fact(world, spec.nodes));
+            failure.facts.extend(upgrade::fact(world, case.nodes));
         }
         if let Some((host, hosted)) = self.definition.host().zip(self.hosted.as_ref()) {
             host.amend(world, &hosted.observed, &mut report);

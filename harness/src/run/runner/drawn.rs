@@ -10,7 +10,7 @@ use crate::run::spec::case::{Case, CaseError, DrawnSwarm, RunOptions};
 pub(super) struct Drawn {
     /// The protocol with the drawn parameters.
     pub definition: Arc<dyn Definition>,
-    pub spec: Case,
+    pub case: Case,
     pub swarm: DrawnSwarm,
 }
 
@@ -23,13 +23,13 @@ pub(super) fn draw(
         CaseError(format!("the parameters of `{}`: {error}", definition.name()))
     })?;
     if let Some(swarm) = stated.swarm.as_ref().and_then(|swarm| swarm.drawn) {
-        return Ok(Drawn { definition, spec: stated.clone(), swarm });
+        return Ok(Drawn { definition, case: stated.clone(), swarm });
     }
-    let (spec, adaptation) = adaptation::adapted(&*definition, stated, attempt.limits());
+    let (case, adaptation) = adaptation::adapted(&*definition, stated, attempt.limits());
     let pilot = adaptation.as_ref().map(|adaptation| &*adaptation.pilot);
-    let (definition, spec) = setup::draw_spec(definition, spec, pilot, attempt)?;
+    let (definition, case) = setup::draw_case(definition, case, pilot, attempt)?;
     let time_after_goals = adaptation.and_then(|adaptation| adaptation.time_after_goals);
-    Ok(Drawn { definition, spec, swarm: DrawnSwarm { time_after_goals } })
+    Ok(Drawn { definition, case, swarm: DrawnSwarm { time_after_goals } })
 }
 
 /// The case with the same run as `case`, whose swarm has nothing left to draw.
@@ -41,8 +41,8 @@ pub fn drawn_case(definition: &dyn Definition, case: &Case) -> Result<Case, Case
     let first = Runner::attempt(definition, &stated, &options, Attempt::First)?;
     let attempt = first.choose_attempt(definition, &stated, &options)?;
     let mut drawn = draw(definition, &stated, attempt)?;
-    if let Some(swarm) = &mut drawn.spec.swarm {
+    if let Some(swarm) = &mut drawn.case.swarm {
         swarm.drawn = Some(drawn.swarm);
     }
-    Ok(drawn.spec.clone())
+    Ok(drawn.case)
 }

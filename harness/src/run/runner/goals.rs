@@ -62,12 +62,12 @@ impl GoalState {
     /// The initial state. A goal counts from the start of the run, unless it waits for an item of the plan.
     pub(super) fn new(
         definition: &dyn Definition,
-        spec: &Case,
+        case: &Case,
         goal: &Goal,
     ) -> Result<Self, CaseError> {
         let mut watch: Option<Box<dyn Watch>> = None;
-        if let Some(fields) = spec.checks.converging(&goal.name) {
-            watch = Some(Box::new(Convergence::new(fields, spec)));
+        if let Some(fields) = case.checks.converging(&goal.name) {
+            watch = Some(Box::new(Convergence::new(fields, case)));
         } else if goal.when.is_none() {
             let Some(closure) = definition.watch(&goal.name) else {
                 return Err(CaseError(format!(
@@ -76,7 +76,7 @@ impl GoalState {
                     definition.name()
                 )));
             };
-            watch.insert(closure).begin(spec);
+            watch.insert(closure).begin(case);
         }
         Ok(Self {
             occurrences: Occurrences::default(),
@@ -85,7 +85,7 @@ impl GoalState {
             first_event: 0,
             reached: None,
             true_at_start: None,
-            lasting: spec.checks.lasting(&goal.name),
+            lasting: case.checks.lasting(&goal.name),
             has_recurred: false,
             undecided: None,
             fields: Sightings::of(&goal.when),
@@ -300,7 +300,7 @@ impl Runner {
                 goal.fields.observe(&self.world);
             }
         }
-        if !self.spec.checks.converging.is_empty() {
+        if !self.case.checks.converging.is_empty() {
             self.restart_convergence_at_fault();
         }
         self.update_plain_goals();
@@ -314,12 +314,12 @@ impl Runner {
 
     /// Moves the end of the case forward, so that a shrunk or saved run ends there too.
     fn end_early(&mut self) {
-        let Some((time, swarm)) = self.time_after_goals.take().zip(self.spec.swarm.as_ref()) else {
+        let Some((time, swarm)) = self.time_after_goals.take().zip(self.case.swarm.as_ref()) else {
             return;
         };
         let end = self.world.now().max(swarm.until).saturating_add(time);
-        if end < self.spec.stop_at {
-            Arc::make_mut(&mut self.spec).stop_at = end;
+        if end < self.case.stop_at {
+            Arc::make_mut(&mut self.case).stop_at = end;
         }
     }
 
@@ -327,12 +327,12 @@ impl Runner {
     fn restart_convergence_at_fault(&mut self) {
         let event = &self.world.last().event;
         let is_fault = matches!(event, Event::Action(outcome) if begins_or_ends_fault(outcome));
-        for (state, goal) in self.goals.iter_mut().zip(&self.spec.checks.goals) {
+        for (state, goal) in self.goals.iter_mut().zip(&self.case.checks.goals) {
             let is_first_start = goal.after.is_none() && matches!(event, Event::Start { .. });
             let counts = state.since.is_some() && state.lasting.is_none();
             if (is_fault || is_first_start)
                 && counts
-                && self.spec.checks.converging(&goal.name).is_some()
+                && self.case.checks.converging(&goal.name).is_some()
             {
                 state.restart_convergence(goal, &self.world);
             }
@@ -341,13 +341,13 @@ impl Runner {
 
     fn update_plain_goals(&mut self) {
         let world = &self.world;
-        let item = awaited_item(world, &self.spec);
+        let item = awaited_item(world, &self.case);
         // During most of a run, each goal has either not started or is already reached.
         let is_open = |state: &GoalState| state.since.is_some() && state.reached.is_none();
         if item.is_none() && !self.goals.iter().any(is_open) {
             return;
         }
-        for (state, goal) in self.goals.iter_mut().zip(&self.spec.checks.goals) {
+        for (state, goal) in self.goals.iter_mut().zip(&self.case.checks.goals) {
             if state.since.is_none() && item.is_some() && goal.after.as_deref() == item {
                 state.start(world);
                 // The event that starts a goal cannot also be the one that it waits for. But a condition on the state can
@@ -382,7 +382,7 @@ impl Runner {
     fn update_lasting_goals(&mut self) {
         // All goals are updated, so that the report is right about each. The first one that fails ends the run.
         let mut first_missed = None;
-        for (state, goal) in self.goals.iter_mut().zip(&self.spec.checks.goals) {
+        for (state, goal) in self.goals.iter_mut().zip(&self.case.checks.goals) {
             if let Some(reason) = state.update_lasting(goal, &self.world) {
                 first_missed.get_or_insert((goal.name.clone(), reason));
             }
@@ -403,7 +403,7 @@ impl Runner {
     /// Starts the goals that wait for the item with this name. A search calls it, because it acts without a plan.
     pub(crate) fn start_goals(&mut self, item: &str) {
         let world = &self.world;
-        for (state, goal) in self.goals.iter_mut().zip(&self.spec.checks.goals) {
+        for (state, goal) in self.goals.iter_mut().zip(&self.case.checks.goals) {
             if goal.after.as_deref() != Some(item) {
                 continue;
             }
@@ -428,7 +428,7 @@ impl Runner {
 
     /// The names of the goals that are reached. One that must recur has done so.
     pub(crate) fn reached_goals(&self) -> impl Iterator<Item = &str> {
-        let goals = self.goals.iter().zip(&self.spec.checks.goals);
+        let goals = self.goals.iter().zip(&self.case.checks.goals);
         let reached =
             goals.filter(|(state, _)| state.reached_at().is_some() && !state.must_yet_recur());
         reached.map(|(_, goal)| goal.name.as_str())
@@ -439,8 +439,8 @@ impl Runner {
         if self.are_goals_excused() {
             return;
         }
-        for (state, goal) in self.goals.iter_mut().zip(&self.spec.checks.goals) {
-            if let Some(reason) = state.missed_deadline(goal, self.spec.stop_at) {
+        for (state, goal) in self.goals.iter_mut().zip(&self.case.checks.goals) {
+            if let Some(reason) = state.missed_deadline(goal, self.case.stop_at) {
                 state.reached = None;
                 let missed = self.missed_goal(&goal.name, reason);
                 self.failure = Some(missed);
@@ -454,11 +454,11 @@ impl Runner {
         if self.are_goals_excused() {
             return;
         }
-        let mut goals = self.goals.iter().zip(&self.spec.checks.goals);
+        let mut goals = self.goals.iter().zip(&self.case.checks.goals);
         if let Some((state, goal)) =
             goals.find(|(state, _)| state.reached_at().is_none() && state.why_undecided().is_none())
         {
-            let reason = state.why_not_reached(goal, self.spec.stop_at);
+            let reason = state.why_not_reached(goal, self.case.stop_at);
             let missed = self.missed_goal(&goal.name, reason);
             self.failure = Some(missed);
         }
@@ -471,7 +471,7 @@ impl Runner {
         let mut culprits = vec![];
         let mut of_lateness = vec![];
         let mut has_come_true = false;
-        let mut goals = self.goals.iter().zip(&self.spec.checks.goals);
+        let mut goals = self.goals.iter().zip(&self.case.checks.goals);
         if let Some((state, goal)) =
             goals.find(|(state, goal)| goal.name == name && state.reached_at().is_none())
             && let Some(since) = state.since
@@ -516,7 +516,7 @@ impl Runner {
 
     /// The longest time that a goal with a limit has taken after the random faults. `None` if the run has reached no such goal.
     pub(crate) fn slowest_recovery(&self) -> Option<Recovery> {
-        let goals = self.goals.iter().zip(&self.spec.checks.goals);
+        let goals = self.goals.iter().zip(&self.case.checks.goals);
         let limited = goals.filter(|(_, goal)| follows_faults(goal) && goal.within.is_some());
         let times = limited
             .filter_map(|(state, goal)| Some((state.time_taken(self.world.now())?, &goal.name)));
@@ -530,19 +530,19 @@ impl Runner {
                 name: goal.name.clone(),
                 reached_at_event: reached.map(|(event, _)| event),
                 reached_at_ns: reached.map(|(_, time)| time.as_nanos()),
-                reason: reached.is_none().then(|| state.why_not_reached(goal, self.spec.stop_at)),
+                reason: reached.is_none().then(|| state.why_not_reached(goal, self.case.stop_at)),
             }
         };
-        self.goals.iter().zip(&self.spec.checks.goals).map(report).collect()
+        self.goals.iter().zip(&self.case.checks.goals).map(report).collect()
     }
 }
 
 /// The name of the plan's item that the last event has completed, if a goal waits for it.
-fn awaited_item<'a>(world: &World<AnyNode>, spec: &'a Case) -> Option<&'a str> {
+fn awaited_item<'a>(world: &World<AnyNode>, case: &'a Case) -> Option<&'a str> {
     let Event::Action(outcome) = &world.last().event else { return None };
     let index = outcome.item?;
-    let name = spec.plan.items[index].name.as_deref()?;
-    let is_awaited = spec.checks.goals.iter().any(|goal| goal.after.as_deref() == Some(name));
+    let name = case.plan.items[index].name.as_deref()?;
+    let is_awaited = case.checks.goals.iter().any(|goal| goal.after.as_deref() == Some(name));
     (is_awaited && !world.undone_items().contains(&index)).then_some(name)
 }
 

@@ -42,10 +42,10 @@ impl Runner {
 
     /// Whether the case ignores this violated rule of `property`. If so, the violation is recorded.
     pub(super) fn ignore(&mut self, rule: &str, property: &str) -> bool {
-        if !self.spec.checks.ignores(rule) {
+        if !self.case.checks.ignores(rule) {
             return false;
         }
-        let is_guess = self.spec.checks.is_guess(rule);
+        let is_guess = self.case.checks.is_guess(rule);
         let ignored = Ignored { rule: rule.into(), property: property.into(), is_guess };
         if !self.ignored.contains(&ignored) {
             self.ignored.push(ignored);
@@ -58,7 +58,7 @@ impl Runner {
         &mut self,
         mut violations: Vec<(usize, Violation)>,
     ) -> Vec<(usize, Violation)> {
-        if violations.is_empty() || self.spec.checks.ignored.is_empty() {
+        if violations.is_empty() || self.case.checks.ignored.is_empty() {
             return violations;
         }
         let names = self.monitors.names();
@@ -99,7 +99,7 @@ impl Runner {
         let property = self.history_names().nth(index).unwrap_or_default();
         if self.ignore(&failure.rule, &property) {
             *judgement =
-                Judgement::Unknown(reason(&failure.rule, self.spec.checks.is_guess(&failure.rule)));
+                Judgement::Unknown(reason(&failure.rule, self.case.checks.is_guess(&failure.rule)));
         }
     }
 }

@@ -95,7 +95,7 @@ pub struct Runner {
     definition: Arc<dyn Definition>,
     /// The definition that upgrades install.
     new_version: Option<Arc<dyn Definition>>,
-    spec: Arc<Case>,
+    case: Arc<Case>,
     administrative: Kinds,
     world: World<AnyNode>,
     /// Present if the nodes are programs outside of the simulator.
@@ -151,14 +151,14 @@ pub struct Runner {
 }
 
 orrery_sim::clone_by_fields! {
-    Runner: definition new_version spec administrative world hosted is_driven gauge monitors stretch membership conformance oracles
+    Runner: definition new_version case administrative world hosted is_driven gauge monitors stretch membership conformance oracles
     goals trigger_fields time_after_goals allowances sometimes upgrades online check_linearizable notes last_note last_fault
     transitions outages backlog failure violated ignored disabled_assertions incomplete has_ended has_panicked
     properties checklist
 }
 
 impl Runner {
-    /// Prepares one attempt at the run of `spec`, and draws its swarm. [`new`](Self::new) prepares the attempt that counts.
+    /// Prepares one attempt at the run of `case`, and draws its swarm. [`new`](Self::new) prepares the attempt that counts.
     pub(crate) fn attempt(
         definition: &dyn Definition,
         stated: &Case,
@@ -166,46 +166,46 @@ impl Runner {
         attempt: Attempt,
     ) -> Result<Self, CaseError> {
         // The engine draws no faults. They become items of the plan here, so that they can be shown, saved and shrunk.
-        let Drawn { definition, spec, swarm } = drawn::draw(definition, stated, attempt)?;
-        let (definition, spec) = setup::complete_plan(definition, spec)?;
+        let Drawn { definition, case, swarm } = drawn::draw(definition, stated, attempt)?;
+        let (definition, case) = setup::complete_plan(definition, case)?;
         let allowances =
-            if attempt == Attempt::First { Allowances::of(stated, &spec) } else { None };
-        let mut world = setup::world(&*definition, &spec, options)?;
+            if attempt == Attempt::First { Allowances::of(stated, &case) } else { None };
+        let mut world = setup::world(&*definition, &case, options)?;
 
-        let conformance = setup::conformance(&*definition, &spec)?;
+        let conformance = setup::conformance(&*definition, &case)?;
         let oracles =
-            || Box::new(Oracles::new(world.node_count(), spec.checks.harmless_suspects.clone()));
-        let oracles = spec.checks.has_oracles.then(oracles);
-        let goals = spec.checks.goals.iter().map(|goal| GoalState::new(&*definition, &spec, goal));
+            || Box::new(Oracles::new(world.node_count(), case.checks.harmless_suspects.clone()));
+        let oracles = case.checks.has_oracles.then(oracles);
+        let goals = case.checks.goals.iter().map(|goal| GoalState::new(&*definition, &case, goal));
         let goals = goals.collect::<Result<_, _>>()?;
         // A name without a closure is a probe, which the engine counts.
-        let sometimes = spec.checks.sometimes.iter().filter_map(|name| {
+        let sometimes = case.checks.sometimes.iter().filter_map(|name| {
             let watch = definition.watch(name)?;
             Some(Sometimes { name: name.clone(), watch, was_true: false })
         });
-        let new_version = upgrade::set_up(&*definition, &spec, &mut world)?;
-        state_checks::validate_goals(&spec, &world)?;
+        let new_version = upgrade::set_up(&*definition, &case, &mut world)?;
+        state_checks::validate_goals(&case, &world)?;
         never::validate_goals_and_triggers(&*definition, stated, &world)?;
         let mut runner = Self {
-            administrative: Kinds::of(&*definition, &spec)?,
-            upgrades: new_version.is_some().then(|| Box::new(Upgrades::new(spec.nodes))),
+            administrative: Kinds::of(&*definition, &case)?,
+            upgrades: new_version.is_some().then(|| Box::new(Upgrades::new(case.nodes))),
             new_version,
             goals,
             trigger_fields: Sightings::of(never::triggers(stated)).only_negated(),
             time_after_goals: swarm.time_after_goals,
             allowances: allowances.map(Arc::new),
             sometimes: sometimes.collect(),
-            monitors: setup::monitors(&*definition, &spec)?,
+            monitors: setup::monitors(&*definition, &case)?,
             stretch: Stretch::FIRST,
-            membership: definition.membership(spec.nodes),
+            membership: definition.membership(case.nodes),
             conformance: conformance.map(OptionalCheck::new),
             oracles: oracles.map(OptionalCheck::new),
             hosted: definition
                 .host()
-                .map(|host| Hosted::new(host.begin(&spec, &mut world), options.check_purity)),
-            backlog: Backlog::of(spec.nodes).map(Box::new),
+                .map(|host| Hosted::new(host.begin(&case, &mut world), options.check_purity)),
+            backlog: Backlog::of(case.nodes).map(Box::new),
             definition,
-            spec: Arc::new(spec),
+            case: Arc::new(case),
             world,
             is_driven: false,
             gauge: options.gauge.clone(),
@@ -227,11 +227,11 @@ impl Runner {
             checklist: Checklist::default(),
         };
         runner.monitors =
-            state_checks::add(runner.monitors, &runner.spec, &runner.world, &runner.definition)?;
+            state_checks::add(runner.monitors, &runner.case, &runner.world, &runner.definition)?;
         runner.monitors =
-            never::add(runner.monitors, &*runner.definition, &runner.spec, &runner.world)?;
+            never::add(runner.monitors, &*runner.definition, &runner.case, &runner.world)?;
         runner.review_assertions();
-        if runner.spec.checks.ignores(report::LINEARIZABILITY) {
+        if runner.case.checks.ignores(report::LINEARIZABILITY) {
             runner.skip_explanation();
         }
         Ok(runner)
@@ -243,12 +243,12 @@ impl Runner {
             return false;
         }
         // Simulated time alone does not bound a run: nodes can exchange ever more messages in ever less time.
-        if self.world.budgeted_events() >= self.spec.event_budget {
+        if self.world.budgeted_events() >= self.case.event_budget {
             self.cut_short(self.spent_budget());
             return false;
         }
         if let Some(backlog) = &mut self.backlog
-            && let Some(reason) = backlog.after_event(&self.world, self.spec.event_budget)
+            && let Some(reason) = backlog.after_event(&self.world, self.case.event_budget)
         {
             self.cut_short(reason);
             return false;
@@ -257,7 +257,7 @@ impl Runner {
         if let Some(gauge) = &self.gauge
             && events.is_multiple_of(Gauge::INTERVAL)
         {
-            gauge.update(Position { now: self.world.now(), end: self.spec.stop_at, events });
+            gauge.update(Position { now: self.world.now(), end: self.case.stop_at, events });
         }
         if events >= self.stretch.end {
             self.look_ahead();
@@ -287,9 +287,9 @@ impl Runner {
     fn spent_budget(&self) -> String {
         /// The time between two events of a busy node.
         const BUSY: Duration = Duration::from_millis(1);
-        let budget = self.spec.event_budget;
+        let budget = self.case.event_budget;
         let now = self.world.now();
-        let if_busy = (now.as_nanos() / BUSY.as_nanos()).saturating_mul(self.spec.nodes.into());
+        let if_busy = (now.as_nanos() / BUSY.as_nanos()).saturating_mul(self.case.nodes.into());
         let advice = if budget > if_busy {
             "a node may be running away; raise `event_budget` if not"
         } else {
@@ -303,14 +303,14 @@ impl Runner {
     fn next_event(&mut self) -> Result<bool, String> {
         // Programs in real time produce output between events, and their host may end the run with its last operation.
         if let Some(hosted) = &mut self.hosted
-            && !hosted.between_events(&*self.definition, &self.spec, &mut self.world)?
+            && !hosted.between_events(&*self.definition, &self.case, &mut self.world)?
         {
             return Ok(false);
         }
         if self.flaps_for_ever() {
             return Ok(false);
         }
-        let step = self.world.step(self.spec.stop_at).map_err(|error| error.to_string())?;
+        let step = self.world.step(self.case.stop_at).map_err(|error| error.to_string())?;
         Ok(step.is_some())
     }
 
@@ -318,12 +318,12 @@ impl Runner {
     #[inline]
     fn flaps_for_ever(&self) -> bool {
         const DISTANT: Duration = Duration::from_secs(3_600);
-        let end = self.spec.stop_at;
+        let end = self.case.stop_at;
         let is_ahead = |item: &PlanItem| item.behind() >= Some(self.world.last().number);
         self.world.only_flaps_until(end)
             && !self.is_driven
             && end.since(self.world.now()) > DISTANT
-            && !self.spec.plan.items.iter().any(is_ahead)
+            && !self.case.plan.items.iter().any(is_ahead)
     }
 
     /// Runs to the end and returns the report.
@@ -376,11 +376,11 @@ impl Runner {
 
     /// The case, with its swarm drawn.
     pub fn case(&self) -> &Case {
-        &self.spec
+        &self.case
     }
 
-    fn spec_mut(&mut self) -> &mut Case {
-        Arc::make_mut(&mut self.spec)
+    fn case_mut(&mut self) -> &mut Case {
+        Arc::make_mut(&mut self.case)
     }
 
     pub(crate) fn remarks(&self) -> Vec<String> {
@@ -407,11 +407,11 @@ impl Runner {
 
     /// Whether a majority of the members is up and in the core. `None` if the case does not say who they are.
     fn has_majority(&self) -> Option<bool> {
-        let fields = &self.spec.checks.administration.members;
+        let fields = &self.case.checks.administration.members;
         if fields.is_empty() {
             return None;
         }
-        let outside = &swarm::outside(&self.spec);
+        let outside = &swarm::outside(&self.case);
         Some(Cluster { world: &self.world, fields, outside }.has_majority())
     }
 
@@ -444,7 +444,7 @@ impl Runner {
     pub(crate) fn drop_goals(&mut self) {
         if !self.goals.is_empty() {
             self.goals.clear();
-            self.spec_mut().checks.goals.clear();
+            self.case_mut().checks.goals.clear();
         }
     }
 
@@ -477,7 +477,7 @@ impl Runner {
 
     /// The interventions in its plan.
     pub fn interventions(&self) -> &[PlanItem] {
-        &self.spec.interventions
+        &self.case.interventions
     }
 
     /// Adds the interventions that the plan does not have yet: those after the first ones of `interventions`, which it
@@ -486,7 +486,7 @@ impl Runner {
     /// # Errors
     /// If one of them refers to something that does not exist, or lies in the past.
     pub fn intervene(&mut self, interventions: &[PlanItem]) -> Result<(), CaseError> {
-        let known = self.spec.interventions.len();
+        let known = self.case.interventions.len();
         interventions.iter().skip(known).try_for_each(|item| self.add_item(item.clone()))
     }
 
@@ -503,12 +503,12 @@ impl Runner {
     /// Adds one intervention.
     pub(crate) fn add_item(&mut self, item: PlanItem) -> Result<(), CaseError> {
         self.stop_deferring();
-        upgrade::check(&self.spec, &item)?;
+        upgrade::check(&self.case, &item)?;
         let typed = typed_item(&*self.definition, &item)?;
         self.world.add_item(typed).map_err(|error| CaseError(error.to_string()))?;
-        let spec = self.spec_mut();
-        spec.plan.items.push(item.clone());
-        spec.interventions.push(item);
+        let case = self.case_mut();
+        case.plan.items.push(item.clone());
+        case.interventions.push(item);
         Ok(())
     }
 

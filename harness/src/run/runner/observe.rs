@@ -76,7 +76,7 @@ impl Runner {
         }
 
         // One check of the history at the end is cheaper. But only a check after each event stops at the wrong response.
-        if self.spec.checks.at_once && !self.spec.checks.ignores(LINEARIZABILITY) {
+        if self.case.checks.at_once && !self.case.checks.ignores(LINEARIZABILITY) {
             self.check_linearizability_online();
         }
         // This replaces any other failure, which a node that is not deterministic could not repeat.
@@ -131,7 +131,7 @@ impl Runner {
     }
 
     fn check_linearizability_online(&mut self) {
-        let Some(model) = &self.spec.checks.linearizable else { return };
+        let Some(model) = &self.case.checks.linearizable else { return };
         if let Some(failure) = self.online.check_new_entries(
             self.check_linearizable,
             &*self.definition,

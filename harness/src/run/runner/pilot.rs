@@ -38,28 +38,28 @@ const ENTRIES: usize = 8;
 
 impl Pilot {
     /// The pilot of a case with a swarm. `None` if the case cannot be run, or if its nodes bring their own clock or faults.
-    pub(super) fn of(definition: &dyn Definition, spec: &Case) -> Option<Arc<Self>> {
-        let calm_until = spec.swarm.as_ref()?.until;
-        let spec = without_faults(spec, calm_until);
-        let slot = definition.test_settings().pilots.slot(&spec);
-        slot.get_or_init(|| Self::run(definition, &spec, calm_until).map(Arc::new)).clone()
+    pub(super) fn of(definition: &dyn Definition, case: &Case) -> Option<Arc<Self>> {
+        let calm_until = case.swarm.as_ref()?.until;
+        let case = without_faults(case, calm_until);
+        let slot = definition.test_settings().pilots.slot(&case);
+        slot.get_or_init(|| Self::run(definition, &case, calm_until).map(Arc::new)).clone()
     }
 
-    fn run(definition: &dyn Definition, spec: &Case, calm_until: SimTime) -> Option<Self> {
+    fn run(definition: &dyn Definition, case: &Case, calm_until: SimTime) -> Option<Self> {
         let kind = definition.node_kind();
         let is_real_time = match definition.host() {
-            Some(host) => host.hosting(spec).ok()?.is_real_time,
+            Some(host) => host.hosting(case).ok()?.is_real_time,
             None => false,
         };
         if is_real_time || kind.has_own_tester() {
             return None;
         }
-        let mut runner = Runner::new(definition, spec, &RunOptions::default()).ok()?;
+        let mut runner = Runner::new(definition, case, &RunOptions::default()).ok()?;
         runner.trace_effects();
         let is_slow = kind.has_slow_events() || kind.has_kernel();
         let events = if is_slow { EVENTS_OF_PROGRAMS } else { EVENTS };
         let mut observer =
-            Observer { nodes: spec.nodes, has_kernel: kind.has_kernel(), ..Observer::default() };
+            Observer { nodes: case.nodes, has_kernel: kind.has_kernel(), ..Observer::default() };
 
         let is_calm = |world: &World<AnyNode>| {
             world.events() < events && world.next_time().is_some_and(|next| next < calm_until)
@@ -73,7 +73,7 @@ impl Pilot {
         observer.pilot.calm = if is_complete { calm_until } else { start }.since(SimTime::ZERO);
         observer.pilot.invoked = world.counters().invoked;
 
-        for id in NodeId::all(spec.nodes) {
+        for id in NodeId::all(case.nodes) {
             observer.add_state(world, id);
         }
         let last_event = world.events() + events;
@@ -103,11 +103,11 @@ impl Pilot {
 }
 
 /// The case of a pilot. It is the same for all seeds with one number of nodes, and with or without planted bugs.
-fn without_faults(spec: &Case, calm_until: SimTime) -> Case {
+fn without_faults(case: &Case, calm_until: SimTime) -> Case {
     let end = SimTime::from_nanos(calm_until.as_nanos().saturating_mul(SILENCE));
     let mut pilot = Case {
         seed: 0,
-        nodes: spec.drawn_nodes(),
+        nodes: case.drawn_nodes(),
         bugs: vec![],
         // A test draws its links only for a case with a swarm.
         swarm: Some(Swarm::new(SimTime::ZERO, end)),
@@ -117,19 +117,19 @@ fn without_faults(spec: &Case, calm_until: SimTime) -> Case {
         checks: Checks::none(),
         narration: vec![],
         token: String::new(),
-        ..spec.clone().with_plan_only()
+        ..case.clone().with_plan_only()
     };
-    pilot.clients.until = spec.clients.until.min(calm_until);
+    pilot.clients.until = case.clients.until.min(calm_until);
     pilot
 }
 
 /// Further operations of each client's workload, as a plan has them.
-fn operations(definition: &dyn Definition, spec: &Case) -> Vec<Vec<Json>> {
-    let workload = spec.clients.workload.as_ref();
+fn operations(definition: &dyn Definition, case: &Case) -> Vec<Vec<Json>> {
+    let workload = case.clients.workload.as_ref();
     let Some(Ok(generator)) = workload.map(|workload| definition.generator(workload)) else {
         return vec![];
     };
-    let randomness = Randomness::new(spec.seed);
+    let randomness = Randomness::new(case.seed);
     let of_client = |client: u32| {
         let stream = StreamId::new(Domain::Workload, client, 0);
         let generate = |number| {
@@ -139,7 +139,7 @@ fn operations(definition: &dyn Definition, spec: &Case) -> Vec<Vec<Json>> {
         };
         (FIRST_OPERATION..FIRST_OPERATION + OPERATIONS).filter_map(generate).collect()
     };
-    (1..=spec.clients.count.min(CLIENTS)).map(of_client).collect()
+    (1..=case.clients.count.min(CLIENTS)).map(of_client).collect()
 }
 
 /// Something that a node can do.

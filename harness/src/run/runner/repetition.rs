@@ -69,34 +69,34 @@ pub(super) fn lacks_operation(stated: &Case, drawn: &Case) -> bool {
 }
 
 impl Runner {
-    /// Prepares the run of `spec`, and draws its swarm. It may have to make a first attempt, to know which one counts.
+    /// Prepares the run of `case`, and draws its swarm. It may have to make a first attempt, to know which one counts.
     ///
     /// # Errors
     /// If the case cannot be run: a message that says what is wrong and how to correct it.
     pub fn new(
         definition: &dyn Definition,
-        spec: &Case,
+        case: &Case,
         options: &RunOptions,
     ) -> Result<Self, CaseError> {
-        let first = Self::attempt(definition, spec, options, Attempt::First)?;
-        match first.choose_attempt(definition, spec, options)? {
+        let first = Self::attempt(definition, case, options, Attempt::First)?;
+        match first.choose_attempt(definition, case, options)? {
             Attempt::First => Ok(first),
-            second @ Attempt::Second(_) => Self::attempt(definition, spec, options, second),
+            second @ Attempt::Second(_) => Self::attempt(definition, case, options, second),
         }
     }
 
-    /// The attempt at `spec` that counts. This runner is the first attempt, before its first event.
+    /// The attempt at `case` that counts. This runner is the first attempt, before its first event.
     pub(super) fn choose_attempt(
         &self,
         definition: &dyn Definition,
-        spec: &Case,
+        case: &Case,
         options: &RunOptions,
     ) -> Result<Attempt, CaseError> {
         if self.allowances.is_none() || self.is_in_real_time() {
             return Ok(Attempt::First);
         }
         // An intervention must not change the events before it, so it has no say in the choice.
-        let undisturbed = Case { interventions: vec![], only_interventions: false, ..spec.clone() };
+        let undisturbed = Case { interventions: vec![], only_interventions: false, ..case.clone() };
         // The display of progress leaves this trial out.
         let options = &RunOptions { gauge: None, ..options.clone() };
         let mut trial = Self::attempt(definition, &undisturbed, options, Attempt::First)?;
@@ -104,34 +104,34 @@ impl Runner {
         trial.attempt_that_counts(definition, &undisturbed, options)
     }
 
-    /// The run of `spec` at its end, before it is concluded. Unlike [`new`](Self::new), it makes most runs only once.
+    /// The run of `case` at its end, before it is concluded. Unlike [`new`](Self::new), it makes most runs only once.
     pub(crate) fn at_end(
         definition: &dyn Definition,
-        spec: &Case,
+        case: &Case,
         options: &RunOptions,
     ) -> Result<Self, CaseError> {
-        if !spec.interventions.is_empty() || spec.only_interventions {
-            let mut counted = Self::new(definition, spec, options)?;
+        if !case.interventions.is_empty() || case.only_interventions {
+            let mut counted = Self::new(definition, case, options)?;
             counted.run_to_end();
             return Ok(counted);
         }
-        let mut first = Self::attempt(definition, spec, options, Attempt::First)?;
+        let mut first = Self::attempt(definition, case, options, Attempt::First)?;
         first.run_to_end();
-        first.into_counted(definition, spec, options)
+        first.into_counted(definition, case, options)
     }
 
-    /// Takes the ended first attempt at `spec`, and returns the one that counts, also at its end.
+    /// Takes the ended first attempt at `case`, and returns the one that counts, also at its end.
     pub(crate) fn into_counted(
         self,
         definition: &dyn Definition,
-        spec: &Case,
+        case: &Case,
         options: &RunOptions,
     ) -> Result<Self, CaseError> {
         if self.second_attempt().is_none() || self.is_in_real_time() {
             return Ok(self);
         }
-        let attempt = self.attempt_that_counts(definition, spec, options)?;
-        let mut counted = Self::attempt(definition, spec, options, attempt)?;
+        let attempt = self.attempt_that_counts(definition, case, options)?;
+        let mut counted = Self::attempt(definition, case, options, attempt)?;
         counted.run_to_end();
         Ok(counted)
     }
@@ -146,7 +146,7 @@ impl Runner {
         let mut goals =
             self.goals.iter().zip(&stated.goals).filter(|(_, goal)| follows_faults(goal));
         goals.any(|(state, goal)| {
-            goal.within.is_some_and(|limit| state.time_taken(self.spec.stop_at) > Some(limit))
+            goal.within.is_some_and(|limit| state.time_taken(self.case.stop_at) > Some(limit))
         })
     }
 
@@ -166,9 +166,9 @@ impl Runner {
             return None;
         }
         // A goal that must stay true can fail early, and end the run. The other goals are then judged as if no time had passed.
-        let end = if is_whole { self.spec.stop_at } else { SimTime::ZERO };
+        let end = if is_whole { self.case.stop_at } else { SimTime::ZERO };
         let mut limits = None;
-        let goals = self.goals.iter().zip(&self.spec.checks.goals);
+        let goals = self.goals.iter().zip(&self.case.checks.goals);
         for ((state, goal), stated_limit) in goals.zip(&allowances.stated_limits) {
             let is_missed = match &self.failure {
                 Some(failure) => failure.rule == goal.name,
@@ -189,11 +189,11 @@ impl Runner {
         limits.map(Attempt::Second)
     }
 
-    /// Concludes this ended first attempt at `spec`, and decides whether it counts.
+    /// Concludes this ended first attempt at `case`, and decides whether it counts.
     fn attempt_that_counts(
         mut self,
         definition: &dyn Definition,
-        spec: &Case,
+        case: &Case,
         options: &RunOptions,
     ) -> Result<Attempt, CaseError> {
         let Some(second) = self.second_attempt() else { return Ok(Attempt::First) };
@@ -202,7 +202,7 @@ impl Runner {
             Some(failure) if !failure.is_goal() => Ok(Attempt::First),
             // Even the grown limit was missed, which is a failure. The second attempt shows it better, if it fails too.
             Some(_) if !self.lacks_operation() => {
-                let report = Self::attempt(definition, spec, options, second)?.finish();
+                let report = Self::attempt(definition, case, options, second)?.finish();
                 Ok(if report.failing().is_some() { second } else { Attempt::First })
             }
             Some(_) | None => Ok(second),

@@ -45,12 +45,12 @@ impl Runner {
                 }
             }
         }
-        for (state, goal) in self.goals.iter().zip(&self.spec.checks.goals) {
+        for (state, goal) in self.goals.iter().zip(&self.case.checks.goals) {
             results.push(self.goal_result(state, goal, early_end));
         }
         results.extend(self.version_results());
-        let swarm_draws_workload = self.spec.swarm.as_ref().is_some_and(|swarm| swarm.workload);
-        if swarm_draws_workload && self.spec.clients.workload.is_some() && self.failure.is_none() {
+        let swarm_draws_workload = self.case.swarm.as_ref().is_some_and(|swarm| swarm.workload);
+        if swarm_draws_workload && self.case.clients.workload.is_some() && self.failure.is_none() {
             results.extend(self.reads_and_writes_result());
         }
         if self.failure.is_none() {
@@ -86,7 +86,7 @@ impl Runner {
     }
 
     fn version_results(&self) -> Vec<PropertyResult> {
-        self.upgrades.as_ref().map_or_else(Vec::new, |upgrades| upgrades.results(&self.spec))
+        self.upgrades.as_ref().map_or_else(Vec::new, |upgrades| upgrades.results(&self.case))
     }
 
     fn invariant_results(&self, early_end: Option<&str>) -> Vec<PropertyResult> {
@@ -157,7 +157,7 @@ impl Runner {
     /// The names of the checks of the history, in the order of their judgements.
     pub(super) fn history_names(&self) -> impl Iterator<Item = String> {
         let workload = self.definition.host().and_then(|host| Some((host.workload()?, "valid")));
-        let checks = self.spec.checks.judged().chain(workload);
+        let checks = self.case.checks.judged().chain(workload);
         checks.map(|(model, consistency)| history_name(model, consistency))
     }
 
@@ -190,14 +190,14 @@ impl Runner {
     /// Why the check of the history with this index could not have failed.
     fn why_vacuous(&self, index: usize) -> Option<&'static str> {
         // The checker of a host's workload knows its operations, and tests this itself.
-        if index >= self.spec.checks.judged().count() {
+        if index >= self.case.checks.judged().count() {
             return None;
         }
         self.operations().why_vacuous()
     }
 
     fn operations(&self) -> Operations {
-        let workload = self.spec.clients.workload.as_ref();
+        let workload = self.case.clients.workload.as_ref();
         let reads = self.definition.test_settings().reads;
         Operations::of(self.world.history(), workload, self.administrative.all(), &reads)
     }
@@ -205,7 +205,7 @@ impl Runner {
     /// Swarms and hunts make some runs with writes alone, which a store that refuses all reads survives. So they also need a run
     /// that has completed both.
     fn reads_and_writes_result(&self) -> Option<PropertyResult> {
-        let (model, consistency) = self.spec.checks.judged().next()?;
+        let (model, consistency) = self.case.checks.judged().next()?;
         let name = format!("{} with reads and writes", history_name(model, consistency));
         let result = if self.operations().has_completed_both()? {
             PropertyKind::Sometimes.held(&name)
@@ -247,11 +247,11 @@ impl Runner {
         if self.are_goals_excused() {
             return kind.not_checked(name, "a node lists members of which no majority is up");
         }
-        if let Some(reason) = state.missed_deadline(goal, self.spec.stop_at) {
+        if let Some(reason) = state.missed_deadline(goal, self.case.stop_at) {
             return kind.violated(name, &reason);
         }
         if !is_reached {
-            return kind.violated(name, &state.why_not_reached(goal, self.spec.stop_at));
+            return kind.violated(name, &state.why_not_reached(goal, self.case.stop_at));
         }
         if state.must_yet_recur() {
             return kind

@@ -13,7 +13,7 @@ const EVENTS_OF_PROGRAMS: u64 = 2_000;
 /// The first run that fails among those with the first few `seeds`. `record` gets each other run.
 pub(crate) fn failing_run(
     definition: &dyn Definition,
-    spec: &Case,
+    case: &Case,
     seeds: impl IntoIterator<Item = u64>,
     record: &mut dyn FnMut(&Runner),
 ) -> Result<Option<(Case, Report)>, CaseError> {
@@ -21,12 +21,12 @@ pub(crate) fn failing_run(
     let start = if kind.has_slow_starts() { kind.start_cost() } else { 0 };
     let mut left = if kind.has_slow_events() { EVENTS_OF_PROGRAMS } else { EVENTS };
     for seed in seeds {
-        let spec = Case { seed, ..spec.clone() };
-        let mut runner = Runner::new(definition, &spec, &RunOptions::default())?;
+        let case = Case { seed, ..case.clone() };
+        let mut runner = Runner::new(definition, &case, &RunOptions::default())?;
         runner.run_to_end();
         let report = runner.conclude();
         if report.verdict == Verdict::Fail {
-            return Ok(Some((spec, report)));
+            return Ok(Some((case, report)));
         }
         record(&runner);
         if report.reached_limit().is_some() {

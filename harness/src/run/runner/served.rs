@@ -70,7 +70,7 @@ impl Runner {
     pub(super) fn service_results(&self) -> Vec<PropertyResult> {
         let check = self.history_names().next();
         // Nothing is required without a workload. The requests then come from a plan, which may ask for an operation to see it refused.
-        let has_workload = self.spec.clients.workload.is_some();
+        let has_workload = self.case.clients.workload.is_some();
         if check.is_none() && !has_workload {
             return vec![];
         }
@@ -86,7 +86,7 @@ impl Runner {
             late = self.late_results(&requests, of_kinds.len());
         }
         // `judged` has only Orrery's own checks. A workload of Maelstrom has another checker, which knows what may always fail.
-        let is_required = has_workload && self.spec.checks.judged().next().is_some();
+        let is_required = has_workload && self.case.checks.judged().next().is_some();
         results.extend(of_kinds.into_iter().map(|result| PropertyResult { is_required, ..result }));
         results.extend(late);
         results
@@ -143,7 +143,7 @@ impl Runner {
     }
 
     fn end_of_run(&self) -> SimTime {
-        if self.is_cut_short() { self.world.now() } else { self.spec.stop_at }
+        if self.is_cut_short() { self.world.now() } else { self.case.stop_at }
     }
 
     /// The requests that the nodes could have served after the last fault. One that began earlier counts too, since its client retries.
@@ -153,7 +153,7 @@ impl Runner {
         let Some(asked) = healed.next_request else { return vec![] };
         // The end of the run cuts off the last requests, so an unanswered one counts only if the nodes have had enough time for it.
         let end = self.end_of_run();
-        let enough = self.spec.clients.timeout.min(Duration::from_nanos(end.as_nanos() / 4));
+        let enough = self.case.clients.timeout.min(Duration::from_nanos(end.as_nanos() / 4));
         let had_time = |request: &Request| end.since(request.time.max(asked)) >= enough;
         let ending_later = requests
             .iter()
@@ -184,7 +184,7 @@ impl Runner {
         let first = requests.first()?.time;
         let ends =
             requests.iter().map(|request| request.end.map_or(self.end_of_run(), EventTime::time));
-        let last = ends.max()?.min(self.spec.clients.until).max(first);
+        let last = ends.max()?.min(self.case.clients.until).max(first);
         Some(first.saturating_add(Duration::from_nanos(last.since(first).as_nanos() / 4 * 3)))
     }
 

@@ -20,27 +20,27 @@ use crate::run::verdict::node_protocol::is_same_rule;
 /// The world of a case whose swarm is drawn, before its first event.
 pub(super) fn world(
     definition: &dyn Definition,
-    spec: &Case,
+    case: &Case,
     options: &RunOptions,
 ) -> Result<World<AnyNode>, CaseError> {
-    let setup = set_up(definition, spec)?;
+    let setup = set_up(definition, case)?;
     let mut world = World::new(setup).map_err(|error| CaseError(error.to_string()))?;
     world.set_groups(definition.groups());
-    world.start_workload_at(spec.workload_start());
-    definition.prepare(spec, &mut world);
+    world.start_workload_at(case.workload_start());
+    definition.prepare(case, &mut world);
     if options.check_purity {
         world.check_purity();
     }
     if let Some(completion) = definition.completion() {
         world.complete_operations(completion);
     }
-    world.set_tracing(checks_need_tracing(spec));
+    world.set_tracing(checks_need_tracing(case));
     Ok(world)
 }
 
 /// Tracing copies each payload, so it is on only if a check reads them.
-pub(super) fn checks_need_tracing(spec: &Case) -> bool {
-    let checks = &spec.checks;
+pub(super) fn checks_need_tracing(case: &Case) -> bool {
+    let checks = &case.checks;
     let mut predicates = checks.goals.iter().filter_map(|goal| goal.when.as_ref());
     checks.has_conformance
         || checks.has_oracles
@@ -51,10 +51,10 @@ pub(super) fn checks_need_tracing(spec: &Case) -> bool {
 /// The monitors of the invariants that the case names, or else of all.
 pub(super) fn monitors(
     definition: &dyn Definition,
-    spec: &Case,
+    case: &Case,
 ) -> Result<Box<dyn Panel>, CaseError> {
-    let mut monitors = definition.monitors(spec.nodes);
-    let Some(names) = &spec.checks.invariants else {
+    let mut monitors = definition.monitors(case.nodes);
+    let Some(names) = &case.checks.invariants else {
         return Ok(monitors);
     };
     let known = monitors.names();
@@ -72,38 +72,38 @@ pub(super) fn monitors(
 /// The checker of the conformance rules, if the case asks for them.
 pub(super) fn conformance(
     definition: &dyn Definition,
-    spec: &Case,
+    case: &Case,
 ) -> Result<Option<Box<dyn Conformance>>, CaseError> {
     let none = || CaseError(format!("`{}` has no conformance rules", definition.name()));
-    spec.checks.has_conformance.then(|| definition.conformance().ok_or_else(none)).transpose()
+    case.checks.has_conformance.then(|| definition.conformance().ok_or_else(none)).transpose()
 }
 
-/// The case with everything drawn that its seed decides before the run, and the definition for that run. `spec` has its time scale.
-pub(super) fn draw_spec(
+/// The case with everything drawn that its seed decides before the run, and the definition for that run. `case` has its time scale.
+pub(super) fn draw_case(
     mut definition: Arc<dyn Definition>,
-    mut spec: Case,
+    mut case: Case,
     pilot: Option<&Pilot>,
     attempt: Attempt,
 ) -> Result<(Arc<dyn Definition>, Case), CaseError> {
     // A swarm can draw fewer nodes. What the scenario says about the others no longer applies.
-    let nodes = spec.drawn_nodes();
-    spec.nodes = nodes;
-    spec.clocks.truncate(nodes as usize);
-    spec.wall_clocks.truncate(nodes as usize);
-    if let Some(entries) = &mut spec.clients.entries {
+    let nodes = case.drawn_nodes();
+    case.nodes = nodes;
+    case.clocks.truncate(nodes as usize);
+    case.wall_clocks.truncate(nodes as usize);
+    if let Some(entries) = &mut case.clients.entries {
         entries.retain(|entry| entry.0 <= nodes);
     }
-    if spec.swarm.is_some() {
-        let stated = spec.parameters.clone();
-        definition.draw(&mut spec);
-        if spec.parameters != stated {
-            definition = definition.with(&spec.parameters).map_err(CaseError)?;
+    if case.swarm.is_some() {
+        let stated = case.parameters.clone();
+        definition.draw(&mut case);
+        if case.parameters != stated {
+            definition = definition.with(&case.parameters).map_err(CaseError)?;
         }
     }
-    let model = crate::run::protocol::upgrade::fault_model(&*definition, &spec);
-    crate::run::protocol::upgrade::check_restarts(&*definition, &spec, &model)?;
+    let model = crate::run::protocol::upgrade::fault_model(&*definition, &case);
+    crate::run::protocol::upgrade::check_restarts(&*definition, &case, &model)?;
     let upgrades = crate::run::protocol::upgrade::may_draw(&*definition, &model);
-    let administration = &spec.checks.administration;
+    let administration = &case.checks.administration;
     // Without the members, it is unknown which nodes suffice after a change.
     let needs_all = !administration.requests.is_empty() && administration.members.is_empty();
     let is_core = |set: &[NodeId]| {
@@ -119,7 +119,7 @@ pub(super) fn draw_spec(
         keeps_to_swarm: !definition.is_property_test(),
         few_runs: definition.node_kind().few_runs(),
         entries: if pilot.is_some() || !administration.requests.is_empty() {
-            spec.clients.entries.clone().unwrap_or_else(|| definition.entries(nodes))
+            case.clients.entries.clone().unwrap_or_else(|| definition.entries(nodes))
         } else {
             vec![]
         },
@@ -131,37 +131,37 @@ pub(super) fn draw_spec(
         bears_old_messages: definition.message_lifetime().is_none(),
     });
     let groups = definition.groups();
-    let drawn = swarm::draw_with(&spec, &limits, &names, &groups, upgrades, traffic)?;
-    let stated = std::mem::replace(&mut spec, drawn);
-    if attempt != Attempt::First && lacks_operation(&stated, &spec) {
-        spec.clients.workload = stated.clients.workload;
+    let drawn = swarm::draw_with(&case, &limits, &names, &groups, upgrades, traffic)?;
+    let stated = std::mem::replace(&mut case, drawn);
+    if attempt != Attempt::First && lacks_operation(&stated, &case) {
+        case.clients.workload = stated.clients.workload;
     }
     if settings.never_retries {
-        spec.clients.timeout = spec.clients.patience;
+        case.clients.timeout = case.clients.patience;
     }
-    Ok((definition, spec))
+    Ok((definition, case))
 }
 
 /// Adds to a drawn case what the host of its programs needs, such as final reads, and then the interventions.
 pub(super) fn complete_plan(
     mut definition: Arc<dyn Definition>,
-    mut spec: Case,
+    mut case: Case,
 ) -> Result<(Arc<dyn Definition>, Case), CaseError> {
     if let Some(host) = definition.host() {
-        definition = host.prepare(&mut spec).map_err(CaseError)?;
+        definition = host.prepare(&mut case).map_err(CaseError)?;
     }
-    if spec.only_interventions {
-        spec.plan.items.clear();
+    if case.only_interventions {
+        case.plan.items.clear();
     }
     // After the items of the swarm, so that an intervention does not change the index of any of them.
-    spec.plan.items.extend_from_slice(&spec.interventions);
-    Ok((definition, spec))
+    case.plan.items.extend_from_slice(&case.interventions);
+    Ok((definition, case))
 }
 
 /// The inputs of a world, in the types of the protocol.
-fn set_up(definition: &dyn Definition, spec: &Case) -> Result<Setup<AnyProtocol>, CaseError> {
-    let configs = definition.set_up(spec.nodes).map_err(CaseError)?;
-    check_topology(definition, spec)?;
+fn set_up(definition: &dyn Definition, case: &Case) -> Result<Setup<AnyProtocol>, CaseError> {
+    let configs = definition.set_up(case.nodes).map_err(CaseError)?;
+    check_topology(definition, case)?;
     let name = definition.name();
     let all = definition.bugs();
     let find = |id: &String| {
@@ -170,32 +170,32 @@ fn set_up(definition: &dyn Definition, spec: &Case) -> Result<Setup<AnyProtocol>
             CaseError(format!("`{name}` has no bug `{id}`: it has {}", known.join(", ")))
         })
     };
-    let bugs: Result<Vec<_>, CaseError> = spec.bugs.iter().map(find).collect();
-    let mut setup = Setup::new(spec.seed, configs);
-    setup.tie = spec.tie;
-    setup.links = spec.links.clone();
-    setup.clocks.clone_from(&spec.clocks);
-    setup.wall_clocks.clone_from(&spec.wall_clocks);
-    setup.disk = spec.disk.clone();
+    let bugs: Result<Vec<_>, CaseError> = case.bugs.iter().map(find).collect();
+    let mut setup = Setup::new(case.seed, configs);
+    setup.tie = case.tie;
+    setup.links = case.links.clone();
+    setup.clocks.clone_from(&case.clocks);
+    setup.wall_clocks.clone_from(&case.wall_clocks);
+    setup.disk = case.disk.clone();
     setup.bugs = Bugs::new(bugs?);
-    setup.plan.crash_limit.clone_from(&spec.plan.crash_limit);
-    setup.plan.places.clone_from(&spec.plan.places);
-    let items = spec.plan.items.iter().map(|item| typed_item(definition, item));
+    setup.plan.crash_limit.clone_from(&case.plan.crash_limit);
+    setup.plan.places.clone_from(&case.plan.places);
+    let items = case.plan.items.iter().map(|item| typed_item(definition, item));
     setup.plan.items = items.collect::<Result<_, _>>()?;
-    setup.clients = clients(definition, spec)?;
+    setup.clients = clients(definition, case)?;
     Ok(setup)
 }
 
 /// Refuses a topology that lacks a link over which the protocol sends.
-fn check_topology(definition: &dyn Definition, spec: &Case) -> Result<(), CaseError> {
-    let topology = spec.links.topology;
+fn check_topology(definition: &dyn Definition, case: &Case) -> Result<(), CaseError> {
+    let topology = case.links.topology;
     if topology == Topology::Clique {
         return Ok(());
     }
     let Some(needed) = definition.info().needed_topology else { return Ok(()) };
-    for from in NodeId::all(spec.nodes) {
-        let mut receivers = needed.neighbours(from, spec.nodes);
-        let Some(to) = receivers.find(|to| !topology.links(from, *to, spec.nodes)) else {
+    for from in NodeId::all(case.nodes) {
+        let mut receivers = needed.neighbours(from, case.nodes);
+        let Some(to) = receivers.find(|to| !topology.links(from, *to, case.nodes)) else {
             continue;
         };
         let written = match needed {
@@ -226,9 +226,9 @@ pub(super) fn typed_item(
 
 fn clients(
     definition: &dyn Definition,
-    spec: &Case,
+    case: &Case,
 ) -> Result<ClientSetup<AnyProtocol>, CaseError> {
-    let clients = &spec.clients;
+    let clients = &case.clients;
     let generator = match &clients.workload {
         Some(workload) => Some(definition.generator(workload).map_err(CaseError)?),
         None => None,
@@ -244,7 +244,7 @@ fn clients(
         timeout: clients.timeout,
         patience: clients.patience,
         retry: clients.retry,
-        entries: clients.entries.clone().unwrap_or_else(|| definition.entries(spec.nodes)),
+        entries: clients.entries.clone().unwrap_or_else(|| definition.entries(case.nodes)),
         until: clients.until,
     })
 }

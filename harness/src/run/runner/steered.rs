@@ -34,9 +34,9 @@ impl Runner {
         self.stop_deferring();
         self.is_driven = true;
         self.has_ended = false;
-        let spec = self.spec_mut();
-        spec.stop_at = end;
-        spec.event_budget = event_budget;
+        let case = self.case_mut();
+        case.stop_at = end;
+        case.event_budget = event_budget;
     }
 
     /// Moves the time forward without an event. Nothing may be due by then.

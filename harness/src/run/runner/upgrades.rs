@@ -31,9 +31,9 @@ struct Activity {
 
 impl Activity {
     /// Why the version has not shown that it serves clients who ask for the `expected` classes of operations.
-    fn why_unserved(&self, spec: &Case, expected: Classes) -> Option<&'static str> {
+    fn why_unserved(&self, case: &Case, expected: Classes) -> Option<&'static str> {
         // The other version can give the history all its reads. Then nothing shows that this one can read the data.
-        let needs_both = spec.checks.judged().next().is_some() && spec.clients.workload.is_some();
+        let needs_both = case.checks.judged().next().is_some() && case.clients.workload.is_some();
         if self.has_got_request && self.served == 0 {
             Some("it got requests, and completed none")
         } else if needs_both && !self.completed.covers(expected) {
@@ -146,10 +146,10 @@ impl Upgrades {
     }
 
     /// Whether the new version has run and, under random upgrades, whether each version has served clients.
-    pub(super) fn results(&self, spec: &Case) -> Vec<PropertyResult> {
+    pub(super) fn results(&self, case: &Case) -> Vec<PropertyResult> {
         let kind = PropertyKind::NewVersion;
-        let has_swarm = spec.swarm.is_some() && !spec.only_interventions;
-        let mut runs = match self.why_new_is_untested(spec, has_swarm) {
+        let has_swarm = case.swarm.is_some() && !case.only_interventions;
+        let mut runs = match self.why_new_is_untested(case, has_swarm) {
             Some(reason) => kind.not_checked(NEW_VERSION_RUNS, reason),
             None => kind.held(NEW_VERSION_RUNS),
         };
@@ -167,7 +167,7 @@ impl Upgrades {
             if has_swarm && activity.has_got_request {
                 let name = format!("the {version} version serves");
                 // A version that ran only for a moment may have got no read. That run must not speak for the sweep.
-                let result = match activity.why_unserved(spec, self.requested) {
+                let result = match activity.why_unserved(case, self.requested) {
                     Some(reason) => kind.not_checked(&name, reason),
                     None => kind.held(&name),
                 };
@@ -177,7 +177,7 @@ impl Upgrades {
         results
     }
 
-    fn why_new_is_untested(&self, spec: &Case, has_swarm: bool) -> Option<&'static str> {
+    fn why_new_is_untested(&self, case: &Case, has_swarm: bool) -> Option<&'static str> {
         if self.new.installs == 0 {
             return Some(if has_swarm {
                 "no node was upgraded"
@@ -191,6 +191,6 @@ impl Upgrades {
         // A follower serves no client itself. It takes part while the old version serves them.
         let is_follower =
             self.new.has_sent && self.has_served_since_request && !self.was_new_asked_alone;
-        if is_follower { None } else { self.new.why_unserved(spec, self.new.requested) }
+        if is_follower { None } else { self.new.why_unserved(case, self.new.requested) }
     }
 }

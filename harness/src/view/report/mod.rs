@@ -203,13 +203,13 @@ impl Narrative {
     /// Prepares to watch a run that has not begun.
     pub(crate) fn begin(mut runner: Runner, has_curves: bool) -> Self {
         let log = Log::new(&runner);
-        let spec = runner.case();
+        let case = runner.case();
         // If a person has changed the faults of a script, few of its sentences stay true. Units then tell the run better.
-        let leaves_script = spec.only_interventions || !spec.interventions.is_empty();
+        let leaves_script = case.only_interventions || !case.interventions.is_empty();
         let prefers_units = leaves_script && log.has_own_units();
-        let has_notes = !spec.narration.is_empty() && !prefers_units;
+        let has_notes = !case.narration.is_empty() && !prefers_units;
         let describer = has_notes.then(|| Describer::of_notes(&runner));
-        let sampler = has_curves.then(|| Sampler::for_report(spec.nodes, spec.stop_at));
+        let sampler = has_curves.then(|| Sampler::for_report(case.nodes, case.stop_at));
         if has_notes {
             runner.trace();
         } else {

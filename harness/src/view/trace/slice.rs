@@ -79,10 +79,10 @@ pub(super) struct Slice {
 }
 
 impl Slice {
-    pub(super) fn of(trace: &Trace, finding: Option<&Failure>, evidence: BTreeSet<u64>) -> Self {
+    pub(super) fn of(trace: &Trace, failure: Option<&Failure>, evidence: BTreeSet<u64>) -> Self {
         let mut waiting = waiting_operations(trace);
         // Any request without a result can be why a goal is missed. Another failure is about those that it cites.
-        if !finding.is_some_and(Failure::is_goal) {
+        if !failure.is_some_and(Failure::is_goal) {
             let cited = evidence.iter().filter_map(|number| trace.event(*number).request());
             let cited: BTreeSet<OperationId> = cited.collect();
             waiting.retain(|operation| cited.contains(operation));
@@ -93,7 +93,7 @@ impl Slice {
         }
         let unanswered = starts.iter().map(|link| link.event).collect();
 
-        let named = finding.map(named_words).unwrap_or_default();
+        let named = failure.map(named_words).unwrap_or_default();
         starts.extend(evidence.iter().map(|event| Link::to(*event, 0)));
         starts.extend(links_from_final_states(trace, &named));
         starts.extend(conspicuous_events(trace));
@@ -150,13 +150,13 @@ fn distances(trace: &Trace, starts: Vec<Link>) -> BTreeMap<u64, u32> {
 }
 
 /// The words of the rule and of its facts. The quoted lines of a program say nothing about what is wrong, so they do not count.
-fn named_words(finding: &Failure) -> Scalars {
-    let facts = finding.read_facts();
+fn named_words(failure: &Failure) -> Scalars {
+    let facts = failure.read_facts();
     let texts = facts
         .iter()
         .filter(|fact| !fact.is_quotation)
         .map(|fact| &fact.text)
-        .chain([&finding.rule]);
+        .chain([&failure.rule]);
     texts.flat_map(|text| words(text)).map(String::from).collect()
 }
 

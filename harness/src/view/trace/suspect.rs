@@ -16,9 +16,9 @@ pub(super) struct Suspect {
 }
 
 impl Suspect {
-    /// The step that `finding` doubts in its first fact.
-    pub(super) fn of_failure(finding: &Failure, event: u64) -> Option<Self> {
-        Some(Self { event, fact: Fact::decode(finding.facts.first()?) })
+    /// The step that `failure` doubts in its first fact.
+    pub(super) fn of_failure(failure: &Failure, event: u64) -> Option<Self> {
+        Some(Self { event, fact: Fact::decode(failure.facts.first()?) })
     }
 }
 

@@ -290,8 +290,7 @@ pub(crate) fn case(
     let context = ReadContext { items: plans.mentioned, ..context };
     let check = fields.get("check");
     let mut checks = checks::checks(check, &parameters, &context, problems);
-    let of_test =
-        || Some(crate::format::property_test::case_of(subject?)?.checks.administration.clone());
+    let of_test = || Some(crate::format::property_test::case_of(subject?)?.checks.administration);
     let administration = (fields.get("administration"))
         .map_or_else(of_test, |tree| administration::administration(tree, &context, problems));
     checks.administration = administration.unwrap_or_default();

@@ -79,7 +79,7 @@ impl Fields {
     }
 
     fn update(&mut self, game: &Game<'_>) {
-        self.nodes.resize_with(game.arena.spec.nodes as usize, NodeFields::default);
+        self.nodes.resize_with(game.arena.case.nodes as usize, NodeFields::default);
         for (id, known) in game.nodes().zip(&mut self.nodes) {
             let event = Some(game.episode.summaries.event(id));
             if known.event != event {

@@ -139,7 +139,7 @@ impl Walk<'_> {
         let dice = &mut self.adversary.dice;
         // The node of the services comes after the others, and has no faults.
         let is_to_node =
-            |index: &usize| game.episode.messages[*index].address.to.0 <= game.arena.spec.nodes;
+            |index: &usize| game.episode.messages[*index].address.to.0 <= game.arena.case.nodes;
         let new = game.episode.fresh.iter().copied().filter(|index| *index >= first_message);
         let sent = dice.any(new.filter(is_to_node));
         if let Some(kind) = unsynced_kind(game, from)

@@ -100,7 +100,7 @@ pub(in crate::find) fn play_phases(
     while campaign.goes_on() {
         campaign.episodes += 1;
         shared.states.begin_walk();
-        let mut dice = Dice::new(arena.spec.seed, campaign.episodes);
+        let mut dice = Dice::new(arena.case.seed, campaign.episodes);
         let spent = campaign.events - first_event;
         let continues = archive_events * 100 < spent * archive_percent;
         let archived = if continues { shared.states.take(&mut dice) } else { None };
@@ -143,7 +143,7 @@ pub(in crate::find) fn play_phases(
 /// are patient in this share of the campaigns.
 fn set_up_clients(arena: &mut Arena, patient_percent: u32) {
     arena.add_clients(CLIENTS);
-    if Dice::new(arena.spec.seed, u64::MAX).percent(patient_percent) {
+    if Dice::new(arena.case.seed, u64::MAX).percent(patient_percent) {
         arena.make_clients_patient();
     }
 }

@@ -230,7 +230,7 @@ impl Walk<'_> {
 
     /// The most steps for one operation. A minority seldom completes one.
     fn patience(&mut self, phase: &Phase) -> usize {
-        let usual = self.shared.requests.usual_length(self.game.arena.spec.nodes);
+        let usual = self.shared.requests.usual_length(self.game.arena.case.nodes);
         if let Some(steps) = phase.steps {
             steps
         } else if self.dice().percent(odds::phases::IS_LONG) {
@@ -265,7 +265,7 @@ impl Walk<'_> {
 
     /// Delivers what is on its way, and what follows from that.
     pub(super) fn drain(&mut self) {
-        for _ in 0..8 * self.game.arena.spec.nodes {
+        for _ in 0..8 * self.game.arena.case.nodes {
             if !self.deliver_or_sync(false) {
                 break;
             }
@@ -276,7 +276,7 @@ impl Walk<'_> {
     /// believes in a quorum that it does not have.
     fn deliver_old_responses(&mut self, first_message: usize, share: u32) {
         let Self { game, adversary, .. } = self;
-        let last = first_message + 4 * game.arena.spec.nodes as usize;
+        let last = first_message + 4 * game.arena.case.nodes as usize;
         // The responses can cause further requests.
         for index in first_message..last {
             if index >= game.episode.messages.len() {

@@ -167,7 +167,7 @@ impl<'a> Walk<'a> {
     }
 
     fn draw_phase(&mut self) -> Phase {
-        let nodes = self.game.arena.spec.nodes as usize;
+        let nodes = self.game.arena.case.nodes as usize;
         let majority = self.majority();
         let is_administered = !self.game.arena.operations.administrative.is_empty();
         let any = 1 + self.dice().below(nodes);
@@ -282,7 +282,7 @@ impl<'a> Walk<'a> {
     pub(super) fn connect(&mut self, group: &[NodeId]) {
         let members = group.iter().fold(0, |bits, id| bits | 1 << id.index());
         self.adversary.strategy.connectivity =
-            Connectivity::split(self.game.arena.spec.nodes, members);
+            Connectivity::split(self.game.arena.case.nodes, members);
     }
 
     /// Repairs the nodes of `group`, and separates them from the others.

@@ -24,7 +24,7 @@ const FINAL_READS: Duration = Duration::from_secs(1);
 /// The result of following the saved events in one way.
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(in crate::find::saved) struct Attempt {
-    pub spec: Case,
+    pub case: Case,
     pub events: u64,
     /// A failure that correct code would not have in this run.
     pub failure: Option<Failure>,
@@ -44,7 +44,7 @@ pub(in crate::find::saved) struct Attempt {
     pub has_leader: bool,
     /// Why an item of the saved plan could not be added.
     pub refusal: Option<String>,
-    /// The places in the plan of `spec` of the items that have a trigger of their own, and happened in the saved run.
+    /// The places in the plan of `case` of the items that have a trigger of their own, and happened in the saved run.
     pub expected_items: BTreeSet<usize>,
     /// Whether the faults and requests are the saved ones, at their times. All checks of the end then count.
     pub has_same_end: bool,
@@ -56,50 +56,50 @@ pub(in crate::find::saved) struct Attempt {
 /// Adds the reads with which a workload ends. Its check needs them from several nodes, and shrinking has left only one.
 pub(super) fn plan_final_reads(
     definition: &dyn Definition,
-    spec: &mut Case,
+    case: &mut Case,
     ending: Duration,
 ) -> Result<(), CaseError> {
-    if spec.clients.count == 0 {
+    if case.clients.count == 0 {
         return Ok(());
     }
-    let definition = definition.with(&spec.parameters).map_err(CaseError)?;
-    let at = spec.stop_at.saturating_add(ending.saturating_sub(FINAL_READS));
+    let definition = definition.with(&case.parameters).map_err(CaseError)?;
+    let at = case.stop_at.saturating_add(ending.saturating_sub(FINAL_READS));
     let Some(host) = definition.host() else { return Ok(()) };
-    let case = spec.clone();
-    let is_asked = |node: &NodeId| match &case.clients.entries {
+    let stated = case.clone();
+    let is_asked = |node: &NodeId| match &stated.clients.entries {
         Some(entries) if !entries.is_empty() => entries.contains(node),
         _ => true,
     };
-    for operation in host.final_requests(&case) {
-        for node in NodeId::all(case.nodes).filter(is_asked) {
+    for operation in host.final_requests(&stated) {
+        for node in NodeId::all(stated.nodes).filter(is_asked) {
             let action = Action::Request {
-                client: ClientId((node.0 - 1) % spec.clients.count + 1),
+                client: ClientId((node.0 - 1) % case.clients.count + 1),
                 operation: operation.clone(),
                 to: Some(Target::Node(node)),
             };
-            spec.plan.items.push(PlanItem::new(Trigger::At(at), action));
+            case.plan.items.push(PlanItem::new(Trigger::At(at), action));
         }
     }
     Ok(())
 }
 
 impl Follower<'_> {
-    /// Runs to the end of the saved `spec`, and further if the way says so. Returns the time of that end.
-    pub(super) fn finish(&mut self, spec: &Case) -> SimTime {
+    /// Runs to the end of the saved `case`, and further if the way says so. Returns the time of that end.
+    pub(super) fn finish(&mut self, case: &Case) -> SimTime {
         let mut end = if self.is_timed {
             self.horizon
         } else {
-            self.shifted(spec.stop_at.since(SimTime::ZERO))
+            self.shifted(case.stop_at.since(SimTime::ZERO))
         };
-        if self.saved.goal(spec).is_some() {
+        if self.saved.goal(case).is_some() {
             // More time or fewer faults would help the nodes to reach the goal.
             self.run_until(end, u64::MAX);
             return end;
         }
-        end = end.max(spec.stop_at);
+        end = end.max(case.stop_at);
         if self.way.has_sequel && !self.is_timed {
-            end = end.saturating_add(sequel(spec));
-            if spec.is_episode() {
+            end = end.saturating_add(sequel(case));
+            if case.is_episode() {
                 self.act(Action::Release(None));
             }
         }
@@ -131,7 +131,7 @@ impl Follower<'_> {
         let has_leader = self.world().up().any(|(_, node)| node.role() == LEADER);
         let stop_at = end.max(self.world().now());
         Attempt {
-            spec: Case { interventions: vec![], stop_at, ..self.runner.case().clone() },
+            case: Case { interventions: vec![], stop_at, ..self.runner.case().clone() },
             events: self.world().events(),
             failure,
             serves_all: service::requests(self.world()).iter().all(|it| it.has_succeeded),
@@ -176,11 +176,11 @@ impl Follower<'_> {
 
     /// Whether correct code must reach the saved goal in this run too.
     fn is_fair_to_goal(&self, end: SimTime) -> bool {
-        let spec = self.runner.case();
+        let case = self.runner.case();
         let Some(start) = self.goal_start else { return false };
         let is_fault =
             |item: &PlanItem| item.action.family().is_some_and(|it| it != Family::Intervention);
-        let awaited = self.saved.awaited_item(spec).map(|place| &spec.plan.items[place]);
+        let awaited = self.saved.awaited_item(case).map(|place| &case.plan.items[place]);
         // Any other goal tells a story, as of the crash of a leader, which may depend on the draws.
         let follows_all_faults = match awaited {
             Some(item) if matches!(item.name.as_deref(), Some(Swarm::QUIET | RESTED)) => true,
@@ -189,9 +189,9 @@ impl Follower<'_> {
                 matches!(item.action, Action::Heal(_) | Action::Calm | Action::Restart(_))
                     && self.is_healed()
             }
-            None => !spec.plan.items.iter().any(is_fault),
+            None => !case.plan.items.iter().any(is_fault),
         };
-        let within = self.saved.goal(spec).and_then(|goal| goal.within).unwrap_or(Duration::ZERO);
+        let within = self.saved.goal(case).and_then(|goal| goal.within).unwrap_or(Duration::ZERO);
         // Nodes that serve more than in the saved run may only have run out of requests.
         let successes = service::successes_since(self.world(), start);
         follows_all_faults

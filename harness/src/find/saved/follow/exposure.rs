@@ -44,7 +44,7 @@ impl Follower<'_> {
         }
         self.act(Action::Crash { node: Target::Node(exposure.node), after_effects: None });
         let restart = Action::Restart(Target::Node(exposure.node));
-        self.keep_order(&restart.clone());
+        self.keep_order(&restart);
         self.act(restart);
     }
 }

@@ -46,7 +46,7 @@ impl Follower<'_> {
 
     /// Whether the last event delivered a message that was held back for too long, or took down one node too many.
     pub(super) fn is_beyond_model(&self) -> bool {
-        let (world, spec, definition) =
+        let (world, case, definition) =
             (self.world(), self.runner.case(), self.runner.definition());
         match &world.last().event {
             Event::Arrive { message, arrival: Arrival::Handled, .. } => {
@@ -58,9 +58,9 @@ impl Follower<'_> {
                 if matches!(outcome.kind(), Some(ActionKind::Crash | ActionKind::Wipe)) =>
             {
                 let is_away = |id| world.node(id).is_none_or(Node::is_recovering);
-                let mut away = NodeId::all(spec.nodes).filter(|id| is_away(*id));
-                let limit = definition.fault_model(spec.nodes).down_at_most as usize;
-                (spec.is_episode() || world.up().any(|(_, node)| node.is_recovering()))
+                let mut away = NodeId::all(case.nodes).filter(|id| is_away(*id));
+                let limit = definition.fault_model(case.nodes).down_at_most as usize;
+                (case.is_episode() || world.up().any(|(_, node)| node.is_recovering()))
                     && (away.clone().count() > limit
                         || away.any(|id| !world.groups().can_spare(id, &is_away)))
             }

@@ -83,10 +83,10 @@ struct Follower<'a> {
 
 pub(super) fn attempt(
     definition: &dyn Definition,
-    Guide { spec, saved }: &Guide,
+    Guide { case, saved }: &Guide,
     way: &Way,
 ) -> Result<Attempt, CaseError> {
-    let mut follower = Follower::new(definition, way.applied(spec), saved, way)?;
+    let mut follower = Follower::new(definition, way.applied(case), saved, way)?;
     for (place, entry) in saved.events.iter().enumerate() {
         if let Some(seed) = way.reseeds.get(&place) {
             follower.act(Action::Reseed(*seed));
@@ -94,46 +94,46 @@ pub(super) fn attempt(
         follower.follow(entry);
         follower.fitting += usize::from(follower.differences == 0);
     }
-    let end = follower.finish(spec);
+    let end = follower.finish(case);
     Ok(follower.into_attempt(end))
 }
 
-const fn sequel(spec: &Case) -> Duration {
-    Duration::from_nanos(spec.stop_at.as_nanos() / 2).saturating_add(SEQUEL)
+const fn sequel(case: &Case) -> Duration {
+    Duration::from_nanos(case.stop_at.as_nanos() / 2).saturating_add(SEQUEL)
 }
 
 impl<'a> Follower<'a> {
     fn new(
         definition: &dyn Definition,
-        mut spec: Case,
+        mut case: Case,
         saved: &'a SavedFailure,
         way: &'a Way,
     ) -> Result<Self, CaseError> {
-        let has_goal = saved.goal(&spec).is_some();
-        let awaited_item = saved.awaited_item(&spec);
-        let network = Network::new(saved, &spec);
-        let (numbered, places) = take_numbered(&mut spec);
+        let has_goal = saved.goal(&case).is_some();
+        let awaited_item = saved.awaited_item(&case);
+        let network = Network::new(saved, &case);
+        let (numbered, places) = take_numbered(&mut case);
         let is_timed = numbered.is_empty();
         let horizon = if way.is_elastic && !is_timed {
             SimTime::from_nanos(
-                spec.stop_at.saturating_add(SEQUEL).as_nanos().saturating_mul(STRETCH),
+                case.stop_at.saturating_add(SEQUEL).as_nanos().saturating_mul(STRETCH),
             )
         } else if way.has_sequel && !has_goal {
-            spec.stop_at.saturating_add(sequel(&spec))
+            case.stop_at.saturating_add(sequel(&case))
         } else {
-            spec.stop_at
+            case.stop_at
         };
         let ending = if has_goal { None } else { way.ending };
         if let Some(ending) = ending {
-            end::plan_final_reads(definition, &mut spec, ending)?;
+            end::plan_final_reads(definition, &mut case, ending)?;
         }
         // Checker programs are told the end in advance. If it is not known yet, they take the time of the last event.
-        spec.stop_at = if way.is_elastic && !is_timed {
+        case.stop_at = if way.is_elastic && !is_timed {
             SimTime::MAX
         } else {
             horizon.saturating_add(ending.unwrap_or(Duration::ZERO))
         };
-        let mut runner = Runner::new(definition, &spec, &RunOptions::default())?;
+        let mut runner = Runner::new(definition, &case, &RunOptions::default())?;
         runner.trace();
         Ok(Self {
             saved,
@@ -365,9 +365,9 @@ impl<'a> Follower<'a> {
 }
 
 /// Takes the numbered items out of the plan. Returns them by their saved places, and the saved places of the items that remain.
-fn take_numbered(spec: &mut Case) -> (BTreeMap<usize, PlanItem>, Vec<usize>) {
-    let is_episode = spec.is_episode();
-    let plan = std::mem::take(&mut spec.plan);
+fn take_numbered(case: &mut Case) -> (BTreeMap<usize, PlanItem>, Vec<usize>) {
+    let is_episode = case.is_episode();
+    let plan = std::mem::take(&mut case.plan);
     let mut numbered = BTreeMap::new();
     let mut places = vec![];
     for (place, mut item) in plan.items.iter().cloned().enumerate() {
@@ -383,8 +383,8 @@ fn take_numbered(spec: &mut Case) -> (BTreeMap<usize, PlanItem>, Vec<usize>) {
             (item.name, item.action) = (None, Action::Moment);
         }
         places.push(place);
-        spec.plan.places.push(plan.address(place));
-        spec.plan.items.push(item);
+        case.plan.places.push(plan.address(place));
+        case.plan.items.push(item);
     }
     (numbered, places)
 }

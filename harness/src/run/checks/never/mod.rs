@@ -29,26 +29,26 @@ pub(crate) use monitor::why_unexplorable;
 /// The most events of a run that looks for mistyped fields.
 pub(crate) const SAMPLE_EVENTS: u64 = 20_000;
 
-/// Adds the monitors for the rules of `spec` to the others. `world` has had no event.
+/// Adds the monitors for the rules of `case` to the others. `world` has had no event.
 pub(crate) fn add(
     others: Box<dyn Panel>,
     definition: &dyn Definition,
-    spec: &Case,
+    case: &Case,
     world: &World<AnyNode>,
 ) -> Result<Box<dyn Panel>, CaseError> {
     let mut monitors: Vec<Box<dyn Monitor<AnyNode>>> = vec![];
-    for rule in &spec.checks.never {
+    for rule in &case.checks.never {
         let error = |problem| CaseError(format!("{problem} (in `{}`)", rule.text));
-        let mut monitor = NeverMonitor::new(rule, spec.nodes).map_err(error)?;
+        let mut monitor = NeverMonitor::new(rule, case.nodes).map_err(error)?;
         if definition.vocabulary().is_none() {
             monitor.watch_names();
         }
-        if has_fixed_fields(definition, spec)
+        if has_fixed_fields(definition, case)
             && let Some(started) = fields::started(monitor.fields(), world)
         {
             fields::validate(monitor.fields(), &started).map_err(error)?;
             if monitor.fields().iter().any(|field| field.reads_text_of_column(&started)) {
-                monitor.distinguish_all(spec.nodes);
+                monitor.distinguish_all(case.nodes);
             }
         }
         monitors.push(Box::new(monitor));
@@ -56,18 +56,18 @@ pub(crate) fn add(
     Ok(if monitors.is_empty() { others } else { Box::new(Joined::new(others, monitors)) })
 }
 
-/// Refuses a goal or a trigger of `spec` that reads a field which the nodes cannot have. `world` has had no event.
+/// Refuses a goal or a trigger of `case` that reads a field which the nodes cannot have. `world` has had no event.
 pub(crate) fn validate_goals_and_triggers(
     definition: &dyn Definition,
-    spec: &Case,
+    case: &Case,
     world: &World<AnyNode>,
 ) -> Result<(), CaseError> {
-    if !has_fixed_fields(definition, spec) {
+    if !has_fixed_fields(definition, case) {
         return Ok(());
     }
-    let goals = spec.checks.goals.iter().filter_map(|goal| goal.when.as_ref());
+    let goals = case.checks.goals.iter().filter_map(|goal| goal.when.as_ref());
     let mut started = None;
-    for predicate in goals.chain(triggers(spec)) {
+    for predicate in goals.chain(triggers(case)) {
         let fields = Field::all(predicate);
         if started.is_none() {
             started = fields::started(&fields, world);
@@ -81,16 +81,16 @@ pub(crate) fn validate_goals_and_triggers(
 }
 
 /// The predicates at which items of the plan happen.
-pub(crate) fn triggers(spec: &Case) -> impl Iterator<Item = &Predicate> {
-    spec.plan.items.iter().filter_map(|item| match &item.trigger {
+pub(crate) fn triggers(case: &Case) -> impl Iterator<Item = &Predicate> {
+    case.plan.items.iter().filter_map(|item| match &item.trigger {
         Trigger::When(predicate) => Some(predicate),
         Trigger::At(_) | Trigger::After { .. } | Trigger::Behind(_) => None,
     })
 }
 
 /// Whether the nodes show all their fields from the start. A program or a new version may show a field only later.
-fn has_fixed_fields(definition: &dyn Definition, spec: &Case) -> bool {
-    definition.node_kind().has_typed_state() && spec.new_version.is_none()
+fn has_fixed_fields(definition: &dyn Definition, case: &Case) -> bool {
+    definition.node_kind().has_typed_state() && case.new_version.is_none()
 }
 
 /// The condition of a predicate with all its parts.

@@ -111,9 +111,9 @@ impl Alarm {
                 "if the protocol intends this, the test's author can declare `{kind}` harmless"
             ),
         ];
-        let finding =
+        let failure =
             Failure::new(FailureKind::Invariant, rule, "docs/test/hunting.md").with_facts(facts);
-        finding.at(world.events(), world.now().as_nanos())
+        failure.at(world.events(), world.now().as_nanos())
     }
 }
 

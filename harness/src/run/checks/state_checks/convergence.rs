@@ -21,11 +21,11 @@ pub(crate) struct Convergence {
 }
 
 impl Convergence {
-    pub(crate) fn new(paths: &[String], spec: &Case) -> Self {
+    pub(crate) fn new(paths: &[String], case: &Case) -> Self {
         Self {
             paths: paths.to_vec(),
-            members: spec.checks.administration.members.clone(),
-            outside: swarm::outside(spec),
+            members: case.checks.administration.members.clone(),
+            outside: swarm::outside(case),
             difference: None,
         }
     }

@@ -167,23 +167,23 @@ impl StateCheck {
     }
 }
 
-/// Adds the monitors for the state checks of `spec` to those of its protocol. `world` has had no event.
+/// Adds the monitors for the state checks of `case` to those of its protocol. `world` has had no event.
 pub(crate) fn add(
     of_protocol: Box<dyn Panel>,
-    spec: &Case,
+    case: &Case,
     world: &World<AnyNode>,
     definition: &Arc<dyn Definition>,
 ) -> Result<Box<dyn Panel>, CaseError> {
-    let checks = spec.checks.state_checks.clone();
+    let checks = case.checks.state_checks.clone();
     if checks.is_empty() {
         return Ok(of_protocol);
     }
     let kind = definition.node_kind();
     let shows_json = !kind.has_typed_state();
-    let copy = after_start(world, spec);
+    let copy = after_start(world, case);
     let all: Vec<_> = copy.iter().flat_map(World::up).collect();
     // A new version, or a node that is down, may bring the field.
-    let knows_all_fields = spec.new_version.is_none() && all.len() == world.node_count() as usize;
+    let knows_all_fields = case.new_version.is_none() && all.len() == world.node_count() as usize;
     let mut monitors = vec![];
     for check in checks {
         let name = check.name();
@@ -213,13 +213,13 @@ pub(crate) fn add(
 }
 
 /// Refuses fields of members or of convergence that no node has at its start. `world` has had no event.
-pub(crate) fn validate_goals(spec: &Case, world: &World<AnyNode>) -> Result<(), CaseError> {
-    let members = &spec.checks.administration.members;
-    let converging = &spec.checks.converging;
-    if (members.is_empty() && converging.is_empty()) || spec.new_version.is_some() {
+pub(crate) fn validate_goals(case: &Case, world: &World<AnyNode>) -> Result<(), CaseError> {
+    let members = &case.checks.administration.members;
+    let converging = &case.checks.converging;
+    if (members.is_empty() && converging.is_empty()) || case.new_version.is_some() {
         return Ok(());
     }
-    let Some(copy) = after_start(world, spec) else { return Ok(()) };
+    let Some(copy) = after_start(world, case) else { return Ok(()) };
     let validate = |what: &str, problem_of: &dyn Fn(&AnyNode) -> Option<String>| {
         let problems: Option<Vec<String>> = copy.up().map(|(_, node)| problem_of(node)).collect();
         let first = problems.and_then(|problems| problems.into_iter().next());
@@ -238,12 +238,12 @@ pub(crate) fn validate_goals(spec: &Case, world: &World<AnyNode>) -> Result<(), 
 }
 
 /// A copy of the world in which the nodes have started. `None` if that fails, which the run itself reports.
-fn after_start(world: &World<AnyNode>, spec: &Case) -> Option<World<AnyNode>> {
+fn after_start(world: &World<AnyNode>, case: &Case) -> Option<World<AnyNode>> {
     let mut copy = world.clone();
     let mut starts = 0;
     // Actions of the plan can come first, such as the hold of a hunt's episode.
-    for _ in 0..world.node_count() as usize + spec.plan.items.len() {
-        panics::catch(|| copy.step(spec.stop_at).map(drop)).ok()?.ok()?;
+    for _ in 0..world.node_count() as usize + case.plan.items.len() {
+        panics::catch(|| copy.step(case.stop_at).map(drop)).ok()?.ok()?;
         starts += u32::from(copy.last().handled_by.is_some());
         if starts == world.node_count() {
             break;

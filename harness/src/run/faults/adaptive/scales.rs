@@ -55,7 +55,7 @@ fn times(duration: Duration, numerator: u64, denominator: u64) -> Duration {
 }
 
 pub(crate) struct Scales<'a> {
-    spec: &'a Case,
+    case: &'a Case,
     swarm: &'a Swarm,
     stated: Stated,
     pilot: &'a Pilot,
@@ -65,10 +65,10 @@ pub(crate) struct Scales<'a> {
 }
 
 impl<'a> Scales<'a> {
-    /// Panics if `spec` has no swarm.
+    /// Panics if `case` has no swarm.
     pub(crate) fn new(
         definition: &dyn Definition,
-        spec: &'a Case,
+        case: &'a Case,
         stated: Stated,
         pilot: &'a Pilot,
     ) -> Self {
@@ -76,8 +76,8 @@ impl<'a> Scales<'a> {
         // The monitors of a registered protocol can judge its final state.
         let is_registered = !definition.is_property_test() && !kind.is_external();
         Self {
-            spec,
-            swarm: spec.swarm.as_ref().expect("only a swarm is adaptive"),
+            case,
+            swarm: case.swarm.as_ref().expect("only a swarm is adaptive"),
             stated,
             pilot,
             kind,
@@ -107,7 +107,7 @@ impl<'a> Scales<'a> {
         let weighted = self.weighted();
         let stream = StreamId::new(Domain::Config, purpose::SCALE, 0);
         let total = weighted.iter().map(|(_, weight)| weight).sum();
-        let mut left = Randomness::new(self.spec.seed).at(stream, 0).below(total);
+        let mut left = Randomness::new(self.case.seed).at(stream, 0).below(total);
         for (outage, weight) in weighted {
             match left.checked_sub(weight) {
                 Some(rest) => left = rest,
@@ -177,26 +177,26 @@ impl<'a> Scales<'a> {
         let affordable = if is_slow { EVENTS_OF_PROGRAMS } else { EVENTS };
         let limit = (affordable * factor).max(2 * self.events(self.swarm.outage));
         // Faults cause further events.
-        self.events(outage) <= limit.min(self.spec.event_budget / 3)
+        self.events(outage) <= limit.min(self.case.event_budget / 3)
     }
 
     /// The longest outage in a run of a stated length. A node that backs off may wait as long again, and needs time to recover.
     fn longest_within_run(&self) -> Duration {
         let mut time = self.fault_time();
         if self.needs_recovery() {
-            let limits = self.spec.checks.goals.iter().filter_map(|goal| goal.within);
+            let limits = self.case.checks.goals.iter().filter_map(|goal| goal.within);
             time = limits.fold(time.min(self.rest()), Duration::min);
         }
         times(time, 1, 2)
     }
 
     const fn needs_recovery(&self) -> bool {
-        self.judges_end || !self.spec.checks.goals.is_empty()
+        self.judges_end || !self.case.checks.goals.is_empty()
     }
 
     /// How long a run goes on after its goals are reached. `None` if it needs all its time.
     pub(crate) fn time_after_goals(&self, outage: Duration) -> Option<Duration> {
-        let checks = &self.spec.checks;
+        let checks = &self.case.checks;
         let must_last = checks.goals.iter().any(|goal| checks.lasting(&goal.name).is_some());
         let is_needed =
             self.stated.length || self.judges_end || must_last || checks.goals.is_empty();
@@ -208,7 +208,7 @@ impl<'a> Scales<'a> {
     }
 
     const fn rest(&self) -> Duration {
-        self.spec.stop_at.since(self.swarm.until)
+        self.case.stop_at.since(self.swarm.until)
     }
 
     /// How long the faults occur at a scale, and how much more time the nodes get to recover from them.
@@ -224,7 +224,7 @@ impl<'a> Scales<'a> {
 
     /// The clients' pauses, if the faults occur for this long.
     fn think(&self, fault_time: Duration) -> Law {
-        let own = &self.spec.clients.think;
+        let own = &self.case.clients.think;
         let mean = times(fault_time, 1, OPERATIONS);
         match own.mean() {
             // A quarter of the pauses stay short, so that operations still overlap.
@@ -253,10 +253,10 @@ impl<'a> Scales<'a> {
             u128::from(pilot.events_of_nodes) * length / u128::from(pilot.calm.as_nanos().max(1));
         // Nodes that are idle in the pilot still retry under faults.
         let retries = timeout.map_or(0, |timeout| length / u128::from(timeout.as_nanos()));
-        let of_nodes = of_nodes.max(retries * u128::from(self.spec.nodes));
+        let of_nodes = of_nodes.max(retries * u128::from(self.case.nodes));
         let pause = self.think(fault_time).mean().unwrap_or(Duration::ZERO).max(OPERATION);
         let operations =
-            u128::from(self.spec.clients.count) * length / u128::from(pause.as_nanos());
+            u128::from(self.case.clients.count) * length / u128::from(pause.as_nanos());
         let of_clients =
             u128::from(pilot.events_of_clients) * operations / u128::from(pilot.invoked.max(1));
         let events = u32::try_from(of_nodes + of_clients).unwrap_or(u32::MAX);
@@ -264,42 +264,42 @@ impl<'a> Scales<'a> {
     }
 
     /// The case at a scale.
-    pub(crate) fn spec_with(&self, outage: Duration) -> Case {
+    pub(crate) fn case_with(&self, outage: Duration) -> Case {
         assert!(outage >= self.swarm.outage, "no scale is shorter than the swarm's own");
         let longer = |time: Duration| times(time, outage.as_nanos(), self.swarm.outage.as_nanos());
         let (fault_time, recovery) = self.lengths(outage);
         let until = self.swarm.from.saturating_add(fault_time);
-        let mut spec = self.spec.clone();
-        spec.swarm = Some(Swarm {
+        let mut case = self.case.clone();
+        case.swarm = Some(Swarm {
             until,
             outage,
             delay: if self.stated.delay { self.swarm.delay } else { longer(self.swarm.delay) },
             ..self.swarm.clone()
         });
         if self.stated.length {
-            return spec;
+            return case;
         }
-        spec.clients.think = self.think(fault_time);
+        case.clients.think = self.think(fault_time);
         if recovery == Duration::ZERO {
-            return spec;
+            return case;
         }
-        spec.stop_at = until.saturating_add(self.rest()).saturating_add(recovery);
-        if let Some(liveness) = &mut spec.liveness {
+        case.stop_at = until.saturating_add(self.rest()).saturating_add(recovery);
+        if let Some(liveness) = &mut case.liveness {
             liveness.at = until;
         }
-        for goal in &mut spec.checks.goals {
+        for goal in &mut case.checks.goals {
             // Another goal may count from the start, and so has to outlast the faults too.
             let wait =
                 if follows_faults(goal) { Duration::ZERO } else { until.since(self.swarm.until) };
             goal.within = goal.within.map(|it| it.saturating_add(recovery).saturating_add(wait));
         }
         if !self.stated.timeouts {
-            let clients = &mut spec.clients;
+            let clients = &mut case.clients;
             for time in [&mut clients.timeout, &mut clients.patience, &mut clients.retry] {
                 *time = times(longer(*time), 1, IMPATIENCE).max(*time);
             }
         }
-        spec
+        case
     }
 
     /// Gives the goals of `scaled` that follow the faults their stated limits again. Returns the shortest of these.
@@ -309,7 +309,7 @@ impl<'a> Scales<'a> {
     /// faults end.
     pub(crate) fn keep_stated_limits(&self, scaled: &mut Case) -> Option<Duration> {
         let mut shortest: Option<Duration> = None;
-        for (goal, stated) in scaled.checks.goals.iter_mut().zip(&self.spec.checks.goals) {
+        for (goal, stated) in scaled.checks.goals.iter_mut().zip(&self.case.checks.goals) {
             if follows_faults(goal)
                 && let Some(limit) = stated.within
             {
@@ -324,7 +324,7 @@ impl<'a> Scales<'a> {
         };
         let swarm = scaled.swarm.as_mut()?;
         shorten(&mut swarm.delay, self.swarm.delay, 100);
-        let own = &self.spec.clients;
+        let own = &self.case.clients;
         let clients = &mut scaled.clients;
         shorten(&mut clients.retry, own.retry, 100);
         shorten(&mut clients.timeout, own.timeout, 10);

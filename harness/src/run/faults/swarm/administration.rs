@@ -17,11 +17,11 @@ impl Faults<'_> {
     /// A quarter of the runs has no requests. Half of the requests follow the one before closely, because many bugs need two
     /// changes that overlap. Half go to the leader, and the others to any of `entries`.
     pub(super) fn administer(&mut self, entries: &[NodeId]) -> Result<(), CaseError> {
-        let requests = self.spec.checks.administration.requests.clone();
+        let requests = self.case.checks.administration.requests.clone();
         if requests.is_empty() {
             return Ok(());
         }
-        let clients = self.spec.clients.count;
+        let clients = self.case.clients.count;
         if clients == 0 || entries.is_empty() {
             return Err(CaseError(
                 "administrative requests need a client, and a node that it asks".into(),
@@ -40,7 +40,7 @@ impl Faults<'_> {
                 draw.between(DurationRange::new(Duration::ZERO, phase))
             };
             let request = &requests[draw.below(requests.len() as u64) as usize];
-            let operation = with_other_nodes(request, self.spec.nodes, self.groups, draw);
+            let operation = with_other_nodes(request, self.case.nodes, self.groups, draw);
             let client = ClientId(1 + draw.below(clients.into()) as u32);
             let entry = Target::Node(entries[draw.below(entries.len() as u64) as usize]);
             // The leader of a design with groups may serve no clients.

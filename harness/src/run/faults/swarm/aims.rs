@@ -107,7 +107,7 @@ impl Faults<'_> {
         let families: Vec<Family> =
             FAMILIES.into_iter().filter(|candidate| self.bears(*candidate)).collect();
         let draw = &mut self.stream(Family::Moment);
-        let most = u64::from(self.spec.aimed());
+        let most = u64::from(self.case.aimed());
         let rounds = most.div_ceil(ROUND);
         let mut number = 0;
         for round in parts((self.swarm.from, self.swarm.until), rounds) {
@@ -129,7 +129,7 @@ impl Faults<'_> {
         self.model.families.contains(&family)
             && (!family.traits().takes_node_away || 0 < self.model.down_at_most)
             && match family {
-                Family::Hold => self.spec.links.all().all(|link| link.order == Order::Free),
+                Family::Hold => self.case.links.all().all(|link| link.order == Order::Free),
                 // Not every protocol has a disk.
                 Family::DiskStall => 0 < self.swarm.count(family),
                 _ => true,
@@ -229,7 +229,7 @@ impl Faults<'_> {
     ) {
         let trigger = Trigger::When(moment.not_before(window.0));
         let within = Some(window.1.since(SimTime::ZERO));
-        self.spec.plan.items.push(Item { name: Some(name), trigger, within, action });
+        self.case.plan.items.push(Item { name: Some(name), trigger, within, action });
     }
 
     fn aimed_fault(
@@ -275,7 +275,7 @@ impl Faults<'_> {
         }
         let certain = self.node(draw);
         let is_in = |other: &NodeId| is_whole || *other == certain || draw.below(2) == 0;
-        let others = NodeId::all(self.spec.nodes).filter(is_in).map(Target::Node);
+        let others = NodeId::all(self.case.nodes).filter(is_in).map(Target::Node);
         let others: Vec<Target> = others.filter(|other| *other != node).collect();
         match (sends, receives) {
             _ if others.is_empty() => Cut::Isolate(node),

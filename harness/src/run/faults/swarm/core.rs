@@ -15,7 +15,7 @@ use crate::run::spec::plan::PlanItem;
 
 /// Heals a core of the case's nodes at the end of the faults, and keeps all others out.
 pub(super) fn heal(
-    spec: &mut Case,
+    case: &mut Case,
     liveness: Liveness,
     limits: &Limits<'_>,
     randomness: &Randomness,
@@ -23,14 +23,14 @@ pub(super) fn heal(
     if liveness.is_harsh && !limits.model.bears_harsh {
         return Err(CaseError(format!(
             "`{}` does not claim to make progress while nodes outside the core reach some of its members: write `liveness = true`",
-            spec.protocol
+            case.protocol
         )));
     }
     let draw = &mut stream(randomness, purpose::CORE);
-    let (core, outside) = core(spec.nodes, draw, limits.is_core)?;
+    let (core, outside) = core(case.nodes, draw, limits.is_core)?;
     let mut push = |name: Option<&str>, action: Action<Json>| {
         let (name, trigger) = (name.map(String::from), Trigger::At(liveness.at));
-        spec.plan.items.push(Item { name, trigger, within: None, action });
+        case.plan.items.push(Item { name, trigger, within: None, action });
     };
     push(None, Action::Calm);
     for node in &core {
@@ -47,8 +47,8 @@ pub(super) fn heal(
 }
 
 /// The nodes that the plan of a drawn or shrunk case keeps out of the core; none if it heals all nodes.
-pub(crate) fn outside(spec: &Case) -> Vec<NodeId> {
-    let items = &spec.plan.items;
+pub(crate) fn outside(case: &Case) -> Vec<NodeId> {
+    let items = &case.plan.items;
     let is_end = |item: &&PlanItem| {
         item.name.as_deref() == Some(Swarm::QUIET) && item.action == Action::Release(None)
     };

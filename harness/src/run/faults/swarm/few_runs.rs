@@ -42,7 +42,7 @@ impl Faults<'_> {
             | Family::LyingSync
             | Family::Rot
             | Family::Misdirection => false,
-            Family::Partition | Family::Clog if self.spec.nodes < 2 => false,
+            Family::Partition | Family::Clog if self.case.nodes < 2 => false,
             Family::Clog if swarm.swizzles > 0 => true,
             Family::Delay => swarm.delay > Duration::ZERO,
             Family::Bandwidth => swarm.bandwidth.is_some(),
@@ -150,7 +150,7 @@ impl Faults<'_> {
         let longest = end.since(start);
         let half = Duration::from_nanos(longest.as_nanos() / 2);
         let shortest = half.max(self.swarm.outage_at_least).min(longest);
-        for id in NodeId::all(self.spec.nodes) {
+        for id in NodeId::all(self.case.nodes) {
             if !self.groups.tolerates(id, Family::Crash) {
                 continue;
             }

@@ -51,10 +51,10 @@ impl Faults<'_> {
         }
         let half = Probability::ratio(1, 2);
         if self.bears(Family::TornWrite) {
-            self.spec.disk.torn = self.spec.disk.torn.max(half);
+            self.case.disk.torn = self.case.disk.torn.max(half);
         }
         if self.bears(Family::ReorderedWrites) {
-            self.spec.disk.reordered = self.spec.disk.reordered.max(half);
+            self.case.disk.reordered = self.case.disk.reordered.max(half);
         }
         // A store creates its files before the other faults begin.
         if draw.below(4) != 0 {
@@ -66,7 +66,7 @@ impl Faults<'_> {
 
     /// Aims those crashes that the swarm allows and has not drawn. Its items begin at `first`.
     pub(super) fn remaining_crashes_at_disk_calls(&mut self, first: usize) {
-        let items = self.spec.plan.items[first..].iter();
+        let items = self.case.plan.items[first..].iter();
         let drawn = items.filter(|item| matches!(item.action, Action::Crash { .. })).count()
             + usize::from(self.power_failure.is_some());
         let left = u64::from(self.swarm.count(Family::Crash)).saturating_sub(drawn as u64);

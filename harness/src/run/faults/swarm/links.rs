@@ -17,9 +17,9 @@ impl Faults<'_> {
         let draw = &mut self.stream(family);
         match family {
             // The share is never lower than the scenario's own.
-            Family::TornWrite => self.spec.disk.torn = share(draw, most).max(self.spec.disk.torn),
+            Family::TornWrite => self.case.disk.torn = share(draw, most).max(self.case.disk.torn),
             Family::ReorderedWrites => {
-                self.spec.disk.reordered = share(draw, most).max(self.spec.disk.reordered);
+                self.case.disk.reordered = share(draw, most).max(self.case.disk.reordered);
             }
             Family::Loss => self.spells(family, draw, |draw| LinkFault::Loss(share(draw, most))),
             Family::Duplication => {

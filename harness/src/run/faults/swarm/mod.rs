@@ -93,23 +93,23 @@ pub fn draw(case: &Case, limits: &Limits<'_>) -> Result<Case, CaseError> {
 /// [`draw`], for a protocol that declares names from which the moments of aimed faults follow. Without `upgrades`, it
 /// installs no new version. With `traffic`, some faults meet requests.
 pub(crate) fn draw_with(
-    spec: &Case,
+    case: &Case,
     limits: &Limits<'_>,
     names: &Names,
     groups: &Groups,
     upgrades: bool,
     traffic: Option<Traffic<'_>>,
 ) -> Result<Case, CaseError> {
-    let mut drawn = spec.clone();
-    let randomness = Randomness::new(spec.seed);
-    if let Some(swarm) = &spec.swarm {
+    let mut drawn = case.clone();
+    let randomness = Randomness::new(case.seed);
+    if let Some(swarm) = &case.swarm {
         let switches = stream(&randomness, purpose::SWITCHES).bits();
         let chosen = drawn.take_moments();
         let model = &limits.model;
         let first = drawn.plan.items.len();
         let mut faults = Faults {
             swarm,
-            spec: &mut drawn,
+            case: &mut drawn,
             model,
             groups,
             randomness: &randomness,
@@ -129,7 +129,7 @@ pub(crate) fn draw_with(
             faults.meet_requests(traffic);
         }
         faults.sites(limits.sites);
-        if spec.aimed() > 0 {
+        if case.aimed() > 0 {
             faults.aim(&Moments::new(chosen, names)?);
         }
         if upgrades {
@@ -143,16 +143,16 @@ pub(crate) fn draw_with(
             faults.long_preemptions();
         }
         faults.administer(&names.entries)?;
-        let items = first..faults.spec.plan.items.len();
+        let items = first..faults.case.plan.items.len();
         // The crash limit does not apply to it.
         faults.push_power_failure();
         drawn.plan.crash_limit = Some(CrashLimit { items, nodes: model.down_at_most });
     }
-    match (spec.liveness, &spec.swarm) {
+    match (case.liveness, &case.swarm) {
         (Some(liveness), _) => core::heal(&mut drawn, liveness, limits, &randomness)?,
         (None, Some(swarm)) => {
             let restarts = limits.model.families.contains(&Family::Restart);
-            quieten(&mut drawn.plan, swarm.until, spec.nodes, restarts);
+            quieten(&mut drawn.plan, swarm.until, case.nodes, restarts);
         }
         (None, None) => {}
     }
@@ -171,7 +171,7 @@ fn share(draw: &mut Draw<'_>, most: Probability) -> Probability {
 /// Draws faults into a case.
 struct Faults<'a> {
     swarm: &'a Swarm,
-    spec: &'a mut Case,
+    case: &'a mut Case,
     model: &'a FaultModel,
     groups: &'a Groups,
     randomness: &'a Randomness,
@@ -287,7 +287,7 @@ impl Faults<'_> {
     }
 
     fn node(&self, draw: &mut Draw<'_>) -> NodeId {
-        NodeId::from_index(draw.below(u64::from(self.spec.nodes)) as usize)
+        NodeId::from_index(draw.below(u64::from(self.case.nodes)) as usize)
     }
 
     /// A node whose group tolerates this family.
@@ -313,9 +313,9 @@ impl Faults<'_> {
         let draw = &mut self.stream(Family::Clock);
         let most = self.swarm.drift_ppb.min(self.model.drift_ppb);
         // The drawn drift and offset are added to the scenario's own.
-        let clocks = &mut self.spec.clocks;
-        clocks.resize_with(self.spec.nodes as usize, Clock::default);
-        for (id, clock) in NodeId::all(self.spec.nodes).zip(clocks) {
+        let clocks = &mut self.case.clocks;
+        clocks.resize_with(self.case.nodes as usize, Clock::default);
+        for (id, clock) in NodeId::all(self.case.nodes).zip(clocks) {
             if !self.groups.tolerates(id, Family::Clock) {
                 continue;
             }
@@ -332,7 +332,7 @@ impl Faults<'_> {
     /// multiplied by 0.5 to 2.
     fn workload(&mut self) {
         let draw = &mut stream(self.randomness, purpose::WORKLOAD);
-        let clients = &mut self.spec.clients;
+        let clients = &mut self.case.clients;
         let halves = 1 + draw.below(4);
         clients.timeout = Duration::from_nanos(clients.timeout.as_nanos() / 2 * halves);
         let Some(workload) = &mut clients.workload else { return };
@@ -350,7 +350,7 @@ impl Faults<'_> {
         let mut item = PlanItem::new(trigger, action);
         item.name = name;
         item.within = Some(Duration::ZERO);
-        self.spec.plan.items.push(item);
+        self.case.plan.items.push(item);
     }
 }
 

@@ -141,7 +141,7 @@ impl Faults<'_> {
         for _ in 0..draw.below(most + 1).max(least) {
             let (start, end) = self.interval(draw);
             let half = Duration::from_nanos(end.since(start).as_nanos() / 2 + 1);
-            for node in NodeId::all(self.spec.nodes) {
+            for node in NodeId::all(self.case.nodes) {
                 let is_in = draw.below(2) == 0;
                 let [after, before] =
                     [0; 2].map(|_| draw.between(DurationRange::new(Duration::ZERO, half)));
@@ -184,9 +184,9 @@ impl Faults<'_> {
     /// Draws a partition of a random shape.
     fn cut(&self, draw: &mut Draw<'_>, node: Target) -> Cut {
         let shape = draw.below(8);
-        let sides: Vec<u64> = (0..self.spec.nodes).map(|_| draw.below(3)).collect();
+        let sides: Vec<u64> = (0..self.case.nodes).map(|_| draw.below(3)).collect();
         let side = |wanted: fn(u64) -> bool| -> Vec<Target> {
-            let nodes = NodeId::all(self.spec.nodes).zip(&sides);
+            let nodes = NodeId::all(self.case.nodes).zip(&sides);
             nodes.filter(|(_, side)| wanted(**side)).map(|(node, _)| Target::Node(node)).collect()
         };
         match shape {

@@ -103,7 +103,7 @@ impl Faults<'_> {
     /// A connection would send a lost message again.
     fn loses_messages(&self) -> bool {
         let is_connection = |order| matches!(order, Order::Connection(_));
-        self.allows(Family::Loss) && !self.spec.links.all().any(|link| is_connection(link.order))
+        self.allows(Family::Loss) && !self.case.links.all().any(|link| is_connection(link.order))
     }
 
     fn holds_links(&self, traffic: Traffic<'_>) -> bool {
@@ -281,7 +281,7 @@ impl Faults<'_> {
         // A late message often does harm only if one of its ends has also lost a lease or a role.
         let links = match draw.below(3) {
             0 => {
-                Cut::OneWay(vec![sender], NodeId::all(self.spec.nodes).map(Target::Node).collect())
+                Cut::OneWay(vec![sender], NodeId::all(self.case.nodes).map(Target::Node).collect())
             }
             1 => Cut::Isolate(receiver),
             _ => Cut::OneWay(vec![sender], vec![receiver]),
@@ -293,7 +293,7 @@ impl Faults<'_> {
 
     /// Lets clients ask `node` when the fault `name` has ended. What a late message breaks, the next one often mends.
     fn ask_after(&mut self, strike: &Strike, name: &str, node: NodeId, traffic: Traffic<'_>) {
-        if self.spec.clients.until < self.swarm.until {
+        if self.case.clients.until < self.swarm.until {
             return;
         }
         let entry = traffic.entries.iter().position(|entry| *entry == node);
@@ -304,7 +304,7 @@ impl Faults<'_> {
         };
         for (index, operations) in clients.filter(|(index, _)| may_ask(*index)).take(ASKING) {
             // No operation is used twice in a run.
-            let place = (self.spec.seed % OPERATIONS + strike.number / 2) % OPERATIONS;
+            let place = (self.case.seed % OPERATIONS + strike.number / 2) % OPERATIONS;
             let Some(operation) = operations.get(place as usize).cloned() else { continue };
             let client = ClientId(index as u32 + 1);
             let to = entry.map(|_| Target::Node(node));

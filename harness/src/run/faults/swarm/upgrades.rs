@@ -9,14 +9,14 @@ impl Faults<'_> {
     /// Upgrades nodes one by one, in a random order. Half of the runs then roll back, and half of those upgrade again. Each pass
     /// may stop after any node, so runs also end with mixed versions.
     pub(super) fn upgrades(&mut self) {
-        let Some(new) = &self.spec.new_version else { return };
+        let Some(new) = &self.case.new_version else { return };
         let draw = &mut stream(self.randomness, purpose::UPGRADES);
         let passes = if new.is_one_way { 1 } else { [1, 1, 2, 3][draw.below(4) as usize] };
-        let mut versions = vec![Version::Old; self.spec.nodes as usize];
+        let mut versions = vec![Version::Old; self.case.nodes as usize];
         let mut actions = vec![];
         for version in [Version::New, Version::Old, Version::New].into_iter().take(passes) {
             let mut left: Vec<NodeId> =
-                NodeId::all(self.spec.nodes).filter(|id| versions[id.index()] != version).collect();
+                NodeId::all(self.case.nodes).filter(|id| versions[id.index()] != version).collect();
             let all = left.len() as u64;
             let count = if all == 0 || draw.below(2) == 0 { all } else { 1 + draw.below(all) };
             for _ in 0..count {

@@ -244,7 +244,7 @@ impl Hosted {
     pub(crate) fn between_events(
         &mut self,
         definition: &dyn Definition,
-        spec: &Case,
+        case: &Case,
         world: &mut World<AnyNode>,
     ) -> Result<bool, String> {
         self.observe(definition, world);
@@ -253,8 +253,8 @@ impl Hosted {
         let played = standstill.map_or_else(|| self.tape.play(world), Err);
         self.is_cut_short = played.is_err();
         let ends_early =
-            spec.clients.workload.is_some() && host.is_some_and(Host::ends_with_clients);
-        played.map(|()| !(ends_early && real_time::is_decided(world, spec)))
+            case.clients.workload.is_some() && host.is_some_and(Host::ends_with_clients);
+        played.map(|()| !(ends_early && real_time::is_decided(world, case)))
     }
 
     /// Checks a run that has ended.

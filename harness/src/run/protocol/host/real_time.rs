@@ -85,19 +85,19 @@ fn why_cut(world: &World<AnyNode>, outside: &dyn Outside) -> Option<String> {
 
 fn run(
     world: &mut World<AnyNode>,
-    spec: &Case,
+    case: &Case,
     outside: &mut dyn Outside,
     interrupts: &mut Vec<Interrupt>,
 ) -> Result<(), QueueError> {
     let mut last_events = vec![0; world.node_count() as usize];
-    while world.budgeted_events() < spec.event_budget
-        && !is_decided(world, spec)
+    while world.budgeted_events() < case.event_budget
+        && !is_decided(world, case)
         && why_cut(world, outside).is_none()
     {
-        let next = world.next_time().unwrap_or(SimTime::MAX).min(spec.stop_at);
+        let next = world.next_time().unwrap_or(SimTime::MAX).min(case.stop_at);
         let (now, outputs) = outside.wait(next);
         // Output gets its true time. With that of the next event, a busy run would stop the clock.
-        let at = now.min(spec.stop_at).max(world.now());
+        let at = now.min(case.stop_at).max(world.now());
         for (node, timer) in outputs {
             let (after, cause) = (world.events(), last_events[node.index()]);
             let interrupt = Interrupt { after, cause, at, node, timer };
@@ -106,7 +106,7 @@ fn run(
             queued?;
         }
         let Some(step) = world.step(at)? else {
-            if at == spec.stop_at {
+            if at == case.stop_at {
                 break;
             }
             continue;
@@ -122,10 +122,10 @@ fn run(
 }
 
 /// Whether nothing that is judged can happen any more, so that nobody needs to wait for the end.
-pub(super) fn is_decided(world: &World<AnyNode>, spec: &Case) -> bool {
-    spec.clients.until <= world.now()
-        && spec.checks.goals.is_empty()
-        && spec.checks.never.is_empty()
+pub(super) fn is_decided(world: &World<AnyNode>, case: &Case) -> bool {
+    case.clients.until <= world.now()
+        && case.checks.goals.is_empty()
+        && case.checks.never.is_empty()
         && world.are_clients_idle()
         && world.undone_items().is_empty()
 }

@@ -70,7 +70,7 @@ impl Run<'_> {
         // If a rule of liveness was broken, the next answer says so, and this one must not deny it.
         let rule = if safety.violates_only_liveness() { "rule of safety" } else { "rule" };
         let sentences = match &self.violation {
-            Some(finding) if safety.is_violated() => self.facts_of_safety(finding, properties),
+            Some(failure) if safety.is_violated() => self.facts_of_safety(failure, properties),
             _ if safety.answer == Answer::Yes => vec![format!("No {rule} was broken")],
             _ if !ignored.is_empty() => ignored.iter().map(Ignored::reason).collect(),
             _ if !self.runner.checklist().is_complete() => {
@@ -89,10 +89,10 @@ impl Run<'_> {
     ///
     /// The finding of a run is that of its first violated monitor. If the last check finds both a request without a grant and a lost
     /// write, in that order, then the finding is about liveness, and the facts of the lost write are in its result.
-    fn facts_of_safety(&self, finding: &Failure, properties: &[PropertyResult]) -> Vec<String> {
+    fn facts_of_safety(&self, failure: &Failure, properties: &[PropertyResult]) -> Vec<String> {
         let mut violated =
             properties.iter().filter(|result| result.status == PropertyStatus::Violated);
-        let is_finding_of_liveness = finding.kind == FailureKind::Invariant
+        let is_finding_of_liveness = failure.kind == FailureKind::Invariant
             && violated.next().is_some_and(|first| first.violates_liveness);
         if is_finding_of_liveness
             && let Some(result) = violated.find(|result| result.is_about_safety())
@@ -100,7 +100,7 @@ impl Run<'_> {
             let facts = result.reason.as_deref().unwrap_or_default();
             return vec![format!("{} is violated: {facts}", result.name)];
         }
-        self.facts(finding)
+        self.facts(failure)
     }
 
     /// The answer to `Live?`, for a run that has violated a rule of liveness.
@@ -114,8 +114,8 @@ impl Run<'_> {
     }
 
     /// The facts of a violation, with times in place of the numbers of events.
-    fn facts(&self, finding: &Failure) -> Vec<String> {
-        let facts = finding.read_facts();
+    fn facts(&self, failure: &Failure) -> Vec<String> {
+        let facts = failure.read_facts();
         let texts: Vec<String> = facts.iter().map(|fact| self.fact_with_time(fact)).collect();
         // Two facts of a monitor conflict: "n1 leads term 2, but n2 leads term 2". A checker of histories narrates in steps.
         let is_conflict = facts.len() == 2 && facts.iter().all(|fact| !fact.is_narration);

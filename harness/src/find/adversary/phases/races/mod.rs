@@ -90,7 +90,7 @@ pub(in crate::find) fn play_races(
     let mut learned = Learned::default();
     while campaign.goes_on() {
         campaign.episodes += 1;
-        let mut dice = Dice::new(arena.spec.seed, campaign.episodes);
+        let mut dice = Dice::new(arena.case.seed, campaign.episodes);
         let kept = if dice.percent(odds::races::CONTINUES) {
             learned.tree.take(&campaign.novelty, &mut dice)
         } else {

@@ -59,7 +59,7 @@ impl Race<'_, '_> {
 
     pub(super) fn play_move(&mut self) -> Outcome {
         let arena = self.walk.game.arena;
-        let nodes = arena.spec.nodes as usize;
+        let nodes = arena.case.nodes as usize;
         for hold in &mut self.walk.holds {
             if self.walk.adversary.dice.percent(odds::races::CLOSES_HOLD) {
                 hold.close();
@@ -251,7 +251,7 @@ impl Race<'_, '_> {
             deadlines.extend(self.group.iter().flat_map(|id| game.timers(*id)));
         }
         if !game.world().are_clients_idle() {
-            let clients = &game.arena.spec.clients;
+            let clients = &game.arena.case.clients;
             let timeout = game.world().now().saturating_add(clients.timeout);
             deadlines.push((timeout.saturating_add(clients.retry), "retry"));
         }
