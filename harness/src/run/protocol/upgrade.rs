@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use serde_json::{Map, Value as Json};
+
 use orrery_sim::erased::AnyNode;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::FaultModel;
@@ -20,7 +22,12 @@ impl Case {
     /// The run in which all nodes start with the parameters of the new version, if there is one.
     pub fn upgraded(&self) -> Option<Self> {
         let changes = self.new_version.clone()?.parameters;
-        let mut parameters = self.parameters.clone();
+        // A property test has no parameters at all.
+        let mut parameters = if self.parameters.is_null() {
+            Json::Object(Map::new())
+        } else {
+            self.parameters.clone()
+        };
         parameters.as_object_mut()?.extend(changes);
         Some(Self { parameters, new_version: None, ..self.clone() })
     }

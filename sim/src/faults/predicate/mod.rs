@@ -286,7 +286,7 @@ impl PredicateError {
 
     /// Whether the word may be a text without its quotes.
     pub const fn needs_quotes(&self) -> bool {
-        matches!(self.help, Some(Help::Quotes(_)))
+        matches!(self.help, Some(Help::Quotes(_) | Help::NodeOrQuotes(_)))
     }
 }
 
@@ -297,6 +297,8 @@ pub enum Help {
     Meant(String),
     /// A text lacks its quotes. This is the text, if the parser knows where it ends.
     Quotes(Option<String>),
+    /// This word is either a field that lacks its node, or a text that lacks its quotes.
+    NodeOrQuotes(String),
     /// Any other correction, as a sentence.
     Advice(String),
 }
@@ -307,6 +309,11 @@ impl fmt::Display for Help {
             Self::Meant(name) => write!(f, "did you mean `{name}`?"),
             Self::Quotes(Some(text)) => write!(f, "a text needs quotes: {}", lex::Quoted(text)),
             Self::Quotes(None) => f.write_str("a text needs quotes"),
+            Self::NodeOrQuotes(word) => write!(
+                f,
+                "write `n1.{word}`, `leader.{word}` or `any({word} ..)`; a text needs quotes: {}",
+                lex::Quoted(word)
+            ),
             Self::Advice(sentence) => f.write_str(sentence),
         }
     }

@@ -1,10 +1,10 @@
 //! Parses tokens into a path.
 
 use super::expr::{Expr, Path, Root, Step};
-use super::lex::{Quoted, Token};
+use super::lex::Token;
 use super::parse::{Parsed, Parser, as_id};
 use super::pattern::Who;
-use super::{FieldUse, LEADER, NameUse, Place, PredicateError};
+use super::{FieldUse, Help, LEADER, NameUse, Place, PredicateError};
 
 impl Parser<'_> {
     /// Parses a path. If there is none, the error says that `what` was expected.
@@ -59,10 +59,7 @@ impl Parser<'_> {
             return Ok(Root::Node(who));
         }
         let error = PredicateError::new(format!("`{word}` of which node?"), self.span());
-        Err(error.help(format!(
-            "write `n1.{word}`, `leader.{word}` or `any({word} ..)`; a text needs quotes: {}",
-            Quoted(word)
-        )))
+        Err(PredicateError { help: Some(Help::NodeOrQuotes(word.into())), ..error })
     }
 
     /// The meaning of a word that is special at the start of any path.
