@@ -27,6 +27,19 @@ impl<'a> Rejection<'a> {
     /// The problem that `locate` makes of what is wrong, with the correction.
     pub(crate) fn problem(&self, locate: impl FnOnce(&'a str) -> Problem) -> Problem {
         let problem = locate(self.wrong);
-        Problem { help: self.help.map(String::from).or(problem.help), ..problem }
+        Problem { help: self.help.map(without_rust_types).or(problem.help), ..problem }
     }
+}
+
+/// Serde names the type that it has expected, as in "integer `-1`, expected u32". The author of a scenario need not know Rust.
+fn without_rust_types(help: &str) -> String {
+    let Some((found, expected)) = help.rsplit_once("expected ") else { return help.into() };
+    let plain = match expected {
+        "u8" | "u16" | "u32" | "u64" | "usize" => {
+            "a whole number that is neither negative nor too large"
+        }
+        "i8" | "i16" | "i32" | "i64" | "isize" => "a whole number that is not too large",
+        _ => expected,
+    };
+    format!("{found}expected {plain}")
 }

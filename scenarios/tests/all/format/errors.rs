@@ -154,7 +154,7 @@ x.toml:6:68: there is no model `kvs`
 x.toml:6:90: there is no probe `won`
   help: the probes of this protocol are `elected twice`
 x.toml:6:107: there is no statistic `x`
-  help: the statistics of this protocol are `election_time`
+  help: the statistics of this protocol are `events`, `messages`, `bytes`, `operations`, `forced_writes` and 10 more
 x.toml:7:57: the plan has no item named `crash`
   help: no item of the plan has a name: give one `name = \"..\"`
 x.toml:7:68: this goal has no name
@@ -240,7 +240,7 @@ x.toml:1:1: the scenario has no `stop_at`
 x.toml:1:10: this version of Orrery reads formats 1 and 2, not `3`
   help: write `format = 2`
 x.toml:3:9: `0` is out of range
-  help: write a number from 1 to 30000
+  help: write a number from 1 to 100000
 "
     );
 }
@@ -248,13 +248,16 @@ x.toml:3:9: `0` is out of range
 #[test]
 fn protocols_with_larger_lists_of_all_nodes_have_lower_limits() {
     for (keys, limit) in [
+        ("protocol = 'raft'", 30_000),
         ("protocol = 'chain'", 20_000),
         ("protocol = 'snapshot'", 20_000),
         ("protocol = 'snapshot'\ntopology = 'ring'", 100_000),
         ("protocol = 'mutex'\nparameters = { algorithm = 'suzuki-kasami' }", 50_000),
     ] {
         let text = format!("format = 1\n{keys}\nnodes = {}\nstop_at = '1s'", limit + 1);
-        let errors = case_of(&text, &[]).unwrap_err().plain();
+        let scenario = Scenario::from_text("x.toml", &text);
+        let case = scenario.and_then(|it| it.case(&orrery_scenarios::registry(), None, &[], &[]));
+        let errors = case.unwrap_err().plain();
         assert!(errors.contains(&format!("can hold\n  help: write at most {limit}\n")), "{errors}");
     }
 }
@@ -263,7 +266,7 @@ fn protocols_with_larger_lists_of_all_nodes_have_lower_limits() {
 fn sizes_that_no_machine_can_hold_are_refused_with_their_limit() {
     let text = scenario("geography = { racks = 2, within = '1ms', between = '2ms' }");
     for (set, limit) in [
-        (&["nodes=5000000000"][..], 30_000),
+        (&["nodes=5000000000"][..], 100_000),
         (&["clients.count=1000001"], 1_000_000),
         (&["nodes=100", "clients.count=60000n"], 1_000_000),
         (&["swarm.partitions=4000000000"], 100_000),

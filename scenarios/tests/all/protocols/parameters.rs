@@ -130,6 +130,7 @@ fn senseless_quorums_fanouts_and_votes_are_refused() {
         ("paxos", "quorum = 0", "from 1 to the number of acceptors, which is 3"),
         ("paxos", "quorum = 3, acceptors = ['n1', 'n2']", "which is 2"),
         ("paxos", "quorum = -1", "a whole number"),
+        ("dynamo", "n = 'three'", "a whole number"),
         ("epidemic-database", "fanout = 3", "from 1 to 2"),
         ("epidemic-database", "fanout = 2, distribute = 'mail'", "only to rumors"),
         ("commit", "votes_no = ['n1']", "has no vote"),
