@@ -297,7 +297,7 @@ fn chosen(
 ///
 /// # Errors
 /// If there is no key with that name.
-pub(crate) fn keys_of(text: &str) -> Result<Vec<Key>, String> {
+pub fn keys_of(text: &str) -> Result<Vec<Key>, String> {
     let (mut keys, mut rest) = (Vec::new(), text);
     while let Some(first) = rest.chars().next() {
         let named = rest.strip_prefix('<').and_then(|rest| rest.split_once('>'));
@@ -315,7 +315,7 @@ pub(crate) fn keys_of(text: &str) -> Result<Vec<Key>, String> {
 ///
 /// # Errors
 /// If there is no key with that name.
-pub(crate) fn press_all(model: &mut Model, keys: &str) -> Result<(), String> {
+pub fn press_all(model: &mut Model, keys: &str) -> Result<(), String> {
     for key in keys_of(keys)? {
         press(model, key);
     }

@@ -59,9 +59,7 @@ pub(crate) use state::free_play::{last_change, played_overrides};
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use terminal::in_terminal::run_in_test;
 #[cfg(not(target_family = "wasm"))]
-pub(crate) use terminal::in_terminal::take_lesson;
-#[cfg(not(target_family = "wasm"))]
-pub use terminal::in_terminal::{follow, pick, run};
+pub use terminal::in_terminal::{follow, pick, run, take_lesson};
 #[cfg(feature = "cli")]
 pub(crate) use terminal::in_terminal::{pick_with, present, present_before};
 

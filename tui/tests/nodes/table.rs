@@ -1,8 +1,8 @@
 //! The table of nodes by tools in the manual, and its cells for property tests.
 
 use orrery::harness::{Testable, Verdict};
+use orrery::internal::harness::saved::SavedFailure;
 use orrery::prelude::*;
-use orrery_harness::saved::SavedFailure;
 
 /// An error is the reason of a refusal. A tool that gives a wrong verdict panics.
 pub(super) type Cell = Result<(), String>;

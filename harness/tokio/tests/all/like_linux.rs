@@ -158,7 +158,8 @@ fn a_sweep_has_runs_in_which_a_stream_outlasts_a_partition_and_others() {
             .built();
         assert!((0..20).any(|seed| {
             case.seed = seed;
-            let report = subject.run(&case, &orrery::internal::harness::RunOptions::default()).unwrap();
+            let report =
+                subject.run(&case, &orrery::internal::harness::RunOptions::default()).unwrap();
             report.violation.is_some_and(|violation| violation.rule == "other")
         }));
     }

@@ -72,7 +72,7 @@ fn assert_greeted(session: &dyn Session) {
         rows.filter(|row| row.effect_lines().iter().any(|it| it.starts_with("print "))).collect();
     assert_eq!(logged.len(), 3, "{logged:#?}");
     assert_has(logged[1].payload.as_deref().unwrap(), &["hello 1"]);
-    assert_eq!(logged[1].effects, [r#"print INFO all::tools: greeted line="hello 1""#]);
+    assert_eq!(logged[1].effect_lines(), [r#"print INFO all::tools: greeted line="hello 1""#]);
 }
 
 #[test]

@@ -40,7 +40,7 @@ pub(crate) const SPEEDS: [u64; 10] = [1, 2, 4, 8, 16, 32, 64, 128, 256, 1_000];
 pub struct Play {
     /// Whether it plays now.
     pub is_on: bool,
-    /// Its place in [`SPEEDS`].
+    /// Its place in `SPEEDS`.
     pub speed: usize,
     /// The accumulated fraction of the next event, in thousandths.
     pub saved: u64,

@@ -94,11 +94,7 @@ pub(crate) fn present(
 ///
 /// # Errors
 /// If the output is not a terminal, if the terminal fails, or if the run cannot be made.
-pub(crate) fn take_lesson(
-    lesson: Prepared,
-    options: &Options,
-    files: Files,
-) -> Result<(), UiError> {
+pub fn take_lesson(lesson: Prepared, options: &Options, files: Files) -> Result<(), UiError> {
     let app = LessonApp::new(lesson, options.settings(false), |model| model.with_files(files));
     let mut app = app.map_err(UiError::Run)?;
     on_screen(options, move |screen, theme| {

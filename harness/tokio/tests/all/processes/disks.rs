@@ -116,7 +116,10 @@ fn for_a_while(fault: DiskFault) -> Vec<Item<()>> {
 
 #[test]
 fn a_header_can_survive_without_its_length() {
-    assert_eq!(outcomes::<Ext4>(DiskOperation::GrowsAndWritesHeader, &reboot(), 80), ["a", "a0", "b", "b0"]);
+    assert_eq!(
+        outcomes::<Ext4>(DiskOperation::GrowsAndWritesHeader, &reboot(), 80),
+        ["a", "a0", "b", "b0"]
+    );
 }
 
 #[test]
@@ -148,7 +151,10 @@ fn a_failed_sync_drops_its_pages_until_they_are_written_again() {
 
 #[test]
 fn a_write_finds_the_disk_full() {
-    assert_eq!(outcomes::<Posix>(DiskOperation::FillsDisk, &for_a_while(DiskFault::Full), 1), ["bd"]);
+    assert_eq!(
+        outcomes::<Posix>(DiskOperation::FillsDisk, &for_a_while(DiskFault::Full), 1),
+        ["bd"]
+    );
 }
 
 /// It replaces a file in two steps, once and without a pause, so no crash at a random time comes between them.
