@@ -1,6 +1,6 @@
 //! Finds the run that an address names.
 
-use std::sync::{Arc, LazyLock};
+use std::sync::LazyLock;
 
 use orrery::internal::harness::standing::Standing;
 use orrery::internal::harness::{Case, Registry, Session, Subject};
