@@ -43,6 +43,7 @@ pub mod workloads;
 /// Everything that a node needs: `use orrery::node::*`. The derives need `serde` among the crate's dependencies.
 pub mod node {
     pub use crate::property::{ms, secs};
+    pub use orrery_sim::buggify::Site;
     pub use orrery_sim::journal::DiskError;
     pub use orrery_sim::{
         ClientId, Context, Duration, DurationRange, LocalTime, Node, NodeId, OperationId, Position,

@@ -143,6 +143,9 @@ impl<N: Testable> PropertyTest<N> {
             }));
         }
         case.swarm = Some(swarm);
+        if !claims.drawing_methods.contains(&"swarm") {
+            case.make_adaptive(claims.stated);
+        }
         (claims, case)
     }
 }

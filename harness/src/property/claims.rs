@@ -12,6 +12,7 @@ use serde_json::Value as Json;
 use orrery_sim::borrowed::HistoryRef;
 use orrery_sim::client::{Completion, Generator};
 use orrery_sim::erased::{AnyConfig, AnyNode, MemberType};
+use orrery_sim::ledger::Family;
 use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
 use orrery_sim::registration::{FaultModel, Workload};
 use orrery_sim::{Bug, Duration, Monitor, Monitors, NodeId, Panel, World};
@@ -256,7 +257,12 @@ impl<N: Testable> Definition<N> for Arc<Claims<N>> {
         self.design.entries(self.kind.groups(), nodes)
     }
     fn fault_model(&self, nodes: u32) -> FaultModel {
-        self.design.fault_model(&self.faults, nodes)
+        let mut model = self.design.fault_model(&self.faults, nodes);
+        // A saved failure with a late retry refutes nothing once the clients no longer retry.
+        if self.never_retries {
+            model.families.retain(|family| *family != Family::LostResponse);
+        }
+        model
     }
     fn is_core(&self, nodes: u32, set: &[NodeId]) -> bool {
         self.design.is_core(&self.faults, nodes, set)

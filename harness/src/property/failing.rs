@@ -128,7 +128,7 @@ pub(super) fn message(found: &Counterexample, origin: &str) -> String {
 }
 
 /// How a test prints a counterexample. It has lanes, unless the terminal or the locale lacks their signs.
-pub(super) fn style() -> Style {
+fn style() -> Style {
     let locale = ["LC_ALL", "LC_CTYPE", "LANG"].into_iter().find_map(variable);
     let is_unicode = locale.is_none_or(|it| it.to_lowercase().replace('-', "").contains("utf8"));
     let is_console = variable("TERM").as_deref() == Some("linux");

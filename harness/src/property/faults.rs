@@ -11,8 +11,8 @@ pub use orrery_sim::ledger::Group;
 /// The faults that strike links, and no single node.
 const OF_NETWORK: [Group; 2] = [Group::Message, Group::Partition];
 
-/// A fault model. By default, a minority of the nodes may be down at the same time, and at least one if
-/// [`and`](Self::and) names a fault that needs it. See [`down_at_most`](Self::down_at_most).
+/// A fault model. By default, a minority of the nodes may be down at the same time, and at least one.
+/// See [`down_at_most`](Self::down_at_most).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Faults {
     families: Vec<Family>,
@@ -22,10 +22,11 @@ pub struct Faults {
     drift_ppb: u64,
 }
 
-/// All faults that a protocol in the crash-recovery model must tolerate. Clocks do not drift.
+/// All faults that a protocol in the crash-recovery model must tolerate, and lost responses to clients that retry. Clocks do not
+/// drift.
 pub fn all() -> Faults {
     Faults {
-        families: Family::CRASH_RECOVERY.to_vec(),
+        families: Family::crash_recovery_with_retries(),
         named: vec![],
         down_at_most: None,
         drift_ppb: 0,
@@ -85,15 +86,8 @@ impl Faults {
     }
 
     fn down_at_once(&self, nodes: u32) -> u32 {
-        let needs_node = |family: &Family| {
-            let traits = family.traits();
-            traits.takes_node_away && traits.group.is_some_and(|group| self.named.contains(&group))
-        };
-        // A minority of one or two nodes is empty.
-        if self.down_at_most.is_none() && nodes <= 2 && self.families.iter().any(needs_node) {
-            return 1;
-        }
-        self.down_for_good(nodes)
+        // A minority of one or two nodes is empty, and a test without any crash would not test recovery.
+        self.down_at_most.unwrap_or_else(|| self.down_for_good(nodes).max(1))
     }
 
     /// Returns an error if the stated limit rules out a whole group that the test names.
@@ -107,25 +101,20 @@ impl Faults {
         }
     }
 
-    /// A sentence for each fault of the model that cannot happen to so few nodes.
-    pub(super) fn warnings(&self, nodes: u32) -> Vec<String> {
-        let mut warnings = vec![];
-        let has_empty_minority = self.down_at_most.is_none() && self.down_at_once(nodes) == 0;
-        if has_empty_minority && self.families.contains(&Family::Crash) {
-            warnings.push(String::from(
-                "no node can crash, because `faults::all()` keeps a majority up.\n  \
-                Write `.faults(faults::all().down_at_most(1))` to allow it, or `.except(Crash)` if you mean this.",
-            ));
-        }
-        if nodes == 1 && self.named.contains(&Group::Partition) {
-            warnings.push("`.faults` names `Partition`, but one node cannot be partitioned".into());
-        }
-        warnings
+    /// A sentence about a named fault that cannot happen to so few nodes.
+    pub(super) fn warning(&self, nodes: u32) -> Option<&'static str> {
+        let is_impossible = nodes == 1 && self.named.contains(&Group::Partition);
+        is_impossible.then_some("`.faults` names `Partition`, but one node cannot be partitioned")
     }
 
     pub(super) fn model(&self, nodes: u32) -> FaultModel {
+        // A rare path is correct behaviour, so every design must bear it, whatever its faults.
+        let mut families = self.families.clone();
+        if !families.contains(&Family::Buggify) {
+            families.push(Family::Buggify);
+        }
         FaultModel {
-            families: self.families.clone(),
+            families,
             down_at_most: self.down_at_once(nodes),
             drift_ppb: self.drift_ppb,
             bears_harsh: false,
@@ -134,8 +123,7 @@ impl Faults {
 
     /// The model of one group. A minority of it may be down, and at least one node.
     pub(super) fn model_of_group(&self, nodes: u32) -> FaultModel {
-        let limit = self.down_at_most.unwrap_or_else(|| self.down_for_good(nodes).max(1));
-        FaultModel { down_at_most: limit.min(nodes), ..self.model(nodes) }
+        FaultModel { down_at_most: self.down_at_once(nodes).min(nodes), ..self.model(nodes) }
     }
 
     /// How many nodes of a group may stay down while the others must make progress. One must remain.
@@ -208,6 +196,7 @@ impl Faults {
             delay: Duration::from_millis(20),
             drift_ppb: self.drift_ppb,
             workload: true,
+            buggify: true,
             ..swarm
         }
     }
@@ -228,6 +217,7 @@ mod tests {
         assert!(swarm.counts.contains_key(&Family::Crash));
         assert!(!swarm.counts.contains_key(&Family::DiskFull));
         assert_eq!(all().model(5).down_at_most, 2);
-        assert!(none().model(3).families.is_empty());
+        assert_eq!([1, 2].map(|nodes| all().model(nodes).down_at_most), [1, 1]);
+        assert_eq!(none().model(3).families, [Family::Buggify]);
     }
 }

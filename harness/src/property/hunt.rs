@@ -19,9 +19,9 @@ use crate::view::events::words::counted;
 /// The most ordinary runs that follow a hunt which has not checked every property.
 const FURTHER_RUNS: u64 = 100;
 
-/// The events of [`check`](super::PropertyTest::check). An unoptimised build takes about half a processor minute for them.
-pub(super) const EVENTS: u64 = 1_000_000;
-pub(super) const EVENTS_OF_SERVICES: u64 = 100_000;
+/// The events of [`check`](super::PropertyTest::check). With the starter's profile, they take less than a processor minute.
+pub(super) const EVENTS: u64 = 2_000_000;
+pub(super) const EVENTS_OF_SERVICES: u64 = 200_000;
 
 /// What stands between the messages of two failures.
 const SEPARATOR: &str = "\n\n--------\n\n";
@@ -31,15 +31,6 @@ const SEPARATOR: &str = "\n\n--------\n\n";
 pub(super) enum Sometimes {
     Required,
     Optional,
-}
-
-/// The case of a test, with an adaptive swarm unless the test states its own.
-pub(super) fn adaptive_case(subject: &Subject, case: &Case) -> Case {
-    let mut case = case.clone();
-    if let Some(stated) = subject.definition().test_settings().stated() {
-        case.make_adaptive(stated);
-    }
-    case
 }
 
 /// Searches the world of a test. Returns a message if a property is violated.

@@ -129,6 +129,7 @@ pub type Viewer = Arc<dyn Fn(Box<dyn Session>) -> Result<(), String> + Send + Sy
 /// In the examples, `test` is `orrery::sweep::<Server>(config)`, with any other settings and properties. A `Server` replicates a
 /// number, and clients send it `Op::Read` or `Op::Write(u64)`.
 #[derive(Clone)]
+#[must_use = "a test checks nothing until it is searched: end it with `.check()`"]
 pub struct PropertyTest<N: Testable> {
     claims: Claims<N>,
     case: Case,
@@ -224,7 +225,7 @@ impl<N: Testable> PropertyTest<N> {
     /// Tests the design: it makes whole runs under random faults, and lets an [adversary](crate::hunt) search. The faults follow the nodes'
     /// timeouts and meet their requests, so they need no settings. It ends with two lines on how far it has reached.
     ///
-    /// The budget is a million events, and 100,000 for services. `ORRERY_HUNT=100_000_000` raises it, and `ORRERY_SEED` selects another
+    /// The budget is two million events, and 200,000 for services. `ORRERY_HUNT=100_000_000` raises it, and `ORRERY_SEED` selects another
     /// search. The result is the same on any number of cores.
     ///
     /// Panics if a property is violated, with the smallest run that violates it. Also panics if a property was never checked,
@@ -249,8 +250,7 @@ impl<N: Testable> PropertyTest<N> {
     /// file. `ORRERY_SEED=17` runs only one seed, `ORRERY_RUNS=100000` sets the number of runs, and
     /// `ORRERY_SHRINK=20000` the largest number of runs for finding the smallest failing one.
     ///
-    /// A seed keeps its run in all releases, so the faults do not follow the nodes' timeouts. It warns of a timeout that they cannot
-    /// outlast.
+    /// Its faults follow the nodes' timeouts, as those of [`check`](Self::check) do. No adversary searches.
     ///
     /// Panics if a property is violated, with the smallest run that violates it. Also panics if a handler
     /// [does not return](Self::hangs_after).
@@ -309,7 +309,6 @@ impl<N: Testable> PropertyTest<N> {
         let keeps_going = self.keeps_going;
         let (viewer, adapter, store) = (self.viewer.clone(), self.adapter, self.store);
         match self.with_random_faults(None, move |subject, case| {
-            let case = &hunt::adaptive_case(subject, case);
             let settings = settings::Settings { keeps_going, ..settings::Settings::read()? };
             let test =
                 run::Test { subject, case, settings, viewer: viewer.as_ref(), adapter, store };
@@ -366,13 +365,7 @@ impl<N: Testable> PropertyTest<N> {
     ) -> Result<Option<ShrunkFailure>, CaseError> {
         let adapter = self.adapter;
         let found = self.with_random_faults(None, move |subject, case| {
-            hunt::find(
-                subject,
-                &hunt::adaptive_case(subject, case),
-                (events, seed),
-                sometimes,
-                adapter,
-            )
+            hunt::find(subject, case, (events, seed), sometimes, adapter)
         });
         found.map_err(CaseError)?
     }
@@ -384,10 +377,10 @@ impl<N: Testable> PropertyTest<N> {
         work: impl FnOnce(&Subject, &Case) -> T + Send + 'static,
     ) -> Result<T, String> {
         self.claims.faults.check_limit()?;
-        if self.claims.design.is_empty() {
-            for warning in self.claims.faults.warnings(self.case.nodes) {
-                progress::tell_once(&self.case, &format!("warning: {warning}"));
-            }
+        if self.claims.design.is_empty()
+            && let Some(warning) = self.claims.faults.warning(self.case.nodes)
+        {
+            progress::tell_once(&self.case, &format!("warning: {warning}"));
         }
         self.watched(place, work)
     }

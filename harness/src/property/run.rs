@@ -156,6 +156,9 @@ impl Test<'_> {
         if let Some(recovery) = crate::find::sweep::report::slowest_recovery(&results) {
             tell(&format!("{name}: no violation in {}; {recovery}", counted(runs, "run")));
         }
+        if let Some(sentence) = words::rare_paths(&results.rare_paths) {
+            tell(&format!("{name}: {sentence}"));
+        }
         self.warn_of_long_timeout();
         Ok(results.report)
     }
@@ -173,10 +176,7 @@ impl Test<'_> {
             _ => format!("ms({millis})"),
         };
         let fact = words::long_timeout(&long);
-        tell_once(
-            self.case,
-            &format!("warning: {fact}.\n  Use `.check()`, or add `.outages(ms(0)..{end})`."),
-        );
+        tell_once(self.case, &format!("warning: {fact}.\n  Add `.outages(ms(0)..{end})`."));
     }
 
     /// Runs one of several seeds, and returns its checklist. A property that it has not checked is left to the others.

@@ -1,6 +1,5 @@
 //! Scripts for a [`TestRun`](super::TestRun), as a proptest strategy.
 
-use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::fmt::Debug;
 
@@ -16,26 +15,10 @@ use orrery_sim::ledger::Family;
 
 use super::faults::{self, Faults};
 
-std::thread_local! {
-    /// The longest wait that the strategy of this thread's last script could draw. The script is a plain list, so it cannot carry that.
-    static LONGEST_ADVANCE: Cell<Option<Duration>> = const { Cell::new(None) };
-}
-
-/// A warning if the strategy of this thread's last script cannot wait until a `timer` of this length expires.
-///
-/// For example, sessions last 45 s, and the waits at most 2 s. Then hardly any script lets a session expire, and the test passes
-/// without having tried that.
-pub(super) fn warning_of_long_timer(timer: Duration) -> Option<String> {
-    let longest_advance = LONGEST_ADVANCE.get()?;
-    if timer <= longest_advance {
-        return None;
-    }
-    // The text has no drawn value, so that a test prints it only once.
-    Some(format!(
-        "warning: a step waits at most {longest_advance}, but the nodes set a longer timer.\n  \
-         Give `strategies::steps` a `.longest_advance` that outlasts it, or use `.check()`."
-    ))
-}
+/// The longest wait of a script that knows nothing of the nodes' timers.
+const USUAL_ADVANCE: Duration = Duration::from_secs(2);
+/// A wait for the nodes' longest timer lasts up to three times as long as that timer, as the outages of a swarm do.
+const MAX_PERCENT_OF_TIMER: u32 = 300;
 
 /// A step of a script. Each calls the method of [`TestRun`](super::TestRun) with its name. Nodes are numbers, and `O` is the
 /// protocol's operation.
@@ -48,6 +31,8 @@ pub enum Step<O> {
     Invoke(u32, O),
     /// Lets time pass.
     Advance(Duration),
+    /// Lets time pass for this percentage of the longest timer that a node has set so far.
+    AdvanceByTimer(u32),
     /// Cuts a node off from all others.
     Isolate(u32),
     /// Ends all partitions.
@@ -75,7 +60,8 @@ pub struct Steps<O> {
     entries: Vec<u32>,
     faults: Faults,
     most: usize,
-    longest_advance: Duration,
+    /// `None` if the waits follow the nodes' timers.
+    longest_advance: Option<Duration>,
 }
 
 /// Scripts for [`TestRun::apply`](super::TestRun::apply): requests with these operations, waits, and faults of so many nodes.
@@ -112,7 +98,7 @@ where
         entries: (1..=nodes).collect(),
         faults: faults::all(),
         most: 30,
-        longest_advance: Duration::from_secs(2),
+        longest_advance: None,
     }
 }
 
@@ -128,10 +114,10 @@ impl<O> Steps<O> {
         Self { most: steps, ..self }
     }
 
-    /// Sets the longest time of a [`Step::Advance`]. The default is two seconds. It should outlast the nodes' longest timeout, and
-    /// the test prints a warning if it does not.
+    /// Sets the longest time of a wait. By default, some waits take up to two seconds, and the others up to three times as long as
+    /// the nodes' longest timer.
     pub fn longest_advance(self, time: Duration) -> Self {
-        Self { longest_advance: time, ..self }
+        Self { longest_advance: Some(time), ..self }
     }
 
     /// Sends requests only to the nodes with these numbers.
@@ -146,13 +132,16 @@ impl<O: Clone + Debug + 'static> Steps<O> {
         let node = 1..=self.nodes;
         let request = (select(self.entries.clone()), self.operations.clone());
         // Short times are frequent, because most races are short.
-        let longest = (self.longest_advance.as_nanos() / 1_000_000).max(1);
+        let longest = self.longest_advance.unwrap_or(USUAL_ADVANCE).as_millis().max(1);
         let millis = (1..=longest, select(vec![100, 10, 1])).prop_map(|(it, by)| it.div_ceil(by));
         let mut kinds = vec![
             (8, request.clone().prop_map(|(node, it)| Step::Request(node, it)).boxed()),
             (4, request.prop_map(|(node, it)| Step::Invoke(node, it)).boxed()),
             (4, millis.prop_map(|millis| Step::Advance(Duration::from_millis(millis))).boxed()),
         ];
+        if self.longest_advance.is_none() {
+            kinds.push((2, (1..=MAX_PERCENT_OF_TIMER).prop_map(Step::AdvanceByTimer).boxed()));
+        }
         let link = (node.clone(), node.clone());
         let faults = [
             (Family::Partition, 2, node.clone().prop_map(Step::Isolate).boxed()),
@@ -182,7 +171,6 @@ impl<O: Clone + Debug + 'static> Strategy for Steps<O> {
         if self.nodes == 0 || self.entries.is_empty() {
             return Err("steps need at least one node that clients ask".into());
         }
-        LONGEST_ADVANCE.set(Some(self.longest_advance));
         let down_at_most = self.faults.model(self.nodes).down_at_most as usize;
         // proptest tries only once to remove each element of a list. An option gives it a second try.
         let steps = vec(option::weighted(0.99, self.step()), 0..=self.most);
@@ -208,7 +196,9 @@ impl Outages {
     /// Records a step. Returns false if it would change nothing, or exceed the limit.
     fn admit<O>(&mut self, step: &Step<O>) -> bool {
         match *step {
-            Step::Request(..) | Step::Invoke(..) | Step::Advance(_) => true,
+            Step::Request(..) | Step::Invoke(..) | Step::Advance(_) | Step::AdvanceByTimer(_) => {
+                true
+            }
             Step::Isolate(node) => self.isolated.insert(node),
             Step::Heal => !std::mem::take(&mut self.isolated).is_empty(),
             Step::Hold(from, to) => from != to && self.held.insert((from, to)),

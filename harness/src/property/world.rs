@@ -87,7 +87,7 @@ impl<N: Testable> PropertyTest<N> {
     }
 
     /// Lets clients wait this long for a response, and then give up. They do not ask again in between, as they do by default.
-    /// They still follow a redirect, and pass over a node that is down.
+    /// They still follow a redirect, and pass over a node that is down. No response to them is lost.
     pub const fn patience(mut self, limit: Duration) -> Self {
         self.claims.stated.timeouts = true;
         self.usual_patience(limit)
@@ -192,8 +192,8 @@ impl<N: Testable> PropertyTest<N> {
 
     /// Sets how long a crash, pause, partition or disk fault lasts. Short outages are more frequent than long ones.
     ///
-    /// Without this method, the outages of [`check`](Self::check) and [`hunt`](Self::hunt) follow the nodes' timeouts. Those of
-    /// [`run`](Self::run) are `ms(0)..ms(500)`, so for a timeout of four seconds it needs `.outages(ms(0)..secs(12))`.
+    /// Without this method, the outages follow the nodes' timeouts. The range also bounds how long a client is away after it has
+    /// lost a response.
     ///
     /// Faults then occur for five times the longest outage, and for at least five seconds. If
     /// [`faults_for`](Self::faults_for) sets this time, it must be at least twice the longest outage.
@@ -310,6 +310,7 @@ impl<N: Testable> PropertyTest<N> {
                     from: present.from,
                     until: present.until,
                     drift_ppb: present.drift_ppb,
+                    buggify: true,
                     ..swarm
                 };
             }

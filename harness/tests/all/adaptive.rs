@@ -116,9 +116,8 @@ impl Node for Backoff {
 
 /// The runs of the first seeds, as a check makes them.
 fn runs<N: orrery_harness::Testable>(test: PropertyTest<N>, seeds: u64) -> Vec<Runner> {
-    let (subject, mut case) = test.built();
+    let (subject, case) = test.built();
     let definition = subject.definition();
-    case.make_adaptive(definition.test_settings().stated().unwrap());
     let run =
         |seed| Runner::new(&*definition, &Case { seed, ..case.clone() }, &RunOptions::default());
     (0..seeds).map(|seed| run(seed).unwrap()).collect()

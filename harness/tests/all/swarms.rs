@@ -7,7 +7,6 @@ use serde_json::Value as Json;
 use orrery_harness::case::{Case, Goal, Liveness, Swarm};
 use orrery_harness::swarm::{Limits, draw};
 use orrery_harness::{Report, RunOptions, Verdict, registered};
-use orrery_sim::buggify::Site;
 use orrery_sim::ledger::Family;
 use orrery_sim::plan::{Action, Cut, Item, Target, Trigger};
 use orrery_sim::registration::FaultModel;
@@ -31,13 +30,6 @@ fn everything() -> Swarm {
     }
 }
 
-const SITES: [Site; 4] = [
-    Site { name: "one", about: "" },
-    Site { name: "two", about: "" },
-    Site { name: "three", about: "" },
-    Site { name: "four", about: "" },
-];
-
 fn drawn(case: &Case, families: &[Family]) -> Case {
     let model = FaultModel {
         families: families.to_vec(),
@@ -47,7 +39,7 @@ fn drawn(case: &Case, families: &[Family]) -> Case {
     };
     let is_core = |set: &[NodeId]| 2 <= set.len();
     let case = Case { nodes: case.drawn_nodes(), ..case.clone() };
-    draw(&case, &Limits { model, is_core: &is_core, sites: &SITES }).unwrap()
+    draw(&case, &Limits { model, is_core: &is_core }).unwrap()
 }
 
 /// How many items of each family a plan has.

@@ -154,7 +154,7 @@ pub(crate) fn entries(parameters: &Parameters, nodes: u32) -> Vec<NodeId> {
 /// than the leases tolerate.
 pub(crate) fn fault_model(parameters: &Parameters) -> FaultModel {
     FaultModel {
-        families: Family::CRASH_RECOVERY.to_vec(),
+        families: Family::crash_recovery_with_retries(),
         down_at_most: parameters.servers,
         drift_ppb: parameters.drift_ppb(),
         bears_harsh: false,

@@ -248,7 +248,7 @@ impl Registration for MultiPaxos {
         let acceptors = parameters.acceptors.unwrap_or(nodes);
         let bound = u64::from(parameters.drift_bound_ppm) * 1_000;
         FaultModel {
-            families: Family::CRASH_RECOVERY.to_vec(),
+            families: Family::crash_recovery_with_retries(),
             down_at_most: parameters.quorums.tolerates(acceptors),
             drift_ppb: if parameters.lease.is_some() { bound } else { 100_000_000 },
             bears_harsh: false,

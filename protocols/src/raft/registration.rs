@@ -335,7 +335,7 @@ impl Registration for Raft {
     fn fault_model(parameters: &Parameters, nodes: u32) -> FaultModel {
         let voters = parameters.first_voters(nodes).len() as u32;
         FaultModel {
-            families: Family::CRASH_RECOVERY.to_vec(),
+            families: Family::crash_recovery_with_retries(),
             down_at_most: (able(parameters, nodes).count() as u32).saturating_sub(majority(voters)),
             drift_ppb: match parameters.reads {
                 Reads::Lease => parameters.drift_bound.drift_ppb(),

@@ -175,7 +175,8 @@ impl Registration for Vr {
                     | Family::DiskError
             )
         };
-        let families = Family::CRASH_RECOVERY.into_iter().filter(|family| !is_of_disks(family));
+        let families =
+            Family::crash_recovery_with_retries().into_iter().filter(|family| !is_of_disks(family));
         FaultModel {
             families: families.collect(),
             down_at_most: (nodes.saturating_sub(1) / 2).min(1),

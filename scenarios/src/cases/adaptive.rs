@@ -126,25 +126,32 @@ fn usual_length(document: &Tree, is_machine: bool) -> (SimTime, SimTime) {
     (until, until.saturating_add(rest))
 }
 
-/// Lets the swarm of `case` adapt all that its user has not `written`. `ready` is the whole document, with its base.
-pub(crate) fn apply(case: &mut Case, written: &Tree, ready: &Tree, origin: Origin) {
-    if is_fixed(ready) || origin.had_fixed_swarm(ready) {
-        return;
-    }
-    let mut stated = stated_in(written);
-    // Release 0.1.7 treated all limits as its own choice.
-    stated.leaves_limits |= origin == Origin::RecordingOf017;
-    case.make_adaptive(stated);
-}
-
 impl Scenario {
-    /// Makes the swarm of `case` adaptive, if this is the scenario of a property test. The test's own hunt does the same.
-    pub(crate) fn adapt_for_hunt(&self, case: &mut Case, subject: &Subject) {
-        if let Some(test) = case_of(subject).filter(|_| self.name() == subject.name())
-            && let Some(stated) = stated_for_test(case, &test, subject)
-        {
+    /// Lets the swarm of `case` adapt all that its user has not stated. `ready` is the whole document, with its base.
+    pub(super) fn adapt(
+        &self,
+        case: &mut Case,
+        overrides: &[Override],
+        ready: &Tree,
+        subject: Option<&Subject>,
+    ) {
+        if case.swarm.is_none() || is_fixed(ready) || self.origin.had_fixed_swarm(ready) {
+            return;
+        }
+        let stated = match subject.and_then(|it| Some((it, self.test_of(it)?))) {
+            Some((subject, test)) => stated_for_test(case, &test, subject),
+            None => Some(stated_in(&self.document_for(overrides, subject))),
+        };
+        if let Some(mut stated) = stated {
+            // Release 0.1.7 treated all limits as its own choice.
+            stated.leaves_limits |= self.origin == Origin::RecordingOf017;
             case.make_adaptive(stated);
         }
+    }
+
+    /// The case of the property test, if this is its own scenario.
+    fn test_of(&self, subject: &Subject) -> Option<Case> {
+        case_of(subject).filter(|_| self.name() == subject.name())
     }
 
     /// The times that the user has stated. `None` if no swarm is left to Orrery: a built-in scenario has chosen all its times and moments.
@@ -152,7 +159,7 @@ impl Scenario {
         if case.swarm.is_none() || is_builtin(self.name(), self.text()) {
             return None;
         }
-        match case_of(subject).filter(|_| self.name() == subject.name()) {
+        match self.test_of(subject) {
             Some(test) => stated_for_test(case, &test, subject),
             None => Some(stated_in(&self.document_with(overrides))),
         }

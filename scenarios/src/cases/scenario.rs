@@ -30,7 +30,7 @@ pub struct Scenario {
     plan_file: Option<PlanFile>,
     saved: Option<Arc<SavedFailure>>,
     is_literal: bool,
-    origin: Origin,
+    pub(super) origin: Origin,
     /// The [expanded document](Expansion::document) that a recording holds. It replaces the text and the overrides.
     expanded: Option<Arc<str>>,
     /// What the swarm of that recording has drawn.
@@ -302,10 +302,7 @@ impl Scenario {
         let Some((mut case, ready)) = case.zip(ready) else {
             return Err(problems.into_errors(&self.name, &self.text));
         };
-        if case.swarm.is_some() {
-            let written = self.document_for(overrides, subject);
-            crate::cases::adaptive::apply(&mut case, &written, &ready, self.origin);
-        }
+        self.adapt(&mut case, overrides, &ready, subject);
         case.scenario.clone_from(&self.name);
         if document.at("title").is_none() {
             case.title.clone_from(&self.name);

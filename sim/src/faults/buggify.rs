@@ -19,6 +19,48 @@ pub struct Site {
     pub about: &'static str,
 }
 
+/// The sites that an item of a plan switches on. Nobody has to list them.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum SiteChoice {
+    /// The site with this name.
+    Named(String),
+    /// Every site.
+    All,
+    /// About a quarter of the sites. The seed and a site's name decide whether it is among them.
+    Some,
+}
+
+impl SiteChoice {
+    /// Its word in plans.
+    pub fn word(&self) -> &str {
+        match self {
+            Self::Named(name) => name,
+            Self::All => "all",
+            Self::Some => "some",
+        }
+    }
+
+    fn has(&self, site: Site, randomness: &mut Randomness) -> bool {
+        match self {
+            Self::Named(name) => name == site.name,
+            Self::All => true,
+            // No node has the number 0, so this stream belongs to the site alone.
+            Self::Some => {
+                let stream = StreamId::new(Domain::Site, 0, number(site.name));
+                Probability::ratio(1, 4).holds(randomness.bits_at(stream, 0) as u32)
+            }
+        }
+    }
+}
+
+impl From<&str> for SiteChoice {
+    /// The choice with this [word](Self::word).
+    fn from(word: &str) -> Self {
+        let of_many = [Self::All, Self::Some].into_iter().find(|choice| choice.word() == word);
+        of_many.unwrap_or_else(|| Self::Named(word.into()))
+    }
+}
+
 /// The sites that are switched on in a run.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Sites {
@@ -26,19 +68,23 @@ pub(crate) struct Sites {
     /// The random streams of the nodes. Each node has one for each site, so that one more pass at a site changes no
     /// other draw.
     streams: BTreeMap<(u32, NodeId), Stream>,
+    /// The sites at which the current handler has taken the rare path.
+    just_taken: Vec<&'static str>,
+    /// For each site whose rare path was taken, the last event that has done so.
+    taken: BTreeMap<&'static str, u64>,
 }
 
-/// A site that an item of the plan switched on.
+/// The sites that an item of the plan switched on.
 #[derive(Clone, Debug)]
 struct Switched {
     item: Option<usize>,
-    site: String,
+    sites: SiteChoice,
     share: Probability,
 }
 
 impl Sites {
-    pub(crate) fn switch_on(&mut self, item: Option<usize>, site: &str, share: Probability) {
-        self.on.push(Switched { item, site: String::from(site), share });
+    pub(crate) fn switch_on(&mut self, item: Option<usize>, sites: SiteChoice, share: Probability) {
+        self.on.push(Switched { item, sites, share });
     }
 
     /// Switches off what `item` switched on, or everything if it is `None`. Returns whether there was any.
@@ -56,12 +102,25 @@ impl Sites {
 
     #[cold]
     fn draw(&mut self, site: Site, node: NodeId, randomness: &mut Randomness) -> bool {
-        let on = self.on.iter().filter(|forced| forced.site == site.name);
+        let on = self.on.iter().filter(|forced| forced.sites.has(site, randomness));
         let Some(share) = on.map(|forced| forced.share).max() else { return false };
         let number = number(site.name);
         let address = StreamId::new(Domain::Site, node.0, number);
         let stream = self.streams.entry((number, node)).or_insert_with(|| Stream::new(address));
-        share.holds(stream.word(randomness))
+        let is_taken = share.holds(stream.word(randomness));
+        if is_taken {
+            self.just_taken.push(site.name);
+        }
+        is_taken
+    }
+
+    /// Records the rare paths of the handler that has just returned, in the event with this number.
+    pub(crate) fn end_handler(&mut self, event: u64) {
+        self.taken.extend(self.just_taken.drain(..).map(|name| (name, event)));
+    }
+
+    pub(crate) const fn taken(&self) -> &BTreeMap<&'static str, u64> {
+        &self.taken
     }
 }
 
@@ -90,7 +149,7 @@ mod tests {
     fn a_site_strikes_its_share_of_times_and_only_where_it_is_on() {
         let (mut sites, mut randomness) = (Sites::default(), Randomness::new(3));
         assert!(!draws(&mut sites, SITE, 1, &mut randomness).contains(&true));
-        sites.switch_on(Some(4), SITE.name, Probability::ratio(1, 4));
+        sites.switch_on(Some(4), SITE.name.into(), Probability::ratio(1, 4));
         let first = draws(&mut sites, SITE, 1, &mut randomness);
         let strikes = first.iter().filter(|strikes| **strikes).count();
         assert!((70..130).contains(&strikes), "{strikes} of 400");
@@ -100,15 +159,24 @@ mod tests {
     }
 
     #[test]
+    fn some_sites_are_a_quarter_that_depends_on_the_seed() {
+        let is_chosen = |site, seed| SiteChoice::Some.has(site, &mut Randomness::new(seed));
+        let count = |site| (0..400).filter(|seed| is_chosen(site, *seed)).count();
+        assert!((70..130).contains(&count(SITE)) && (70..130).contains(&count(OTHER)));
+        assert!((0..400).any(|seed| is_chosen(SITE, seed) != is_chosen(OTHER, seed)));
+        assert!(SiteChoice::from("all").has(SITE, &mut Randomness::new(0)));
+    }
+
+    #[test]
     fn nodes_and_sites_draw_apart() {
         let alone = {
             let (mut sites, mut randomness) = (Sites::default(), Randomness::new(3));
-            sites.switch_on(None, SITE.name, Probability::ratio(1, 2));
+            sites.switch_on(None, SITE.name.into(), Probability::ratio(1, 2));
             draws(&mut sites, SITE, 1, &mut randomness)
         };
         let (mut sites, mut randomness) = (Sites::default(), Randomness::new(3));
-        sites.switch_on(None, OTHER.name, Probability::ratio(1, 2));
-        sites.switch_on(None, SITE.name, Probability::ratio(1, 2));
+        sites.switch_on(None, OTHER.name.into(), Probability::ratio(1, 2));
+        sites.switch_on(None, SITE.name.into(), Probability::ratio(1, 2));
         let others = draws(&mut sites, SITE, 2, &mut randomness);
         let other_site = draws(&mut sites, OTHER, 1, &mut randomness);
         assert_eq!(draws(&mut sites, SITE, 1, &mut randomness), alone);

@@ -191,7 +191,7 @@ pub trait Registration: Send + Sync + 'static {
     /// The faults under which the protocol claims to be correct.
     fn fault_model(_parameters: &Self::Parameters, nodes: u32) -> FaultModel {
         FaultModel {
-            families: Family::CRASH_RECOVERY.to_vec(),
+            families: Family::crash_recovery_with_retries(),
             down_at_most: nodes.saturating_sub(1) / 2,
             drift_ppb: 0,
             bears_harsh: false,

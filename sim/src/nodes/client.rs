@@ -111,7 +111,14 @@ impl<P: Protocol> fmt::Debug for ClientSetup<P> {
 pub(crate) struct OpenOperation<P: Protocol> {
     pub id: OperationId,
     pub operation: P::Operation,
-    pub invoked: SimTime,
+    /// The client's patience counts from here: from the invocation, or from the end of an absence.
+    pub patient_since: SimTime,
+    /// When the last attempt was sent.
+    pub asked: SimTime,
+    /// Whether that attempt is over, and the client waits before the next one.
+    pub is_pausing: bool,
+    /// Whether the client hears no response, because it has lost one.
+    pub is_away: bool,
     /// How often it was sent to a node or redirected.
     pub attempt: u32,
     /// How many of the nodes that received it may have accepted it: they have not reported that they did nothing.
@@ -163,6 +170,10 @@ impl<P: Protocol> Client<P> {
             entry: id.index(),
             choice: id.index(),
         }
+    }
+
+    pub(crate) fn is_away(&self) -> bool {
+        self.open.as_ref().is_some_and(|open| open.is_away)
     }
 
     /// Contacts the node at `position` from now on.

@@ -535,8 +535,8 @@ impl<P: Protocol> Context<'_, P> {
         }
     }
 
-    /// Whether this node should now take the rare path that its protocol allows here. Always false unless the plan
-    /// switches `site` on.
+    /// Whether this node should now take the rare path that its protocol allows here. A property test tries every
+    /// site. In a scenario, this is false unless the plan or the swarm switches `site` on.
     pub fn buggify(&mut self, site: Site) -> bool {
         // The explorer visits all orders of events, so it reaches rare states without this.
         let strikes = answer(self.tape, || {

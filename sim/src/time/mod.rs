@@ -9,7 +9,7 @@ pub(crate) mod timers;
 mod wall;
 
 use std::fmt;
-use std::ops::{Add, AddAssign, Mul, Sub};
+use std::ops::{Add, AddAssign, Div, Mul, Sub};
 use std::str::FromStr;
 
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -66,6 +66,21 @@ impl Duration {
         self.0
     }
 
+    /// The number of whole microseconds.
+    pub const fn as_micros(self) -> u64 {
+        self.0 / 1_000
+    }
+
+    /// The number of whole milliseconds.
+    pub const fn as_millis(self) -> u64 {
+        self.0 / 1_000_000
+    }
+
+    /// The number of whole seconds.
+    pub const fn as_secs(self) -> u64 {
+        self.0 / 1_000_000_000
+    }
+
     /// The sum; [`Duration::MAX`] if it does not fit.
     pub const fn saturating_add(self, other: Self) -> Self {
         Self(self.0.saturating_add(other.0))
@@ -107,6 +122,27 @@ impl Mul<u64> for Duration {
     type Output = Self;
     fn mul(self, factor: u64) -> Self {
         Self(self.0 * factor)
+    }
+}
+
+impl Div<u64> for Duration {
+    type Output = Self;
+    /// Rounds down to nanoseconds.
+    fn div(self, divisor: u64) -> Self {
+        Self(self.0 / divisor)
+    }
+}
+
+impl From<std::time::Duration> for Duration {
+    /// A duration above 584 years becomes [`Duration::MAX`]. Settings use such a value for "never".
+    fn from(duration: std::time::Duration) -> Self {
+        u64::try_from(duration.as_nanos()).map_or(Self::MAX, Self)
+    }
+}
+
+impl From<Duration> for std::time::Duration {
+    fn from(duration: Duration) -> Self {
+        Self::from_nanos(duration.0)
     }
 }
 
@@ -316,6 +352,14 @@ impl Add<Duration> for LocalTime {
     }
 }
 
+impl Sub for LocalTime {
+    type Output = Duration;
+    /// The same as [`since`](Self::since): zero if `earlier` is later, as for the standard `Instant`.
+    fn sub(self, earlier: Self) -> Duration {
+        self.since(earlier)
+    }
+}
+
 impl fmt::Debug for LocalTime {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let sign = if self.0 < 0 { "-" } else { "" };
@@ -343,6 +387,17 @@ mod tests {
             let duration = Duration::from_nanos(nanos);
             assert_eq!(duration.to_string().parse::<Duration>().unwrap(), duration);
         }
+    }
+
+    #[test]
+    fn the_settings_of_a_program_convert_and_compute() {
+        let lease = Duration::from(std::time::Duration::from_millis(7_500));
+        assert_eq!((lease.as_secs(), lease.as_millis(), lease.as_micros()), (7, 7_500, 7_500_000));
+        assert_eq!(std::time::Duration::from(lease / 3), std::time::Duration::from_millis(2_500));
+        assert_eq!(Duration::from(std::time::Duration::MAX), Duration::MAX);
+        let granted = LocalTime::from_nanos(-5);
+        assert_eq!((granted + lease) - granted, lease);
+        assert_eq!(granted - (granted + lease), Duration::ZERO);
     }
 
     #[test]

@@ -12,7 +12,7 @@ use crate::randomness::random::{Domain, StreamId};
 use crate::support::id::{ClientId, NodeId, OperationId};
 use crate::time::SimTime;
 use crate::time::queue::QueueError;
-use crate::world::step::{Arrival, Event, Outcome};
+use crate::world::step::{Arrival, Event, Outcome, Reception};
 
 use super::{QueuedEvent, World, tag};
 
@@ -131,7 +131,7 @@ impl<N: Node> World<N> {
         match &client.open {
             // The attempt has timed out, or the pause before a retry is over.
             Some(open) if open.attempt == attempt => {
-                let is_over = self.client_setup.patience <= self.now.since(open.invoked);
+                let is_over = self.client_setup.patience <= self.now.since(open.patient_since);
                 self.begin_event(Some(cause));
                 if is_over {
                     self.give_up(id)?;
@@ -224,7 +224,10 @@ impl<N: Node> World<N> {
         client.open = Some(OpenOperation {
             id: operation_id,
             operation: operation.clone(),
-            invoked: self.now,
+            patient_since: self.now,
+            asked: self.now,
+            is_pausing: false,
+            is_away: false,
             attempt: 1,
             maybe_accepted: 0,
             hints: 0,
@@ -244,6 +247,9 @@ impl<N: Node> World<N> {
         let node = entries[client.entry % entries.len()];
         open.attempt += 1;
         open.node = node;
+        open.asked = self.now;
+        open.is_pausing = false;
+        open.is_away = false;
         let operation = open.id;
         let attempt = open.attempt;
         let payload = open.operation.clone();
@@ -331,6 +337,7 @@ impl<N: Node> World<N> {
         let Some(open) = &mut self.clients[id.index()].open else { return Ok(()) };
         // The new number makes the pending wake-up of the previous attempt stale.
         open.attempt += 1;
+        open.is_pausing = true;
         let hinted =
             hint.and_then(|hint| self.client_setup.entries.iter().position(|e| *e == hint));
 
@@ -351,7 +358,7 @@ impl<N: Node> World<N> {
     fn schedule_wakeup(&mut self, id: ClientId, at: SimTime) -> Result<(), QueueError> {
         let client = &self.clients[id.index()];
         let Some(open) = &client.open else { return Ok(()) };
-        let end = open.invoked.saturating_add(self.client_setup.patience);
+        let end = open.patient_since.saturating_add(self.client_setup.patience);
         let event = QueuedEvent::WakeClient {
             client: id,
             invocations: client.invocations,
@@ -368,21 +375,18 @@ impl<N: Node> World<N> {
         ending: Ending<<N::Protocol as Protocol>::Output>,
     ) -> Result<(), QueueError> {
         let id = operation.client;
-        let client = self.clients.get(id.index());
-        let open = client.and_then(|client| client.open.as_ref());
-        let was_awaited = open.is_some_and(|open| open.id == operation);
+        let reception = self.receive(node, operation, &ending)?;
         if self.records_outcomes {
             let ending = ending.clone();
-            self.step.outcomes.push(Outcome::Completed { operation, ending, was_awaited });
+            self.step.outcomes.push(Outcome::Completed { operation, ending, reception });
         }
-
-        // The client has given up, or has the response to another attempt.
-        if !was_awaited {
+        if reception != Reception::Received {
             return Ok(());
         }
         match ending {
             Ending::Elsewhere(hint) | Ending::HandedOver(hint) => {
                 // Only the node that was asked last redirects the client. A hint from an earlier one is outdated.
+                let open = self.clients[id.index()].open.as_ref();
                 let is_last = open.is_some_and(|open| open.node == node);
                 let did_nothing = matches!(ending, Ending::Elsewhere(_));
                 if did_nothing && let Some(open) = &mut self.clients[id.index()].open {
@@ -402,6 +406,53 @@ impl<N: Node> World<N> {
             Ending::Fail => self.end_operation(id, Some(node), HistoryKind::Fail),
             Ending::Unknown => self.end_operation(id, Some(node), HistoryKind::Info),
         }
+    }
+
+    /// Decides whether the client gets a response.
+    fn receive(
+        &mut self,
+        node: NodeId,
+        operation: OperationId,
+        ending: &Ending<<N::Protocol as Protocol>::Output>,
+    ) -> Result<Reception, QueueError> {
+        let client = self.clients.get(operation.client.index());
+        let open = client.and_then(|client| client.open.as_ref());
+        let Some(open) = open.filter(|open| open.id == operation) else {
+            return Ok(Reception::Unawaited);
+        };
+        if open.is_away {
+            return Ok(Reception::Lost);
+        }
+        // A lost redirect would only delay the client.
+        let is_redirect = matches!(ending, Ending::Elsewhere(_) | Ending::HandedOver(_));
+        let may_be_lost = !is_redirect && !self.awaited_responses.is_empty();
+        if may_be_lost && self.lose_response(node, operation)? {
+            return Ok(Reception::Lost);
+        }
+        Ok(Reception::Received)
+    }
+
+    /// Whether a client waits for a node to answer an attempt that was sent at `since` or later.
+    #[doc(hidden)]
+    pub fn has_unanswered_attempt(&self, since: SimTime) -> bool {
+        let mut open = self.clients.iter().filter_map(|client| client.open.as_ref());
+        open.any(|open| !open.is_pausing && since <= open.asked)
+    }
+
+    /// Lets the clients generate operations for ever, also if they have stopped.
+    ///
+    /// # Errors
+    /// If the queue overflows.
+    #[doc(hidden)]
+    pub fn prolong_workload(&mut self) -> Result<(), QueueError> {
+        self.client_setup.until = SimTime::MAX;
+        // If a client has a wake-up already, the earlier one makes the other stale.
+        for index in 0..self.clients.len() {
+            if self.clients[index].open.is_none() {
+                self.schedule_next_operation(index)?;
+            }
+        }
+        Ok(())
     }
 
     fn give_up(&mut self, id: ClientId) -> Result<(), QueueError> {

@@ -60,7 +60,8 @@ impl<N: Node> World<N> {
                 Urgent::Item(_)
                 | Urgent::CrashedInside { .. }
                 | Urgent::Stopped { .. }
-                | Urgent::Upgrading(_) => {
+                | Urgent::Upgrading(_)
+                | Urgent::LostResponse(_) => {
                     self.begin_event(None);
                     self.run_urgent(urgent)?;
                     return Ok(true);

@@ -58,5 +58,6 @@ impl<N: Node> World<N> {
             || !self.holds.is_empty()
             || !self.disturbances.is_empty()
             || !self.byzantine.is_empty()
+            || self.loses_responses()
     }
 }

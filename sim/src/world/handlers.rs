@@ -233,6 +233,7 @@ impl<N: Node> World<N> {
             let tally = self.ledger.tally_mut(Family::Buggify);
             tally.applied += 1;
             tally.effective += 1;
+            self.shared.sites.end_handler(self.step.number);
         }
         if fault_flags & FaultFlags::WALL_READ != 0 {
             self.count_wall_read(id);

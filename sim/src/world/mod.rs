@@ -83,6 +83,7 @@ use actions::flap::Flap;
 use actions::links::ActiveDisturbance;
 use actions::messages::{HeldMessage, Hold};
 use actions::nodes::LastCrashed;
+use actions::responses::AwaitedResponse;
 use actions::slow::Service;
 use disks::DiskState;
 use pending::{Pending, QueuedEvent};
@@ -168,6 +169,8 @@ pub struct World<N: Node> {
     held_messages: Vec<HeldMessage<N::Protocol>>,
     /// The clients' requests that are kept back, each with the item of its hold.
     held_requests: Vec<(Option<usize>, Pending<N::Protocol>)>,
+    /// The actions that wait for a response to lose, the oldest first.
+    awaited_responses: Vec<AwaitedResponse>,
     connections: Connections,
     /// The behaviour of all disks.
     disk: Disk,
@@ -239,7 +242,8 @@ pub struct World<N: Node> {
 
 crate::support::reuse::clone_by_fields! {
     World<N: Node, Clone>: now queue tie randomness nodes wall_clocks network holds byzantine
-    versions disturbances needs_slow_send flaps flaps_made held_messages held_requests connections
+    versions disturbances needs_slow_send flaps flaps_made held_messages held_requests
+    awaited_responses connections
     disk client_setup completion has_bound_clients stagger workload_start early_requests
     services clients history plan urgent bugs
     digest digest_checkpoints checkpoint_interval next_checkpoint deferred_work_at counters longest_timer ledger

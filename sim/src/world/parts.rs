@@ -170,6 +170,9 @@ impl<N: Node + Clone> World<N> {
         if !self.byzantine.is_empty() {
             return refuse(String::from("some node is byzantine"));
         }
+        if self.loses_responses() {
+            return refuse(String::from("a response to a client is lost"));
+        }
         let is_cut = !self.closed_pairs().is_empty() || !self.clogged_pairs().is_empty();
         if is_cut || !self.held_messages.is_empty() || !self.holds.is_empty() {
             return refuse(String::from("messages are kept back, or links are cut"));

@@ -12,6 +12,7 @@ use crate::support::id::NodeId;
 use crate::time::SimTime;
 
 use super::actions::connections::ConnectionNotice;
+use super::actions::responses::LostResponse;
 use super::actions::upgrades::Upgrading;
 
 /// The progress of the plan.
@@ -112,6 +113,8 @@ pub(super) enum Urgent {
     Stopped { node: NodeId, event: u64, error: Option<DiskError> },
     /// An upgrade stops or starts its node.
     Upgrading(Upgrading),
+    /// A response to a client was lost.
+    LostResponse(LostResponse),
     /// A node is told about a connection.
     ConnectionNotice(ConnectionNotice),
     /// A resumed node handles the events that waited for it, one after the other.

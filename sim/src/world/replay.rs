@@ -284,7 +284,10 @@ impl<N: Node> World<N> {
             self.clients[index].open = Some(OpenOperation {
                 id,
                 operation,
-                invoked,
+                patient_since: invoked,
+                asked: invoked,
+                is_pausing: false,
+                is_away: false,
                 attempt: 0,
                 maybe_accepted: 0,
                 hints: 0,

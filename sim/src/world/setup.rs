@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::faults::bug::Bugs;
 use crate::faults::ledger::{Counters, Family, Ledger, Tally, WriteCount};
-use crate::faults::plan::{Action, Item, Plan, Trigger};
+use crate::faults::plan::{Item, Plan, Trigger};
 use crate::network::Links;
 use crate::network::link::Order;
 use crate::nodes::client::{Client, ClientSetup};
@@ -167,6 +167,7 @@ impl<N: Node> World<N> {
             flaps_made: 0,
             held_messages: vec![],
             held_requests: vec![],
+            awaited_responses: vec![],
             connections,
             disk: setup.disk,
             clients: (1..=setup.clients.count).map(|id| Client::new(ClientId(id))).collect(),
@@ -347,10 +348,10 @@ pub(super) fn check_item<O>(
     if let Some(name) = items.into_iter().find(|name| !item_names.contains(name)) {
         return Err(SetupError::NoSuchItem(name.to_string()));
     }
-    if let Action::Request { client, .. } = &item.action
+    if let Some(client) = item.action.client()
         && !(1..=clients).contains(&client.0)
     {
-        return Err(SetupError::NoSuchClient(*client, clients));
+        return Err(SetupError::NoSuchClient(client, clients));
     }
     match nodes.into_iter().find(|node| !(1..=count).contains(&node.0)) {
         Some(node) => Err(SetupError::NoSuchNode(node, count)),

@@ -229,13 +229,24 @@ pub enum Outcome<P: Protocol> {
         operation: OperationId,
         /// Its result.
         ending: Ending<P::Output>,
-        /// Whether the client was still waiting for the response.
-        was_awaited: bool,
+        /// Whether the client got it.
+        reception: Reception,
     },
     /// The effect waits until the disk answers an earlier sync.
     Waits(Effect<P>),
     /// The node crashed before this effect was carried out.
     LostInCrash(Effect<P>),
+}
+
+/// What happened to a response to a client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reception {
+    /// The client has it.
+    Received,
+    /// The client has given up, or has the response to another attempt.
+    Unawaited,
+    /// It is [lost](crate::plan::Action::LoseResponse), and the operation stays open.
+    Lost,
 }
 
 /// What happens to a message on its link.

@@ -9,7 +9,7 @@ use super::support::{
 };
 
 fn buggify(site: &str, share: Probability) -> Action<Wish> {
-    Action::Buggify { site: String::from(site), share }
+    Action::Buggify { site: site.into(), share }
 }
 
 /// Reaches two sites every 10 ms, a hundred times.

@@ -15,6 +15,7 @@ mod disk_faults;
 mod disturbances;
 mod erased;
 mod laws;
+mod lost_responses;
 mod network;
 mod nodes;
 mod partitions;

@@ -54,6 +54,9 @@ pub(in crate::find) struct Reach {
     /// Only whole runs under the scenario's own faults count for it, because the others have longer limits.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub slowest_recovery: Option<Recovery>,
+    /// The sites whose rare paths some run has taken.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub rare_paths: BTreeSet<String>,
     /// The ignored rules that a run or an episode has violated, each with the name of its check.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub ignored: BTreeMap<String, String>,
@@ -71,6 +74,7 @@ impl Reach {
         }
         let world = runner.world();
         self.longest_timer = self.longest_timer.max(world.longest_timer());
+        self.rare_paths.extend(world.rare_paths().keys().map(ToString::to_string));
         for (family, tally) in world.ledger().families() {
             if tally.effective > 0 && !self.families.contains(family.name()) {
                 self.families.insert(family.name().into());
@@ -107,6 +111,7 @@ impl Reach {
         }
         self.longest_timer = self.longest_timer.max(other.longest_timer);
         self.families.extend(other.families);
+        self.rare_paths.extend(other.rare_paths);
         for (kind, (with_request, runs)) in other.administered {
             self.add_administered(kind, with_request, runs);
         }

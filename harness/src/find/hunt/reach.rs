@@ -8,7 +8,7 @@ use crate::run::checks::checklist::Checklist;
 use crate::run::runner::Outage;
 use crate::run::spec::case::Case;
 use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
-use crate::view::events::words::{joined, recovery, rough};
+use crate::view::events::words::{joined, rare_paths, recovery, rough};
 
 impl Coverage {
     /// The longest crash, pause and partition, as far as there was one.
@@ -55,6 +55,7 @@ impl Coverage {
             parts.push(format!("longest {outages}"));
         }
         parts.extend(self.evidence.reach.slowest_recovery.as_ref().map(recovery));
+        parts.extend(rare_paths(&self.evidence.reach.rare_paths));
         let untried = self.untried_faults();
         if !untried.is_empty() {
             parts.push(format!("no {}", joined(&untried, "or")));

@@ -372,11 +372,3 @@ pub(super) fn down_at_once(case: &Case) -> usize {
     }
     most
 }
-
-/// The client of an operation; `None` for other items.
-pub(super) const fn client_of(item: &PlanItem) -> Option<orrery_sim::ClientId> {
-    match &item.action {
-        Action::Request { client, .. } => Some(*client),
-        _ => None,
-    }
-}

@@ -24,6 +24,7 @@
 
 use std::collections::BTreeSet;
 
+use orrery_sim::plan::ActionKind;
 use orrery_sim::{NodeId, SimTime};
 
 use super::edit::{self, groups, until, with_nodes, without};
@@ -315,7 +316,11 @@ impl Search<'_> {
         if self.best.clients.workload.is_some() {
             // Clients that draw their operations can only be removed with all of them.
             for count in 1..self.best.clients.count {
-                let mut candidate = self.best.clone();
+                let is_of_removed = |_, item: &PlanItem| {
+                    item.action.kind() == ActionKind::LoseResponse
+                        && item.action.client().is_some_and(|client| count < client.0)
+                };
+                let mut candidate = without(&self.best, is_of_removed);
                 candidate.clients.count = count;
                 if self.is_goal || self.attempt(candidate) {
                     break;
@@ -323,7 +328,7 @@ impl Search<'_> {
             }
             return;
         }
-        let asking = self.best.plan.items.iter().filter_map(edit::client_of).max();
+        let asking = self.best.plan.items.iter().filter_map(|item| item.action.client()).max();
         let count = asking.map_or(0, |client| client.0);
         let mut candidate = self.best.clone();
         candidate.clients.count = count;

@@ -216,13 +216,13 @@ impl<'a> Search<'a> {
         are_same(self.report.violation.as_ref()?, failure).then_some(report)
     }
 
-    /// Explains the history of the best run. No candidate has an explanation.
+    /// Explains the history or the missed goal of the best run. No candidate has an explanation.
     pub(super) fn explain(&mut self) {
         if self
             .report
             .violation
             .as_ref()
-            .is_some_and(crate::run::verdict::failure::Failure::is_of_history)
+            .is_some_and(|failure| failure.is_of_history() || failure.is_goal())
             && let Ok(Ok(report)) =
                 panics::catch(|| self.subject.run(&self.best, &RunOptions::default()))
             && let Some(failure) = report.failing()

@@ -163,6 +163,12 @@ impl Search<'_> {
         // From the last pause on, so that the earlier ones keep their times.
         for pair in times.windows(2).rev() {
             let mut pause = pair[1].since(pair[0]).as_nanos();
+            // The limit of a goal counts from the end of the last fault, so at best the heal follows that at once.
+            let is_last = pair[0] < heal && pair[1] == heal;
+            let almost_all = Duration::from_nanos(pause.saturating_sub(1));
+            if is_last && self.attempt(without_time(&self.best, pair[0], almost_all)) {
+                continue;
+            }
             for percent in [90, 75, 50, 50, 25] {
                 if pause <= shortest {
                     break;

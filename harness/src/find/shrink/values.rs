@@ -215,9 +215,14 @@ const fn ceil(time: SimTime, grain: Duration) -> SimTime {
 /// Rounds a constant distribution to two digits.
 fn rounded_law(law: Law) -> Law {
     let Law::Constant(duration) = law else { return law };
+    Law::Constant(rounded(duration))
+}
+
+/// Rounds to two digits.
+fn rounded(duration: Duration) -> Duration {
     let nanos = duration.as_nanos();
     let unit = 10_u64.pow(nanos.checked_ilog10().unwrap_or(0).saturating_sub(1));
-    Law::Constant(Duration::from_nanos(nearest(nanos, Duration::from_nanos(unit))))
+    Duration::from_nanos(nearest(nanos, Duration::from_nanos(unit)))
 }
 
 /// Halves the magnitude of an action; `None` if it has none.
@@ -246,7 +251,7 @@ fn halve<O>(action: &mut Action<O>) -> Option<()> {
             *by /= 2;
             (*by != 0).then_some(())
         }
-        PartMut::Later(by) => {
+        PartMut::Later(by) | PartMut::Absence(Some(by)) => {
             *by = Duration::from_nanos(by.as_nanos() / 2);
             (*by != Duration::ZERO).then_some(())
         }
@@ -277,6 +282,10 @@ fn plain<O>(action: &mut Action<O>) -> Option<()> {
             LinkFault::Bandwidth(_) => None,
         },
         PartMut::Service(law) => plain_law(law),
+        PartMut::Absence(Some(away)) => {
+            *away = rounded(*away);
+            Some(())
+        }
         PartMut::Rate(ppb) => {
             *ppb = *ppb / 1_000_000 * 1_000_000;
             (*ppb != 0).then_some(())

@@ -23,6 +23,8 @@ pub(super) fn results(case: &Case, is_property_test: bool, report: &Report) -> V
         |family| !is_property_test && case.swarm.as_ref().is_some_and(|it| names(it, family));
     let mut named: BTreeSet<Family> =
         faults().filter(|it| tally(*it).planned > 0 || is_in_swarm(*it)).collect();
+    // A test switches on sites without knowing whether the nodes have any.
+    named.retain(|it| *it != Family::Buggify || !is_property_test);
     named.retain(|it| *it != Family::Intervention && !case.checks.harmless.contains(it));
     if named.is_empty() {
         return vec![];

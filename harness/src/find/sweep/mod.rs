@@ -237,10 +237,11 @@ impl<'a> Sweep<'a> {
                         if is_failed { report.with_names(&subject.groups(&case)) } else { report };
                     let outcome = Outcome::of(&header, report, &checklist, token);
                     let recovery = checklist.slowest_recovery.clone();
+                    let rare_paths = checklist.rare_paths.clone();
                     let mut results = checklist.into_results();
                     results.extend(of_faults);
                     let plain = Run::new(outcome, results);
-                    Run { progress: status, answers, messages, recovery, ..plain }
+                    Run { progress: status, answers, messages, recovery, rare_paths, ..plain }
                 });
                 // A thread panics while it holds the lock only because of a bug, and then the panic reports it.
                 let mut order = order.lock().unwrap_or_else(PoisonError::into_inner);

@@ -26,6 +26,9 @@ pub(super) struct Run {
     pub messages: Option<u64>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recovery: Option<Recovery>,
+    /// The sites whose rare paths it has taken. Only property tests tell them, and these keep no file.
+    #[serde(skip)]
+    pub rare_paths: std::collections::BTreeSet<String>,
 }
 
 impl Run {
@@ -38,6 +41,7 @@ impl Run {
             answers: Answers::new(),
             messages: None,
             recovery: None,
+            rare_paths: std::collections::BTreeSet::new(),
         }
     }
 

@@ -1,6 +1,6 @@
 //! Adds up the runs of a sweep.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
@@ -122,6 +122,9 @@ pub struct SweepResults {
     pub messages: u64,
     #[serde(skip)]
     pub(super) slowest_recovery: Option<Recovery>,
+    /// The sites whose rare paths some run has taken.
+    #[serde(skip)]
+    pub(crate) rare_paths: BTreeSet<String>,
 }
 
 /// How long the slowest goal of a sweep has taken after the faults, in words. `None` without such a goal.
@@ -185,6 +188,7 @@ pub(super) struct Totals {
     answers: BTreeMap<Question, BTreeMap<Answer, AnswerOfRuns>>,
     messages: u64,
     slowest_recovery: Option<Recovery>,
+    rare_paths: BTreeSet<String>,
     /// The number of runs.
     runs: u64,
     /// Has the runs that were not as expected.
@@ -220,6 +224,7 @@ impl Totals {
             answers: BTreeMap::new(),
             messages: 0,
             slowest_recovery: None,
+            rare_paths: BTreeSet::new(),
             runs: 0,
             checklist: Checklist::default(),
         }
@@ -238,6 +243,7 @@ impl Totals {
     pub(super) fn add(&mut self, header: &SweepHeader, mut run: Run) {
         self.progress.add(&run);
         self.slowest_recovery = self.slowest_recovery.take().max(run.recovery.take());
+        self.rare_paths.append(&mut run.rare_paths);
         self.messages += run.messages.unwrap_or(0);
         for (question, answer) in &run.answers {
             let first = AnswerOfRuns { runs: 0, first: run.outcome.seed };
@@ -325,6 +331,7 @@ impl Totals {
             answers: self.answers,
             messages: self.messages,
             slowest_recovery: self.slowest_recovery,
+            rare_paths: self.rare_paths,
         }
     }
 }

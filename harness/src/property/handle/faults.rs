@@ -1,12 +1,10 @@
 //! The faults of a scripted run, and its drawn steps.
 
-use orrery_sim::NodeId;
 use orrery_sim::erased::AnyData;
 use orrery_sim::plan::{Action, Cut, MessageFilter, Target};
+use orrery_sim::{Duration, NodeId};
 
 use super::{NodeSelector, TestRun, or_panic};
-use crate::property::progress::tell_once;
-use crate::property::steps::warning_of_long_timer;
 use crate::property::strategies::Step;
 use crate::run::protocol::definition::{OperationOf, Testable};
 
@@ -72,6 +70,25 @@ impl<N: Testable> TestRun<N> {
         self.inject_at(&nodes, Action::Resume);
     }
 
+    /// Loses the response to the next operation that [`request`](Self::request) or [`invoke`](Self::invoke) sends. Its client is
+    /// then away for this long, and retries.
+    ///
+    /// ```
+    #[doc = include_str!("../example.txt")]
+    /// let mut run = test.start(1);
+    /// run.lose_response(secs(5));
+    /// let write = run.invoke(1, Op::Write(7));
+    /// run.advance(secs(1));
+    /// run.crash(1);
+    /// run.restart(1);
+    /// assert!(run.wait_for(write).is_ok());
+    /// # }
+    /// ```
+    #[track_caller]
+    pub fn lose_response(&mut self, away: Duration) {
+        self.inject(Action::LoseResponse { client: self.idle_client(), away: Some(away) });
+    }
+
     /// Injects a fault of any kind: of a disk, a clock, a link or a single message, or an [upgrade](Action::install). The test's
     /// [`faults`](crate::property::PropertyTest::faults) do not limit it.
     ///
@@ -85,12 +102,15 @@ impl<N: Testable> TestRun<N> {
     /// # }
     /// ```
     ///
-    /// Panics if the action is a request, or names an item of a plan.
+    /// Panics if the action is a request, or names an item or a client of a plan.
     #[track_caller]
     pub fn inject(&mut self, action: Action<OperationOf<N>>) {
         let refusal = |_| "a request is no fault: use `request` or `invoke`";
         let action: Action<AnyData> = or_panic(action.try_map(|it| Err(refusal(it))));
         or_panic(self.check_action(&action));
+        if let Some(client) = action.client() {
+            or_panic(self.invocations.include(client));
+        }
         self.act(action);
         self.expect_no_failure();
     }
@@ -114,6 +134,7 @@ impl<N: Testable> TestRun<N> {
                     self.send(self.idle_client(), self.id(node), operation);
                 }
                 Step::Advance(time) => self.driver.advance(time),
+                Step::AdvanceByTimer(percent) => self.advance_by_timer_unchecked(percent),
                 Step::Isolate(number) => self.act(Action::Cut(Cut::Isolate(node(number)))),
                 Step::Heal => self.act(Action::Heal(None)),
                 Step::Hold(from, to) => self.act(hold(node(from), node(to))),
@@ -123,9 +144,6 @@ impl<N: Testable> TestRun<N> {
                 Step::Pause(number) => self.act(Action::Pause(node(number))),
                 Step::Resume(number) => self.act(Action::Resume(node(number))),
             }
-        }
-        if let Some(warning) = warning_of_long_timer(self.driver.world().longest_timer()) {
-            tell_once(&self.case, &warning);
         }
     }
 

@@ -47,7 +47,7 @@ pub use selector::NodeSelector;
 /// |---|---|
 /// | make a request, and wait for its output | [`request`](Self::request) |
 /// | make concurrent requests | [`invoke`](Self::invoke), [`wait_for`](Self::wait_for), [`outcome`](Self::outcome) |
-/// | inject a fault | [`partition`](Self::partition), [`crash`](Self::crash), [`pause`](Self::pause), [`hold`](Self::hold); [`inject`](Self::inject) for any other |
+/// | inject a fault | [`partition`](Self::partition), [`crash`](Self::crash), [`pause`](Self::pause), [`hold`](Self::hold), [`lose_response`](Self::lose_response); [`inject`](Self::inject) for any other |
 /// | let time pass | [`advance`](Self::advance), [`advance_until`](Self::advance_until) |
 /// | read the nodes and the history | [`node`](Self::node), [`member`](Self::member), [`seen`](Self::seen) |
 /// | take steps that proptest has drawn | [`apply`](Self::apply), with [`strategies::steps`](super::strategies::steps) |
@@ -119,6 +119,26 @@ impl<N: Testable> TestRun<N> {
     pub fn advance(&mut self, time: Duration) {
         self.driver.advance(time);
         self.expect_no_failure();
+    }
+
+    /// Lets time pass for this percentage of the longest timer that a node has set so far. So 150 outlasts a lease of any length.
+    ///
+    /// It stops after 20,000 events, because nodes with a daily timer would otherwise send millions of heartbeats.
+    #[track_caller]
+    pub fn advance_by_timer(&mut self, percent: u32) {
+        self.advance_by_timer_unchecked(percent);
+        self.expect_no_failure();
+    }
+
+    /// A violation is left to the caller.
+    fn advance_by_timer_unchecked(&mut self, percent: u32) {
+        const MAX_EVENTS: u64 = 20_000;
+        /// A longer timer stands for "never".
+        const MAX_TIMER: Duration = Duration::from_secs(10 * 24 * 3_600);
+        let world = self.driver.world();
+        let time = world.longest_timer().min(MAX_TIMER).checked_mul_ratio(percent.into(), 100);
+        let last_event = world.events() + MAX_EVENTS;
+        self.driver.advance_until(time.unwrap_or(MAX_TIMER), |world| last_event <= world.events());
     }
 
     /// Lets time pass until `condition` is true, and at most for `limit`. Returns whether it is true.

@@ -7,7 +7,7 @@ use orrery_sim::erased::{AnyData, AnyNode, AnyProtocol};
 use orrery_sim::plan::{Action, Target};
 use orrery_sim::{ClientId, Duration, Node, NodeId, OperationId, Protocol, World};
 
-use super::{NodeSelector, TestRun};
+use super::{NodeSelector, TestRun, or_panic};
 use crate::run::protocol::definition::{OperationOf, Testable};
 
 /// The most operations that a test has open at once.
@@ -60,9 +60,22 @@ impl Invocations {
         (number > 0).then_some(OperationId { client, number })
     }
 
+    /// Makes `client` a part of the run. The error says which clients the test can use.
+    pub(super) fn include(&mut self, client: ClientId) -> Result<(), String> {
+        let clients = self.own_clients();
+        if !clients.contains(&client.0) {
+            let (first, last) = clients.into_inner();
+            return Err(format!(
+                "the test can use the clients {first} to {last}, and not {}",
+                client.0
+            ));
+        }
+        self.counts.resize(self.counts.len().max(self.index(client) + 1), 0);
+        Ok(())
+    }
+
     fn next(&mut self, client: ClientId) -> OperationId {
         let index = self.index(client);
-        self.counts.resize(self.counts.len().max(index + 1), 0);
         self.counts[index] += 1;
         OperationId { client, number: self.counts[index] }
     }
@@ -72,7 +85,8 @@ impl<N: Testable> TestRun<N> {
     /// Sends an operation to a node, and lets time pass until it has ended.
     ///
     /// The client follows a redirect, and passes over a node that is down. It does not ask again after a silence: it gives up
-    /// after two seconds, or the test's [`patience`](crate::property::PropertyTest::patience). No partition cuts a client off.
+    /// after two seconds, or the test's [`patience`](crate::property::PropertyTest::patience). No partition cuts a client off, but
+    /// [`lose_response`](Self::lose_response) can.
     ///
     /// # Errors
     /// If the operation has failed, or its outcome is unknown.
@@ -102,13 +116,6 @@ impl<N: Testable> TestRun<N> {
         node: impl NodeSelector,
         operation: OperationOf<N>,
     ) -> OperationId {
-        let clients = self.invocations.own_clients();
-        assert!(
-            clients.contains(&client),
-            "the test can use the clients {} to {}, and not {client}",
-            clients.start(),
-            clients.end()
-        );
         let id = self.send(ClientId(client), self.id(node), operation);
         self.expect_no_failure();
         id
@@ -152,6 +159,7 @@ impl<N: Testable> TestRun<N> {
         node: NodeId,
         operation: OperationOf<N>,
     ) -> OperationId {
+        or_panic(self.invocations.include(client));
         if let Some(last) = self.invocations.last(client) {
             self.await_end(last);
         }
@@ -167,8 +175,9 @@ impl<N: Testable> TestRun<N> {
     }
 
     pub(super) fn await_end(&mut self, operation: OperationId) {
-        if self.is_open(operation) {
-            let patience = self.case.clients.patience;
+        // A client that has lost a response is away first, and its patience then begins anew.
+        while self.is_open(operation) && !self.driver.runner.has_ended_early() {
+            let patience = self.case.clients.patience.max(Duration::from_secs(1));
             self.driver.advance_until(patience, |world| world.last().ended.contains(&operation));
         }
     }

@@ -7,7 +7,6 @@ use super::{TestRun, or_panic};
 use crate::explore::Exploration;
 use crate::find::subject::Subject;
 use crate::property::Bounds;
-use crate::property::hunt::adaptive_case;
 use crate::property::progress::{Progress, tell};
 use crate::property::run::{Test, name_of};
 use crate::property::settings::{Settings, hunt_events};
@@ -87,7 +86,7 @@ impl<N: Testable> TestRun<N> {
         let adapter = test.adapter;
         let now = self.now().since(SimTime::ZERO);
         let outcome = test.with_random_faults(None, move |subject, case| {
-            let case = &adaptive_case(subject, &postponed(case, now));
+            let case = &postponed(case, now);
             let settings = Settings::read()?;
             let test =
                 Test { subject, case, settings, viewer: viewer.as_ref(), adapter, store: None };

@@ -37,6 +37,9 @@ pub struct Checklist {
     incomplete: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) slowest_recovery: Option<Recovery>,
+    /// The sites whose rare paths the run has taken.
+    #[serde(skip)]
+    pub(crate) rare_paths: std::collections::BTreeSet<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -5,7 +5,7 @@
 
 use orrery_sim::context::{Effect, Ending};
 use orrery_sim::journal::Change;
-use orrery_sim::step::{Outcome, Passage};
+use orrery_sim::step::{Outcome, Passage, Reception};
 use orrery_sim::{Labelled, Node, NodeId, Protocol, SimTime, World};
 
 use crate::run::notation::default_label;
@@ -84,9 +84,13 @@ impl<'a, P: Protocol> Words<'a, P> {
                 })
             }
             Outcome::Done(done) => self.effect(done),
-            Outcome::Completed { operation, ending, was_awaited } => {
-                let late = if *was_awaited { "" } else { " (nobody waits for it)" };
-                Answer.with(format!("{operation} {}{late}", self.ending(ending)))
+            Outcome::Completed { operation, ending, reception } => {
+                let remark = match reception {
+                    Reception::Received => "",
+                    Reception::Unawaited => " (nobody waits for it)",
+                    Reception::Lost => " (lost)",
+                };
+                Answer.with(format!("{operation} {}{remark}", self.ending(ending)))
             }
             Outcome::Waits(waiting) => {
                 Other.with(format!("wait for the disk: {}", self.effect(waiting)))

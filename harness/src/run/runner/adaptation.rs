@@ -32,7 +32,7 @@ pub(crate) fn adapted(
     {
         time_after_goals = time_after_goals.map(|time| time.min(limit));
     }
-    (scaled, Some(Adaptation { pilot, time_after_goals }))
+    (scaled, Some(Adaptation { pilot, stated, time_after_goals }))
 }
 
 /// The longest timeout of the nodes, if the swarm of `case` cannot outlast it.

@@ -269,6 +269,7 @@ impl Runner {
         }
         list.merge(&named);
         list.slowest_recovery = self.slowest_recovery();
+        list.rare_paths = self.world.rare_paths().keys().map(ToString::to_string).collect();
         if self.failure.is_some() {
             list.record_failure();
         }

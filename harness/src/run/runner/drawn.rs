@@ -26,8 +26,7 @@ pub(super) fn draw(
         return Ok(Drawn { definition, case: stated.clone(), swarm });
     }
     let (case, adaptation) = adaptation::adapted(&*definition, stated, attempt.limits());
-    let pilot = adaptation.as_ref().map(|adaptation| &*adaptation.pilot);
-    let (definition, case) = setup::draw_case(definition, case, pilot, attempt)?;
+    let (definition, case) = setup::draw_case(definition, case, adaptation.as_ref(), attempt)?;
     let time_after_goals = adaptation.and_then(|adaptation| adaptation.time_after_goals);
     Ok(Drawn { definition, case, swarm: DrawnSwarm { time_after_goals } })
 }

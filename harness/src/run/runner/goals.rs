@@ -7,13 +7,13 @@ use std::sync::Arc;
 
 use orrery_sim::erased::AnyNode;
 use orrery_sim::plan::ActionKind;
-use orrery_sim::predicate::{Culprit, EventFacts, Occurrences};
+use orrery_sim::predicate::{EventFacts, Occurrences};
 use orrery_sim::step::{ActionOutcome, Event};
 use orrery_sim::world::{facts, may_match};
 use orrery_sim::{Duration, EventTime, Labelled, Predicate, SimTime, World};
 
 use super::Runner;
-use super::lateness::Lateness;
+use super::recovery::Stopwatch;
 use crate::run::checks::never::sightings::Sightings;
 use crate::run::checks::state_checks::Convergence;
 use crate::run::checks::{statistics, stuck};
@@ -37,8 +37,10 @@ pub(super) struct GoalState {
     watch: Option<Box<dyn Watch>>,
     /// When the goal started to count. `None` while it waits for an item of the plan.
     since: Option<SimTime>,
-    /// The number of the event at that time.
-    first_event: u64,
+    /// Runs while the nodes have yet to reach a goal that follows the faults.
+    stopwatch: Option<Box<Stopwatch>>,
+    /// The longest time that it has shown.
+    recovery: Duration,
     /// When it was reached. For a lasting goal: when it last recurred, or since when it has stayed true.
     reached: Option<Moment>,
     /// The event from which it counts, if its closure was true there. That decides only if the nodes are idle from then on.
@@ -54,8 +56,8 @@ pub(super) struct GoalState {
     longest_gap: Duration,
     /// Whether it is a goal of convergence whose nodes have been equal since the last fault. They must stay so, or become so again.
     is_still_equal: bool,
-    /// A copy of this state that goes on after the limit, and what it has seen.
-    overtime: Option<Box<(Self, Lateness)>>,
+    /// A copy of this state that goes on after the limit.
+    overtime: Option<Box<Self>>,
 }
 
 impl GoalState {
@@ -82,7 +84,8 @@ impl GoalState {
             occurrences: Occurrences::default(),
             watch,
             since: goal.after.is_none().then_some(SimTime::ZERO),
-            first_event: 0,
+            stopwatch: None,
+            recovery: Duration::ZERO,
             reached: None,
             true_at_start: None,
             lasting: case.checks.lasting(&goal.name),
@@ -125,7 +128,28 @@ impl GoalState {
 
     /// Whether it was reached, or has at least come true after its limit.
     fn needs_no_more_time(&self) -> bool {
-        self.reached.is_some() || self.overtime.as_ref().is_some_and(|it| it.1.has_come_true())
+        self.reached.is_some() || self.came_true_late().is_some()
+    }
+
+    fn came_true_late(&self) -> Option<SimTime> {
+        self.overtime.as_ref()?.reached.map(|(_, time)| time)
+    }
+
+    pub(super) fn counts_from(&self, time: SimTime) -> bool {
+        self.since == Some(time)
+    }
+
+    /// Records that the last event has reached the goal.
+    fn reach(&mut self, world: &World<AnyNode>) {
+        self.reached = Some((world.events(), world.now()));
+        let Some(stopwatch) = &mut self.stopwatch else { return };
+        self.recovery = self.recovery.max(stopwatch.read());
+        match self.lasting {
+            Some(Lasting::Recurs) => **stopwatch = Stopwatch::start(world),
+            // It can still become false before its deadline.
+            Some(Lasting::Stays) => {}
+            None => self.stopwatch = None,
+        }
     }
 
     /// Lets a goal of convergence count anew from the last event, which is a fault, a repair or the start of a node.
@@ -136,27 +160,30 @@ impl GoalState {
         }
         self.reached = None;
         self.overtime = None;
-        self.start(world);
+        self.start(goal, world);
         self.is_still_equal = self.true_at_start.is_some();
     }
 
     /// Sees an event after the limit. A copy does so, because the failure quotes what this state has seen within the limit.
     fn observe_overtime(&mut self, goal: &Goal, world: &World<AnyNode>, since: SimTime) {
         if self.overtime.is_none() {
-            let lateness = Lateness::after_event(world.events() - 1);
-            self.overtime = Some(Box::new((self.clone(), lateness)));
+            self.stopwatch = None;
+            self.overtime = Some(Box::new(self.clone()));
         }
-        if let Some((copy, lateness)) = self.overtime.as_deref_mut()
-            && !lateness.has_come_true()
+        if let Some(copy) = &mut self.overtime
+            && copy.reached.is_none()
+            && copy.matches_last_event(goal, world, since)
         {
-            lateness.observe(world, copy.matches_last_event(goal, world, since));
+            copy.reach(world);
         }
     }
 
     /// Lets the goal count from the last event on.
-    fn start(&mut self, world: &World<AnyNode>) {
+    fn start(&mut self, goal: &Goal, world: &World<AnyNode>) {
         self.since = Some(world.now());
-        self.first_event = world.events();
+        self.recovery = Duration::ZERO;
+        let is_timed = follows_faults(goal) && goal.within.is_some();
+        self.stopwatch = is_timed.then(|| Box::new(Stopwatch::start(world)));
         let is_true = self.lasting.is_none() && self.is_closure_true(world, world.now());
         self.true_at_start = is_true.then_some((world.events(), world.now()));
     }
@@ -181,7 +208,12 @@ impl GoalState {
     }
 
     /// Whether the last event reaches the goal. A closure sees the responses from `since` on.
-    fn matches_last_event(&mut self, goal: &Goal, world: &World<AnyNode>, since: SimTime) -> bool {
+    pub(super) fn matches_last_event(
+        &mut self,
+        goal: &Goal,
+        world: &World<AnyNode>,
+        since: SimTime,
+    ) -> bool {
         let Some(when) = &goal.when else { return self.is_closure_true(world, since) };
         let is_lasting = self.lasting.is_some();
         if when.event.is_none() {
@@ -220,16 +252,15 @@ impl GoalState {
         if let (Lasting::Recurs, Some((_, last))) = (lasting, self.reached) {
             since = SimTime::from_nanos(last.as_nanos() + 1);
         }
-        let this_event = Some((world.events(), now));
         match (lasting, self.matches_last_event(goal, world, since)) {
             (Lasting::Recurs, true) => {
                 let last = self.reached.map_or(since, |(_, last)| last);
                 self.longest_gap = self.longest_gap.max(now.since(last));
                 self.has_recurred = self.reached.is_some();
-                self.reached = this_event;
+                self.reach(world);
             }
-            (Lasting::Recurs, false) => {}
-            (Lasting::Stays, true) => self.reached = self.reached.or(this_event),
+            (Lasting::Stays, true) if self.reached.is_none() => self.reach(world),
+            (Lasting::Recurs, false) | (Lasting::Stays, true) => {}
             (Lasting::Stays, false) => {
                 // Before its deadline, the goal may still come and go.
                 let was_true = self.reached.take().is_some();
@@ -299,6 +330,9 @@ impl Runner {
             if goal.reached.is_none() || goal.lasting.is_some() {
                 goal.fields.observe(&self.world);
             }
+            if let Some(stopwatch) = &mut goal.stopwatch {
+                stopwatch.observe(&self.world, self.case.clients.count);
+            }
         }
         if !self.case.checks.converging.is_empty() {
             self.restart_convergence_at_fault();
@@ -349,7 +383,7 @@ impl Runner {
         }
         for (state, goal) in self.goals.iter_mut().zip(&self.case.checks.goals) {
             if state.since.is_none() && item.is_some() && goal.after.as_deref() == item {
-                state.start(world);
+                state.start(goal, world);
                 // The event that starts a goal cannot also be the one that it waits for. But a condition on the state can
                 // hold already, and no event may follow.
                 if !is_condition_on_state(goal) {
@@ -374,7 +408,7 @@ impl Runner {
             }
             state.true_at_start = None;
             if is_true {
-                state.reached = Some((world.events(), world.now()));
+                state.reach(world);
             }
         }
     }
@@ -407,13 +441,13 @@ impl Runner {
             if goal.after.as_deref() != Some(item) {
                 continue;
             }
-            state.start(world);
+            state.start(goal, world);
             // A condition on the state can hold already, and no event may follow.
             if state.lasting.is_none()
                 && is_condition_on_state(goal)
                 && state.matches_last_event(goal, world, world.now())
             {
-                state.reached = Some((world.events(), world.now()));
+                state.reach(world);
             }
         }
         self.update_lasting_goals();
@@ -471,22 +505,19 @@ impl Runner {
         let mut culprits = vec![];
         let mut of_lateness = vec![];
         let mut has_come_true = false;
-        let mut goals = self.goals.iter().zip(&self.case.checks.goals);
-        if let Some((state, goal)) =
-            goals.find(|(state, goal)| goal.name == name && state.reached_at().is_none())
+        let mut goals = self.goals.iter().zip(&self.case.checks.goals).enumerate();
+        if let Some((index, (state, goal))) =
+            goals.find(|(_, (state, goal))| goal.name == name && state.reached_at().is_none())
             && let Some(since) = state.since
         {
             facts.extend(state.watch.as_ref().and_then(|watch| watch.reason()).map(String::from));
             if let Some(when) = &goal.when {
                 culprits = when.culprits(&self.world);
             }
-            let in_time = Lateness::after_event(self.world.events());
-            let lateness = state.overtime.as_ref().map_or(&in_time, |overtime| &overtime.1);
-            let nodes: Vec<_> = culprits.iter().filter_map(Culprit::node).collect();
             if state.lasting.is_none() {
-                of_lateness = lateness.facts(goal, (state.first_event, since), &nodes, &self.world);
+                of_lateness = self.facts_of_lateness(index, since, state.came_true_late());
             }
-            has_come_true = lateness.has_come_true();
+            has_come_true = state.came_true_late().is_some();
             let is_true_now = |when: &Predicate| when.occurrence == 1 && when.holds(&self.world);
             if !has_come_true
                 && goal.within.is_some()
@@ -514,12 +545,12 @@ impl Runner {
         failure.at(self.world.events(), self.world.now().as_nanos())
     }
 
-    /// The longest time that a goal with a limit has taken after the random faults. `None` if the run has reached no such goal.
+    /// The longest time that the nodes have needed for a goal with a limit, after the random faults. `None` if the run has reached no such goal.
     pub(crate) fn slowest_recovery(&self) -> Option<Recovery> {
         let goals = self.goals.iter().zip(&self.case.checks.goals);
         let limited = goals.filter(|(_, goal)| follows_faults(goal) && goal.within.is_some());
-        let times = limited
-            .filter_map(|(state, goal)| Some((state.time_taken(self.world.now())?, &goal.name)));
+        let reached = limited.filter(|(state, _)| state.reached_at().is_some());
+        let times = reached.map(|(state, goal)| (state.recovery, &goal.name));
         times.max().map(|(time, goal)| Recovery { time, goal: goal.clone() })
     }
 

@@ -1,4 +1,4 @@
-//! Explains a goal that is late: when it came true after all, and which timer the nodes have waited for.
+//! Explains a goal that is late: when it comes true after all, and which timer the nodes wait for.
 //!
 //! Let an agent double its pause after each failed report, up to 300 s. Its goal is to be connected within 60 s:
 //!
@@ -7,127 +7,171 @@
 //! n2 waited for its timer `report` until 240 s after `quiet`
 //! if the nodes may take so long, give the goal a longer limit, or make the outages shorter
 //! ```
+//!
+//! Most nodes have some long timer, so a pending one proves nothing. Each fact rests on an experiment with a copy of the run at the
+//! end of the limit:
+//!
+//! | fact | experiment |
+//! |---|---|
+//! | the time, and the advice | The copy goes on until its timers have fired, and the goal comes true. |
+//! | the timer | That timer fires at once, and the goal comes true before the timer was due. |
 
-use orrery_sim::erased::{AnyNode, AnyTimer};
-use orrery_sim::step::Event;
-use orrery_sim::{Duration, NodeId, SimTime, Value, World};
+use std::cmp::Reverse;
 
+use orrery_sim::erased::{AnyData, AnyNode, AnyProtocol, AnyTimer};
+use orrery_sim::plan::{Action, Target};
+use orrery_sim::{Duration, NodeId, Protocol, SimTime, Value, World};
+
+use super::Runner;
+use super::goals::GoalState;
 use crate::run::notation::readable::readable;
-use crate::run::spec::case::Goal;
+use crate::run::spec::case::{Case, Goal, RunOptions};
 use crate::run::spec::checks::follows_faults;
+use crate::support::panics;
+
+/// An experiment makes at most so many events of state machines, or as many others as take the same time.
+const MAX_EVENTS: u64 = 200_000;
+/// At most so many timers are tried.
+const MAX_SUSPECTS: usize = 6;
 
 /// A timer that was pending when the limit of a goal ended.
-#[derive(Clone)]
 struct Pending {
     node: NodeId,
-    /// Such as "its timer `report`".
-    name: String,
-    /// The number of the event that has set it.
-    set_by: u64,
+    timer: AnyTimer,
     due: SimTime,
 }
 
 impl Pending {
-    fn new(node: NodeId, timer: &AnyTimer, set_by: u64, due: SimTime) -> Self {
-        let name = match readable(Value::of(timer)) {
+    /// Such as "its timer `report`".
+    fn name(&self) -> String {
+        match readable(Value::of(&self.timer)) {
             // A node whose only timer is `()` has no name for it.
             Value::Null => String::from("its timer"),
             value => format!("its timer `{}`", value.to_string().trim_matches('"')),
-        };
-        Self { node, name, set_by, due }
+        }
     }
 }
 
-/// What a run shows about a goal after its limit has ended.
+/// A run at the end of the limit of a goal that it has missed.
 #[derive(Clone)]
-pub(super) struct Lateness {
-    /// The number of the last event within the limit.
-    last_event_in_time: u64,
-    /// Of the timers that were pending then, the one that has fired last.
-    last_timer: Option<Pending>,
-    came_true: Option<SimTime>,
+struct Experiment<'a> {
+    world: World<AnyNode>,
+    state: GoalState,
+    goal: &'a Goal,
+    since: SimTime,
+    max_events: u64,
 }
 
-impl Lateness {
-    pub(super) const fn after_event(last_event_in_time: u64) -> Self {
-        Self { last_event_in_time, last_timer: None, came_true: None }
+impl Experiment<'_> {
+    fn pending_timers(&self) -> Vec<Pending> {
+        let of_node = |node| {
+            let timers = self.world.timers(node);
+            timers.filter_map(move |(timer, due)| Some(Pending { node, timer, due: due? }))
+        };
+        NodeId::all(self.world.node_count()).flat_map(of_node).collect()
     }
 
-    pub(super) const fn has_come_true(&self) -> bool {
-        self.came_true.is_some()
+    /// When the goal comes true, if it does by `end`. `first` is an action with which the run goes on.
+    fn comes_true(&self, first: Option<&Action<AnyData>>, end: SimTime) -> Option<SimTime> {
+        let Self { mut world, mut state, goal, since, max_events } = self.clone();
+        let last_event = world.events() + max_events;
+        // The run had no failure when it ended. What a node does after that is no part of it, even a panic.
+        let go_on = || {
+            if let Some(action) = first {
+                world.intervene(action).ok()?;
+            }
+            while world.events() < last_event && world.step(end).ok()?.is_some() {
+                if state.matches_last_event(goal, &world, since) {
+                    return Some(world.now());
+                }
+            }
+            None
+        };
+        panics::catch(go_on).ok()?
     }
 
-    /// Sees an event after the limit, and whether it makes the goal true.
-    pub(super) fn observe(&mut self, world: &World<AnyNode>, is_true: bool) {
-        let step = world.last();
-        if let Event::Timer { node, timer, .. } = &step.event
-            && let Some(set_by) = step.cause.filter(|set_by| *set_by <= self.last_event_in_time)
-        {
-            self.last_timer = Some(Pending::new(*node, timer, set_by, step.time));
-        }
-        if is_true {
-            self.came_true = Some(step.time);
-        }
+    /// The timer without which the goal would have come true earlier than at `came_true`.
+    fn delaying_timer(&self, deadline: SimTime, came_true: SimTime) -> Option<Pending> {
+        // A heartbeat that was due just after the limit explains little. So the timer must fire in the second half of the delay.
+        let halfway = deadline.saturating_add(came_true.since(deadline) / 2);
+        let mut suspects = self.pending_timers();
+        suspects.retain(|timer| (halfway..=came_true).contains(&timer.due));
+        suspects.sort_by_key(|timer| Reverse(timer.due));
+        suspects.truncate(MAX_SUSPECTS);
+        suspects.into_iter().find(|suspect| {
+            let timer = AnyProtocol::kind(&suspect.timer).name.into();
+            let fire = Action::Fire { node: Target::Node(suspect.node), timer };
+            self.comes_true(Some(&fire), suspect.due).is_some_and(|time| time < suspect.due)
+        })
     }
+}
 
-    /// The facts about a `goal` that counts from `start`. They give that start as a time, which the report replaces by its name. `culprits` are the nodes that keep it false,
-    /// if they are known. Empty if nothing suggests that more time would help.
-    pub(super) fn facts(
+impl Runner {
+    /// The facts about the goal with this index, which was not reached within its limit after `since`. The run may have seen that
+    /// it `came_true` later. Empty if nothing shows that more time would help.
+    ///
+    /// The facts give `since` as a time, which the report replaces by its name.
+    pub(super) fn facts_of_lateness(
         &self,
-        goal: &Goal,
-        start: (u64, SimTime),
-        culprits: &[NodeId],
-        world: &World<AnyNode>,
+        index: usize,
+        since: SimTime,
+        came_true: Option<SimTime>,
     ) -> Vec<String> {
+        let goal = &self.case.checks.goals[index];
         let Some(limit) = goal.within else { return vec![] };
-        let (start_event, start_time) = start;
+        let deadline = since.saturating_add(limit);
+        let experiment = self.experiment(index, since, deadline);
+        let run_on = |experiment: &Experiment<'_>| {
+            // After its last timer, a node gets as much time as it had at first.
+            let last_due = experiment.pending_timers().iter().map(|timer| timer.due).max()?;
+            experiment.comes_true(None, last_due.max(deadline).saturating_add(limit))
+        };
+        let Some(came_true) = came_true.or_else(|| run_on(experiment.as_ref()?)) else {
+            return vec![];
+        };
         let when = |time: SimTime| {
-            let millis = time.since(start_time).as_nanos().div_ceil(1_000_000);
-            format!("{} after {}", Duration::from_millis(millis), start_time)
+            let millis = time.since(since).as_nanos().div_ceil(1_000_000);
+            format!("{} after {since}", Duration::from_millis(millis))
         };
-        let waited = |Pending { node, name, due, .. }: &Pending| {
-            format!("{node} waited for {name} until {}", when(*due))
-        };
-        // A long timer has outlasted the whole limit, or is due long after it: with a limit of 60 s, only after 75 s. A heartbeat that is
-        // due at 60.1 s is not long.
-        let long_after = start_time.saturating_add(limit.checked_mul_ratio(5, 4).unwrap_or(limit));
-        let is_long = |timer: &Pending| {
-            let is_of_culprit = culprits.is_empty() || culprits.contains(&timer.node);
-            let was_pending = timer.set_by <= self.last_event_in_time;
-            is_of_culprit
-                && (timer.set_by <= start_event || (was_pending && timer.due > long_after))
-        };
-
-        let mut facts = vec![];
-        if let Some(time) = self.came_true {
-            facts.push(format!("it came true only {}", when(time)));
-            // A heartbeat that was due just after the limit explains nothing. So the timer must fire in the second half of the delay.
-            let has_taken_long = |timer: &&Pending| {
-                let late = time.since(start_time).saturating_sub(limit);
-                time.since(timer.due).as_nanos() <= late.as_nanos() / 2
-            };
-            facts.extend(self.last_timer.as_ref().filter(has_taken_long).map(waited));
-        } else if let Some(Pending { node, name, due, .. }) =
-            pending_timers(world).filter(is_long).min_by_key(|timer| timer.due)
-        {
-            facts.push(format!("{node} still waits for {name}, which is due only {}", when(due)));
-        } else if let Some(timer) = self.last_timer.as_ref().filter(|timer| is_long(timer)) {
-            // The run has ended before that timer could have an effect.
-            facts.push(waited(timer));
-        } else {
-            return facts;
+        let mut facts = vec![format!("it came true only {}", when(came_true))];
+        if let Some(timer) = experiment.and_then(|it| it.delaying_timer(deadline, came_true)) {
+            facts.push(format!(
+                "{} waited for {} until {}",
+                timer.node,
+                timer.name(),
+                when(timer.due)
+            ));
         }
         let shorter = if follows_faults(goal) { ", or make the outages shorter" } else { "" };
         facts.push(format!("if the nodes may take so long, give the goal a longer limit{shorter}"));
         facts
     }
-}
 
-fn pending_timers(world: &World<AnyNode>) -> impl Iterator<Item = Pending> {
-    NodeId::all(world.node_count()).flat_map(move |node| {
-        let timers = world.timers(node).zip(world.timer_causes(node));
-        timers.filter_map(move |((timer, due), set_by)| {
-            Some(Pending::new(node, &timer, set_by, due?))
-        })
-    })
+    /// Repeats the run until `deadline`. `None` if that is not wanted, or not possible.
+    fn experiment(
+        &self,
+        index: usize,
+        since: SimTime,
+        deadline: SimTime,
+    ) -> Option<Experiment<'_>> {
+        let kind = self.definition.node_kind();
+        if !self.explains || !kind.can_be_copied() || self.case.stop_at < deadline {
+            return None;
+        }
+        let case = Case::clone(&self.case).with_plan_only();
+        let mut repeated = Self::new(&*self.definition, &case, &RunOptions::default()).ok()?;
+        repeated.continue_until(deadline, case.event_budget);
+        while repeated.step() {}
+        let state = repeated.goals.swap_remove(index);
+        if repeated.has_ended_early() || !state.counts_from(since) {
+            return None;
+        }
+        let mut world = repeated.world;
+        // The clients of a test stop at the end of its limit, so they would go on with a longer one.
+        if self.definition.is_property_test() {
+            world.prolong_workload().ok()?;
+        }
+        let goal = &self.case.checks.goals[index];
+        Some(Experiment { world, state, goal, since, max_events: MAX_EVENTS / kind.event_cost() })
+    }
 }

@@ -17,6 +17,7 @@ pub(crate) mod never_mistakes;
 mod observe;
 mod outages;
 mod pilot;
+mod recovery;
 mod repetition;
 mod results;
 pub(crate) mod sample;
@@ -103,6 +104,8 @@ pub struct Runner {
     /// Whether a test sets the end anew for each of its steps.
     is_driven: bool,
     gauge: Option<Gauge>,
+    /// Whether a failure gets the facts that take further work.
+    explains: bool,
 
     // What observes each event.
     monitors: Box<dyn Panel>,
@@ -151,7 +154,7 @@ pub struct Runner {
 }
 
 orrery_sim::clone_by_fields! {
-    Runner: definition new_version case administrative world hosted is_driven gauge monitors stretch membership conformance oracles
+    Runner: definition new_version case administrative world hosted is_driven gauge explains monitors stretch membership conformance oracles
     goals trigger_fields time_after_goals allowances sometimes upgrades online check_linearizable notes last_note last_fault
     transitions outages backlog failure violated ignored disabled_assertions incomplete has_ended has_panicked
     properties checklist
@@ -208,6 +211,7 @@ impl Runner {
             case: Arc::new(case),
             world,
             is_driven: false,
+            explains: true,
             gauge: options.gauge.clone(),
             online: OnlineLinearizability::default(),
             check_linearizable: linearizability::check_linearizable,
@@ -232,7 +236,7 @@ impl Runner {
             never::add(runner.monitors, &*runner.definition, &runner.case, &runner.world)?;
         runner.review_assertions();
         if runner.case.checks.ignores(report::LINEARIZABILITY) {
-            runner.skip_explanation();
+            runner.check_linearizable = linearizability::find_nonlinearizable;
         }
         Ok(runner)
     }
@@ -458,8 +462,9 @@ impl Runner {
         self.world.set_tracing(true);
     }
 
-    /// Leaves a history that is not linearizable unexplained. The explanation can take longer than the run.
+    /// Leaves a late goal, or a history that is not linearizable, unexplained. The explanation can take longer than the run.
     pub(crate) fn skip_explanation(&mut self) {
+        self.explains = false;
         self.check_linearizable = linearizability::find_nonlinearizable;
     }
 

@@ -81,12 +81,23 @@ impl Pilot {
         while runner.world().events() < last_event && runner.step() && !runner.has_panicked() {
             observer.observe_silence(runner.world(), start);
         }
+        observer.pilot.add_backoff(runner.world().longest_timer());
         let host = runner.definition().host();
         Some(Self {
             operations: operations(runner.definition(), runner.case()),
             judges_end: host.is_some_and(|it| it.needs_whole_runs() || it.workload().is_some()),
             ..observer.pilot
         })
+    }
+
+    /// Adds the longest timer of the whole pilot if it exceeds all timeouts, as that of a backoff does.
+    ///
+    /// Let a node retry after 1 s, 2 s and so on, up to 512 s. The outages must let it get there. But if all ten lengths counted,
+    /// each time scale would seem to suit a timeout, and the scales of the node's other timeouts would be drawn less often.
+    fn add_backoff(&mut self, longest_timer: Duration) {
+        if self.timeouts().all(|timeout| timeout.length < longest_timer) {
+            self.add_timeout(longest_timer, true);
+        }
     }
 
     fn add_timeout(&mut self, length: Duration, is_timer: bool) {

@@ -4,14 +4,15 @@ use std::sync::Arc;
 
 use orrery_sim::client::ClientSetup;
 use orrery_sim::erased::{AnyData, AnyNode, AnyProtocol};
+use orrery_sim::ledger::Family;
 use orrery_sim::plan::Item;
 use orrery_sim::predicate::{EventKind, Predicate};
 use orrery_sim::{Bugs, Conformance, Duration, NodeId, Panel, Setup, Topology, World};
 
 use super::repetition::{Attempt, lacks_operation};
+use crate::run::faults::adaptive::Adaptation;
 use crate::run::faults::swarm::{self, Limits, Names, Traffic};
 use crate::run::protocol::definition::Definition;
-use crate::run::protocol::pilot::Pilot;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::run::spec::never::Never;
 use crate::run::spec::plan::PlanItem;
@@ -82,7 +83,7 @@ pub(super) fn conformance(
 pub(super) fn draw_case(
     mut definition: Arc<dyn Definition>,
     mut case: Case,
-    pilot: Option<&Pilot>,
+    adaptation: Option<&Adaptation>,
     attempt: Attempt,
 ) -> Result<(Arc<dyn Definition>, Case), CaseError> {
     // A swarm can draw fewer nodes. What the scenario says about the others no longer applies.
@@ -100,7 +101,12 @@ pub(super) fn draw_case(
             definition = definition.with(&case.parameters).map_err(CaseError)?;
         }
     }
-    let model = crate::run::protocol::upgrade::fault_model(&*definition, &case);
+    let settings = definition.test_settings();
+    let mut model = crate::run::protocol::upgrade::fault_model(&*definition, &case);
+    // A client that gives up at its first timeout promises its nodes that no operation comes twice.
+    if settings.never_retries || case.clients.patience <= case.clients.timeout {
+        model.families.retain(|family| *family != Family::LostResponse);
+    }
     crate::run::protocol::upgrade::check_restarts(&*definition, &case, &model)?;
     let upgrades = crate::run::protocol::upgrade::may_draw(&*definition, &model);
     let administration = &case.checks.administration;
@@ -109,23 +115,24 @@ pub(super) fn draw_case(
     let is_core = |set: &[NodeId]| {
         if needs_all { set.len() == nodes as usize } else { definition.is_core(nodes, set) }
     };
-    let limits = Limits { model, is_core: &is_core, sites: definition.sites() };
-    let settings = definition.test_settings();
+    let limits = Limits { model, is_core: &is_core };
     let names = Names {
         moments: definition.moments(),
         vocabulary: definition.vocabulary(),
         // Further faults would exceed the swarm that a test states.
         aims_at_kernel: definition.node_kind().has_kernel() && !settings.has_own_swarm,
+        has_kernel: definition.node_kind().has_kernel(),
         keeps_to_swarm: !definition.is_property_test(),
         few_runs: definition.node_kind().few_runs(),
-        entries: if pilot.is_some() || !administration.requests.is_empty() {
+        entries: if adaptation.is_some() || !administration.requests.is_empty() {
             case.clients.entries.clone().unwrap_or_else(|| definition.entries(nodes))
         } else {
             vec![]
         },
     };
-    let traffic = pilot.map(|pilot| Traffic {
-        pilot,
+    let traffic = adaptation.map(|adaptation| Traffic {
+        pilot: &adaptation.pilot,
+        stated: adaptation.stated,
         entries: &names.entries,
         binds_clients: definition.node_kind().is_external(),
         bears_old_messages: definition.message_lifetime().is_none(),

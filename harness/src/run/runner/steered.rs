@@ -15,7 +15,8 @@ impl Runner {
         if self.has_ended {
             return;
         }
-        let action = action;
+        // No plan has this action, so an explanation could not repeat the run.
+        self.explains = false;
         self.stop_deferring();
         self.observe_programs();
         match panics::catch_payload(|| self.world.intervene(&action)) {

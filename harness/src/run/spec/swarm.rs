@@ -37,7 +37,7 @@ pub struct Swarm {
     /// The largest number of swizzles. In a swizzle, the links of some nodes are clogged one by one, and unclogged one
     /// by one in another order.
     pub swizzles: u32,
-    /// Whether nodes take rare paths more often, at some of the protocol's [sites](orrery_sim::buggify::Site).
+    /// Whether nodes take rare paths more often, at some or all of the protocol's [sites](orrery_sim::buggify::Site).
     pub buggify: bool,
     /// The largest jump of a wall clock, in either direction.
     pub jump: Duration,

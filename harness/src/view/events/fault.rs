@@ -4,13 +4,14 @@
 
 use std::collections::BTreeSet;
 
+use orrery_sim::buggify::SiteChoice;
 use orrery_sim::plan::{
     Action, ActionKind, Behaviour, DiskFault, Item, LinkFault, MessageAddress, MessageFilter,
     Target, Version,
 };
 use orrery_sim::predicate::LEADER;
 use orrery_sim::step::{ActionOutcome, Event};
-use orrery_sim::{Duration, Law, Node, NodeId, Probability, World};
+use orrery_sim::{ClientId, Duration, Law, Node, NodeId, Probability, World};
 
 use crate::run::runner::Runner;
 use crate::view::events::marks::leads;
@@ -95,8 +96,10 @@ pub enum FaultKind {
     Deliver(MessageAddress),
     /// One message arrives so much later.
     Delay(MessageAddress, Duration),
-    /// Nodes take the rare path of this site so often.
-    Buggify(String, Probability),
+    /// Nodes take the rare paths of these sites so often.
+    Buggify(SiteChoice, Probability),
+    /// A response of the node to this client is lost, and the client may be away for a time.
+    LostResponse(ClientId, Option<Duration>),
 }
 
 /// A kind of fault that lasts until it is healed.
@@ -241,6 +244,7 @@ impl FaultKind {
                 Self::Disturb(Messages::of(&it.filter, outcome), it.fault.clone())
             }
             (_, Some(Action::Buggify { site, share })) => Self::Buggify(site.clone(), *share),
+            (_, Some(Action::LoseResponse { client, away })) => Self::LostResponse(*client, *away),
             // Requests, moments, forced timers and new seeds are no faults.
             _ => return None,
         })
@@ -271,7 +275,14 @@ impl FaultKind {
 
     /// Whether it changes nodes or links, and not just one message.
     pub const fn is_lasting(&self) -> bool {
-        !matches!(self, Self::Drop(_) | Self::Duplicate(_) | Self::Deliver(_) | Self::Delay(..))
+        !matches!(
+            self,
+            Self::Drop(_)
+                | Self::Duplicate(_)
+                | Self::Deliver(_)
+                | Self::Delay(..)
+                | Self::LostResponse(..)
+        )
     }
 
     /// Whether its sentence is about its nodes.

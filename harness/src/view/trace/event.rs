@@ -112,6 +112,8 @@ pub(super) struct Event {
     pub has_redirected: bool,
     pub has_notes: bool,
     pub has_printed: bool,
+    /// The sites at which its handler has taken the rare path.
+    pub rare_paths: Vec<&'static str>,
     /// Whether the scenario has a sentence about it.
     pub is_narrated: bool,
 
@@ -338,7 +340,7 @@ impl Event {
 
     /// Whether the event is a milestone, or has noted or printed something.
     pub(super) const fn has_output(&self) -> bool {
-        self.is_milestone() || self.has_notes || self.has_printed
+        self.is_milestone() || self.has_notes || self.has_printed || !self.rare_paths.is_empty()
     }
 
     /// Whether it gave a client a result, or its node a new role or epoch.
@@ -383,11 +385,16 @@ impl Event {
 }
 
 fn input_of(action: &ActionOutcome) -> Input {
-    use ActionKind::{Deliver, Duplicate, Fire, Moment, Request, Reseed};
+    use ActionKind::{
+        Buggify, Deliver, Duplicate, Fire, LoseResponse, Moment, Release, Request, Reseed, Resume,
+    };
     match (action.kind(), EventKind::of_word(action.word)) {
-        (Some(Deliver | Duplicate | Fire | Moment | Request | Reseed), _) => Input::Implied,
+        // The row of each event says which rare paths it has taken.
+        (Some(Buggify | Deliver | Duplicate | Fire | Moment | Request | Reseed), _) => {
+            Input::Implied
+        }
         (_, Some(EventKind::Connected | EventKind::Disconnected)) => Input::Connection,
-        (Some(ActionKind::Resume | ActionKind::Release), _) if !action.changed => Input::Implied,
+        (Some(Resume | Release | LoseResponse), _) if !action.changed => Input::Implied,
         _ if !action.changed && action.detail.is_empty() => Input::Implied,
         (kind, _) => Input::Fault(kind),
     }

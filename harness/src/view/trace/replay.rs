@@ -300,6 +300,8 @@ impl Trace {
             event.epochs = Some((node.epoch, now.epoch()));
         }
         event.has_printed = !now.printed().is_empty();
+        let taken_now = world.rare_paths().iter().filter(|(_, last)| **last == event.number);
+        event.rare_paths = taken_now.map(|(site, _)| *site).collect();
         event.has_new_role = node.role != now.role();
         event.is_of_leader = crate::view::events::marks::leads(now.role());
         node.epoch = now.epoch();

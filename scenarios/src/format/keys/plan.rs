@@ -118,7 +118,7 @@ fn part(part: Part<'_, Json>, about: &str) -> Json {
         Part::Message(_) => {
             json!({ "type": "string", "description": about, "examples": ["n1>n2#17"] })
         }
-        Part::Later(_) => described("duration", about),
+        Part::Later(_) | Part::Absence(_) => described("duration", about),
         Part::Service(_) => described("law", about),
         Part::Behaviour(_) => {
             json!({ "description": about, "enum": Behaviour::ALL.map(Behaviour::word) })

@@ -154,7 +154,7 @@ tables! {
         "service": described("duration", "The largest mean time that a slow node needs for an event."),
         "delay": described("duration", "The largest mean of the additional delay of messages."),
         "bandwidth": reference("bandwidth"),
-        "buggify": flag("Whether nodes take rare paths more often, at some of the protocol's sites."),
+        "buggify": flag("Whether nodes take rare paths more often, at some or all of the protocol's sites."),
         "jump": described("duration", "The largest jump of a wall clock."),
         "drift": described("drift", "Clocks run at most this much faster or slower."),
         "workload": json!({ "type": "boolean", "description": "Whether the clients' mix and timeouts are drawn, too." }),

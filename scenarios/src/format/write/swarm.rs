@@ -17,7 +17,7 @@ pub(crate) fn swarm(case: &Case, moments: &[Predicate]) -> Option<String> {
         ("delay", duration(swarm.delay)),
         ("drift", drift(i64::try_from(swarm.drift_ppb).unwrap_or(i64::MAX))),
         ("workload", swarm.workload.to_string()),
-        ("adaptive", String::from("false")),
+        ("buggify", swarm.buggify.to_string()),
     ];
     for family in Family::ALL {
         entries.extend(match family.traits().drawn {

@@ -207,11 +207,7 @@ impl Worlds {
     pub fn draw(&self, seed: u64) -> Result<Case, ScenarioErrors> {
         let draw = &mut stream(seed);
         let (scenario, entry) = &self.scenarios[self.draw_place(draw)];
-        let mut case = self.draw_in(scenario, entry, draw)?;
-        if let Some(subject) = self.registry.get(&case.protocol) {
-            scenario.adapt_for_hunt(&mut case, subject);
-        }
-        Ok(case)
+        self.draw_in(scenario, entry, draw)
     }
 
     /// A world of this scenario.

@@ -1,6 +1,7 @@
 //! The items of a plan, and their errors.
 
 use crate::format::paper::{case_of, errors, scenario};
+use orrery_sim::buggify::SiteChoice;
 use orrery_sim::plan::{
     Action, Behaviour, Cut, DiskFault, Disturbance, Flapping, LinkFault, MessageFilter, Target,
     Trigger,
@@ -122,7 +123,7 @@ fn disturbances_filter_and_do_one_thing() {
 #[test]
 fn a_site_is_named_alone_or_with_its_share() {
     let buggify = |share: &str| Action::Buggify {
-        site: String::from("early-snapshot"),
+        site: "early-snapshot".into(),
         share: share.parse().unwrap(),
     };
     assert_eq!(action("buggify = \"early-snapshot\""), buggify("25%"));
@@ -233,4 +234,11 @@ fn a_flapping_that_ends_before_it_begins_is_told() {
         r#"{ at = "3s", flap = { cut = "halves", on = "1s", off = "1s", until = "2s" } }"#,
         "x.toml:6:16: this `flap` happens at 3.000000s, but ends at 2.000000s\n  help: let it begin earlier, or raise its `until`",
     );
+}
+
+#[test]
+fn many_sites_have_a_word() {
+    let share = "25%".parse().unwrap();
+    assert_eq!(action("buggify = \"all\""), Action::Buggify { site: SiteChoice::All, share });
+    assert_eq!(action("buggify = \"some\""), Action::Buggify { site: SiteChoice::Some, share });
 }

@@ -261,7 +261,8 @@ fn action() -> impl Strategy<Value = Action<Json>> {
                 PartMut::DiskFault(part) => *part = values.disk,
                 PartMut::Timer(part) => part.clone_from(&values.timer),
                 // This is the only site that the protocol of these tests has.
-                PartMut::Site(part) => *part = String::from("early-snapshot"),
+                PartMut::Site(part) => *part = "early-snapshot".into(),
+                PartMut::Absence(part) => *part = values.effects.map(|_| values.later),
                 PartMut::Share(part) => *part = values.share,
                 PartMut::Effects(part) => *part = values.effects,
                 PartMut::Rate(part) => *part = values.numbers.0,

@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::support::id::ClientId;
+
 use super::{Action, ActionKind, Family, Part, Target, Traits, Version};
 
 /// How a byzantine node deviates from its protocol. It never sends messages in another node's name.
@@ -161,6 +163,14 @@ impl<O> Action<O> {
     /// The targets that it names, in the order in which they are written.
     pub fn targets(&self) -> impl Iterator<Item = &Target> {
         self.parts().into_iter().flat_map(Part::targets)
+    }
+
+    /// The client that it names.
+    pub const fn client(&self) -> Option<ClientId> {
+        match self {
+            Self::Request { client, .. } | Self::LoseResponse { client, .. } => Some(*client),
+            _ => None,
+        }
     }
 
     /// The item that it ends, if it names one.

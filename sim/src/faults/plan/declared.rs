@@ -3,6 +3,7 @@
 
 use serde::Serialize;
 
+use crate::faults::buggify::SiteChoice;
 use crate::faults::predicate::EventKind;
 use crate::randomness::law::Law;
 use crate::randomness::probability::Probability;
@@ -86,6 +87,8 @@ families! {
     Disconnect = "disconnect", group: Some(Group::Partition), drawn: count("disconnects", 0);
     /// A swarm waits for a moment of the protocol, and aims a fault of another family at it.
     Moment = "moment", is_borne: false, drawn: count("aimed", 0);
+    /// A response to a client is lost, and the client retries. Only a protocol that recognizes retries tolerates it.
+    LostResponse = "lost-response", group: Some(Group::Message), is_borne: false, drawn: count("lost_responses", 20);
 }
 
 /// The node of examples.
@@ -193,8 +196,8 @@ actions! {
     ) => None, event: Some(EventKind::Heal), letter: "H";
 
     /// Ends every partition, flapping, clog, hold, disturbance and buggified site. Links no longer lose, damage or duplicate
-    /// messages, disks are repaired, and nodes are honest and as fast as before. Nodes that are down or paused stay so,
-    /// and clocks keep their rates.
+    /// messages, clients get their responses, disks are repaired, and nodes are honest and as fast as before. Nodes that
+    /// are down or paused stay so, and clocks keep their rates.
     "calm" Calm => None, event: Some(EventKind::Calm);
 
     /// Messages that are sent from now on and match are held back until the item is released.
@@ -280,10 +283,10 @@ actions! {
         fault: DiskFault as DiskFault = DiskFault::Stall,
     } => fault.family(), event: Some(EventKind::Disk), ended_by: Some(ActionKind::Disk);
 
-    /// At this site, nodes take the rare path that their protocol allows, until the item is healed.
+    /// At these sites, nodes take the rare path that their protocol allows, until the item is healed.
     "buggify" Buggify {
-        /// The site's name.
-        site: String as Site = String::from("early-snapshot"),
+        /// The name of one site, or `all`, or `some` for a quarter of them.
+        site: SiteChoice as Site = SiteChoice::from("early-snapshot"),
         /// The probability that a node takes the rare path each time it reaches the site.
         share: Probability as Share = Probability::from_ppb(250_000_000),
     } => Some(Family::Buggify), event: Some(EventKind::Buggify), ended_by: Some(ActionKind::Heal);
@@ -315,4 +318,14 @@ actions! {
         /// Which node.
         node: Target as Node = N1
     ) => Some(Family::Crash);
+
+    /// The next response that would end an operation of this client is lost. The item happens then, at the node that has
+    /// responded.
+    "lose_response" LoseResponse {
+        /// Which client.
+        client: ClientId as Client = ClientId(1),
+        /// The client is then away for this long, and retries with new patience. Without it, the client waits for its
+        /// timeout as usual.
+        away: Option<Duration> as Absence = None,
+    } => Some(Family::LostResponse), event: Some(EventKind::Action(ActionKind::LoseResponse));
 }

@@ -67,7 +67,7 @@ pub enum Group {
     Crash,
     /// Nodes are paused or slow while time passes for all others. A lease alone is not safe under these faults.
     Pause,
-    /// Messages are lost, damaged, delayed or duplicated.
+    /// Messages are lost, damaged, delayed or duplicated, and responses to clients are lost.
     Message,
     /// Some nodes cannot reach others.
     Partition,
@@ -160,6 +160,12 @@ impl Family {
         }
         borne
     };
+
+    /// [`CRASH_RECOVERY`](Self::CRASH_RECOVERY) and lost responses. A protocol tolerates these if the retry of an operation
+    /// does not take effect again.
+    pub fn crash_recovery_with_retries() -> Vec<Self> {
+        [&Self::CRASH_RECOVERY[..], &[Self::LostResponse]].concat()
+    }
 
     /// The family with this name.
     pub fn named(name: &str) -> Option<Self> {

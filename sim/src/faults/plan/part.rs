@@ -1,6 +1,7 @@
 //! The parts of actions. Code that reads, writes, checks or shrinks actions handles them part by part, so it supports
 //! new kinds of actions without a change.
 
+use crate::faults::buggify::SiteChoice;
 use crate::randomness::law::Law;
 use crate::randomness::probability::Probability;
 use crate::support::id::ClientId;
@@ -56,8 +57,8 @@ parts! {
     DiskFault: DiskFault,
     /// The name of a kind of timer.
     Timer: String,
-    /// The name of a [site](crate::buggify::Site).
-    Site: String,
+    /// Which [sites](crate::buggify::Site).
+    Site: SiteChoice,
     /// The probability that it happens each time.
     Share: Probability,
     /// The number of effects of the event that happen first.
@@ -68,6 +69,8 @@ parts! {
     Jump: i64,
     /// A client.
     Client: ClientId,
+    /// How long a client is away.
+    Absence: Option<Duration>,
     /// What a client requests.
     Operation: O,
     /// A seed.
@@ -105,6 +108,7 @@ impl<'a, O> Part<'a, O> {
             | Self::Rate(_)
             | Self::Jump(_)
             | Self::Client(_)
+            | Self::Absence(_)
             | Self::Operation(_)
             | Self::Seed(_) => vec![],
         }
@@ -112,7 +116,7 @@ impl<'a, O> Part<'a, O> {
 
     /// Whether a file may omit it.
     pub const fn is_optional(self) -> bool {
-        matches!(self, Self::Entry(_) | Self::Effects(_) | Self::Share(_))
+        matches!(self, Self::Entry(_) | Self::Effects(_) | Self::Share(_) | Self::Absence(_))
     }
 
     /// Whether it ends a fault that an earlier action of the same kind began: an honest node, a repaired disk, no

@@ -40,6 +40,7 @@ impl<N: Node> World<N> {
         changed |= self.release(None)? != 0;
         changed |= self.calm_disks()?;
         changed |= self.calm_nodes();
+        changed |= self.calm_clients()?;
         Ok(ActionOutcome { pairs, changed, ..outcome("calm", None) })
     }
 

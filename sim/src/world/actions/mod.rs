@@ -11,6 +11,7 @@ pub(super) mod machines;
 pub(super) mod messages;
 pub(super) mod nodes;
 pub(super) mod requests;
+pub(super) mod responses;
 pub(super) mod shapes;
 pub(super) mod slow;
 pub(super) mod targets;
@@ -108,6 +109,7 @@ impl<N: Node> World<N> {
             Urgent::CrashedInside { .. }
             | Urgent::Stopped { .. }
             | Urgent::Upgrading(_)
+            | Urgent::LostResponse(_)
             | Urgent::ConnectionNotice(_)
             | Urgent::CatchUp(_)
             | Urgent::Replay => false,
@@ -162,6 +164,7 @@ impl<N: Node> World<N> {
                 self.announce_crash(node)
             }
             Urgent::Upgrading(next) => self.continue_upgrade(next),
+            Urgent::LostResponse(lost) => self.report_lost_response(lost),
             // `next_urgent` handles these itself.
             Urgent::CatchUp(_) | Urgent::ConnectionNotice(_) | Urgent::Replay => Ok(()),
         }
@@ -251,6 +254,10 @@ impl<N: Node> World<N> {
             }
             Action::Terminate(node) => {
                 self.resolve(node).map(|id| self.do_terminate(item, id)).transpose()?
+            }
+            Action::LoseResponse { client, away } => {
+                self.await_response(item, *client, *away);
+                return Ok(true);
             }
         };
         self.count_and_finish(item, action.family(), outcome)

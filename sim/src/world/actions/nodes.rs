@@ -1,5 +1,8 @@
 //! Actions on nodes: crash, restart, pause, resume, a new seed and buggified sites.
 
+use std::collections::BTreeMap;
+
+use crate::faults::buggify::SiteChoice;
 use crate::faults::groups::Groups;
 use crate::faults::ledger::Family;
 use crate::faults::plan::{Action, CrashLimit, Item, Trigger};
@@ -224,12 +227,18 @@ impl<N: Node> World<N> {
     pub(in crate::world) fn do_buggify(
         &mut self,
         item: Option<usize>,
-        site: &str,
+        sites: &SiteChoice,
         share: Probability,
     ) -> ActionOutcome {
-        self.shared.sites.switch_on(item, site, share);
-        let detail = format!("{site}: {share} of the times");
+        self.shared.sites.switch_on(item, sites.clone(), share);
+        let detail = format!("{}: {share} of the times", sites.word());
         ActionOutcome { detail, ..outcome("buggify", None) }
+    }
+
+    /// The sites whose rare path a node has taken, each with the last event in which one has.
+    #[doc(hidden)]
+    pub const fn rare_paths(&self) -> &BTreeMap<&'static str, u64> {
+        self.shared.sites.taken()
     }
 }
 

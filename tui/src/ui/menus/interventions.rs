@@ -27,9 +27,13 @@ const JUMP: i64 = 10_000_000_000;
 const CLIENTS: u32 = 8;
 
 // The titles of the lists that the first one opens.
+/// How long a client is away after it has lost a response.
+const AWAY: Duration = Duration::from_secs(2);
+
 const MESSAGE: &str = "which message?";
 const TIMER: &str = "which timer?";
 const REQUEST: &str = "from which client to which node?";
+const RESPONSE: &str = "to which client?";
 const NETWORK: &str = "which network fault?";
 const CLOCK: &str = "which clock fault?";
 const DISK: &str = "which disk fault?";
@@ -91,6 +95,8 @@ pub(super) fn with_timers(
             REQUEST,
             requests(clients, selected),
         ));
+        let text = String::from("lose a response ...");
+        entries.push(choice(text, RESPONSE, lost_responses(clients)));
     }
     if 1 < view.nodes.len() {
         let text = String::from("partition the network ...");
@@ -230,6 +236,18 @@ fn requests(clients: u32, selected: NodeId) -> Vec<Entry> {
     };
     let clients = (1..=clients.min(CLIENTS)).map(ClientId);
     clients.flat_map(|client| [entry(client, Some(selected)), entry(client, None)]).collect()
+}
+
+/// The ways to lose the next response to each client.
+fn lost_responses(clients: u32) -> Vec<Entry> {
+    let mut entries = vec![];
+    for client in (1..=clients.min(CLIENTS)).map(ClientId) {
+        let lose = |away| Intervention::LoseResponse { client, away };
+        entries.push(intervention(format!("{client} loses its next response"), lose(None)));
+        let text = format!("{client} loses it, and retries only after {AWAY}");
+        entries.push(intervention(text, lose(Some(AWAY))));
+    }
+    entries
 }
 
 /// The kinds of faults that are offered as they are declared, on the selected node.

@@ -26,6 +26,7 @@ use std::sync::Arc;
 use orrery_sim::Duration;
 
 use crate::run::protocol::pilot::Pilot;
+use crate::run::spec::settings::Stated;
 
 /// The time limits that the goals of an adaptive run get.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,6 +57,7 @@ pub struct LongTimeout {
 /// What the swarm and the runner must know of an adaptive run.
 pub(crate) struct Adaptation {
     pub pilot: Arc<Pilot>,
+    pub stated: Stated,
     /// The run ends so long after its faults have ended and its goals are reached, if no check needs the rest of its time.
     pub time_after_goals: Option<Duration>,
 }

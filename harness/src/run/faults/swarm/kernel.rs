@@ -163,7 +163,7 @@ impl Faults<'_> {
         let start = draw.between(DurationRange::new(Duration::ZERO, quarter * 2));
         let name = String::from(LONG_PREEMPTION.name);
         let action = Action::Buggify {
-            site: name.clone(),
+            site: LONG_PREEMPTION.name.into(),
             share: Probability::ratio(1, 1 << draw.below(5)),
         };
         self.push(Some(name.clone()), Trigger::At(self.swarm.from.saturating_add(start)), action);

@@ -6,18 +6,20 @@
 pub(crate) mod administration;
 mod aims;
 mod core;
+mod end;
 mod few_runs;
 mod kernel;
 mod links;
 mod moments;
 mod outages;
 mod requests;
+mod responses;
 mod upgrades;
 
-use orrery_sim::buggify::Site;
+use orrery_sim::buggify::SiteChoice;
 use orrery_sim::groups::{Groups, NodeGroup};
 use orrery_sim::ledger::{Family, Group};
-use orrery_sim::plan::{Action, CrashLimit, Item, Target, Trigger};
+use orrery_sim::plan::{Action, CrashLimit, Target, Trigger};
 use orrery_sim::random::{Domain, Draw, Randomness, StreamId};
 use orrery_sim::registration::FaultModel;
 use orrery_sim::{Clock, Duration, DurationRange, NodeId, Probability, SimTime};
@@ -26,7 +28,6 @@ use crate::run::protocol::kernel::POWER_FAILURE;
 use crate::run::protocol::node_kind::FewRuns;
 use crate::run::spec::case::{Case, CaseError, Swarm};
 use crate::run::spec::plan::PlanItem;
-use orrery_sim::plan::Plan;
 
 pub(crate) use self::core::{outside, shut_out_by};
 #[doc(inline)]
@@ -51,6 +52,7 @@ pub(crate) mod purpose {
     pub(super) const MIX: u32 = 12;
     pub(super) const REQUESTS: u32 = 13;
     pub(super) const ADMINISTRATION: u32 = 14;
+    pub(super) const LAST_OUTAGE: u32 = 15;
     /// The stream of a family has this number plus the family's own, so switching off one family changes no other.
     pub(super) const FAMILIES: u32 = 16;
 }
@@ -61,8 +63,6 @@ pub struct Limits<'a> {
     pub model: FaultModel,
     /// Whether a set of nodes can make progress.
     pub is_core: &'a dyn Fn(&[NodeId]) -> bool,
-    /// The places at which its nodes can be buggified.
-    pub sites: &'a [Site],
 }
 
 impl Case {
@@ -102,6 +102,7 @@ pub(crate) fn draw_with(
 ) -> Result<Case, CaseError> {
     let mut drawn = case.clone();
     let randomness = Randomness::new(case.seed);
+    let mut has_last_outage = false;
     if let Some(swarm) = &case.swarm {
         let switches = stream(&randomness, purpose::SWITCHES).bits();
         let chosen = drawn.take_moments();
@@ -118,6 +119,9 @@ pub(crate) fn draw_with(
             few_runs: names.few_runs,
             power_failure: None,
         };
+        // Neither hides a fault that meets a request, so the mix does not switch them off.
+        let loses_responses = faults.is_on(Family::LostResponse);
+        let takes_rare_paths = faults.is_on(Family::Buggify) && swarm.buggify;
         let mix = traffic.map_or(Mix::Random, |traffic| faults.draw_mix(traffic));
         if mix == Mix::OfRequests {
             faults.switches = 1 << Family::Restart as u32;
@@ -128,7 +132,13 @@ pub(crate) fn draw_with(
         if let Some(traffic) = traffic.filter(|_| mix != Mix::Random) {
             faults.meet_requests(traffic);
         }
-        faults.sites(limits.sites);
+        if takes_rare_paths && !names.has_kernel {
+            faults.rare_paths();
+        }
+        if loses_responses {
+            faults.lose_responses(traffic.is_some(), first);
+        }
+        has_last_outage = traffic.is_some_and(|traffic| faults.last_outage(traffic.stated));
         if case.aimed() > 0 {
             faults.aim(&Moments::new(chosen, names)?);
         }
@@ -152,11 +162,22 @@ pub(crate) fn draw_with(
         (Some(liveness), _) => core::heal(&mut drawn, liveness, limits, &randomness)?,
         (None, Some(swarm)) => {
             let restarts = limits.model.families.contains(&Family::Restart);
-            quieten(&mut drawn.plan, swarm.until, case.nodes, restarts);
+            let quiet = match traffic {
+                Some(traffic) if !has_last_outage && !has_own_items(case) => {
+                    end::skip_idle_time(&mut drawn, swarm.until, traffic.stated)
+                }
+                _ => swarm.until,
+            };
+            end::quieten(&mut drawn.plan, quiet, case.nodes, restarts);
         }
         (None, None) => {}
     }
     Ok(drawn)
+}
+
+/// Whether the plan of a case that is not drawn yet has faults or requests. They may rely on the stated end of the faults.
+fn has_own_items(case: &Case) -> bool {
+    case.plan.items.iter().any(|item| item.action != Action::Moment)
 }
 
 fn stream(randomness: &Randomness, purpose: u32) -> Draw<'static> {
@@ -211,10 +232,8 @@ impl Faults<'_> {
         if self.swarm.workload {
             self.workload();
         }
-        // Families that release 0.1.0 did not have come last. The place of an item is the address of its draws, so
-        // older seeds keep their runs.
         for family in Family::ALL.into_iter().filter(|family| !Swarm::COUNTED.contains(family)) {
-            if self.is_on(family) {
+            if self.is_on(family) && family != Family::LostResponse {
                 self.counted(family);
             }
         }
@@ -268,22 +287,13 @@ impl Faults<'_> {
         (start, start.saturating_add(length).min(self.swarm.until))
     }
 
-    /// Buggifies the protocol's sites. If this family is on, each site is on in a quarter of the runs, and nodes then
-    /// take its rare path in a quarter of the cases. Too many active sites would hide each other's effects, as faults
-    /// do.
-    fn sites(&mut self, sites: &[Site]) {
-        if !self.swarm.buggify || !self.is_on(Family::Buggify) {
-            return;
-        }
-        let quarter = Probability::ratio(1, 4);
-        let draw = &mut self.stream(Family::Buggify);
-        for (place, site) in sites.iter().enumerate() {
-            if draw.chance(quarter) {
-                let name = format!("{}-{}", Family::Buggify.name(), place + 1);
-                let action = Action::Buggify { site: String::from(site.name), share: quarter };
-                self.push(Some(name), Trigger::At(self.swarm.from), action);
-            }
-        }
+    /// Lets nodes take rare paths in a quarter of the cases. Half of these runs switch on only some sites, because many active
+    /// sites hide each other's effects, as faults do. The others switch on all, or a design with one site would seldom try it.
+    fn rare_paths(&mut self) {
+        let has_all = self.stream(Family::Buggify).below(2) == 0;
+        let site = if has_all { SiteChoice::All } else { SiteChoice::Some };
+        let action = Action::Buggify { site, share: Probability::ratio(1, 4) };
+        self.push(Some(Family::Buggify.name().into()), Trigger::At(self.swarm.from), action);
     }
 
     fn node(&self, draw: &mut Draw<'_>) -> NodeId {
@@ -352,21 +362,4 @@ impl Faults<'_> {
         item.within = Some(Duration::ZERO);
         self.case.plan.items.push(item);
     }
-}
-
-/// Ends all faults, so that the run continues without any. If the protocol does not tolerate restarts, no node is
-/// restarted. Otherwise the family of restarts would be reported as never effective.
-fn quieten(plan: &mut Plan<serde_json::Value>, at: SimTime, nodes: u32, restarts: bool) {
-    let mut push = |name: Option<&str>, action| {
-        let (name, trigger) = (name.map(String::from), Trigger::At(at));
-        plan.items.push(Item { name, trigger, within: None, action });
-    };
-    push(None, Action::Calm);
-    for node in NodeId::all(nodes) {
-        push(None, Action::Resume(Target::Node(node)));
-        if restarts {
-            push(None, Action::Restart(Target::Node(node)));
-        }
-    }
-    push(Some(Swarm::QUIET), Action::Heal(None));
 }

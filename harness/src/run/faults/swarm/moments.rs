@@ -32,6 +32,8 @@ pub(crate) struct Names {
     pub vocabulary: Option<Vocabulary>,
     /// Whether faults use the probes and the site of a [simulated kernel](crate::run::protocol::kernel).
     pub aims_at_kernel: bool,
+    /// Whether the nodes run on a simulated kernel. Its sites are faults, which only their own items may switch on.
+    pub has_kernel: bool,
     /// Whether those faults stay within the counts and the time of the swarm.
     pub keeps_to_swarm: bool,
     pub few_runs: Option<super::FewRuns>,

@@ -26,6 +26,7 @@ use super::aims::{INSTANT, Window, follows, parts};
 use super::moments::any_of;
 use super::{Faults, purpose, stream};
 use crate::run::protocol::pilot::{Exchange, Flow, OPERATIONS, Pilot};
+use crate::run::spec::settings::Stated;
 
 /// The most clients that ask after a pause or the release of a link.
 const ASKING: usize = 2;
@@ -42,6 +43,8 @@ pub(super) enum Mix {
 #[derive(Clone, Copy)]
 pub(crate) struct Traffic<'a> {
     pub pilot: &'a Pilot,
+    /// The times that the user has stated.
+    pub stated: Stated,
     /// The nodes that clients ask.
     pub entries: &'a [NodeId],
     /// Whether a client may have to stay with one node, as those of programs can.
@@ -94,7 +97,7 @@ impl Faults<'_> {
     }
 
     /// Whether both the swarm and the fault model have this family.
-    fn allows(&self, family: Family) -> bool {
+    pub(super) fn allows(&self, family: Family) -> bool {
         let share = self.swarm.shares.get(&family);
         self.bears(family)
             && (self.swarm.count(family) > 0 || share.is_some_and(|it| !it.is_never()))

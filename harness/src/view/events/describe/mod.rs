@@ -241,6 +241,7 @@ pub fn action<O>(action: &Action<O>) -> String {
         Part::Later(by) => Some(format!("by {by}")),
         Part::Timer(timer) => Some(timer.clone()),
         Part::Client(client) => Some(client.to_string()),
+        Part::Absence(away) => away.map(|away| format!("away for {away}")),
         Part::Seed(seed) => Some(seed.to_string()),
         _ => None,
     }));

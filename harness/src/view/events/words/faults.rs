@@ -1,10 +1,11 @@
 //! The sentences about faults. Each says whom the fault hits, and how much.
 
+use orrery_sim::buggify::SiteChoice;
 use orrery_sim::plan::{Behaviour, DiskFault, LinkFault};
 use orrery_sim::text::quotient;
 use orrery_sim::{Duration, Law, NodeId, Probability};
 
-use super::{capitalised, counted, inflected, joined, listed};
+use super::{capitalised, counted, inflected, joined, listed, rough};
 use crate::view::events::fault::{Fault, FaultKind, Lasting, Links, Messages};
 
 /// The most links or sides that a sentence names.
@@ -69,8 +70,20 @@ impl Fault {
             FaultKind::Delay(it, by) => {
                 format!("A message from {} to {} is delayed by {by}", it.from, it.to)
             }
-            FaultKind::Buggify(site, share) => {
+            FaultKind::Buggify(SiteChoice::Named(site), share) => {
                 format!("Nodes take the rare path `{site}`, {share} of the times")
+            }
+            FaultKind::Buggify(sites, share) => {
+                format!("Nodes take {} rare paths, {share} of the times", sites.word())
+            }
+            FaultKind::LostResponse(client, None) => {
+                format!("The response of {who} to {client} is lost")
+            }
+            FaultKind::LostResponse(client, Some(away)) => {
+                format!(
+                    "The response of {who} to {client} is lost, and {client} is away for {}",
+                    rough(*away)
+                )
             }
         }
     }
@@ -116,6 +129,10 @@ impl Fault {
                     _ => fault.to_string(),
                 };
                 Some(format!("disturb {kind}{} ({how})", ends(messages)))
+            }
+            FaultKind::LostResponse(client, None) => Some(format!("response to {client} lost")),
+            FaultKind::LostResponse(client, Some(away)) => {
+                Some(format!("response lost; {client} is away for {}", rough(*away)))
             }
             _ => None,
         }
@@ -251,6 +268,7 @@ impl FaultKind {
             Self::Delay(..) | Self::Disturb(_, LinkFault::Delay(_) | LinkFault::Bandwidth(_)) => {
                 "messages are delayed"
             }
+            Self::LostResponse(..) => "responses to clients are lost",
             Self::Deliver(_) => "messages arrive early",
             Self::Buggify(..) => "nodes take rare paths",
         })

@@ -25,6 +25,12 @@ pub(crate) fn capitalised(text: &str) -> String {
     }
 }
 
+/// Such as "rare paths taken: `resign`, `small-batch`". `None` if no run has taken any.
+pub(crate) fn rare_paths(sites: &std::collections::BTreeSet<String>) -> Option<String> {
+    let names: Vec<String> = sites.iter().map(|site| format!("`{site}`")).collect();
+    (!names.is_empty()).then(|| format!("rare paths taken: {}", names.join(", ")))
+}
+
 /// Such as "slowest recovery 4.2 s (`connected`)".
 pub(crate) fn recovery(recovery: &crate::run::verdict::properties::Recovery) -> String {
     format!("slowest recovery {} (`{}`)", rough(recovery.time), recovery.goal)

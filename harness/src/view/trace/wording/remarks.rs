@@ -28,6 +28,7 @@ impl Writer<'_> {
                 texts.push(format!("has {} of {}", shortened(word), way.operation));
             }
         }
+        texts.extend(event.rare_paths.iter().map(|site| format!("rare path `{site}`")));
         texts.extend(self.further_attempts(event));
         if let Some(first) = event.duplicate_of {
             texts.push(format!("duplicate of #{}", row_number(rounds, first)));

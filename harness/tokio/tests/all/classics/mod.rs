@@ -21,7 +21,7 @@ use orrery_tokio::prelude::*;
 use serde::{Deserialize, Serialize};
 
 /// The budget of `.check()` for services.
-const EVENTS: u64 = 100_000;
+const EVENTS: u64 = 200_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Config {
@@ -30,9 +30,8 @@ struct Config {
 
 /// The search of `.check()`, which would then shrink a failure for minutes. Returns the violated rule.
 fn search<N: Testable>(test: PropertyTest<N>, seed: u64, events: u64) -> Option<String> {
-    let (subject, mut case) = test.built();
+    let (subject, case) = test.built();
     let definition = subject.definition();
-    case.make_adaptive(definition.test_settings().stated().unwrap());
     let worlds = |_| Ok(case.clone());
     let mut survey = Survey::default();
     survey.sweep("", case.clone());

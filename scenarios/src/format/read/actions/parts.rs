@@ -2,6 +2,7 @@
 
 use serde_json::{Value as Json, json};
 
+use orrery_sim::buggify::SiteChoice;
 use orrery_sim::plan::{Action, ActionKind, Behaviour, PartMut, PartText, Target};
 
 use crate::document::error::Problems;
@@ -134,6 +135,7 @@ fn read(
         PartMut::Rate(ppb) => *ppb = drift(tree, problems)?,
         PartMut::Jump(by) => *by = signed_duration(tree, problems)?,
         PartMut::Client(id) => *id = client(tree, context.clients, problems)?,
+        PartMut::Absence(away) => *away = Some(duration(tree, problems)?),
         PartMut::Operation(asked) => *asked = operation(tree, context, problems)?,
         PartMut::Seed(seed) => *seed = whole(tree, 0, problems)?,
     }
@@ -188,18 +190,20 @@ pub(in crate::format::read) fn operation(
     Some(json)
 }
 
-/// Reads the name of a site of the protocol.
-fn site(tree: &Tree, context: &ReadContext<'_>, problems: &mut Problems) -> Option<String> {
-    let name = text(tree, problems)?;
-    let known = context.subject.map(|subject| subject.definition().sites());
-    if let Some(known) = known.filter(|known| known.iter().all(|known| known.name != name)) {
-        let names: Vec<&str> = known.iter().map(|site| site.name).collect();
-        let hint = match names.as_slice() {
-            [] => String::from("its nodes have none: leave the item out"),
-            names => did_you_mean(name, names, "sites of this protocol"),
-        };
-        problems.push(tree.problem(format!("there is no site `{name}`")).help(hint));
-        return None;
+/// Reads the name of a site of the protocol, or a word for several.
+fn site(tree: &Tree, context: &ReadContext<'_>, problems: &mut Problems) -> Option<SiteChoice> {
+    let choice = SiteChoice::from(text(tree, problems)?);
+    let (SiteChoice::Named(name), Some(subject)) = (&choice, context.subject) else {
+        return Some(choice);
+    };
+    let names: Vec<&str> = subject.definition().sites().iter().map(|site| site.name).collect();
+    if names.contains(&name.as_str()) {
+        return Some(choice);
     }
-    Some(name.into())
+    let hint = match names.as_slice() {
+        [] => String::from("this protocol lists none: write `all`, or leave the item out"),
+        names => did_you_mean(name, names, "sites of this protocol"),
+    };
+    problems.push(tree.problem(format!("there is no site `{name}`")).help(hint));
+    None
 }
