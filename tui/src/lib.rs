@@ -2,7 +2,7 @@
 //! faults, and checks their properties. If a property is violated, the test panics with the smallest counterexample,
 //! and `ORRERY_TUI=1` opens that run in the debugger.
 //!
-// Unoptimised, the million events of `.check()` take most of a minute. So the quick tests only compile this example.
+// Unoptimised, the events of `.check()` take more than a minute. So the quick tests only compile this example.
 #![cfg_attr(feature = "thorough", doc = "```")]
 #![cfg_attr(not(feature = "thorough"), doc = "```no_run")]
 //! use std::collections::BTreeSet;

@@ -178,6 +178,10 @@ impl Node for Lock {
     }
 
     fn on_operation(&mut self, id: OperationId, operation: Op, ctx: &mut Context<'_, Locking>) {
+        // An earlier attempt may have taken effect, here or at another node. So a refusal could be untrue.
+        if !ctx.is_first_attempt() {
+            return ctx.give_up(id);
+        }
         match operation {
             Op::Acquire if self.asking.is_none() && self.holder.is_none() => {
                 self.round.attempt += 1;

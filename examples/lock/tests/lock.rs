@@ -24,8 +24,13 @@ fn claims(waits: bool) -> PropertyTest<Lock> {
 
 #[test]
 fn one_holder() {
-    claims(true).run(0..size(10, 1_000));
-    claims(true).hunt(size(5_000, 200_000));
+    claims(true).run(0..size(3, 100));
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn the_lock_passes_a_whole_check() {
+    claims(true).check();
 }
 
 #[test]

@@ -41,6 +41,8 @@ pub(crate) struct Database {
     config: Option<Mistake>,
     orders: BTreeMap<Order, State>,
     outbox: BTreeSet<Order>,
+    /// The request that has placed each order.
+    placed_by: BTreeMap<Order, OperationId>,
     /// A crash ends all leases.
     leases: BTreeMap<Order, NodeId>,
 }
@@ -54,8 +56,14 @@ impl Database {
         self.orders.get(&order).copied().unwrap_or(State::Unknown)
     }
 
-    fn apply(&mut self, Transaction { order, state, in_outbox }: Transaction) {
+    /// The retry of a request that has placed its order gets the first response again, even if the order was cancelled since.
+    fn response(&self, id: OperationId, order: Order) -> State {
+        if self.placed_by.get(&order) == Some(&id) { State::Placed } else { self.state(order) }
+    }
+
+    fn apply(&mut self, Transaction { order, state, in_outbox, placed_by }: Transaction) {
         self.orders.insert(order, state);
+        self.placed_by.extend(placed_by.map(|id| (order, id)));
         if in_outbox {
             self.outbox.insert(order);
         } else {
@@ -70,17 +78,18 @@ impl Database {
         ctx.sync();
     }
 
-    fn execute(&mut self, api: NodeId, op: Op, ctx: &mut Ctx<'_>) {
+    fn execute(&mut self, api: NodeId, id: OperationId, op: Op, ctx: &mut Ctx<'_>) {
         match op {
             Op::Place(order) if self.state(order) == State::Unknown => {
                 let in_outbox = self.config != Some(Mistake::DualWrite);
-                self.commit(Transaction { order, state: State::Placed, in_outbox }, ctx);
+                let insert = Transaction::new(order, State::Placed, in_outbox);
+                self.commit(Transaction { placed_by: Some(id), ..insert }, ctx);
                 if !in_outbox {
                     ctx.send(api, Message::Inserted(order));
                 }
             }
             Op::Cancel(order) if self.can_cancel(order) => {
-                self.commit(Transaction { order, state: State::Cancelled, in_outbox: false }, ctx);
+                self.commit(Transaction::new(order, State::Cancelled, false), ctx);
             }
             _ => {}
         }
@@ -101,7 +110,7 @@ impl Database {
         let Some(&order) = self.outbox.iter().find(|order| !self.leases.contains_key(order)) else {
             return;
         };
-        self.commit(Transaction { order, state: State::Shipping, in_outbox: true }, ctx);
+        self.commit(Transaction::new(order, State::Shipping, true), ctx);
         self.leases.insert(order, worker);
         ctx.set_timer(Timer::LeaseExpires(order), LEASE);
         ctx.send(worker, Message::Lease(order));
@@ -122,15 +131,15 @@ impl Node for Database {
     fn on_message(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
         match message {
             Message::Execute(id, op) => {
-                self.execute(from, op, ctx);
-                ctx.send(from, Message::Executed(id, self.state(op.order())));
+                self.execute(from, id, op, ctx);
+                ctx.send(from, Message::Executed(id, self.response(id, op.order())));
             }
             Message::Enqueue(order) if self.state(order) == State::Placed => {
-                self.commit(Transaction { order, state: State::Placed, in_outbox: true }, ctx);
+                self.commit(Transaction::new(order, State::Placed, true), ctx);
             }
             Message::Claim => self.lease(from, ctx),
             Message::Done(order) => {
-                self.commit(Transaction { order, state: State::Shipped, in_outbox: false }, ctx);
+                self.commit(Transaction::new(order, State::Shipped, false), ctx);
                 self.leases.remove(&order);
                 ctx.cancel_timer(Timer::LeaseExpires(order));
             }

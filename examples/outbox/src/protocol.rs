@@ -87,4 +87,12 @@ pub(crate) struct Transaction {
     pub order: Order,
     pub state: State,
     pub in_outbox: bool,
+    /// The request that has placed the order, if this transaction does so.
+    pub placed_by: Option<OperationId>,
+}
+
+impl Transaction {
+    pub(crate) const fn new(order: Order, state: State, in_outbox: bool) -> Self {
+        Self { order, state, in_outbox, placed_by: None }
+    }
 }

@@ -7,8 +7,13 @@ const DOCS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/test");
 
 #[test]
 fn the_shop_ships_each_order_once() {
-    shop(None).run(0..20);
-    shop(None).hunt(20_000);
+    shop(None).run(0..3);
+}
+
+#[test]
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn the_shop_passes_a_whole_check() {
+    shop(None).check();
 }
 
 #[test]

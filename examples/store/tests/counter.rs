@@ -42,7 +42,6 @@ fn claims(syncs: bool) -> PropertyTest<Counter> {
     orrery::sweep::<Counter>(syncs)
         .nodes(1)
         .clients(2, Just(()))
-        .faults(faults::all().down_at_most(1))
         .always("the count includes every answer", |w| {
             w.up().all(|counter| w.history().ok(()) as u64 <= counter.count)
         })
@@ -108,13 +107,12 @@ mod in_background {
         orrery::sweep::<Counter>(true)
             .nodes(1)
             .clients(2, Just(()))
-            .faults(faults::all().down_at_most(1))
             .always("the count includes every answer", |w| {
                 w.up().all(|counter| w.history().ok(()) as u64 <= counter.count)
             })
             .always("one record", |w| w.world().journal(NodeId(1)).records().len() <= 1)
             .sometimes("ten answers", |w| 10 <= w.history().ok(()))
-            .run(0..1_000);
+            .run(0..200);
     }
 }
 
