@@ -238,7 +238,11 @@ impl<M: Model> Narrator<'_, M> {
             }
             responses.extend(listed.into_iter().map(Some));
         }
-        if let Some(responses) = responses.into_iter().collect::<Option<BTreeSet<_>>>() {
+        if let Some(mut responses) = responses.into_iter().collect::<Option<BTreeSet<_>>>() {
+            // The states are only candidates. One in which the wrong response is right leads to no order.
+            if let Some(output) = self.blamed.output() {
+                responses.remove(&format!("{output:?}"));
+            }
             // Two abridged values can look the same.
             let action = self
                 .model

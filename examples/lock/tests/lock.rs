@@ -140,6 +140,8 @@ fn without_faults_it_is_a_mutex() {
     let long = orrery::sweep::<Lock>(Config { lease: secs(3_600), waits: true })
         .clients(3, prop_oneof![Just(Op::Acquire), Just(Op::Release)])
         .faults(faults::none())
+        // Otherwise some runs would outlast the lease.
+        .faults_for(secs(60))
         .linearizable(model::mutex())
         .sometimes("handed over", |w| w.history().ok(Op::Release) >= 2);
     long.run(0..size(5, 200));

@@ -70,7 +70,7 @@ fn pair(watch: Watch) -> PropertyTest<Pair> {
         .always("one primary", |w| w.up().filter(|node| node.is_primary).count() <= 1)
 }
 
-/// Asks until it gets a response, and waits twice as long each time.
+/// Asks until it gets a response, and waits twice as long each time, up to 8 s.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 struct Backoff {
     wait: Duration,
@@ -98,7 +98,7 @@ impl Node for Backoff {
 
     fn on_timer(&mut self, (): (), ctx: &mut Context<'_, Self>) {
         if !self.is_answered {
-            self.wait = self.wait * 2;
+            self.wait = (self.wait * 2).min(secs(8));
         }
         self.is_answered = false;
         ctx.broadcast(&true);
@@ -128,21 +128,21 @@ fn outage(run: &Runner) -> Duration {
 }
 
 #[test]
-fn a_check_outlasts_a_timeout_that_a_run_only_names() {
+fn a_run_outlasts_a_timeout_unless_the_test_states_shorter_outages() {
     for (watch, timeout, is_timer) in [
         (Watch::Timer(secs(15)), secs(15), true),
         (Watch::Timer(secs(90)), secs(90), true),
         (Watch::Ticks(40), secs(40), false),
     ] {
-        assert!(pair(watch).find(0..10).unwrap().is_none(), "{watch:?}");
-        let (subject, case) = pair(watch).built();
+        assert!(pair(watch).find(0..20).unwrap().is_some(), "{watch:?}");
+        let short = || pair(watch).outages(ms(0)..ms(500));
+        assert!(short().find(0..10).unwrap().is_none(), "{watch:?}");
+        let (subject, case) = short().built();
         let long = long_timeout(subject.definition(), &case).unwrap();
         assert!(timeout - BEAT <= long.timeout && long.timeout <= timeout, "{long:?}");
         assert_eq!((long.is_timer, long.outage), (is_timer, ms(500)));
-        // The line that the warning proposes finds the mistake too.
         let suited = pair(watch).outages(ms(0)..long.suitable);
         assert!(runs(suited, 20).into_iter().any(|run| run.finish().verdict == Verdict::Fail));
-        assert!(runs(pair(watch), 20).into_iter().any(|run| run.finish().verdict == Verdict::Fail));
     }
 }
 
@@ -161,7 +161,9 @@ fn what_a_test_states_holds() {
 
     for run in runs(test().faults(faults::none().and(Crash)), 20) {
         let families = run.case().plan.items.iter().filter_map(|item| item.action.family());
-        assert!(families.into_iter().all(|it| matches!(it, Family::Crash | Family::Restart)));
+        // A rare path is no fault, and every test takes some.
+        let mut faults = families.filter(|family| *family != Family::Buggify);
+        assert!(faults.all(|it| matches!(it, Family::Crash | Family::Restart)));
     }
 }
 

@@ -92,7 +92,7 @@ fn blames_the_flaw(test: impl Fn(Flaw) -> PropertyTest<Peer>, is_planted: bool) 
     let flawed =
         || if is_planted { test(Flaw::None).bug(&SILENT) } else { test(Flaw::FallsSilent) };
     let (correct, _) = test(Flaw::None).built();
-    for failing in failures(flawed, 24) {
+    for failing in failures(flawed, 60) {
         let case = Case { bugs: vec![], ..failing.case.clone() };
         let report = correct.run(&case, &RunOptions::default()).unwrap();
         assert_eq!(report.verdict, Verdict::Pass, "seed {}: {failing}", failing.seed);
@@ -168,8 +168,9 @@ fn long_outages_outlast_a_timeout() {
         let test = peers(Flaw::None).faults(faults::none().and(Partition));
         test.always("no timeout of 4s expires", |w| w.up().all(|peer| peer.longest_silence < 80))
     };
-    passes(test(), 40);
+    passes(test().outages(ms(0)..ms(500)), 40);
     for test in [
+        test(),
         test().outages(ms(0)..secs(12)),
         test().outages(secs(5)..secs(6)).faults_for(secs(12)).swarm(strategies::swarms()),
     ] {

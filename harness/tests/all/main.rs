@@ -2,6 +2,7 @@
 
 #![allow(clippy::disallowed_methods, reason = "tests prepare files directly")]
 
+mod abridged;
 mod adaptive;
 mod administration;
 mod classics;

@@ -77,9 +77,10 @@ fn hangs() {
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn a_handler_that_never_returns_is_named_and_fails_its_test() {
     let (has_passed, at_once, at_the_end) = under_cargo_test("hangs", "3");
-    let first = "messages::hangs: seed 7: `on_timer` of n2 has not returned for 2s, in event ";
+    // The node hangs without any fault, and so already in the run of seed 0 that measures its timers.
+    let first = "messages::hangs: seed 0: `on_timer` of n2 has not returned for 2s, in event ";
     assert!(!has_passed && at_once.len() == 1 && at_once[0].starts_with(first), "{at_once:?}");
-    for part in ["`on_timer` of n2 has not returned for 3s", "ORRERY_HANG=60", "ORRERY_SEED=7 "] {
+    for part in ["`on_timer` of n2 has not returned for 3s", "ORRERY_HANG=60", "ORRERY_SEED=0 "] {
         assert!(at_the_end.contains(part), "{part} is missing in:\n{at_the_end}");
     }
     let (.., at_the_end) = under_cargo_test("hangs", "soon");

@@ -234,8 +234,11 @@ fn a_smaller_cluster_has_no_more_crashes_than_it_tolerates() {
     let test = orrery_harness::sweep::<Server>(Mistake::None)
         .nodes(5)
         .faults(faults::all().except(Message).except(Disk));
-    let failing = test.always("n1 is up", |w| w.node(1).is_some()).find(0..50).unwrap().unwrap();
-    assert_eq!(failing.case.nodes, 3);
+    let is_down = |w: &Seen<'_, Server>, id| {
+        w.node(id).is_none() && w.world().last_crash(NodeId(id)).is_some()
+    };
+    let test = test.always("n1 or n2 is up", move |w| !is_down(w, 1) || !is_down(w, 2));
+    assert_eq!(test.find(0..200).unwrap().unwrap().case.nodes, 5);
 }
 
 #[test]

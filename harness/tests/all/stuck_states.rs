@@ -233,8 +233,22 @@ fn the_stuck_entry_names_the_row_that_last_changed_it() {
 }
 
 #[test]
+fn a_long_way_in_is_abridged_and_keeps_its_cause() {
+    for (mistake, restarts_user, cause) in [
+        (Mistake::RestartSetsNoTimer, true, "sets no timer"),
+        (Mistake::RestartedServerIgnoresRelease, false, "changes nothing"),
+    ] {
+        let found = failure(Some(mistake), restarts_user).unwrap();
+        let text = found.page(Style::TEST).to_string();
+        let whole = found.unabridged().page(Style::TEST).to_string();
+        assert!(text.lines().count() <= 68 && text.contains(cause), "{text}");
+        assert!(whole.lines().count() > 68 && whole.contains(cause), "{whole}");
+    }
+}
+
+#[test]
 fn the_stuck_state_is_whole_on_every_screen() {
-    let found = failure(Some(Mistake::RestartSetsNoTimer), true).unwrap();
+    let found = failure(Some(Mistake::RestartSetsNoTimer), true).unwrap().unabridged();
     for columns in [48, 80, 160] {
         let text = found.page(Style::screen(columns, 24)).to_string();
         assert!(text.lines().all(|row| row.chars().count() <= columns), "{text}");

@@ -13,6 +13,7 @@ pub(super) const COMMAND_ROWS: usize = 1;
 
 /// Prints the story and the verdict. `below` rows will follow on a screen.
 pub(super) fn print(found: &Counterexample, below: usize, output: &mut Output) -> io::Result<()> {
+    let found = if output.is_verbose() { &found.unabridged() } else { found };
     let paint = |ink, text: &str| output.paint(tone_of(ink), text);
     let Page { story, mut verdict, .. } = found.painted_page(style(below, output), &paint);
     let word = found.report().verdict.word();

@@ -49,9 +49,7 @@ pub(super) fn explore(
     arguments: &Explore,
     output: &mut Output,
 ) -> Result<Exit, CliError> {
-    if !arguments.verbose {
-        output.fit_screen();
-    }
+    output.set_verbose(arguments.verbose);
     let resolved = resolve(cli, &which(cli, arguments)?)?.repeatable()?.announced();
     let kind = if saves_plan(arguments) { FileKind::Plan } else { FileKind::SavedFailure };
     OutputFiles::default().reading_run(&resolved).check("--out", arguments.out.as_deref(), kind)?;

@@ -21,6 +21,8 @@ pub(super) struct Output {
     brush: Brush,
     /// The columns and rows to fit the output to.
     screen: Option<(usize, usize)>,
+    /// Whether nothing should be abridged.
+    is_verbose: bool,
     /// The number of lines so far.
     rows: usize,
 }
@@ -113,6 +115,7 @@ impl Output {
             brush: Brush::of(&out),
             out: Box::new(BufWriter::new(Pipe(out))),
             screen: None,
+            is_verbose: false,
             rows: 0,
         }
     }
@@ -120,12 +123,24 @@ impl Output {
     /// An output that discards everything.
     pub(super) fn nowhere() -> Self {
         let brush = Brush { has_colour: false, escape: String::new() };
-        Self { out: Box::new(io::sink()), brush, screen: None, rows: 0 }
+        Self { out: Box::new(io::sink()), brush, screen: None, is_verbose: false, rows: 0 }
     }
 
     /// From now on, wraps and shortens the output if it goes to a terminal.
     pub(super) fn fit_screen(&mut self) {
         self.screen = terminal::screen_size();
+    }
+
+    /// From now on, leaves out nothing if `is_verbose`, and otherwise [fits the screen](Self::fit_screen).
+    pub(super) fn set_verbose(&mut self, is_verbose: bool) {
+        self.is_verbose = is_verbose;
+        if !is_verbose {
+            self.fit_screen();
+        }
+    }
+
+    pub(super) const fn is_verbose(&self) -> bool {
+        self.is_verbose
     }
 
     /// From now on, fits the output to `page` if it has no screen. Returns the size that it fits.

@@ -40,9 +40,7 @@ pub(super) fn replay(cli: &Cli, arguments: &Replay, output: &mut Output) -> Resu
         shrink: false,
         tui: false,
     };
-    if !arguments.verbose {
-        output.fit_screen();
-    }
+    output.set_verbose(arguments.verbose);
     run::execute(cli, &resolved, &run, output)
 }
 

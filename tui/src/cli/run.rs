@@ -46,9 +46,7 @@ struct Json<'a> {
 }
 
 pub(super) fn run(cli: &Cli, arguments: &Run, output: &mut Output) -> Result<Exit, CliError> {
-    if !arguments.verbose {
-        output.fit_screen();
-    }
+    output.set_verbose(arguments.verbose);
     run_resolved(cli, &resolve(cli, &arguments.which)?.announced(), arguments, output)
 }
 

@@ -41,9 +41,7 @@ struct Json<'a> {
 }
 
 pub(super) fn shrink(cli: &Cli, arguments: &Shrink, output: &mut Output) -> Result<Exit, CliError> {
-    if !arguments.verbose {
-        output.fit_screen();
-    }
+    output.set_verbose(arguments.verbose);
     let what = &arguments.which.what;
     let resolved = if is_recording(cli, what) {
         let reader = Reader::open(Path::new(what))?;

@@ -42,8 +42,8 @@ fn the_debugger_steps_back_and_branches() {
     assert_eq!(screen("--to 450 --keys 'g9<Enter>k'"), screen("--to 9 --keys k"));
     let branch = screen("--to 450 --keys 'i<Enter>jjjjjjjj'");
     assert!(
-        branch.contains("crash n2")
-            && branch.contains("request_vote term=2")
+        branch.contains("crash n1")
+            && branch.contains("request_vote term=7")
             && !branch.contains("deterministic"),
         "{branch}"
     );

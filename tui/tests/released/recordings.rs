@@ -56,7 +56,7 @@ fn all_other_recordings_open_whole_and_are_the_same_runs() {
 #[test]
 fn the_recordings_have_each_kind_of_action() {
     let mut words = BTreeSet::new();
-    for name in ["actions.orrery", "counts.orrery", "plural.orrery"] {
+    for name in ["actions.orrery", "counts.orrery", "lost-response.orrery", "plural.orrery"] {
         let mut reader = Reader::open(&folder().join(name)).unwrap();
         while let Some(event) = reader.next_event().unwrap() {
             let line: Json = serde_json::from_str(&event.text).unwrap();

@@ -34,6 +34,8 @@ pub struct Counterexample {
     case: Case,
     pub(crate) report: Report,
     pub(crate) story: Excerpt,
+    /// The whole story, if `story` is abridged.
+    unabridged: Option<Excerpt>,
     groups: Groups,
     /// The parameters that differ from the defaults.
     pub(crate) parameters: Vec<String>,
@@ -99,18 +101,37 @@ impl Counterexample {
         let definition = subject.definition();
         let groups = subject.groups(case);
         let parameters = trace::changed_parameters(definition, case);
-        let mut story = if trace::last_event(report) <= LONGEST_TRACE {
-            Excerpt::of(definition, case, report, extras, notation)?
-        } else {
-            outline(subject, case, report)?
-        };
-        story.entries.iter_mut().for_each(|entry| entry.use_names(&groups));
-        let mut found = Self::new(case, &report.with_names(&groups), story);
-        if definition.is_property_test() {
-            found.shorten_times();
-        }
         let legend = legend(definition, case, report);
-        Ok(Self { groups, parameters, legend, ..found })
+        let named_report = report.with_names(&groups);
+        let with_story = |mut story: Excerpt| {
+            story.entries.iter_mut().for_each(|entry| entry.use_names(&groups));
+            let mut found = Self::new(case, &named_report, story);
+            if definition.is_property_test() {
+                found.shorten_times();
+            }
+            let (groups, parameters, legend) = (groups.clone(), parameters.clone(), legend.clone());
+            Self { groups, parameters, legend, ..found }
+        };
+        if trace::last_event(report) > LONGEST_TRACE {
+            return Ok(with_story(outline(subject, case, report)?));
+        }
+        let fits = |story: &Excerpt| with_story(story.clone()).fits_two_screens();
+        let (whole, abridged) = Excerpt::of(definition, case, report, extras, notation, &fits)?;
+        let whole = with_story(whole);
+        Ok(match abridged {
+            Some(story) => Self { unabridged: Some(whole.story), ..with_story(story) },
+            None => whole,
+        })
+    }
+
+    /// The same, with the events and fields that it has left out to fit on two screens.
+    #[must_use]
+    pub fn unabridged(&self) -> Self {
+        let mut whole = self.clone();
+        if let Some(story) = whole.unabridged.take() {
+            whole.story = story;
+        }
+        whole
     }
 
     /// With events that the caller has selected, in their order.
@@ -131,6 +152,7 @@ impl Counterexample {
             case: case.clone(),
             report: report.clone(),
             story,
+            unabridged: None,
             groups: Groups::NONE,
             parameters: vec![],
             legend: None,

@@ -24,6 +24,9 @@ const WITH_OLD_VALUES: usize = 120;
 /// The most columns of a figure.
 const WIDEST_FIGURE: usize = 96;
 
+/// The most rows of a page. With the lines that a failed test adds, these are two screens of 40 rows.
+const MAX_ROWS: usize = 68;
+
 /// Where a counterexample is printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Style {
@@ -87,6 +90,12 @@ impl Counterexample {
             story.extend(figure);
         }
         Page { story, verdict }
+    }
+
+    /// One style decides this for all, so that all have the same events.
+    pub(super) fn fits_two_screens(&self) -> bool {
+        let Page { story, verdict } = self.page(Style::TEST);
+        story.len() + 1 + verdict.len() <= MAX_ROWS
     }
 
     fn is_stall(&self) -> bool {

@@ -1,11 +1,11 @@
 //! Explains why a run makes no progress: what keeps a goal false, and which nodes and clients wait for what.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use orrery_sim::client::HistoryKind;
+use orrery_sim::client::{HistoryEntry, HistoryKind};
 use orrery_sim::predicate::Culprit;
 use orrery_sim::text::{and_more, beginning};
-use orrery_sim::{EventTime, Labelled, Node, NodeId, Value, World};
+use orrery_sim::{Duration, EventTime, Labelled, Node, NodeId, SimTime, Value, World};
 
 use crate::run::notation::readable::readable;
 use crate::run::notation::words::Words;
@@ -14,8 +14,8 @@ use crate::run::notation::words::Words;
 const NODES_SHOWN: usize = 3;
 /// The largest number of lines about waiting clients, and about waiting nodes.
 const WAITS_SHOWN: usize = 2;
-/// The largest number of armed timers to name per node.
-const TIMERS_SHOWN: usize = 2;
+/// A client's wait is compared with this many of the last operations that have succeeded.
+const COMPARED_OPERATIONS: usize = 10;
 /// The largest number of characters of a value.
 const VALUE_WIDTH: usize = 48;
 
@@ -95,14 +95,43 @@ pub(crate) fn waiting_threads<N: Node>(world: &World<N>) -> Vec<String> {
     groups.iter().map(|(wait, nodes)| format!("on {}, {wait}", names(nodes))).collect()
 }
 
+/// The longest time that one of the last successful operations has taken. `None` if none has succeeded.
+fn usual_wait<N: Node>(world: &World<N>) -> Option<Duration> {
+    let mut invoked = BTreeMap::new();
+    let mut waits = Vec::new();
+    for entry in world.history() {
+        match entry.what {
+            HistoryKind::Invoke(_) => _ = invoked.insert(entry.operation, entry.time),
+            HistoryKind::Ok(_) => {
+                waits.extend(invoked.remove(&entry.operation).map(|start| entry.time.since(start)));
+            }
+            HistoryKind::Fail | HistoryKind::Info => {}
+        }
+    }
+    waits.into_iter().rev().take(COMPARED_OPERATIONS).max()
+}
+
 /// The clients whose last operation is still open, the longest wait first.
+///
+/// While a service works, some request is nearly always under way. If others have just succeeded after 2 s, one that is 0.4 s old
+/// is no sign of anything.
 fn waiting_clients<N: Node>(world: &World<N>) -> Vec<String> {
+    let is_ok = |entry: &&HistoryEntry<_>| matches!(entry.what, HistoryKind::Ok(_));
+    let last_success = world.history().iter().rev().find(is_ok).map(|entry| entry.time);
+    let is_young = |invoked: SimTime| {
+        let (Some(usual), Some(last_success)) = (usual_wait(world), last_success) else {
+            return false;
+        };
+        let limit = usual.saturating_add(usual);
+        world.now().since(invoked) < limit && world.now().since(last_success) < limit
+    };
     let mut seen = BTreeSet::new();
     let mut lines = Vec::new();
     for entry in world.history().iter().rev() {
         let client = entry.operation.client;
         if seen.insert(client)
             && let HistoryKind::Invoke(operation) = &entry.what
+            && !is_young(entry.time)
         {
             let asked = Words::new(world, true).of(Labelled::Operation(operation));
             let when = EventTime::new(entry.event, entry.time);
@@ -143,19 +172,11 @@ fn wait_of<N: Node>(world: &World<N>, id: NodeId, closed: &[(NodeId, NodeId)]) -
     if let Some(first) = world.waiting_for_disk(id).next() {
         waits.push(format!("for a sync ({})", Words::new(world, true).effect(first)));
     }
-    let timers: Vec<String> = world
-        .timers(id)
-        .take(TIMERS_SHOWN)
-        .map(|(timer, due)| {
-            let remark = if due.is_some() { "" } else { " (never due)" };
-            format!("{}{remark}", readable(Value::of(&timer)))
-        })
-        .collect();
-    // A node whose only timer is `()` has no name for it.
-    if timers == [Value::Null.to_string()] {
-        waits.push("for a timer".into());
-    } else if !timers.is_empty() {
-        waits.push(format!("for timer {}", timers.join(", ")));
+    // Most nodes have some timer, so naming one would only blame it. An experiment finds a timer that has made a goal late.
+    if let Some((timer, _)) = world.timers(id).find(|(_, due)| due.is_none()) {
+        waits.push(format!("for timer {}, which is never due", readable(Value::of(&timer))));
+    } else if waits.is_empty() && world.timers(id).next().is_none() {
+        waits.push("for a message, with no timer set".into());
     }
     let unreached: Vec<NodeId> =
         closed.iter().filter(|(from, _)| *from == id).map(|(_, to)| *to).collect();

@@ -109,8 +109,6 @@ impl Experiment<'_> {
 impl Runner {
     /// The facts about the goal with this index, which was not reached within its limit after `since`. The run may have seen that
     /// it `came_true` later. Empty if nothing shows that more time would help.
-    ///
-    /// The facts give `since` as a time, which the report replaces by its name.
     pub(super) fn facts_of_lateness(
         &self,
         index: usize,
@@ -129,9 +127,14 @@ impl Runner {
         let Some(came_true) = came_true.or_else(|| run_on(experiment.as_ref()?)) else {
             return vec![];
         };
+        // A goal of convergence counts anew from each fault, and not from the item that it names.
+        let start = match &goal.after {
+            Some(item) if self.case.checks.converging(&goal.name).is_none() => format!("`{item}`"),
+            _ => since.to_string(),
+        };
         let when = |time: SimTime| {
             let millis = time.since(since).as_nanos().div_ceil(1_000_000);
-            format!("{} after {since}", Duration::from_millis(millis))
+            format!("{} after {start}", Duration::from_millis(millis))
         };
         let mut facts = vec![format!("it came true only {}", when(came_true))];
         if let Some(timer) = experiment.and_then(|it| it.delaying_timer(deadline, came_true)) {

@@ -39,7 +39,9 @@ impl LiveSession {
         if !is_violation || self.play.is_some() || last > LONGEST_TRACE {
             return None;
         }
-        let story = Excerpt::of(&*self.definition, &self.case, report, Extras::None, None).ok()?;
+        let definition = &*self.definition;
+        let (story, _) =
+            Excerpt::of(definition, &self.case, report, Extras::None, None, &|_| true).ok()?;
         Some((1..=last).filter(|event| story.row_of(*event).is_some()).collect())
     }
 }

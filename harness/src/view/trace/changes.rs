@@ -144,6 +144,20 @@ impl Change {
         }
     }
 
+    /// `locks[a] removed` or `log -= 7 items`, if this change removes something long. An earlier row mostly has that value.
+    pub(super) fn describe_as_removal(&self, notation: Notation) -> Option<String> {
+        if notation.write(&self.value).len() <= MAX_SHORT_LIST {
+            return None;
+        }
+        match (&self.edit, &self.value) {
+            (Edit::Remove, _) => Some(format!("{} removed", self.path)),
+            (Edit::RemoveItems, Value::List(items)) if items.len() > 2 => {
+                Some(format!("{} -= {} items", self.path, items.len()))
+            }
+            _ => None,
+        }
+    }
+
     /// Whether the new value is the reading of a clock.
     pub(super) fn is_time(&self) -> bool {
         matches!(self.value, Value::Id("SimTime" | "LocalTime" | "WallTime", _))
@@ -287,6 +301,9 @@ fn compare_maps(
     for (key, value) in differing.new {
         let path = path.to_entry(key);
         match unmatched.remove(&key.to_string()) {
+            Some((_, before)) if is_wholly_replaced(before, value) => {
+                changes.push(Change::replacement(&path, before, value));
+            }
             Some((_, before)) => compare(&path, before, value, changes),
             None => changes.push(Change::new(&path, Edit::Insert, value)),
         }
@@ -294,6 +311,22 @@ fn compare_maps(
     for (key, value) in unmatched.into_values() {
         changes.push(Change::new(&path.to_entry(key), Edit::Remove, value));
     }
+}
+
+/// Whether all parts of a short tuple or struct differ. `replies[c1] = [c1.2 Done(3)]` is then one fact, and not one about each part.
+fn is_wholly_replaced(before: &Value, after: &Value) -> bool {
+    let differences: Vec<bool> = match (before, after) {
+        (Value::List(old), Value::List(new)) if is_array(old, new) => {
+            old.iter().zip(new).map(|(old, new)| old != new).collect()
+        }
+        (Value::Struct(..), Value::Struct(_, fields)) => {
+            fields.iter().map(|(name, new)| before.field(name) != Some(new)).collect()
+        }
+        _ => return false,
+    };
+    differences.len() > 1
+        && !differences.contains(&false)
+        && Notation::RUST.write(after).len() <= MAX_VALUE_WIDTH / 2
 }
 
 /// Whether the items of a list are known by their indices. A list that keeps its length mostly is such an array.

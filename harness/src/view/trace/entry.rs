@@ -66,7 +66,7 @@ pub struct Entry {
     pub(super) then: Option<String>,
 }
 
-const PRINTED: char = '|';
+pub(super) const PRINTED: char = '|';
 pub(super) const NARRATION: char = '*';
 /// A line of the kernel about a crash. It is never shortened.
 pub(super) const LOSS: char = '!';

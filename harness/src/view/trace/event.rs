@@ -89,7 +89,7 @@ pub(super) struct Event {
     pub exchange: Vec<u128>,
     /// The number of its [`Shape`].
     pub shape: usize,
-    /// The number of its [`Pattern`], in a run that misses its goal.
+    /// The number of its [`Pattern`].
     pub pattern: usize,
     /// The labels of its input.
     pub labels: Labels,

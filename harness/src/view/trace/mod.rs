@@ -1,4 +1,4 @@
-//! Makes the *trace* of a failure: the events that led to it, one row for each step. A `Excerpt` holds it until it is printed.
+//! Makes the *trace* of a failure: the events that led to it, one row for each step. An `Excerpt` holds it until it is printed.
 //!
 //! 1. `replay` repeats the run, and records each `event` with the `changes` that it made.
 //! 2. `select` takes all events of a shrunk run. Of a long run, it takes the `nearest` ones when `slice` follows the data back from
@@ -7,7 +7,9 @@
 //! 3. `scenes` describes these events, and `rounds` and `timers` decide which of them share a row.
 //! 4. `wording` makes an `entry` of each row, and `table` lays them out.
 //! 5. For a missed goal, `stuck_state` prints the nodes whole, with the rows that last changed them.
+//! 6. If all that is too long, `abridge` ranks the selected events, and steps 3 to 5 are repeated with the first of them.
 
+mod abridge;
 mod cells;
 mod changes;
 mod cited_data;
@@ -42,6 +44,8 @@ mod wording;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use orrery_sim::World;
+use orrery_sim::erased::AnyNode;
 use orrery_sim::groups::Groups;
 
 use crate::run::protocol::definition::Definition;
@@ -54,6 +58,7 @@ use crate::view::figure::{Figure, NodeFigure};
 
 #[doc(hidden)]
 pub use crate::run::notation::{Notation, key_text};
+use abridge::Ranking;
 #[doc(hidden)]
 pub use entry::Entry;
 use event::Input;
@@ -61,6 +66,7 @@ pub use highlights::Highlights;
 pub(crate) use outline::Outline;
 use relevance::Relevance;
 use replay::Trace;
+use scenes::Scene;
 use select::Selection;
 pub(crate) use setting::{changed_parameters, setting};
 use slice::Slice;
@@ -150,24 +156,24 @@ impl Excerpt {
         of_rows.chain(cells.map(|cell| &mut cell.text)).chain(self.stuck_state.texts_mut())
     }
 
-    /// Repeats the run of `case`, whose report is `report`.
+    /// Repeats the run of `case`, whose report is `report`. Returns its whole trace, and an abridged one if that does not `fit`.
     pub(crate) fn of(
         definition: &dyn Definition,
         case: &Case,
         report: &Report,
         extras: Extras,
         notation: Option<Notation>,
-    ) -> Result<Self, CaseError> {
+        fits: &dyn Fn(&Self) -> bool,
+    ) -> Result<(Self, Option<Self>), CaseError> {
         let start = || {
             let mut runner = Runner::new(definition, case, &RunOptions::default())?;
             runner.trace();
             Ok::<_, CaseError>(runner)
         };
         let failure = report.violation.as_ref();
-        let finding = report.violation.as_ref();
         let last = last_event(report);
-        let suspect = match &finding {
-            Some(finding) if extras == Extras::Doubt => Suspect::of_failure(finding, last),
+        let suspect = match failure {
+            Some(failure) if extras == Extras::Doubt => Suspect::of_failure(failure, last),
             _ => suspect::first(start()?, last),
         };
         let suspected = suspect.as_ref().map(|suspect| suspect.event);
@@ -175,7 +181,7 @@ impl Excerpt {
         let kind = RunKind {
             is_shrunk: case.is_episode() || case.swarm.is_none() && lists_requests,
             is_episode: case.is_episode(),
-            is_stall: finding.is_some_and(Failure::is_goal),
+            is_stall: failure.is_some_and(Failure::is_goal),
             has_workload: case.clients.workload.is_some(),
             is_narrated: extras == Extras::Narration,
             has_kernel: definition.node_kind().has_kernel(),
@@ -183,46 +189,32 @@ impl Excerpt {
         };
         let compared = if kind.is_shrunk { MAX_COMPARED_IF_SHRUNK } else { MAX_COMPARED };
         let mut runner = start()?;
-        let mut trace = Trace::of(&mut runner, last, compared, kind.is_traced);
+        let trace = Trace::of(&mut runner, last, compared, kind.is_traced);
         let mut stuck_parts = vec![];
         if kind.is_stall && !kind.is_traced {
-            trace.number_patterns();
             stuck_parts = StatePart::all(runner.world(), &trace);
         }
-        let slice = Slice::of(&trace, finding, evidence(&trace, failure, suspected));
-        let selection = Selection::new(&trace, &slice, kind, &stuck_parts);
+        let slice = Slice::of(&trace, failure, evidence(&trace, failure, suspected));
+        let mut selection = Selection::new(&trace, &slice, kind, &stuck_parts);
         let relevance = Relevance::new(&trace, &slice);
 
         let mut runner = start()?;
         let notation = notation.unwrap_or_else(|| runner.definition().notation());
         let scenes = scenes::of(&mut runner, &trace, &selection.shown, notation);
-        let writer = Writer {
-            trace: &trace,
-            selection: &selection,
-            relevance: &relevance,
-            words: notation.words(runner.world()),
-            notation,
-            kind,
-            cited: &slice.evidence,
-            suspect: suspect.as_ref(),
-        };
-        let figure = scenes::figure(runner.world(), &relevance, notation, kind);
-        let named_columns = scenes::named_columns(&figure, &relevance);
-        let mut story = Self::new(writer.entries(&scenes), trace.last(), figure);
-        story.named_columns = named_columns;
-        for cited in trace.events_of(&slice.evidence) {
-            story.origins.extend(cited.origin().map(|origin| (cited.number, origin)));
+        let narrator =
+            Narrator { world: runner.world(), scenes, relevance, notation, suspect, stuck_parts };
+        let whole = narrator.excerpt(&selection);
+        // A program on a kernel has no fields from which to tell which events matter.
+        if kind.has_kernel || fits(&whole) {
+            return Ok((whole, None));
         }
-        story.left_out = selection.left_out();
-        let stuck_state_writer = StuckStateWriter {
-            world: runner.world(),
-            notation,
-            stuck_after: selection.stuck_after().unwrap_or(trace.last()),
-            row_of: &|event| story.row_of(event),
-        };
-        let stuck_state = stuck_state_writer.describe(&stuck_parts);
-        story.set_stuck_state(stuck_state);
-        Ok(story)
+        let ranking = Ranking::of(&selection, &narrator.stuck_parts);
+        selection.is_abridged = true;
+        selection.shown = ranking.most_that_fit(|shown| {
+            selection.shown = shown;
+            fits(&narrator.excerpt(&selection))
+        });
+        Ok((whole, Some(narrator.excerpt(&selection))))
     }
 
     fn set_stuck_state(&mut self, stuck_state: StuckState) {
@@ -243,6 +235,55 @@ impl Excerpt {
     /// The number of events in its rows.
     pub(crate) fn shown(&self) -> usize {
         self.entries.iter().map(|entry| entry.events.len()).sum()
+    }
+}
+
+/// All that is needed to put a selection of a run's events into words.
+struct Narrator<'a> {
+    /// The world at the failure.
+    world: &'a World<AnyNode>,
+    /// The scenes of all events that may be selected.
+    scenes: Vec<Scene<'a>>,
+    relevance: Relevance<'a>,
+    notation: Notation,
+    suspect: Option<Suspect>,
+    stuck_parts: Vec<StatePart>,
+}
+
+impl Narrator<'_> {
+    fn excerpt(&self, selection: &Selection<'_>) -> Excerpt {
+        let Self { world, relevance, notation, .. } = self;
+        let Selection { trace, slice, kind, .. } = *selection;
+        let writer = Writer {
+            trace,
+            selection,
+            relevance,
+            words: notation.words(world),
+            notation: *notation,
+            kind,
+            cited: &slice.evidence,
+            suspect: self.suspect.as_ref(),
+        };
+        let mut scenes = Vec::from_iter(&self.scenes);
+        scenes.retain(|scene| selection.shown.contains(&scene.event.number));
+        let figure = scenes::figure(world, relevance, *notation, kind);
+        let named_columns = scenes::named_columns(&figure, relevance);
+        let mut story = Excerpt::new(writer.entries(&scenes), trace.last(), figure);
+        story.named_columns = named_columns;
+        for cited in trace.events_of(&slice.evidence) {
+            story.origins.extend(cited.origin().map(|origin| (cited.number, origin)));
+        }
+        story.left_out = selection.left_out();
+        let stuck_state_writer = StuckStateWriter {
+            world,
+            notation: *notation,
+            is_abridged: selection.is_abridged,
+            stuck_after: selection.stuck_after().unwrap_or(trace.last()),
+            row_of: &|event| story.row_of(event),
+        };
+        let stuck_state = stuck_state_writer.describe(&self.stuck_parts);
+        story.set_stuck_state(stuck_state);
+        story
     }
 }
 

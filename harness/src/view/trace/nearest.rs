@@ -10,7 +10,6 @@
 //! the heartbeat before that one             4          frequent 3, silent 1, seen 2  10
 //! ```
 
-use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::event::{Event, Input};
@@ -56,22 +55,13 @@ impl Costs<'_> {
                 own_costs.insert(event.number, distance + self.routine_penalty(event, *distance));
             }
         }
-        for _ in 0..MAX_NEAREST {
-            let costs = own_costs.iter().map(|(number, own_cost)| {
-                let penalty = self.repetition_penalty(self.trace.event(*number), shown);
-                (own_cost + penalty, Reverse(*number))
-            });
-            let Some((cost, Reverse(cheapest))) = costs.min() else { break };
-            if cost > MAX_COST {
-                break;
-            }
-            own_costs.remove(&cheapest);
-            shown.insert(cheapest);
-        }
+        let cheapest = cheapest_first(self.trace, own_costs, shown.clone(), self.trace.last());
+        let affordable = cheapest.take(MAX_NEAREST).take_while(|(cost, _)| *cost <= MAX_COST);
+        shown.extend(affordable.map(|(_, number)| number));
     }
 
     /// The penalties of an event that is frequent, changes nothing, or concerns another key.
-    fn routine_penalty(&self, event: &Event, distance: u32) -> u32 {
+    pub(super) fn routine_penalty(&self, event: &Event, distance: u32) -> u32 {
         // On the way of a request without a result, it is news that nothing happens.
         if self.slice.unanswered.contains(&event.number) {
             return 0;
@@ -94,17 +84,37 @@ impl Costs<'_> {
         }
         penalty
     }
+}
 
-    /// The penalty for the events of the same shape that are shown already.
-    fn repetition_penalty(&self, event: &Event, shown: &BTreeSet<u64>) -> u32 {
-        let mut penalty = 0;
-        for other in shown.iter().map(|number| self.trace.event(*number)) {
-            if Series::of(other) == Series::of(event) {
-                penalty += SAME_SERIES_PENALTY;
-            } else if other.shape == event.shape {
-                penalty += SAME_SHAPE_PENALTY;
-            }
+/// The events of `own_costs`, each with its cost, the cheapest first. An event costs more for each one like it that is `shown` or has come
+/// before it. Of two that cost the same, the one nearer to the event `focus` comes first.
+pub(super) fn cheapest_first(
+    trace: &Trace,
+    mut own_costs: BTreeMap<u64, u32>,
+    mut shown: BTreeSet<u64>,
+    focus: u64,
+) -> impl Iterator<Item = (u32, u64)> {
+    std::iter::from_fn(move || {
+        let costs = own_costs.iter().map(|(number, own_cost)| {
+            let penalty = repetition_penalty(trace, trace.event(*number), &shown);
+            (own_cost + penalty, number.abs_diff(focus), *number)
+        });
+        let (cost, _, cheapest) = costs.min()?;
+        own_costs.remove(&cheapest);
+        shown.insert(cheapest);
+        Some((cost, cheapest))
+    })
+}
+
+/// The penalty for the events of the same shape that are shown already.
+fn repetition_penalty(trace: &Trace, event: &Event, shown: &BTreeSet<u64>) -> u32 {
+    let mut penalty = 0;
+    for other in shown.iter().map(|number| trace.event(*number)) {
+        if Series::of(other) == Series::of(event) {
+            penalty += SAME_SERIES_PENALTY;
+        } else if other.shape == event.shape {
+            penalty += SAME_SHAPE_PENALTY;
         }
-        penalty
     }
+    penalty
 }

@@ -9,6 +9,9 @@ use super::replay::Trace;
 use super::scalars::{Scalars, words};
 use super::slice::Slice;
 
+/// A number that goes up by one at least this often in a run is a counter.
+const MIN_COUNTS: usize = 4;
+
 /// How closely a change is tied to the failure, the closest first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Tie {
@@ -28,6 +31,8 @@ pub(super) struct Relevance<'a> {
     cited_fields: BTreeSet<&'a str>,
     /// How often each field changes in the run.
     frequencies: BTreeMap<&'a str, usize>,
+    /// The fields that a restart has changed.
+    restarted_fields: BTreeSet<&'a str>,
     /// Whether some changes are unknown.
     is_partial: bool,
 }
@@ -40,7 +45,10 @@ impl<'a> Relevance<'a> {
         }
         let cited = slice.evidence.iter().flat_map(|number| &trace.event(*number).changes);
         let cited_fields = cited.map(|change| change.field.as_str()).collect();
+        let faults = trace.events.iter().filter(|event| event.is_fault());
+        let restarted = faults.flat_map(|fault| &fault.changes);
         Self {
+            restarted_fields: restarted.map(|change| change.field.as_str()).collect(),
             named: &slice.named,
             cited_fields,
             frequencies,
@@ -60,6 +68,16 @@ impl<'a> Relevance<'a> {
         } else {
             Tie::Other
         }
+    }
+
+    /// Whether the change is one more step of a counter or a clock that the failure does not seem to depend on, as in `sent 31 -> 32`.
+    /// A jump, a step back, and a counter that a restart changes are no routine.
+    pub(super) fn is_routine_count(&self, change: &Change) -> bool {
+        let field = change.field.as_str();
+        (change.difference() == Some(1) || change.is_time())
+            && self.frequencies.get(field).is_some_and(|count| *count >= MIN_COUNTS)
+            && !self.restarted_fields.contains(field)
+            && self.tie(change) > Tie::Quoted
     }
 
     /// Whether a fact has the heading of this cell, or a longer form of it: `committed` for `commit`.
@@ -96,7 +114,7 @@ impl<'a> Relevance<'a> {
         };
         if self.is_named(name) || name == "epoch" {
             Tie::Named
-        } else if self.cited_fields.iter().any(is_inside) {
+        } else if self.cited_fields.iter().chain(&self.restarted_fields).any(is_inside) {
             Tie::Involved
         } else if self.is_partial || self.frequencies.keys().any(is_inside) {
             Tie::Other

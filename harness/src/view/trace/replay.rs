@@ -21,6 +21,8 @@ use crate::view::events::messages::{Fate, MessageLog};
 
 /// Of a longer list or map, only the last elements are compared.
 const MAX_COMPARED_ELEMENTS: usize = 200;
+/// A pattern is rare if at most this many events have it.
+const MAX_RARE: usize = 2;
 
 /// The events of a run up to its failure.
 #[derive(Default)]
@@ -33,6 +35,8 @@ pub(super) struct Trace {
     /// The highest number of a message that was handled on each link.
     newest: BTreeMap<(NodeId, NodeId), u64>,
     held_requests: BTreeMap<(OperationId, u32), u64>,
+    /// The number of events with each pattern.
+    pattern_counts: BTreeMap<usize, usize>,
 }
 
 #[derive(Default)]
@@ -91,15 +95,22 @@ impl Trace {
         for (event, shape) in trace.events.iter_mut().zip(shapes) {
             event.shape = shape;
         }
+        let patterns = numbered(trace.events.iter().map(Event::pattern));
+        for (event, pattern) in trace.events.iter_mut().zip(patterns) {
+            event.pattern = pattern;
+            *trace.pattern_counts.entry(pattern).or_default() += 1;
+        }
         trace
     }
 
-    /// Gives each event the number of its pattern. Only a run that misses its goal needs these.
-    pub(super) fn number_patterns(&mut self) {
-        let patterns = numbered(self.events.iter().map(Event::pattern));
-        for (event, pattern) in self.events.iter_mut().zip(patterns) {
-            event.pattern = pattern;
-        }
+    /// Whether hardly any other event has the [pattern](super::event::Pattern) of this one.
+    pub(super) fn is_rare(&self, event: &Event) -> bool {
+        self.pattern_counts[&event.pattern] <= MAX_RARE
+    }
+
+    /// The number of the last fault, or 0.
+    pub(super) fn last_fault(&self) -> u64 {
+        self.events.iter().rfind(|event| event.is_fault()).map_or(0, |fault| fault.number)
     }
 
     /// The events before the one with this number.

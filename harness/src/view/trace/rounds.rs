@@ -69,7 +69,7 @@ pub(super) fn index_of(rounds: &[Round<'_>], number: u64) -> Option<usize> {
 }
 
 /// Groups the `scenes` into rounds. Each joins the latest round that it belongs to, or else begins a new one.
-pub(super) fn of<'a>(writer: &Writer<'_>, scenes: &'a [Scene<'a>]) -> Vec<Round<'a>> {
+pub(super) fn of<'a>(writer: &Writer<'_>, scenes: &[&'a Scene<'a>]) -> Vec<Round<'a>> {
     let mut rounds: Vec<Round<'a>> = vec![];
     for scene in scenes {
         let mut reachable = earliest_reachable(writer, &rounds, scene.event)..rounds.len();

@@ -44,11 +44,13 @@ const MIN_SUFFICIENT_NARRATION: usize = 4;
 
 /// The events that a trace shows.
 pub(super) struct Selection<'a> {
-    trace: &'a Trace,
-    slice: &'a Slice,
-    kind: RunKind,
-    series: AllSeries,
+    pub trace: &'a Trace,
+    pub slice: &'a Slice,
+    pub kind: RunKind,
+    pub series: AllSeries,
     pub shown: BTreeSet<u64>,
+    /// Whether `shown` has been [abridged](super::abridge), so that its rows are brief too.
+    pub is_abridged: bool,
     /// The event with which the faults of an episode end.
     pub end_of_moves: Option<u64>,
     pub stall: Option<Stall>,
@@ -72,6 +74,7 @@ impl<'a> Selection<'a> {
             kind,
             series: AllSeries::new(&trace.events),
             shown: slice.evidence.clone(),
+            is_abridged: false,
             end_of_moves: if kind.is_episode { end_of_moves(trace) } else { None },
             stall: None,
             ways: vec![],
@@ -161,7 +164,8 @@ impl<'a> Selection<'a> {
         let whole_length = events.len();
         // Shrinking leaves the workload after the faults as it is, whether the stall needs it or not.
         if events.iter().filter(|event| event.number > stall.last_fault).count() > MAX_SHORT_RUN {
-            events.retain(|event| !stall.served.contains(&event.number) || way_in.is_rare(event));
+            events
+                .retain(|event| !stall.served.contains(&event.number) || self.trace.is_rare(event));
         }
         let is_too_long = events.len() > self.max_whole_run();
         if is_too_long || events.len() < whole_length {
@@ -198,7 +202,7 @@ impl<'a> Selection<'a> {
         self.stall.as_ref().is_some_and(|stall| stall.lapsed_timers.contains(&event.number))
     }
 
-    fn is_move(&self, event: &Event) -> bool {
+    pub(super) fn is_move(&self, event: &Event) -> bool {
         self.kind.is_episode && self.end_of_moves.is_none_or(|end| event.number < end)
     }
 
@@ -311,15 +315,17 @@ impl<'a> Selection<'a> {
         }
     }
 
-    /// How many events of this event's series are left out. Only the first row of a series counts them.
+    /// How many events of this event's series are left out. Only the first row of a series counts them. The way into a stuck state
+    /// and what repeats are counted apart.
     pub(super) fn repetitions(&self, event: &Event) -> usize {
-        let series = self.series.of(event);
-        let first_shown = series.iter().find(|number| self.shown.contains(number));
-        if first_shown != Some(&event.number) {
+        let mut series = self.trace.events_of(self.series.of(event));
+        series.retain(|other| self.is_after_stuck(other) == self.is_after_stuck(event));
+        let is_shown = |other: &Event| self.shown.contains(&other.number);
+        let first_shown = series.iter().find(|other| is_shown(other));
+        if first_shown.is_none_or(|first| first.number != event.number) {
             return 0;
         }
-        let end = self.events().len() as u64;
-        series.iter().filter(|number| **number <= end && !self.shown.contains(number)).count()
+        series.iter().filter(|other| !is_shown(other)).count()
     }
 
     /// A sentence about the changes and faults that have no row, such as "Left out: 2 faults, 31 state changes."
@@ -345,6 +351,9 @@ impl<'a> Selection<'a> {
             if count > 0 {
                 parts.push(plural(count, noun));
             }
+        }
+        if self.is_abridged {
+            parts.push(String::from("counters and writes that find no room"));
         }
         if let Some((first, last)) = self.trace.uncompared {
             parts.push(format!("any from #{first} to #{last}, where states were not compared"));
@@ -379,7 +388,7 @@ fn end_of_moves(trace: &Trace) -> Option<u64> {
 
 /// The events without which the row of `event` cannot be understood: the request of a sync, the checkpoint of a restart, and the
 /// origin of a late or duplicated input.
-fn references(trace: &Trace, event: &Event) -> Vec<u64> {
+pub(super) fn references(trace: &Trace, event: &Event) -> Vec<u64> {
     let mut events = Vec::from_iter(trace.request_of_sync(event));
     // The checkpoint with which a node first starts is its initial state.
     events.extend(event.checkpoint.filter(|writer| trace.event(*writer).input != Input::Start));

@@ -42,8 +42,7 @@ pub(super) struct Stall {
 
 impl Stall {
     pub(super) fn of(trace: &Trace, has_workload: bool) -> Self {
-        let last_fault =
-            trace.events.iter().rfind(|event| event.is_fault()).map_or(0, |fault| fault.number);
+        let last_fault = trace.last_fault();
         // Shrinking keeps the workload after the faults, whether the stall needs it or not.
         let served = if has_workload && last_fault > 0 {
             served(trace, last_fault)

@@ -9,6 +9,7 @@
 //! ```
 //!
 //! A *part* is a field of a node, or one entry of a long map. Its *writers* are the events that changed it.
+//! In an abridged trace, only the parts that have settled and whose last writer has a row get a line of their own.
 //! A node that draws its own figure has no parts, because its author has said what a reader needs.
 
 use orrery_sim::erased::AnyNode;
@@ -16,10 +17,11 @@ use orrery_sim::{NodeId, Value, World};
 use unicode_width::UnicodeWidthStr;
 
 use super::Notation;
-use super::path::{Piece, WHOLE_STATE, pieces};
+use super::event::Event;
+use super::path::{Piece, WHOLE_STATE, overlap, pieces};
 use super::replay::{Trace, fields_of};
 use crate::support::text::one_line;
-use crate::support::wrap::{hanging, padded};
+use crate::support::wrap::{clipped, hanging, padded};
 use crate::view::figure::{NodeFigure, declared};
 
 /// The states of more nodes would take several screens, so a table stands for them.
@@ -31,6 +33,10 @@ const MAX_CITED_WRITERS: usize = 3;
 /// A wider path or value does not push the next column of the other lines to the right.
 const MAX_PATH_COLUMN: usize = 24;
 const MAX_VALUE_COLUMN: usize = 40;
+/// In an abridged trace, the most columns of a value, of one that shares its line, and of such a line.
+const MAX_BRIEF_VALUE: usize = 120;
+const MAX_SHARING_VALUE: usize = 32;
+const MAX_SHARED_LINE: usize = 70;
 /// The spaces between two columns.
 const GAP: usize = 2;
 
@@ -42,6 +48,8 @@ pub(super) struct StatePart {
     pub piece: Piece,
     /// The events that changed it, the earliest first.
     pub writers: Vec<u64>,
+    /// Whether it goes on changing until the end of the run, as a counter of retries does, or the log of a service that works.
+    pub is_changing: bool,
 }
 
 impl StatePart {
@@ -57,7 +65,9 @@ impl StatePart {
                 continue;
             }
             for piece in fields_of(node).iter().flat_map(pieces) {
-                parts.push(Self { node: id, writers: writers(trace, id, &piece), piece });
+                let writers = writers(trace, id, &piece);
+                let is_changing = is_changing(trace, id, &piece, &writers);
+                parts.push(Self { node: id, piece, writers, is_changing });
             }
         }
         parts
@@ -85,6 +95,25 @@ fn writers(trace: &Trace, id: NodeId, piece: &Piece) -> Vec<u64> {
     }
     writers.reverse();
     writers
+}
+
+/// Whether `piece` has changed in the second half of the events after the faults, and its field often since the faults.
+///
+/// Jobs 2 to 20 come and go after the faults, while job 1 stays as it is. Then `jobs[20]` is changing, and `jobs[1]` has settled.
+fn is_changing(trace: &Trace, id: NodeId, piece: &Piece, writers: &[u64]) -> bool {
+    let last_fault = trace.last_fault();
+    if writers.last().is_none_or(|last| *last <= last_fault.midpoint(trace.last())) {
+        return false;
+    }
+    let changes_field = |event: &&Event| {
+        event.changes.iter().any(|change| match &piece.entry {
+            Some(entry) => overlap(&entry.map, &change.path),
+            None => piece.is_changed_at(&change.path),
+        })
+    };
+    let handled = trace.handled_before(id, trace.last() + 1);
+    let calm = handled.take_while(|event| event.number > last_fault);
+    calm.filter(changes_field).nth(MIN_ONGOING_CHANGES - 1).is_some()
 }
 
 /// The stuck state as text, before it is laid out.
@@ -120,6 +149,7 @@ impl Line {
 pub(super) struct StuckStateWriter<'a> {
     pub world: &'a World<AnyNode>,
     pub notation: Notation,
+    pub is_abridged: bool,
     /// The event after which the run only repeats itself.
     pub stuck_after: u64,
     /// The number of the row that shows an event, if one does.
@@ -139,8 +169,12 @@ impl StuckStateWriter<'_> {
         if !figure.status.text.is_empty() {
             lines.push(Line::new("is", &figure.status.text));
         }
-        for siblings in parts.chunk_by(|one, next| one.piece.is_sibling_of(&next.piece)) {
-            lines.extend(self.lines_of_siblings(siblings));
+        if self.is_abridged {
+            lines.extend(self.brief_lines(parts));
+        } else {
+            for siblings in by_field(&Vec::from_iter(parts)) {
+                lines.extend(self.lines_of_siblings(siblings));
+            }
         }
         for line in &mut lines {
             line.path = self.world.groups().with_names(&line.path).into();
@@ -149,8 +183,51 @@ impl StuckStateWriter<'_> {
         StuckNode { id, name: figure.name(), lines }
     }
 
+    /// The lines of a node in an abridged trace:
+    ///
+    /// ```text
+    /// jobs[1]     Leased(worker2)  #17 #21
+    /// (settled)   is_primary=true, boot=1
+    /// (changing)  last_job=22, jobs[..]
+    /// ```
+    fn brief_lines(&self, parts: &[StatePart]) -> Vec<Line> {
+        let (changing, settled): (Vec<_>, Vec<_>) = parts.iter().partition(|part| part.is_changing);
+        let (explained, unexplained): (Vec<_>, Vec<_>) = settled.into_iter().partition(|part| {
+            part.piece.entry.is_some() || !self.rows_of_last_writers(part).is_empty()
+        });
+        let mut lines: Vec<Line> =
+            by_field(&explained).flat_map(|siblings| self.lines_of_siblings(siblings)).collect();
+        for line in &mut lines {
+            let width = if line.rows.is_empty() { MAX_SHARED_LINE } else { MAX_BRIEF_VALUE };
+            line.value = clipped(&line.value, width);
+        }
+        lines.extend(self.shared_line("(settled)", &unexplained));
+        lines.extend(self.shared_line("(changing)", &changing));
+        lines
+    }
+
+    /// One line for all these `parts`, in which those that are empty or 0 come last.
+    fn shared_line(&self, title: &str, parts: &[&StatePart]) -> Option<Line> {
+        let mut fields: Vec<&Piece> = by_field(parts).map(|siblings| &siblings[0].piece).collect();
+        fields.retain(|piece| !piece.path.is_empty() || piece.value != Value::Null);
+        fields.sort_by_key(|piece| piece.value.is_empty() || piece.value == Value::Int(0));
+        let describe = |Piece { path, value, entry }: &Piece| {
+            let value = self.notation.brief(value, MAX_SHARING_VALUE);
+            match entry {
+                Some(entry) => format!("{}[..]", entry.map),
+                None if path.is_empty() => value,
+                None => format!("{path}={value}"),
+            }
+        };
+        let texts: Vec<String> = fields.into_iter().map(describe).collect();
+        if texts.is_empty() {
+            return None;
+        }
+        Some(Line::new(title, &clipped(&texts.join(", "), MAX_SHARED_LINE)))
+    }
+
     /// The lines of one field, or of the entries of one map. The entries of which the trace shows nothing share the last line.
-    fn lines_of_siblings(&self, siblings: &[StatePart]) -> Vec<Line> {
+    fn lines_of_siblings(&self, siblings: &[&StatePart]) -> Vec<Line> {
         let mut lines = vec![];
         let mut other_entries = vec![];
         for part in siblings {
@@ -213,6 +290,11 @@ impl StuckStateWriter<'_> {
         }
         history.join(" ")
     }
+}
+
+/// The `parts` in groups: one field, or the entries of one map.
+fn by_field<'a, 'p>(parts: &'a [&'p StatePart]) -> impl Iterator<Item = &'a [&'p StatePart]> {
+    parts.chunk_by(|one, next| one.piece.is_sibling_of(&next.piece))
 }
 
 impl StuckState {

@@ -25,8 +25,8 @@ use super::scalars::{Scalars, add_scalars};
 use super::stall::Stall;
 use super::stuck_state::StatePart;
 
-/// A pattern is rare if at most this many events have it. The entries of a map are unusual if at most this many share their history.
-const MAX_RARE: usize = 2;
+/// The entries of a map are unusual if at most this many share their history.
+const MAX_ALIKE: usize = 2;
 /// An event that changes nothing is idle if it occurs at least this often.
 const MIN_IDLE_REPEATS: usize = 3;
 /// This many of the last writers of an unusual entry are shown, which is mostly its whole life.
@@ -39,6 +39,10 @@ const MAX_REPEATED_MESSAGES: usize = 3;
 const MAX_CHANGES_WITH_VALUE: usize = 16;
 /// The messages of a last writer are followed this far: to the request's arrival, and to that of the reply.
 const MAX_HOPS: usize = 2;
+/// In an abridged trace, the [cost](super::abridge) of an event for which nothing speaks.
+const PLAIN_COST: u32 = 8;
+/// What an event costs more if it only belongs to the service that goes on after the faults.
+const SERVICE_PENALTY: u32 = 4;
 
 pub(super) struct WayIn<'a> {
     trace: &'a Trace,
@@ -47,29 +51,19 @@ pub(super) struct WayIn<'a> {
     /// The fields, and the entries whose history is unusual.
     unusual_parts: Vec<&'a StatePart>,
     idle: BTreeSet<u64>,
-    /// The number of events with each pattern.
-    pattern_counts: BTreeMap<usize, usize>,
 }
 
 impl<'a> WayIn<'a> {
     pub(super) fn new(trace: &'a Trace, stall: &'a Stall, parts: &'a [StatePart]) -> Self {
-        let mut pattern_counts = BTreeMap::new();
-        for event in &trace.events {
-            *pattern_counts.entry(event.pattern).or_default() += 1;
-        }
         let mut unusual_parts = vec![];
         for siblings in parts.chunk_by(|one, next| one.piece.is_sibling_of(&next.piece)) {
             unusual_parts.extend(unusual_siblings(trace, siblings));
         }
-        Self { trace, stall, parts, unusual_parts, idle: idle_events(trace), pattern_counts }
+        Self { trace, stall, parts, unusual_parts, idle: idle_events(trace) }
     }
 
     pub(super) fn is_idle(&self, event: &Event) -> bool {
         self.idle.contains(&event.number)
-    }
-
-    pub(super) fn is_rare(&self, event: &Event) -> bool {
-        self.pattern_counts[&event.pattern] <= MAX_RARE
     }
 
     /// The event that last changed each unusual part.
@@ -110,10 +104,68 @@ impl<'a> WayIn<'a> {
         selected
     }
 
+    /// What each of the `candidates` costs in an [abridged](super::abridge) trace. `unanswered` is the way of the requests that wait.
+    pub(super) fn costs(
+        &self,
+        candidates: &[&Event],
+        unanswered: &BTreeSet<u64>,
+    ) -> BTreeMap<u64, u32> {
+        let settled = || self.unusual_parts.iter().filter(|part| !part.is_changing);
+        let settling: BTreeSet<u64> = settled().flat_map(|part| &part.writers).copied().collect();
+        let events_by_cost = [
+            (1, settled().filter_map(|part| part.writers.last()).copied().collect()),
+            (2, self.histories_of_stuck_values()),
+            (2, self.rare_events(candidates)),
+            (3, self.entries_of_ignored_messages()),
+            (3, Vec::from_iter(settling.iter().copied())),
+            (4, Vec::from_iter(unanswered.iter().copied())),
+            (4, self.fates_of_last_messages()),
+            (5, self.during_faults(candidates)),
+        ];
+        let mut costs = BTreeMap::new();
+        for event in candidates {
+            let reason = events_by_cost.iter().find(|(_, events)| events.contains(&event.number));
+            let mut cost = reason.map_or(PLAIN_COST, |(cost, _)| *cost);
+            // What only changes parts that go on changing has not made the stuck state.
+            let is_service = event.number > self.stall.last_fault
+                && !event.changes.is_empty()
+                && !settling.contains(&event.number);
+            if is_service || self.stall.served.contains(&event.number) {
+                cost += SERVICE_PENALTY;
+            }
+            costs.insert(event.number, cost);
+        }
+        for (number, cost) in self.costs_of_round() {
+            costs.entry(number).and_modify(|other| *other = cost.min(*other));
+        }
+        costs
+    }
+
+    /// The cost of the first event of each kind in the round that repeats. A message that is ignored again and again says most.
+    /// A timer says least, since its messages show that it has fired.
+    fn costs_of_round(&self) -> Vec<(u64, u32)> {
+        let mut seen = BTreeSet::new();
+        let mut costs = vec![];
+        for event in self.trace.events_of(&self.stall.round) {
+            let is_message = event.peer().is_some();
+            if seen.insert((event.kind, is_message, event.is_routine())) {
+                let cost = match (is_message, event.is_routine()) {
+                    (true, true) => 0,
+                    (true, false) => 3,
+                    (false, _) => 4,
+                };
+                costs.push((event.number, cost));
+            }
+        }
+        costs
+    }
+
     /// The rare events, each with the event that sent its message. A cancellation that finds nothing to cancel is such an event.
     fn rare_events(&self, candidates: &[&Event]) -> Vec<u64> {
         let mut events = vec![];
-        for event in candidates.iter().filter(|event| self.is_rare(event) && !event.is_fault()) {
+        for event in
+            candidates.iter().filter(|event| self.trace.is_rare(event) && !event.is_fault())
+        {
             events.push(event.number);
             events.extend(event.sender.filter(|sender| !self.idle.contains(sender)));
         }
@@ -261,7 +313,7 @@ fn unusual_siblings<'a>(trace: &Trace, siblings: &'a [StatePart]) -> Vec<&'a Sta
     }
     let mut unusual = vec![];
     for alike in by_history.into_values() {
-        if alike.len() <= MAX_RARE {
+        if alike.len() <= MAX_ALIKE {
             unusual.extend(alike);
         } else {
             unusual.extend(alike.into_iter().min_by_key(|part| part.writers.first()));

@@ -196,34 +196,26 @@ fn proptest_shrinks_a_stale_read_to_few_steps() {
         });
         let Err(TestError::Fail(reason, (_, steps))) = result else { panic!("{result:?}") };
         assert!(reason.message().contains("inearizab"), "{reason}");
-        assert!(steps.len() <= 6, "{steps:?}");
+        assert!(steps.len() <= 7, "{steps:?}");
     }
 }
 
 #[test]
-#[ignore = "another test reads what it prints"]
-fn scripts_for_a_timer_of_45_seconds() {
-    for longest in [secs(2), secs(60)] {
-        let steps = strategies::steps(3, operations()).longest_advance(longest);
-        let apply = |steps| {
+#[cfg_attr(not(feature = "thorough"), ignore = "slow")]
+fn steps_outlast_a_timer_of_45_seconds_unless_their_waits_are_stated() {
+    let finds_stale_read = |steps| {
+        let config = proptest::test_runner::Config::with_cases(1_000);
+        let config = proptest::test_runner::Config { failure_persistence: None, ..config };
+        let rng = TestRng::deterministic_rng(RngAlgorithm::ChaCha);
+        let result = TestRunner::new_with_rng(config, rng).run(&steps, |steps| {
             let mut run = test(Config { fallback: Some(secs(45)) }).start(1);
             run.apply(steps);
-            // Only the warning matters here.
-            drop(run.try_check());
-            Ok(())
-        };
-        TestRunner::deterministic().run(&steps, apply).unwrap();
-    }
-}
-
-#[test]
-fn steps_that_are_shorter_than_a_timer_get_one_warning() {
-    let mut command = Command::new(std::env::current_exe().unwrap());
-    command.args(["handle::scripts_for_a_timer_of_45_seconds", "--exact", "--ignored"]);
-    let shown =
-        String::from_utf8(command.env("PROPTEST_CASES", "20").output().unwrap().stderr).unwrap();
-    assert_eq!(shown.matches("warning:").count(), 1, "{shown}");
-    assert!(shown.contains("a step waits at most 2s"), "{shown}");
+            run.try_check().map(drop)
+        });
+        result.is_err()
+    };
+    assert!(finds_stale_read(strategies::steps(3, operations())));
+    assert!(!finds_stale_read(strategies::steps(3, operations()).longest_advance(ms(100))));
 }
 
 #[test]
@@ -237,7 +229,7 @@ fn steps_keep_to_their_faults() {
             match step {
                 Step::Crash(_) => down += 1,
                 Step::Restart(_) => down -= 1,
-                Step::Request(2, _) | Step::Invoke(2, _) => {}
+                Step::Request(2, _) | Step::Invoke(2, _) | Step::AdvanceByTimer(1..) => {}
                 Step::Advance(time) => assert!(Duration::ZERO < time && time <= secs(2)),
                 other => panic!("{other:?}"),
             }

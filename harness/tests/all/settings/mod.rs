@@ -166,20 +166,12 @@ fn a_search_names_what_it_leaves_out() {
 }
 
 #[test]
-#[ignore = "another test reads what it prints"]
-fn searches_with_and_without_crashes() {
-    base().nodes(3).faults(faults::all()).hunt(2_000);
-    base().faults(faults::all().down_at_most(1)).run(0..1);
-    base().faults(faults::all().except(Crash)).run(0..1);
-    separate();
-    never("restart").faults(faults::all()).hunt(500);
-}
-
-#[test]
-fn a_test_says_that_no_node_crashes() {
-    let shown = shown_by("searches_with_and_without_crashes");
-    for text in ["warning: no node can crash", "; no crash"] {
-        assert!(!shown[0].contains(text) && shown[1].contains(text), "{shown:?}");
+fn all_faults_crash_one_of_few_nodes() {
+    for nodes in [1, 2] {
+        let test = || never("restart").nodes(nodes);
+        assert!(test().faults(faults::all()).find(0..30).unwrap().is_some(), "{nodes}");
+        let without_crashes = test().faults(faults::all().except(Crash).except(Disk));
+        assert!(without_crashes.find(0..5).unwrap().is_none(), "{nodes}");
     }
 }
 

@@ -87,9 +87,7 @@ struct Outcome {
 
 #[expect(clippy::disallowed_types, reason = "how long it took is told beside it, not in it")]
 pub(super) fn hunt(cli: &Cli, arguments: &Hunt, output: &mut Output) -> Result<Exit, CliError> {
-    if !arguments.verbose {
-        output.fit_screen();
-    }
+    output.set_verbose(arguments.verbose);
     let space = space(cli, arguments)?;
     let inputs = space.worlds.scenarios().flat_map(|scenario| {
         let plan = scenario.plan_file().map(PlanFile::name);

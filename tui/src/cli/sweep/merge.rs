@@ -11,9 +11,7 @@ use crate::cli::{CliError, Exit, environment};
 use super::{exit, report};
 
 pub(crate) fn merge(arguments: &Merge, output: &mut Output) -> Result<Exit, CliError> {
-    if !arguments.verbose {
-        output.fit_screen();
-    }
+    output.set_verbose(arguments.verbose);
     let Merge { files, out, failures, .. } = arguments;
     OutputFiles::default().reading(files).check("--out", out.as_deref(), FileKind::Progress)?;
     let command = environment::command();

@@ -73,11 +73,8 @@ pub(super) fn sweep(cli: &Cli, arguments: &Sweep, output: &mut Output) -> Result
     require_saved_rule(&resolved, &mut results)?;
     let found = if is_silent { None } else { counterexample(&resolved, &results)? };
     // On a screen, the statistics would push the verdict or the failure away.
-    if (found.is_some() || results.report.as_expected)
-        && !arguments.verbose
-        && arguments.failures.is_none()
-    {
-        output.fit_screen();
+    if (found.is_some() || results.report.as_expected) && arguments.failures.is_none() {
+        output.set_verbose(arguments.verbose);
     }
     let is_idle = results.report.stats.get("messages").is_some_and(|sent| sent.max < 1.0);
     let details = report::Details { found: found.as_ref(), resolved: Some(&resolved), is_idle };

@@ -26,10 +26,10 @@ const JUMP: i64 = 10_000_000_000;
 /// The largest number of clients to choose from.
 const CLIENTS: u32 = 8;
 
-// The titles of the lists that the first one opens.
 /// How long a client is away after it has lost a response.
 const AWAY: Duration = Duration::from_secs(2);
 
+// The titles of the lists that the first one opens.
 const MESSAGE: &str = "which message?";
 const TIMER: &str = "which timer?";
 const REQUEST: &str = "from which client to which node?";
@@ -40,10 +40,11 @@ const DISK: &str = "which disk fault?";
 const CONDUCT: &str = "how?";
 
 /// These titles, each with the letter that opens its list.
-pub(super) const LETTERS: [(&str, char); 7] = [
+pub(super) const LETTERS: [(&str, char); 8] = [
     (MESSAGE, 'm'),
     (TIMER, 't'),
     (REQUEST, 'r'),
+    (RESPONSE, 'o'),
     (NETWORK, 'n'),
     (CLOCK, 'c'),
     (DISK, 'd'),

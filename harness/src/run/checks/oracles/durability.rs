@@ -133,6 +133,13 @@ impl Memory {
             if field(&old, &path) != Some(value) || left == Some(value) {
                 continue;
             }
+            // A node that counts its starts, or begins a new session at each, has lost nothing.
+            if let (Value::Int(live), Some(Value::Int(restored))) = (value, left)
+                && left != Some(initial)
+                && live.checked_add(1) == Some(*restored)
+            {
+                continue;
+            }
             // A checkpoint may drop elements that are no longer needed, values of earlier epochs, and what the node has only
             // computed at its start.
             let is_newer_than = |journal: &Option<Arc<Sequence<AnyData>>>| {

@@ -20,7 +20,7 @@ use orrery_sim::text::in_seconds;
 use orrery_sim::{NodeId, SimTime};
 use unicode_width::UnicodeWidthStr;
 
-use super::entry::{Entry, LOSS, NARRATION, Origin};
+use super::entry::{Entry, Origin, PRINTED};
 use crate::support::wrap::{clipped, hanging, padded};
 use lanes::{Lanes, MIN_PITCH};
 use text::{Line, TextColumns};
@@ -173,12 +173,11 @@ impl Table<'_> {
     }
 }
 
-/// The lines below a row, each after its sign. The scenario's sentences and what a crash has taken are never cut.
+/// The lines below a row, each after its sign. Only what a node has printed is cut.
 fn lines_below(entry: &Entry, room: usize) -> Vec<String> {
     let mut lines = vec![];
     for (sign, text) in &entry.below {
-        let max_width =
-            if matches!(*sign, NARRATION | LOSS) { usize::MAX } else { MAX_PRINTED_WIDTH };
+        let max_width = if *sign == PRINTED { MAX_PRINTED_WIDTH } else { usize::MAX };
         lines.extend(hanging(&format!("  {sign} "), &clipped(text, max_width), room));
     }
     lines

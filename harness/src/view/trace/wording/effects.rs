@@ -40,7 +40,10 @@ impl Writer<'_> {
         }
         let mut losses = later_rows.iter().flat_map(|later| &later.losses);
         let is_lost = losses.any(|(writer, _)| *writer == event.number);
-        let is_optional = has_figure && !is_news && !is_lost;
+        let is_read = later_rows.iter().any(|restart| restart.checkpoint == Some(event.number));
+        let is_plain = event.durability == Durability::Sync && !is_read;
+        let is_detail = has_figure || self.is_brief(event) && is_plain;
+        let is_optional = is_detail && !is_news && !is_lost;
 
         // The records of a traced program are calls such as `fsync`, so they say themselves what is durable.
         if self.kind.is_traced {
@@ -50,7 +53,6 @@ impl Writer<'_> {
             }
             return;
         }
-        let is_read = later_rows.iter().any(|restart| restart.checkpoint == Some(event.number));
         let width = if is_read { MAX_READ_CHECKPOINT_WIDTH } else { MAX_WIDTH / 2 };
         parts.push(Part::new(&self.describe_writes(event, width)).optional_if(is_optional));
         if let Some(remark) = remark_on(event.durability) {
@@ -131,7 +133,9 @@ impl Writer<'_> {
         } else if is_restart || is_repeated_message {
             for timer in &event.timers {
                 let name = if is_unnamed(timer) { "" } else { timer };
-                parts.push(Part::new(format!("sets timer {name}").trim_end()));
+                let is_detail = self.is_brief(event) && !event.is_routine();
+                let text = format!("sets timer {name}");
+                parts.push(Part::new(text.trim_end()).optional_if(is_detail));
             }
         }
     }

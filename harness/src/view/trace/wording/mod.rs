@@ -61,7 +61,7 @@ pub(super) struct Writer<'a> {
 
 impl Writer<'_> {
     /// The rows of the trace.
-    pub(super) fn entries(&self, scenes: &[Scene<'_>]) -> Vec<Entry> {
+    pub(super) fn entries(&self, scenes: &[&Scene<'_>]) -> Vec<Entry> {
         let rounds = rounds::of(self, scenes);
         let mut entries: Vec<_> = rounds.iter().map(|round| self.entry(round, &rounds)).collect();
         // A row that another one refers to must keep its number, so it is not merged into the row of its request.
@@ -87,7 +87,13 @@ impl Writer<'_> {
         let has_service = self.selection.stall.as_ref().is_some_and(|stall| stall.has_service);
         let then = if has_service { "Then some requests succeed. Otherwise," } else { "Then" };
         let is_last = index + 1 == entries.len();
-        let rest = if is_last { "nothing more happens." } else { "only events like these happen:" };
+        let repeats = self.selection.stall.as_ref().is_some_and(|stall| !stall.round.is_empty());
+        let rest = match (is_last, self.selection.is_abridged && repeats) {
+            (true, false) => "nothing more happens.",
+            (false, false) => "only events like these happen:",
+            (true, true) => "the run only repeats itself.",
+            (false, true) => "the run repeats itself, with events like these:",
+        };
         entries[index].request = None;
         entries[index].then = Some(format!("{then} {rest}"));
     }
@@ -109,6 +115,11 @@ impl Writer<'_> {
 
     pub(super) fn is_cited(&self, event: &Event) -> bool {
         self.cited.contains(&event.number)
+    }
+
+    /// Whether the row of this event leaves out details. In an abridged trace, only faults and cited events keep all of theirs.
+    fn is_brief(&self, event: &Event) -> bool {
+        self.selection.is_abridged && !self.is_cited(event) && !event.is_fault()
     }
 
     /// What an oracle doubts about this event.
@@ -141,6 +152,9 @@ impl Writer<'_> {
             entry.input = input::of_folded_timers(&round.timers());
         } else {
             self.reword_input(&mut entry.input, first, rounds);
+        }
+        if self.is_brief(first) {
+            entry.input = clipped(&entry.input, 2 * MAX_WIDTH);
         }
 
         for turn in &round.turns {

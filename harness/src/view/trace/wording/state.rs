@@ -19,6 +19,8 @@ use crate::view::trace::scenes::Scene;
 
 /// An epoch this large mostly encodes a ballot, as 2001 does for round 2 of n1. A note or a field names that better.
 const MIN_ENCODED_EPOCH: u64 = 1_000;
+/// A row of an abridged trace has at most this many fields.
+const MAX_BRIEF_FIELDS: usize = 5;
 
 impl Writer<'_> {
     /// Adds the notes, and the cells and fields that differ between the start of a row and its end. What the row undoes is not told.
@@ -67,18 +69,29 @@ impl Writer<'_> {
         // What a restart has forgotten is in the old values.
         let old_value = if event.is_fault() { OldValue::Always } else { OldValue::IfNeeded };
         let mut previous = None;
-        for change in changes.iter().take(MAX_PARTS) {
+        let is_brief = self.is_brief(event);
+        let is_count = |change: &Change| is_brief && self.relevance.is_routine_count(change);
+        let mut changes = changes.to_vec();
+        changes.sort_by_key(|change| is_count(change));
+        let max_fields = if is_brief { MAX_BRIEF_FIELDS } else { MAX_PARTS };
+        for change in changes.iter().take(max_fields) {
             if let Some(text) = previous.and_then(|previous| change.describe_as_move(previous)) {
+                parts.push(Part::new(&text));
+            } else if let Some(text) =
+                change.describe_as_removal(self.notation).filter(|_| is_brief)
+            {
                 parts.push(Part::new(&text));
             } else {
                 let text = change.describe(self.notation, input, old_value);
                 let with_old = one_line(&change.describe(self.notation, input, OldValue::Always));
-                parts.push(Part { with_old: Some(with_old), ..Part::new(&text) });
+                let part = Part::new(&text).optional_if(is_count(change) && !parts.is_empty());
+                parts.push(Part { with_old: Some(with_old), ..part });
             }
             previous = Some(*change);
         }
-        if changes.len() > MAX_PARTS {
-            parts.push(Part::new(&format!("and {} more", changes.len() - MAX_PARTS)));
+        let further = changes.iter().skip(max_fields).filter(|change| !is_count(change)).count();
+        if further > 0 {
+            parts.push(Part::new(&format!("and {further} more")));
         }
     }
 
