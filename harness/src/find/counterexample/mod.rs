@@ -28,6 +28,9 @@ pub use print::{Page, Style};
 use times::Times;
 pub(crate) use verdict::unmarked_verdict;
 
+/// What the heading of an episode says.
+const ABOUT_OTHER_MESSAGES: &str = "Other messages are lost or late.";
+
 /// A failing run with its story. `Display` prints it for a pipe or a file.
 #[derive(Clone, Debug)]
 pub struct Counterexample {
@@ -39,7 +42,7 @@ pub struct Counterexample {
     groups: Groups,
     /// The parameters that differ from the defaults.
     pub(crate) parameters: Vec<String>,
-    /// What the reader must know to read the story.
+    /// What the reader must know to read the whole story.
     legend: Option<String>,
     /// Whether its heading has the numbers of nodes and events.
     pub(crate) tells_size: bool,
@@ -216,7 +219,7 @@ fn plain_facts(report: &Report) -> Vec<Fact> {
 fn legend(definition: &dyn Definition, case: &Case, report: &Report) -> Option<String> {
     let mut sentences = vec![];
     if case.is_episode() {
-        sentences.push("Other messages are lost or late.");
+        sentences.push(ABOUT_OTHER_MESSAGES);
     }
     // The author of a scenario has written this name, but the author of a test has not.
     if definition.is_property_test()

@@ -6,7 +6,7 @@ use orrery_sim::text::plural;
 use unicode_width::UnicodeWidthStr;
 
 use super::verdict::{self, Marks, unmarked_verdict};
-use super::{Counterexample, bands};
+use super::{ABOUT_OTHER_MESSAGES, Counterexample, bands};
 use crate::explore;
 use crate::run::verdict::fact::Fact;
 use crate::run::verdict::report::Failure;
@@ -154,7 +154,14 @@ impl Counterexample {
         if self.tells_size {
             sentences.push(format!("{nodes}; {shown} of {} events.", self.story.events));
         }
-        sentences.extend(self.legend.iter().chain(&self.story.left_out).cloned());
+        sentences.extend(self.legend.iter().map(|legend| {
+            if self.story.is_abridged {
+                legend.replace(ABOUT_OTHER_MESSAGES, "Other messages are lost, late or left out.")
+            } else {
+                legend.clone()
+            }
+        }));
+        sentences.extend(self.story.left_out.clone());
         if !self.parameters.is_empty() {
             sentences.push(format!("With {}.", self.parameters.join(", ")));
         }

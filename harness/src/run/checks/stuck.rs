@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use orrery_sim::client::{HistoryEntry, HistoryKind};
 use orrery_sim::predicate::Culprit;
 use orrery_sim::text::{and_more, beginning};
-use orrery_sim::{Duration, EventTime, Labelled, Node, NodeId, SimTime, Value, World};
+use orrery_sim::{Duration, EventTime, Labelled, Node, NodeId, Value, World};
 
 use crate::run::notation::readable::readable;
 use crate::run::notation::words::Words;
@@ -113,17 +113,16 @@ fn usual_wait<N: Node>(world: &World<N>) -> Option<Duration> {
 
 /// The clients whose last operation is still open, the longest wait first.
 ///
-/// While a service works, some request is nearly always under way. If others have just succeeded after 2 s, one that is 0.4 s old
-/// is no sign of anything.
+/// While a service works, some request is nearly always under way. If operations take 2 s and a client's previous one has succeeded, then
+/// its request that is 0.4 s old is no sign of anything.
 fn waiting_clients<N: Node>(world: &World<N>) -> Vec<String> {
-    let is_ok = |entry: &&HistoryEntry<_>| matches!(entry.what, HistoryKind::Ok(_));
-    let last_success = world.history().iter().rev().find(is_ok).map(|entry| entry.time);
-    let is_young = |invoked: SimTime| {
-        let (Some(usual), Some(last_success)) = (usual_wait(world), last_success) else {
-            return false;
-        };
-        let limit = usual.saturating_add(usual);
-        world.now().since(invoked) < limit && world.now().since(last_success) < limit
+    let usual = usual_wait(world).unwrap_or(Duration::ZERO);
+    let is_young = |entry: &HistoryEntry<N::Protocol>| {
+        let mut own =
+            world.history().iter().filter(|it| it.operation.client == entry.operation.client);
+        let has_just_succeeded =
+            own.nth_back(1).is_some_and(|it| matches!(it.what, HistoryKind::Ok(_)));
+        has_just_succeeded && world.now().since(entry.time) <= usual.saturating_add(usual)
     };
     let mut seen = BTreeSet::new();
     let mut lines = Vec::new();
@@ -131,7 +130,7 @@ fn waiting_clients<N: Node>(world: &World<N>) -> Vec<String> {
         let client = entry.operation.client;
         if seen.insert(client)
             && let HistoryKind::Invoke(operation) = &entry.what
-            && !is_young(entry.time)
+            && !is_young(entry)
         {
             let asked = Words::new(world, true).of(Labelled::Operation(operation));
             let when = EventTime::new(entry.event, entry.time);

@@ -1,6 +1,6 @@
 //! Abridges a trace that would not fit on two screens.
 //!
-//! The *essential* events stay in any case: those that the failure cites, the faults, and the deliveries that an adversary has chosen.
+//! The *essential* events stay in any case: those that the failure cites, the faults, and the ends of periodic timers.
 //! The others are ranked by their [cost](super::nearest), and the trace gets as many of them as fit. So what goes first is what repeats,
 //! what changes nothing, and what is far from the failure:
 //!
@@ -32,6 +32,9 @@ const MIN_RANKED: usize = 8;
 const MAX_COST: u32 = 10;
 /// The cost of the request of a cited operation, and of an event that stores or forgets an operation whose response is lost.
 const OPERATION_COST: u32 = 0;
+/// The highest costs of a delivery that an adversary has chosen, and of an event that a crash has interrupted.
+const MAX_COST_OF_MOVE: u32 = 4;
+const MAX_COST_NEXT_TO_FAULT: u32 = 1;
 /// What an event costs more if it only copies what another node has done.
 const COPY_PENALTY: u32 = 3;
 /// The distance of an event that no path from the failure reaches.
@@ -75,6 +78,14 @@ impl<'a> Ranking<'a> {
             {
                 *cost = OPERATION_COST.min(*cost);
             }
+            // A shrunk episode has no delivery that its failure does not need.
+            let is_delivery = matches!(event.input, Input::Message { .. } | Input::Request { .. });
+            if is_delivery && selection.is_move(event) {
+                *cost = MAX_COST_OF_MOVE.min(*cost);
+            }
+            if is_next_to_fault(trace, event) {
+                *cost = MAX_COST_NEXT_TO_FAULT.min(*cost);
+            }
             if is_copy(trace, event, &whole) {
                 *cost += COPY_PENALTY;
             }
@@ -117,16 +128,26 @@ impl<'a> Ranking<'a> {
 }
 
 fn is_essential(selection: &Selection<'_>, event: &Event) -> bool {
-    // The heading of an episode says that all other messages are lost or late.
-    let is_chosen_delivery = selection.is_move(event)
-        && matches!(event.input, Input::Message { .. } | Input::Request { .. });
     selection.slice.evidence.contains(&event.number)
         || event.is_fault()
         || event.is_narrated && selection.kind.is_narrated
         || !event.rare_paths.is_empty() && selection.series.is_last(event)
-        || is_chosen_delivery
         || selection.end_of_moves == Some(event.number)
         || selection.is_lapsed_timer(event)
+}
+
+/// Whether `event` is the last change of a node before it crashes, or handles a message of a node that has crashed since.
+fn is_next_to_fault(trace: &Trace, event: &Event) -> bool {
+    let is_crash_of = |node, other: &Event| other.node == node && other.is_crash();
+    let mut later = trace.after(event.number).iter().filter(|other| other.node == event.node);
+    let next_effect = later.find(|other| other.has_effect() || other.is_crash());
+    let precedes_crash = next_effect.is_some_and(|other| is_crash_of(event.node, other));
+    let outlives_sender = event.peer().is_some()
+        && event.sender.is_some_and(|sender| {
+            let mut meanwhile = trace.before(event.number).iter().skip(sender as usize);
+            meanwhile.any(|other| is_crash_of(event.peer(), other))
+        });
+    event.has_effect() && (precedes_crash || outlives_sender)
 }
 
 /// The names of the operations whose responses are lost, such as `c1.3`. A shrunk run has such a fault only if the retry matters.

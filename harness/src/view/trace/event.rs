@@ -104,7 +104,9 @@ pub(super) struct Event {
     pub sent: Vec<Sent>,
     /// How many of its datagrams a link lost. No crash or partition explains these, and the kernel does not repeat them.
     pub lost_datagrams: usize,
+    /// The kinds of the timers that it has set, and of those that it has cancelled.
     pub timers: Vec<&'static str>,
+    pub cancelled_timers: Vec<&'static str>,
     /// The operations that it has ended.
     pub answers: Vec<OperationId>,
     /// Those of them that have succeeded.

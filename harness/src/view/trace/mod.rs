@@ -119,6 +119,8 @@ pub(crate) struct Excerpt {
     pub events: u64,
     /// A sentence about the faults and changes that have no row.
     pub left_out: Option<String>,
+    /// Whether events and fields have given way so that it fits on two screens.
+    pub is_abridged: bool,
     /// The nodes at the failure. A [`Figure`] could not leave its thread.
     nodes: Vec<NodeFigure>,
     /// The headings of the columns of the nodes that the violation names.
@@ -135,6 +137,7 @@ impl Excerpt {
             entries,
             events,
             left_out: None,
+            is_abridged: false,
             nodes: figure.nodes.into_iter().map(Rc::unwrap_or_clone).collect(),
             named_columns: vec![],
             stuck_state: StuckState::default(),
@@ -274,6 +277,7 @@ impl Narrator<'_> {
             story.origins.extend(cited.origin().map(|origin| (cited.number, origin)));
         }
         story.left_out = selection.left_out();
+        story.is_abridged = selection.is_abridged;
         let stuck_state_writer = StuckStateWriter {
             world,
             notation: *notation,

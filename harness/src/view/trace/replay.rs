@@ -252,6 +252,9 @@ impl Trace {
                 Outcome::TimerSet { timer, .. } => {
                     self.event_mut(number).timers.push(AnyProtocol::kind(timer).name);
                 }
+                Outcome::Done(Effect::CancelTimer { timer }) => {
+                    self.event_mut(number).cancelled_timers.push(AnyProtocol::kind(timer).name);
+                }
                 Outcome::Withheld { .. } => _ = take_origin(),
                 Outcome::Completed { operation, ending, .. } => {
                     let origin = take_origin();

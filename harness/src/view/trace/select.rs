@@ -199,7 +199,12 @@ impl<'a> Selection<'a> {
 
     /// Whether the event is the end of a periodic timer in a stalled run.
     pub(super) fn is_lapsed_timer(&self, event: &Event) -> bool {
-        self.stall.as_ref().is_some_and(|stall| stall.lapsed_timers.contains(&event.number))
+        self.lapsed_timer(event).is_some()
+    }
+
+    /// The kind of the periodic timer that ends in this event of a stalled run.
+    pub(super) fn lapsed_timer(&self, event: &Event) -> Option<&'static str> {
+        self.stall.as_ref()?.lapsed_timers.get(&event.number).copied()
     }
 
     pub(super) fn is_move(&self, event: &Event) -> bool {

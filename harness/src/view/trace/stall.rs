@@ -34,8 +34,8 @@ pub(super) struct Stall {
     pub round: Vec<u64>,
     /// The requests after the faults that succeed, with their messages.
     pub served: BTreeSet<u64>,
-    /// The events in which a periodic timer fires for the last time.
-    pub lapsed_timers: BTreeSet<u64>,
+    /// The events in which a periodic timer ends, each with the kind of that timer.
+    pub lapsed_timers: BTreeMap<u64, &'static str>,
     /// Whether requests that succeed are left out after `stuck_after`.
     pub has_service: bool,
 }
@@ -101,12 +101,12 @@ fn last_of_passing_patterns(calm: &[&Event], middle: u64, has_workload: bool) ->
     last_of_pattern.into_values().filter(|last| *last <= middle).max().unwrap_or(0)
 }
 
-/// The events in which a periodic timer ends: it fires, and its node never sets it again.
+/// The events in which a periodic timer ends: it fires or is cancelled, and its node never sets it again.
 ///
 /// A timer counts as periodic if some node sets it when it fires. It also counts if nodes set it only at their start, because the
 /// mistake may be that it never sets itself. But a timer `Work` that is set at the start and at each message `Proceed` is not periodic:
 /// if it ends, then a message is missing, and the timer's handler is innocent.
-fn lapsed_timers(trace: &Trace) -> BTreeSet<u64> {
+fn lapsed_timers(trace: &Trace) -> BTreeMap<u64, &'static str> {
     let mut periodic_kinds = BTreeSet::new();
     let mut set_at_start = BTreeSet::new();
     let mut set_by_other_input = BTreeSet::new();
@@ -114,6 +114,10 @@ fn lapsed_timers(trace: &Trace) -> BTreeSet<u64> {
     for event in &trace.events {
         if event.input == Input::Timer && event.is_handled {
             lapsed.insert((event.node, event.kind), event.number);
+        }
+        for kind in &event.cancelled_timers {
+            // Cancelling a timer that has ended changes nothing.
+            lapsed.entry((event.node, *kind)).or_insert(event.number);
         }
         for kind in &event.timers {
             lapsed.remove(&(event.node, *kind));
@@ -128,7 +132,7 @@ fn lapsed_timers(trace: &Trace) -> BTreeSet<u64> {
     }
     periodic_kinds.extend(set_at_start.difference(&set_by_other_input));
     lapsed.retain(|(_, kind), _| periodic_kinds.contains(kind));
-    lapsed.into_values().collect()
+    lapsed.into_iter().map(|((_, kind), event)| (event, kind)).collect()
 }
 
 /// The requests that begin after the event `start` and get a result, with their messages and syncs.

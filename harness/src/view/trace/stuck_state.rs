@@ -36,7 +36,9 @@ const MAX_VALUE_COLUMN: usize = 40;
 /// In an abridged trace, the most columns of a value, of one that shares its line, and of such a line.
 const MAX_BRIEF_VALUE: usize = 120;
 const MAX_SHARING_VALUE: usize = 32;
-const MAX_SHARED_LINE: usize = 70;
+const MAX_SHARED_LINE: usize = 60;
+/// The most columns of the values that stand before one list of rows.
+const MAX_JOINED_VALUES: usize = 48;
 /// The spaces between two columns.
 const GAP: usize = 2;
 
@@ -201,6 +203,7 @@ impl StuckStateWriter<'_> {
             let width = if line.rows.is_empty() { MAX_SHARED_LINE } else { MAX_BRIEF_VALUE };
             line.value = clipped(&line.value, width);
         }
+        let mut lines = with_shared_histories(lines);
         lines.extend(self.shared_line("(settled)", &unexplained));
         lines.extend(self.shared_line("(changing)", &changing));
         lines
@@ -290,6 +293,23 @@ impl StuckStateWriter<'_> {
         }
         history.join(" ")
     }
+}
+
+/// Joins the short lines that name the same rows: `meta.epoch  1, meta.boot=1  #18`.
+fn with_shared_histories(lines: Vec<Line>) -> Vec<Line> {
+    let mut joined: Vec<Line> = vec![];
+    for line in lines {
+        let addition = format!(", {}={}", line.path, line.value);
+        let has_room = |other: &&mut Line| {
+            let is_alike = !line.rows.is_empty() && other.history == line.history;
+            is_alike && other.value.width() + addition.width() <= MAX_JOINED_VALUES
+        };
+        match joined.iter_mut().find(has_room) {
+            Some(other) => other.value.push_str(&addition),
+            None => joined.push(line),
+        }
+    }
+    joined
 }
 
 /// The `parts` in groups: one field, or the entries of one map.

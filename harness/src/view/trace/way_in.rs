@@ -83,7 +83,7 @@ impl<'a> WayIn<'a> {
         let most_telling_first = [
             self.histories_of_stuck_values(),
             self.last_writers(),
-            self.stall.lapsed_timers.iter().copied().collect(),
+            self.stall.lapsed_timers.keys().copied().collect(),
             self.rare_events(candidates),
             self.entries_of_ignored_messages(),
             self.histories(),

@@ -126,8 +126,14 @@ impl Writer<'_> {
     pub(super) fn add_timers(&self, parts: &mut Parts, event: &Event) {
         let is_restart = event.is_action(ActionKind::Restart) && event.is_handled;
         let is_repeated_message = self.selection.is_after_stuck(event) && event.peer().is_some();
-        if self.selection.is_lapsed_timer(event) {
-            parts.push(Part::new("does not set the timer again"));
+        if let Some(timer) = self.selection.lapsed_timer(event) {
+            if event.input == Input::Timer && event.kind == timer {
+                parts.push(Part::new("does not set the timer again"));
+            } else {
+                let name =
+                    if is_unnamed(timer) { "its timer".into() } else { format!("timer {timer}") };
+                parts.push(Part::new(&format!("cancels {name} for good")));
+            }
         } else if is_restart && event.timers.is_empty() {
             parts.push(Part::new("sets no timer"));
         } else if is_restart || is_repeated_message {

@@ -18,7 +18,7 @@ mod state;
 use std::collections::BTreeSet;
 
 use orrery_sim::erased::AnyProtocol;
-use orrery_sim::text::joined;
+use orrery_sim::text::{joined, plural};
 use orrery_sim::{Labelled, NodeId};
 
 use super::entry::{Entry, Origin, Part};
@@ -41,6 +41,8 @@ use lists::Parts;
 const MAX_WIDTH: usize = 56;
 /// A row has at most this many parts of one sort.
 const MAX_PARTS: usize = 8;
+/// A row of an abridged trace has at most this many answers.
+const MAX_BRIEF_ANSWERS: usize = 2;
 
 /// The events of one node in one row.
 type Turn<'a> = [&'a Scene<'a>];
@@ -202,8 +204,13 @@ impl Writer<'_> {
             if !(self.kind.is_traced && event.has_checkpoint()) {
                 self.add_writes(&mut parts, event, has_figure);
             }
-            for answer in answers(row).iter().take(MAX_PARTS) {
+            let answers = answers(row);
+            let max_answers = if self.is_brief(event) { MAX_BRIEF_ANSWERS } else { MAX_PARTS };
+            for answer in answers.iter().take(max_answers) {
                 parts.push(Part::new(&clipped(answer, 2 * MAX_WIDTH)));
+            }
+            if answers.len() > max_answers {
+                parts.push(Part::new(&plural(answers.len() - max_answers, "more answer")));
             }
             self.add_sends(&mut parts, event, has_figure);
             if self.kind.is_stall && !self.kind.has_kernel {
