@@ -49,7 +49,8 @@ fn the_page_tells_the_story_as_it_is() {
     let page = std::fs::read_to_string(&path).unwrap();
     let (before, rest) = page.split_once(MARK).unwrap();
     let (_, after) = rest.split_once("```\n").unwrap();
-    let failing = shop(Some(Mistake::KeyPerAttempt)).find(0..100).unwrap().unwrap();
+    // Some runs shrink to a long queue of late messages, which would not suit a manual.
+    let failing = shop(Some(Mistake::KeyPerAttempt)).find(3..100).unwrap().unwrap();
     let story = failing.story.join("\n");
     let current = format!("{before}{MARK}{}\n\n{story}\n```\n{after}", failing.summary());
     #[expect(clippy::disallowed_methods, reason = "a switch of the test, no input of a run")]

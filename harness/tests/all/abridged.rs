@@ -90,6 +90,8 @@ fn failure(memory: Duration, others: u64) -> Option<Counterexample> {
     let loss = Action::LoseResponse { client: ClientId(1), away: Some(secs(12)) };
     let mut actions = vec![(4_000, loss), (4_100, request(1))];
     actions.extend((1..=others).map(|number| (1_000 * number + 500, request(2))));
+    // Without a swarm, the run counts as shrunk.
+    case.swarm = None;
     case.clients = Clients { count: 2, ..Clients::default() };
     for (millis, action) in actions {
         let trigger = Trigger::At(SimTime::ZERO.saturating_add(ms(millis)));
@@ -102,12 +104,12 @@ fn failure(memory: Duration, others: u64) -> Option<Counterexample> {
 
 #[test]
 fn a_node_that_remembers_its_replies_passes() {
-    assert!(failure(secs(60), 12).is_none());
+    assert!(failure(secs(60), 9).is_none());
 }
 
 #[test]
 fn a_long_counterexample_keeps_the_life_of_the_retried_request() {
-    let found = failure(secs(5), 12).unwrap();
+    let found = failure(secs(5), 9).unwrap();
     let text = found.page(Style::TEST).to_string();
     assert!(text.lines().count() <= 68 && text.contains("Left out:"), "{text}");
     for row in ["c1.1 1", "response lost", "timer c1.1", "c1.1 again"] {

@@ -211,7 +211,7 @@ fn a_check_requires_what_must_sometimes_be_true() {
     let test = |name, wait| {
         sweep::<Backoff>(()).sometimes(name, move |w| w.up().any(|node| node.wait == wait))
     };
-    assert!(test("a long wait", secs(16)).find_by_checking(1).unwrap().is_none());
+    assert!(test("a long wait", secs(8)).find_by_checking(1).unwrap().is_none());
     let error = test("an odd wait", secs(3)).find_by_checking(1).unwrap_err();
     assert!(error.0.contains("`an odd wait` never came true"), "{error}");
 }

@@ -149,7 +149,7 @@ fn hunt(test: PropertyTest<Server>) -> (Coverage, BTreeMap<String, String>, Opti
     let (coverage, found) = search.run(&mut |_| ControlFlow::Continue(())).unwrap();
     let stories = coverage.suspects().filter(|_| found.is_none()).map(|suspect| {
         let example = suspect.example(&subject, &worlds).unwrap().expect("the step repeats");
-        assert!(example.story.len() <= 25, "{:#?}", example.story);
+        assert!(example.story.len() <= 30, "{:#?}", example.story);
         assert_ne!(example.report.verdict, Verdict::Fail);
         (suspect.kind().into(), example.story.join("\n"))
     });

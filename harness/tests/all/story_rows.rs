@@ -126,8 +126,8 @@ fn a_round_has_one_row_without_what_it_undoes_or_has_shown() {
 }
 
 #[test]
-fn a_run_of_several_screens_is_whole_and_a_longer_one_says_what_it_leaves_out() {
-    let page = fails_at_request(14).page(Style::screen(80, 24)).to_string();
+fn a_run_of_several_screens_can_be_whole_and_a_longer_one_says_what_it_leaves_out() {
+    let page = fails_at_request(14).unabridged().page(Style::screen(80, 24)).to_string();
     for key in 1..=14 {
         assert!(page.contains(&format!("Store key={key} ")), "{key}\n{page}");
     }

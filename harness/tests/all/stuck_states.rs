@@ -195,11 +195,19 @@ const TASKS: u64 = 30;
 
 /// The failure of a run with a task every 100 ms. The server is down when task 15 asks for the lock, and the user restarts after that.
 fn failure(mistake: Option<Mistake>, restarts_user: bool) -> Option<Counterexample> {
+    failure_with(TASKS, mistake, restarts_user)
+}
+
+fn failure_with(
+    tasks: u64,
+    mistake: Option<Mistake>,
+    restarts_user: bool,
+) -> Option<Counterexample> {
     let mut actions = vec![(1540, crash(2)), (1600, restart(2))];
     if restarts_user {
         actions.extend([(1610, crash(1)), (1620, restart(1))]);
     }
-    for task in 1..=TASKS {
+    for task in 1..=tasks {
         let to = Some(Target::Node(NodeId(1)));
         let request = Action::Request { client: ClientId(1), to, operation: Json::from(task) };
         actions.push((100 * task + 50, request));
@@ -233,12 +241,12 @@ fn the_stuck_entry_names_the_row_that_last_changed_it() {
 }
 
 #[test]
-fn a_long_way_in_is_abridged_and_keeps_its_cause() {
-    for (mistake, restarts_user, cause) in [
-        (Mistake::RestartSetsNoTimer, true, "sets no timer"),
-        (Mistake::RestartedServerIgnoresRelease, false, "changes nothing"),
+fn a_large_stuck_state_is_abridged_and_keeps_its_cause() {
+    for (mistake, cause) in [
+        (Mistake::IdleUserStopsTimer, "does not set the timer again"),
+        (Mistake::RestartedServerIgnoresRelease, "changes nothing"),
     ] {
-        let found = failure(Some(mistake), restarts_user).unwrap();
+        let found = failure_with(180, Some(mistake), false).unwrap();
         let text = found.page(Style::TEST).to_string();
         let whole = found.unabridged().page(Style::TEST).to_string();
         assert!(text.lines().count() <= 68 && text.contains(cause), "{text}");

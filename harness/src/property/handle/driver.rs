@@ -27,6 +27,18 @@ impl Driver {
         Ok(driver)
     }
 
+    /// Starts the nodes anew, with clients that wait this long. Returns false, and does nothing, if the test has acted already.
+    pub(super) fn restart_with_patience(&mut self, patience: Duration) -> Result<bool, CaseError> {
+        if !self.actions.is_empty() || self.now > SimTime::ZERO {
+            return Ok(false);
+        }
+        let mut start = self.start.clone();
+        start.clients.patience = patience;
+        start.clients.timeout = patience;
+        *self = Self::new(self.runner.definition(), start)?;
+        Ok(true)
+    }
+
     pub(super) const fn now(&self) -> SimTime {
         self.now
     }

@@ -7,6 +7,7 @@ use orrery_sim::{Duration, NodeId};
 use super::{NodeSelector, TestRun, or_panic};
 use crate::property::strategies::Step;
 use crate::run::protocol::definition::{OperationOf, Testable};
+use crate::run::runner::adaptation::sufficient_patience;
 
 impl<N: Testable> TestRun<N> {
     /// Cuts the links between two sets of nodes, in both directions: `run.partition(1, [2, 3])`. Other nodes reach both sides.
@@ -119,6 +120,12 @@ impl<N: Testable> TestRun<N> {
     /// that to the next method, such as [`try_check`](Self::try_check).
     #[track_caller]
     pub fn apply(&mut self, steps: impl IntoIterator<Item = Step<OperationOf<N>>>) {
+        // A client that gives up after two seconds would never get the response that a timer of a minute gives.
+        if let Some(patience) = sufficient_patience(self.subject.definition(), &self.case)
+            && or_panic(self.driver.restart_with_patience(patience))
+        {
+            self.case.clients.patience = patience;
+        }
         self.is_drawn = true;
         for step in steps {
             if self.driver.runner.has_ended_early() {

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use orrery_sim::Duration;
 use orrery_sim::ledger::Family;
 
 use crate::run::faults::adaptive::scales::{self, Scales};
@@ -56,6 +57,18 @@ pub fn long_timeout(definition: &dyn Definition, case: &Case) -> Option<LongTime
         outage,
         suitable: scales::outage_for(timeout.length),
     })
+}
+
+/// The patience with which a client outwaits the longest timeout of the nodes. `None` if the clients of `case` have that already, or
+/// if their patience is stated.
+pub(crate) fn sufficient_patience(definition: &dyn Definition, case: &Case) -> Option<Duration> {
+    let mut fixed = case.clone();
+    let stated = fixed.take_adaptation().filter(|stated| !stated.timeouts)?;
+    let pilot = pilot_at_own_scale(definition, &fixed, stated)?;
+    let longest = pilot.timeouts().last()?.length;
+    // Nodes with a daily timer would send millions of heartbeats meanwhile. The calm of a pilot has a few thousand events.
+    let patience = (longest * 2).min(pilot.calm * 4);
+    (patience > case.clients.patience).then_some(patience)
 }
 
 /// A pilot run that is long enough for the timeouts that it sees.

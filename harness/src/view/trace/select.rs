@@ -391,10 +391,13 @@ fn end_of_moves(trace: &Trace) -> Option<u64> {
     trace.events.iter().find(is_end).map(|event| event.number)
 }
 
-/// The events without which the row of `event` cannot be understood: the request of a sync, the checkpoint of a restart, and the
-/// origin of a late or duplicated input.
+/// The events without which the row of `event` cannot be understood: the request of a sync, the response that is lost, the checkpoint
+/// of a restart, and the origin of a late or duplicated input.
 pub(super) fn references(trace: &Trace, event: &Event) -> Vec<u64> {
     let mut events = Vec::from_iter(trace.request_of_sync(event));
+    if event.is_action(ActionKind::LoseResponse) {
+        events.extend(trace.before(event.number).last().map(|response| response.number));
+    }
     // The checkpoint with which a node first starts is its initial state.
     events.extend(event.checkpoint.filter(|writer| trace.event(*writer).input != Input::Start));
     if event.has_effect() {

@@ -203,19 +203,21 @@ fn proptest_shrinks_a_stale_read_to_few_steps() {
 #[test]
 #[cfg_attr(not(feature = "thorough"), ignore = "slow")]
 fn steps_outlast_a_timer_of_45_seconds_unless_their_waits_are_stated() {
-    let finds_stale_read = |steps| {
+    let finds_stale_read = |test: PropertyTest<Server>, steps| {
         let config = proptest::test_runner::Config::with_cases(1_000);
         let config = proptest::test_runner::Config { failure_persistence: None, ..config };
         let rng = TestRng::deterministic_rng(RngAlgorithm::ChaCha);
         let result = TestRunner::new_with_rng(config, rng).run(&steps, |steps| {
-            let mut run = test(Config { fallback: Some(secs(45)) }).start(1);
+            let mut run = test.clone().start(1);
             run.apply(steps);
             run.try_check().map(drop)
         });
         result.is_err()
     };
-    assert!(finds_stale_read(strategies::steps(3, operations())));
-    assert!(!finds_stale_read(strategies::steps(3, operations()).longest_advance(ms(100))));
+    let slow = || test(Config { fallback: Some(secs(45)) });
+    let steps = || strategies::steps(3, operations());
+    assert!(finds_stale_read(slow(), steps()));
+    assert!(!finds_stale_read(slow().patience(secs(1)), steps().longest_advance(ms(100))));
 }
 
 #[test]

@@ -42,7 +42,9 @@ impl Writer<'_> {
             texts.iter().map(|text| Part::new(&format!("[{text}]"))).collect();
         // The events of traced programs all look alike, so their number would say nothing.
         let repetitions = self.selection.repetitions(event);
-        if repetitions > 1 && !self.kind.is_traced {
+        // A sync in the row of its request has no count of its own.
+        let has_own_row = self.trace.request_of_sync(event).is_none();
+        if repetitions > 1 && !self.kind.is_traced && has_own_row {
             remarks.push(Part::new(&format!("[{repetitions} more like it]")).optional_if(true));
         }
         remarks
