@@ -108,7 +108,7 @@ fn a_lost_response_is_drawn_shrunk_and_shown() {
     for memory in [Memory::Absent, Memory::Small] {
         let failing = test(memory).find(0..20).unwrap().expect("a retry gets a second ticket");
         let faults = failing.case.plan.items.iter().filter_map(|item| item.action.family());
-        assert_eq!(Vec::from_iter(faults), [Family::LostResponse], "{failing}");
+        assert_eq!(faults.collect::<Vec<_>>(), [Family::LostResponse], "{failing}");
         let story = failing.story.join("\n");
         assert!(story.contains("response lost; c") && story.contains("again"), "{story}");
     }

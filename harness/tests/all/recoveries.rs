@@ -107,35 +107,28 @@ fn no_limit_is_advised_for_a_request_that_is_never_repeated() {
 fn the_limit_counts_from_the_end_of_the_last_drawn_fault() {
     use orrery_harness::case::Swarm;
     use orrery_harness::{Case, RunOptions, Runner};
-    use orrery_sim::plan::Trigger;
     use orrery_sim::step::Event;
 
     let (subject, case) = test(Some(20), None).faults(faults::none().and(Crash)).built();
-    let mut exact_runs = 0;
+    let mut gaps = vec![];
     for seed in 0..60 {
         let case = Case { seed, ..case.clone() };
         let mut runner = Runner::new(subject.definition(), &case, &RunOptions::default()).unwrap();
-        // A fault that waits for a moment may come at any time of its window, so the goal counts from the end of that.
-        let items = &runner.case().plan.items;
-        let waits_for_moment = items.iter().any(|item| matches!(item.trigger, Trigger::When(_)));
         let mut last_action = None;
         while runner.step() {
             let step = runner.world().last();
             let Event::Action(action) = &step.event else { continue };
             let item = action.item.map(|index| &runner.case().plan.items[index]);
             if item.is_some_and(|item| item.name.as_deref() == Some(Swarm::QUIET)) {
-                let gap = last_action.map_or(Duration::ZERO, |time| step.time.since(time));
-                assert!(
-                    gap <= ms(1) || waits_for_moment,
-                    "seed {seed}: the goal counts {gap} later"
-                );
-                exact_runs += u32::from(last_action.is_some() && gap <= ms(1));
+                gaps.extend(last_action.map(|time| step.time.since(time)));
             } else if action.word == "restart" && action.changed {
                 last_action = Some(step.time);
             }
         }
     }
-    assert!(exact_runs > 30, "{exact_runs}");
+    // In the other runs, the last fault that was drawn has had no effect.
+    let exact = gaps.iter().filter(|gap| **gap <= ms(1)).count();
+    assert!(2 * exact > gaps.len(), "{gaps:?}");
 }
 
 #[test]

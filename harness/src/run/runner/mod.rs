@@ -91,6 +91,7 @@ impl<C> OptionalCheck<C> {
 }
 
 /// A run in progress, with its checks. Copies continue independently.
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Runner {
     // What runs.
     definition: Arc<dyn Definition>,

@@ -11,6 +11,7 @@ use crate::support::panics;
 
 impl Runner {
     /// Carries out an action as the next event, and checks that event.
+    #[expect(clippy::needless_pass_by_value, reason = "each caller makes the action for this call")]
     pub(crate) fn act(&mut self, action: Action<AnyData>) {
         if self.has_ended {
             return;

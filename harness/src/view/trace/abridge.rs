@@ -76,7 +76,7 @@ impl<'a> Ranking<'a> {
             let is_of_cited_operation = cited.iter().any(|other| other.number == event.number);
             if event.has_effect() && (is_of_cited_operation || !event.scalars.is_disjoint(&retried))
             {
-                *cost = OPERATION_COST.min(*cost);
+                *cost = OPERATION_COST;
             }
             // A shrunk episode has no delivery that its failure does not need.
             let is_delivery = matches!(event.input, Input::Message { .. } | Input::Request { .. });
@@ -105,7 +105,7 @@ impl<'a> Ranking<'a> {
         mut fits: impl FnMut(BTreeSet<u64>) -> bool,
     ) -> BTreeSet<u64> {
         let fewest = MIN_RANKED.min(self.ranked.len());
-        let counts = Vec::from_iter(fewest + 1..=self.ranked.len());
+        let counts: Vec<usize> = (fewest + 1..=self.ranked.len()).collect();
         let further = counts.partition_point(|count| fits(self.first(*count)));
         self.first(fewest + further)
     }

@@ -117,8 +117,8 @@ impl<'a> WayIn<'a> {
             (2, self.histories_of_stuck_values()),
             (2, self.rare_events(candidates)),
             (3, self.entries_of_ignored_messages()),
-            (3, Vec::from_iter(settling.iter().copied())),
-            (4, Vec::from_iter(unanswered.iter().copied())),
+            (3, settling.iter().copied().collect()),
+            (4, unanswered.iter().copied().collect()),
             (4, self.fates_of_last_messages()),
             (5, self.during_faults(candidates)),
         ];

@@ -161,13 +161,12 @@ pub(crate) fn draw_with(
     match (case.liveness, &case.swarm) {
         (Some(liveness), _) => core::heal(&mut drawn, liveness, limits, &randomness)?,
         (None, Some(swarm)) => {
-            let restarts = limits.model.families.contains(&Family::Restart);
-            let quiet = match traffic {
-                Some(traffic) if !has_last_outage && !has_own_items(case) => {
-                    end::skip_idle_time(&mut drawn, swarm.until, traffic.stated)
-                }
-                _ => swarm.until,
+            let may_end_early = !has_last_outage && !has_own_items(case);
+            let quiet = match traffic.filter(|_| may_end_early) {
+                Some(traffic) => end::skip_idle_time(&mut drawn, swarm.until, traffic.stated),
+                None => swarm.until,
             };
+            let restarts = limits.model.families.contains(&Family::Restart);
             end::quieten(&mut drawn.plan, quiet, case.nodes, restarts);
         }
         (None, None) => {}

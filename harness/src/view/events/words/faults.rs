@@ -27,12 +27,7 @@ impl Fault {
             FaultKind::Restart => of_nodes("[restarts|restart]"),
             FaultKind::Pause => of_nodes("[is|are] paused"),
             FaultKind::Resume => of_nodes("[resumes|resume]"),
-            FaultKind::Slow(time) if *time == Law::default() => {
-                of_nodes("[is|are] as fast as before")
-            }
-            FaultKind::Slow(time) => {
-                of_nodes(&format!("[needs|need] {} for each event", distribution(time)))
-            }
+            FaultKind::Slow(time) => of_nodes(&slowness(time)),
             FaultKind::Byzantine(behaviour) => of_nodes(deviation(*behaviour)),
             FaultKind::Install(version) => of_nodes(&format!("[gets|get] the {version} version")),
             FaultKind::Terminate => of_nodes("[gets|get] SIGTERM"),
@@ -80,9 +75,9 @@ impl Fault {
                 format!("The response of {who} to {client} is lost")
             }
             FaultKind::LostResponse(client, Some(away)) => {
+                let away = rough(*away);
                 format!(
-                    "The response of {who} to {client} is lost, and {client} is away for {}",
-                    rough(*away)
+                    "The response of {who} to {client} is lost, and {client} is away for {away}"
                 )
             }
         }
@@ -420,6 +415,14 @@ const fn link_noun(fault: &LinkFault) -> &'static str {
         LinkFault::Delay(_) => "delay",
         LinkFault::Bandwidth(_) => "limit on bandwidth",
     }
+}
+
+/// What nodes do that need this `time` for each event.
+fn slowness(time: &Law) -> String {
+    if *time == Law::default() {
+        return String::from("[is|are] as fast as before");
+    }
+    format!("[needs|need] {} for each event", distribution(time))
 }
 
 #[cfg(test)]
