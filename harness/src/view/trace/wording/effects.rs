@@ -143,6 +143,12 @@ impl Writer<'_> {
                 let text = format!("sets timer {name}");
                 parts.push(Part::new(text.trim_end()).optional_if(is_detail));
             }
+        } else if event.is_routine() {
+            // Without this, a message whose only effect is to stop a timer would seem harmless.
+            for timer in event.cancelled_timers.iter().filter(|it| !event.timers.contains(it)) {
+                let name = if is_unnamed(timer) { "" } else { timer };
+                parts.push(Part::new(format!("cancels timer {name}").trim_end()));
+            }
         }
     }
 }
