@@ -50,7 +50,7 @@ pub mod properties {
 /// The interface through which the debugger, exporters and the catalogue see a run of any protocol: a cursor over its
 /// events, and a view of the world at the cursor.
 pub mod session {
-    pub use crate::view::events::row::{EffectKind, EffectRow, Row, RowKind, SentRow};
+    pub use crate::view::events::row::{EffectKind, EffectRow, NoteRow, Row, RowKind, SentRow};
     pub use crate::view::events::snapshot::{
         FlightView, NodeView, OperationView, SHOWN, WorldView,
     };

@@ -44,14 +44,16 @@ pub mod property {
 
 /// The parts of a [`Report`].
 pub mod report {
-    pub use orrery_harness::report::{Failure, FailureKind, GoalReport, Measured, Report, Verdict};
+    pub use orrery_harness::report::{
+        Failure, FailureKind, FailureTitle, GoalReport, Measured, Report, Verdict,
+    };
 }
 
 /// What a [`Session`] shows of a run.
 pub mod session {
     pub use orrery_harness::session::{
-        EffectKind, EffectRow, FlightView, Header, NodeView, OperationView, Row, RowKind, SentRow,
-        Session, SessionError, WorldView,
+        EffectKind, EffectRow, FlightView, Header, NodeView, NoteRow, OperationView, Row, RowKind,
+        SentRow, Session, SessionError, WorldView,
     };
 }
 

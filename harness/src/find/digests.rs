@@ -112,9 +112,9 @@ fn show(row: Row) -> Shown {
         event: row.number,
         time_ns: row.time.as_nanos(),
         handler: format!("{node} {handler}"),
+        effects: row.effect_lines(),
+        notes: row.note_lines(),
         title: row.title,
         payload: row.payload,
-        effects: row.effects.iter().map(ToString::to_string).collect(),
-        notes: row.notes,
     }
 }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use orrery_harness::definition::{NodeKind, TestSettings};
 use orrery_harness::history::Judgement;
 use orrery_harness::host::Host;
+use orrery_harness::story::Notation;
 use orrery_harness::{Case, Definition};
 use orrery_maelstrom::Test;
 use orrery_sim::borrowed::HistoryRef;
@@ -14,7 +15,7 @@ use orrery_sim::{Monitor, Monitors, NodeId, Panel};
 use serde_json::Value as Json;
 
 use super::host::{Run, connect};
-use super::node::{LinuxNode, Sockets};
+use super::node::{LinuxNode, Sockets, printed_line};
 use super::parameters::Parameters;
 use super::verdict::ProgramsDoNotFail;
 use crate::body::Body;
@@ -57,6 +58,10 @@ impl Definition<LinuxNode> for Machines {
     }
     fn is_measured(&self, _note: &Body) -> bool {
         false
+    }
+
+    fn notation(&self) -> Notation {
+        Notation::RUST.with_printed_lines(|note| printed_line(note.get()))
     }
 
     fn node_kind(&self) -> NodeKind {

@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use orrery_harness::report::verbatim;
-use orrery_harness::session::Row;
 use orrery_kernel::driver::{self, Driver, Rules};
 use orrery_kernel::wire::{Packet, Record, Wake};
 use orrery_kernel::{Effect, Input, Recovered};
@@ -55,6 +54,11 @@ impl Protocol for Sockets {
     type Note = Body;
     type Operation = Body;
     type Output = Reply;
+}
+
+/// The line that a program has printed, if the note stands for one.
+pub(super) fn printed_line(note: &Body) -> Option<String> {
+    if note.kind == PRINT { note.json()["text"].as_str().map(shortened) } else { None }
 }
 
 type Ctx<'a> = Context<'a, Sockets>;
@@ -494,9 +498,7 @@ impl Node for LinuxNode {
         Some(match data {
             Labelled::Message(packet) => text::of_packet(packet),
             Labelled::Record(record) => text::of_record(record),
-            Labelled::Note(note) if note.kind == PRINT => {
-                Row::note_of_line(&shortened(note.json()["text"].as_str()?))
-            }
+            Labelled::Note(note) if note.kind == PRINT => format!("print: {}", printed_line(note)?),
             Labelled::Note(note) if note.kind == STOP => {
                 format!("supervisor: {}", note.json()["text"].as_str()?)
             }

@@ -59,7 +59,7 @@ fn what(row: &Row) -> String {
     let node = row.node.map(|node| node.to_string());
     let is_named = |node: &String| row.title.split(' ').any(|word| word == node);
     let node = node.filter(|node| !is_named(node)).map(|node| node + " ").unwrap_or_default();
-    let names = row.notes.iter().filter_map(|note| note.split(' ').next());
+    let names = row.notes.iter().filter_map(|note| note.text.split(' ').next());
     let mut line = format!("{node}{}", inline(&row.title));
     for name in names {
         line.extend([", `", name, "`"]);

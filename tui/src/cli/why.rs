@@ -140,10 +140,10 @@ fn tell(session: &dyn Session, event: u64, output: &mut Output) -> Result<(), Cl
     let groups = session.groups();
     output.line(format!("  {number:>6} {time} {}", groups.with_names(&title)))?;
     for note in notes {
-        output.line(format!("           {}", groups.with_names(note)))?;
+        output.line(format!("           {}", groups.with_names(&note.text)))?;
     }
     if let Some(rule) = violation {
-        output.line(format!("           {}", output.paint(Tone::Bad, rule)))?;
+        output.line(format!("           {}", output.paint(Tone::Bad, &rule.to_string())))?;
     }
     Ok(())
 }

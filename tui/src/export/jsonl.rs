@@ -79,10 +79,10 @@ pub(super) fn event(row: &Row) -> Json {
     });
     let sent: Vec<Json> = sent.collect();
     put("sent", (!sent.is_empty()).then_some(Json::Array(sent)));
-    put("notes", all(&row.notes));
+    put("notes", all(&row.note_lines()));
     put("role", row.new_role.as_deref().map(Json::from));
     put("narration", all(&row.narration));
-    put("violation", row.violation.as_deref().map(Json::from));
+    put("violation", row.violation.as_ref().map(|title| title.to_string().into()));
     Json::Object(event)
 }
 

@@ -73,7 +73,7 @@ fn event(row: &Row, all: &str, lines: &mut Vec<String>) {
         say(&place, &format!("now {role}"));
     }
     if let Some(rule) = &row.violation {
-        say(all, &orrery_harness::report::statement(rule));
+        say(all, &rule.statement());
     }
     for lost in row.sent.iter().filter(|sent| sent.is_lost) {
         let (from, to, kind) = (lost.message.from, lost.message.to, plain(&lost.kind, 60));

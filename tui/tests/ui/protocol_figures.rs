@@ -79,8 +79,8 @@ fn label_defects(session: &mut dyn Session) -> Vec<String> {
             }
             _ => whole.payload.as_ref(),
         };
-        for (label, kind) in row.payload.iter().zip(kind).chain(row.notes.iter().zip(&whole.notes))
-        {
+        let notes = row.notes.iter().zip(&whole.notes).map(|(one, other)| (&one.text, &other.text));
+        for (label, kind) in row.payload.iter().zip(kind).chain(notes) {
             if first_word(label) != first_word(kind) {
                 defects.push(format!("`{label}` does not begin like `{kind}`"));
             }

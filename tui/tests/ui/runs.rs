@@ -20,7 +20,7 @@ const USUAL: (u16, u16) = (80, 24);
 const FULL: (u16, u16) = (120, 36);
 
 fn notes(model: &Model) -> String {
-    model.here().map_or_else(String::new, |row| row.notes.join(" "))
+    model.here().map_or_else(String::new, |row| row.note_lines().join(" "))
 }
 
 #[test]

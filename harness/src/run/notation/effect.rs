@@ -29,7 +29,8 @@ pub enum EffectKind {
 }
 
 impl EffectKind {
-    const fn prefix(self) -> &'static str {
+    /// What the line of such an effect begins with.
+    pub(crate) const fn prefix(self) -> &'static str {
         match self {
             Self::Send => "send ",
             Self::Answer => "answer ",
@@ -41,18 +42,6 @@ impl EffectKind {
     /// An effect of this kind.
     pub fn with(self, detail: impl Into<String>) -> EffectRow {
         EffectRow { kind: self, detail: detail.into() }
-    }
-}
-
-impl EffectRow {
-    /// The effect that a recording has stored as this line.
-    pub(crate) fn of_line(line: String) -> Self {
-        for kind in [EffectKind::Send, EffectKind::Answer, EffectKind::Print] {
-            if let Some(detail) = line.strip_prefix(kind.prefix()) {
-                return kind.with(detail);
-            }
-        }
-        EffectKind::Other.with(line)
     }
 }
 

@@ -1,6 +1,7 @@
 //! Writes values for people. Counterexamples, figures and the debugger share this form.
 
 pub(crate) mod effect;
+pub(crate) mod note;
 pub(crate) mod readable;
 pub(crate) mod words;
 
@@ -9,7 +10,7 @@ use orrery_sim::text::first_few;
 use orrery_sim::{Labelled, Node, NodeId, Protocol, Value, World};
 
 use crate::run::notation::readable::readable;
-use crate::run::notation::words::Words;
+use crate::run::notation::words::{PrintedLine, Words};
 use crate::support::wrap::clipped;
 
 type Label = fn(&<AnyProtocol as Protocol>::Config, Labelled<'_, AnyProtocol>) -> Option<String>;
@@ -19,6 +20,7 @@ type Label = fn(&<AnyProtocol as Protocol>::Config, Labelled<'_, AnyProtocol>) -
 pub struct Notation {
     label: Label,
     value: fn(&Value) -> String,
+    printed_line: PrintedLine<AnyProtocol>,
 }
 
 impl Notation {
@@ -34,7 +36,12 @@ impl Notation {
 
     /// `label` writes messages, notes and records, and `value` the parts of a node's state.
     pub const fn new(label: Label, value: fn(&Value) -> String) -> Self {
-        Self { label, value }
+        Self { label, value, printed_line: |_| None }
+    }
+
+    /// The same for nodes that report what they print as notes. `printed_line` gives the line of such a note.
+    pub const fn with_printed_lines(self, printed_line: PrintedLine<AnyProtocol>) -> Self {
+        Self { printed_line, ..self }
     }
 
     /// A part of a node's state.
@@ -55,7 +62,7 @@ impl Notation {
 
     /// The words for the messages, notes and records of `world`.
     pub(crate) fn words(self, world: &World<AnyNode>) -> Words<'_, AnyProtocol> {
-        Words::with(world.config(NodeId(1)), self.label)
+        Words::with(world.config(NodeId(1)), self.label, self.printed_line)
     }
 }
 

@@ -11,42 +11,58 @@ use orrery_sim::{Labelled, Node, NodeId, Protocol, SimTime, World};
 use crate::run::notation::default_label;
 use crate::run::notation::effect::EffectKind::{Answer, Other, Send};
 use crate::run::notation::effect::{EffectRow, FAILED};
+use crate::run::notation::note::NoteRow;
 use crate::run::notation::readable::with_quoted_values;
 use crate::support::panics;
 
 type Label<P> = fn(&<P as Protocol>::Config, Labelled<'_, P>) -> Option<String>;
 
+/// Gives the line that a program has printed, if a note stands for one.
+pub(super) type PrintedLine<P> = fn(&<P as Protocol>::Note) -> Option<String>;
+
 /// Turns the data of a protocol into text.
-pub(crate) struct Words<'a, P: Protocol>(Option<(&'a P::Config, Label<P>)>);
+pub(crate) struct Words<'a, P: Protocol> {
+    /// `None` stands for whole values.
+    labels: Option<(&'a P::Config, Label<P>)>,
+    printed_line: PrintedLine<P>,
+}
 
 impl<'a, P: Protocol> Words<'a, P> {
     /// Whole values.
-    pub(crate) const VALUES: Self = Self(None);
+    pub(crate) const VALUES: Self = Self { labels: None, printed_line: |_| None };
 
     /// The labels of the protocol of `world` if `has_labels`, and whole values otherwise.
     pub(crate) fn new<N: Node<Protocol = P>>(world: &'a World<N>, has_labels: bool) -> Self {
         let label: Label<P> = N::label_with;
-        Self(has_labels.then(|| (world.config(NodeId(1)), label)))
+        Self { labels: has_labels.then(|| (world.config(NodeId(1)), label)), ..Self::VALUES }
     }
 
     /// The labels that `label` gives.
-    pub(crate) const fn with(config: &'a P::Config, label: Label<P>) -> Self {
-        Self(Some((config, label)))
+    pub(super) const fn with(
+        config: &'a P::Config,
+        label: Label<P>,
+        printed_line: PrintedLine<P>,
+    ) -> Self {
+        Self { labels: Some((config, label)), printed_line }
     }
 
     pub(crate) const fn has_labels(&self) -> bool {
-        self.0.is_some()
+        self.labels.is_some()
     }
 
     /// Data that has no label, or whose label panics, is shown whole.
     pub(crate) fn of(&self, data: Labelled<'_, P>) -> String {
         let label =
-            self.0.and_then(|(config, label)| panics::catch(|| label(config, data)).ok()?);
+            self.labels.and_then(|(config, label)| panics::catch(|| label(config, data)).ok()?);
         match label {
             Some(label) => with_quoted_values(label, data),
-            None if self.0.is_some() => default_label(data.value()),
+            None if self.has_labels() => default_label(data.value()),
             None => data.value().to_string(),
         }
+    }
+
+    pub(crate) fn note(&self, note: &P::Note) -> NoteRow {
+        NoteRow { text: self.of(Labelled::Note(note)), printed_line: (self.printed_line)(note) }
     }
 
     /// The tree of `Value(None)` is that of a variant without content, which would hide that a read found nothing.

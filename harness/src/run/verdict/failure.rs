@@ -1,5 +1,6 @@
 //! Why a run has not passed.
 
+use std::fmt;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -126,14 +127,42 @@ pub const PURITY: &str = "purity";
 /// The words before the name of a missed goal.
 pub(crate) const GOAL_NOT_REACHED: &str = "goal not reached: ";
 
-/// A failure's [title](Failure::title) as a statement: the rule is violated, or the goal is not reached.
-pub fn statement(title: &str) -> String {
-    if title.starts_with(GOAL_NOT_REACHED) { title.into() } else { format!("{title} is violated") }
+/// Which rule or goal a [`Failure`] is about. `Display` writes its [title](Failure::title).
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FailureTitle {
+    /// The name of the rule or of the goal.
+    pub rule: String,
+    /// The source of the rule, if the title names one.
+    pub source: Option<String>,
+    /// Whether it is a missed goal.
+    pub is_goal: bool,
 }
 
-/// A failure's [title](Failure::title) without the source of its rule.
-pub(crate) fn without_source(title: &str) -> &str {
-    title.split(" (").next().unwrap_or(title)
+impl FailureTitle {
+    pub(crate) fn of(failure: &Failure) -> Self {
+        let is_goal = failure.is_goal();
+        let source = if is_goal { None } else { Some(failure.source.clone()) };
+        Self { rule: failure.rule.clone(), source, is_goal }
+    }
+
+    /// The title without the source of the rule.
+    pub fn headline(&self) -> String {
+        if self.is_goal { format!("{GOAL_NOT_REACHED}{}", self.rule) } else { self.rule.clone() }
+    }
+
+    /// The title as a statement: the rule is violated, or the goal is not reached.
+    pub fn statement(&self) -> String {
+        if self.is_goal { self.to_string() } else { format!("{self} is violated") }
+    }
+}
+
+impl fmt::Display for FailureTitle {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.source {
+            Some(source) => write!(f, "{} ({source})", self.headline()),
+            None => f.write_str(&self.headline()),
+        }
+    }
 }
 
 impl Failure {
@@ -195,12 +224,12 @@ impl Failure {
 
     /// The rule and its source, or the goal that was not reached.
     pub fn title(&self) -> String {
-        if self.is_goal() { self.headline() } else { format!("{} ({})", self.rule, self.source) }
+        FailureTitle::of(self).to_string()
     }
 
     /// The rule, or the goal that was not reached.
     pub fn headline(&self) -> String {
-        if self.is_goal() { format!("{GOAL_NOT_REACHED}{}", self.rule) } else { self.rule.clone() }
+        FailureTitle::of(self).headline()
     }
 
     /// The facts that a report prints. The first fact of a wrong history is one long sentence, such as "The history is not

@@ -12,7 +12,7 @@ use crate::run::verdict::fact::Fact;
 #[doc(hidden)]
 pub use crate::run::verdict::fact::{is_output, place_of_call, verbatim};
 pub(crate) use crate::run::verdict::failure::LINEARIZABILITY;
-pub use crate::run::verdict::failure::{Failure, FailureKind, HISTORY, PURITY, statement};
+pub use crate::run::verdict::failure::{Failure, FailureKind, FailureTitle, HISTORY, PURITY};
 #[doc(hidden)]
 pub use crate::run::verdict::node_protocol::is_same_rule;
 use crate::run::verdict::properties::{PropertyKind, PropertyResult};

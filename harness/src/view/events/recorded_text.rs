@@ -1,6 +1,6 @@
 //! The text by which a recording describes an event.
 //!
-//! The reader of recordings takes some details from this text (the end of this file), and must go on understanding the text of earlier
+//! The reader of recordings takes some details from this text (`recording/migrate.rs`), and must go on understanding the text of earlier
 //! releases. A stored recording has each kind of action. What people read is in `words`.
 
 use orrery_sim::plan::ActionKind;
@@ -9,11 +9,10 @@ use orrery_sim::{Labelled, NodeId, Protocol, Value};
 
 use crate::run::notation::words::Words;
 use crate::run::protocol::host::OUTPUT;
-use crate::view::events::fault::{Fault, FaultKind, Lasting, Links};
 use crate::view::events::row::{Row, RowKind};
 
 /// The title of a timer's event begins so.
-const TIMER: &str = "timer ";
+pub(crate) const TIMER: &str = "timer ";
 
 /// The detail of an action that had nothing to act on.
 pub(crate) const UNCHANGED: &str = "changed nothing";
@@ -158,47 +157,8 @@ impl Row {
         }
     }
 
-    /// What the title of a fault says in brackets, such as the length of a clock's jump.
-    fn fault_detail(&self) -> Option<&str> {
-        self.title.split_once(" (")?.1.strip_suffix(')')
-    }
-
-    /// The rate that a fault gives to a clock, in parts per billion.
-    fn clock_rate(&self) -> Option<i64> {
-        self.fault_detail()?.split_once(" ppb")?.0.parse().ok()
-    }
-
-    /// The fault of a recorded row, among so many nodes. A recording has only the text, and no distributions or roles.
-    pub(crate) fn recorded_fault(&self, nodes: u32) -> Option<Fault> {
-        let RowKind::Fault { word, pairs } = &self.kind else { return None };
-        if self.fault_detail() == Some(UNCHANGED) {
-            return None;
-        }
-        let kind = match ActionKind::of_word(word)? {
-            ActionKind::Crash => FaultKind::Crash,
-            ActionKind::Restart => FaultKind::Restart,
-            ActionKind::Pause => FaultKind::Pause,
-            ActionKind::Resume => FaultKind::Resume,
-            ActionKind::Wipe => FaultKind::Wipe,
-            ActionKind::Calm => FaultKind::Calm,
-            ActionKind::ClockRate => FaultKind::ClockRate(self.clock_rate()?),
-            ActionKind::Cut | ActionKind::Flap => FaultKind::Cut(Links::of(pairs.clone(), nodes)?),
-            ActionKind::Heal if !pairs.is_empty() => {
-                FaultKind::Heal { ended: vec![Lasting::Partition], rest: None }
-            }
-            _ => return None,
-        };
-        // An action that has found no node waits for one.
-        (self.node.is_some() || !kind.is_of_node()).then(|| Fault::new(kind, self.node))
-    }
-
     /// The title of the event in which a timer fires.
     pub(crate) fn timer_title(timer: &str) -> String {
         format!("{TIMER}{timer}")
-    }
-
-    /// The timer that a recorded event with this kind and title has fired.
-    pub(crate) fn recorded_timer(kind: &RowKind, title: &str) -> Option<String> {
-        if *kind == RowKind::Timer { title.strip_prefix(TIMER).map(String::from) } else { None }
     }
 }

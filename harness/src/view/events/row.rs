@@ -1,7 +1,8 @@
 //! One event as text.
 
 pub use crate::run::notation::effect::{EffectKind, EffectRow};
-use crate::run::verdict::failure::without_source;
+pub use crate::run::notation::note::NoteRow;
+use crate::run::verdict::failure::FailureTitle;
 use orrery_sim::plan::MessageAddress;
 use orrery_sim::step::Arrival;
 use orrery_sim::{ClientId, NodeId, SimTime};
@@ -29,32 +30,17 @@ pub struct Row {
     pub effects: Vec<EffectRow>,
     /// The messages sent.
     pub sent: Vec<SentRow>,
-    /// The notes reported, each in one line.
-    pub notes: Vec<String>,
+    /// The notes reported.
+    pub notes: Vec<NoteRow>,
     /// The node's role after the event, if it changed.
     pub new_role: Option<String>,
     /// The scenario's narration of it.
     pub narration: Vec<String>,
     /// The rule whose violation was found at this event.
-    pub violation: Option<String>,
+    pub violation: Option<FailureTitle>,
 }
 
-/// The label of a note that is a line of a traced program begins so.
-const PRINTED: &str = "print: ";
-
 impl Row {
-    /// The note for a line of a traced program.
-    #[doc(hidden)]
-    pub fn note_of_line(line: &str) -> String {
-        format!("{PRINTED}{line}")
-    }
-
-    /// The line in such a note.
-    #[doc(hidden)]
-    pub fn line_of_note(note: &str) -> Option<&str> {
-        note.strip_prefix(PRINTED)
-    }
-
     /// The details of its effects of one kind.
     pub fn effects_of(&self, kind: EffectKind) -> impl Iterator<Item = &str> {
         let effects = self.effects.iter().filter(move |effect| effect.kind == kind);
@@ -66,14 +52,14 @@ impl Row {
         self.effects.iter().map(ToString::to_string).collect()
     }
 
+    /// Its notes, each as one line.
+    pub fn note_lines(&self) -> Vec<String> {
+        self.notes.iter().map(ToString::to_string).collect()
+    }
+
     /// Whether it is the output of a program in real time, which reaches the engine as a timer.
     pub fn is_program_output(&self) -> bool {
         self.kind == RowKind::Timer && self.timer.is_none()
-    }
-
-    /// Its [violation](Self::violation) without the source of the rule.
-    pub fn violated_rule(&self) -> Option<&str> {
-        self.violation.as_deref().map(without_source)
     }
 }
 

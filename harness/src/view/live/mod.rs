@@ -32,6 +32,7 @@ use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::run::spec::motif::Motif;
+use crate::run::verdict::failure::FailureTitle;
 use crate::run::verdict::properties::PropertyResult;
 use crate::run::verdict::report::Report;
 use crate::view::events::fault::Fault;
@@ -311,7 +312,7 @@ impl Session for LiveSession {
         let failure = self.report.violation.as_ref().filter(|failure| failure.event == event);
         match (row, failure) {
             (Some(row), Some(failure)) => {
-                let violation = Some(failure.title());
+                let violation = Some(FailureTitle::of(failure));
                 Some(Rc::new(Row { violation, ..Row::clone(&row) }))
             }
             (row, _) => row,

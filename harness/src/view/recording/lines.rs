@@ -16,10 +16,11 @@ use orrery_sim::{ClientId, Duration, NodeId, SimTime};
 use crate::run::spec::settings::NewVersion;
 use crate::run::verdict::report::{Measured, Report, Verdict};
 use crate::view::events::marks::{FaultWord, Mark, MarkKind};
-use crate::view::events::row::{EffectRow, Row, RowKind, SentRow};
+use crate::view::events::row::{NoteRow, Row, RowKind, SentRow};
 use crate::view::session::Header;
 use orrery_sim::step::Arrival;
 
+use super::migrate;
 use crate::support::names::constant;
 
 /// The first line: everything that is needed to run the case again.
@@ -211,6 +212,7 @@ impl<C> EventLine<C> {
             is_lost: sent.is_lost,
         };
         let effects = row.effect_lines();
+        let notes = row.note_lines();
         Self {
             n: row.number,
             t: row.time.as_nanos(),
@@ -221,10 +223,10 @@ impl<C> EventLine<C> {
             payload: row.payload,
             effects,
             sent: row.sent.into_iter().map(sent).collect(),
-            notes: row.notes,
+            notes,
             role: row.new_role,
             told: row.narration,
-            violation: row.violation,
+            violation: row.violation.as_ref().map(ToString::to_string),
             change,
         }
     }
@@ -246,16 +248,16 @@ impl<C> EventLine<C> {
             time: SimTime::from_nanos(self.t),
             cause: self.cause,
             node: self.node.map(|node| node.0),
-            timer: Row::recorded_timer(&kind, &self.event),
+            timer: migrate::timer(&kind, &self.event),
             kind,
             title: self.event,
             payload: self.payload,
-            effects: self.effects.into_iter().map(EffectRow::of_line).collect(),
+            effects: self.effects.into_iter().map(migrate::effect).collect(),
             sent: self.sent.into_iter().map(sent).collect(),
-            notes: self.notes,
+            notes: self.notes.into_iter().map(NoteRow::from).collect(),
             new_role: self.role,
             narration: self.told,
-            violation: self.violation,
+            violation: self.violation.as_deref().map(migrate::failure_title),
         };
         Ok((row, self.change))
     }

@@ -11,6 +11,7 @@ mod error;
 mod file;
 mod follow;
 mod lines;
+mod migrate;
 mod patch;
 mod read;
 mod recorder;
@@ -23,6 +24,8 @@ pub use compare::{Comparison, Difference, Likeness, OtherValue};
 pub use error::RecordingError;
 pub use file::{is_recording, write};
 pub use lines::{Drawn, RecordedSwarm, RecordingEnd, RecordingHeader};
+#[doc(hidden)]
+pub use migrate::recorded_fault;
 pub use read::{Event, Reader};
 pub use recorder::{Line, Part, Recorder, Retained};
 pub use session::RecordedSession;

@@ -12,7 +12,7 @@ use crate::run::protocol::definition::Definition;
 use crate::run::runner::Runner;
 use crate::run::spec::case::{Case, CaseError, RunOptions};
 use crate::run::verdict::properties::PropertyResult;
-use crate::run::verdict::report::Report;
+use crate::run::verdict::report::{FailureTitle, Report};
 use crate::view::events::describe::{Describer, intervention};
 use crate::view::events::row::RowKind;
 
@@ -182,7 +182,7 @@ impl Recorder {
         }
         let number = row.number;
         let failure = self.runner.failure().filter(|failure| failure.event == number);
-        row.violation = failure.map(crate::run::verdict::report::Failure::title);
+        row.violation = failure.map(FailureTitle::of);
         let change = self.tracker.event(world, has_panicked);
         let line = self.line(Part::Event(number), json(&EventLine::new(row, change)));
         if VIEW_SPACING.max(VIEW_SHARE * self.view_size) <= self.since_view {

@@ -10,7 +10,8 @@ use serde::de::IgnoredAny;
 use orrery_sim::groups::Groups;
 use orrery_sim::{Sequence, SimTime};
 
-use crate::run::verdict::report::{Failure, FailureKind, Report, Verdict};
+use crate::run::verdict::report::{Failure, FailureKind, FailureTitle, Report, Verdict};
+use crate::view::events::fault::Fault;
 use crate::view::events::marks::Mark;
 use crate::view::events::row::Row;
 use crate::view::events::snapshot::WorldView;
@@ -20,6 +21,7 @@ use crate::view::session::{Header, Session, SessionError};
 
 use super::change::{Change, Rebuilt};
 use super::lines::EventLine;
+use super::migrate::recorded_fault;
 use super::read::{EVENT_START, Reader, Timed, VIEW_START};
 use super::{Comparison, Likeness, Line, RecordingError, RecordingHeader};
 
@@ -333,11 +335,16 @@ impl Session for RecordedSession {
         }
         let row = self.blocks.borrow_mut().row(event).ok()??;
         match self.report.violation.as_ref().filter(|failure| failure.event == event) {
-            Some(failure) => {
-                Some(Rc::new(Row { violation: Some(failure.title()), ..Row::clone(&row) }))
-            }
+            Some(failure) => Some(Rc::new(Row {
+                violation: Some(FailureTitle::of(failure)),
+                ..Row::clone(&row)
+            })),
             None => Some(row),
         }
+    }
+
+    fn fault(&self, event: u64) -> Option<Fault> {
+        recorded_fault(&*self.row(event)?, self.header.nodes)
     }
 
     fn cursor(&self) -> u64 {

@@ -139,11 +139,9 @@ pub trait Session {
         &[]
     }
 
-    /// The fault that an event is, if it has had an effect. By default, it is what a recording says about it.
+    /// The fault that an event is, if it has had an effect.
     #[doc(hidden)]
-    fn fault(&self, event: u64) -> Option<Fault> {
-        self.row(event)?.recorded_fault(self.header().nodes)
-    }
+    fn fault(&self, event: u64) -> Option<Fault>;
 
     /// How much too fast a node's clock runs at the cursor, in parts per billion.
     #[doc(hidden)]

@@ -323,7 +323,7 @@ pub fn event_line(row: &Row) -> String {
 }
 
 fn consequences(row: &Row) -> Vec<String> {
-    let all = row.notes.iter().cloned().chain(new_role(row)).chain(answers(row));
+    let all = row.note_lines().into_iter().chain(new_role(row)).chain(answers(row));
     all.filter(|text| !text.is_empty()).collect()
 }
 

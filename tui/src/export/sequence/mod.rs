@@ -66,7 +66,8 @@ pub(crate) fn hideable(session: &dyn Session, range: RangeInclusive<u64>) -> BTr
     let mut words = BTreeSet::new();
     for row in super::rows(session, *range.start()..=session.events().min(*range.end())) {
         let arrived = matches!(row.kind, RowKind::Arrive { .. }).then_some(&row.title);
-        let texts = row.sent.iter().map(|sent| &sent.kind).chain(&row.notes).chain(arrived);
+        let notes = row.note_lines();
+        let texts = row.sent.iter().map(|sent| &sent.kind).chain(&notes).chain(arrived);
         words.extend(texts.map(|text| first_word(text).to_owned()));
     }
     words
@@ -171,8 +172,8 @@ impl<'a> Canvas<'a> {
             }
             self.write("", 2, &line);
         }
-        for rule in step.rows.iter().filter_map(|row| row.violated_rule()) {
-            self.write("b f", 0, &format!("violated: {rule}"));
+        for rule in step.rows.iter().filter_map(|row| row.violation.as_ref()) {
+            self.write("b f", 0, &format!("violated: {}", rule.headline()));
         }
         self.y += 6;
     }

@@ -97,7 +97,7 @@ fn label(row: &Row) -> String {
 }
 
 fn results(row: &Row, hidden: Hidden<'_>) -> Vec<String> {
-    let notes = row.notes.iter().filter(|note| !hidden.has(note)).cloned();
+    let notes = row.note_lines().into_iter().filter(|note| !hidden.has(note));
     let role = row.new_role.iter().filter(|_| row.kind != RowKind::Start);
     let responses = row.effects_of(EffectKind::Answer).map(|text| format!("response {text}"));
     let lost = hidden.sent(row).filter(|sent| sent.is_lost);

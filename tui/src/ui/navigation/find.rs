@@ -147,14 +147,15 @@ fn contains(row: &Row, text: &str) -> bool {
         RowKind::Ask { client, .. } | RowKind::GiveUp { client } => Some(client.to_string()),
         _ => None,
     };
-    let single = [&client, &row.payload, &row.new_role, &row.violation];
+    let violation = row.violation.as_ref().map(ToString::to_string);
+    let single = [&client, &row.payload, &row.new_role, &violation];
     let effects = row.effect_lines();
     let mut all = single
         .into_iter()
         .flatten()
         .chain([&row.title])
         .chain(&effects)
-        .chain(&row.notes)
+        .chain(row.notes.iter().map(|note| &note.text))
         .chain(&row.narration);
     // A node must be named completely, so that n1 does not match n12.
     node.as_deref() == Some(text) || all.any(|part| part.to_lowercase().contains(text))

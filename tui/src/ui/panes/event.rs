@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 
 use orrery_harness::MarkKind;
 use orrery_harness::figure::Figure;
-use orrery_harness::report::statement;
 use orrery_harness::session::{EffectKind, NodeView, Row, RowKind};
 use orrery_sim::step::Arrival;
 use orrery_sim::text::and_more;
@@ -64,7 +63,7 @@ fn happening(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     if let Some(stall) = row.violation.as_ref().and_then(|_| words::stall(model)) {
         lines.push(stall);
     } else if let Some(rule) = &row.violation {
-        let text = format!("! {} (pane 5 shows the facts)", statement(rule));
+        let text = format!("! {} (pane 5 shows the facts)", rule.statement());
         lines.push(theme.line(Tone::Violation, text));
         let printed = row.effects_of(EffectKind::Print).collect::<Vec<_>>().join("\n");
         lines.extend(
@@ -76,9 +75,9 @@ fn happening(model: &Model, theme: &Theme, width: usize) -> Vec<Line> {
     let says = if matches!(row.kind, RowKind::Ask { .. }) { "wants" } else { "says" };
     lines.extend(row.payload.as_ref().map(|payload| labelled(theme, says, payload)));
     lines.extend(changed(model, theme, row, width));
-    lines.extend(row.notes.iter().map(|note| match Row::line_of_note(note) {
+    lines.extend(row.notes.iter().map(|note| match &note.printed_line {
         Some(line) => labelled(theme, "printed", line),
-        None => labelled(theme, "reached", note),
+        None => labelled(theme, "reached", &note.text),
     }));
     let is_handled = matches!(
         row.kind,

@@ -39,9 +39,9 @@ pub fn mark(mark: &Mark, theme: &Theme) -> Option<(&'static str, Tone)> {
 pub(crate) fn row_line(row: &Row, nodes: u32, theme: &Theme, is_far: bool) -> Line {
     let signs = &theme.signs;
     let mut line = theme.empty_line();
-    if let Some(name) = row.violated_rule() {
+    if let Some(title) = &row.violation {
         // The history pane shows the source of the rule. Here there is only room for its name.
-        line.add(Tone::Violation, format!("! {name}"));
+        line.add(Tone::Violation, format!("! {}", title.headline()));
         line.add(Tone::Plain, format!(" {} ", signs.dot));
     }
     match (&row.kind, row.node) {

@@ -4,7 +4,7 @@
 use orrery_harness::session::EffectKind;
 use std::collections::BTreeMap;
 
-use orrery_harness::report::{Failure, FailureKind, GoalReport, Verdict};
+use orrery_harness::report::{Failure, FailureKind, FailureTitle, GoalReport, Verdict};
 use orrery_harness::session::{Row, RowKind};
 use orrery_sim::ClientId;
 use orrery_sim::plan::MessageAddress;
@@ -51,7 +51,7 @@ fn lead(story: &mut Story, row: &mut Row, id: u32, term: i128) {
     story.node(n(id)).role = "leader".into();
     story.node(n(id)).timers = vec![("Heartbeat".into(), None)];
     row.new_role = Some("leader".into());
-    row.notes.push(format!("Elected {{ term: t{term} }}"));
+    row.notes.push(format!("Elected {{ term: t{term} }}").into());
 }
 
 fn replicate(story: &mut Story, row: &mut Row, from: u32, to: &[u32], text: &str) {
@@ -138,7 +138,7 @@ fn first_leader(story: &mut Story) {
     story.arrive((2, 1), Arrival::Handled, |_, _| {});
     story.arrive((3, 1), Arrival::Handled, |story, row| {
         story.node(n(1)).state = state(1, Some(1), &["t1 put x 1"], 1);
-        row.notes.push("Committed { index: i1 }".into());
+        row.notes.push(String::from("Committed { index: i1 }").into());
         story.end_operation(row, "c1.1", "ok");
     });
     for from in 4..=5 {
@@ -200,8 +200,9 @@ fn breach(story: &mut Story) {
     story.fault(320_000, Some(3), "resume", Vec::new(), "");
     story.event(330_000, Some(n(1)), RowKind::Timer, "timer Heartbeat", |story, row| {
         story.node(n(1)).state = state(1, Some(1), &["t1 put x 1", "t1 put x 2"], 2);
-        row.violation = Some("StateMachineSafety".into());
-        row.notes.push("Committed { index: i2 }".into());
+        let rule = "StateMachineSafety".into();
+        row.violation = Some(FailureTitle { rule, source: None, is_goal: false });
+        row.notes.push(String::from("Committed { index: i2 }").into());
     });
     story.fault(340_000, Some(5), "restart", Vec::new(), "");
     story.fault(350_000, None, "heal", Vec::new(), "The network is whole again.");

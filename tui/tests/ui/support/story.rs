@@ -5,6 +5,8 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use orrery_harness::Mark;
+use orrery_harness::fault::Fault;
+use orrery_harness::recording::recorded_fault;
 use orrery_harness::report::{Report, Verdict};
 use orrery_harness::session::{
     FlightView, Header, NodeView, OperationView, Row, RowKind, SentRow, Session, SessionError,
@@ -37,6 +39,10 @@ impl Session for FakeSession {
 
     fn row(&self, event: u64) -> Option<Rc<Row>> {
         self.rows.get(event.checked_sub(1)? as usize).cloned()
+    }
+
+    fn fault(&self, event: u64) -> Option<Fault> {
+        recorded_fault(&*self.row(event)?, self.header.nodes)
     }
 
     fn cursor(&self) -> u64 {

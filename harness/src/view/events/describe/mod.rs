@@ -12,7 +12,7 @@ use orrery_sim::plan::{Action, Item, Part, Target};
 use orrery_sim::predicate::{EventFacts, LEADER, Occurrences};
 use orrery_sim::step::{ActionOutcome, Event, Outcome};
 use orrery_sim::world::{DiskCondition, facts};
-use orrery_sim::{Kind, Labelled, Node, Protocol, Value, World};
+use orrery_sim::{Kind, Node, Protocol, Value, World};
 
 use crate::run::notation::words::{self, Words};
 use crate::run::runner::Runner;
@@ -188,7 +188,7 @@ pub(crate) fn row_in<N: Node>(
         payload: None,
         effects: step.outcomes.iter().map(|outcome| words.outcome(outcome)).collect(),
         sent: step.outcomes.iter().filter_map(sent).collect(),
-        notes: step.notes.iter().map(|note| words.of(Labelled::Note(note))).collect(),
+        notes: step.notes.iter().map(|note| words.note(note)).collect(),
         new_role: told.new_role.map(String::from),
         narration: told.narration,
         violation: None,

@@ -42,7 +42,7 @@ impl Writer<'_> {
         let is_last = scene.event.number == self.trace.last();
         let notes = scene.row.notes.iter();
         let mut lines: Vec<&str> =
-            notes.map(|note| Row::line_of_note(note).unwrap_or(note)).collect();
+            notes.map(|note| note.printed_line.as_deref().unwrap_or(&note.text)).collect();
         // The program's own lines say more than those of its client, or those about denied files.
         if lines.len() < MAX_LOGGED_LINES || is_last || self.is_cited(scene.event) {
             lines.extend(other_lines);

@@ -141,6 +141,7 @@ fn describe_cell_with_old(cell: &CellChange) -> String {
 fn add_notes(parts: &mut Parts, turn: &Turn<'_>, has_figure: bool) {
     let figure_has_spoken = has_figure && !parts.is_empty();
     for note in turn.iter().flat_map(|scene| &scene.row.notes).take(MAX_PARTS) {
+        let note = &note.text;
         if !figure_has_spoken || adds_to_figure(parts, note) {
             parts.push_if_new(
                 Part::new(&clipped(note, 2 * MAX_WIDTH)).optional_if(figure_has_spoken),

@@ -24,7 +24,7 @@ pub(in crate::ui) fn sentence(model: &Model, row: &Row) -> Option<String> {
         return Some(words);
     }
     let node = row.node?;
-    let notes = clip(&row.notes.join("; "), MAX_NOTES, "..");
+    let notes = clip(&row.note_lines().join("; "), MAX_NOTES, "..");
     match &row.new_role {
         Some(role) if notes.is_empty() => Some(format!("{node} is now {role}")),
         Some(role) => Some(format!("{node} is now {role}: {notes}")),
