@@ -1,4 +1,4 @@
-//! The units in which a run of a chain is told, beside the clients' requests: reconfigurations.
+//! The units in which a run of a chain is told, beside the clients' requests: reconfigurations, and the way of an update.
 
 use orrery_sim::NodeId;
 use orrery_sim::base::Base;
@@ -9,8 +9,9 @@ use super::{MASTER, Note, Record};
 pub(super) const BASE: Base = Base::of_units(UNITS);
 
 /// A reconfiguration is to a chain what an election is to a log.
-const UNITS: &[UnitKind] =
-    &[UnitKind::new("reconfiguration", "the {key} of {subject}", Purpose::Leader, reconfiguration)
+const UNITS: &[UnitKind] = &[
+    UnitKind::new("update", "update {key}", Purpose::Preparation, update),
+    UnitKind::new("reconfiguration", "the {key} of {subject}", Purpose::Leader, reconfiguration)
         .with_key(|key| String::from(if key.group == REMOVAL { "removal" } else { "addition" }))
         .or_else("[is|are] never completed")
         .with_moments(&[
@@ -18,7 +19,28 @@ const UNITS: &[UnitKind] =
             Moment::new("replied", "the tail has answered an update", "note Replied"),
             Moment::new("removed", "the master has taken a server out of the chain", "note Failed"),
             Moment::new("transferred", "a server that joins has got the state", "note Transferred"),
-        ])];
+        ]),
+];
+
+static BEGUN: UnitStep = UnitStep::new("begun")
+    .says_in_detail("The head {who} stores the request {text} as {unit}, and passes it on")
+    .opens();
+static STORED: UnitStep =
+    UnitStep::new("stored").says_in_detail("{who} [stores|store] {unit}, and [passes|pass] it on");
+static REPLIED: UnitStep = UnitStep::new("replied")
+    .says_in_detail("The tail {who} has {unit}, so all servers have it, and it answers the client")
+    .succeeds("");
+
+fn update(fact: &Fact<'_>) -> Option<TakenStep> {
+    match (fact.note()?, fact.former_role) {
+        (Note::Processed { place, operation }, "head") => {
+            Some(BEGUN.of(Key::group(place.0)).text(operation.to_string()))
+        }
+        (Note::Processed { place, .. }, "middle") => Some(STORED.of(Key::group(place.0))),
+        (Note::Replied { place, .. }, _) => Some(REPLIED.of(Key::group(place.0))),
+        _ => None,
+    }
+}
 
 const REMOVAL: u64 = 0;
 const ADDITION: u64 = 1;

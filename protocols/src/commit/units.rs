@@ -62,6 +62,7 @@ fn name(key: Key) -> String {
 // | method | meaning |
 // |---|---|
 // | `says` | its sentence; a step without one is not told |
+// | `says_in_detail` | its sentence in the story view, if a report leaves the step out |
 // | `opens` | a transaction can begin with it |
 // | `waits_for` | what the node waits for from now on |
 // | `explains` | why the node gives no answer from now on |
@@ -96,6 +97,8 @@ static TAKEOVER: UnitStep = UnitStep::new("takeover")
 static GUESSED: UnitStep = UnitStep::new("guessed")
     .says("{who} [decides|decide] alone to {text} {unit}")
     .counted_as("decided by a guess");
+static LOGGED: UnitStep = UnitStep::new("logged")
+    .says_in_detail("{who} decides to commit {unit}, and writes that to its log");
 static CANCELLED: UnitStep = UnitStep::new("cancelled")
     .says("{who} cancels {unit} before the vote")
     .fails("[is|are] cancelled before the vote");
@@ -106,8 +109,12 @@ static COMMITTED: UnitStep =
 
 /// The step that a node takes by this record, message or note, if any.
 fn transaction(fact: &Fact<'_>) -> Option<TakenStep> {
-    if let Some(Record::PreCommitted { tx }) = fact.appended() {
-        return Some(PRECOMMITTED.of(key(*tx)));
+    match fact.appended() {
+        Some(Record::PreCommitted { tx }) => return Some(PRECOMMITTED.of(key(*tx))),
+        Some(Record::Decided { tx, outcome: Outcome::Commit, .. }) => {
+            return Some(LOGGED.of(key(*tx)));
+        }
+        _ => {}
     }
     if let Some(message) = fact.sent() {
         return match message {

@@ -2,6 +2,10 @@
 
 use orrery_sim::units::{Fact, Key, Moment, Purpose, TakenStep, Topic, UnitKind, UnitStep};
 
+use super::message::Command;
+use super::numbers::Slot;
+use super::role::Role;
+use super::server::{Record, Server};
 use super::{Ballot, Message, Note};
 
 pub(super) const UNITS: &[UnitKind] = &[
@@ -36,7 +40,12 @@ const fn key(ballot: Ballot) -> Key {
     Key::group(ballot.round).of(ballot.leader)
 }
 
-static CANDIDATE: UnitStep = UnitStep::new("candidate").opens().waits_for("promises");
+static CANDIDATE: UnitStep = UnitStep::new("candidate")
+    .says_in_detail("{who} asks for promises for {unit} (phase 1)")
+    .opens()
+    .waits_for("promises");
+static PROMISED: UnitStep = UnitStep::new("promised")
+    .says_in_detail("{who} [promises|promise] to accept nothing below {unit}");
 static ELECTED: UnitStep = UnitStep::new("elected")
     .says("{who} leads {unit} with the promises of {nodes}")
     .succeeds("[is|are] won by {winners}");
@@ -45,6 +54,9 @@ static DEPOSED: UnitStep = UnitStep::new("deposed")
     .counted_as("deposed by a higher ballot");
 
 fn election(fact: &Fact<'_>) -> Option<TakenStep> {
+    if let Some(Record::Promised { ballot }) = fact.appended() {
+        return (ballot.leader != fact.node).then(|| PROMISED.of(key(*ballot)));
+    }
     match fact.note()? {
         Note::Scouting { ballot } => Some(CANDIDATE.of(key(*ballot))),
         Note::Adopted { ballot, promises } => Some(ELECTED.of(key(*ballot)).nodes(promises)),
@@ -55,15 +67,42 @@ fn election(fact: &Fact<'_>) -> Option<TakenStep> {
     }
 }
 
-static PROPOSED: UnitStep = UnitStep::new("proposed").opens().waits_for("a quorum");
-static CHOSEN: UnitStep = UnitStep::new("chosen").succeeds("[is|are] chosen");
+static PROPOSED: UnitStep = UnitStep::new("proposed")
+    .says_in_detail("{who} proposes {text} for slot {key} (phase 2)")
+    .opens()
+    .waits_for("a quorum");
+static ACCEPTED: UnitStep =
+    UnitStep::new("accepted").says_in_detail("{who} [accepts|accept] the command for slot {key}");
+static CHOSEN: UnitStep = UnitStep::new("chosen")
+    .says_in_detail("{who} counts a quorum of acceptances, so the command for slot {key} is chosen")
+    .succeeds("[is|are] chosen");
+/// A replica does not know the ballot of a decision, so this step belongs to no unit.
+static PERFORMED: UnitStep = UnitStep::new(UnitStep::LEARNED);
 
 fn command(fact: &Fact<'_>) -> Option<TakenStep> {
+    if let Some(Record::Accepted { slot, ballot, .. }) = fact.appended() {
+        return (ballot.leader != fact.node).then(|| ACCEPTED.of(key(*ballot).at(slot.0)));
+    }
     match fact.note()? {
-        Note::Proposed { slot, ballot, .. } => Some(PROPOSED.of(key(*ballot).at(slot.0))),
+        Note::Proposed { slot, ballot, .. } => {
+            let text = proposal(fact, *slot).unwrap_or_default();
+            Some(PROPOSED.of(key(*ballot).at(slot.0)).text(text))
+        }
         Note::Chosen { slot, ballot } => Some(CHOSEN.of(key(*ballot).at(slot.0))),
+        Note::Performed { slot, .. } | Note::Installed { through: slot } => {
+            Some(PERFORMED.of(Key::group(0).at(slot.0)))
+        }
         _ => None,
     }
+}
+
+/// The command that the node of `fact` proposes for a slot, in words.
+fn proposal(fact: &Fact<'_>, slot: Slot) -> Option<String> {
+    let Role::Leader(leadership) = &fact.state::<Server>()?.role else { return None };
+    Some(match &leadership.commanders.get(&slot)?.command {
+        Command::Store(command) => command.phrase(),
+        Command::Reconfigure { id, .. } => format!("the reconfiguration {id}"),
+    })
 }
 
 static DISK_LOST: UnitStep = UnitStep::new("disk lost")

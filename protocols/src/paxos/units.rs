@@ -37,6 +37,8 @@ static PREPARE: UnitStep = UnitStep::new("prepare")
     .waits_for("promises");
 /// A promise tells the proposer of a value that was accepted earlier (Paxos Made Simple, §2.2, P2c).
 static REPORTED: UnitStep = UnitStep::new("reported").on_delivery();
+static PROMISE: UnitStep = UnitStep::new("promise")
+    .says_in_detail("{who} [promises|promise] to accept nothing below {unit}");
 static PROMISED: UnitStep = UnitStep::new("promised")
     .says("Phase 2: {who} proposes {text} in {unit}, although a promise reported another value")
     .depends_on(
@@ -85,7 +87,8 @@ fn ballot(fact: &Fact<'_>) -> Option<TakenStep> {
             taken
         }
         Note::Learned { proposal } => about(&LEARNED, proposal.ballot, proposal),
-        Note::Promised { .. } | Note::LostDisk => return None,
+        Note::Promised { ballot } => PROMISE.of(key(*ballot)),
+        Note::LostDisk => return None,
     })
 }
 

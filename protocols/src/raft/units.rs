@@ -3,7 +3,7 @@
 use orrery_sim::units::{Fact, Key, Moment, Purpose, Scope, TakenStep, Topic, UnitKind, UnitStep};
 
 use super::message::Outcome;
-use super::{Message, Note, Record, Server};
+use super::{Message, Note, Payload, Record, Server};
 
 pub(super) const UNITS: &[UnitKind] = &[
     UnitKind::new("pre-vote", "{owner}'s pre-vote", Purpose::Preparation, pre_vote)
@@ -47,7 +47,12 @@ fn pre_vote(fact: &Fact<'_>) -> Option<TakenStep> {
     }
 }
 
-static CANDIDATE: UnitStep = UnitStep::new("candidate").opens().waits_for("votes");
+static CANDIDATE: UnitStep = UnitStep::new("candidate")
+    .says_in_detail("{who} [asks|ask] for votes in term {key}")
+    .opens()
+    .waits_for("votes");
+static VOTED: UnitStep =
+    UnitStep::new("voted").says_in_detail("{who} [votes|vote] for {text} in term {key}");
 static ELECTED: UnitStep = UnitStep::new("elected")
     .says("{who} [wins|win] term {key} with the votes of {nodes}")
     .succeeds("[is|are] won by {winners}");
@@ -61,6 +66,9 @@ static RESIGNED: UnitStep = UnitStep::new("resigned")
 fn election(fact: &Fact<'_>) -> Option<TakenStep> {
     match fact.note()? {
         Note::BecameCandidate { term } => Some(CANDIDATE.of(Key::group(term.0))),
+        Note::Voted { term, candidate } if *candidate != fact.node => {
+            Some(VOTED.of(Key::group(term.0)).text(candidate.to_string()))
+        }
         Note::Elected { term, votes } => Some(ELECTED.of(Key::group(term.0)).nodes(votes)),
         Note::LostQuorum { term } => Some(RESIGNED.of(Key::group(term.0))),
         Note::SteppedDown { term } => {
@@ -71,23 +79,39 @@ fn election(fact: &Fact<'_>) -> Option<TakenStep> {
     }
 }
 
-static APPENDED: UnitStep = UnitStep::new("appended").opens().waits_for("a majority");
+static APPENDED: UnitStep = UnitStep::new("appended")
+    .says_in_detail("{who} appends {text} to its log, as entry {key}")
+    .opens()
+    .waits_for("a majority");
+static COPIED: UnitStep =
+    UnitStep::new("copied").says_in_detail("{who} [copies|copy] entry {key} from the leader");
 static DELETED: UnitStep = UnitStep::new("deleted")
     .fails("[is|are] never committed, and later deleted")
     .applies_to(Scope::OwnFromIndex);
-static COMMITTED: UnitStep = UnitStep::new("committed").succeeds("[is|are] committed");
+static COMMITTED: UnitStep = UnitStep::new("committed")
+    .says_in_detail("{who} [commits|commit] entry {key}, because {text}")
+    .succeeds("[is|are] committed");
+static INSTALLED: UnitStep = UnitStep::new(UnitStep::LEARNED);
 
 fn entry(fact: &Fact<'_>) -> Option<TakenStep> {
+    let is_leader = fact.state().is_some_and(Server::is_leader);
     if let Some(Record::Append { index, entry }) = fact.appended() {
-        let is_own = fact.state::<Server>()?.is_leader();
-        return is_own.then(|| APPENDED.of(Key::group(entry.term.0).at(index.0)));
+        let key = Key::group(entry.term.0).at(index.0);
+        return Some(match &entry.payload {
+            _ if !is_leader => COPIED.of(key),
+            Payload::Command(command) => APPENDED.of(key).text(command.phrase()),
+            Payload::Configuration(_) => APPENDED.of(key).text("a configuration"),
+        });
     }
     match fact.note()? {
         Note::Truncated { from } => Some(DELETED.of(Key::group(0).at(from.0))),
         // One commit can cover several entries. Each of them is applied at once.
         Note::Committed { index, term } | Note::Applied { index, term, .. } => {
-            Some(COMMITTED.of(Key::group(term.0).at(index.0)))
+            let reason =
+                if is_leader { "it counts a majority of copies" } else { "the leader has done so" };
+            Some(COMMITTED.of(Key::group(term.0).at(index.0)).text(reason))
         }
+        Note::Installed { index } => Some(INSTALLED.of(Key::group(0).at(index.0))),
         _ => None,
     }
 }

@@ -5,7 +5,7 @@ use orrery_sim::units::{
     Fact, FactKind, Key, Moment, Purpose, TakenStep, Topic, UnitKind, UnitStep,
 };
 
-use super::rules::{Decision, Message, Record, Site, State, Vote};
+use super::rules::{COORDINATOR, Decision, Message, Record, Site, State, Vote};
 
 pub(super) const UNITS: &[UnitKind] =
     &[UnitKind::new("transaction", "the transaction", Purpose::Transaction, transaction)
@@ -45,10 +45,14 @@ static COMMITTED: UnitStep =
     UnitStep::new("committed").says("{who} [commits|commit]").succeeds("is committed");
 /// The site writes the decision to its log. It commits or aborts only once that is on disk.
 static LOGGED: UnitStep = UnitStep::new(UnitStep::LEARNED);
+/// The same step of the coordinator, which makes the decision.
+static DECIDED: UnitStep = UnitStep::new(UnitStep::LEARNED)
+    .says_in_detail("{who} decides to commit, and writes that to its log");
 
 fn transaction(fact: &Fact<'_>) -> Option<TakenStep> {
-    if let Some(Record::Decided(_)) = fact.appended() {
-        return Some(LOGGED.of(ONLY));
+    if let Some(Record::Decided(decision)) = fact.appended() {
+        let makes_commit = fact.node == COORDINATOR && *decision == Decision::Commit;
+        return Some(if makes_commit { &DECIDED } else { &LOGGED }.of(ONLY));
     }
     let step = match (fact.kind, fact.sent()) {
         (FactKind::Became("initial"), _) => &READY,

@@ -3,6 +3,9 @@
 use orrery_sim::base::Base;
 use orrery_sim::units::{Fact, Key, Moment, Need, Purpose, TakenStep, Topic, UnitKind, UnitStep};
 
+use crate::shared::kv::Command;
+
+use super::numbers::OpNumber;
 use super::{Message, Note, Replica, ViewNumber};
 
 pub(super) const BASE: Base = {
@@ -63,7 +66,10 @@ fn among_replicas(taken: TakenStep, fact: &Fact<'_>) -> TakenStep {
     taken.among(fact.state::<Replica>().map_or(0, |replica| replica.replicas as usize))
 }
 
-static ASKED: UnitStep = UnitStep::new("asked").opens().waits_for("the new view");
+static ASKED: UnitStep = UnitStep::new("asked")
+    .says_in_detail("{who} [asks|ask] for view {key}")
+    .opens()
+    .waits_for("the new view");
 static BEGUN: UnitStep = UnitStep::new("begun")
     .says("View {key} begins with {subject} as its primary")
     .needs(Need::First)
@@ -77,13 +83,27 @@ fn view_change(fact: &Fact<'_>) -> Option<TakenStep> {
     }
 }
 
-static PREPARED: UnitStep = UnitStep::new("prepared").opens().waits_for("a quorum");
+static PREPARED: UnitStep = UnitStep::new("prepared")
+    .says_in_detail("{who} sends {text} to the backups, as entry {key}")
+    .opens()
+    .waits_for("a quorum");
+static COPIED: UnitStep = UnitStep::new("copied")
+    .says_in_detail("{who} [appends|append] entry {key}, and [answers|answer] PrepareOk");
 /// A primary also commits entries for which it has sent nothing: those of earlier views, or all if it is alone.
-static COMMITTED: UnitStep = UnitStep::new("committed").opens().succeeds("[is|are] committed");
+static COMMITTED: UnitStep = UnitStep::new("committed")
+    .says_in_detail("{who} counts a quorum of copies, and commits entry {key}")
+    .opens()
+    .succeeds("[is|are] committed");
+static EXECUTED: UnitStep = UnitStep::new(UnitStep::LEARNED)
+    .says_in_detail("{who} [learns|learn] of the commit, and [executes|execute] entry {key}");
 
 fn entry(fact: &Fact<'_>) -> Option<TakenStep> {
     let key = |view: ViewNumber, op: u64| Key::group(view.0).at(op);
-    let prepared = |view, op| Some(among_replicas(PREPARED.of(key(view, op)), fact));
+    let with_command = |step: &'static UnitStep, view, op| {
+        let command = fact.state().and_then(|replica: &Replica| replica.at(OpNumber(op)));
+        step.of(key(view, op)).text(command.map(Command::phrase).unwrap_or_default())
+    };
+    let prepared = |view, op| Some(among_replicas(with_command(&PREPARED, view, op), fact));
     match (fact.sent(), fact.note()) {
         (Some(Message::Prepare(prepare)), _) => prepared(prepare.view_number, prepare.op_number.0),
         (Some(Message::StartView { view_number, log, commit_number }), _)
@@ -91,11 +111,18 @@ fn entry(fact: &Fact<'_>) -> Option<TakenStep> {
         {
             prepared(*view_number, log.len() as u64)
         }
-        (_, Some(Note::Committed { view, op })) => Some(COMMITTED.of(key(*view, op.0))),
+        (Some(Message::PrepareOk { view_number, op_number }), _) => {
+            Some(COPIED.of(key(*view_number, op_number.0)))
+        }
+        (_, Some(Note::Committed { view, op })) => Some(with_command(&COMMITTED, *view, op.0)),
         // One commit can cover several entries. Each of them is executed at once.
         (_, Some(Note::Executed { op, .. })) => {
             let replica = fact.state::<Replica>()?;
-            replica.is_primary().then(|| COMMITTED.of(key(replica.view_number, op.0)))
+            Some(if replica.is_primary() {
+                with_command(&COMMITTED, replica.view_number, op.0)
+            } else {
+                EXECUTED.of(key(replica.view_number, op.0))
+            })
         }
         _ => None,
     }

@@ -226,6 +226,8 @@ pub struct UnitStep {
     pub name: &'static str,
     /// Its sentence, if a unit is told step by step.
     pub sentence: Option<&'static str>,
+    /// Its sentence for a user who steps through the run, if the step is too small for a report.
+    pub detail: Option<&'static str>,
     /// Other sentences, which depend on what the node has learned earlier.
     pub choice: Option<Choice>,
     /// Whether a unit begins with it.
@@ -264,6 +266,7 @@ impl Eq for UnitStep {}
 
 impl UnitStep {
     /// The name of the step by which a node learns a [value](Purpose::Value), or logs the outcome of a [transaction](Purpose::Transaction).
+    /// In a [log](Purpose::Log), the node learns all entries up to the index of the key.
     pub const LEARNED: &str = "learned";
 
     /// A step that does nothing yet.
@@ -271,6 +274,7 @@ impl UnitStep {
         Self {
             name,
             sentence: None,
+            detail: None,
             choice: None,
             is_opening: false,
             awaited: None,
@@ -290,6 +294,11 @@ impl UnitStep {
     /// Sets the [sentence](Self::sentence).
     pub const fn says(self, sentence: &'static str) -> Self {
         Self { sentence: Some(sentence), ..self }
+    }
+
+    /// Sets the [detail](Self::detail).
+    pub const fn says_in_detail(self, detail: &'static str) -> Self {
+        Self { detail: Some(detail), ..self }
     }
 
     /// Sets the [choice](Self::choice).

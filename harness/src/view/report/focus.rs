@@ -7,9 +7,10 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::SimTime;
-use orrery_sim::units::{Purpose, UnitStep};
+use orrery_sim::units::{Purpose, UnitKind, UnitStep};
 
 use super::Run;
+use super::causality::Trigger;
 use super::decision::Decision;
 use super::lines::{self, Line, Rank};
 use super::log::Mark;
@@ -162,7 +163,27 @@ impl<'c, 'a> Counted<'c, 'a> {
     }
 }
 
-impl Run<'_> {
+impl<'a> Run<'a> {
+    /// For each kind, the success by which the story view teaches the normal case.
+    ///
+    /// That is the first success, unless a client has begun one soon after: Raft's entry 1 is a no-op, and entry 2 is a request.
+    pub(super) fn examples<'u>(&self, units: &'u [Unit<'a>]) -> Vec<&'u Unit<'a>> {
+        let causality = &self.log.causality;
+        let is_requested = |unit: &&Unit<'_>| {
+            matches!(causality.trigger(causality.origin(unit.first().event)), Trigger::Request(_))
+        };
+        let example_of = |kind: &UnitKind| {
+            let mut successes = units.iter().filter(|unit| {
+                unit.kind.noun == kind.noun
+                    && unit.is_success()
+                    && causality.covers(unit.first().event)
+            });
+            let requested = successes.clone().take(TYPICAL_AMONG).find(is_requested);
+            requested.filter(|_| kind.purpose == Purpose::Log).or_else(|| successes.next())
+        };
+        self.log.kinds.iter().filter_map(example_of).collect()
+    }
+
     /// Whether the steps of a unit say more than its fold, and the run has kept the messages that explain them.
     pub(super) fn has_steps(&self, unit: &Unit<'_>) -> bool {
         let says_more = match unit.kind.purpose {

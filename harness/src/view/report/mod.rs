@@ -66,6 +66,7 @@ use crate::view::report::progress::{Answer, Progress, Question};
 use decision::{Decision, Finished};
 use log::Log;
 use safety::Safety;
+use select::Audience;
 use service::Availability;
 use units::Unit;
 
@@ -280,7 +281,8 @@ impl Narrative {
         let below: usize = page.answers.iter().map(|answer| answer.rows(width).len()).sum();
         let below = below + page.result_rows(width).len();
         let room = rows.saturating_sub(below + page.cost_rows(width).len());
-        page.story = run.rows(&select::lines(&run, &units, &decisions, (width, room)), width);
+        let lines = select::lines(&run, &units, &decisions, (width, room), Audience::Report);
+        page.story = run.rows(&lines, width);
         page
     }
 

@@ -12,7 +12,10 @@ pub(super) const KIND: UnitKind =
         .or_else("[gets|get] no response");
 
 /// A client asks a node. Each further attempt is this step again.
-pub(super) static ASKED: UnitStep = UnitStep::new("asked").opens().waits_for("a response");
+pub(super) static ASKED: UnitStep = UnitStep::new("asked")
+    .says_in_detail("A client sends {unit} to {who}")
+    .opens()
+    .waits_for("a response");
 pub(super) static SERVED: UnitStep = UnitStep::new("served").succeeds("[is|are] served in {took}");
 pub(super) static REFUSED: UnitStep = UnitStep::new("refused").fails("[is|are] refused");
 pub(super) static UNKNOWN: UnitStep =

@@ -6,6 +6,8 @@
 //!
 //! Only one thing is ever left out. If a unit that the user's fault has hurt does not fit otherwise, it gets the rows of the routine
 //! transactions and updates, which the answers at the end of the report count anyway. The first such unit may even exceed the rows.
+//!
+//! The story view has the same lines, and beyond its rows the *examples* of the normal case and the details of each unit in focus.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -62,7 +64,6 @@ struct Class<'a> {
     outcome: Outcome,
     /// The value that a ballot has chosen. It is empty for other units.
     value: &'a str,
-    /// Whether the unit ended in the normal course of the protocol: well, or because a node said no.
     is_routine: bool,
     /// Whether an update has reached all nodes only after a fault began or ended.
     is_slow: bool,
@@ -77,7 +78,7 @@ impl<'a> Class<'a> {
                 Some(end) if unit.is_for(Purpose::Value) => &end.mark.taken.text,
                 _ => "",
             },
-            is_routine: unit.is_success() || unit.has_refusal(),
+            is_routine: unit.is_routine(),
             is_slow: unit.is_for(Purpose::Update) && unit.is_success() && run.outlasts_period(unit),
         }
     }
@@ -92,6 +93,8 @@ struct GroupKey {
     section: usize,
     /// Whether they are failures that a fault or a repair has fallen into, and are kept apart for that.
     is_interrupted: bool,
+    /// Whether they have begun before the example of their kind.
+    precedes_example: bool,
 }
 
 /// One way to tell the run.
@@ -100,11 +103,20 @@ struct Plan {
     focus: Vec<usize>,
     level: Level,
     omits_routine: bool,
+    /// The examples that are counted units. Only the story view has examples.
+    examples: Vec<usize>,
+    has_details: bool,
 }
 
 impl Plan {
     fn new(focus: &[usize], level: Level) -> Self {
-        Self { focus: focus.to_vec(), level, omits_routine: false }
+        Self {
+            focus: focus.to_vec(),
+            level,
+            omits_routine: false,
+            examples: vec![],
+            has_details: false,
+        }
     }
 }
 
@@ -128,12 +140,20 @@ struct Selection<'s, 'a> {
     max_rows: usize,
 }
 
+/// For whom the lines are.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Audience {
+    Report,
+    StoryView,
+}
+
 /// The lines of the report.
-pub(crate) fn lines(
-    run: &Run<'_>,
-    units: &[Unit<'_>],
+pub(crate) fn lines<'a>(
+    run: &Run<'a>,
+    units: &[Unit<'a>],
     decisions: &[Decision],
     (width, rows): (usize, usize),
+    audience: Audience,
 ) -> Vec<Line> {
     let counted = Counted::new(run, units);
     let wishes = counted.wishes(decisions);
@@ -159,9 +179,13 @@ pub(crate) fn lines(
         }
     }
     let mut lines = selection.lines(&plan);
-    let example = counted.example_of_duel();
-    if selection.count_rows(&lines) + selection.count_rows(&example) <= selection.max_rows {
-        lines.extend(example);
+    let duel = counted.example_of_duel();
+    let has_room = selection.count_rows(&lines) + selection.count_rows(&duel) <= selection.max_rows;
+    if audience == Audience::StoryView {
+        lines = selection.lines_with_examples(plan, &run.examples(units));
+    }
+    if has_room {
+        lines.extend(duel);
     }
     lines
 }
@@ -253,6 +277,21 @@ impl<'s, 'a> Selection<'s, 'a> {
         self.run.rows(lines, self.width).len()
     }
 
+    /// The lines of a plan with all details, and with these units in focus too.
+    fn lines_with_examples(&self, mut plan: Plan, examples: &[&Unit<'_>]) -> Vec<Line> {
+        let mut uncounted = vec![];
+        for example in examples {
+            match self.units.iter().position(|unit| unit.id() == example.id()) {
+                Some(index) => plan.examples.push(index),
+                None => uncounted.extend(self.run.details(example)),
+            }
+        }
+        plan.focus = distinct(plan.focus.iter().chain(&plan.examples).copied());
+        plan.has_details = true;
+        plan.omits_routine = false;
+        [uncounted, self.lines(&plan)].concat()
+    }
+
     fn lines(&self, plan: &Plan) -> Vec<Line> {
         let run = self.run;
         let mut lines = self.fixed_lines.clone();
@@ -266,6 +305,9 @@ impl<'s, 'a> Selection<'s, 'a> {
         let focused = self.units_at(&plan.focus);
         lines.extend(run.readmission_lines(&focused, period));
         for unit in focused {
+            if plan.has_details {
+                lines.extend(run.details(unit));
+            }
             for mut line in run.unnoted_steps(unit) {
                 if plan.level >= Level::Terse && unit.is_for(Purpose::Leader) {
                     line.cause.clear();
@@ -338,7 +380,12 @@ impl<'s, 'a> Selection<'s, 'a> {
             let is_interrupted = plan.level == Level::Finest
                 && !self.classes[class].is_routine
                 && run.period(unit.beginning().event) != period;
-            groups.entry(GroupKey { class, section, is_interrupted }).or_default().push(index);
+            let precedes_example = plan
+                .examples
+                .iter()
+                .any(|example| index < *example && self.class_indices[*example] == class);
+            let key = GroupKey { class, section, is_interrupted, precedes_example };
+            groups.entry(key).or_default().push(index);
         }
         let needs_no_line = |index: &usize| {
             let unit = self.units[*index];

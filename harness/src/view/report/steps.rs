@@ -2,10 +2,12 @@
 //!
 //! Only steps for which the protocol declares a sentence get a line. Nodes that take a step in the same way share a line: "n2 and n3 vote
 //! yes". A node that repeats a step has one line with a count. A step that needs a quorum, or all nodes, has one line at its completion.
+//! A *detail* is a step that only the story view tells, such as the votes of an election.
 
 use orrery_sim::NodeId;
 use orrery_sim::units::{Need, Purpose, UnitStep};
 
+use super::causality::Trigger;
 use super::lines::{Line, Rank};
 use super::log::Mark;
 use super::templates::sentence;
@@ -44,6 +46,44 @@ impl Run<'_> {
             lines.push(self.closing_line(unit));
         }
         lines
+    }
+
+    /// The lines of a unit's details. If no step tells that the unit has succeeded, a further line does.
+    pub(super) fn details(&self, unit: &Unit<'_>) -> Vec<Line> {
+        let mut described: Vec<&UnitStep> = vec![];
+        let mut lines = vec![];
+        for step in unit.marks.iter().map(|mark| mark.taken.step) {
+            if step.detail.is_some() && !described.contains(&step) {
+                described.push(step);
+                for group in self.alike_groups(unit, &self.timely_marks(unit, step)) {
+                    lines.push(self.step_line(unit, &group, &group));
+                }
+            }
+        }
+        if let Outcome::Step(step) = unit.outcome
+            && step.sentence.or(step.detail).is_none()
+            && step.outcome != Some("")
+            && !self.needs_closing_line(unit)
+        {
+            lines.push(self.closing_line(unit));
+        }
+        lines
+    }
+
+    /// The marks of a detail, without the latecomers.
+    ///
+    /// A vote that is cast after the election is won decides nothing. The followers do learn of a commit only after the leader, but one
+    /// that does so after the next fault is recovering, which has its own line.
+    fn timely_marks<'a>(&self, unit: &Unit<'a>, step: &UnitStep) -> Vec<&'a Mark> {
+        let mut marks = self.marks_of_step(unit, step);
+        if let Some(end) = unit.end {
+            let leads_to_outcome = marks.first().is_some_and(|first| first.event < end.event);
+            marks.retain(|mark| {
+                let follows_at_once = self.period(mark.event) == self.period(end.event);
+                mark.event <= end.event || (follows_at_once && !leads_to_outcome)
+            });
+        }
+        marks
     }
 
     /// The marks of one step. A step that only ends a wait, such as taking a member back, matters only at a node that has waited.
@@ -149,11 +189,21 @@ impl Run<'_> {
     }
 
     /// The wait whose timeout the line of a step mentions: "n2 times out, and asks". That needs a sentence whose subject is the node.
-    /// The timeout before an attempt is mentioned with the attempt's outcome.
+    /// In a report, the timeout before an attempt is mentioned with the attempt's outcome.
     fn timeout_before(&self, unit: &Unit<'_>, mark: &Mark) -> Option<Wait> {
-        let has_node_as_subject =
-            mark.taken.step.sentence.is_some_and(|template| template.starts_with("{who} "));
-        if has_node_as_subject && !unit.is_attempt() { self.wait_before(unit, mark) } else { None }
+        let step = mark.taken.step;
+        let template = step.detail.or(step.sentence.filter(|_| !unit.is_attempt()))?;
+        if template.starts_with("{who} ") { self.wait_before(unit, mark) } else { None }
+    }
+
+    /// Whether `mark` is the detail that begins an election, after a timer. The first election has no missed leader to blame for that.
+    fn stands_after_timeout(&self, unit: &Unit<'_>, mark: &Mark) -> bool {
+        let causality = &self.log.causality;
+        let step = mark.taken.step;
+        unit.is_for(Purpose::Leader)
+            && step.is_opening
+            && step.detail.is_some_and(|template| template.starts_with("{who} "))
+            && causality.trigger(causality.origin(mark.event)) == Trigger::Timer
     }
 
     /// Whether the node of `mark` is a *blocked* participant: it asks for what it already awaits, in vain, and must ask again.
@@ -204,7 +254,7 @@ impl Run<'_> {
         let repeated: Vec<&Mark> =
             all.iter().copied().filter(|mark| nodes.contains(&mark.node)).collect();
 
-        let mut template = String::from(sentence(unit, first));
+        let mut template = String::from(step.detail.unwrap_or_else(|| sentence(unit, first)));
         let mut cause = String::new();
         let mut timeouts: Vec<Wait> = vec![];
         if matches!(step.need, Need::Each | Need::First) {
@@ -218,7 +268,7 @@ impl Run<'_> {
         if self.is_blocked(unit, first) {
             template = template.replacen("{who} ", "{who} [is|are] blocked, and ", 1);
             cause = self.cause_of(unit, &self.blame_waits(unit, &repeating_timeouts));
-        } else if !timeouts.is_empty() {
+        } else if !timeouts.is_empty() || self.stands_after_timeout(unit, first) {
             timeouts.extend(repeating_timeouts);
             template = template.replacen("{who} ", "{who} [times|time] out, and ", 1);
             cause = self.cause_of(unit, &self.blame_waits(unit, &timeouts));

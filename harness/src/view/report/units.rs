@@ -207,6 +207,11 @@ impl<'a> Unit<'a> {
         nodes_of(self.marks.iter().copied().filter(|mark| mark.taken.step.is_opening))
     }
 
+    /// Whether the unit has ended in the normal course of the protocol: well, or because a node said no.
+    pub(crate) fn is_routine(&self) -> bool {
+        self.is_success() || self.has_refusal()
+    }
+
     /// Whether a node has said no to the unit.
     pub(super) fn has_refusal(&self) -> bool {
         self.marks.iter().any(|mark| mark.taken.step.is_refusal)

@@ -126,6 +126,6 @@ const fn track_label(purpose: Purpose) -> Option<&'static str> {
 }
 
 /// The plural of a noun. An irregular one has both forms in its template: `[crash|crashes]`.
-fn plural(noun: &str) -> String {
+pub(super) fn plural(noun: &str) -> String {
     if noun.contains('[') { inflected(noun, 2) } else { format!("{noun}s") }
 }

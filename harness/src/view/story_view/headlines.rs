@@ -7,6 +7,8 @@
 //! A *unit* is one piece of a protocol's work, such as a transaction or an election. A *fold* is
 //! one line for several units ("8 transactions are aborted") or for several faults. The user can
 //! open a fold, which replaces it by the lines of its members.
+//!
+//! The first success of each kind is told step by step. Before a jump over further units of that routine, a headline says so.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,17 +16,21 @@ use orrery_sim::SimTime;
 use orrery_sim::units::Purpose;
 
 use super::UnitView;
+use super::bars::plural;
 use crate::view::report::decision::Decision;
 use crate::view::report::lines::{Line, Rank};
+use crate::view::report::select::{self, Audience};
 use crate::view::report::units::{Unit, UnitId};
-use crate::view::report::{Run, Tone, select};
+use crate::view::report::{Run, Tone};
 
 /// The story view tells the lines that a report of this width would select.
 const PAGE_WIDTH: usize = 80;
 /// The rows of that report, without those for faults.
 const PAGE_ROWS: usize = 20;
-/// Up to this number, each fault gets a row of its own. More faults are one fold.
+/// Up to this number, each fault gets rows of its own. More faults are one fold.
 const MAX_FAULTS: usize = 60;
+/// The rows for a fault and for its consequences, such as an election and an entry that is not committed.
+const ROWS_PER_FAULT: usize = 4;
 
 /// A line of the report.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -102,13 +108,49 @@ impl<'p, 'a> Headliner<'p, 'a> {
             }
         }
         headlines.sort_by_key(|headline| headline.event);
-        headlines
+        self.with_jumps(&headlines)
     }
 
     fn report_lines(&self, decisions: &[Decision]) -> Vec<Line> {
         let faults = self.run.log.faults.len();
-        let rows_for_faults = if faults <= MAX_FAULTS { faults } else { 0 };
-        select::lines(self.run, self.units, decisions, (PAGE_WIDTH, PAGE_ROWS + rows_for_faults))
+        let rows_for_faults = if faults <= MAX_FAULTS { faults * ROWS_PER_FAULT } else { 0 };
+        let size = (PAGE_WIDTH, PAGE_ROWS + rows_for_faults);
+        select::lines(self.run, self.units, decisions, size, Audience::StoryView)
+    }
+
+    /// Adds a headline at each stop from which Enter jumps over several whole units that have gone as usual.
+    ///
+    /// It gives no number and no time, because a student who is predicting the run reads it too.
+    fn with_jumps(&self, headlines: &[Headline]) -> Vec<Headline> {
+        let mut all = vec![];
+        for (index, headline) in headlines.iter().enumerate() {
+            all.push(headline.clone());
+            let Headline { event, .. } = *headline;
+            let next = headlines.get(index + 1).map_or(u64::MAX, |next| next.event);
+            let later = &self.units[self.units.partition_point(|it| it.first().event <= event)..];
+            let begun = later.iter().take_while(|unit| unit.first().event < next);
+            let mut skipped = begun.filter(|unit| {
+                let has_ended = unit.end.is_some_and(|end| end.event <= next);
+                has_ended && unit.is_routine() && !unit.is_for(Purpose::Preparation)
+            });
+            if let Some(unit) = skipped.nth(1)
+                && let Some(time) = self.run.log.causality.time(event)
+            {
+                let units = plural(unit.kind.noun);
+                all.push(Headline {
+                    event,
+                    known_from: event,
+                    times: [time; 2],
+                    text: format!("The next Enter skips the routine {units} that follow"),
+                    cause: String::new(),
+                    tone: Tone::Plain,
+                    unit: None,
+                    fold: None,
+                    is_unfolded: false,
+                });
+            }
+        }
+        all
     }
 
     /// The indices of the units that a line is about.

@@ -65,6 +65,15 @@ impl Command {
         }
     }
 
+    /// The command in a sentence: `the request c1.4 (x=1)`.
+    pub(crate) fn phrase(&self) -> String {
+        match self {
+            Self::NoOp => String::from("a no-op"),
+            Self::Client(request) => format!("the request {} ({})", request.id, self.boxed()),
+            Self::ExpireSession { client, .. } => format!("the end of {client}'s session"),
+        }
+    }
+
     /// The facts of a note that says that the command at `position` was executed.
     pub(crate) fn executed(&self, position: u64, took_effect: bool) -> String {
         let is_skipped = !took_effect && self.operation().is_some();
