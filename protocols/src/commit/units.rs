@@ -35,6 +35,7 @@ const MOMENTS: &[Moment] = &[
     )),
     Moment::new("precommit", "three-phase commit has sent PreCommit", "send PreCommit"),
     Moment::new("precommitted", "one participant of three-phase commit is pre-committed", "send PreCommitAck"),
+    Moment::new("logged", "the coordinator has written Commit to its log, and has not sent it", r#"write append where payload = "Decided" and outcome = "commit""#).keeping_write(),
     Moment::new("committed", "one node has decided to commit", r#"note Decided where outcome = "commit""#),
     Moment::new("aborted", "one node has decided to abort", r#"note Decided where outcome = "abort""#),
     Moment::new("blocked", "an uncertain participant has asked for the decision", r#"send where name in ["Inquiry", "DecisionRequest"] and from.role = "uncertain""#),

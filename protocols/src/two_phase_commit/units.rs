@@ -20,6 +20,7 @@ const MOMENTS: &[Moment] = &[
         "send Vote where all(id = n1 or unsynced = null",
         r#" and (state = "Uncertain" or own_vote = "No" and state != "Initial"))"#,
     )),
+    Moment::new("logged", "the coordinator has written its decision to its log, and has not sent it", r#"write append on n1 where payload = "Decided""#).keeping_write(),
     Moment::new("committed", "only the coordinator has committed", "become committed"),
     Moment::new("aborted", "one site has aborted", "become aborted"),
     Moment::new("blocked", "an uncertain participant has asked for the decision", "send DecisionReq"),

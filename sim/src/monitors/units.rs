@@ -142,12 +142,19 @@ pub struct Moment {
     pub meaning: &'static str,
     /// A predicate that first matches at that event. `{nodes}`, `{majority}` and `{half}` stand for numbers of nodes; a half is rounded up.
     pub when: &'static str,
+    /// Whether that event is a write which a crash at this moment leaves on the disk.
+    pub keeps_write: bool,
 }
 
 impl Moment {
     /// The moment `name`, which comes `when` this predicate first matches.
     pub const fn new(name: &'static str, meaning: &'static str, when: &'static str) -> Self {
-        Self { name, meaning, when }
+        Self { name, meaning, when, keeps_write: false }
+    }
+
+    /// Sets [`keeps_write`](Self::keeps_write).
+    pub const fn keeping_write(self) -> Self {
+        Self { keeps_write: true, ..self }
     }
 
     /// The text of its predicate in a run with so many nodes.

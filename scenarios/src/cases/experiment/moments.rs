@@ -55,6 +55,12 @@ pub(super) fn predicate(
     })
 }
 
+/// Whether a crash that begins so leaves the write of its moment on the disk.
+pub(super) fn keeps_write(begin: &Begin, subject: Option<&Subject>) -> bool {
+    let Begin::Event(text) = begin else { return false };
+    named(&moments_of(subject), text).is_some_and(|moment| moment.keeps_write)
+}
+
 /// The role that `role` means at the beginning of a fault. A bank of `commit` has another one from its vote to the decision.
 pub(super) fn role_at(begin: &Begin, role: String, subject: Option<&Subject>) -> String {
     let Begin::Event(text) = begin else { return role };

@@ -188,6 +188,9 @@ impl Planner<'_> {
     ) -> Planned<(String, Option<Duration>)> {
         let trigger = self.trigger(fault)?;
         let name = format!("{}_item_{}", fault.kind.word(), self.items.len() + 1);
+        let keeps_write =
+            action == "crash" && moments::keeps_write(&fault.when.begin, self.who.subject);
+        let value = if keeps_write { json!({ "node": value, "after_effects": 0 }) } else { value };
         let mut item = trigger.item(action, value);
         item["name"] = json!(name);
         // If it must wait for a role or an event, it may not begin after its own end.

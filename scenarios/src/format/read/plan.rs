@@ -198,15 +198,14 @@ fn check_crash_inside(
     entry: &Entry,
     problems: &mut Problems,
 ) {
-    if !matches!(action, Action::Crash { after_effects: Some(_), .. }) {
-        return;
-    }
+    let Action::Crash { after_effects: Some(after_effects), .. } = action else { return };
     let Trigger::When(predicate) = trigger else {
         problems.push(crash_inside_problem(entry, "needs an event to fall into"));
         return;
     };
     match &predicate.event {
         None => problems.push(crash_inside_problem(entry, "needs an event, not a condition")),
+        Some(event) if event.kind == EventKind::Write && *after_effects == 0 => {}
         Some(event) => {
             let is_handled = matches!(
                 event.kind,

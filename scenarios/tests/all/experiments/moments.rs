@@ -35,6 +35,7 @@ const MOMENTS: &[Row] = &[
     ("2pc", "prepare", &[], "send Prepare", 1),
     ("2pc", "voted", &[], "send Vote", 2),
     ("2pc", "voted", &["nodes=5"], "send Vote", 2),
+    ("2pc", "logged", &[], "deliver Vote", 2),
     ("2pc", "committed", &[], "send Commit", 1),
     ("2pc", "aborted", &["parameters.balance=0"], r#"send Vote where vote = "No""#, 1),
     ("2pc", "blocked", &[LOST_VOTES], "send Inquiry", 1),
@@ -44,6 +45,7 @@ const MOMENTS: &[Row] = &[
     ("two-phase-commit", "prepare", &[], "start n1", 1),
     ("two-phase-commit", "voted", &[], "send Vote", 2),
     ("two-phase-commit", "voted", &["nodes=5", "parameters.vote_no=['n2']"], "send Vote", 4),
+    ("two-phase-commit", "logged", &[], "deliver Vote", 2),
     ("two-phase-commit", "committed", &[], "send Decision", 1),
     ("two-phase-commit", "aborted", &["parameters.vote_no=['n2']"], "send Vote from n2", 1),
     ("two-phase-commit", "blocked", &[LOST_VOTES], "timer on n2", 1),
@@ -89,6 +91,8 @@ fn the_table_has_every_moment_of_its_protocols() {
 fn two_phase_commit_blocks_if_its_coordinator_crashes_after_the_votes() {
     for (name, moment, is_blocked) in [
         ("2pc", "voted", true),
+        ("2pc", "logged", true),
+        ("two-phase-commit", "logged", true),
         ("2pc", "committed", false),
         ("two-phase-commit", "voted", true),
         ("two-phase-commit", "committed", false),
@@ -99,6 +103,22 @@ fn two_phase_commit_blocks_if_its_coordinator_crashes_after_the_votes() {
         let uncertain = if is_blocked { 2 } else { 0 };
         let condition = format!(r#"count(role = "uncertain") = {uncertain}"#);
         assert!(run.holds(&condition).unwrap(), "{name} {moment}");
+    }
+}
+
+/// An ordinary crash at that write would lose it under every second seed.
+#[test]
+fn a_logged_commit_survives_the_crash_of_its_coordinator() {
+    for name in ["2pc", "two-phase-commit"] {
+        for seed in 0..6 {
+            let mut case = case(name, &["faults.crash=coordinator@logged..+1s", "stop_at=2s"]);
+            case.seed = seed;
+            let decision = r#"send where name in ["Commit", "Abort", "Decision"]"#;
+            let run = Run::new(&case, &["restart", decision]).unwrap();
+            let first = &run.matches(decision)[0];
+            assert!(run.matches("restart")[0].time <= first.time, "{name} {seed}");
+            assert!(first.payload.to_string().contains("Commit"), "{name} {seed}");
+        }
     }
 }
 

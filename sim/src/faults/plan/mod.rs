@@ -14,7 +14,7 @@ use std::ops::Range;
 
 use serde::Serialize;
 
-use crate::faults::predicate::Predicate;
+use crate::faults::predicate::{EventKind, Predicate};
 use crate::support::id::NodeId;
 use crate::time::{Duration, SimTime};
 
@@ -84,6 +84,13 @@ impl<O> Item<O> {
     /// An item without a name, which waits for its trigger until the end of the run.
     pub const fn new(trigger: Trigger, action: Action<O>) -> Self {
         Self { name: None, trigger, within: None, action }
+    }
+
+    /// Whether it crashes a node between a write, which the disk keeps, and the effects that wait for that write.
+    pub(crate) fn crashes_after_write(&self) -> bool {
+        let Trigger::When(predicate) = &self.trigger else { return false };
+        let is_at_write = predicate.event.as_ref().is_some_and(|it| it.kind == EventKind::Write);
+        is_at_write && self.action.crashes_after().is_some()
     }
 
     /// Converts its operation with `read`.

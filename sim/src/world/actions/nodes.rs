@@ -122,7 +122,8 @@ impl<N: Node> World<N> {
         if self.must_spare(item, id) {
             return Ok(spared("crash", id));
         }
-        let changed = self.crash(id);
+        let keeps_writes = item.is_some_and(|item| self.plan.items()[item].crashes_after_write());
+        let changed = self.crash_keeping(id, keeps_writes);
         if changed {
             self.announce_crash(id)?;
         }
@@ -131,12 +132,17 @@ impl<N: Node> World<N> {
 
     /// Crashes the node. Returns whether it was up.
     pub(in crate::world) fn crash(&mut self, id: NodeId) -> bool {
+        self.crash_keeping(id, false)
+    }
+
+    /// The same. With `keeps_writes`, all unsynced writes have reached the disk.
+    fn crash_keeping(&mut self, id: NodeId, keeps_writes: bool) -> bool {
         let Some(role) = self.nodes[id.index()].node.as_ref().map(Node::role) else { return false };
 
         // Predicates such as "the leader crashes" are evaluated afterwards, so they need what the node was.
         let had_role = self.with_role(role) == Some(id);
         let state = self.nodes[id.index()].node.take();
-        let keeps_writes = state.as_ref().is_some_and(Node::keeps_unsynced_writes);
+        let keeps_writes = keeps_writes || state.as_ref().is_some_and(Node::keeps_unsynced_writes);
         if let Some(probe) = state.as_ref().and_then(Node::crash_probe) {
             self.shared.probes.hit(probe);
         }
