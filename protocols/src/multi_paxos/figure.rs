@@ -1,10 +1,10 @@
 //! The figure of Multi-Paxos: the slots side by side, each with its command and the round that it was accepted in.
 
-use orrery_sim::figure::{Cell, Combine, Sketch, Slot, Stage, Tone};
+use orrery_sim::figure::{Cell, Combine, MOST, Sketch, Slot, Stage, Tone};
 
 use crate::shared::figure::{Facts, ballot_of, few, joined, listed, or, positions, when};
 
-use super::message::{Administration, Command, Message, PValue};
+use super::message::{Administration, Command, Message};
 use super::numbers::Ballot;
 use super::numbers::Slot as Number;
 use super::role::Role;
@@ -29,7 +29,13 @@ pub(super) fn sketch(server: &Server) -> Sketch {
     }
     let first = acceptor.accepted.first().min(replica.decisions.first());
     let end = acceptor.accepted.end().max(replica.decisions.end());
+    let last_slots = (first.0..end.0).rev().take(MOST);
     sketch
+        .details(
+            "r2: accepted in round 2",
+            last_slots.filter_map(|slot| Some((slot, round(server, Number(slot))?))),
+        )
+        .with_local_details()
         .strip("slot", first.0..end.0, |slot| content(server, Number(slot)))
         .curve("slots performed", Combine::Highest, replica.slot_out.0.saturating_sub(1))
         .curve(
@@ -39,18 +45,21 @@ pub(super) fn sketch(server: &Server) -> Sketch {
         )
 }
 
-/// The decision if the server knows it. Otherwise what it accepted, with the round.
+/// The decision if the server knows it, and otherwise what it has accepted. A command has its client's colour in any ballot.
 fn content(server: &Server, slot: Number) -> Option<Slot> {
-    let accepted = server.acceptor.accepted.get(slot);
-    let tone = |pvalue: &PValue| Tone::Series(pvalue.ballot.round);
-    let Some(command) = server.replica.decisions.get(slot) else {
-        let pvalue = accepted?;
-        let text = format!("{}:{}", pvalue.ballot.round, boxed(&pvalue.command));
-        return Some(Slot::new(text, tone(pvalue), Stage::Accepted));
+    let (command, stage) = match server.replica.decisions.get(slot) {
+        Some(command) if slot < server.replica.slot_out => (command, Stage::Applied),
+        Some(command) => (command, Stage::Committed),
+        None => (&server.acceptor.accepted.get(slot)?.command, Stage::Accepted),
     };
-    let stage = if slot < server.replica.slot_out { Stage::Applied } else { Stage::Committed };
-    let tone = accepted.filter(|pvalue| pvalue.command == *command).map_or(Tone::Plain, tone);
+    let tone = command.operation().map_or(Tone::Plain, |id| Tone::Series(id.client.0.into()));
     Some(Slot::new(boxed(command), tone, stage))
+}
+
+/// The round in which the server has accepted a command that it does not know to be chosen.
+fn round(server: &Server, slot: Number) -> Option<String> {
+    let pvalue = server.acceptor.accepted.get(slot)?;
+    server.replica.decisions.get(slot).is_none().then(|| format!("r{}", pvalue.ballot.round))
 }
 
 fn boxed(command: &Command) -> String {

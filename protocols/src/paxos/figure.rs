@@ -55,20 +55,22 @@ fn attempt(proposer: &Proposer) -> Option<Cell> {
 }
 
 fn progress(process: &Process, proposer: &Proposer) -> Cell {
-    let quorum = process.quorum();
+    let acceptors = process.settings.acceptors.len();
     match &proposer.phase {
         Phase::Idle => Tone::Faint.on('-'),
         Phase::GivingWay => Tone::Bad.on(format!("lost to {}", or(proposer.seen.map(number), "?"))),
         Phase::Preparing { promises, .. } => {
-            Tone::Warning.on(format!("{}/{quorum} promised", promises.len()))
+            Tone::Warning.on(format!("{} of {acceptors} promised", promises.len()))
         }
-        Phase::Prepared { promises, .. } => Tone::Good.on(format!("{promises}/{quorum} promised")),
+        Phase::Prepared { promises, .. } => {
+            Tone::Good.on(format!("{promises} of {acceptors} promised"))
+        }
         Phase::Accepting { proposal, .. } => {
             let votes =
                 process.learner.as_ref().and_then(|learner| learner.votes.get(&proposal.ballot));
             let count = votes.map_or(0, |votes| votes.by.len());
             // More acceptors may have accepted than the proposer has heard of.
-            Tone::Warning.on(format!("heard {count} of {quorum}"))
+            Tone::Warning.on(format!("heard {count} of {acceptors}"))
         }
     }
 }

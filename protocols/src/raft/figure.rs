@@ -73,10 +73,13 @@ fn main_columns(server: &Server) -> &'static [&'static str] {
 }
 
 /// The command in a box. Given logs consist of no-ops, and a row of that word would hide their terms.
+/// A leader appends only one no-op in its term, so each server labels that one.
 fn command(server: &Server, index: u64) -> Option<String> {
     let payload = |index| server.log.get(Index(index)).map(|entry| &entry.payload);
     let is_no_op = |index| matches!(payload(index), Some(Payload::Command(Command::NoOp)));
-    if is_no_op(index) && (!server.settings.no_op || is_no_op(index - 1) || is_no_op(index + 1)) {
+    let term = |index| server.log.term_at(Index(index));
+    let is_twin = |other| is_no_op(other) && term(other) == term(index);
+    if is_no_op(index) && (!server.settings.no_op || is_twin(index - 1) || is_twin(index + 1)) {
         return None;
     }
     Some(match payload(index)? {
@@ -119,7 +122,7 @@ fn with_role(sketch: Sketch, server: &Server) -> Sketch {
     }
 }
 
-/// The server's vote. A candidate adds how many of the needed votes it has.
+/// The server's vote. A candidate adds how many of all votes it has, as a report counts them.
 fn vote(server: &Server) -> Cell {
     match &server.role {
         Role::Candidate { votes_granted: votes } | Role::PreCandidate { would_vote: votes } => {
@@ -128,7 +131,7 @@ fn vote(server: &Server) -> Cell {
                 0 => String::new(),
                 // A joint configuration needs two majorities.
                 won if server.configuration().old_voters.is_some() => format!(" ({won})"),
-                won => format!(" ({won}/{})", quorum(server)),
+                won => format!(" ({won} of {})", server.configuration().voters().len()),
             };
             Tone::Warning.on(or(server.voted_for, "-") + &count)
         }

@@ -18,7 +18,7 @@ pub(super) fn sketch(replica: &Replica) -> Sketch {
         Status::ViewChange => Some((replica.do_view_changes.len(), "logs")),
         Status::Recovering => Some((replica.responses.len(), "answers")),
     };
-    let counted = counted.map(|(count, what)| format!("{count}/{} {what}", replica.quorum()));
+    let counted = counted.map(|(count, what)| format!("{count} of {} {what}", replica.replicas));
     Sketch::new()
         .column(
             "view",

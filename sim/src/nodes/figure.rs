@@ -216,6 +216,8 @@ pub struct Sketch {
     pub box_legend: Option<&'static str>,
     /// More text for boxes of its first strip, by their numbers.
     pub details: BTreeMap<u64, String>,
+    /// Whether the details are about this node's copy of a box, so that equal boxes can have different details.
+    pub are_details_local: bool,
     /// The boxes that its first strip leaves out, as stretches of equal ones. The newest comes first.
     pub stretches: Vec<(Range<u64>, Slot)>,
     /// The states of its links to other nodes.
@@ -298,6 +300,12 @@ impl Sketch {
     ) -> Self {
         self.box_legend = Some(legend);
         self.details.extend(details.into_iter().take(MOST));
+        self
+    }
+
+    /// Sets [`are_details_local`](Self::are_details_local).
+    pub const fn with_local_details(mut self) -> Self {
+        self.are_details_local = true;
         self
     }
 

@@ -176,7 +176,7 @@ fn a_duel_shows_who_loses_to_which_number() {
     let duel = [
         "    role        promised  accepted      learned  proposal      progress",
         "n1  giving way  1.n2      -             -        red at 1.n1   lost to 1.n2",
-        "n2  leader      1.n2      blue at 1.n2  -        blue at 1.n2  heard 1 of 2",
+        "n2  leader      1.n2      blue at 1.n2  -        blue at 1.n2  heard 1 of 3",
         "n3  acceptor    1.n2      -             -        -             -",
     ];
     assert_eq!(at(&mut *session, 132), duel);

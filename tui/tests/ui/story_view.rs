@@ -162,7 +162,7 @@ fn a_value_stays_chosen_when_its_majority_has_moved_on() {
     assert!(model.session().remarks().is_empty());
     take(model, "n1 → n2 Accept");
     let chosen = "red is chosen: a majority (n1, n2) has accepted 1.n1. Nobody knows";
-    assert_shows(model, &[chosen, "heard 1 of 2"]);
+    assert_shows(model, &[chosen, "heard 1 of 3"]);
     for words in ["n1 timeout", "n1 → n3 Prepare 2.n1", "n3 → n1 Promise"] {
         take(model, words);
     }

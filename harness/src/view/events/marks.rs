@@ -99,12 +99,19 @@ impl FaultWord {
     }
 }
 
+/// The words of the roles that other nodes follow.
+const LEADING_ROLES: [&str; 6] =
+    ["leader", "primary", "master", "coordinator", "sequencer", "head"];
+
 /// Whether a role is one that other nodes follow.
 pub fn leads(role: &str) -> bool {
+    leading_place(role).is_some()
+}
+
+/// The place of a role in [`LEADING_ROLES`].
+fn leading_place(role: &str) -> Option<usize> {
     let role = role.to_lowercase();
-    ["leader", "primary", "master", "coordinator", "sequencer", "head"]
-        .iter()
-        .any(|word| role.contains(word))
+    LEADING_ROLES.iter().position(|word| role.contains(word))
 }
 
 const NEW_ROLE: u8 = 1;
@@ -112,6 +119,8 @@ const NARRATED: u8 = 2;
 const VIOLATED: u8 = 4;
 const LOSES: u8 = 8;
 const LEADS: u8 = 16;
+/// The bits from this one on have the place of a new leading role.
+const PLACE_SHIFT: u8 = 5;
 
 impl Mark {
     /// The mark of an event that has a row.
@@ -145,7 +154,9 @@ impl Mark {
 
     /// Sets whether the node's role changed, and whether the new one leads.
     pub(crate) fn with_new_role(self, role: Option<&str>) -> Self {
-        self.with(NEW_ROLE, role.is_some()).with(LEADS, role.is_some_and(leads))
+        let place = role.and_then(leading_place);
+        let signs = self.signs % (1 << PLACE_SHIFT) | (place.unwrap_or(0) as u8) << PLACE_SHIFT;
+        Self { signs, ..self }.with(NEW_ROLE, role.is_some()).with(LEADS, place.is_some())
     }
 
     /// Sets whether the scenario narrates the event.
@@ -176,6 +187,11 @@ impl Mark {
     /// Whether the node's role changed to one that other nodes follow.
     pub const fn has_begun_to_lead(&self) -> bool {
         self.signs & LEADS != 0
+    }
+
+    /// The word of the role with which the node has begun to lead, such as `head`.
+    pub(crate) fn leading_role(&self) -> Option<&'static str> {
+        self.has_begun_to_lead().then(|| LEADING_ROLES[usize::from(self.signs >> PLACE_SHIFT)])
     }
 
     /// Whether the scenario narrates the event.

@@ -80,13 +80,13 @@ impl<'a> Logs<'a> {
             if first_box.cell.text == other_box.cell.text {
                 // Two entries of one term differ if their commands do.
                 let details = detail(first, name, number).zip(detail(other, name, number));
-                return details.is_some_and(|(one, another)| one != another);
+                return !first.sketch.are_details_local
+                    && details.is_some_and(|(one, another)| one != another);
             }
-            // One entry can have two texts: `2c` in its own box and `2` in a stretch, or another text at another stage. It keeps its tone.
+            // One entry can have two texts: `2c` in its own box, and `2` in a stretch. It keeps its tone.
             let are_own_boxes =
                 slot(first, name, number).is_some() && slot(other, name, number).is_some();
-            let are_comparable = are_own_boxes && first_box.stage == other_box.stage;
-            are_comparable || first_box.cell.tone != other_box.cell.tone
+            are_own_boxes || first_box.cell.tone != other_box.cell.tone
         })
     }
 
@@ -98,7 +98,11 @@ impl<'a> Logs<'a> {
         (old.first..end_of(old)).find(|number| {
             let is_deleted = *number >= end;
             let both = slot(before, self.name, *number).zip(known(node, self.name, *number));
-            is_deleted || both.is_some_and(|(was, is)| was.cell.tone != is.cell.tone)
+            is_deleted
+                || both.is_some_and(|(was, is)| {
+                    let is_own_box = slot(node, self.name, *number).is_some();
+                    was.cell.tone != is.cell.tone || (is_own_box && was.cell != is.cell)
+                })
         })
     }
 
@@ -124,33 +128,40 @@ impl<'a> Logs<'a> {
         self.conflict.is_some_and(|number| number < first_shown)
     }
 
-    /// The numbers that should keep their boxes, the most important first.
-    fn wanted(&self) -> Vec<u64> {
+    /// The ranges that should begin and end a column, the most important first. An empty range only divides a stretch.
+    fn wanted(&self) -> Vec<Range<u64>> {
         let ends = self.ends();
         // First come the boxes that the story is about: where the logs differ, what was just replaced, and what the headline names.
-        let mut wanted = Vec::from_iter(self.conflict);
-        wanted.extend(self.table.rows.iter().filter_map(|node| self.first_replaced(node)).min());
-        wanted.extend(&self.table.emphasis.boxes);
+        let mut told = Vec::from_iter(self.conflict);
+        told.extend(self.table.rows.iter().filter_map(|node| self.first_replaced(node)).min());
+        told.extend(&self.table.emphasis.boxes);
         // A stretch has the lowest stage of its boxes, so it should end where the committed ones do.
-        wanted.extend(self.table.rows.iter().filter_map(|node| self.first_uncommitted(node)));
-        // The last box of each log shows its length: first of the shortest log, and then from the longest down.
-        wanted.extend(ends.first().and_then(|end| end.checked_sub(1)));
-        wanted.extend(ends.iter().rev().filter_map(|end| end.checked_sub(1)));
-        // The rest is context: the first box that a log lacks, the last one on which all agree, and the newest ones.
-        wanted.extend(ends.first());
-        wanted.extend(self.conflict.and_then(|number| number.checked_sub(1)));
-        wanted.extend(self.numbers.clone().rev().take(MAX_TAIL));
-        wanted.retain(|number| self.numbers.contains(number));
+        let mut context: Vec<u64> =
+            self.table.rows.iter().filter_map(|node| self.first_uncommitted(node)).collect();
+        // Then the last box of each log: first of the shortest log, and then from the longest down.
+        context.extend(ends.first().and_then(|end| end.checked_sub(1)));
+        context.extend(ends.iter().rev().filter_map(|end| end.checked_sub(1)));
+        // Then the first box that a log lacks, the last one on which all agree, and the newest ones.
+        context.extend(ends.first());
+        context.extend(self.conflict.and_then(|number| number.checked_sub(1)));
+        context.extend(self.numbers.clone().rev().take(MAX_TAIL));
+
+        let own_box = |number: u64| number..number + 1;
+        let mut wanted: Vec<Range<u64>> = told.into_iter().map(own_box).collect();
+        // A log that ends within a stretch would look as long as the others.
+        wanted.extend(ends.iter().map(|end| *end..*end));
+        wanted.extend(context.into_iter().map(own_box));
+        wanted.retain(|range| self.numbers.start <= range.start && range.end <= self.numbers.end);
         wanted
     }
 
-    /// The columns that fit into `width`. Each wanted number in turn is cut out of its stretch, unless the columns then get too wide.
+    /// The columns that fit into `width`. Each wanted range in turn is cut out of its stretch, unless the columns then get too wide.
     fn fitting_columns(&self, width: usize, is_roomy: bool) -> Option<Vec<Column>> {
         let mut cuts = BTreeSet::from([self.numbers.start, self.numbers.end]);
         let mut fitting = None;
-        for number in self.wanted() {
+        for range in self.wanted() {
             let mut tried = cuts.clone();
-            tried.extend([number, number + 1]);
+            tried.extend([range.start, range.end]);
             if tried == cuts {
                 continue;
             }
@@ -201,14 +212,17 @@ impl<'a> Logs<'a> {
         } else {
             format!("..{last}")
         };
-        // A detail that only some nodes still draw would look like a difference.
-        let mut holders =
-            self.table.rows.iter().filter(|node| known(node, self.name, last).is_some());
-        let has_details = is_roomy && holders.all(|node| detail(node, self.name, last).is_some());
+        let has_details = is_roomy && self.table.has_details(self.name, last);
         let content = |node: &NodeFigure| {
             let whole =
                 if is_single { shown_slot(node, self.name, last, has_details) } else { None };
-            whole.or_else(|| summary(node, self.name, &numbers))
+            let mut slot = whole.or_else(|| summary(node, self.name, &numbers))?;
+            // If there was no room to end the stretch with this log, its box says how far the log reaches.
+            let end = end_of(strip(node, self.name)?);
+            if end < numbers.end {
+                slot.cell = Tone::Faint.on(format!("..{}", end.saturating_sub(1)));
+            }
+            Some(slot)
         };
         let slots: Vec<_> = self.table.rows.iter().map(|node| content(node)).collect();
         let widest = slots.iter().flatten().map(|slot| slot.cell.text.width()).max().unwrap_or(0);
@@ -243,7 +257,7 @@ fn stretches<'a>(node: &'a NodeFigure, name: &str) -> &'a [(Range<u64>, Slot)] {
 }
 
 /// A box of the strip, or of the stretches before it.
-fn known<'a>(node: &'a NodeFigure, name: &str, number: u64) -> Option<&'a Slot> {
+pub(super) fn known<'a>(node: &'a NodeFigure, name: &str, number: u64) -> Option<&'a Slot> {
     slot(node, name, number).or_else(|| {
         let mut all = stretches(node, name).iter();
         all.find(|(numbers, _)| numbers.contains(&number)).map(|(_, slot)| slot)

@@ -16,7 +16,7 @@ use unicode_width::UnicodeWidthStr;
 use orrery_sim::figure::{Slot, Stage, Strip, Tone};
 
 use super::NodeFigure;
-use super::folded::Logs;
+use super::folded::{Logs, known};
 use super::grid::{Grid, Shape, Span, clipped};
 use super::table::{MAX_BOX_WIDTH, Table};
 
@@ -92,7 +92,7 @@ impl Table<'_> {
         // Even a narrow strip gives a third of its width to the details of its last boxes.
         let mut spare = width.saturating_sub(kept_width).max(width / 3);
         for column in &mut boxes {
-            if self.rows.iter().all(|node| detail(node, name, column.number).is_none()) {
+            if !self.has_details(name, column.number) {
                 continue;
             }
             let growth = self.box_column(name, column.number, true).inner - column.inner;
@@ -109,6 +109,14 @@ impl Table<'_> {
             used <= width
         });
         boxes
+    }
+
+    /// Whether the boxes with this number have details to show. A command that only some nodes still draw would look like a difference.
+    pub(super) fn has_details(&self, name: &str, number: u64) -> bool {
+        let has_detail = |node: &NodeFigure| detail(node, name, number).is_some();
+        let mut holders = self.rows.iter().filter(|node| known(node, name, number).is_some());
+        self.rows.iter().any(|node| has_detail(node))
+            && holders.all(|node| has_detail(node) || node.sketch.are_details_local)
     }
 
     /// The boxes with this number, as wide as the widest of them.

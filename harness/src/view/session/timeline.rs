@@ -19,7 +19,10 @@ impl Timeline {
         let latest = session.marks().last().map_or(SimTime::ZERO, |mark| mark.time);
         let decisions = walkthrough.and_then(|story| story.decisions.clone());
         let mut tracks = vec![faults(session, latest)];
-        tracks.push(decisions.unwrap_or_else(|| leaders(session, walkthrough, latest)));
+        match decisions {
+            Some(track) => tracks.push(track),
+            None => tracks.extend(leaders(session, walkthrough, latest)),
+        }
         tracks.extend(walkthrough.and_then(|story| story.service.clone()));
         let timeline = Self { end: latest, horizon: None, tracks };
         // While the run is still being made, nothing is shown beyond its latest event.
@@ -138,10 +141,11 @@ fn faults(session: &dyn Session, end: SimTime) -> Track {
     }
 }
 
-fn leaders(session: &dyn Session, walkthrough: Option<&Walkthrough>, end: SimTime) -> Track {
+/// A track for each leading role, so that only rivals overlap. The master and the head of a chain are no rivals.
+fn leaders(session: &dyn Session, walkthrough: Option<&Walkthrough>, end: SimTime) -> Vec<Track> {
     let groups = session.groups();
-    let mut bars: Vec<Bar> = vec![];
-    let mut open: BTreeMap<NodeId, usize> = BTreeMap::new();
+    let mut bars: BTreeMap<&str, Vec<Bar>> = BTreeMap::new();
+    let mut open: BTreeMap<NodeId, (&str, usize)> = BTreeMap::new();
     for (event, mark) in (session.oldest() + 1..).zip(session.marks()) {
         let Some(node) = mark.node else { continue };
         let has_stopped = match mark.kind {
@@ -149,19 +153,26 @@ fn leaders(session: &dyn Session, walkthrough: Option<&Walkthrough>, end: SimTim
             kind => kind == MarkKind::Panic,
         };
         if (has_stopped || mark.has_new_role())
-            && let Some(index) = open.remove(&node)
+            && let Some((role, index)) = open.remove(&node)
         {
-            bars[index].until = mark.time;
+            bars.entry(role).or_default()[index].until = mark.time;
         }
-        if mark.has_begun_to_lead() && !has_stopped {
+        if let Some(role) = mark.leading_role()
+            && !has_stopped
+        {
             let name = groups.name_of(node);
             let (label, number) = match walkthrough.and_then(|story| story.epochs.get(&event)) {
                 Some((word, number)) => (format!("{name}, {word} {number}"), *number),
                 None => (name, node.0.into()),
             };
-            open.insert(node, bars.len());
+            let bars = bars.entry(role).or_default();
+            open.insert(node, (role, bars.len()));
             bars.push(Bar::new([mark.time, end], label, Tone::Series(number)));
         }
     }
-    Track { kind: TrackKind::Leaders, label: "leader", bars }
+    let track = |(label, bars)| Track { kind: TrackKind::Leaders, label, bars };
+    if bars.len() > 1 {
+        return bars.into_iter().map(track).collect();
+    }
+    vec![track(("leader", bars.into_values().next().unwrap_or_default()))]
 }
