@@ -13,7 +13,7 @@ use crate::shared::clocks::VectorClock;
 
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Fifo {
-    delivered: VectorClock<NodeId>,
+    pub delivered: VectorClock<NodeId>,
     pub pending: BTreeSet<Id>,
 }
 

@@ -50,6 +50,18 @@ pub enum Message {
     Agreed { id: Id, priority: u64 },
 }
 
+impl Message {
+    /// The broadcast that it is about.
+    pub(super) const fn id(&self) -> Id {
+        let (Self::Data { id, .. }
+        | Self::Order { id, .. }
+        | Self::Ack { id, .. }
+        | Self::Propose { id, .. }
+        | Self::Agreed { id, .. }) = self;
+        *id
+    }
+}
+
 impl fmt::Display for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -11,6 +11,7 @@
 
 mod bugs;
 mod causal;
+mod cost;
 mod diffusion;
 mod fifo;
 mod invariants;
@@ -21,14 +22,16 @@ mod outcome;
 mod process;
 mod queue;
 mod sequencer;
+mod units;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::base::Base;
 use orrery_sim::client::Generator;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
@@ -148,14 +151,15 @@ impl Registration for Broadcast {
     });
     const BUGS: &'static [Bug] = &[C19, C35, C36, C37, C38, C39, C40, C41];
     const PROBES: &'static [&'static str] = &[];
+    const BASE: Option<&'static Base> = Some(&units::BASE);
     const STATISTICS: &'static [Statistic] = &[
         Statistic {
             name: "messages_per_broadcast",
             scale: 1_000,
             unit: "",
-            about: "messages between different processes, per broadcast",
+            about: "messages between different processes, per finished broadcast",
         },
-        time("delivery_time", "the mean time from a broadcast to its last delivery"),
+        time("delivery_time", "the mean time from a finished broadcast to its last delivery"),
     ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Parameters>, String> {
@@ -173,20 +177,7 @@ impl Registration for Broadcast {
     }
 
     fn measure(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Measurements {
-        let (mut began, mut took) = (BTreeMap::new(), BTreeMap::new());
-        for entry in notes {
-            let (Note::Broadcast { id } | Note::HeldBack { id } | Note::Delivered { id }) =
-                entry.note;
-            let began = *began.entry(id).or_insert(entry.time);
-            if matches!(entry.note, Note::Delivered { .. }) {
-                took.insert(id, entry.time.since(began).as_nanos());
-            }
-        }
-        let mean = |sum: u64, count: usize| sum.checked_div(count as u64).map(u64::cast_signed);
-        vec![
-            ("messages_per_broadcast", mean(world.counters().total().sent * 1_000, began.len())),
-            ("delivery_time", mean(took.values().sum(), took.len())),
-        ]
+        cost::measure(world, notes)
     }
 
     fn describe_outcome(world: WorldRef<'_, Process>, notes: &[NoteEntry<Self>]) -> Vec<String> {

@@ -31,8 +31,14 @@ pub(super) fn describe(
         return vec!["nothing is broadcast".into()];
     }
     let mut results = Results::of::<Broadcast>(world, notes);
-    let broadcasts = of_count(deliveries.began.len(), "[broadcast costs|broadcasts cost]");
-    results.fill(&format!("{broadcasts} <messages_per_broadcast> [message|messages] on average"));
+    let broadcasts = of_count(deliveries.began.len(), "[broadcast|broadcasts]");
+    if results.value("messages_per_broadcast").is_some() {
+        results.fill(&format!(
+            "of {broadcasts}, a finished one costs <messages_per_broadcast> [message|messages] on average"
+        ));
+    } else {
+        results.add(format!("of {broadcasts}, none is finished"));
+    }
     deliveries.describe_missing(world, &mut results);
     let reason = match world.config(NodeId(1)).algorithm {
         Algorithm::BestEffort | Algorithm::Reliable => None,

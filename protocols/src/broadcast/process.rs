@@ -1,6 +1,6 @@
 //! A process passes each message through its two layers.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Range;
 
 use serde::Serialize;
@@ -27,6 +27,9 @@ pub(super) struct Outbox {
     #[serde(skip)]
     own: VecDeque<Message>,
     pub queue: SendQueue,
+    /// How many messages about each broadcast have left. Only the statistics read it.
+    #[serde(skip)]
+    pub sent: BTreeMap<Id, u64>,
 }
 
 impl Outbox {
@@ -34,10 +37,15 @@ impl Outbox {
         if to == ctx.id() {
             self.own.push_back(message);
         } else if self.send_time == Duration::ZERO {
-            ctx.send(to, message);
+            self.transmit(to, message, ctx);
         } else {
             self.enqueue(to.0..to.0 + 1, message, ctx);
         }
+    }
+
+    fn transmit(&mut self, to: NodeId, message: Message, ctx: &mut Ctx<'_>) {
+        *self.sent.entry(message.id()).or_default() += 1;
+        ctx.send(to, message);
     }
 
     fn enqueue(&mut self, receivers: Range<u32>, message: Message, ctx: &mut Ctx<'_>) {
@@ -67,7 +75,7 @@ impl Outbox {
 
 /// The ordering layer.
 #[derive(Clone, Debug, Serialize)]
-enum Order {
+pub(super) enum Order {
     Any(Option<Id>),
     Fifo(Fifo),
     Causal(Causal),
@@ -114,7 +122,7 @@ pub struct Process {
     last: Id,
     delivered: Sequence<Id>,
     held_back: BTreeSet<Id>,
-    order: Order,
+    pub(super) order: Order,
     copies: Diffusion,
     pub(super) outbox: Outbox,
 }
@@ -179,7 +187,7 @@ impl Node for Process {
 
     fn on_timer(&mut self, Transmit: Transmit, ctx: &mut Ctx<'_>) {
         if let Some((to, message)) = self.outbox.queue.pop_front() {
-            ctx.send(to, message);
+            self.outbox.transmit(to, message, ctx);
         }
         if !self.outbox.queue.is_empty() {
             ctx.set_timer(Transmit, self.outbox.send_time);

@@ -8,7 +8,7 @@ use serde::{Serialize, Serializer};
 
 use orrery_sim::NodeId;
 
-use super::messages::Message;
+use super::messages::{Id, Message};
 
 /// It keeps a message once, with the numbers of its receivers. If 30,000 processes relayed a broadcast, a copy for each
 /// receiver would take 50 GB. It is serialized as a list of single receivers, each with its message.
@@ -18,6 +18,11 @@ pub(super) struct SendQueue(VecDeque<(Range<u32>, Message)>);
 impl SendQueue {
     pub(super) fn is_empty(&self) -> bool {
         self.0.is_empty()
+    }
+
+    /// The broadcasts that its messages are about.
+    pub(super) fn broadcasts(&self) -> impl Iterator<Item = Id> {
+        self.0.iter().map(|(_, message)| message.id())
     }
 
     /// `receivers` must not be empty.

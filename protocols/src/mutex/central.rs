@@ -22,7 +22,7 @@ pub enum Message {
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Central {
     /// At the server: who has the lock.
-    holder: Option<NodeId>,
+    pub(super) holder: Option<NodeId>,
     /// At the server: who waits for it.
     queue: VecDeque<NodeId>,
     /// At a client: whether it has the lock.
@@ -30,17 +30,17 @@ pub(super) struct Central {
 }
 
 impl Central {
-    pub(super) fn new(_: &Start<'_, Mutex>, _: &Ctx<'_>) -> Self {
+    pub(super) fn new(_: &Start<'_, Mutex>, _: &Ctx<'_, '_>) -> Self {
         Self::default()
     }
 }
 
 impl Rules for Central {
-    fn request(&mut self, ctx: &mut Ctx<'_>) {
+    fn request(&mut self, ctx: &mut Ctx<'_, '_>) {
         ctx.send(FIRST, Wire::Central(Message::Request));
     }
 
-    fn receive(&mut self, from: NodeId, message: Wire, _: Phase, ctx: &mut Ctx<'_>) {
+    fn receive(&mut self, from: NodeId, message: Wire, _: Phase, ctx: &mut Ctx<'_, '_>) {
         let Wire::Central(message) = message else { return };
         match message {
             Message::Request if self.holder.is_some() => {
@@ -66,7 +66,7 @@ impl Rules for Central {
         self.is_granted
     }
 
-    fn exit(&mut self, ctx: &mut Ctx<'_>) {
+    fn exit(&mut self, ctx: &mut Ctx<'_, '_>) {
         self.is_granted = false;
         ctx.send(FIRST, Wire::Central(Message::Release));
     }

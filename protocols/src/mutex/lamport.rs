@@ -48,18 +48,18 @@ struct Channel {
 pub(super) struct Lamport {
     clock: u64,
     request: Option<Stamp>,
-    queue: BTreeSet<Stamp>,
+    pub(super) queue: BTreeSet<Stamp>,
     /// The processes from which no message has arrived that is later than the request.
     missing: BTreeSet<NodeId>,
     channels: BTreeMap<NodeId, Channel>,
 }
 
 impl Lamport {
-    pub(super) fn new(_: &Start<'_, Mutex>, _: &Ctx<'_>) -> Self {
+    pub(super) fn new(_: &Start<'_, Mutex>, _: &Ctx<'_, '_>) -> Self {
         Self::default()
     }
 
-    fn send(&mut self, to: NodeId, message: fn(u64, u64) -> Message, ctx: &mut Ctx<'_>) {
+    fn send(&mut self, to: NodeId, message: fn(u64, u64) -> Message, ctx: &mut Ctx<'_, '_>) {
         let channel = self.channels.entry(to).or_default();
         channel.sent += 1;
         ctx.send(to, Wire::Lamport(message(self.clock, channel.sent)));
@@ -70,7 +70,7 @@ impl Lamport {
         channel.early.remove(&(channel.handled + 1)).inspect(|_| channel.handled += 1)
     }
 
-    fn handle(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
+    fn handle(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_, '_>) {
         let (timestamp, _) = message.timestamp_and_number();
         let stamp = Stamp { timestamp, process: from };
         self.clock = self.clock.max(timestamp) + 1;
@@ -89,7 +89,7 @@ impl Lamport {
 }
 
 impl Rules for Lamport {
-    fn request(&mut self, ctx: &mut Ctx<'_>) {
+    fn request(&mut self, ctx: &mut Ctx<'_, '_>) {
         self.clock += 1;
         self.request = Some(Stamp { timestamp: self.clock, process: ctx.id() });
         self.queue.extend(self.request);
@@ -99,7 +99,7 @@ impl Rules for Lamport {
         }
     }
 
-    fn receive(&mut self, from: NodeId, message: Wire, _: Phase, ctx: &mut Ctx<'_>) {
+    fn receive(&mut self, from: NodeId, message: Wire, _: Phase, ctx: &mut Ctx<'_, '_>) {
         let Wire::Lamport(message) = message else { return };
         bug!(ctx, NO_FIFO_CHANNELS, return self.handle(from, message, ctx));
         let (_, number) = message.timestamp_and_number();
@@ -114,7 +114,7 @@ impl Rules for Lamport {
         self.missing.is_empty() && self.queue.first() == self.request.as_ref()
     }
 
-    fn exit(&mut self, ctx: &mut Ctx<'_>) {
+    fn exit(&mut self, ctx: &mut Ctx<'_, '_>) {
         self.clock += 1;
         if let Some(request) = self.request.take() {
             self.queue.remove(&request);

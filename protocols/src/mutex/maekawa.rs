@@ -66,7 +66,7 @@ pub(super) struct Maekawa {
     /// As a requester: the members whose `Inquire` it has not answered.
     inquiries: BTreeSet<NodeId>,
     /// As a member: the request for which it is locked.
-    locked_for: Option<Stamp>,
+    pub(super) locked_for: Option<Stamp>,
     /// As a member: the other requests.
     waiting_queue: BTreeSet<Stamp>,
     /// A process is in its own quorum, and its messages to itself use no link. Empty between events.
@@ -75,11 +75,11 @@ pub(super) struct Maekawa {
 }
 
 impl Maekawa {
-    pub(super) fn new(start: &Start<'_, Mutex>, ctx: &Ctx<'_>) -> Self {
+    pub(super) fn new(start: &Start<'_, Mutex>, ctx: &Ctx<'_, '_>) -> Self {
         Self { quorum: quorum(start.id, ctx.node_count()), ..Self::default() }
     }
 
-    fn send(&mut self, to: NodeId, message: Message, ctx: &mut Ctx<'_>) {
+    fn send(&mut self, to: NodeId, message: Message, ctx: &mut Ctx<'_, '_>) {
         if to == ctx.id() {
             self.local.push_back(message);
         } else {
@@ -87,20 +87,20 @@ impl Maekawa {
         }
     }
 
-    fn send_to_quorum(&mut self, message: Message, ctx: &mut Ctx<'_>) {
+    fn send_to_quorum(&mut self, message: Message, ctx: &mut Ctx<'_, '_>) {
         for member in self.quorum.clone() {
             self.send(member, message, ctx);
         }
         self.handle_local(ctx);
     }
 
-    fn handle_local(&mut self, ctx: &mut Ctx<'_>) {
+    fn handle_local(&mut self, ctx: &mut Ctx<'_, '_>) {
         while let Some(message) = self.local.pop_front() {
             self.handle(ctx.id(), message, ctx);
         }
     }
 
-    fn handle(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_>) {
+    fn handle(&mut self, from: NodeId, message: Message, ctx: &mut Ctx<'_, '_>) {
         match message {
             Message::Request { sequence_number } => {
                 self.on_request(Stamp { timestamp: sequence_number, process: from }, ctx);
@@ -122,7 +122,7 @@ impl Maekawa {
     }
 
     /// Only the earliest request causes an inquiry. All others are told that they failed.
-    fn on_request(&mut self, request: Stamp, ctx: &mut Ctx<'_>) {
+    fn on_request(&mut self, request: Stamp, ctx: &mut Ctx<'_, '_>) {
         self.highest_sequence_number = self.highest_sequence_number.max(request.timestamp);
         let head = self.waiting_queue.first().copied();
         self.waiting_queue.insert(request);
@@ -139,7 +139,7 @@ impl Maekawa {
         }
     }
 
-    fn lock_for_next(&mut self, ctx: &mut Ctx<'_>) {
+    fn lock_for_next(&mut self, ctx: &mut Ctx<'_, '_>) {
         self.locked_for = self.waiting_queue.pop_first();
         if let Some(next) = self.locked_for {
             self.send(next.process, Message::Locked, ctx);
@@ -147,7 +147,7 @@ impl Maekawa {
     }
 
     /// A requester that has failed somewhere returns the locks that it was asked for.
-    fn relinquish(&mut self, ctx: &mut Ctx<'_>) {
+    fn relinquish(&mut self, ctx: &mut Ctx<'_, '_>) {
         if self.failed.is_empty() || self.may_enter() {
             return;
         }
@@ -160,12 +160,12 @@ impl Maekawa {
 }
 
 impl Rules for Maekawa {
-    fn request(&mut self, ctx: &mut Ctx<'_>) {
+    fn request(&mut self, ctx: &mut Ctx<'_, '_>) {
         let sequence_number = self.highest_sequence_number + 1;
         self.send_to_quorum(Message::Request { sequence_number }, ctx);
     }
 
-    fn receive(&mut self, from: NodeId, message: Wire, _: Phase, ctx: &mut Ctx<'_>) {
+    fn receive(&mut self, from: NodeId, message: Wire, _: Phase, ctx: &mut Ctx<'_, '_>) {
         let Wire::Maekawa(message) = message else { return };
         self.handle(from, message, ctx);
         self.handle_local(ctx);
@@ -175,7 +175,7 @@ impl Rules for Maekawa {
         self.locks.len() == self.quorum.len()
     }
 
-    fn exit(&mut self, ctx: &mut Ctx<'_>) {
+    fn exit(&mut self, ctx: &mut Ctx<'_, '_>) {
         self.locks.clear();
         self.inquiries.clear();
         self.send_to_quorum(Message::Release, ctx);

@@ -6,6 +6,7 @@
 //! needs FIFO links.
 
 mod central;
+mod cost;
 mod invariants;
 mod lamport;
 mod maekawa;
@@ -14,6 +15,7 @@ mod process;
 mod raymond;
 mod ricart_agrawala;
 mod suzuki_kasami;
+mod units;
 
 use std::collections::BTreeMap;
 
@@ -21,20 +23,20 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::base::Base;
 use orrery_sim::registration::{FaultModel, Measurements, NodeLimit, NoteEntry, Statistic};
 use orrery_sim::{
-    Bug, Context, Duration, DurationRange, Monitor, NodeId, Registration, Topology, Vocabulary,
-    WorldRef, protocol,
+    Bug, Duration, DurationRange, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef,
+    protocol,
 };
 
 use crate::shared::kit::{check_durations, check_nodes, count, only_delays, time};
+use cost::Ctx;
 pub use maekawa::quorum;
 use process::{Note, Phase, Process, Timer, Wire};
 
 /// The central server, the root of Raymond's tree, and the first holder of a token.
 const FIRST: NodeId = NodeId(1);
-
-type Ctx<'a> = Context<'a, Mutex>;
 
 /// The protocol and its registration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -159,11 +161,12 @@ impl Registration for Mutex {
         suzuki_kasami::C22,
     ];
     const PROBES: &'static [&'static str] = &[];
+    const BASE: Option<&'static Base> = Some(&units::BASE);
     const STATISTICS: &'static [Statistic] = &[
         count("entries", "entries into the critical section"),
         Statistic {
             scale: 1_000_000,
-            ..count("messages_per_entry", "messages divided by entries")
+            ..count("messages_per_entry", "the mean number of messages of a finished request")
         },
         time("synchronisation_delay", "mean time from an exit to the entry of a waiting process"),
         time("waiting_time", "mean time from a request to its entry"),
@@ -231,12 +234,10 @@ impl Registration for Mutex {
             }
         }
         let ratio = |sum: u128, count: usize| i64::try_from(sum.checked_div(count as u128)?).ok();
+        let (messages, finished) = cost::of_finished(world, notes);
         vec![
             ("entries", waits.len().try_into().ok()),
-            (
-                "messages_per_entry",
-                ratio(u128::from(world.counters().total().sent) * 1_000_000, waits.len()),
-            ),
+            ("messages_per_entry", ratio(u128::from(messages) * 1_000_000, finished as usize)),
             ("synchronisation_delay", ratio(delays.iter().sum(), delays.len())),
             ("waiting_time", ratio(waits.iter().sum(), waits.len())),
         ]

@@ -11,9 +11,13 @@ use super::process::{Note, Phase, Process};
 
 pub(super) fn describe(world: WorldRef<'_, Process>, notes: &[NoteEntry<Mutex>]) -> Vec<String> {
     let mut results = Results::of::<Mutex>(world, notes);
+    let cost = match results.value("messages_per_entry") {
+        Some(_) => ", with <messages_per_entry> [message|messages] per entry",
+        None => "",
+    };
     results.fill_or(
         "entries",
-        "the critical section has <entries> [entry|entries], with <messages_per_entry> [message|messages] per entry",
+        &format!("the critical section has <entries> [entry|entries]{cost}"),
         "no process enters the critical section",
     );
     results.fill("on average, an entry comes <waiting_time> after its request");

@@ -5,8 +5,9 @@ use std::fmt;
 use serde::Serialize;
 
 use orrery_sim::figure::Combine;
-use orrery_sim::{Duration, Labelled, LocalTime, Node, NodeId, Sketch, Start};
+use orrery_sim::{Context, Duration, Labelled, LocalTime, Node, NodeId, Sketch, Start};
 
+use super::cost::Cost;
 use super::{Algorithm, Contention, Ctx, Mutex, Parameters};
 use super::{central, lamport, maekawa, raymond, ricart_agrawala, suzuki_kasami};
 use crate::shared::kit::label;
@@ -14,13 +15,13 @@ use crate::shared::kit::label;
 /// The rules of an algorithm at one process.
 pub(super) trait Rules {
     /// The process wants to enter.
-    fn request(&mut self, ctx: &mut Ctx<'_>);
+    fn request(&mut self, ctx: &mut Ctx<'_, '_>);
     /// A message arrives while the process is in `phase`.
-    fn receive(&mut self, from: NodeId, message: Wire, phase: Phase, ctx: &mut Ctx<'_>);
+    fn receive(&mut self, from: NodeId, message: Wire, phase: Phase, ctx: &mut Ctx<'_, '_>);
     /// Whether the waiting process may enter.
     fn may_enter(&self) -> bool;
     /// The process leaves the critical section.
-    fn exit(&mut self, ctx: &mut Ctx<'_>);
+    fn exit(&mut self, ctx: &mut Ctx<'_, '_>);
     /// Its part of the figure.
     fn sketch(&self) -> Sketch;
     /// Its open request, if the algorithm grants requests in the order of their timestamps.
@@ -61,10 +62,10 @@ macro_rules! algorithms {
 
         #[derive(Clone, Debug, Serialize)]
         #[serde(untagged)]
-        enum State { $($name($file::$name)),* }
+        pub(super) enum State { $($name($file::$name)),* }
 
         impl Process {
-            fn initial_state(start: &Start<'_, Mutex>, ctx: &Ctx<'_>) -> State {
+            fn initial_state(start: &Start<'_, Mutex>, ctx: &Ctx<'_, '_>) -> State {
                 match start.config.algorithm {
                     $(Algorithm::$name => State::$name($file::$name::new(start, ctx))),*
                 }
@@ -84,6 +85,22 @@ macro_rules! algorithms {
 algorithms! {
     Central in central, Lamport in lamport, RicartAgrawala in ricart_agrawala,
     Maekawa in maekawa, SuzukiKasami in suzuki_kasami, Raymond in raymond
+}
+
+impl Wire {
+    /// Whether it concerns the request of its receiver. Any other message is about the request of its sender.
+    pub(super) const fn is_answer(&self) -> bool {
+        use maekawa::Message::{Failed, Inquire, Locked};
+        matches!(
+            self,
+            Self::Central(central::Message::Grant)
+                | Self::Lamport(lamport::Message::Ack { .. })
+                | Self::RicartAgrawala(ricart_agrawala::Message::Reply)
+                | Self::Maekawa(Locked | Failed | Inquire)
+                | Self::SuzukiKasami(suzuki_kasami::Message::Privilege { .. })
+                | Self::Raymond(raymond::Message::Privilege)
+        )
+    }
 }
 
 #[derive(
@@ -122,13 +139,16 @@ pub struct Process {
     entries_left: u32,
     /// The time of its next request under low contention.
     next_turn: Option<LocalTime>,
-    state: State,
+    pub(super) state: State,
+    /// Only the statistics read it.
+    #[serde(skip)]
+    pub(super) cost: Cost,
 }
 
 impl Node for Process {
     type Protocol = Mutex;
 
-    fn on_start(start: Start<'_, Mutex>, ctx: &mut Ctx<'_>) -> Self {
+    fn on_start(start: Start<'_, Mutex>, ctx: &mut Context<'_, Mutex>) -> Self {
         let parameters = start.config.clone();
         let place = parameters.place(start.id, ctx.node_count());
         if let Some(place) = place {
@@ -139,17 +159,28 @@ impl Node for Process {
             }
         }
         let entries_left = place.map_or(0, |_| parameters.entries);
-        let state = Self::initial_state(&start, ctx);
-        Self { parameters, phase: Phase::Idle, entries_left, next_turn: None, state }
+        let state = Self::initial_state(&start, &Ctx::new(ctx));
+        Self {
+            parameters,
+            phase: Phase::Idle,
+            entries_left,
+            next_turn: None,
+            state,
+            cost: Cost::default(),
+        }
     }
 
-    fn on_message(&mut self, from: NodeId, message: Wire, ctx: &mut Ctx<'_>) {
+    fn on_message(&mut self, from: NodeId, message: Wire, ctx: &mut Context<'_, Mutex>) {
+        let ctx = &mut Ctx::new(ctx);
         let phase = self.phase;
+        let answers = u64::from(message.is_answer());
         self.rules_mut().receive(from, message, phase, ctx);
         self.try_to_enter(ctx);
+        self.cost.add(answers + ctx.own_messages(), phase);
     }
 
-    fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx<'_>) {
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<'_, Mutex>) {
+        let ctx = &mut Ctx::new(ctx);
         match timer {
             Timer::Request => self.request(ctx),
             Timer::Exit => self.exit(ctx),
@@ -171,17 +202,18 @@ impl Node for Process {
 }
 
 impl Process {
-    fn request(&mut self, ctx: &mut Ctx<'_>) {
+    fn request(&mut self, ctx: &mut Ctx<'_, '_>) {
         if self.parameters.contention == Contention::Low {
             self.next_turn = Some(ctx.now() + self.parameters.turn * u64::from(ctx.node_count()));
         }
         self.phase = Phase::Waiting;
         ctx.note(Note::Requested);
         self.rules_mut().request(ctx);
+        self.cost.add(ctx.own_messages(), self.phase);
         self.try_to_enter(ctx);
     }
 
-    fn try_to_enter(&mut self, ctx: &mut Ctx<'_>) {
+    fn try_to_enter(&mut self, ctx: &mut Ctx<'_, '_>) {
         if self.phase == Phase::Waiting && self.rules().may_enter() {
             self.phase = Phase::Critical;
             ctx.note(Note::Entered);
@@ -189,11 +221,12 @@ impl Process {
         }
     }
 
-    fn exit(&mut self, ctx: &mut Ctx<'_>) {
+    fn exit(&mut self, ctx: &mut Ctx<'_, '_>) {
         self.phase = Phase::Idle;
         self.entries_left -= 1;
         ctx.note(Note::Exited);
         self.rules_mut().exit(ctx);
+        self.cost.finish(ctx.own_messages());
         if self.entries_left == 0 {
             return;
         }

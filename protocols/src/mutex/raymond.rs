@@ -22,7 +22,7 @@ pub enum Message {
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Raymond {
     /// The neighbour on the path to the token; `None` if the token is here.
-    holder: Option<NodeId>,
+    pub(super) holder: Option<NodeId>,
     using: bool,
     /// The neighbours that want the token, and possibly this process.
     request_q: VecDeque<NodeId>,
@@ -31,11 +31,11 @@ pub(super) struct Raymond {
 }
 
 impl Raymond {
-    pub(super) fn new(start: &Start<'_, Mutex>, _: &Ctx<'_>) -> Self {
+    pub(super) fn new(start: &Start<'_, Mutex>, _: &Ctx<'_, '_>) -> Self {
         Self { holder: (start.id != FIRST).then_some(NodeId(start.id.0 / 2)), ..Self::default() }
     }
 
-    fn assign_privilege(&mut self, ctx: &mut Ctx<'_>) {
+    fn assign_privilege(&mut self, ctx: &mut Ctx<'_, '_>) {
         if self.holder.is_some() || self.using {
             return;
         }
@@ -51,7 +51,7 @@ impl Raymond {
     }
 
     /// One request stands for the whole queue.
-    fn make_request(&mut self, ctx: &mut Ctx<'_>) {
+    fn make_request(&mut self, ctx: &mut Ctx<'_, '_>) {
         if let Some(holder) = self.holder.filter(|_| !self.request_q.is_empty() && !self.asked) {
             self.asked = true;
             ctx.send(holder, Wire::Raymond(Message::Request));
@@ -60,13 +60,13 @@ impl Raymond {
 }
 
 impl Rules for Raymond {
-    fn request(&mut self, ctx: &mut Ctx<'_>) {
+    fn request(&mut self, ctx: &mut Ctx<'_, '_>) {
         self.request_q.push_back(ctx.id());
         self.assign_privilege(ctx);
         self.make_request(ctx);
     }
 
-    fn receive(&mut self, from: NodeId, message: Wire, _: Phase, ctx: &mut Ctx<'_>) {
+    fn receive(&mut self, from: NodeId, message: Wire, _: Phase, ctx: &mut Ctx<'_, '_>) {
         let Wire::Raymond(message) = message else { return };
         match message {
             Message::Request => self.request_q.push_back(from),
@@ -80,7 +80,7 @@ impl Rules for Raymond {
         self.using
     }
 
-    fn exit(&mut self, ctx: &mut Ctx<'_>) {
+    fn exit(&mut self, ctx: &mut Ctx<'_, '_>) {
         self.using = false;
         self.assign_privilege(ctx);
         self.make_request(ctx);

@@ -30,11 +30,11 @@ pub(super) struct RicartAgrawala {
 }
 
 impl RicartAgrawala {
-    pub(super) fn new(_: &Start<'_, Mutex>, _: &Ctx<'_>) -> Self {
+    pub(super) fn new(_: &Start<'_, Mutex>, _: &Ctx<'_, '_>) -> Self {
         Self::default()
     }
 
-    fn on_request(&mut self, other: Stamp, phase: Phase, ctx: &mut Ctx<'_>) {
+    fn on_request(&mut self, other: Stamp, phase: Phase, ctx: &mut Ctx<'_, '_>) {
         self.highest_sequence_number = self.highest_sequence_number.max(other.timestamp);
         let mut defers = self.request.is_some_and(|ours| ours < other);
         bug!(ctx, NO_TIE_BREAK, {
@@ -51,7 +51,7 @@ impl RicartAgrawala {
 }
 
 impl Rules for RicartAgrawala {
-    fn request(&mut self, ctx: &mut Ctx<'_>) {
+    fn request(&mut self, ctx: &mut Ctx<'_, '_>) {
         self.highest_sequence_number += 1;
         let sequence_number = self.highest_sequence_number;
         self.request = Some(Stamp { timestamp: sequence_number, process: ctx.id() });
@@ -59,7 +59,7 @@ impl Rules for RicartAgrawala {
         ctx.broadcast(&Wire::RicartAgrawala(Message::Request { sequence_number }));
     }
 
-    fn receive(&mut self, from: NodeId, message: Wire, phase: Phase, ctx: &mut Ctx<'_>) {
+    fn receive(&mut self, from: NodeId, message: Wire, phase: Phase, ctx: &mut Ctx<'_, '_>) {
         let Wire::RicartAgrawala(message) = message else { return };
         match message {
             Message::Request { sequence_number } => {
@@ -73,7 +73,7 @@ impl Rules for RicartAgrawala {
         self.outstanding_replies.is_empty()
     }
 
-    fn exit(&mut self, ctx: &mut Ctx<'_>) {
+    fn exit(&mut self, ctx: &mut Ctx<'_, '_>) {
         self.request = None;
         for to in std::mem::take(&mut self.reply_deferred) {
             ctx.send(to, Wire::RicartAgrawala(Message::Reply));

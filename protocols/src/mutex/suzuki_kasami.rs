@@ -45,7 +45,7 @@ pub(super) struct SuzukiKasami {
 
 impl SuzukiKasami {
     /// The token is created once. After a restart, `n1` cannot know whether it still exists.
-    pub(super) fn new(start: &Start<'_, Mutex>, ctx: &Ctx<'_>) -> Self {
+    pub(super) fn new(start: &Start<'_, Mutex>, ctx: &Ctx<'_, '_>) -> Self {
         let rn = vec![0; ctx.node_count() as usize];
         let mut creates = start.id == FIRST && start.incarnation == 0;
         bug!(ctx, NEW_TOKEN_AT_RESTART, creates = start.id == FIRST);
@@ -54,7 +54,7 @@ impl SuzukiKasami {
     }
 
     /// Appends the processes with an unserved request to the queue, and sends the token to its head.
-    fn pass_token(&mut self, ctx: &mut Ctx<'_>) {
+    fn pass_token(&mut self, ctx: &mut Ctx<'_, '_>) {
         let Some(mut token) = self.token.take() else { return };
         for id in ctx.others() {
             if self.rn[id.index()] == token.ln[id.index()] + 1 && !token.queue.contains(&id) {
@@ -69,7 +69,7 @@ impl SuzukiKasami {
 }
 
 impl Rules for SuzukiKasami {
-    fn request(&mut self, ctx: &mut Ctx<'_>) {
+    fn request(&mut self, ctx: &mut Ctx<'_, '_>) {
         if self.token.is_none() {
             let number = &mut self.rn[ctx.id().index()];
             *number += 1;
@@ -77,7 +77,7 @@ impl Rules for SuzukiKasami {
         }
     }
 
-    fn receive(&mut self, from: NodeId, message: Wire, phase: Phase, ctx: &mut Ctx<'_>) {
+    fn receive(&mut self, from: NodeId, message: Wire, phase: Phase, ctx: &mut Ctx<'_, '_>) {
         let Wire::SuzukiKasami(message) = message else { return };
         match message {
             Message::Request { number } => {
@@ -101,7 +101,7 @@ impl Rules for SuzukiKasami {
         self.has_token()
     }
 
-    fn exit(&mut self, ctx: &mut Ctx<'_>) {
+    fn exit(&mut self, ctx: &mut Ctx<'_, '_>) {
         if let Some(token) = &mut self.token {
             token.ln[ctx.id().index()] = self.rn[ctx.id().index()];
         }

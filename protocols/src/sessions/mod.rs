@@ -51,6 +51,7 @@ mod process;
 mod registration;
 mod stamps;
 mod store;
+mod units;
 
 pub use process::Sessions;
 use process::{Note, Process};

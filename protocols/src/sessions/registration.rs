@@ -4,6 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::base::Base;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic};
 use orrery_sim::{
@@ -13,7 +14,7 @@ use orrery_sim::{
 use crate::shared::kit::{count, time};
 
 use super::process::{Note, Process, Sessions, Settings, Timer};
-use super::{bugs, invariants};
+use super::{bugs, invariants, units};
 
 /// Situations that a sweep should reach if its faults make them possible.
 const PROBES: &[&str] = &[
@@ -73,6 +74,7 @@ impl Registration for Sessions {
     });
     const BUGS: &'static [Bug] = bugs::BUGS;
     const PROBES: &'static [&'static str] = PROBES;
+    const BASE: Option<&'static Base> = Some(&units::BASE);
     const STATISTICS: &'static [Statistic] = STATISTICS;
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Settings>, String> {

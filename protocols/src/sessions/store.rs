@@ -121,6 +121,12 @@ impl Process {
         self.serve(ctx);
     }
 
+    /// The number of the read of `client` that this follower delays.
+    pub(super) fn delayed_read(&self, client: NodeId) -> Option<u64> {
+        let Role::Follower(follower) = &self.role else { return None };
+        follower.waiting.get(&client).map(|(read, _)| *read)
+    }
+
     /// Answers the reads whose token has been reached.
     fn serve(&mut self, ctx: &mut Context<'_, Sessions>) {
         let Role::Follower(follower) = &mut self.role else { return };

@@ -84,7 +84,7 @@ pub struct Bank {
     pub(super) recorded: Option<u64>,
     pub(super) channels: BTreeMap<NodeId, Channel>,
     /// The neighbour that made it record. Reports follow these links to the initiator.
-    parent: Option<NodeId>,
+    pub(super) parent: Option<NodeId>,
     has_reported: bool,
     pub(super) sum: Sum,
 }

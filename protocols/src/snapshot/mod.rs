@@ -10,11 +10,13 @@ mod chandy_lamport;
 mod invariants;
 mod lai_yang;
 mod outcome;
+mod units;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantNames;
 
+use orrery_sim::base::Base;
 use orrery_sim::registration::{FaultModel, Measurements, NodeLimit, NoteEntry, Statistic};
 use orrery_sim::{
     Bug, Context, Duration, DurationRange, Monitor, NodeId, Registration, Vocabulary, WorldRef,
@@ -107,6 +109,7 @@ impl Registration for Snapshot {
     const BUGS: &'static [Bug] =
         &[chandy_lamport::C6, chandy_lamport::C7, lai_yang::C24, lai_yang::C25];
     const PROBES: &'static [&'static str] = &[];
+    const BASE: Option<&'static Base> = Some(&units::BASE);
     const STATISTICS: &'static [Statistic] = &[
         count("markers", "markers, or the control messages of Lai-Yang"),
         count("recorded_total", "the money in the snapshot"),

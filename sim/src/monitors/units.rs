@@ -20,6 +20,7 @@
 //! |---|---|
 //! | `{who}` | the nodes that take the step |
 //! | `{text}`, `{nodes}` | what [`TakenStep::text`] and [`TakenStep::nodes`] have added |
+//! | `{texts}` | the texts of all nodes that share the line, in the order of the nodes: `154, 74 and 43` |
 //! | `{message}` | the message that has led to the step: `Ack from n2` |
 //! | `{unit}`, `{key}`, `{number}` | the unit's name, its key, and its place among the units of its kind |
 //! | `{owner}`, `{subject}` | the nodes that have opened the unit, and the node of its key |
@@ -63,6 +64,8 @@ pub struct UnitKind {
     pub moments: &'static [Moment],
     /// How updates spread, for their picture.
     pub epidemic: Option<Epidemic>,
+    /// Whether a report tells the first unit with all its steps, as a textbook draws it.
+    pub is_told_in_full: bool,
 }
 
 /// Reads from a node the length of a round, and the keys of the updates that it passes on as rumors.
@@ -89,7 +92,13 @@ impl UnitKind {
             idle_roles: &[],
             moments: &[],
             epidemic: None,
+            is_told_in_full: false,
         }
+    }
+
+    /// Sets [`is_told_in_full`](Self::is_told_in_full).
+    pub const fn told_in_full(self) -> Self {
+        Self { is_told_in_full: true, ..self }
     }
 
     /// Sets [`moments`](Self::moments).
@@ -191,6 +200,9 @@ pub enum Purpose {
     Suspicion,
     /// Each is a client's request.
     Request,
+    /// Each is one round of the algorithm, such as a broadcast, and they answer no question. A key of group 0 has no number, so
+    /// each opening step with it begins another unit.
+    Round,
     /// They have no outcome, and each of their steps is told.
     Notice,
 }
@@ -420,6 +432,10 @@ pub enum Scope {
     OwnFromIndex,
     /// Those of its group with a lower key.
     Lower,
+    /// That of the message which its node handles. A node that passes a request on need not know whose request that is.
+    Prompt,
+    /// The next one that succeeds. A token travels towards the process that enters next.
+    NextSuccess,
 }
 
 /// A step that was taken.
@@ -511,6 +527,10 @@ pub struct Fact<'a> {
     pub kind: FactKind<'a>,
     /// Its role before the event. A sweep does not know it.
     pub former_role: &'static str,
+    /// The receiver of a sent message.
+    pub receiver: Option<NodeId>,
+    /// The number of nodes. A sweep does not know it, and has 0.
+    pub nodes: u32,
     state: Option<&'a AnyNode>,
     config: &'a AnyConfig,
 }
@@ -536,7 +556,17 @@ pub enum FactKind<'a> {
 impl<'a> Fact<'a> {
     /// A fact of which the node's state is unknown.
     pub const fn new(node: NodeId, kind: FactKind<'a>, config: &'a AnyConfig) -> Self {
-        Self { node, kind, former_role: "", state: None, config }
+        Self { node, kind, former_role: "", receiver: None, nodes: 0, state: None, config }
+    }
+
+    /// The same in a run with so many nodes.
+    pub const fn among(self, nodes: u32) -> Self {
+        Self { nodes, ..self }
+    }
+
+    /// The same for a message to `receiver`.
+    pub const fn to(self, receiver: NodeId) -> Self {
+        Self { receiver: Some(receiver), ..self }
     }
 
     /// The same with the node's role before the event, and its state afterwards.

@@ -17,12 +17,12 @@ pub(super) use orrery_harness::words::counted;
 
 /// What is being told.
 pub(super) fn heading(header: &Header, output: &mut Output) -> io::Result<()> {
-    title(header, output)?;
+    title(header, "", output)?;
     output.prose(&format!("  {}", one_line(&header.title)), 2)
 }
 
-/// The first line of the heading.
-pub(super) fn title(header: &Header, output: &mut Output) -> io::Result<()> {
+/// The first line of the heading. `limits` says what a name models, if that is less than the name suggests.
+pub(super) fn title(header: &Header, limits: &str, output: &mut Output) -> io::Result<()> {
     let bugs = if header.bugs.is_empty() {
         String::new()
     } else {
@@ -34,7 +34,8 @@ pub(super) fn title(header: &Header, output: &mut Output) -> io::Result<()> {
     };
     let name = output.paint(Tone::Strong, &header.scenario);
     let nodes = plural(header.nodes, "node");
-    output.line(format!("{name}  seed {}, {nodes}{clients}{bugs}", header.seed))
+    let limits = if limits.is_empty() { String::new() } else { format!(". {limits}") };
+    output.line(format!("{name}  seed {}, {nodes}{clients}{bugs}{limits}", header.seed))
 }
 
 /// The columns and rows of a report in a pipe.

@@ -211,7 +211,9 @@ impl Telling<'_> {
         let (width, _) = output.screen().unwrap_or(PAGE);
         let is_brief = is_experiment(resolved) && !self.is_verbose;
         if is_brief {
-            summary::title(&self.header(), output)?;
+            let scenario = &resolved.scenario;
+            let limits = if scenario.is_whole_base() { scenario.about() } else { "" };
+            summary::title(&self.header(), limits, output)?;
         } else {
             self.heading(output)?;
         }

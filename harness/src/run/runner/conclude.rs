@@ -2,8 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use orrery_sim::base::Base;
 use orrery_sim::plan::{Action, Disturbance, Trigger};
 use orrery_sim::suggest::closest;
+use orrery_sim::units::Purpose;
 
 use super::Runner;
 use super::results::{CUT_SHORT, STOPPED};
@@ -296,7 +298,9 @@ impl Runner {
     fn was_idle(&self) -> bool {
         // Clients without a workload wait for a person, as in free play. Nobody steps through a sweep.
         let awaits_person = 0 < self.case.clients.count && self.case.swarm.is_none();
-        self.definition.base().is_some()
+        // A round can do without messages: the holder of a token enters its critical section at once.
+        let needs_work = |base: &Base| base.units.iter().all(|kind| kind.purpose != Purpose::Round);
+        self.definition.base().is_some_and(needs_work)
             && !awaits_person
             && self.case.checks.goals.is_empty()
             && self.world.history().is_empty()

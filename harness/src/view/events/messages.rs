@@ -172,13 +172,13 @@ pub struct MessageLog {
 }
 
 impl MessageLog {
-    /// Adds the last event of `world`, which must trace its effects. `topic_of` says what a message of that event is about.
+    /// Adds the last event of `world`, which must trace its effects. `topic_of` says what a message of that event to a node is about.
     ///
     /// Returns the index of the message that has arrived in the event, if one has.
     pub(crate) fn add_step(
         &mut self,
         world: &World<AnyNode>,
-        topic_of: &dyn Fn(&Payload) -> Option<Topic>,
+        topic_of: &dyn Fn(&Payload, NodeId) -> Option<Topic>,
     ) -> Option<usize> {
         let step = world.last();
         let mut arrived = None;
@@ -222,13 +222,13 @@ impl MessageLog {
         world: &World<AnyNode>,
         node: NodeId,
         outcome: &Outcome<AnyProtocol>,
-        topic_of: &dyn Fn(&Payload) -> Option<Topic>,
+        topic_of: &dyn Fn(&Payload, NodeId) -> Option<Topic>,
     ) {
         let event = world.events();
         match outcome {
             // The topic depends on the sender's state, so it is read now and not when the message leaves.
-            Outcome::Waits(Effect::Send { message, .. }) => {
-                let unsent = Unsent { made: event, topic: topic_of(message) };
+            Outcome::Waits(Effect::Send { to, message }) => {
+                let unsent = Unsent { made: event, topic: topic_of(message, *to) };
                 self.outboxes.entry(node).or_default().push_back(unsent);
             }
             Outcome::Withheld { .. } => drop(self.next_unsent(node)),
@@ -236,10 +236,10 @@ impl MessageLog {
             Outcome::Sent { message: address, kind, payload, passage } => {
                 let Unsent { made, topic } = match self.next_unsent(node) {
                     Some(truth) if self.forged == Some(*address) => {
-                        Unsent { made: truth.made, topic: topic_of(payload) }
+                        Unsent { made: truth.made, topic: topic_of(payload, address.to) }
                     }
                     Some(unsent) => unsent,
-                    None => Unsent { made: event, topic: topic_of(payload) },
+                    None => Unsent { made: event, topic: topic_of(payload, address.to) },
                 };
                 let fate = match passage {
                     Passage::Arrives { .. } | Passage::Damaged { .. } => Fate::InFlight,

@@ -7,7 +7,7 @@
 use orrery_sim::erased::AnyNode;
 use orrery_sim::step::{Arrival, Event};
 use orrery_sim::units::Topic;
-use orrery_sim::{SimTime, World};
+use orrery_sim::{NodeId, SimTime, World};
 
 use crate::view::events::messages::{Message, MessageLog, Payload};
 
@@ -56,7 +56,7 @@ impl Causality {
     pub(super) fn add(
         &mut self,
         world: &World<AnyNode>,
-        topic_of: &dyn Fn(&Payload) -> Option<Topic>,
+        topic_of: &dyn Fn(&Payload, NodeId) -> Option<Topic>,
     ) -> Option<usize> {
         if self.events.len() == MAX_EVENTS {
             self.is_truncated = true;

@@ -221,6 +221,13 @@ impl Run<'_> {
         if unit.is_joint() {
             failed.retain(|reply| reply.status != ReplyStatus::Silent);
         }
+        // Only the holder of a token owes an answer. A broadcast that was lost stays so, even if its sender crashes later.
+        if unit.is_for(Purpose::Round) {
+            failed.retain(|reply| reply.status.is_final());
+            if failed.iter().any(|reply| reply.status.is_fault()) {
+                return failed;
+            }
+        }
         let end = self.end_of(wait);
         let crashed = Reply::new(ReplyStatus::Crashed, wait.node);
         if !(unit.needs_quorum() && wait.is_declared()) {

@@ -97,11 +97,18 @@ impl<'c, 'a> Counted<'c, 'a> {
             wanted.extend(self.deciding_ballots());
             wanted.extend(self.run.disturbed_by_repairs(&self.units));
         }
+        if !is_scripted {
+            let rounds = self.run.first_rounds(&self.units);
+            // The first round is the point of a run in which no fault has hurt a unit.
+            hurt.extend(rounds.first());
+            wanted.extend(rounds);
+        }
         // Nobody has asked for a particular one of the random faults.
         if self.run.runner.case().swarm.is_some() {
             hurt.clear();
         }
-        let elections: Vec<usize> = self.candidates(|unit| unit.is_for(Purpose::Leader)).collect();
+        let elections: Vec<usize> =
+            self.candidates(|unit| unit.is_for(Purpose::Leader) && unit.is_success()).collect();
         let mut needed: Vec<usize> = wanted.iter().take(1).copied().collect();
         if (1..=MAX_ELECTIONS).contains(&elections.len()) {
             needed.clone_from(&elections);
@@ -187,6 +194,7 @@ impl<'a> Run<'a> {
     /// Whether the steps of a unit say more than its fold, and the run has kept the messages that explain them.
     pub(super) fn has_steps(&self, unit: &Unit<'_>) -> bool {
         let says_more = match unit.kind.purpose {
+            _ if unit.kind.is_told_in_full => count_sentences(unit) > 0,
             Purpose::Leader => unit.is_success(),
             Purpose::Update | Purpose::Crash => true,
             Purpose::Log | Purpose::Request | Purpose::Preparation => false,

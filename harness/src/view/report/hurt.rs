@@ -108,6 +108,7 @@ impl Run<'_> {
         match unit.kind.purpose {
             Purpose::Update => !unit.is_success() || self.outlasts_period(unit),
             Purpose::Transaction => !unit.is_success() && !unit.has_refusal(),
+            Purpose::Round | Purpose::Log => !unit.is_success() && !unit.is_attempt(),
             _ => !unit.is_attempt(),
         }
     }

@@ -184,6 +184,7 @@ fn needs_cause(unit: &Unit<'_>) -> bool {
             | Purpose::Value
             | Purpose::Transaction
             | Purpose::Request
+            | Purpose::Round
     );
     !(is_everyday_work && unit.is_success())
 }

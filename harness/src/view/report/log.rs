@@ -17,7 +17,7 @@ use orrery_sim::{Effect, Ending, Node, NodeId, OperationId, SimTime, World};
 
 use super::bugs::PlantedBug;
 use super::causality::Causality;
-use super::requests;
+use super::{requests, rounds};
 use crate::run::runner::Runner;
 use crate::view::events::fault::{Fault, FaultKind};
 use crate::view::events::messages::Payload;
@@ -142,8 +142,8 @@ impl Log {
                 self.add_carried(world, node, taken);
             }
             for outcome in &step.outcomes {
-                if let Outcome::Sent { payload, .. } = outcome {
-                    self.read_sent(world, node, payload, next_message);
+                if let Outcome::Sent { message, payload, .. } = outcome {
+                    self.read_sent(world, node, (payload, message.to), next_message);
                     next_message += 1;
                 } else {
                     self.add_outcome(world, node, outcome);
@@ -165,10 +165,10 @@ impl Log {
     /// Adds the event to the causality. Returns the index of the message that has arrived in it, if one has.
     fn add_messages(&mut self, world: &World<AnyNode>) -> Option<usize> {
         let Self { base, roles, causality, .. } = self;
-        causality.add(world, &|message| {
+        causality.add(world, &|message, receiver| {
             let node = world.last().handled_by?;
             let sent = fact(world, node, FactKind::Sent(message), roles[node.index()]);
-            (base.as_ref()?.topic)(&sent)
+            (base.as_ref()?.topic)(&sent.to(receiver))
         })
     }
 
@@ -244,14 +244,24 @@ impl Log {
 
     /// Like [`read`](Self::read), for the sent message with this index. Some steps count only on delivery, so the message *carries*
     /// them: n2 grants its vote at 0.15s, but the candidate has that vote only at 0.16s, and never if the message is lost.
-    fn read_sent(&mut self, world: &World<AnyNode>, node: NodeId, payload: &Payload, index: usize) {
+    fn read_sent(
+        &mut self,
+        world: &World<AnyNode>,
+        node: NodeId,
+        (payload, receiver): (&Payload, NodeId),
+        index: usize,
+    ) {
         if self.base.is_none() {
             return;
         }
-        let fact = fact(world, node, FactKind::Sent(payload), self.roles[node.index()]);
+        let fact =
+            fact(world, node, FactKind::Sent(payload), self.roles[node.index()]).to(receiver);
         for (kind, marks) in self.kinds.iter().zip(&mut self.marks) {
             let Some(taken) = (kind.read)(&fact) else { continue };
-            if !taken.step.is_on_delivery {
+            if kind.is_told_in_full {
+                let mark = Mark { event: world.events(), time: world.now(), node, taken };
+                rounds::add_sent(marks, mark);
+            } else if !taken.step.is_on_delivery {
                 add_mark(marks, world, node, taken);
             } else if self.causality.covers(world.events()) {
                 self.carried.insert(index, taken);
@@ -339,7 +349,7 @@ fn fact<'a>(
 ) -> Fact<'a> {
     // A node can crash inside its event.
     let state = world.node(node).or_else(|| world.last_state(node));
-    Fact::new(node, kind, world.config(node)).between(former_role, state)
+    Fact::new(node, kind, world.config(node)).between(former_role, state).among(world.node_count())
 }
 
 /// Adds a mark, unless the same event has just made it: a broadcast is one step.

@@ -5,7 +5,7 @@
 //! 2. `units` groups the steps by their keys, and finds the outcome of each unit. `waits` finds who waited for what, and how long.
 //! 3. `replies` follows the messages of a wait, `causes` picks the replies that explain it, and `clauses` words them.
 //! 4. `steps` words one unit step by step, and `lines` many in a fold. `focus` ranks the units, and `select` folds until the report fits.
-//!    `background`, `bugs`, `roles` and `recovery` add the lines that are about no single unit.
+//!    `rounds` tells the first rounds of a textbook's algorithm in full. `background`, `bugs`, `roles` and `recovery` add the lines that are about no single unit.
 //! 5. `safety`, `decision` and `service` answer whether the run was safe, the protocol decided and the clients were served. They need no
 //!    log, so a sweep gets the same answers. `answers` puts them into words, and `progress` and `standing` sum them up.
 //! 6. `results` adds the protocol's own sentences about its main result.
@@ -35,6 +35,7 @@ mod requests;
 mod results;
 mod roles;
 mod round_trips;
+mod rounds;
 mod rows;
 pub(crate) mod safety;
 pub(crate) mod select;
@@ -317,8 +318,11 @@ impl<'a> Run<'a> {
     /// The units of all kinds, in the order in which they were opened.
     pub(crate) fn units(&self) -> Vec<Unit<'a>> {
         let kinds = self.log.kinds.iter().zip(&self.log.marks);
-        let mut units: Vec<Unit<'a>> =
-            kinds.flat_map(|(kind, marks)| units::group(kind, marks, &self.lives)).collect();
+        let mut units: Vec<Unit<'a>> = kinds
+            .flat_map(|(kind, marks)| {
+                units::group(kind, marks, &self.lives, Some(&self.log.causality))
+            })
+            .collect();
         units.sort_by_key(|unit| unit.first().event);
         units
     }

@@ -1,4 +1,4 @@
-//! The lines about the roles of nodes: who takes which role, and when two nodes lead at once.
+//! The lines about the roles of nodes: who takes a leading role, and when two nodes lead at once.
 //!
 //! A *reign* is the time in which one node leads without a break. An *overlap* is the part of a reign that it shares with a later one.
 
@@ -11,13 +11,12 @@ use super::Run;
 use super::background::{MAX_REMARKS, NOTABLE};
 use super::lines::{Line, Rank};
 use super::log::{NewRole, Timed};
-use super::steps::repetitions;
 use super::units::distinct;
 use crate::run::protocol::roles::is_leading;
 use crate::run::runner::lives::Condition;
 use crate::view::events::fault::FaultKind;
 use crate::view::events::marks::leads;
-use crate::view::events::words::{inflected, listed};
+use crate::view::events::words::{counted, listed};
 
 /// Up to so many changes to a leading role get lines of their own.
 const MAX_LEADER_LINES: usize = 4;
@@ -41,20 +40,19 @@ struct Overlap {
 }
 
 impl Run<'_> {
-    /// The changes of role, for a protocol that declares no units. A scenario with sentences gets only its leaders.
+    /// Who comes to lead, for a protocol that declares no units. Other roles, such as `idle`, say nothing without their protocol's words.
     pub(super) fn role_lines(&self) -> Vec<Line> {
         let mut by_role: BTreeMap<&str, Vec<&Timed<NewRole>>> = BTreeMap::new();
         for change in self.log.new_roles.iter().flatten() {
             let NewRole { role, is_initial, .. } = change.what;
-            let is_wanted = self.log.notes.is_empty() || leads(role);
-            if !role.is_empty() && !is_initial && is_wanted {
+            if !is_initial && leads(role) {
                 by_role.entry(role).or_default().push(change);
             }
         }
         let mut lines = vec![];
         for (role, mut changes) in by_role {
             changes.sort_by_key(|change| change.event);
-            if leads(role) && changes.len() <= MAX_LEADER_LINES {
+            if changes.len() <= MAX_LEADER_LINES {
                 let unnoted = changes.iter().filter(|change| !self.is_noted(change.event));
                 lines.extend(unnoted.map(|change| role_line(role, &[change])));
             } else {
@@ -171,15 +169,14 @@ impl Run<'_> {
     }
 }
 
-/// "n1..n3 become candidate (7 times in all)".
+/// "n2 becomes primary", or "The role of primary is taken 7 times, by n1, n2 and n3".
 fn role_line(role: &str, changes: &[&Timed<NewRole>]) -> Line {
     let first = changes[0];
     let last = changes[changes.len() - 1];
-    let nodes = distinct(changes.iter().map(|change| change.what.node));
-    let verb = inflected("[becomes|become]", nodes.len());
-    let mut text = format!("{} {verb} {role}", listed(&nodes));
-    if changes.len() > nodes.len() {
-        text += &repetitions(changes.len(), &nodes);
-    }
+    let nodes = listed(&distinct(changes.iter().map(|change| change.what.node)));
+    let text = match changes.len() as u64 {
+        1 => format!("{nodes} becomes {role}"),
+        count => format!("The role of {role} is taken {}, by {nodes}", counted(count, "time")),
+    };
     Line::new(first.event, Rank::Step, [first.time, last.time], &text)
 }

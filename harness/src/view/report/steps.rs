@@ -26,6 +26,9 @@ struct Informant {
 impl Run<'_> {
     /// The lines of a unit's steps.
     pub(crate) fn steps(&self, unit: &Unit<'_>) -> Vec<Line> {
+        if unit.kind.is_told_in_full {
+            return self.round_lines(unit);
+        }
         let mut described: Vec<&UnitStep> = vec![];
         let mut lines = vec![];
         for step in unit.marks.iter().map(|mark| mark.taken.step) {

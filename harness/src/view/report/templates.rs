@@ -11,10 +11,12 @@ use orrery_sim::NodeId;
 use super::Run;
 use super::log::Mark;
 use super::units::{Outcome, Unit, distinct, nodes_of};
-use crate::view::events::words::{counted, grouped, inflected, listed, span};
+use crate::view::events::words::{counted, grouped, inflected, joined, listed, span};
 
 /// More nodes than this that an update has reached are counted, and not named.
 const MAX_NAMED_NODES: usize = 4;
+/// A line lists at most so many texts of its nodes.
+const MAX_TEXTS: usize = 8;
 
 impl Run<'_> {
     /// The name of a unit: "tx1".
@@ -72,7 +74,10 @@ impl Run<'_> {
         match placeholder {
             "who" => listed(&nodes_of(marks.iter().copied())),
             "text" => mark.taken.text.to_string(),
-            "nodes" => listed(&mark.taken.nodes),
+            "texts" => list_texts(marks),
+            "nodes" => {
+                listed(&distinct(marks.iter().flat_map(|mark| mark.taken.nodes.iter().copied())))
+            }
             "message" => match self.log.causality.received(mark.event) {
                 Some(message) => format!("{} from {}", message.kind, message.address.from),
                 None => String::from("a message"),
@@ -146,6 +151,18 @@ pub(super) fn sentence(unit: &Unit<'_>, mark: &Mark) -> &'static str {
 /// The nodes that have opened any of these units.
 pub(super) fn owners(units: &[&Unit<'_>]) -> Vec<NodeId> {
     distinct(units.iter().flat_map(|unit| unit.owners()))
+}
+
+/// The texts of these marks, in the order of their nodes: "154, 74 and 43". A long list ends with "and 12 more".
+fn list_texts(marks: &[&Mark]) -> String {
+    let mut marks = marks.to_vec();
+    marks.sort_by_key(|mark| mark.node);
+    let mut texts: Vec<String> =
+        marks.iter().take(MAX_TEXTS).map(|mark| mark.taken.text.to_string()).collect();
+    if marks.len() > MAX_TEXTS {
+        texts.push(format!("{} more", grouped((marks.len() - MAX_TEXTS) as u64)));
+    }
+    joined(&texts, "and")
 }
 
 /// How often each text occurs among the nodes that took a step: ` (12 by rumor, 3 by anti-entropy)`.

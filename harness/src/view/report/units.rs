@@ -10,6 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use orrery_sim::units::{Key, Need, Purpose, Scope, UnitKind, UnitStep};
 use orrery_sim::{Duration, NodeId, SimTime};
 
+use super::causality::Causality;
 use super::causes::Blame;
 use super::log::Mark;
 use super::news::conclude_unfinished_updates;
@@ -79,15 +80,32 @@ impl<'a> End<'a> {
     }
 }
 
-/// The units of one kind, in the order in which they were opened.
-pub(super) fn group<'a>(kind: &'a UnitKind, marks: &'a [Mark], lives: &Lives) -> Vec<Unit<'a>> {
+/// The units of one kind, in the order in which they were opened. A sweep knows no `causality`.
+pub(super) fn group<'a>(
+    kind: &'a UnitKind,
+    marks: &'a [Mark],
+    lives: &Lives,
+    causality: Option<&Causality>,
+) -> Vec<Unit<'a>> {
     let mut units: Vec<Unit<'a>> = vec![];
     // For each key, the index of the last unit that has it.
     let mut latest: BTreeMap<Key, usize> = BTreeMap::new();
-    for mark in marks.iter().filter(|mark| counts(kind, mark, lives)) {
+    // For each event that has sent a request or passed one on, the index of its unit.
+    let mut senders: BTreeMap<u64, usize> = BTreeMap::new();
+    // The marks that belong to the next unit that succeeds.
+    let mut before_success: Vec<&Mark> = vec![];
+    for mark in counted_marks(kind, marks, lives) {
         let key = mark.taken.key;
         let step = mark.taken.step;
         match step.scope {
+            Scope::Prompt => {
+                let prompt = causality.and_then(|causality| causality.received(mark.event));
+                if let Some(&index) = prompt.and_then(|message| senders.get(&message.made)) {
+                    units[index].marks.push(mark);
+                    senders.insert(mark.event, index);
+                }
+            }
+            Scope::NextSuccess => before_success.push(mark),
             // A node that truncates its log from index 7 deletes each of its own entries from there on.
             Scope::OwnFromIndex => {
                 for unit in &mut units {
@@ -111,9 +129,14 @@ pub(super) fn group<'a>(kind: &'a UnitKind, marks: &'a [Mark], lives: &Lives) ->
                     && !units[*index].is_succeeded_by(mark)
                 {
                     units[*index].marks.push(mark);
+                    if step.is_success && !before_success.is_empty() {
+                        units[*index].marks.append(&mut before_success);
+                        units[*index].marks[1..].sort_by_key(|mark| mark.event);
+                    }
                 } else if step.is_opening || kind.purpose == Purpose::Transaction {
                     // A participant can abort a transaction before the coordinator has opened it.
                     latest.insert(key, units.len());
+                    senders.insert(mark.event, units.len());
                     units.push(Unit::new(kind, units.len() + 1, mark));
                 }
             }
@@ -129,6 +152,20 @@ pub(super) fn group<'a>(kind: &'a UnitKind, marks: &'a [Mark], lives: &Lives) ->
         conclude_unfinished_updates(&mut units, &latest, lives);
     }
     units
+}
+
+/// The marks that count, in the order in which they join their units.
+///
+/// The log has the messages of an event before its notes. The note that opens a round must precede the messages that it sends.
+fn counted_marks<'a>(kind: &UnitKind, marks: &'a [Mark], lives: &Lives) -> Vec<&'a Mark> {
+    let mut counted: Vec<&Mark> = marks.iter().filter(|mark| counts(kind, mark, lives)).collect();
+    if kind.is_told_in_full {
+        counted.sort_by_key(|mark| {
+            let only_opens = mark.taken.step.is_opening && mark.taken.step.outcome.is_none();
+            (mark.event, !only_opens)
+        });
+    }
+    counted
 }
 
 /// Whether a mark counts, given the condition of the node that it is about.
@@ -225,6 +262,7 @@ impl<'a> Unit<'a> {
         let first = self.first();
         match self.kind.purpose {
             Purpose::Crash => true,
+            Purpose::Round => self.key().group == 0,
             Purpose::Preparation | Purpose::Leader => {
                 let is_late = mark.time.since(first.time) > SAME_ATTEMPT;
                 mark.node == first.node || (self.is_attempt() && is_late)

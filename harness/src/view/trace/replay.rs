@@ -74,7 +74,7 @@ impl Trace {
             let is_narrated = !describer.look(world).narration.is_empty();
             trace.events.push(Event { is_narrated, ..Event::of(world.last()) });
             let first_new_message = trace.messages.all().len();
-            let arrived = trace.messages.add_step(world, &|_| None);
+            let arrived = trace.messages.add_step(world, &|_, _| None);
             match arrived {
                 Some(index) => trace.link_message(world.last(), index),
                 None => trace.link_request(world.last()),

@@ -6,6 +6,7 @@
 //! The replicated service is a log. A client appends a request and learns its sequence number. The node that the client
 //! asks runs the client's side of the protocol, and does so honestly even if its replica is a traitor.
 
+mod cost;
 mod hotstuff;
 mod invariants;
 mod log;
@@ -162,7 +163,7 @@ impl Registration for Bft {
             name: "messages_per_request",
             scale: 1_000,
             unit: "",
-            about: "messages per completed request, without the request and its replies",
+            about: "messages that order a finished request, without the request and its replies",
         },
         time("commit_time", "the mean time from a loyal leader's proposal to its last execution"),
         count("view", "the highest view that a loyal replica entered"),
@@ -216,14 +217,9 @@ impl Registration for Bft {
                 _ => {}
             }
         }
-        let counters = world.counters();
-        let between_replicas =
-            counters.messages().filter(|(kind, _)| !["Request", "Reply"].contains(kind));
-        let messages: u64 = between_replicas.map(|(_, count)| count.sent).sum();
-        let per_request = (messages * 1_000).checked_div(counters.completed);
         let time = took.values().sum::<u64>().checked_div(took.len() as u64);
         measurements([
-            ("messages_per_request", per_request),
+            ("messages_per_request", cost::per_request(world, notes)),
             ("commit_time", time),
             ("view", Some(highest)),
         ])

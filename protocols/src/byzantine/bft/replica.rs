@@ -47,7 +47,7 @@ pub struct Replica {
     #[serde(skip)]
     config: Config,
     consensus: Consensus,
-    service: Service,
+    pub(super) service: Service,
 }
 
 impl Replica {

@@ -6,6 +6,7 @@ use serde::Serialize;
 
 use orrery_sim::{Context, NodeId, bug};
 
+use super::cost::Attempt;
 use super::log::Log;
 use super::messages::{ClientMessage, Command, Message, Note, Timeout};
 use super::{Bft, Config};
@@ -26,6 +27,9 @@ pub(super) struct Service {
     awaited: Option<(u64, Option<Command>)>,
     /// The number of timeouts since a request was last executed.
     pub timeouts: u32,
+    /// How many messages the replica has sent in each attempt. Only the statistics read it.
+    #[serde(skip)]
+    pub sent: BTreeMap<Attempt, u64>,
 }
 
 /// What an algorithm uses while it handles one event.
@@ -42,6 +46,9 @@ impl Turn<'_, '_> {
         if to == self.config.id {
             self.own.push_back(message);
         } else if let Some(message) = self.distort(to, message) {
+            if let Some(attempt) = Attempt::of(&message) {
+                *self.service.sent.entry(attempt).or_default() += 1;
+            }
             self.ctx.send(to, message);
         }
     }

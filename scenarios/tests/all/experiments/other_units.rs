@@ -180,7 +180,12 @@ fn pbft_changes_its_view_and_hotstuff_does_not_claim_to() {
         assert_eq!(told.has_line(&["View 1 begins with n2 as its primary"]), has_view_change);
         assert_eq!(told.has_line(&["primary"]), has_view_change, "{:#?}", told.story);
         let executed = told.highest("Executed", "sequence");
-        told.assert_units(&["is executed", "are executed"], executed);
+        // The steps of an entry that is told in full name its number.
+        let in_full = (1..=executed).filter(|entry| {
+            let ending = format!(" as entry {entry}");
+            told.story.iter().any(|row| row.contains(" execute") && row.ends_with(&ending))
+        });
+        told.assert_units(&["is executed", "are executed"], executed - in_full.count());
         assert_eq!(told.decided, format!("{executed} entries are executed by a loyal replica."));
     }
 }

@@ -88,7 +88,7 @@ impl Finished<'_> {
         let mut waits = vec![];
         let mut known = 0;
         let mut missed = 0;
-        for crash in units::group(kind, &marks, self.lives) {
+        for crash in units::group(kind, &marks, self.lives, None) {
             let since = crash.first().time;
             let is_open = crash.outcome == Outcome::Open;
             if is_open {

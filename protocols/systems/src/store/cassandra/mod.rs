@@ -10,6 +10,7 @@
 
 mod assertions;
 mod coordinator;
+mod freshness;
 mod invariants;
 mod server;
 mod wire;
@@ -191,7 +192,7 @@ impl Registration for Cassandra {
         results.fill_or(
             "stale",
             "<stale%> of the reads are stale, missing a write that was acknowledged earlier",
-            "no read is stale",
+            &freshness::explain(world.config(NodeId(1)), notes),
         );
         results.fill_or(
     "lost",

@@ -302,15 +302,18 @@ pub(super) fn check_roles(run: &Run, line: &Line) -> Option<Checked> {
     } else if let Some([count]) = parts(several, text) {
         let all = overlaps(run);
         all.len() == number(count) && line.spans(run, all.iter().flat_map(|it| [it.from, it.to]))
+    } else if let Some([role, count, who]) =
+        parts("The role of <word> is taken <n> times, by <nodes>", text)
+    {
+        have_become(run, line, (who, role), number(count))
     } else {
-        let (text, repeats) = super::steps::without_repeats(text);
-        let [who, role] = parts("<nodes> [becomes|become] <word>", text)?;
-        have_become(run, line, (who, role), repeats)
+        let [who, role] = parts("<word> becomes <word>", text)?;
+        have_become(run, line, (who, role), 1)
     };
     Some(if is_true { Ok(()) } else { Err("the roles were others".into()) })
 }
 
-fn have_become(run: &Run, line: &Line, (who, role): (&str, &str), repeats: Option<usize>) -> bool {
+fn have_become(run: &Run, line: &Line, (who, role): (&str, &str), count: usize) -> bool {
     let mut changes = vec![];
     for node in 1..=run.nodes {
         for pair in run.changes(node).windows(2) {
@@ -322,9 +325,7 @@ fn have_become(run: &Run, line: &Line, (who, role): (&str, &str), repeats: Optio
         }
     }
     let nodes: Nodes = changes.iter().map(|it| it.0).collect();
-    are(who, &nodes)
-        && changes.len() == repeats.unwrap_or(nodes.len())
-        && line.spans(run, changes.iter().map(|it| it.1))
+    are(who, &nodes) && changes.len() == count && line.spans(run, changes.iter().map(|it| it.1))
 }
 
 /// Checks a line about the lack of a majority. `None` if it is about something else.

@@ -11,11 +11,13 @@ mod faults;
 mod focus;
 mod folds;
 mod results;
+mod rounds;
 mod scope;
 mod service;
 mod spreading;
 mod steps;
 mod story;
+mod textbook;
 mod units;
 
 use orrery_harness::internal::{Page, Tone};

@@ -9,6 +9,10 @@ use orrery_sim::Value;
 use proptest::test_runner::TestRunner;
 
 use super::events::{Fact, Run, int, text};
+use super::textbook::{
+    broadcasts, concurrency, election, entries, entries_on_tree, held_back, ordered_requests,
+    snapshot,
+};
 use super::{WIDTH, draw};
 use crate::support::{case, seed_count};
 
@@ -20,12 +24,28 @@ const MAX_NARRATED_EVENTS: u64 = 50_000;
 /// Finds in the raw events the phrases that the result of a run must contain.
 type Expectation = fn(&Run) -> Vec<String>;
 
-const EXPECTATIONS: [(&str, Expectation); 16] = [
+const EXPECTATIONS: [(&str, Expectation); 32] = [
+    ("central-lock", entries),
+    ("lamport-mutex", entries),
     ("ricart-agrawala", entries),
-    ("raymond", entries),
+    ("maekawa", entries),
+    ("suzuki-kasami", entries),
+    ("raymond", entries_on_tree),
     ("bully", election),
+    ("ring-election", election),
+    ("hirschberg-sinclair", election),
+    ("best-effort-broadcast", broadcasts),
+    ("reliable-broadcast", broadcasts),
+    ("uniform-broadcast", held_back),
+    ("fifo-broadcast", held_back),
     ("causal-broadcast", held_back),
-    ("chandy-lamport", snapshot),
+    ("total-order-broadcast", held_back),
+    ("isis", held_back),
+    ("chandy-lamport", |run| snapshot(run, "Marker", "marker")),
+    ("lai-yang", |run| snapshot(run, "Control", "control message")),
+    ("logical-clocks", concurrency),
+    ("pbft", ordered_requests),
+    ("hotstuff", ordered_requests),
     ("safra", termination),
     ("chandy-misra-haas", deadlock),
     ("generals", decisions),
@@ -62,21 +82,21 @@ fn has_code(text: &str) -> bool {
     text.contains(['{', '}', '[', ']', '|']) || text.contains("Some(")
 }
 
-fn notes<'a>(run: &'a Run, kind: &str) -> Vec<&'a Fact> {
+pub(super) fn notes<'a>(run: &'a Run, kind: &str) -> Vec<&'a Fact> {
     run.notes.iter().filter(|note| note.kind() == kind).collect()
 }
 
-fn sent(run: &Run, kind: &str) -> usize {
+pub(super) fn sent(run: &Run, kind: &str) -> usize {
     run.messages.iter().filter(|message| message.kind == kind).count()
 }
 
 /// `1 probe`, `2 probes`.
-fn counted(count: usize, noun: &str) -> String {
+pub(super) fn counted(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { " " } else { "s" }).trim_end().into()
 }
 
 /// A quotient below 1,000 with three digits, and without zeros at the end.
-fn mean(sum: usize, count: usize) -> String {
+pub(super) fn mean(sum: usize, count: usize) -> String {
     let decimals =
         (0..9).find(|decimals| sum * 10_usize.pow(*decimals) / count >= 100).unwrap_or(9);
     let unit = 10_usize.pow(decimals);
@@ -85,58 +105,9 @@ fn mean(sum: usize, count: usize) -> String {
     digits.trim_end_matches('0').trim_end_matches('.').into()
 }
 
-fn time(run: &Run, note: &Fact) -> String {
+pub(super) fn time(run: &Run, note: &Fact) -> String {
     let hundredths = run.events[note.event].time / 10_000_000;
     format!("{}.{:02}s", hundredths / 100, hundredths % 100)
-}
-
-fn entries(run: &Run) -> Vec<String> {
-    match notes(run, "Entered").len() {
-        0 => vec!["no process enters".into()],
-        entries => vec![
-            format!("has {entries} entr"),
-            format!("with {} message", mean(run.messages.len(), entries)),
-        ],
-    }
-}
-
-/// A process of the bully algorithm has the number of its node as its id.
-fn election(run: &Run) -> Vec<String> {
-    let mut phrases = vec![
-        format!("send {} election message", sent(run, "Election")),
-        counted(sent(run, "Coordinator"), "announcement"),
-    ];
-    phrases.extend(run.finals.values().map(|process| match process.field("elected") {
-        Some(Value::Int(id)) => format!("elected n{id}"),
-        _ => "no leader".into(),
-    }));
-    phrases
-}
-
-fn held_back(run: &Run) -> Vec<String> {
-    let broadcasts = notes(run, "Broadcast").len();
-    if broadcasts == 0 {
-        return vec!["nothing is broadcast".into()];
-    }
-    let held_back = match notes(run, "HeldBack").len() {
-        0 => "no message is held back".into(),
-        count => format!(". {count} deliver"),
-    };
-    vec![format!("{} cost", counted(broadcasts, "broadcast")), held_back]
-}
-
-fn snapshot(run: &Run) -> Vec<String> {
-    let outcome = match notes(run, "Collected").first() {
-        Some(note) => format!(
-            "complete at {}, with a total of {}: {} in the banks and {} in transit",
-            time(run, note),
-            int(&note.value, "total"),
-            int(&note.value, "balances"),
-            int(&note.value, "in_transit"),
-        ),
-        None => "no snapshot is completed".into(),
-    };
-    vec![outcome, counted(sent(run, "Marker"), "marker")]
 }
 
 fn termination(run: &Run) -> Vec<String> {
@@ -300,7 +271,22 @@ fn each_base_has_a_result_with_and_without_faults() {
 
 #[test]
 fn a_textbook_exercise_shows_its_point() {
-    let exercises: [(&str, &[&str], &str); 7] = [
+    let exercises: [(&str, &[&str], &str); 17] = [
+        ("lamport-mutex", &["nodes=4"], "with 9 messages per entry"),
+        // The run ends while most processes wait.
+        ("lamport-mutex", &["nodes=12", "duration=2s"], "with 33 messages per entry"),
+        ("ricart-agrawala", &["faults.crash=n2@2s"], "with 6 messages per entry"),
+        ("central-lock", &["nodes=12", "duration=2s"], "with 3 messages per entry"),
+        ("isis", &["duration=3s", "faults.crash=n3@2s"], "a finished one costs 9 messages"),
+        ("total-order-broadcast", &["faults.crash=n1@2s"], "a finished one costs 6 messages"),
+        ("pbft", &["duration=3s"], "a request costs 24 messages"),
+        ("hotstuff", &["duration=3s"], "a request costs 24 messages"),
+        ("logical-clocks", &["nodes=3", "duration=1s"], "are concurrent: neither vector"),
+        (
+            "cassandra",
+            &["faults.partition=2s..6s", "r=ONE", "w=ONE"],
+            "the clients asked only n1 and n2, and only n4 and n5 missed writes",
+        ),
         ("ricart-agrawala", &["nodes=5"], "with 8 messages per entry"),
         ("central-lock", &["faults.crash=n1@2s"], "n2, n3 and n4 still wait at the end"),
         ("bully", &["faults.crash=leader@2s"], "n1..n4 have elected n4"),
