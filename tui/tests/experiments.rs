@@ -183,11 +183,11 @@ fn every_command_says_that_three_phase_commit_decides_where_two_phase_commit_blo
 }
 
 #[test]
-fn a_failing_experiment_without_units_gets_the_short_report_with_its_nodes() {
+fn a_failing_experiment_gets_the_short_report_with_its_story_or_its_nodes() {
     let folder = scratch("short-failure");
     for (experiment, parts) in [
-        ("central-lock --crash n1@2s", ["n1 crashes", "n2  waiting", "Live?       NO. n2 waits"]),
-        ("maekawa --partition", ["A partition", "n7  waiting", "The trace has more facts"]),
+        ("central-lock --crash n1@2s", ["n1 crashes", "never granted", "Live?       NO. n2 waits"]),
+        ("maekawa --partition", ["A partition", "never granted", "The trace has more facts"]),
         ("dolev-strong --partition", ["A partition", "n4  traitor", "Safe?       NO. n2 is loyal"]),
     ] {
         let text = out(&folder.typed(&format!("run {experiment}")));

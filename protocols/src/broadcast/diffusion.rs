@@ -20,6 +20,11 @@ impl Diffusion {
         self.0.contains_key(&id)
     }
 
+    /// Whether the sender's own copy has arrived.
+    pub(super) fn is_from_sender(&self, id: Id) -> bool {
+        self.0.get(&id).is_some_and(|copies| copies.contains(&id.sender))
+    }
+
     /// Handles a copy of a broadcast. Returns whether the ordering layer gets the broadcast now.
     pub(super) fn receive(
         &mut self,

@@ -123,7 +123,7 @@ pub struct Process {
     delivered: Sequence<Id>,
     held_back: BTreeSet<Id>,
     pub(super) order: Order,
-    copies: Diffusion,
+    pub(super) copies: Diffusion,
     pub(super) outbox: Outbox,
 }
 

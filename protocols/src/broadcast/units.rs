@@ -6,6 +6,7 @@ use orrery_sim::units::{Fact, Key, Moment, Need, Purpose, TakenStep, Topic, Unit
 use super::causal::Causal;
 use super::messages::{Id, Message, Note, Stamp};
 use super::process::{Order, Process};
+use super::sequencer::SEQUENCER;
 use super::{Algorithm, Broadcast};
 use crate::shared::figure::vector_time;
 
@@ -19,7 +20,7 @@ const UNITS: &[UnitKind] =
     &[UnitKind::new("broadcast", "the broadcast {key}", Purpose::Round, broadcast)
         .told_in_full()
         .with_key(|key| Id { sender: key.node, number: key.group }.to_string())
-        .or_else("[is|are] delivered by {reach}, and not by all")
+        .or_else("[is|are] delivered by {only}")
         .with_moments(&[
             Moment::new("sending", "the first copy of a broadcast has left", "send Data"),
             Moment::new("delivered", "one process has delivered a broadcast", "note Delivered"),
@@ -66,19 +67,22 @@ fn broadcast(fact: &Fact<'_>) -> Option<TakenStep> {
     match *fact.note()? {
         Note::Broadcast { id } => Some(BEGINS.of(key(id))),
         Note::HeldBack { id } => holding_back(id, algorithm, fact),
-        // A sender that need not wait delivers before its copies leave, so that needs a line of its own.
-        Note::Delivered { id } if id.sender == fact.node && delivers_own_at_once(algorithm) => {
-            Some(DELIVERS.of(key(id)).text(" to itself"))
-        }
-        Note::Delivered { id } => Some(DELIVERS.of(key(id))),
+        Note::Delivered { id } => Some(DELIVERS.of(key(id)).text(manner(id, algorithm, fact))),
     }
 }
 
-const fn delivers_own_at_once(algorithm: Algorithm) -> bool {
-    matches!(
-        algorithm,
-        Algorithm::BestEffort | Algorithm::Reliable | Algorithm::Fifo | Algorithm::Causal
-    )
+/// What sets a delivery apart from the others, so that it needs its own line. Some come before their process's messages have left.
+fn manner(id: Id, algorithm: Algorithm, fact: &Fact<'_>) -> &'static str {
+    let is_sender = id.sender == fact.node;
+    let is_from_sender = || fact.state::<Process>().is_none_or(|it| it.copies.is_from_sender(id));
+    match algorithm {
+        Algorithm::Sequencer if fact.node == SEQUENCER => " as it orders it",
+        Algorithm::Isis if is_sender => ", for which it has all proposals",
+        Algorithm::Sequencer | Algorithm::Isis | Algorithm::Lamport | Algorithm::Uniform => "",
+        _ if is_sender => " to itself",
+        _ if is_from_sender() => "",
+        _ => ", which has come only by a relay",
+    }
 }
 
 fn sending(message: &Message, fact: &Fact<'_>) -> TakenStep {

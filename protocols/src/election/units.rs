@@ -102,7 +102,7 @@ fn in_phases(fact: &Fact<'_>, own: Key) -> Option<TakenStep> {
     }
 }
 
-static CHALLENGES: UnitStep = starts("{who} sends Election to the higher {nodes}");
+static CHALLENGES: UnitStep = starts("{who} sends Election upwards, to {nodes}");
 static STANDS_AS_HIGHEST: UnitStep =
     starts("{who} stands with the highest id, so it has nobody to ask");
 static ANSWERS: UnitStep =

@@ -35,7 +35,7 @@ const fn requests(sentence: &'static str) -> UnitStep {
 }
 
 const fn defers(sentence: &'static str) -> UnitStep {
-    UnitStep::new("deferred").says(sentence).counted_as("waited for a rival")
+    UnitStep::new("deferred").says(sentence).counted_as("contended")
 }
 
 const fn enters(sentence: &'static str) -> UnitStep {
@@ -97,9 +97,9 @@ static ASKS_ALL: UnitStep =
 static ACKNOWLEDGES: UnitStep = UnitStep::new("acknowledged")
     .says("{who} [queues|queue] the request of {subject}, and [sends|send] Ack");
 static ACKNOWLEDGES_AS_RIVAL: UnitStep =
-    defers("{who} sends Ack to {subject}, but its own request is ahead in the queue ({text})");
+    defers("{who} sends Ack to {subject}, but its own request goes first: {text}");
 static HEADS_QUEUE: UnitStep =
-    enters("{who} enters: it is first in its queue, and has a later message from all others");
+    enters("{who} enters: it heads its queue, and has a later message from all");
 static RELEASES_ALL: UnitStep = leaves("{who} leaves, and sends Release to all");
 
 fn by_queues(fact: &Fact<'_>, process: &Process) -> Option<TakenStep> {
@@ -127,10 +127,10 @@ fn by_queues(fact: &Fact<'_>, process: &Process) -> Option<TakenStep> {
 static REPLIES: UnitStep =
     UnitStep::new("replied").says("{who} [replies|reply] to {subject} at once");
 static DEFERS_INSIDE: UnitStep =
-    defers("{who} defers its reply to {subject}, because it is in the critical section")
+    defers("{who} defers its reply to {subject}: it is in the critical section")
         .explains("deferred the reply");
 static DEFERS_AS_EARLIER: UnitStep =
-    defers("{who} defers its reply to {subject}, because its own request {text} goes first")
+    defers("{who} defers its reply to {subject}: its own request {text} goes first")
         .explains("deferred the reply");
 static REPLIES_AT_EXIT: UnitStep = UnitStep::new("replied late")
     .says("{who} [has|have] left, and [sends|send] the deferred Reply to {subject}");
@@ -163,6 +163,9 @@ static LOCKS: UnitStep = UnitStep::new("locked")
 static IS_LOCKED: UnitStep =
     defers("{who} [is|are] locked for {text}, and [queues|queue] the request of {subject}")
         .explains("[was|were] locked for a rival");
+static IS_LOCKED_FOR_ITSELF: UnitStep =
+    defers("{who} [holds its own lock, and queues|hold their own locks, and queue] the request of {subject}")
+        .explains("[was|were] locked for a rival");
 static INQUIRES: UnitStep = UnitStep::new("inquired")
     .says("{who} [sends|send] Inquire to {subject}, because an earlier request has arrived");
 static RELINQUISHES: UnitStep = UnitStep::new("relinquished")
@@ -189,7 +192,11 @@ fn by_quorums(fact: &Fact<'_>, process: &Process) -> Option<TakenStep> {
         Note::Deferred { requester } => {
             // A member that holds its own lock can give it up within the same event.
             let holder = member.locked_for.filter(|holder| holder.process != *requester)?;
-            IS_LOCKED.of(key(*requester)).text(holder.process.to_string())
+            if holder.process == fact.node {
+                IS_LOCKED_FOR_ITSELF.of(key(*requester))
+            } else {
+                IS_LOCKED.of(key(*requester)).text(holder.process.to_string())
+            }
         }
         Note::Entered => HAS_LOCKS.of(own),
         Note::Exited => RELEASES_QUORUM.of(own),
@@ -223,9 +230,8 @@ fn by_token(fact: &Fact<'_>, process: &Process) -> Option<TakenStep> {
     })
 }
 
-static ASKS_NEIGHBOUR: UnitStep = requests(
-    "{who} wants to enter, and waits for its neighbour {nodes}, which is towards the token",
-);
+static ASKS_NEIGHBOUR: UnitStep =
+    requests("{who} wants to enter, and waits for {nodes}, its way to the token");
 static FORWARDS: UnitStep = UnitStep::new("forwarded")
     .says("{who} queues the request, and passes it on to {text}")
     .applies_to(Scope::Prompt);

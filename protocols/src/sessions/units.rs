@@ -42,8 +42,7 @@ static ASKS: UnitStep = UnitStep::new("asked")
 static STORES: UnitStep =
     UnitStep::new("stored").says("{who} merges these times into its own, and answers with {text}");
 static DELAYS: UnitStep = UnitStep::new("delayed")
-    .says("{who} lacks a write that {subject} knows of, and delays the read at {text}")
-    .counted_as("waited for a follower");
+    .says("{who} lacks a write that {subject} knows of, and delays the read at {text}");
 static FINDS: UnitStep = UnitStep::new("found").says("{who} answers the read with {text}");
 static IS_ANSWERED: UnitStep = UnitStep::new("answered")
     .says("{who} gets the answer, and is now at {text}")

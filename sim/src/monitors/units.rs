@@ -26,6 +26,7 @@
 //! | `{owner}`, `{subject}` | the nodes that have opened the unit, and the node of its key |
 //! | `{winners}`, `{took}` | the nodes that have ended the units, and the time from opening to end |
 //! | `{reach}`, `{all}`, `{tally}` | for a step that [all](Need::All) must take: who took it, `all 5 nodes`, and how often each text occurs |
+//! | `{only}` | who took such a step, if not all did: `only n1 and n2`, or `no node` |
 
 use std::borrow::Cow;
 use std::ops::RangeInclusive;

@@ -35,6 +35,8 @@ pub(super) struct Wishes {
     pub hurt: Vec<usize>,
     /// The unit that shows a violation. Its steps are worth more than the height of the screen.
     pub violated: Option<usize>,
+    /// The rounds that show how the algorithm works, if no unit shows a fault or a violation. They are worth as much.
+    pub rounds: Vec<usize>,
 }
 
 /// The units that a report counts, in the order in which they were opened.
@@ -85,7 +87,9 @@ impl<'c, 'a> Counted<'c, 'a> {
 
     pub(super) fn wishes(&self, decisions: &[Decision]) -> Wishes {
         let cited = self.run.cited_events();
-        let violated = self.candidates(|unit| has_mark_in(unit, &cited)).last();
+        let violated = self
+            .candidates(|unit| has_mark_in(unit, &cited) && !self.run.is_left_waiting(unit))
+            .last();
         let mut wanted: Vec<usize> = violated.into_iter().collect();
         // A scenario with sentences of its own has chosen its steps.
         let is_scripted = !self.run.log.notes.is_empty();
@@ -97,11 +101,11 @@ impl<'c, 'a> Counted<'c, 'a> {
             wanted.extend(self.deciding_ballots());
             wanted.extend(self.run.disturbed_by_repairs(&self.units));
         }
-        if !is_scripted {
-            let rounds = self.run.first_rounds(&self.units);
-            // The first round is the point of a run in which no fault has hurt a unit.
-            hurt.extend(rounds.first());
-            wanted.extend(rounds);
+        let mut rounds = if is_scripted { vec![] } else { self.run.first_rounds(&self.units) };
+        let has_other_point = !wanted.is_empty() || self.run.runner.case().swarm.is_some();
+        wanted.extend(&rounds);
+        if has_other_point {
+            hurt.extend(rounds.drain(..).next());
         }
         // Nobody has asked for a particular one of the random faults.
         if self.run.runner.case().swarm.is_some() {
@@ -120,7 +124,7 @@ impl<'c, 'a> Counted<'c, 'a> {
         if wanted.is_empty() && !is_scripted {
             wanted.extend(self.typical());
         }
-        Wishes { needed, wanted, hurt, violated }
+        Wishes { needed, wanted, hurt, violated, rounds }
     }
 
     /// An early unit that shows how the protocol works: no node refuses it, and it has the most steps.

@@ -91,6 +91,9 @@ impl Run<'_> {
         if unit.is_attempt() || !(unit.first().event..=last_event).contains(&fault) {
             return false;
         }
+        if unit.kind.is_told_in_full && unit.is_success() && !unit.is_for(Purpose::Leader) {
+            return self.has_lost_owner(unit, fault);
+        }
         !unit.is_success()
             || unit.is_for(Purpose::Update)
             || self.lives.all().iter().any(|change| change.event == fault)
@@ -108,7 +111,9 @@ impl Run<'_> {
         match unit.kind.purpose {
             Purpose::Update => !unit.is_success() || self.outlasts_period(unit),
             Purpose::Transaction => !unit.is_success() && !unit.has_refusal(),
-            Purpose::Round | Purpose::Log => !unit.is_success() && !unit.is_attempt(),
+            Purpose::Round | Purpose::Log => {
+                !unit.is_attempt() && (!unit.is_success() || self.outlasts_period(unit))
+            }
             _ => !unit.is_attempt(),
         }
     }

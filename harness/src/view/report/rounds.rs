@@ -56,6 +56,23 @@ impl Run<'_> {
         first(|_| true).into_iter().chain(notable).collect()
     }
 
+    /// Whether `fault` has hit the node that began a round, and before that round was over: its sender crashes, and a relay saves it.
+    ///
+    /// A process that crashes inside its critical section has had its request granted. An entry is over once it is executed,
+    /// although a later view repeats its phases.
+    pub(super) fn has_lost_owner(&self, unit: &Unit<'_>, fault: u64) -> bool {
+        let is_over = unit.is_for(Purpose::Log) && unit.end.is_some_and(|end| end.event < fault);
+        !is_over && self.lives.of(unit.first().node).iter().any(|change| change.event == fault)
+    }
+
+    /// Whether a round still waits in a run that has come to rest. The last event is then a step of it only by chance, although a
+    /// rule of liveness is violated there.
+    pub(super) fn is_left_waiting(&self, unit: &Unit<'_>) -> bool {
+        unit.is_for(Purpose::Round)
+            && !unit.is_success()
+            && self.runner.world().next_time().is_none()
+    }
+
     /// The lines of a round's steps, and its outcome if it has not gone well.
     pub(super) fn round_lines(&self, unit: &Unit<'_>) -> Vec<Line> {
         let groups = self.round_groups(unit);

@@ -165,7 +165,8 @@ pub(crate) fn lines<'a>(
         }
         let mut wider = plan.clone();
         wider.focus.push(unit);
-        if selection.fits(&wider) || Some(unit) == wishes.violated {
+        if selection.fits(&wider) || Some(unit) == wishes.violated || wishes.rounds.contains(&unit)
+        {
             plan = wider;
         } else if wishes.hurt.contains(&unit) {
             let is_first = wishes.hurt.first() == Some(&unit);

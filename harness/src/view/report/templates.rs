@@ -93,6 +93,8 @@ impl Run<'_> {
                 span(units.iter().filter_map(duration)).unwrap_or_default()
             }
             "reach" => self.describe_reach(units),
+            "only" if units.iter().all(|unit| unit.reached().is_empty()) => String::from("no node"),
+            "only" => format!("only {}", self.describe_reach(units)),
             "all" => self.describe_running(units),
             "tally" => tally_texts(marks),
             _ => format!("{{{placeholder}}}"),

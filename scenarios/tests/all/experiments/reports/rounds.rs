@@ -66,7 +66,7 @@ const STORIES: &[Story] = &[
         ("<nodes> leaves, <any>", "Exited"),
     ]),
     ("bully", "Elected", "in the election of", &[
-        ("<nodes> sends Election to the higher n2..n5", "Election"),
+        ("<nodes> sends Election upwards, to n2..n5", "Election"),
         ("<nodes> are alive, and answer n1", "Answer"),
         ("<nodes> times out, and wins the election with id 5", "Elected"),
         FOLLOWS,
@@ -190,7 +190,17 @@ fn the_lines_and_folds_count_each_good_round_once() {
 
 #[test]
 fn an_exercise_with_a_fault_or_a_rival_shows_its_point() {
-    let exercises: [(&str, &[&str], &str); 9] = [
+    let exercises: [(&str, &[&str], &str); 11] = [
+        (
+            "best-effort-broadcast",
+            &["faults.crash=n1@sending"],
+            "delivered by only n1 and n2: n1 crashed",
+        ),
+        (
+            "reliable-broadcast",
+            &["faults.crash=n1@sending"],
+            "n3 and n4 deliver n1.1, which has come only by a relay",
+        ),
         ("ricart-agrawala", &[], "sends the deferred Reply"),
         ("ricart-agrawala", &["faults.crash=critical@entered"], "never releases it"),
         ("central-lock", &["faults.crash=n1@1s"], "never granted: n1 was down"),
