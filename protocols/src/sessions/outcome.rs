@@ -41,8 +41,7 @@ pub(super) fn describe(world: WorldRef<'_, Process>, notes: &[NoteEntry<Sessions
         "a hybrid clock is up to <hybrid_lead> ahead of its wall clock",
         "no hybrid clock gets ahead of its wall clock",
     );
-    results
-        .fill("<waits> [read waits for its follower|reads wait for their followers] to catch up with the session");
+    results.fill_if_any("waits", "<waits> [read waits for its follower|reads wait for their followers] to catch up with the session");
     results.finish()
 }
 

@@ -41,9 +41,10 @@ pub(super) fn add_sent(marks: &mut Vec<Mark>, mark: Mark) {
 }
 
 impl Run<'_> {
-    /// The rounds that show how the algorithm works, as indices into `units`: the first, and the first with a step that folds count.
+    /// The rounds that show how the algorithm works, as indices into `units`: the first, the first good one, and the first good one
+    /// with a step that folds count.
     ///
-    /// The first request for a critical section seldom has a rival, so it does not show a deferred reply.
+    /// The first candidacy is seldom won. The first request for a critical section seldom has a rival, so it does not show a deferred reply.
     pub(super) fn first_rounds(&self, units: &[&Unit<'_>]) -> Vec<usize> {
         let first = |is_meant: fn(&Unit<'_>) -> bool| {
             units.iter().position(|unit| {
@@ -53,7 +54,7 @@ impl Run<'_> {
         let notable = first(|unit| {
             unit.is_success() && unit.marks.iter().any(|mark| mark.taken.step.tally.is_some())
         });
-        first(|_| true).into_iter().chain(notable).collect()
+        [first(|_| true), first(|unit| unit.is_success()), notable].into_iter().flatten().collect()
     }
 
     /// Whether `fault` has hit the node that began a round, and before that round was over: its sender crashes, and a relay saves it.

@@ -273,12 +273,12 @@ impl<'a> Unit<'a> {
 
     /// Where the unit enters the report. A committed entry or a served request does so at its end, and any other unit at its first step.
     ///
-    /// Candidacies all begin at once, so their fold would stand above the steps of the first one. They enter at their ends too.
+    /// Rounds often begin at once, so their fold would stand above the steps of the first one. They enter at their ends too.
     pub(super) fn beginning(&self) -> Moment {
         let is_routine = self.is_for(Purpose::Log) || self.is_for(Purpose::Request);
         match self.end {
             Some(end) if is_routine && self.is_success() => end.moment(),
-            Some(end) if self.kind.is_told_in_full && self.is_for(Purpose::Leader) => end.moment(),
+            Some(end) if self.kind.is_told_in_full => end.moment(),
             _ => Moment::of(self.first()),
         }
     }

@@ -179,7 +179,7 @@ pub(super) fn concurrency(run: &Run) -> Vec<String> {
     let share = mean(concurrent * 100, pairs);
     let mut phrases = vec![format!("among {} events, vector clocks find {share}%", events.len())];
     for event in example.into_iter().flatten() {
-        phrases.push(format!("event {} of n{} at (", event.vector[event.node], event.node + 1));
+        phrases.push(format!("event {} of n{} at", event.vector[event.node], event.node + 1));
         if run.nodes <= 8 {
             let entries: Vec<String> = event.vector.iter().map(usize::to_string).collect();
             phrases.push(format!("({})", entries.join(",")));
