@@ -8,7 +8,7 @@ use serde_json::{Value as Json, json};
 
 use crate::cases::catalogue::is_builtin;
 use crate::cases::overrides::Override;
-use crate::cases::scenario::{Origin, Scenario};
+use crate::cases::scenario::Scenario;
 use crate::document::tree::{Tree, Value};
 use crate::format::property_test::case_of;
 
@@ -143,8 +143,7 @@ impl Scenario {
             None => Some(stated_in(&self.document_for(overrides, subject))),
         };
         if let Some(mut stated) = stated {
-            // Release 0.1.7 treated all limits as its own choice.
-            stated.leaves_limits |= self.origin == Origin::RecordingOf017;
+            stated.leaves_limits |= self.origin.let_all_limits_grow();
             case.make_adaptive(stated);
         }
     }

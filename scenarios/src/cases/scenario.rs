@@ -9,6 +9,7 @@ use orrery_harness::subject::{Registry, Subject};
 
 use crate::cases::catalogue::is_builtin;
 use crate::cases::overrides::{Override, check_bugs};
+use crate::cases::recording::OldRelease;
 use crate::cases::token::Token;
 use crate::cases::{compare, experiment};
 use crate::document::error::{Place, Problem, Problems, ScenarioErrors};
@@ -44,12 +45,8 @@ pub(crate) enum Origin {
     Typed,
     /// A token, a link or a file holds them. A fault without effect gets a note.
     Stored,
-    /// A recording of release 0.1.6 holds them. The later steps of the expansion are left out, so that it keeps its run.
-    RecordingOf016,
-    /// A recording of release 0.1.7 holds them. The limits of its goals grow with the outages, so that it keeps its run.
-    RecordingOf017,
-    /// A recording of another release before 0.2.0 holds them.
-    OtherRecordingOf01,
+    /// A recording of a release before 0.2.0 holds them. They are read as that release did, so that the recording keeps its run.
+    OldRecording(OldRelease),
 }
 
 /// A case, with what its scenario and its overrides were expanded to.
@@ -226,7 +223,7 @@ impl Scenario {
 
     /// Whether a recording holds it.
     pub(crate) const fn is_of_recording(&self) -> bool {
-        self.expanded.is_some() || !matches!(self.origin, Origin::Typed | Origin::Stored)
+        self.expanded.is_some() || self.origin.is_recording_of_0_1()
     }
 
     /// The default seed.
@@ -378,7 +375,7 @@ impl Scenario {
         let size = document.at("nodes").and_then(Tree::as_text).and_then(sole_knob);
         let size = size.map(|knob| format!("knobs.{knob}"));
         self.check_clients(overrides, problems);
-        if self.origin != Origin::RecordingOf016 {
+        if !self.origin.inherited_only_after_overrides() {
             experiment::inherit_before(overrides, &mut document, subject);
         }
         for change in overrides {

@@ -51,8 +51,7 @@ pub(crate) fn complete(
 ) {
     short::copy_misnamed(document);
     let mut faults = fault::read_all(document, problems);
-    // Release 0.1.6 read an empty fault as the option alone.
-    faults.retain(|fault| !fault.is_empty() || origin == Origin::RecordingOf016);
+    faults.retain(|fault| !fault.is_empty() || origin.kept_empty_faults());
     base::inherit(document, subject, fault::last_time(&faults), problems);
     crate::cases::adaptive::complete(document, subject);
     if starts_from_base(document) {

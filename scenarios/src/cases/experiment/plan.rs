@@ -81,7 +81,7 @@ pub(super) fn add(
         }
     }
     let mut items = planner.items;
-    if origin != Origin::RecordingOf016 {
+    if !origin.kept_early_ends() {
         items = planner.spans.without_early_ends(items, planner.who.nodes);
     }
     document.set("plan", Tree::new(document.place.clone(), Value::List(items)));

@@ -5,22 +5,51 @@
 use crate::cases::scenario::{Origin, Scenario};
 use crate::document::tree::Tree;
 
+/// The releases before 0.2.0, as far as they differ in how they read a scenario.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum OldRelease {
+    V0_1_6,
+    V0_1_7,
+    Other,
+}
+
 /// The scenario as the release that is named in `engine` has read it.
 pub(super) fn as_read_by(engine: &str, scenario: Scenario) -> Scenario {
-    match engine.split('+').next() {
+    let (scenario, release) = match engine.split('+').next() {
         Some("0.1.0" | "0.1.1" | "0.1.2" | "0.1.3" | "0.1.4" | "0.1.5") => {
-            scenario.into_literal().with_origin(Origin::OtherRecordingOf01)
+            (scenario.into_literal(), OldRelease::Other)
         }
-        Some("0.1.6") => scenario.with_origin(Origin::RecordingOf016),
-        Some("0.1.7") => scenario.with_origin(Origin::RecordingOf017),
-        Some("0.1.8") => scenario.with_origin(Origin::OtherRecordingOf01),
-        _ => scenario.with_origin(Origin::Stored),
-    }
+        Some("0.1.6") => (scenario, OldRelease::V0_1_6),
+        Some("0.1.7") => (scenario, OldRelease::V0_1_7),
+        Some("0.1.8") => (scenario, OldRelease::Other),
+        _ => return scenario.with_origin(Origin::Stored),
+    };
+    scenario.with_origin(Origin::OldRecording(release))
 }
 
 impl Origin {
     pub(crate) const fn is_recording_of_0_1(self) -> bool {
-        matches!(self, Self::RecordingOf016 | Self::RecordingOf017 | Self::OtherRecordingOf01)
+        matches!(self, Self::OldRecording(_))
+    }
+
+    /// Release 0.1.6 read an empty fault as the option alone.
+    pub(crate) fn kept_empty_faults(self) -> bool {
+        self == Self::OldRecording(OldRelease::V0_1_6)
+    }
+
+    /// Release 0.1.6 kept the end of a fault that lies within another fault of the same node.
+    pub(crate) fn kept_early_ends(self) -> bool {
+        self == Self::OldRecording(OldRelease::V0_1_6)
+    }
+
+    /// Release 0.1.6 applied the overrides before it inherited anything from the base.
+    pub(crate) fn inherited_only_after_overrides(self) -> bool {
+        self == Self::OldRecording(OldRelease::V0_1_6)
+    }
+
+    /// Release 0.1.7 let the limits of all goals grow with the outages, also those that the scenario stated.
+    pub(crate) fn let_all_limits_grow(self) -> bool {
+        self == Self::OldRecording(OldRelease::V0_1_7)
     }
 
     /// Before 0.2.0, only the swarms of format 2 and of `linux` were adaptive.

@@ -7,6 +7,8 @@
 
 mod migrate;
 
+pub(crate) use migrate::OldRelease;
+
 use orrery_harness::internal::{DrawnSwarm, drawn_case};
 use orrery_harness::recording::{RecordedSwarm, RecordingHeader};
 use orrery_harness::{Case, Registry, RunOptions};
