@@ -265,10 +265,10 @@ fn corners(requirement: &Requirement, assignment: &Assignment) -> Result<(), Mis
     let message =
         "corners need limits: add a table `[limits]`, with a line such as `outage = \"1s\"`";
     ensure(!assignment.limits().is_empty(), Corners::KEY, message)?;
-    let message = format!("write a number from 1 to {}", Corners::MOST);
-    ensure((1..=Corners::MOST).contains(&corners.count), "corners.count", &message)?;
-    let message = format!("write a number up to {}", Corners::MOST);
-    ensure(corners.short <= Corners::MOST, "corners.short", &message)?;
+    let message = format!("write a number from 1 to {}", Corners::MAX_COUNT);
+    ensure((1..=Corners::MAX_COUNT).contains(&corners.count), "corners.count", &message)?;
+    let message = format!("write a number up to {}", Corners::MAX_COUNT);
+    ensure(corners.short <= Corners::MAX_COUNT, "corners.short", &message)?;
     ensure(!corners.scenarios.is_empty(), "corners.scenarios", "name at least one scenario")?;
     for (at, name) in corners.scenarios.iter().enumerate() {
         let path = format!("corners.scenarios.{at}");

@@ -51,9 +51,9 @@ impl Scale {
 /// `value` of `from` as a part of `to`, with two decimals.
 fn converted(value: Millionths, from: Millionths, to: Millionths) -> Millionths {
     /// This leaves room for rounding.
-    const MOST: u128 = u64::MAX as u128 / 2;
+    const MAX: u128 = u64::MAX as u128 / 2;
     let product = u128::from(value.0) * u128::from(to.0);
-    rounded(product.checked_div(from.0.into()).unwrap_or(0).min(MOST) as u64)
+    rounded(product.checked_div(from.0.into()).unwrap_or(0).min(MAX) as u64)
 }
 
 /// A number with a decimal point or a decimal comma.

@@ -8,7 +8,7 @@ use super::{Nodes, NodesState};
 use crate::run::spec::case::{Checks, Goal, Lasting};
 
 /// The most goals that are followed. A state has one bit for each.
-pub(super) const MOST: usize = u64::BITS as usize;
+pub(super) const MAX_GOALS: usize = u64::BITS as usize;
 
 /// The predicate of a goal, or why states of the explorer cannot show it.
 pub(super) fn predicate(goal: &Goal) -> Result<&Predicate, String> {

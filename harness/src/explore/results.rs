@@ -338,7 +338,7 @@ impl Evidence<'_> {
             return None;
         }
         let Some(place) = nodes.goal(goal) else {
-            let too_many = || format!("an exploration follows only {} goals", goals::MOST);
+            let too_many = || format!("an exploration follows only {} goals", goals::MAX_GOALS);
             return Some(goals::predicate(goal).err().unwrap_or_else(too_many));
         };
         if let Some(doubt) = nodes.judge.as_ref()?.doubt(&goal.name).or_else(|| self.gap()) {

@@ -151,7 +151,7 @@ pub(super) fn nodes(
         let followed = open.filter_map(|(goal, _)| {
             Some(Possible { name: goal.name.clone(), when: goals::predicate(goal).ok()?.clone() })
         });
-        judge.goals = followed.take(goals::MOST).collect();
+        judge.goals = followed.take(goals::MAX_GOALS).collect();
         check_histories(judge, case, runner);
         if !judge.models.is_empty() {
             judge.needed = start.operations.needed;

@@ -14,7 +14,7 @@ use crate::cases::compare::COMPARE;
 use crate::cases::overrides::{Override, value_in};
 use crate::cases::scenario::Scenario;
 use crate::document::error::{Problem, Problems};
-use crate::format::read::settings::{MOST, Offer, default_label};
+use crate::format::read::settings::{MAX_OFFERED, Offer, default_label};
 use crate::support::digits::significant;
 
 /// A value that a scenario invites people to change.
@@ -176,7 +176,7 @@ impl Scenario {
         };
         let named = &self.header().numbers;
         if named.is_empty() {
-            let stats = case.checks.statistics.iter().take(MOST);
+            let stats = case.checks.statistics.iter().take(MAX_OFFERED);
             return stats.map(|stat| number(stat, default_label(stat))).collect();
         }
         named.iter().map(|named| number(&named.name, named.label.clone())).collect()

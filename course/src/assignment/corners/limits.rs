@@ -174,11 +174,11 @@ impl Limits {
 
     /// The key of the first limit that makes no sense, and what would be right.
     pub(crate) fn mistake(&self) -> Option<(&'static str, &'static str)> {
-        const MOST: u32 = 1_000;
-        if !self.nodes.iter().all(|count| (1..=MOST).contains(count)) {
+        const MAX: u32 = 1_000;
+        if !self.nodes.iter().all(|count| (1..=MAX).contains(count)) {
             return Some(("nodes", "write sizes from 1 to 1000"));
         }
-        if self.clients.is_some_and(|count| !(1..=MOST).contains(&count)) {
+        if self.clients.is_some_and(|count| !(1..=MAX).contains(&count)) {
             return Some(("clients", "write a number from 1 to 1000"));
         }
         if self.restarts == Some(false) && self.outage.is_some() {

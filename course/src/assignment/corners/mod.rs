@@ -60,7 +60,7 @@ pub(crate) struct CalmCorner {
 
 impl Corners {
     pub(crate) const KEY: &str = "corners";
-    pub(crate) const MOST: usize = 100;
+    pub(crate) const MAX_COUNT: usize = 100;
     /// Grading adds so many short corners for each public one. Each finds little, and costs little.
     const HIDDEN_SHORT: usize = 4;
 

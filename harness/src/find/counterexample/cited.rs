@@ -48,7 +48,7 @@ impl Counterexample {
     /// Rewrites the texts that come from programs, such as to remove temporary paths.
     #[doc(hidden)]
     pub fn rewrite(&mut self, rewritten: &dyn Fn(&str) -> String) {
-        let of_trace = self.story.entries.iter_mut().flat_map(Entry::texts_mut);
+        let of_trace = self.excerpt.entries.iter_mut().flat_map(Entry::texts_mut);
         for text in of_trace.chain(&mut self.parameters) {
             *text = rewritten(text);
         }

@@ -36,8 +36,8 @@ const ABOUT_OTHER_MESSAGES: &str = "Other messages are lost or late.";
 pub struct Counterexample {
     case: Case,
     pub(crate) report: Report,
-    pub(crate) story: Excerpt,
-    /// The whole story, if `story` is abridged.
+    pub(crate) excerpt: Excerpt,
+    /// The whole trace, if `excerpt` is abridged.
     unabridged: Option<Excerpt>,
     groups: Groups,
     /// The parameters that differ from the defaults.
@@ -106,9 +106,9 @@ impl Counterexample {
         let parameters = trace::changed_parameters(definition, case);
         let legend = legend(definition, case, report);
         let named_report = report.with_names(&groups);
-        let with_story = |mut story: Excerpt| {
-            story.entries.iter_mut().for_each(|entry| entry.use_names(&groups));
-            let mut found = Self::new(case, &named_report, story);
+        let with_excerpt = |mut excerpt: Excerpt| {
+            excerpt.entries.iter_mut().for_each(|entry| entry.use_names(&groups));
+            let mut found = Self::new(case, &named_report, excerpt);
             if definition.is_property_test() {
                 found.shorten_times();
             }
@@ -116,13 +116,13 @@ impl Counterexample {
             Self { groups, parameters, legend, ..found }
         };
         if trace::last_event(report) > LONGEST_TRACE {
-            return Ok(with_story(outline(subject, case, report)?));
+            return Ok(with_excerpt(outline(subject, case, report)?));
         }
-        let fits = |story: &Excerpt| with_story(story.clone()).fits_two_screens();
+        let fits = |excerpt: &Excerpt| with_excerpt(excerpt.clone()).fits_two_screens();
         let (whole, abridged) = Excerpt::of(definition, case, report, extras, notation, &fits)?;
-        let whole = with_story(whole);
+        let whole = with_excerpt(whole);
         Ok(match abridged {
-            Some(story) => Self { unabridged: Some(whole.story), ..with_story(story) },
+            Some(excerpt) => Self { unabridged: Some(whole.excerpt), ..with_excerpt(excerpt) },
             None => whole,
         })
     }
@@ -131,8 +131,8 @@ impl Counterexample {
     #[must_use]
     pub fn unabridged(&self) -> Self {
         let mut whole = self.clone();
-        if let Some(story) = whole.unabridged.take() {
-            whole.story = story;
+        if let Some(excerpt) = whole.unabridged.take() {
+            whole.excerpt = excerpt;
         }
         whole
     }
@@ -146,15 +146,15 @@ impl Counterexample {
         figure: Figure,
         legend: String,
     ) -> Self {
-        let story = Excerpt::new(entries, report.events, figure);
-        Self { legend: Some(legend), ..Self::new(case, report, story) }
+        let excerpt = Excerpt::new(entries, report.events, figure);
+        Self { legend: Some(legend), ..Self::new(case, report, excerpt) }
     }
 
-    fn new(case: &Case, report: &Report, story: Excerpt) -> Self {
+    fn new(case: &Case, report: &Report, excerpt: Excerpt) -> Self {
         Self {
             case: case.clone(),
             report: report.clone(),
-            story,
+            excerpt,
             unabridged: None,
             groups: Groups::NONE,
             parameters: vec![],
@@ -168,9 +168,9 @@ impl Counterexample {
 
     /// The facts keep their digits until they are printed, because these cite their events.
     fn shorten_times(&mut self) {
-        let texts: Vec<_> = self.story.own_texts_mut().map(|text| text.as_str()).collect();
+        let texts: Vec<_> = self.excerpt.own_texts_mut().map(|text| text.as_str()).collect();
         let times = Times::new(&self.facts, &texts);
-        for text in self.story.own_texts_mut() {
+        for text in self.excerpt.own_texts_mut() {
             *text = times.shorten(text);
         }
         self.times = Some(times);

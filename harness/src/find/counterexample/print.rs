@@ -77,7 +77,7 @@ impl Counterexample {
     /// Its rows, with the colours that `paint` gives to the pieces of the story. A piece can be empty.
     pub fn painted_page(&self, style: Style, paint: &dyn Fn(Ink, &str) -> String) -> Page {
         let facts = self.shown_facts();
-        let marks = verdict::marks(&facts, &self.story);
+        let marks = verdict::marks(&facts, &self.excerpt);
         let verdict = match &self.sought {
             Some(sought) => verdict::titled("yes", sought, &facts, &marks, style.width),
             None => verdict::rows(&self.shown_report(), &facts, &marks, style.width),
@@ -129,7 +129,7 @@ impl Counterexample {
         marks: &Marks,
         paint: &dyn Fn(Ink, &str) -> String,
     ) -> Vec<String> {
-        let entries = &self.story.entries;
+        let entries = &self.excerpt.entries;
         let is_about_time = entries.iter().any(Entry::mentions_time)
             || self.facts.iter().any(|fact| mentions_time(&fact.text));
         let format = Format {
@@ -149,19 +149,19 @@ impl Counterexample {
     /// The size of the run, what the story leaves out, and the parameters. A sentence that does not fit begins a new row.
     fn heading(&self, width: usize) -> Vec<String> {
         let nodes = plural(self.case.nodes, "node");
-        let shown = self.story.shown();
+        let shown = self.excerpt.shown();
         let mut sentences = vec![];
         if self.tells_size {
-            sentences.push(format!("{nodes}; {shown} of {} events.", self.story.events));
+            sentences.push(format!("{nodes}; {shown} of {} events.", self.excerpt.events));
         }
         sentences.extend(self.legend.iter().map(|legend| {
-            if self.story.is_abridged {
+            if self.excerpt.is_abridged {
                 legend.replace(ABOUT_OTHER_MESSAGES, "Other messages are lost, late or left out.")
             } else {
                 legend.clone()
             }
         }));
-        sentences.extend(self.story.left_out.clone());
+        sentences.extend(self.excerpt.left_out.clone());
         if !self.parameters.is_empty() {
             sentences.push(format!("With {}.", self.parameters.join(", ")));
         }
@@ -179,12 +179,12 @@ impl Counterexample {
     /// A stall has all columns, because any can be the stuck one.
     pub(crate) fn figure(&self, width: usize) -> Vec<String> {
         let width = WIDEST_FIGURE.min(width - 2);
-        let figure = self.story.figure();
+        let figure = self.excerpt.figure();
         let is_needed =
-            |heading: &String| self.is_stall() || self.story.named_columns.contains(heading);
+            |heading: &String| self.is_stall() || self.excerpt.named_columns.contains(heading);
         let bands = bands::split(figure, width, is_needed);
         let mut rows = vec![];
-        let stuck_state = self.story.stuck_state.rows(width + 2);
+        let stuck_state = self.excerpt.stuck_state.rows(width + 2);
         if !stuck_state.is_empty() {
             rows.push(String::new());
             rows.extend(stuck_state.iter().map(|row| shown(row).to_string()));

@@ -13,10 +13,10 @@ use crate::view::trace::Excerpt;
 pub(super) type Marks = BTreeMap<u64, char>;
 
 /// Gives a letter to each event that a fact cites and the story shows.
-pub(super) fn marks(facts: &[Fact], story: &Excerpt) -> Marks {
+pub(super) fn marks(facts: &[Fact], excerpt: &Excerpt) -> Marks {
     let mut rows: BTreeMap<u64, Vec<u64>> = BTreeMap::new();
     for event in facts.iter().filter_map(Fact::event) {
-        if let Some(row) = story.row_of(event) {
+        if let Some(row) = excerpt.row_of(event) {
             rows.entry(row).or_default().extend([row, event]);
         }
     }

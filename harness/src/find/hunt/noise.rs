@@ -19,7 +19,7 @@ use crate::run::spec::plan::PlanItem;
 const SHARE: Probability = Probability::ratio(1, 4);
 /// The same in a harsh run, which has several kinds of noise together.
 const HARSH_SHARE: Probability = Probability::ratio(1, 10);
-const PAUSES_AT_MOST: usize = 200;
+const MAX_PAUSES: usize = 200;
 
 /// Adds the noise of the run with this number: none, duplicates and losses in turn. It adds none that the swarm of
 /// `case` never draws.
@@ -107,7 +107,7 @@ fn pause_in_turn(
     let nodes = case.drawn_nodes() as usize;
     let longest = Duration::from_nanos((outage >> dice.below(3)) + 2);
     let lengths = DurationRange::new(Duration::from_nanos(1), longest);
-    for turn in 0..PAUSES_AT_MOST {
+    for turn in 0..MAX_PAUSES {
         let before = now.saturating_add(dice.0.between(lengths));
         let start = before.saturating_add(dice.0.between(lengths));
         now = start.saturating_add(dice.0.between(lengths));

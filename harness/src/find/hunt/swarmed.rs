@@ -40,7 +40,7 @@ use crate::run::verdict::report::{Failure, Report};
 /// How many faults are aimed during the time that the longest outage of a swarm lasts.
 const AIMED_PER_OUTAGE: u64 = 12;
 /// The largest number of aimed faults in a run.
-const AIMED_MOST: u64 = 600;
+const MAX_AIMED: u64 = 600;
 
 /// What a run adds to the faults of its scenario.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -270,7 +270,7 @@ fn with_slack(mut case: Case) -> Case {
 /// The number of aimed faults for a swarm that has none.
 fn aimed_for(swarm: &Swarm) -> u32 {
     let outages = swarm.until.since(swarm.from).as_nanos() / swarm.outage.as_nanos().max(1);
-    outages.max(1).saturating_mul(AIMED_PER_OUTAGE).min(AIMED_MOST) as u32
+    outages.max(1).saturating_mul(AIMED_PER_OUTAGE).min(MAX_AIMED) as u32
 }
 
 /// Whether a run has failed. An additional fault or client can make a correct protocol miss a goal, so a missed goal

@@ -500,7 +500,7 @@ mod tests {
 
     use super::*;
 
-    const MOST: usize = 64;
+    const MAX_ITEMS: usize = 64;
 
     #[derive(Clone, Copy, Serialize)]
     struct Term(u64);
@@ -560,7 +560,7 @@ mod tests {
         let states = states();
         let pairs = states.iter().flat_map(|old| states.iter().map(move |new| (old, new)));
         for (old, new) in pairs {
-            for most in [1, MOST] {
+            for most in [1, MAX_ITEMS] {
                 let (before, after) = (Value::brief(old, most), Value::brief(new, most));
                 let mut tree = before.clone();
                 let patches = follow(&mut tree, new, most);
@@ -578,7 +578,8 @@ mod tests {
     #[test]
     fn a_small_change_is_a_small_patch() {
         let text = |old: &Node, new: &Node| {
-            serde_json::to_string(&follow(&mut Value::brief(old, MOST), new, MOST)).unwrap()
+            serde_json::to_string(&follow(&mut Value::brief(old, MAX_ITEMS), new, MAX_ITEMS))
+                .unwrap()
         };
         let mut old = node(leader(&[1, 2], None), &[(1, "a"); 99], &[(1, Role::Follower)]);
         let mut new = old.clone();
@@ -646,7 +647,7 @@ mod tests {
         for old in &all {
             for new in &all {
                 let mut tree = Value::of(old);
-                let patches = follow(&mut tree, new, MOST);
+                let patches = follow(&mut tree, new, MAX_ITEMS);
                 assert_eq!(tree, Value::of(new));
                 assert_eq!(patches.is_empty(), Value::of(old) == tree);
             }

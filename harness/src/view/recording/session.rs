@@ -26,7 +26,7 @@ use super::read::{EVENT_START, Reader, Timed, VIEW_START};
 use super::{Comparison, Likeness, Line, RecordingError, RecordingHeader};
 
 /// The largest number of blocks whose rows are kept.
-const BLOCKS_MOST: usize = 16;
+const MAX_BLOCKS: usize = 16;
 
 /// A recorded run with a cursor. It holds the marks of all events, and the rows and changes of a few blocks.
 pub struct RecordedSession {
@@ -274,7 +274,7 @@ impl Blocks {
             let text = self.reader.block_text(place)?;
             let lines = text.lines().filter(|line| line.starts_with(EVENT_START));
             let rows: Result<Vec<_>, String> = lines.map(row).collect();
-            self.rows.truncate(BLOCKS_MOST - 1);
+            self.rows.truncate(MAX_BLOCKS - 1);
             self.rows.push_front((place, rows?));
         }
         let known = self.rows.iter().find(|(known, _)| *known == place);

@@ -1,4 +1,4 @@
-//! What a story says in one row, before it is laid out.
+//! What a trace says in one row, before it is laid out.
 
 use orrery_sim::groups::Groups;
 use orrery_sim::{ClientId, NodeId, SimTime};
@@ -45,7 +45,7 @@ impl Part {
     }
 }
 
-/// A row of a story.
+/// A row of a trace.
 #[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {

@@ -63,7 +63,7 @@ impl Highlights {
         }
     }
 
-    /// The story.
+    /// The trace.
     pub fn lines(&self) -> Vec<String> {
         let mut lines = Vec::from(self.lines.clone());
         if self.left_out > 0 {

@@ -271,27 +271,27 @@ impl Narrator<'_> {
         scenes.retain(|scene| selection.shown.contains(&scene.event.number));
         let figure = scenes::figure(world, relevance, *notation, kind);
         let named_columns = scenes::named_columns(&figure, relevance);
-        let mut story = Excerpt::new(writer.entries(&scenes), trace.last(), figure);
-        story.named_columns = named_columns;
+        let mut excerpt = Excerpt::new(writer.entries(&scenes), trace.last(), figure);
+        excerpt.named_columns = named_columns;
         for cited in trace.events_of(&slice.evidence) {
-            story.origins.extend(cited.origin().map(|origin| (cited.number, origin)));
+            excerpt.origins.extend(cited.origin().map(|origin| (cited.number, origin)));
         }
-        story.left_out = selection.left_out();
-        story.is_abridged = selection.is_abridged;
+        excerpt.left_out = selection.left_out();
+        excerpt.is_abridged = selection.is_abridged;
         let stuck_state_writer = StuckStateWriter {
             world,
             notation: *notation,
             is_abridged: selection.is_abridged,
             stuck_after: selection.stuck_after().unwrap_or(trace.last()),
-            row_of: &|event| story.row_of(event),
+            row_of: &|event| excerpt.row_of(event),
         };
         let stuck_state = stuck_state_writer.describe(&self.stuck_parts);
-        story.set_stuck_state(stuck_state);
-        story
+        excerpt.set_stuck_state(stuck_state);
+        excerpt
     }
 }
 
-/// The event at which the story of a run ends.
+/// The event at which the trace of a run ends.
 pub(crate) fn last_event(report: &Report) -> u64 {
     match report.violation.as_ref() {
         Some(failure) if failure.event > 0 => {

@@ -1,4 +1,4 @@
-//! The story of a run that is too long to trace, or whose states are unknown: its cited events and its last main moments.
+//! The trace of a run that is too long to trace, or whose states are unknown: its cited events and its last main moments.
 
 use std::collections::{BTreeSet, VecDeque};
 

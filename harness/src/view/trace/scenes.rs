@@ -1,4 +1,4 @@
-//! Repeats a run once more, and describes only the events that its story shows. Labels and sketches are too slow for all events.
+//! Repeats a run once more, and describes only the events that its trace shows. Labels and sketches are too slow for all events.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;

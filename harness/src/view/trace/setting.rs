@@ -1,4 +1,4 @@
-//! What the reader must know before a story.
+//! What the reader must know before a trace.
 
 use orrery_sim::text::plural;
 use serde_json::Value as Json;
@@ -11,7 +11,7 @@ use crate::support::wrap::clipped;
 /// The most columns of a parameter with its value.
 const MAX_WIDTH: usize = 70;
 
-/// The sentences before a story.
+/// The sentences before a trace.
 pub(crate) fn setting(nodes: u32, parameters: &[String], is_episode: bool) -> String {
     let nodes = plural(nodes, "node");
     let with = if parameters.is_empty() { "" } else { ", with " };
@@ -22,7 +22,7 @@ pub(crate) fn setting(nodes: u32, parameters: &[String], is_episode: bool) -> St
 
 /// The parameters of `case` that differ from the defaults, each as `name = value`. Programs see only their `config`.
 pub(crate) fn changed_parameters(definition: &dyn Definition, case: &Case) -> Vec<String> {
-    // The parameters of a test are the sizes of its groups, which the story shows anyway.
+    // The parameters of a test are the sizes of its groups, which the trace shows anyway.
     if !definition.groups().is_empty() {
         return vec![];
     }

@@ -321,8 +321,8 @@ impl Tracer {
 
     /// Notes an error that can keep a program from working, and that it may not report.
     fn note_hidden_error(&mut self, text: String) {
-        const MOST: usize = 100;
-        if self.denied.len() < MOST && self.denied.insert(text.clone()) {
+        const MAX_ERRORS: usize = 100;
+        if self.denied.len() < MAX_ERRORS && self.denied.insert(text.clone()) {
             self.turn.denied.push(text);
         }
     }

@@ -13,7 +13,7 @@ use crate::format::read::in_words_of;
 use super::{At, Choice, Kind, Lesson, Question, Rule, Step, Written};
 
 /// The largest number of occurrences to count.
-const MOST: u32 = 4_096;
+const MAX_OCCURRENCES: u32 = 4_096;
 /// The number of occurrences to look for at first.
 const SOME: u32 = 64;
 
@@ -323,8 +323,8 @@ impl<'s> Survey<'s> {
                 let is_between = |event: &u64| from < *event && *event <= to;
                 return Ok(events.into_iter().flatten().filter(is_between).count() as u64);
             }
-            if MOST <= most {
-                let message = format!("this happens more than {MOST} times");
+            if MAX_OCCURRENCES <= most {
+                let message = format!("this happens more than {MAX_OCCURRENCES} times");
                 let help = "that is too many to count: ask for something rarer, or `until` an earlier event";
                 return Err(Box::new(counted.tree.problem(message).help(help)));
             }

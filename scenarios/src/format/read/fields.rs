@@ -204,9 +204,8 @@ where
     let in_range = T::try_from(number).ok().filter(|_| least.into() <= number);
     if in_range.is_none() {
         let message = format!("`{number}` is out of range");
-        problems.push(
-            tree.problem(message).help(format!("write a number from {least} to {}", T::MOST)),
-        );
+        problems
+            .push(tree.problem(message).help(format!("write a number from {least} to {}", T::MAX)));
     }
     in_range
 }
@@ -235,15 +234,15 @@ pub(crate) fn limited(
 /// A type with a largest value.
 pub(crate) trait Bounded: Sized {
     /// The largest value.
-    const MOST: Self;
+    const MAX: Self;
 }
 
 impl Bounded for u32 {
-    const MOST: Self = Self::MAX;
+    const MAX: Self = u32::MAX;
 }
 
 impl Bounded for u64 {
-    const MOST: Self = Self::MAX;
+    const MAX: Self = u64::MAX;
 }
 
 /// Parses a value that is written as a string.

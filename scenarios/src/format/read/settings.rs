@@ -10,7 +10,7 @@ pub(crate) const SETTINGS: &str = "settings";
 /// The key of the numbers.
 pub(crate) const NUMBERS: &str = "numbers";
 /// The most settings, and the most numbers. More would not fit beside a run.
-pub(crate) const MOST: usize = 3;
+pub(crate) const MAX_OFFERED: usize = 3;
 
 /// The key of a setting or the name of a statistic, and what people read in its place.
 #[derive(Clone, Debug)]
@@ -95,8 +95,8 @@ fn labelled(tree: &Tree, label: Option<&Tree>, problems: &mut Problems) -> Optio
 
 fn items<'t>(tree: Option<&'t Tree>, key: &str, problems: &mut Problems) -> &'t [Tree] {
     let items = tree.map(|tree| list(tree, &format!("`{key}`"), problems)).unwrap_or_default();
-    if let Some(extra) = items.get(MOST) {
-        let message = format!("a scenario shows at most {MOST} {key}");
+    if let Some(extra) = items.get(MAX_OFFERED) {
+        let message = format!("a scenario shows at most {MAX_OFFERED} {key}");
         problems.push(extra.problem(message).help("mention the others in `about`"));
     }
     items

@@ -20,9 +20,9 @@ use super::links::bandwidth;
 use super::predicate::predicate;
 
 /// The largest number of aimed faults. Each is up to five items of the plan, which the engine searches by name.
-const AIMED_MOST: u32 = 5_000;
+const MAX_AIMED: u32 = 5_000;
 /// The largest number of other faults of one type. All are drawn before the run.
-const FAULTS_MOST: u32 = 100_000;
+const MAX_FAULTS: u32 = 100_000;
 
 /// Reads `swarm`. Without `until`, its faults end after two thirds of the run.
 pub(super) fn swarm(
@@ -43,7 +43,7 @@ pub(super) fn swarm(
     for family in Family::ALL {
         match family.traits().drawn {
             Drawn::Count { key, .. } => {
-                let most = if family == Family::Moment { AIMED_MOST } else { FAULTS_MOST };
+                let most = if family == Family::Moment { MAX_AIMED } else { MAX_FAULTS };
                 let count =
                     fields.get(key).and_then(|tree| limited(tree, "faults", 0..=most, problems));
                 swarm.counts.extend(count.map(|count| (family, count)));
@@ -67,7 +67,7 @@ pub(super) fn swarm(
     }
     swarm.bandwidth = fields.get("bandwidth").and_then(|tree| bandwidth(tree, problems));
     if let Some(tree) = fields.get("swizzles") {
-        swarm.swizzles = limited(tree, "swizzles", 0..=FAULTS_MOST, problems).unwrap_or(0);
+        swarm.swizzles = limited(tree, "swizzles", 0..=MAX_FAULTS, problems).unwrap_or(0);
     }
     if let Some(tree) = fields.get("buggify") {
         swarm.buggify = boolean(tree, problems).unwrap_or(false);

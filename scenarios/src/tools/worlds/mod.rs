@@ -28,7 +28,7 @@ const ATTEMPTS: usize = 40;
 /// One in so many worlds of a protocol has a [change](changes).
 const CHANGED: u64 = 5;
 /// Scenarios without a swarm are worlds only up to this size.
-const NODES_AT_MOST: u32 = 16;
+const MAX_NODES: u32 = 16;
 /// The key of the number of nodes.
 const NODES: &str = "nodes";
 
@@ -343,7 +343,7 @@ fn candidates(
     if entries.iter().any(|(_, _, case)| case.swarm.is_some()) {
         entries.retain(|(_, _, case)| case.swarm.is_some());
     } else {
-        entries.retain(|(_, _, case)| case.nodes <= NODES_AT_MOST);
+        entries.retain(|(_, _, case)| case.nodes <= MAX_NODES);
     }
     entries
 }

@@ -11,7 +11,7 @@ use orrery_sim::groups::Groups;
 use orrery_sim::random::Draw;
 
 /// The largest number of requests in a run.
-const MOST: u64 = 12;
+const MAX_REQUESTS: u64 = 12;
 
 impl Faults<'_> {
     /// A quarter of the runs has no requests. Half of the requests follow the one before closely, because many bugs need two
@@ -28,7 +28,7 @@ impl Faults<'_> {
             ));
         }
         let draw = &mut stream(self.randomness, purpose::ADMINISTRATION);
-        let count = if draw.below(4) == 0 { 0 } else { 1 + draw.below(MOST) };
+        let count = if draw.below(4) == 0 { 0 } else { 1 + draw.below(MAX_REQUESTS) };
         let phase = self.swarm.until.since(self.swarm.from);
         let mut offset = Duration::ZERO;
         for number in 0..count {

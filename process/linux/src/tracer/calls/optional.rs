@@ -7,7 +7,7 @@ use crate::tracer::call::Halt;
 use crate::{Declined, Risk};
 
 /// A machine lists so many requests of each risk.
-const MOST: usize = 100;
+const MAX_LISTED: usize = 100;
 
 /// Libraries try these calls, and have a fallback, because older kernels and containers lack them.
 const ROUTINE: &[Sysno] = &[
@@ -144,7 +144,7 @@ pub(super) const NETLINK: Requests = Requests {
 impl Tracer {
     fn decline_with(&mut self, request: &str, errno: i32, risk: Risk) -> Halt {
         let known = self.declined.entry(risk).or_default();
-        if known.len() < MOST && known.insert(request.into()) {
+        if known.len() < MAX_LISTED && known.insert(request.into()) {
             let (error, message) =
                 syscalls::Errno::new(errno).name_and_description().unwrap_or_default();
             // The C library words these differently from the kernel's header.
