@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use serde_json::Value as Json;
 
-use orrery_sim::{Duration, NodeId};
+use orrery_sim::{Duration, Law, NodeId};
 
 use crate::run::spec::case::Case;
 
@@ -55,6 +55,8 @@ pub(crate) struct Pilot {
     pub invoked: u64,
     /// Whether a workload or a checker program judges the end of a run.
     pub judges_end: bool,
+    /// The distributions of the clients' pauses that runs have asked about, each with its mean.
+    pub(crate) mean_pauses: Mutex<Vec<(Law, Option<Duration>)>>,
 }
 
 type Slot = Arc<OnceLock<Option<Arc<Pilot>>>>;
@@ -77,5 +79,19 @@ impl Pilot {
     /// The timeouts, from the shortest to the longest.
     pub(crate) fn timeouts(&self) -> impl Iterator<Item = Timeout> {
         self.timeouts.values().copied()
+    }
+
+    /// The mean of a distribution of the clients' pauses.
+    ///
+    /// Computing it takes about 15,000 samples, which costs more than a short run. Each run asks dozens of times while it weighs
+    /// its time scales, and all runs of a sweep have the same scales. So the pilot remembers the answers.
+    pub(crate) fn mean_pause(&self, pauses: &Law) -> Option<Duration> {
+        let mut known = self.mean_pauses.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some((_, mean)) = known.iter().find(|(law, _)| law == pauses) {
+            return *mean;
+        }
+        let mean = pauses.mean();
+        known.push((pauses.clone(), mean));
+        mean
     }
 }

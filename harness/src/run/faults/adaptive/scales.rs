@@ -226,7 +226,7 @@ impl<'a> Scales<'a> {
     fn think(&self, fault_time: Duration) -> Law {
         let own = &self.case.clients.think;
         let mean = times(fault_time, 1, OPERATIONS);
-        match own.mean() {
+        match self.pilot.mean_pause(own) {
             // A quarter of the pauses stay short, so that operations still overlap.
             Some(short) if short < mean && !self.stated.think && !self.stated.length => {
                 let long = [1, 3, 8].map(|halves| times(mean, halves, 2).max(short));
@@ -254,7 +254,8 @@ impl<'a> Scales<'a> {
         // Nodes that are idle in the pilot still retry under faults.
         let retries = timeout.map_or(0, |timeout| length / u128::from(timeout.as_nanos()));
         let of_nodes = of_nodes.max(retries * u128::from(self.case.nodes));
-        let pause = self.think(fault_time).mean().unwrap_or(Duration::ZERO).max(OPERATION);
+        let pause =
+            pilot.mean_pause(&self.think(fault_time)).unwrap_or(Duration::ZERO).max(OPERATION);
         let operations =
             u128::from(self.case.clients.count) * length / u128::from(pause.as_nanos());
         let of_clients =
