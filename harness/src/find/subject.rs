@@ -1,7 +1,7 @@
 //! A registered protocol without its types, for scenario files, the command line and the debugger.
 
 use std::ops::Range;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use serde_json::Value as Json;
 
@@ -38,6 +38,8 @@ pub struct Subject {
     definition: Arc<dyn Definition>,
     /// The verdict of the saved failure that it shows, which replaces that of one run.
     replay_verdict: Option<Arc<ReplayVerdict>>,
+    /// They come from the schema of the parameters, which is slow to make.
+    parameter_names: Arc<OnceLock<Vec<String>>>,
 }
 
 /// All that the checks of a run have found.
@@ -54,19 +56,29 @@ pub struct Conclusion {
 
 /// What the protocol declares.
 impl Subject {
-    pub(crate) const fn new(definition: Arc<dyn Definition>) -> Self {
-        Self { definition, replay_verdict: None }
+    pub(crate) fn new(definition: Arc<dyn Definition>) -> Self {
+        Self { definition, replay_verdict: None, parameter_names: Arc::default() }
     }
 
     /// The same protocol, whose reports, sessions and recordings of one run have this verdict.
     pub(crate) fn with_verdict(&self, verdict: ReplayVerdict) -> Self {
-        Self { definition: self.shared_definition(), replay_verdict: Some(Arc::new(verdict)) }
+        Self { replay_verdict: Some(Arc::new(verdict)), ..self.clone() }
     }
 
     /// Its definition, with the default parameters.
     #[doc(hidden)]
     pub fn definition(&self) -> &dyn Definition {
         &*self.definition
+    }
+
+    /// The names of its parameters.
+    #[doc(hidden)]
+    pub fn parameter_names(&self) -> &[String] {
+        self.parameter_names.get_or_init(|| {
+            let schema = self.definition.parameters_schema();
+            let properties = schema["properties"].as_object();
+            properties.map(|properties| properties.keys().cloned().collect()).unwrap_or_default()
+        })
     }
 
     /// The same definition, to be kept.

@@ -11,7 +11,7 @@ use crate::document::error::{Problem, Problems};
 use crate::document::tree::{Tree, Value};
 use crate::format::command::COMMAND;
 use crate::format::keys;
-use crate::format::read::{Fields, list, node_count, one_or_more, parameter_names, text, whole};
+use crate::format::read::{Fields, list, node_count, one_or_more, text, whole};
 
 pub(crate) use crate::format::keys::GROUPS;
 
@@ -28,7 +28,7 @@ pub(crate) fn move_to_parameters(
 ) {
     let Some(written) = document.at(GROUPS).or(document.at(OF_PARAMETERS)) else { return };
     let place = written.place.clone();
-    if !subject.runs_programs() || !parameter_names(subject).iter().any(|name| name == GROUPS) {
+    if !subject.runs_programs() || !subject.parameter_names().iter().any(|name| name == GROUPS) {
         if document.at(GROUPS).is_some() {
             problems.push(refusal(written, subject));
         }

@@ -10,7 +10,6 @@ use crate::cases::experiment::{AT_WORK_KEY, FaultKind, RANDOM_FAULTS, VICTIM, fi
 use crate::document::error::{Place, Problem, Problems};
 use crate::document::tree::{Entry, Table, Tree, Value, parse_value};
 use crate::format::keys::paths_to;
-use crate::format::read::parameter_names;
 use crate::support::usual::{mentions, path_meant};
 use orrery_sim::suggest::did_you_mean;
 use orrery_sim::text::quoted_list;
@@ -169,7 +168,7 @@ impl Override {
             return self.put(document, &path, value, problems);
         }
         let knobs = table_keys(document, "knobs");
-        let parameters = subject.map(parameter_names).unwrap_or_default();
+        let parameters = subject.map(Subject::parameter_names).unwrap_or_default();
         // `node-count` means `node_count`, as in the command line option of that name.
         let underscored = self.key.replace('-', "_");
         let is_exact = knobs.contains(&self.key) || parameters.contains(&self.key);
@@ -186,7 +185,7 @@ impl Override {
         } else if TOP_LEVEL.contains(&key) {
             self.put(document, &[key], value, problems);
         } else {
-            problems.push(self.unknown(document, &knobs, &parameters));
+            problems.push(self.unknown(document, &knobs, parameters));
         }
     }
 

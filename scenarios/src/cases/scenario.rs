@@ -367,10 +367,10 @@ impl Scenario {
             rename_protocol(&mut document, registry);
             subject(&plain(&document), registry, problems)
         };
-        let known = subject.map(read::parameter_names).unwrap_or_default();
+        let known = subject.map(Subject::parameter_names).unwrap_or_default();
         if known.iter().any(|name| name == command::COMMAND) {
             crate::format::folders::resolve(&mut document, &self.name, self.saved.is_some());
-            command::move_to_parameters(&mut document, &self.name, overrides, &known);
+            command::move_to_parameters(&mut document, &self.name, overrides, known);
         }
         let size = document.at("nodes").and_then(Tree::as_text).and_then(sole_knob);
         let size = size.map(|knob| format!("knobs.{knob}"));

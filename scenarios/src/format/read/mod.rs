@@ -46,7 +46,6 @@ use settings::{NUMBERS, SETTINGS};
 
 pub(crate) use fields::{Fields, SCENARIO, boolean, list, one_or_more, scaled, text, whole};
 pub(crate) use machines::has_slow_syncs;
-pub(crate) use parameters::parameter_names;
 pub(crate) use play::free_play;
 pub(crate) use predicate::in_words_of;
 
@@ -298,7 +297,11 @@ pub(crate) fn case(
     let expect = checks::expect(fields.get("expect"), problems);
     let narration = checks::notes(fields.get("notes"), &context, problems);
     let declared = remaining_keys(subject);
-    fields.finish_with(&declared, || subject.map(parameter_names).unwrap_or_default(), problems);
+    fields.finish_with(
+        &declared,
+        || subject.map(Subject::parameter_names).unwrap_or_default().to_vec(),
+        problems,
+    );
     let mut case = Case {
         new_version,
         scenario: String::new(),

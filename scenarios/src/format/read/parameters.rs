@@ -46,17 +46,10 @@ pub(super) fn parameters(
     }
 }
 
-/// The names of the parameters that a protocol has.
-pub(crate) fn parameter_names(subject: &Subject) -> Vec<String> {
-    let schema = subject.definition().parameters_schema();
-    let properties = schema.get("properties").and_then(Json::as_object);
-    properties.map(|properties| properties.keys().cloned().collect()).unwrap_or_default()
-}
-
 /// The errors that single parameters cause, each at its own key. A parameter causes an error if the table has that error,
 /// the parameter alone has it too, and the defaults do not.
 fn one_by_one(table: &Table, subject: &Subject, nodes: u32) -> Vec<Problem> {
-    let names = parameter_names(subject);
+    let names = subject.parameter_names();
     let (mut left, unknown): (Vec<&Entry>, Vec<&Entry>) =
         table.0.iter().partition(|entry| names.is_empty() || names.contains(&entry.key));
     let unknown = unknown.into_iter().map(|entry| {
@@ -65,7 +58,7 @@ fn one_by_one(table: &Table, subject: &Subject, nodes: u32) -> Vec<Problem> {
         if is_of_scenario(&entry.key) && !entry.key_place.is_argument() {
             problem.help(MOVE_UP)
         } else {
-            problem.suggest(&entry.key, &names, "parameters")
+            problem.suggest(&entry.key, names, "parameters")
         }
     });
     let mut found: Vec<Problem> = unknown.collect();

@@ -22,7 +22,7 @@ impl Parts {
         let (subject, mut json) = (subject?, parameters.to_json());
         let definition = subject.definition();
         // An unknown parameter is reported once, and not again for each name of a part.
-        let known = super::parameter_names(subject);
+        let known = subject.parameter_names();
         json.as_object_mut()?.retain(|key, _| known.contains(key));
         let definition = definition.with(&json).ok()?;
         Some(
