@@ -9,7 +9,7 @@ use orrery_sim::{NodeId, SimTime, WorldRef};
 use super::Broadcast;
 use super::messages::{Id, Note};
 use super::process::Process;
-use crate::shared::kit::measurements;
+use crate::shared::kit::{counts_lost_until, kept_states, measurements};
 
 struct Course {
     began: SimTime,
@@ -24,6 +24,9 @@ pub(super) fn measure(
     let queued: BTreeSet<Id> =
         world.up().flat_map(|(_, process)| process.outbox.queue.broadcasts()).collect();
     let mut messages = world.counters().total().sent;
+    let processes = kept_states(world);
+    let lost_until = counts_lost_until(world);
+    let mut is_known = true;
     let mut nanos = 0;
     let mut finished = 0;
     for (id, course) in courses(notes) {
@@ -33,11 +36,13 @@ pub(super) fn measure(
             finished += 1;
             nanos += course.last_delivery.since(course.began).as_nanos();
         } else {
-            messages -= sent_about(world, id);
+            messages -= processes.values().filter_map(|it| it.outbox.sent.get(&id)).sum::<u64>();
+            // A crash may have erased the count of a process that has sent messages about this broadcast.
+            is_known &= lost_until.is_none_or(|until| until < course.began);
         }
     }
     measurements([
-        ("messages_per_broadcast", (messages * 1_000).checked_div(finished)),
+        ("messages_per_broadcast", (messages * 1_000).checked_div(finished).filter(|_| is_known)),
         ("delivery_time", nanos.checked_div(finished)),
     ])
 }
@@ -57,11 +62,4 @@ fn courses(notes: &[NoteEntry<Broadcast>]) -> BTreeMap<Id, Course> {
         }
     }
     courses
-}
-
-/// The messages about one broadcast, including those of processes that have crashed since.
-fn sent_about(world: WorldRef<'_, Process>, id: Id) -> u64 {
-    let processes = NodeId::all(world.node_count())
-        .filter_map(|node| world.node(node).or_else(|| world.last_state(node)));
-    processes.filter_map(|process| process.outbox.sent.get(&id)).sum()
 }

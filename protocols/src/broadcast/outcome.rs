@@ -36,6 +36,8 @@ pub(super) fn describe(
         results.fill(&format!(
             "of {broadcasts}, a finished one costs <messages_per_broadcast> [message|messages] on average"
         ));
+    } else if results.value("delivery_time").is_some() {
+        results.fill(&format!("of {broadcasts}, a finished one takes <delivery_time> on average"));
     } else {
         results.add(format!("of {broadcasts}, none is finished"));
     }

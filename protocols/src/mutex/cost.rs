@@ -10,7 +10,7 @@ use orrery_sim::{Context, NodeId, WorldRef};
 
 use super::process::{Note, Phase, Process, State, Wire};
 use super::{Algorithm, FIRST, Mutex};
-use crate::shared::kit::sent;
+use crate::shared::kit::{kept_states, sent};
 
 /// The context of a handler. It counts the messages that the process sends for its own request.
 pub(super) struct Ctx<'a, 'c> {
@@ -79,14 +79,15 @@ impl Cost {
     }
 }
 
-/// The messages of the finished requests, and the number of these requests.
+/// The messages of the finished requests, and the number of these requests. Both leave out the requests of a process whose
+/// counts a crash has erased.
 pub(super) fn of_finished(world: WorldRef<'_, Process>, notes: &[NoteEntry<Mutex>]) -> (u64, u64) {
     if world.config(FIRST).algorithm == Algorithm::Raymond {
         return on_tree(world, notes);
     }
     let mut messages = 0;
     let mut requests = 0;
-    for process in NodeId::all(world.node_count()).filter_map(|id| last_state(world, id)) {
+    for process in kept_states(world).values() {
         messages += process.cost.of_finished_requests;
         requests += process.cost.finished_requests;
     }
@@ -105,7 +106,8 @@ fn on_tree(world: WorldRef<'_, Process>, notes: &[NoteEntry<Mutex>]) -> (u64, u6
 
 /// How far the token has moved from `start`. Two neighbours point to each other while it is on its way between them.
 fn hops_to_token(world: WorldRef<'_, Process>, start: NodeId) -> u64 {
-    let holder = |id| match &last_state(world, id)?.state {
+    let processes = kept_states(world);
+    let holder = |id| match &processes.get(&id)?.state {
         State::Raymond(raymond) => raymond.holder,
         _ => None,
     };
@@ -119,8 +121,4 @@ fn hops_to_token(world: WorldRef<'_, Process>, start: NodeId) -> u64 {
         at = next;
     }
     hops
-}
-
-fn last_state(world: WorldRef<'_, Process>, id: NodeId) -> Option<&Process> {
-    world.node(id).or_else(|| world.last_state(id))
 }

@@ -58,9 +58,12 @@ impl<'c, 'a> Counted<'c, 'a> {
             } else if unit.is_for(Purpose::Log) && unit.is_success() {
                 // A later leader can choose the same slot again.
                 filled_slots.insert(unit.key().index)
-            } else if unit.is_for(Purpose::Request) && unit.is_success() {
+            } else if matches!(unit.kind.purpose, Purpose::Request | Purpose::Round)
+                && unit.is_success()
+            {
                 // The answer on the service counts the served requests, and a scenario with sentences says which of them matter.
                 run.log.notes.is_empty()
+                    || (unit.is_for(Purpose::Round) && has_mark_in(unit, &cited))
             } else if run.is_under_way(unit) && !has_mark_in(unit, &cited) {
                 // An attempt that is under way at the end counts only as the last of a series of failures.
                 matches!(unit.kind.purpose, Purpose::Leader | Purpose::Preparation | Purpose::Value)

@@ -11,6 +11,7 @@ use orrery_sim::{NodeId, WorldRef};
 use super::messages::{HotStuffMessage, Message, Note, PbftMessage};
 use super::replica::Replica;
 use super::{Algorithm, Bft};
+use crate::shared::kit::{counts_lost_until, kept_states};
 
 /// The kinds of messages that belong to attempts. In `HotStuff`, `NewView` does too.
 const KINDS: [&str; 6] = ["PrePrepare", "Prepare", "Commit", "Vote", "PreCommit", "Decide"];
@@ -23,6 +24,10 @@ pub(super) struct Attempt {
 }
 
 impl Attempt {
+    const fn new(view: u64, sequence: usize, is_hotstuff: bool) -> Self {
+        Self { view, sequence: if is_hotstuff { 0 } else { sequence } }
+    }
+
     /// The attempt that a message belongs to, if any.
     pub(super) const fn of(message: &Message) -> Option<Self> {
         match message {
@@ -50,12 +55,21 @@ impl Attempt {
 pub(super) fn per_request(world: WorldRef<'_, Replica>, notes: &[NoteEntry<Bft>]) -> Option<u64> {
     let is_hotstuff = world.config(NodeId(1)).parameters.algorithm == Algorithm::Hotstuff;
     let finished = finished_attempts(notes, is_hotstuff);
+    // A crash may have erased what a replica had sent in an attempt that came to nothing.
+    let lost_until = counts_lost_until(world);
+    for entry in notes.iter().take_while(|entry| Some(entry.time) <= lost_until) {
+        if let Note::Proposed { view, sequence, .. } | Note::Prepared { view, sequence, .. } =
+            entry.note
+            && !finished.contains(&Attempt::new(view, sequence, is_hotstuff))
+        {
+            return None;
+        }
+    }
     let kinds = world.counters().messages();
     let of_attempts =
         kinds.filter(|(kind, _)| KINDS.contains(kind) || (is_hotstuff && *kind == "NewView"));
     let mut messages: u64 = of_attempts.map(|(_, count)| count.sent).sum();
-    for id in NodeId::all(world.node_count()) {
-        let Some(replica) = world.node(id).or_else(|| world.last_state(id)) else { continue };
+    for replica in kept_states(world).values() {
         let others = replica.service.sent.iter().filter(|(attempt, _)| !finished.contains(attempt));
         messages = messages.saturating_sub(others.map(|(_, count)| count).sum());
     }
@@ -69,8 +83,7 @@ fn finished_attempts(notes: &[NoteEntry<Bft>], is_hotstuff: bool) -> BTreeSet<At
     for entry in notes {
         match entry.note {
             Note::Prepared { view, sequence, command } => {
-                let sequence = if is_hotstuff { 0 } else { sequence };
-                prepared.insert(command, Attempt { view, sequence });
+                prepared.insert(command, Attempt::new(view, sequence, is_hotstuff));
             }
             Note::Accepted { command, .. } => finished.extend(prepared.get(&command)),
             _ => {}

@@ -3,11 +3,12 @@
 mod events;
 mod invariant;
 
+use std::collections::BTreeMap;
 use std::fmt::Display;
 
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Measurements, Statistic};
-use orrery_sim::{Duration, Labelled, Node, NodeId, Protocol, WorldRef};
+use orrery_sim::{Duration, Labelled, Node, NodeId, Protocol, SimTime, WorldRef};
 
 pub use crate::shared::undisturbed::{require, require_elapsed};
 pub use events::FirstEvents;
@@ -71,6 +72,27 @@ pub fn measurements<T: TryInto<i64>>(
 pub fn sent<N: Node>(world: WorldRef<'_, N>, kinds: &[&str]) -> Option<i64> {
     let counts = world.counters().messages().filter(|(kind, _)| kinds.contains(kind));
     counts.map(|(_, count)| count.sent).sum::<u64>().try_into().ok()
+}
+
+/// The node that has had the only crash of a run, if it is still down. A sweep keeps its last state, and that of no other crash.
+fn only_victim<N: Node>(world: WorldRef<'_, N>) -> Option<NodeId> {
+    let mut victims = NodeId::all(world.node_count()).filter(|id| world.incarnation(*id) > 0);
+    let victim = victims.next().filter(|_| victims.next().is_none())?;
+    (world.incarnation(victim) == 1 && world.node(victim).is_none()).then_some(victim)
+}
+
+/// The states from which a statistic may read counts, so that a report and a sweep agree: the running nodes, and the only victim.
+pub(crate) fn kept_states<N: Node>(world: WorldRef<'_, N>) -> BTreeMap<NodeId, &N> {
+    let victim = only_victim(world).and_then(|id| Some((id, world.last_state(id)?)));
+    world.up().chain(victim).collect()
+}
+
+/// The time up to which [`kept_states`] may lack what some node had counted. `None` if nothing is lost.
+pub(crate) fn counts_lost_until<N: Node>(world: WorldRef<'_, N>) -> Option<SimTime> {
+    if only_victim(world).is_some() {
+        return None;
+    }
+    NodeId::all(world.node_count()).filter_map(|id| world.last_crash(id)).max()
 }
 
 /// The next node on the ring `n1`, `n2`, .., `n1`.

@@ -271,7 +271,10 @@ fn each_base_has_a_result_with_and_without_faults() {
 
 #[test]
 fn a_textbook_exercise_shows_its_point() {
-    let exercises: [(&str, &[&str], &str); 17] = [
+    let exercises: [(&str, &[&str], &str); 19] = [
+        ("reliable-broadcast", &["faults.crash=n4@1ms..1s"], "a finished one costs 9 messages"),
+        // n3 has forgotten what it had sent about the broadcasts that are never finished.
+        ("isis", &["faults.crash=n3@2s..3s"], "a finished one takes"),
         ("lamport-mutex", &["nodes=4"], "with 9 messages per entry"),
         // The run ends while most processes wait.
         ("lamport-mutex", &["nodes=12", "duration=2s"], "with 33 messages per entry"),

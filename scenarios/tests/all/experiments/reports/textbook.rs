@@ -8,7 +8,13 @@ use super::events::{Fact, Fate, Message, Run, int, text};
 use super::results::{counted, mean, notes, sent, time};
 
 fn has_restart(run: &Run) -> bool {
-    run.states.values().any(|states| states.windows(2).any(|it| it[0].is_down && !it[1].is_down))
+    run.faults.iter().any(|fault| fault.what == "restart")
+}
+
+/// Whether a restart, or a second crash, has erased what a node had counted. A cost then covers less than the run, or is withheld.
+fn has_lost_counts(run: &Run) -> bool {
+    let crashes = run.faults.iter().filter(|fault| ["crash", "wipe"].contains(&fault.what));
+    has_restart(run) || crashes.count() > 1
 }
 
 /// The sentence on entries, with the mean of `messages` among the requests that have left the critical section.
@@ -18,8 +24,7 @@ fn entries_with(run: &Run, messages: usize) -> Vec<String> {
         entries => vec![format!("has {entries} entr")],
     };
     let exits = notes(run, "Exited").len();
-    // After a restart, the mean is that of each process's last life.
-    if exits > 0 && !has_restart(run) {
+    if exits > 0 && !has_lost_counts(run) {
         phrases.push(format!("with {} message", mean(messages, exits)));
     }
     phrases
@@ -94,7 +99,7 @@ pub(super) fn broadcasts(run: &Run) -> Vec<String> {
     let mut phrases = vec![format!("of {}", counted(begun.len(), "broadcast"))];
     if receivers.is_empty() {
         phrases.push("none is finished".into());
-    } else if !has_restart(run) {
+    } else if !has_lost_counts(run) {
         phrases.push(format!("costs {} message", mean(messages.count(), receivers.len())));
     }
     phrases
@@ -207,7 +212,7 @@ pub(super) fn ordered_requests(run: &Run) -> Vec<String> {
         prepared.iter().rfind(is_own).map(|note| attempt(&note.value))
     };
     let finished: BTreeSet<_> = notes(run, "Accepted").iter().filter_map(attempt_of).collect();
-    if finished.is_empty() || has_restart(run) {
+    if finished.is_empty() || has_lost_counts(run) {
         return vec![];
     }
     let orders =
