@@ -13,6 +13,7 @@ pub use crate::support::interrupt::{cancel_on_interrupt, set_signal_ignored};
 pub use crate::support::parallel::{Cutoff, try_seeds};
 pub use crate::view::events::messages::{Fate, Message, MessageLog};
 pub use crate::view::events::words::faults::describe_network;
+pub use crate::view::report::harm::InnerViolation;
 pub use crate::view::report::{Explained, Narrative, Page, Tone, labelled};
 pub use crate::view::story_view::traffic::Traffic;
 pub use crate::view::story_view::{

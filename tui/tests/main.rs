@@ -10,6 +10,7 @@ mod editor;
 mod experiments;
 mod export;
 mod exported;
+mod harms;
 mod manual_0_1_8;
 mod names;
 mod nodes;

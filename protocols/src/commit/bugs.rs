@@ -82,7 +82,7 @@ bugs! {
         breaks ["AC1 Agreement", "AC3 Unanimity", "Money Conserved"]
         of "Gray & Lamport 2006, §4: where phase 1 reports no value the leader proposes aborted",
         found by ["commit/paxos-chaos"];
-    T16: Medium, "Paxos Commit: a resource manager says prepared before that is on its disk, and after a crash says aborted in the same ballot",
+    T16: Medium, "Paxos Commit: a resource manager says prepared before that is on its disk",
         breaks ["Prepared Is Remembered", "AC1 Agreement", "Money Conserved"]
         of "Gray & Lamport 2006, §4: a resource manager enters its prepared state before it sends phase 2a",
         found by ["commit/paxos-chaos"];

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Serialize;
 
 use orrery_sim::client::HistoryKind;
+use orrery_sim::internal::listed;
 use orrery_sim::{EventTime, Monitor, NodeId, Step, Violation, WorldRef};
 
 use crate::shared::assertion::requirements::{After, Check, JOURNAL, assertions, ensure, or_none};
@@ -40,7 +41,7 @@ struct Chosen {
 impl Chosen {
     fn fact(&self) -> String {
         let Self { vote: Vote { round, value }, by, at } = self;
-        format!("`{value}` was chosen in {round} at {at}, by the votes of {by:?}")
+        format!("`{value}` was chosen in {round} at {at}, by the votes of {}", listed(by))
     }
 }
 
@@ -91,8 +92,11 @@ impl Ghost {
 
     fn takes_part(&mut self, id: NodeId, round: Round, is_reread: bool) {
         let rnd = &mut self.rnd[id.index()];
-        if Some(round) < *rnd && !is_reread {
-            self.odd = Some((id, format!("{id} took part in {rnd:?}, and then in {round}")));
+        if let Some(higher) = *rnd
+            && round < higher
+            && !is_reread
+        {
+            self.odd = Some((id, format!("{id} took part in {higher}, and then in {round}")));
         }
         *rnd = (*rnd).max(Some(round));
     }
@@ -209,6 +213,10 @@ impl Monitor<Process> for Integrity {
         "Integrity"
     }
 
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
+    }
+
     fn after(
         &mut self,
         step: &Step<FastPaxos>,
@@ -284,6 +292,10 @@ impl Monitor<Process> for Choosable {
         "Choosable"
     }
 
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
+    }
+
     fn after(
         &mut self,
         step: &Step<FastPaxos>,
@@ -324,6 +336,10 @@ pub(super) struct RoundsKept {
 impl Monitor<Process> for RoundsKept {
     fn name(&self) -> &'static str {
         "Rounds Kept"
+    }
+
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
     }
 
     fn after(
@@ -368,6 +384,10 @@ fn learned(step: &Step<FastPaxos>) -> impl Iterator<Item = (NodeId, &Vote)> {
     })
 }
 
+fn vote_in_words(vote: Option<&Vote>) -> String {
+    vote.map_or_else(|| String::from("none"), |vote| format!("`{}` in {}", vote.value, vote.round))
+}
+
 /// What must be true of one process's journal.
 fn journal(after: &After<'_, Process>) -> Check {
     if !after.is_all_durable() {
@@ -382,8 +402,8 @@ fn journal(after: &After<'_, Process>) -> Check {
         "a restart restores the vote",
         acceptor.vote.as_ref() == vote,
         "has the vote {}, and by its journal {}",
-        or_none(acceptor.vote.as_ref()),
-        or_none(vote)
+        vote_in_words(acceptor.vote.as_ref()),
+        vote_in_words(vote)
     );
     let begun = after.disk(after.id).find_map(|record| match record {
         Record::Begun { round } => Some(*round),

@@ -69,7 +69,8 @@ fn boxed(command: &Command) -> String {
     }
 }
 
-fn words(command: &Command) -> String {
+/// A command as labels and facts write it.
+pub(super) fn words(command: &Command) -> String {
     match command {
         Command::Store(command) => command.words(),
         Command::Reconfigure { id, members } => format!("Reconfigure to {} of {id}", few(members)),

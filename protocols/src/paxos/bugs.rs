@@ -16,14 +16,14 @@ pub(crate) use P17 as VOTES_WITHOUT_DISK;
 pub(crate) use P19 as FIXED_BACKOFF;
 
 bugs! {
-    P1: Medium, "an acceptor forgets its promises in a crash",
+    P1: Medium, "an acceptor promises without writing the promise to disk",
         breaks ["Promises Kept", "P2c", "P2b", "Agreement"]
         of "Paxos Made Simple, §2.5: stable storage maintains the information that the acceptor must remember",
         found by ["paxos/forgotten-promise", "paxos/synod-chaos"];
-    P2: Easy, "an acceptor forgets its accepted proposal in a crash",
-        breaks ["Integrity", "Agreement"]
+    P2: Easy, "an acceptor accepts a proposal without writing it to disk",
+        breaks ["P2c", "P2b", "Agreement"]
         of "Paxos Made Simple, §2.5: it records its response before it sends it",
-        found by ["paxos/synod-chaos", "paxos/chosen-but-unknown"];
+        found by ["paxos/chosen-but-unknown", "paxos/synod-chaos"];
     P3: Easy, "a proposer proposes its own value although acceptors reported one that they had accepted",
         breaks ["P2c", "P2b", "Agreement"] of "Paxos Made Simple, §2.2, P2c and phase 2 (a)",
         found by ["paxos/chosen-but-unknown", "paxos/synod-chaos"];
@@ -38,7 +38,7 @@ bugs! {
     P6: Easy, "an acceptor accepts a proposal although it has promised a higher number",
         breaks ["Promises Kept", "P2c", "P2b", "Agreement"] of "Paxos Made Simple, §2.2, P1a",
         found by ["paxos/late-accept", "paxos/synod-chaos"];
-    P7: Medium, "an acceptor that accepts a number it had not promised still accepts lower ones, and forgets the higher one",
+    P7: Medium, "an acceptor accepts a number without promising it, so that it may still accept a lower one",
         breaks ["Promises Kept", "P2c", "P2b", "Agreement"]
         of "Lamport's TLA+ specification Paxos, Phase2b: maxBal' = m.bal",
         found by ["paxos/late-accept", "paxos/synod-chaos"];

@@ -32,7 +32,7 @@ const fn key(ballot: Ballot) -> Key {
 }
 
 static PREPARE: UnitStep = UnitStep::new("prepare")
-    .says("Phase 1: {who} asks for promises for {unit}")
+    .says("Phase 1: {who} [asks|ask] for promises for {unit}")
     .opens()
     .waits_for("promises");
 /// A promise tells the proposer of a value that was accepted earlier (Paxos Made Simple, §2.2, P2c).

@@ -51,7 +51,7 @@ bugs! {
     R1: Hard, "a leader commits an entry of an older term by counting its replicas",
         breaks ["Leader Completeness", "State Machine Safety"] of "Raft, §5.4.2 and figure 8",
         found by ["raft/figure-8"];
-    R2: Medium, "a server forgets its vote in a crash, and votes again in the same term",
+    R2: Medium, "a server votes without writing the vote to disk",
         breaks ["One Vote per Term", "Election Safety"] of "Raft, figure 2: votedFor is persistent state",
         found by ["raft/forgetful-voter", "raft/chaos"];
     R3: Easy, "a server begins in term 0 again after a crash",
@@ -155,7 +155,7 @@ bugs! {
         breaks ["Log Matching", "State Machine Safety", "Leader Completeness"]
         of "Raft, figure 13, rule 7 (seen in hashicorp/raft and scylla)",
         found by ["raft/snapshot-conflict", "raft/snapshot-chaos"];
-    R30: Medium, "a snapshot forgets the client sessions, so a later retry takes effect again",
+    R30: Medium, "a snapshot leaves out the client sessions, so a later retry can take effect again",
         breaks ["State Equals Replay", "Exactly Once", "State Machine Safety"]
         of "dissertation, §6.3: sessions are part of the state",
         found by ["raft/compaction", "raft/chaos"];

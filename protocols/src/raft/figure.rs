@@ -139,7 +139,7 @@ fn vote(server: &Server) -> Cell {
     }
 }
 
-fn members(configuration: &Configuration) -> String {
+pub(super) fn members(configuration: &Configuration) -> String {
     let old = configuration.old_voters.as_ref().map(|old| format!("{} and ", few(old.iter())));
     let learners =
         joined(configuration.learners().iter(), " ").map(|ids| format!(", learners {ids}"));
@@ -196,8 +196,9 @@ fn append_response(
     }
 }
 
-fn content(entry: &Entry) -> String {
-    match &entry.payload {
+/// What an entry holds, as labels and facts write it.
+pub(super) fn content(payload: &Payload) -> String {
+    match payload {
         Payload::Command(command) => command.words(),
         Payload::Configuration(configuration) => format!("voters {}", members(configuration)),
     }
@@ -245,7 +246,7 @@ impl Facts for Record {
         match self {
             Self::Vote { term, voted_for } => format!("{term}, for {}", or(*voted_for, "nobody")),
             Self::Append { index, entry } => {
-                format!("{}: {}", entry_at(*index, entry.term), content(entry))
+                format!("{}: {}", entry_at(*index, entry.term), content(&entry.payload))
             }
             Self::TruncateFrom { index } => index.0.to_string(),
             Self::Snapshot(snapshot) => format!(

@@ -36,7 +36,7 @@ fn a_raft_that_counts_old_entries_is_shrunk() {
 
 #[test]
 fn a_drawn_swarm_becomes_a_short_plan() {
-    let shrunk = shrunk("paxos/synod-chaos", 0, "P2");
+    let shrunk = shrunk("paxos/synod-chaos", 0, "P8");
     assert!(shrunk.after.total() <= 20, "{:?}", shrunk.after);
     assert!(shrunk.after.total() < shrunk.before.total());
 }

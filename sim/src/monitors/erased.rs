@@ -42,6 +42,10 @@ impl<N: Node> Panel for TypedPanel<N> {
         self.monitors.liveness_rules()
     }
 
+    fn inner_rules(&self) -> Vec<&'static str> {
+        self.monitors.inner_rules()
+    }
+
     fn checks_steps_only(&self) -> bool {
         self.monitors.checks_steps_only()
     }

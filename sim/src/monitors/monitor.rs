@@ -122,6 +122,12 @@ pub trait Monitor<N: Node>: MonitorState<N> + Send {
     fn liveness_rules(&self) -> Vec<&'static str> {
         vec![]
     }
+
+    /// The [rules](Violation::rule) of this monitor whose violation clients cannot see, such as `Unique Ballots`. They are steps of
+    /// the protocol's proof. A report that ends at such an *inner invariant* also says what happens if the run goes on.
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![]
+    }
 }
 
 /// What every monitor needs besides its check: it is copied with the world, and its memory is part of the explorer's
@@ -249,6 +255,10 @@ pub trait Panel<N: Node = AnyNode>: Send {
     fn liveness_rules(&self) -> Vec<(usize, &'static str)> {
         vec![]
     }
+    /// The [inner invariants](Monitor::inner_rules) of all monitors, in order.
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![]
+    }
     /// Whether all monitors [check steps only](Monitor::checks_steps_only).
     #[doc(hidden)]
     fn checks_steps_only(&self) -> bool {
@@ -364,6 +374,10 @@ impl<N: Node> Panel<N> for Monitors<N> {
             }
         }
         rules
+    }
+
+    fn inner_rules(&self) -> Vec<&'static str> {
+        self.0.iter().flat_map(|watcher| watcher.monitor.inner_rules()).collect()
     }
 
     fn checks_steps_only(&self) -> bool {

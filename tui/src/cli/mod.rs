@@ -17,6 +17,7 @@ mod export;
 mod file_kind;
 mod fingerprint;
 mod gauge;
+mod harm;
 mod help;
 mod history_picture;
 mod hunt;

@@ -16,6 +16,7 @@ use orrery_harness::{Report, Verdict};
 use orrery_scenarios::Override;
 
 use super::counterexample::{self, COMMAND_ROWS};
+use super::harm::Harm;
 use super::output::{Output, Tone};
 use super::resolve::{REAL_TIME, Resolved, TURNS};
 use super::settings::{self, Baseline};
@@ -141,8 +142,9 @@ pub(super) fn stall(resolved: &Resolved, report: &Report) -> Result<Option<Strin
 
 impl Telling<'_> {
     pub(super) fn print(&self, output: &mut Output) -> Result<(), CliError> {
+        let harm = &Harm::of(self.resolved, self.report, self.properties)?;
         if self.report.verdict == Verdict::Fail && !self.is_failure_told_briefly() {
-            return self.failure(output);
+            return self.failure(harm, output);
         }
         if is_experiment(self.resolved) && !self.is_verbose {
             output.fit_page(PAGE);
@@ -151,7 +153,7 @@ impl Telling<'_> {
         let mut extras = self.required_extras(output);
         // The title of a scenario and its numbers can scroll away, but the story and the verdict should fit together.
         let around = match output.screen() {
-            Some(_) => output.rows_of(|trial| self.with_page(None, &extras, trial))?,
+            Some(_) => output.rows_of(|trial| self.with_page(None, &extras, harm, trial))?,
             None => 0,
         };
         // An empty line precedes the story, and the next prompt follows. The last line repeats the command.
@@ -160,14 +162,15 @@ impl Telling<'_> {
         if output.screen().is_some() && !is_experiment(self.resolved) {
             for extra in [Extra::About, Extra::Figure] {
                 extras.push(extra);
-                if output.rows_of(|trial| self.with_page(page.as_ref(), &extras, trial))? + PROMPTS
+                if output.rows_of(|trial| self.with_page(page.as_ref(), &extras, harm, trial))?
+                    + PROMPTS
                     > height
                 {
                     extras.pop();
                 }
             }
         }
-        self.with_page(page.as_ref(), &extras, output)?;
+        self.with_page(page.as_ref(), &extras, harm, output)?;
         if self.report.verdict == Verdict::Fail && self.is_verbose {
             output.line("")?;
             self.trace(output)?;
@@ -205,6 +208,7 @@ impl Telling<'_> {
         &self,
         page: Option<&Page>,
         extras: &[Extra],
+        harm: &Harm,
         output: &mut Output,
     ) -> io::Result<()> {
         let Self { resolved, report, .. } = self;
@@ -251,6 +255,7 @@ impl Telling<'_> {
         if !is_brief {
             self.results(output)?;
         }
+        harm.print(output)?;
         self.next_commands(is_brief, output)?;
         if is_brief { Ok(()) } else { self.expectation(output) }
     }
@@ -307,12 +312,13 @@ impl Telling<'_> {
     }
 
     /// A failure as its counterexample.
-    fn failure(&self, output: &mut Output) -> Result<(), CliError> {
+    fn failure(&self, harm: &Harm, output: &mut Output) -> Result<(), CliError> {
         if output.screen().is_some() {
-            return self.failure_on_screen(output);
+            return self.failure_on_screen(harm, output);
         }
         self.trace(output)?;
-        Ok(self.details(output)?)
+        self.details(output)?;
+        Ok(harm.print(output)?)
     }
 
     /// The events that led to the failure, and the picture of a wrong history.
@@ -337,7 +343,7 @@ impl Telling<'_> {
         Ok(found)
     }
 
-    fn failure_on_screen(&self, output: &mut Output) -> Result<(), CliError> {
+    fn failure_on_screen(&self, harm: &Harm, output: &mut Output) -> Result<(), CliError> {
         // A scenario that is meant to fail, or a changed setting, teaches by its numbers.
         let lesson = |output: &mut Output| {
             if self.report.as_expected || self.baseline.is_some() {
@@ -345,9 +351,11 @@ impl Telling<'_> {
             }
             if self.report.as_expected { self.expectation(output) } else { Ok(()) }
         };
-        let below = output.rows_of(lesson)? + COMMAND_ROWS;
+        let below =
+            output.rows_of(lesson)? + output.rows_of(|trial| harm.print(trial))? + COMMAND_ROWS;
         counterexample::print(&self.counterexample()?, below, output)?;
         lesson(output)?;
+        harm.print(output)?;
         Ok(counterexample::step_it(&self.run, output)?)
     }
 

@@ -64,6 +64,7 @@ pub(crate) use outages::Outage;
 use outages::Outages;
 use repetition::Allowances;
 pub(crate) use repetition::Attempt;
+pub(crate) use results::CONFORMANCE;
 use served::LastFault;
 use setup::typed_item;
 use stretches::Stretch;

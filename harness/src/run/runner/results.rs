@@ -21,7 +21,7 @@ pub(super) const STOPPED: &str = "the run stopped at a failure";
 pub(super) const CUT_SHORT: &str = "the run was cut short";
 
 /// The name of the conformance rules among the invariants of a report.
-pub(super) const CONFORMANCE: &str = "Conformance Rules";
+pub(crate) const CONFORMANCE: &str = "Conformance Rules";
 /// The same for the oracles.
 pub(super) const ORACLES: &str = "Checkpoints and Epochs";
 

@@ -8,7 +8,7 @@
 //!    `rounds` tells the first rounds of a textbook's algorithm in full. `background`, `bugs`, `roles` and `recovery` add the lines that are about no single unit.
 //! 5. `safety`, `decision` and `service` answer whether the run was safe, the protocol decided and the clients were served. They need no
 //!    log, so a sweep gets the same answers. `answers` puts them into words, and `progress` and `standing` sum them up.
-//! 6. `results` adds the protocol's own sentences about its main result.
+//! 6. `results` adds the protocol's own sentences about its main result. `harm` lets a run go on that has ended at an inner invariant.
 //!
 //! The story view, in `view/story_view`, shows the same lines, each at its event.
 //!
@@ -24,6 +24,7 @@ mod causes;
 mod clauses;
 pub(super) mod decision;
 mod focus;
+pub(crate) mod harm;
 mod hurt;
 pub(crate) mod lines;
 mod log;
@@ -289,7 +290,12 @@ impl Narrative {
 
     /// The answers on progress, as `--json` has them.
     pub fn progress(&self) -> Option<Progress> {
-        if self.log.has_ended_early { None } else { Progress::of_whole(&self.runner) }
+        let has_wrong_history = self.runner.failure().is_some_and(Failure::is_of_history);
+        if self.log.has_ended_early || has_wrong_history {
+            None
+        } else {
+            Progress::of_whole(&self.runner)
+        }
     }
 
     /// Whether the protocol declares its units. Otherwise they are the clients' requests.
@@ -340,7 +346,8 @@ impl<'a> Run<'a> {
             answers.extend(self.explain_liveness());
         }
         let mut decisions = vec![];
-        if !safety.is_violated() && !self.log.has_ended_early {
+        let is_unsafe = safety.is_violated() || safety::has_ignored_violation(self.runner);
+        if !is_unsafe && !self.log.has_ended_early {
             let Self { runner, ending, .. } = *self;
             let service = Availability::of(runner, ending);
             decisions =

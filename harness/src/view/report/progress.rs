@@ -17,7 +17,7 @@ use crate::run::verdict::report::Report;
 use crate::view::events::snapshot;
 use crate::view::events::words::{listed, listed_clients};
 use crate::view::report::decision::{Decision, Finished, Stuck};
-use crate::view::report::safety::Safety;
+use crate::view::report::safety::{Safety, has_ignored_violation};
 use crate::view::report::service::Availability;
 use crate::view::report::standing::{Obstacle, has_core, lasting_faults};
 use crate::view::report::{END_OF_RUN, Ending};
@@ -173,8 +173,11 @@ impl Progress {
         if runner.has_ended_early() { None } else { Self::of_whole(runner) }
     }
 
-    /// The progress of a run that has reached its end.
+    /// The progress of a run that has reached its end. An ignored violation of safety leaves it none.
     pub(crate) fn of_whole(runner: &Runner) -> Option<Self> {
+        if has_ignored_violation(runner) {
+            return None;
+        }
         let ending = Ending::as_planned(runner);
         let service = Availability::of(runner, ending);
         let lives = runner.lives();

@@ -4,6 +4,7 @@
 //! grant for every request. Each monitor [declares](orrery_sim::Monitor::liveness_rules) which of its rules are of liveness. A run
 //! that violates either sort fails, but only a violation of safety makes it unsafe.
 
+use crate::run::runner::Runner;
 use crate::run::verdict::properties::{PropertyKind, PropertyResult, PropertyStatus};
 use crate::run::verdict::report::{Failure, FailureKind, Report, Verdict};
 use crate::view::report::progress::Answer;
@@ -15,6 +16,20 @@ pub(crate) fn violation(report: &Report) -> Option<&Failure> {
         FailureKind::Goal | FailureKind::Undecided => None,
         _ => Some(failure),
     }
+}
+
+/// Whether a run has gone on after it violated a rule of safety that its case ignores. What it achieves then is no success: a run
+/// that has chosen two values has not "decided".
+pub(crate) fn has_ignored_violation(runner: &Runner) -> bool {
+    if runner.ignored().is_empty() {
+        return false;
+    }
+    // The monitor of an ignored rule has left the run, so new monitors must say of which sort the rule is.
+    let liveness_rules = runner.definition().monitors(runner.case().nodes).liveness_rules();
+    runner.ignored().iter().any(|ignored| {
+        let is_of_liveness = liveness_rules.iter().any(|(_, rule)| *rule == ignored.rule);
+        !is_of_liveness && !runner.case().checks.is_guess(&ignored.rule)
+    })
 }
 
 /// What the checks of one run say about its safety.

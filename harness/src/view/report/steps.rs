@@ -105,6 +105,9 @@ impl Run<'_> {
     ) -> Option<Line> {
         let end = unit.completion(step, &self.lives)?;
         marks.retain(|mark| mark.event <= end.mark.event);
+        if step.need == Need::Quorum {
+            marks.retain(|mark| mark.taken.text == end.mark.taken.text);
+        }
         // The writer of an update can be the only node that runs.
         if marks.is_empty() {
             return None;

@@ -312,8 +312,10 @@ impl<'a> Unit<'a> {
         let mut marks = self.marks.iter().copied().filter(|mark| mark.taken.step == step);
         match step.need {
             Need::Quorum => {
-                let mut nodes = BTreeSet::new();
+                // Acceptors of different values are no quorum, even if a bug has given both values the same ballot.
+                let mut nodes_by_text: BTreeMap<&str, BTreeSet<NodeId>> = BTreeMap::new();
                 for mark in marks {
+                    let nodes = nodes_by_text.entry(&mark.taken.text).or_default();
                     nodes.insert(mark.node);
                     if nodes.len() as u32 >= mark.taken.quorum {
                         return Some(End::at(mark));

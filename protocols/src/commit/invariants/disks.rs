@@ -68,6 +68,10 @@ impl Monitor<Site> for LogBeforeSend {
         Self::NAME
     }
 
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
+    }
+
     fn after(&mut self, step: &Step<Commit>, world: WorldRef<'_, Site>) -> Result<(), Violation> {
         let Some(id) = step.handled_by else { return Ok(()) };
         for note in &step.notes {
@@ -134,6 +138,10 @@ struct Yes {
 impl Monitor<Site> for PreparedRemembered {
     fn name(&self) -> &'static str {
         "Prepared Is Remembered"
+    }
+
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
     }
 
     fn after(&mut self, step: &Step<Commit>, world: WorldRef<'_, Site>) -> Result<(), Violation> {

@@ -1,6 +1,7 @@
 //! The invariants.
 
 use std::collections::BTreeMap;
+use std::fmt;
 
 use serde::Serialize;
 
@@ -61,7 +62,7 @@ impl Monitor<Site> for Updates {
         let Some(id) = step.handled_by else { return Ok(()) };
         let created = |key: &str, entry: &Entry, nodes| {
             let facts = vec![
-                format!("{id} has {entry:?} for {key} at {}", step.when()),
+                format!("{id} has {:?} for {key} at {}", InWords(entry), step.when()),
                 String::from("no client had asked for that at this timestamp"),
             ];
             Err(Violation { rule: "No Creation", source: SOURCE, facts, nodes })
@@ -140,7 +141,7 @@ impl Monitor<Site> for NewerWins {
                         continue;
                     };
                     let facts = vec![
-                        format!("{id} took {entry:?} for {key} at {}", step.when()),
+                        format!("{id} took {:?} for {key} at {}", InWords(entry), step.when()),
                         format!("it had what was updated at {:?}", before.0),
                     ];
                     return Err(Violation {
@@ -169,7 +170,8 @@ impl Monitor<Site> for NewerWins {
         for (key, age) in &*held {
             let entry = site.entries.get(key);
             if entry.is_none_or(|entry| entry.age() < *age) {
-                let has = entry.map_or_else(|| "nothing".into(), |entry| format!("{entry:?}"));
+                let has =
+                    entry.map_or_else(|| "nothing".into(), |entry| format!("{:?}", InWords(entry)));
                 let facts = vec![
                     format!("{id} has {has} for {key} at {}", step.when()),
                     format!("it had what was updated at {:?}", age.0),
@@ -333,7 +335,7 @@ impl Monitor<Site> for Convergence {
             let held = values(world, id);
             if held != first {
                 let facts = vec![
-                    format!("n1 has {first:?}, {id} has {held:?}"),
+                    difference((NodeId(1), &first), (id, &held)),
                     format!("nothing happened from {} to {}", self.disturbed, world.now()),
                 ];
                 let nodes = vec![NodeId(1), id];
@@ -349,8 +351,32 @@ impl Monitor<Site> for Convergence {
     }
 }
 
+/// An entry as facts write it: `3 of 1200us@n1`.
+#[derive(PartialEq)]
+struct InWords<'a>(&'a Entry);
+
+impl fmt::Debug for InWords<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let item = value(&self.0.item).map_or("a death certificate", String::as_str);
+        write!(f, "{item} of {:?}", self.0.timestamp)
+    }
+}
+
+/// The first key on which two sites differ: `n1 has x=3 and n2 has no x`.
+fn difference<'a>(one: (NodeId, &Values<'a>), other: (NodeId, &Values<'a>)) -> String {
+    let keys = one.1.keys().chain(other.1.keys()).copied();
+    let key = keys.filter(|key| one.1.get(key) != other.1.get(key)).min().unwrap_or_default();
+    let clauses = [one, other].map(|(id, values)| match values.get(key) {
+        Some(value) => format!("{id} has {key}={value}"),
+        None => format!("{id} has no {key}"),
+    });
+    clauses.join(" and ")
+}
+
+type Values<'a> = BTreeMap<&'a str, &'a str>;
+
 /// The values that a site has.
-fn values(world: WorldRef<'_, Site>, id: NodeId) -> BTreeMap<&str, &str> {
+fn values(world: WorldRef<'_, Site>, id: NodeId) -> Values<'_> {
     let entries = world.node(id).into_iter().flat_map(|site| &site.entries);
     let values = entries.filter_map(|(key, entry)| match &entry.item {
         Item::Value(value) => Some((key.as_str(), value.as_str())),
@@ -364,5 +390,7 @@ pub(super) fn journal(site: &Site, records: Records<'_, Record>) -> Option<Strin
     let mut stored: BTreeMap<_, _> =
         records.map(|Record::Stored { key, entry }| (key, entry)).collect();
     stored.retain(|key, entry| !entry.is_death() || site.entries.contains_key(*key));
-    differs("the entry of", &site.entries, stored)
+    let in_memory = site.entries.iter().map(|(key, entry)| (key, InWords(entry)));
+    let stored = stored.into_iter().map(|(key, entry)| (key, InWords(entry)));
+    differs("the entry of", in_memory, stored)
 }

@@ -133,6 +133,10 @@ impl Monitor<Site> for LossOfInterest {
         "Loss of Interest"
     }
 
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
+    }
+
     fn after(&mut self, step: &Step<Rumor>, world: WorldRef<'_, Site>) -> Result<(), Violation> {
         let Some(id) = step.handled_by else { return Ok(()) };
         let Some(site) = world.node(id) else { return Ok(()) };

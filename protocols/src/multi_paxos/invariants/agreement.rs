@@ -2,11 +2,12 @@
 
 use serde::Serialize;
 
+use orrery_sim::internal::listed;
 use orrery_sim::step::Event;
 use orrery_sim::{Changes, EventTime, Monitor, NodeId, OperationId, Step, Violation, WorldRef};
 
 use crate::multi_paxos::configuration::Configurations;
-use crate::multi_paxos::figure::number;
+use crate::multi_paxos::figure::{number, words};
 use crate::multi_paxos::message::Command;
 use crate::multi_paxos::numbers::{Ballot, Slot};
 use crate::multi_paxos::quorums::Quorums;
@@ -92,8 +93,10 @@ impl Chosen {
     fn fact(&self, slot: Slot) -> String {
         let Self { ballot, command, by, at } = self;
         format!(
-            "{command:?} was chosen in {slot} at {at}: accepted at {} by {by:?}",
-            number(*ballot)
+            "{} was chosen in {slot} at {at}: accepted at {} by {}",
+            words(command),
+            number(*ballot),
+            listed(by)
         )
     }
 }
@@ -224,15 +227,15 @@ impl Agreement {
             Some(chosen) => chosen.fact(slot),
             None => match self.slots.get(slot).and_then(|ghost| ghost.accepted.first()) {
                 Some(first) => format!(
-                    "in {slot} nothing was chosen: {:?} was accepted at {} by {:?}",
-                    first.command,
+                    "no quorum has a command for {slot} on disk ({} was accepted at {} by {})",
+                    words(&first.command),
                     number(first.ballot),
-                    first.by
+                    listed(&first.by)
                 ),
-                None => format!("in {slot} nothing was accepted"),
+                None => format!("no acceptor has a command for {slot} on disk"),
             },
         };
-        let learned = format!("{id} takes {command:?} for chosen in {slot} at {now}");
+        let learned = format!("{id} takes {} for chosen in {slot} at {now}", words(command));
         let source = "Paxos Made Simple, §2.1: a process never learns that a value has been chosen unless it actually has been";
         Err(violation("Integrity", source, vec![fact, learned], vec![id]))
     }
@@ -259,8 +262,11 @@ fn p2c(
     id: NodeId,
     now: EventTime,
 ) -> Violation {
-    let proposed =
-        format!("{command:?} was proposed there at {}, and {id} had it at {now}", number(ballot));
+    let proposed = format!(
+        "{} was proposed there at {}, and {id} had it at {now}",
+        words(command),
+        number(ballot)
+    );
     let nodes = [chosen.by.as_slice(), &[id]].concat();
     violation("P2c", "Paxos Made Simple, §2.2", vec![chosen.fact(slot), proposed], nodes)
 }
@@ -268,6 +274,10 @@ fn p2c(
 impl Monitor<Server> for Agreement {
     fn name(&self) -> &'static str {
         Self::NAME
+    }
+
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec!["P2c", "Integrity"]
     }
 
     fn depends_on(&self) -> Changes {

@@ -1,5 +1,6 @@
 //! What must be true of one process's memory, of its journal, and of the promises that it gives and counts.
 
+use orrery_sim::internal::listed;
 use orrery_sim::{NodeId, PerNode};
 
 use crate::multi_paxos::figure::number;
@@ -88,8 +89,8 @@ fn waiting_work(after: &After<'_>, leadership: &Leadership) -> Check {
     ensure!(
         "a read is under way only while the current acceptors have promised",
         reads.is_empty() || is_promised(slot_out),
-        "confirms a read with {:?}, and has the promises of {promises:?}",
-        configurations.governing(slot_out)
+        "confirms a read with {}, of which no quorum has promised",
+        listed(configurations.governing(slot_out))
     );
     ensure!(
         "a read is put off only for earlier leaders' slots or for promises",
@@ -175,7 +176,9 @@ pub(super) fn peers(granted: &mut PerNode<Vec<Lease>>, after: &After<'_>) -> Che
             ensure!(
                 "a lease comes from a quorum of each configuration",
                 after.node.settings.quorums.is_phase_2(members, &grantors),
-                "relies on a lease from {grantors:?} for the acceptors {members:?}"
+                "relies on a lease from {} for the acceptors {}",
+                listed(&grantors),
+                listed(members)
             );
         }
     }

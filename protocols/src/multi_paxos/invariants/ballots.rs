@@ -98,6 +98,10 @@ impl Monitor<Server> for PromisesIncrease {
         Self::NAME
     }
 
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
+    }
+
     fn depends_on(&self) -> Changes {
         Changes::RESTARTS.and(sign::ACCEPTOR).and(sign::JOURNAL)
     }
@@ -150,6 +154,10 @@ impl UniqueBallots {
 impl Monitor<Server> for UniqueBallots {
     fn name(&self) -> &'static str {
         Self::NAME
+    }
+
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
     }
 
     fn depends_on(&self) -> Changes {

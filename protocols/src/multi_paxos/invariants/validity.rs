@@ -7,6 +7,7 @@ use orrery_sim::{ClientId, OperationId, Sequence};
 
 use crate::multi_paxos::message::{Administration, Command};
 use crate::multi_paxos::server::MultiPaxos;
+use crate::shared::figure::Facts;
 use crate::shared::kv::{self, Administered};
 
 type Call = Administered<Administration>;
@@ -33,7 +34,7 @@ impl Asked {
         match self.call(id, history) {
             None => Some(format!("no client has asked {id}")),
             Some(call) if is_asked(command, call) => None,
-            Some(call) => Some(format!("as {id} the client asked {call:?}")),
+            Some(call) => Some(format!("as {id} the client asked {}", call.label())),
         }
     }
 

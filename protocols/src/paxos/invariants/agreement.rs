@@ -172,6 +172,10 @@ impl Monitor<Process> for Integrity {
         Self::NAME
     }
 
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
+    }
+
     fn after(&mut self, step: &Step<Paxos>, world: WorldRef<'_, Process>) -> Result<(), Violation> {
         self.ghost.after(step, world);
         let Some(id) = step.handled_by else { return Ok(()) };

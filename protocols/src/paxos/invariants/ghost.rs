@@ -1,14 +1,18 @@
-//! The chosen values. Only an observer of all disks can know them at any time.
+//! The chosen values. Only an observer of all acceptors can know them at any time.
+//!
+//! A value is *chosen* once a quorum has accepted one proposal with that value (§2.2). An acceptance counts as soon as its acceptor may
+//! announce it, and for ever. So a value stays chosen if an acceptor loses its disk, or has never written to it.
 
 use std::collections::BTreeMap;
 
 use serde::Serialize;
 
+use orrery_sim::internal::listed;
 use orrery_sim::{EventTime, NodeId, Step, WorldRef};
 
 use crate::paxos::ballot::{Ballot, Proposal};
 use crate::paxos::figure::quoted;
-use crate::paxos::process::{Paxos, Process, Record};
+use crate::paxos::process::{Note, Paxos, Process, Record};
 use crate::shared::kit::FirstEvents;
 use crate::shared::quorum::majority;
 
@@ -59,7 +63,7 @@ pub(super) struct Chosen {
 impl Chosen {
     pub(super) fn fact(&self) -> String {
         let Self { proposal, by, at } = self;
-        format!("{} was chosen at {at}, accepted by {by:?}", quoted(proposal))
+        format!("{} was chosen at {at}, accepted by {}", quoted(proposal), listed(by))
     }
 }
 
@@ -96,12 +100,11 @@ impl Ghost {
     /// Takes note of the last event. Returns what was chosen by it.
     pub(super) fn after(&mut self, step: &Step<Paxos>, world: WorldRef<'_, Process>) -> &[Chosen] {
         let before = self.chosen.len();
-        let Some((id, records)) = self.disks.news(step, world) else { return &[] };
+        let Some(id) = step.event.node() else { return &[] };
         if let Some(size) = world.node(id).and_then(|process| process.quorum) {
             self.quorum = size as usize;
         }
-        for record in records {
-            let Record::Accepted { proposal } = record else { continue };
+        for proposal in self.new_acceptances(step, world) {
             let by = self.accepted.entry(proposal.clone()).or_default();
             if by.contains(&id) {
                 continue;
@@ -117,6 +120,31 @@ impl Ghost {
             }
         }
         &self.chosen[before..]
+    }
+
+    /// What the process of the last event has accepted in it. A proposal may occur twice.
+    ///
+    /// The notes lack an acceptance whose sync a crash has interrupted, or that the disk had at the start. The disk lacks one that
+    /// was announced without a write.
+    fn new_acceptances(
+        &mut self,
+        step: &Step<Paxos>,
+        world: WorldRef<'_, Process>,
+    ) -> Vec<Proposal> {
+        let mut proposals = vec![];
+        if let Some((_, records)) = self.disks.news(step, world) {
+            for record in records {
+                if let Record::Accepted { proposal } = record {
+                    proposals.push(proposal);
+                }
+            }
+        }
+        for note in &step.notes {
+            if let Note::Accepted { proposal } = note {
+                proposals.push(proposal.clone());
+            }
+        }
+        proposals
     }
 
     /// Everything that was chosen, the earliest first.

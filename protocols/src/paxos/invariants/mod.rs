@@ -1,8 +1,8 @@
 //! What must hold after every event: the three requirements of "Paxos Made Simple", §2.1, and the
 //! statements of §2.2 from which they follow.
 //!
-//! No process's state says that a value is chosen: it is a fact about disks. The monitors read the acceptors' disks
-//! record by record and keep what they have read, even if a disk is lost.
+//! No process's state says that a value is chosen: it is a fact about all acceptors. The monitors keep every acceptance
+//! that they have seen, even if its acceptor forgets it.
 //!
 //! | monitor | property | where |
 //! |---|---|---|

@@ -78,6 +78,10 @@ impl Monitor<Process> for PromisesKept {
         Self::NAME
     }
 
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
+    }
+
     fn after(&mut self, step: &Step<Paxos>, world: WorldRef<'_, Process>) -> Result<(), Violation> {
         let news = self.disks.news(step, world);
         if let Some((id, records)) = news {

@@ -37,6 +37,10 @@ impl Monitor<Process> for P2b {
         "P2b"
     }
 
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
+    }
+
     fn after(&mut self, step: &Step<Paxos>, world: WorldRef<'_, Process>) -> Result<(), Violation> {
         let mut is_new_lowest = false;
         for chosen in self.ghost.after(step, world) {
@@ -111,6 +115,10 @@ impl Monitor<Process> for P2c {
         "P2c"
     }
 
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
+    }
+
     fn after(&mut self, step: &Step<Paxos>, world: WorldRef<'_, Process>) -> Result<(), Violation> {
         self.ghost.after(step, world);
         let Some((id, proposal)) = issued(step).find(|(_, proposal)| !self.allows(proposal)) else {
@@ -151,6 +159,10 @@ pub(super) struct UniqueBallots {
 impl Monitor<Process> for UniqueBallots {
     fn name(&self) -> &'static str {
         "Unique Ballots"
+    }
+
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
     }
 
     fn after(

@@ -76,8 +76,9 @@ fn snapshot(after: &After<'_>) -> Check {
     ensure!(
         "a snapshot has the values and sessions of its index",
         index < *last_applied || *snapshot.state == *state_machine,
-        "has {state_machine:?} at {last_applied}, and a snapshot with {:?}",
-        snapshot.state
+        "has {} at {last_applied}, and a snapshot with {}",
+        state_machine.words_unlike(&snapshot.state),
+        snapshot.state.words_unlike(state_machine)
     );
     Ok(())
 }
@@ -122,9 +123,7 @@ fn change_is_new(leader: &Server, index: Index) -> Check {
     ensure!(
         "an administrator's request takes effect once",
         keeps_all && (old.is_joint() || old.sessions != new.sessions),
-        "changes {old:?} to {new:?} at {index}; the last requests were {:?} and are {:?}",
-        old.sessions,
-        new.sessions
+        "changes {old:?} to {new:?} at {index}, and does not record exactly the new request"
     );
     Ok(())
 }
@@ -138,13 +137,14 @@ fn no_work_is_left(after: &After<'_>, leadership: &Leadership) -> Check {
     ensure!(
         "each waiting write has an uncommitted entry",
         commit_index.plus(asked.len()) <= last,
-        "lets {asked:?} wait, with a log up to {last} that is committed up to {commit_index}"
+        "lets {} writes wait, with a log up to {last} that is committed up to {commit_index}",
+        asked.len()
     );
     if *commit_index < last && unsynced.is_empty() && log.last_term() == *current_term {
         ensure!(
             "a leader commits its entries once a quorum has them",
             !configuration.is_quorum(|id| match_index.get(id) == Some(&last)),
-            "has committed only {commit_index}, with the match indexes {match_index:?}"
+            "has committed only {commit_index}, although a quorum has {last}"
         );
     }
     if !log.holds(*commit_index, *current_term) {
@@ -169,7 +169,8 @@ fn no_work_is_left(after: &After<'_>, leadership: &Leadership) -> Check {
         ensure!(
             "a membership change goes on once the last configuration is committed",
             catch_up.is_some() || (changes.is_empty() && !configuration.is_joint()),
-            "stays in {configuration:?}, with the requests {changes:?}"
+            "stays in {configuration:?}, while {} requests wait",
+            changes.len()
         );
     }
     Ok(())

@@ -4,11 +4,13 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
+use orrery_sim::internal::listed;
 use orrery_sim::{
     Changes, EventTime, Monitor, NodeId, OperationId, PerNode, Sequence, Step, Violation, WorldRef,
 };
 
 use crate::raft::configuration::Configuration;
+use crate::raft::figure::members;
 use crate::raft::numbers::{Index, Term};
 use crate::raft::{Note, Raft, Record, Server};
 
@@ -93,7 +95,11 @@ impl LeaderCompleteness {
                 source: "Raft, §5.3: committed once replicated on a majority of the servers",
                 facts: vec![
                     committed.fact(),
-                    format!("of the configuration {governing:?} it was on {holders:?} alone"),
+                    format!(
+                        "that entry was on {} alone, and the voters were {}",
+                        listed(&holders),
+                        members(governing)
+                    ),
                 ],
                 nodes: vec![committed.by],
             });
@@ -112,6 +118,10 @@ impl LeaderCompleteness {
 impl Monitor<Server> for LeaderCompleteness {
     fn name(&self) -> &'static str {
         Self::NAME
+    }
+
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
     }
 
     fn depends_on(&self) -> Changes {
@@ -223,8 +233,8 @@ struct Applied {
 impl Applied {
     fn fact(&self, index: Index) -> String {
         let Self { term, operation, by, at } = self;
-        let what = operation.map_or(String::from("no operation"), |id| id.to_string());
-        format!("{by} applied {index} of {term} at {at}: {what}")
+        let what = operation.map(|id| format!(": {id}")).unwrap_or_default();
+        format!("{by} applied {index} of {term} at {at}{what}")
     }
 }
 

@@ -7,6 +7,7 @@ use serde::Serialize;
 use orrery_sim::{Changes, EventTime, Monitor, NodeId, Step, Violation, WorldRef};
 
 use crate::raft::configuration::Configuration;
+use crate::raft::figure::members;
 use crate::raft::numbers::{Index, Term};
 use crate::raft::{Note, Raft, Server};
 
@@ -38,7 +39,8 @@ struct Known {
 impl Known {
     fn fact(&self) -> String {
         let Self { index, configuration, by, at, .. } = self;
-        format!("{by} knew {configuration:?} at {index} to be committed at {at}")
+        let voters = members(configuration);
+        format!("{by} knew the voters {voters} at {index} to be committed at {at}")
     }
 }
 
@@ -74,8 +76,9 @@ impl ConfigurationSafety {
             return Ok(());
         }
         let (term, index) = (leader.current_term(), leader.configuration_index());
+        let voters = members(used);
         let leads = format!(
-            "{id} led {term} by {used:?} at {index} at {now}: a majority of each need share no server"
+            "{id} led {term} with the voters {voters} at {index} at {now}: a majority of each need share no server"
         );
         Err(Self::violation(vec![committed.fact(), leads], vec![committed.by, id]))
     }
@@ -101,6 +104,10 @@ impl ConfigurationSafety {
 impl Monitor<Server> for ConfigurationSafety {
     fn name(&self) -> &'static str {
         Self::NAME
+    }
+
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
     }
 
     fn depends_on(&self) -> Changes {

@@ -41,6 +41,10 @@ impl Monitor<Server> for ElectionSafety {
         Self::NAME
     }
 
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
+    }
+
     fn depends_on(&self) -> Changes {
         Changes::MILESTONES
     }
@@ -77,6 +81,7 @@ struct Pledges {
 
 impl TermsAndVotes {
     const NAME: &'static str = "One Vote per Term";
+    const TERMS_INCREASE: &'static str = "Terms Increase";
 
     /// For a run of `nodes` servers.
     pub(super) fn new(nodes: u32) -> Self {
@@ -123,7 +128,7 @@ impl Pledges {
         }
         let where_from = if has_crashed { "on its disk" } else { "its current term" };
         Err(Violation {
-            rule: "Terms Increase",
+            rule: TermsAndVotes::TERMS_INCREASE,
             source: "Raft, §5.1 and figure 2, persistent state",
             facts: vec![
                 format!("{id} had {least} {where_from}"),
@@ -137,6 +142,10 @@ impl Pledges {
 impl Monitor<Server> for TermsAndVotes {
     fn name(&self) -> &'static str {
         Self::NAME
+    }
+
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![Self::NAME, Self::TERMS_INCREASE]
     }
 
     fn depends_on(&self) -> Changes {

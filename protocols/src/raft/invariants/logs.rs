@@ -8,6 +8,7 @@ use orrery_sim::{
     Changes, EventTime, Monitor, NodeId, PerNode, Sequence, Step, Violation, WorldRef,
 };
 
+use crate::raft::figure::content;
 use crate::raft::log::{Log, Payload};
 use crate::raft::numbers::{Index, Term};
 use crate::raft::{Note, Raft, Server};
@@ -35,6 +36,10 @@ impl LeaderAppendOnly {
 impl Monitor<Server> for LeaderAppendOnly {
     fn name(&self) -> &'static str {
         Self::NAME
+    }
+
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
     }
 
     fn depends_on(&self) -> Changes {
@@ -130,7 +135,8 @@ impl LogMatching {
         }
         let fact = |entry: &Known| {
             let Known { term, previous, payload, by, at } = entry;
-            format!("{by} had {index} of {term} at {at}: {payload:?} after an entry of {previous}")
+            let content = content(payload);
+            format!("{by} had {index} of {term} at {at}: {content} after an entry of {previous}")
         };
         Err(Violation {
             rule: Self::NAME,
@@ -144,6 +150,10 @@ impl LogMatching {
 impl Monitor<Server> for LogMatching {
     fn name(&self) -> &'static str {
         Self::NAME
+    }
+
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![self.name()]
     }
 
     fn depends_on(&self) -> Changes {

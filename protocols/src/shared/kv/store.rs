@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use orrery_sim::{ClientId, Context, OperationId, Protocol};
 
 use crate::migrate::{expired_pieces, serialize_expired};
+use crate::shared::figure::Facts;
 
 use super::{Command, Operation, Output, Request};
 
@@ -104,6 +105,14 @@ impl Execution {
     }
 }
 
+/// The lowest key that has different values in the two maps, or is in only one.
+fn first_difference<'a, K: Ord, V: PartialEq>(
+    one: &'a BTreeMap<K, V>,
+    other: &'a BTreeMap<K, V>,
+) -> Option<&'a K> {
+    one.keys().chain(other.keys()).filter(|key| one.get(*key) != other.get(*key)).min()
+}
+
 impl Store {
     /// Executes the next command of a log.
     pub fn execute(&mut self, command: &Command) -> Execution {
@@ -190,6 +199,26 @@ impl Store {
             }
         }
         store
+    }
+
+    /// The first thing in which this store differs from `other`, for the facts of a violation: `x=3`, or `no session of c1`.
+    pub(crate) fn words_unlike(&self, other: &Self) -> String {
+        if let Some(key) = first_difference(&self.values, &other.values) {
+            return match self.values.get(key) {
+                Some(value) => format!("{key}={value}"),
+                None => format!("no value of {key}"),
+            };
+        }
+        let client = first_difference(&self.sessions, &other.sessions)
+            .or_else(|| first_difference(&self.expired, &other.expired));
+        let Some(client) = client else { return String::from("the same state") };
+        match (self.sessions.get(client), self.expired.get(client)) {
+            (Some(Session { number, output }), _) => {
+                format!("a session in which {client}.{number} gave {}", output.label())
+            }
+            (None, Some(number)) => format!("a session that expired after {client}.{number}"),
+            (None, None) => format!("no session of {client}"),
+        }
     }
 
     /// The values alone, as in a snapshot that omits the sessions.

@@ -63,7 +63,7 @@ impl ExactlyOnce {
     ) -> Result<(), Violation> {
         let says = |who: NodeId, when: EventTime, did: bool| {
             let what = if did { "executed" } else { "passed over" };
-            format!("{who} {what} {command:?} at position {position} at {when}")
+            format!("{who} {what} {} at position {position} at {when}", command.words())
         };
         if let Some(first) = self.ghost.first(position) {
             if first.command == *command && first.took_effect != took_effect {

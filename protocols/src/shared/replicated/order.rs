@@ -31,7 +31,7 @@ struct Known {
 impl Known {
     fn fact(&self, position: u64) -> String {
         let Self { command, by, at } = self;
-        format!("{by} executed {command:?} at position {position} at {at}")
+        format!("{by} executed {} at position {position} at {at}", command.words())
     }
 }
 

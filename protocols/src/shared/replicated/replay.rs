@@ -66,8 +66,11 @@ impl StateEqualsReplay {
             rule: Self::NAME,
             source: "the state machine approach (Schneider 1990); dissertation, §5.1",
             facts: vec![
-                format!("the commands up to position {position} make {expected:?}"),
-                format!("{id} has {:?} at {now}", node.store()),
+                format!(
+                    "the commands up to position {position} make {}",
+                    expected.words_unlike(node.store())
+                ),
+                format!("{id} has {} at {now}", node.store().words_unlike(&expected)),
             ],
             nodes: vec![id],
         })
@@ -77,6 +80,10 @@ impl StateEqualsReplay {
 impl<N: Replica> Monitor<N> for StateEqualsReplay {
     fn name(&self) -> &'static str {
         Self::NAME
+    }
+
+    fn inner_rules(&self) -> Vec<&'static str> {
+        vec![Self::NAME]
     }
 
     fn depends_on(&self) -> Changes {

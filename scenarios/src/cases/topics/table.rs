@@ -40,9 +40,9 @@ pub(super) const MORE: &str = "*chaos */exact-limits */small
     raft/half-a-vote raft/refused-* raft/old-round raft/early-read-index raft/connections raft/deaf-leader raft/snapshot-*
     raft/unsynced-leader raft/sessions raft/membership-race raft/*-configuration raft/equal-timeouts raft/pre-vote-deadlock
     raft/lease-rival raft/lease-transfer raft/late-* raft/buggify raft/bursty-links raft/narrow-wire raft/bridge raft/flapping
-    raft/slow-* raft/*-record raft/leftovers raft/swing-voter raft/cluster
+    raft/slow-* raft/*-record raft/leftovers raft/swing-voter raft/cluster raft/second-vote raft/stale-vote raft/outgrown-majority
     paxos/late-accept paxos/lost-disks paxos/chosen-behind-a-gap paxos/alpha-window paxos/merely-accepted paxos/amnesia
-    paxos/lease-step paxos/replaced-disk paxos/fast-recovery paxos/fast-quorum
+    paxos/lease-step paxos/replaced-disk paxos/fast-recovery paxos/fast-quorum paxos/scattered-majority paxos/unasked-acceptors
     commit/no-timeouts commit/without-coordinator replication/blind-write replication/high-watermark replication/vr-old-promises
     detector/late-heartbeat detector/standstill swim/late-word swim/link-cut swim/forgotten-peer
     engine/queue engine/retry-layers engine/quorum-wait";

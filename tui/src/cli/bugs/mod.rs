@@ -2,6 +2,7 @@
 
 mod code;
 mod costs;
+pub(super) mod harms;
 mod searches;
 mod show;
 mod sizes;
@@ -139,7 +140,7 @@ fn verify(cli: &Cli, arguments: &Bugs, output: &mut Output) -> Result<(Exit, Vec
 }
 
 /// The committed token of a bug.
-fn token_of(bug: &Bug) -> Option<&'static str> {
+pub(super) fn token_of(bug: &Bug) -> Option<&'static str> {
     TOKENS.lines().find_map(|line| {
         let (id, token) = line.split_once(' ')?;
         let scenario = token.split('@').next()?;

@@ -5,6 +5,7 @@ use orrery_sim::Bug;
 use serde::Serialize;
 
 use super::code::{self, Place};
+use super::harms::{self, KnownHarm};
 use super::{Entry, chosen, entry, token_of};
 use crate::cli::args::Bugs;
 use crate::cli::output::{Output, Tone};
@@ -18,6 +19,8 @@ struct Details {
     places: Vec<Place>,
     /// A command that fails because of the bug.
     command: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    harm: Option<KnownHarm>,
 }
 
 pub(super) fn show(cli: &Cli, arguments: &Bugs, output: &mut Output) -> Result<Exit, CliError> {
@@ -26,6 +29,7 @@ pub(super) fn show(cli: &Cli, arguments: &Bugs, output: &mut Output) -> Result<E
         name: code::name(cli, protocol, bug.id),
         places: code::places(cli, protocol, bug.id),
         command: command(&bug),
+        harm: harms::of(&bug),
     };
     let bugs: Vec<Details> = chosen(cli, arguments)?.into_iter().map(details).collect();
     if arguments.json {
@@ -46,7 +50,7 @@ fn command(bug: &Bug) -> String {
     format!("{program} sweep {} --bug {}", shell_word(scenario), shell_word(bug.id))
 }
 
-fn text(Details { entry, name, places, command }: &Details, output: &Output) -> String {
+fn text(Details { entry, name, places, command, harm }: &Details, output: &Output) -> String {
     let title = format!("{} {}", entry.id, name.unwrap_or_default());
     let title = output.paint(Tone::Strong, title.trim_end());
     let mut lines = vec![
@@ -54,6 +58,11 @@ fn text(Details { entry, name, places, command }: &Details, output: &Output) -> 
         format!("  violates:  {}", entry.breaks.join(", ")),
         format!("  source:    {}", entry.source),
     ];
+    match harm {
+        Some(KnownHarm::Run { harm, .. }) => lines.push(format!("  harm:      {harm}")),
+        Some(KnownHarm::Harmless { reason }) => lines.push(format!("  harmless:  {reason}")),
+        None => {}
+    }
     for place in places {
         lines.push(format!("\n{}:{}", place.file, place.line));
         lines.extend(place.code.iter().map(|line| {
@@ -65,6 +74,10 @@ fn text(Details { entry, name, places, command }: &Details, output: &Output) -> 
             }
         }));
     }
-    lines.push(format!("\n  see it fail:  {command}"));
+    lines.push(String::new());
+    if let Some(KnownHarm::Run { command, .. }) = harm {
+        lines.push(format!("  see the harm: {command}"));
+    }
+    lines.push(format!("  see it fail:  {command}"));
     lines.join("\n")
 }

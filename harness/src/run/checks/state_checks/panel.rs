@@ -40,6 +40,10 @@ impl Panel for Joined {
         self.join(self.first.liveness_rules(), self.second.liveness_rules())
     }
 
+    fn inner_rules(&self) -> Vec<&'static str> {
+        [self.first.inner_rules(), self.second.inner_rules()].concat()
+    }
+
     fn checks_steps_only(&self) -> bool {
         self.first.checks_steps_only() && self.second.checks_steps_only()
     }

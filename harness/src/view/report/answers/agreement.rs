@@ -11,7 +11,8 @@ use orrery_sim::{NodeId, SimTime};
 
 use super::nodes_clause;
 use crate::view::events::words::{counted, grouped, inflected, listed, seconds};
-use crate::view::report::decision::{Decision, Stuck};
+use crate::view::report::decision::{Decision, Stuck, choices};
+use crate::view::report::log::Mark;
 use crate::view::report::progress::Answer;
 use crate::view::report::units::{Outcome, Unit, distinct, nodes_of};
 use crate::view::report::waits::{Wait, WaitEnd};
@@ -22,21 +23,29 @@ use crate::view::report::{END_OF_RUN, Run};
 const MAX_BLAMED_WAITS: usize = 3;
 
 /// `The value red is chosen at 0.52s; n1 and n2 have learned it`. Later ballots choose that value again, so the first one counts.
-pub(super) fn describe_value(ballots: &[&Unit<'_>]) -> String {
-    let choices =
-        ballots.iter().filter(|ballot| ballot.is_success()).filter_map(|ballot| ballot.end);
-    let Some(first_choice) = choices.min_by_key(|choice| choice.event) else {
-        return String::from("No value is chosen");
-    };
-    let marks = ballots.iter().flat_map(|ballot| ballot.marks.iter().copied());
-    let learners = nodes_of(marks.filter(|mark| mark.taken.step.name == UnitStep::LEARNED));
-    let have = if learners.len() > 1 { "have" } else { "has" };
-    format!(
-        "The value {} is chosen at {}; {} {have} learned it",
-        first_choice.mark.taken.text,
-        seconds(first_choice.time),
-        listed(&learners)
-    )
+pub(super) fn describe_value(ballots: &[&Unit<'_>]) -> Vec<String> {
+    let mut marks: Vec<&Mark> =
+        ballots.iter().flat_map(|ballot| ballot.marks.iter().copied()).collect();
+    marks.sort_by_key(|mark| mark.event);
+    let mut sentences = vec![];
+    for choice in choices(marks.iter().copied()) {
+        let value = &choice.taken.text;
+        let has_learned =
+            |mark: &&Mark| mark.taken.step.name == UnitStep::LEARNED && mark.taken.text == *value;
+        let learners = nodes_of(marks.iter().copied().filter(has_learned));
+        let have = if learners.len() > 1 { "have" } else { "has" };
+        sentences.push(format!(
+            "The value {value} is chosen at {}; {} {have} learned it",
+            seconds(choice.time),
+            listed(&learners)
+        ));
+    }
+    match sentences.len() {
+        0 => sentences.push(String::from("No value is chosen")),
+        1 => {}
+        _ => sentences.insert(0, String::from("The nodes disagree")),
+    }
+    sentences
 }
 
 impl Run<'_> {

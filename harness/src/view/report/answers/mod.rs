@@ -138,7 +138,7 @@ impl Run<'_> {
         let units: Vec<&Unit<'_>> =
             all_units.iter().filter(|unit| unit.kind.noun == decision.kind.noun).collect();
         let sentences = match decision.kind.purpose {
-            Purpose::Value => vec![agreement::describe_value(&units)],
+            Purpose::Value => agreement::describe_value(&units),
             Purpose::Log => vec![self.describe_log(decision, &units)],
             Purpose::Transaction => self.describe_transactions(decision, &units),
             Purpose::Suspicion => spreading::describe_suspicions(decision, &units),

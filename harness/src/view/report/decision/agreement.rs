@@ -10,6 +10,24 @@ use crate::run::protocol::roles::is_leading;
 use crate::view::report::log::Mark;
 use crate::view::report::progress::{Answer, Question};
 
+/// The acceptance by which each value was first chosen, among `marks` in the order of the run.
+///
+/// A value is chosen once a quorum has accepted it in one ballot. A correct protocol chooses one value at most, however many ballots succeed.
+pub(crate) fn choices<'m>(marks: impl IntoIterator<Item = &'m Mark>) -> Vec<&'m Mark> {
+    let mut acceptors_by_proposal: BTreeMap<(Key, &str), BTreeSet<NodeId>> = BTreeMap::new();
+    let mut choices: Vec<&Mark> = vec![];
+    for mark in marks.into_iter().filter(|mark| mark.taken.step.is_success) {
+        let value: &str = &mark.taken.text;
+        let acceptors = acceptors_by_proposal.entry((mark.taken.key, value)).or_default();
+        acceptors.insert(mark.node);
+        let is_new_value = choices.iter().all(|choice| choice.taken.text != value);
+        if acceptors.len() as u32 >= mark.taken.quorum && is_new_value {
+            choices.push(mark);
+        }
+    }
+    choices
+}
+
 impl Finished<'_> {
     /// The answer for a run that has decided nothing. Its work began at `began`, or with the first request of a client.
     ///
@@ -21,28 +39,26 @@ impl Finished<'_> {
         Some(if self.ending.is_long_after(began) { Answer::No } else { Answer::NotYet })
     }
 
-    /// A value is chosen once a quorum has accepted one ballot. Until then, each proposer waits from its first proposal on.
+    /// Exactly one value must be chosen. Until then, each proposer waits from its first proposal on.
     pub(super) fn is_value_chosen(&self, kind: &'static UnitKind) -> Option<Decision> {
-        let mut acceptors_by_ballot: BTreeMap<Key, BTreeSet<NodeId>> = BTreeMap::new();
+        let marks: Vec<Mark> = self.noted_marks(kind).collect();
+        match choices(&marks).len() {
+            0 => {}
+            1 => return Some(Decision::new(kind, Question::Decided, Answer::Yes)),
+            // A run gets this far if it does not check agreement.
+            _ => return Some(Decision::new(kind, Question::Decided, Answer::No)),
+        }
         let mut proposers: BTreeMap<NodeId, Stuck> = BTreeMap::new();
-        let mut began = None;
-        for Mark { node, time, taken, .. } in self.noted_marks(kind) {
-            began.get_or_insert(time);
-            if taken.step.is_success {
-                let acceptors = acceptors_by_ballot.entry(taken.key).or_default();
-                acceptors.insert(node);
-                if acceptors.len() as u32 >= taken.quorum {
-                    return Some(Decision::new(kind, Question::Decided, Answer::Yes));
-                }
-            } else if taken.step.is_opening {
-                // A crash ends the earlier proposals of a node.
-                let is_after_last_crash = self.runner.world().last_crash(node) < Some(time);
-                if is_after_last_crash {
-                    let wait = Stuck { node, key: taken.key, awaited: "a decision", since: time };
-                    proposers.entry(node).or_insert(wait);
-                }
+        for Mark { node, time, taken, .. } in &marks {
+            // A crash ends the earlier proposals of a node.
+            let is_after_last_crash = self.runner.world().last_crash(*node) < Some(*time);
+            if taken.step.is_opening && is_after_last_crash {
+                let wait =
+                    Stuck { node: *node, key: taken.key, awaited: "a decision", since: *time };
+                proposers.entry(*node).or_insert(wait);
             }
         }
+        let began = marks.first().map(|mark| mark.time);
         let answer = self.answer_without_decision(began)?;
         let stuck = self.long_waits(proposers.into_values().collect());
         Some(Decision { stuck, ..Decision::new(kind, Question::Decided, answer) })

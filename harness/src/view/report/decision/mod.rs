@@ -18,6 +18,8 @@ mod spreading;
 use orrery_sim::units::{Fact, FactKind, Key, Purpose, TakenStep, UnitKind};
 use orrery_sim::{NodeId, SimTime};
 
+pub(super) use agreement::choices;
+
 use super::Ending;
 use super::log::Mark;
 use super::progress::{Answer, Question};
