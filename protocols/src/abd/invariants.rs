@@ -15,6 +15,7 @@ use orrery_sim::borrowed::Records;
 use orrery_sim::{EventTime, Monitor, NodeId, OperationId, Step, Violation, WorldRef};
 
 use crate::shared::assertion::{differs, journal_assertions};
+use crate::shared::figure::or;
 use crate::shared::quorum::majority;
 
 use super::{Abd, Note, Process, Record, Tag};
@@ -152,8 +153,16 @@ impl Monitor<Process> for OneValuePerTag {
                 rule: "One Value per Tag",
                 source: "LS, section 3: no two writes have the same tag",
                 facts: vec![
-                    format!("{by} had {value:?} for {key} of tag {} at {at}", copy.tag),
-                    format!("{id} has {:?} for the same tag at {}", copy.value, step.when()),
+                    format!(
+                        "{by} had {} for {key} of tag {} at {at}",
+                        or(value.as_ref(), "no value"),
+                        copy.tag
+                    ),
+                    format!(
+                        "{id} has {} for the same tag at {}",
+                        or(copy.value.as_ref(), "no value"),
+                        step.when()
+                    ),
                 ],
                 nodes: vec![*by, id],
             });

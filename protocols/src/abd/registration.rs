@@ -6,12 +6,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_sim::base::Base;
 use orrery_sim::client::{Generator, HistoryKind};
-use orrery_sim::internal::{Results, of_count, of_mean};
+use orrery_sim::internal::{Results, counted, of_count, of_mean};
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{FaultModel, Measurements, NoteEntry, Statistic, Workload};
-use orrery_sim::{Bug, Monitor, NodeId, Registration, Topology, Vocabulary, WorldRef};
+use orrery_sim::{
+    Bug, Monitor, NodeId, OperationId, Registration, SimTime, Topology, Vocabulary, WorldRef,
+};
 
-use crate::shared::kit::{check_positive, time};
+use crate::shared::kit::{check_positive, sent, time};
 use crate::shared::kv::{self, Operation};
 use crate::shared::quorum::majority;
 
@@ -115,13 +117,7 @@ impl Registration for Abd {
                 "[read writes its|reads write their] value back to a majority before answering",
             ));
         }
-        let counters = world.counters();
-        if counters.completed == 0 {
-            results.add("no operation is completed");
-        } else {
-            let messages = of_mean(counters.total().sent, counters.completed, "[message|messages]");
-            results.add(format!("the nodes send {messages} for each completed operation"));
-        }
+        results.add(describe_cost(world, notes));
         results.finish()
     }
 
@@ -152,4 +148,57 @@ impl Registration for Abd {
         let can_write = parameters.writer.is_none_or(|writer| set.contains(&writer));
         majority(replicas) as usize <= able && can_write
     }
+}
+
+/// What a completed operation has cost. The run can end in the middle of others, whose messages are left out.
+fn describe_cost(world: WorldRef<'_, Process>, notes: &[NoteEntry<Abd>]) -> String {
+    let completed = world.counters().completed;
+    if completed == 0 {
+        return "no operation is completed".into();
+    }
+    let settings = world.config(NodeId(1));
+    let unfinished = unfinished_operations(notes);
+    // Nobody counts how often a phase has been repeated. One that is stuck is repeated for as long as the run lasts.
+    if unfinished.values().any(|open| world.now().since(open.phase_began) >= settings.resend) {
+        return format!(
+            "the nodes send {} for {} and {}",
+            counted(world.counters().total().sent, "message"),
+            counted(completed, "completed operation"),
+            counted(unfinished.len() as u64, "unfinished one"),
+        );
+    }
+    let count = |kinds| sent(world, kinds).map_or(0, i64::unsigned_abs);
+    let open_phases: u64 = unfinished.values().map(|open| open.phases).sum();
+    let open_requests = open_phases * u64::from(settings.replicas);
+    let requests = count(&["Query", "Store"]).saturating_sub(open_requests);
+    // The answers to the open phases exceed the requests of the completed operations.
+    let answers = count(&["Report", "Ack"]);
+    let answers = if unfinished.is_empty() { answers } else { answers.min(requests) };
+    let messages = of_mean(requests + answers, completed, "[message|messages]");
+    format!("on average, the nodes send {messages} for each completed operation")
+}
+
+/// An operation that has begun, and is not completed.
+struct Unfinished {
+    /// The phases that it has begun.
+    phases: u64,
+    phase_began: SimTime,
+}
+
+fn unfinished_operations(notes: &[NoteEntry<Abd>]) -> BTreeMap<OperationId, Unfinished> {
+    let mut unfinished = BTreeMap::new();
+    for entry in notes {
+        let phase_began = entry.time;
+        match entry.note {
+            Note::Began { operation, .. } => {
+                unfinished.insert(operation, Unfinished { phases: 1, phase_began });
+            }
+            Note::Queried { operation, .. } => {
+                unfinished.insert(operation, Unfinished { phases: 2, phase_began });
+            }
+            Note::Completed { operation, .. } => _ = unfinished.remove(&operation),
+            _ => {}
+        }
+    }
+    unfinished
 }

@@ -7,7 +7,7 @@ use strum::VariantNames;
 use orrery_sim::base::Base;
 use orrery_sim::buggify;
 use orrery_sim::client::Generator;
-use orrery_sim::internal::{Results, of_mean};
+use orrery_sim::internal::Results;
 use orrery_sim::ledger::Family;
 use orrery_sim::registration::{
     FaultModel, Measurements, NodeLimit, NoteEntry, Statistic, Workload,
@@ -285,15 +285,7 @@ impl Registration for Commit {
 
     fn describe_outcome(world: WorldRef<'_, Site>, notes: &[NoteEntry<Self>]) -> Vec<String> {
         let mut results = Results::of::<Self>(world, notes);
-        let count = |name| results.value(name).map_or(0, i64::unsigned_abs);
-        let decided = count("commits") + count("aborts");
-        if decided == 0 {
-            results.add("no transaction is decided");
-        } else {
-            let messages = of_mean(count("messages"), decided, "[message|messages]");
-            let writes = of_mean(count("forced"), decided, "forced [write|writes]");
-            results.add(format!("a decision costs {messages} and {writes}"));
-        }
+        results.add(statistics::describe_cost(&results, world.now(), notes));
         results.fill("participants wait up to <in_doubt> for an outcome");
         results.finish()
     }

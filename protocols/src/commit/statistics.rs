@@ -1,10 +1,11 @@
 //! The statistics of a run.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use orrery_sim::internal::{Results, counted, of_mean};
 use orrery_sim::ledger::WriteCount;
 use orrery_sim::registration::{Measurements, NoteEntry, Statistic};
-use orrery_sim::{NodeId, OperationId, SimTime, WorldRef};
+use orrery_sim::{Duration, NodeId, OperationId, SimTime, WorldRef};
 
 use crate::shared::kit::{count, time};
 
@@ -174,4 +175,64 @@ pub(super) fn of_run(world: WorldRef<'_, Site>, notes: &[NoteEntry<Commit>]) -> 
         ("blocked", Some(blocked)),
         ("damage", Some(damage)),
     ]
+}
+
+/// A transaction that is unfinished for longer is stuck, and its nodes repeat their messages.
+const STUCK_AFTER: Duration = Duration::from_secs(1);
+/// With so many decisions for each transaction that is under way at the end, the mean cost of a decision is off by at most 5%.
+const DECISIONS_PER_UNFINISHED: u64 = 20;
+
+/// What the decisions of a run that has ended at `end` have cost.
+///
+/// Messages are counted by kind, and not by transaction. A blocked participant asks for as long as the run lasts, so a mean would grow
+/// with that length. Such a run states its totals instead.
+pub(super) fn describe_cost(
+    results: &Results,
+    end: SimTime,
+    notes: &[NoteEntry<Commit>],
+) -> String {
+    let count = |name| results.value(name).map_or(0, i64::unsigned_abs);
+    let decided = count("commits") + count("aborts");
+    if decided == 0 {
+        return "no transaction is decided".into();
+    }
+    let beginnings = beginnings_of_unfinished(notes);
+    let unfinished = beginnings.len() as u64;
+    let is_any_stuck = beginnings.iter().any(|began| end.since(*began) > STUCK_AFTER);
+    if is_any_stuck || decided < unfinished * DECISIONS_PER_UNFINISHED {
+        let messages = counted(count("messages"), "message");
+        let writes = counted(count("forced"), "forced write");
+        let unfinished = counted(unfinished, "unfinished transaction");
+        return format!(
+            "committing costs {messages} and {writes} in all, with those of {unfinished}"
+        );
+    }
+    let messages = of_mean(count("messages"), decided, "[message|messages]");
+    let writes = of_mean(count("forced"), decided, "forced [write|writes]");
+    let about = if unfinished > 0 { "about " } else { "" };
+    let average = if decided > 1 { " on average" } else { "" };
+    format!("a decision costs {about}{messages} and {writes}{average}")
+}
+
+/// When the commit began of each transaction that nobody has decided, or about which a participant is still uncertain.
+fn beginnings_of_unfinished(notes: &[NoteEntry<Commit>]) -> Vec<SimTime> {
+    let mut beginnings = BTreeMap::new();
+    let mut decided = BTreeSet::new();
+    let mut uncertain = BTreeSet::new();
+    for entry in notes {
+        match entry.note {
+            Note::Began { operation, .. } => _ = beginnings.entry(operation).or_insert(entry.time),
+            Note::Prepared { operation, .. } => _ = uncertain.insert((operation, entry.node)),
+            Note::Decided { operation, .. } => {
+                decided.insert(operation);
+                uncertain.remove(&(operation, entry.node));
+            }
+            _ => {}
+        }
+    }
+    for (operation, _) in uncertain {
+        decided.remove(&operation);
+    }
+    beginnings.retain(|operation, _| !decided.contains(operation));
+    beginnings.into_values().collect()
 }

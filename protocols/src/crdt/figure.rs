@@ -44,7 +44,7 @@ fn text(sketch: Sketch, letters: &[(ElementId, char)]) -> Sketch {
 }
 
 /// What a merge compares.
-fn content(state: &State) -> String {
+pub(super) fn content(state: &State) -> String {
     let counts = |counts: &BTreeMap<ReplicaId, u64>| {
         vector(counts.iter().map(|(id, count)| (name(*id), *count)))
     };
@@ -83,11 +83,11 @@ fn words(value: &Value) -> String {
 }
 
 /// A replica has the name of its node until it restarts.
-fn name(id: ReplicaId) -> String {
+pub(super) fn name(id: ReplicaId) -> String {
     if id.incarnation == 0 { id.node.to_string() } else { format!("{id:?}") }
 }
 
-fn tag(dot: &Dot) -> String {
+pub(super) fn tag(dot: &Dot) -> String {
     format!("{}.{}", name(dot.replica), dot.number)
 }
 

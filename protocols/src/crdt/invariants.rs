@@ -5,11 +5,14 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 
 use orrery_sim::step::Event;
+use orrery_sim::text::quoted_list;
 use orrery_sim::{Duration, Monitor, NodeId, SimTime, Step, Violation, WorldRef};
 
+use crate::shared::figure::Facts as _;
 use crate::shared::undisturbed::{Timeliness, require_clique, require_elapsed, require_repaired};
 
 use super::dot::{Dot, ReplicaId, Versions};
+use super::figure::{content, name, tag};
 use super::fingerprint::Fingerprint;
 use super::meaning::{AddWins, Made, meaning};
 use super::message::{Note, Value};
@@ -56,8 +59,13 @@ impl Meaning {
                     rule: "Unique Updates",
                     source: "Shapiro et al. 2011, section 2.1",
                     facts: vec![
-                        format!("{id} made the update {dot:?} at {}: {update:?}", step.when()),
-                        format!("there was one of that name: {:?}", before.update),
+                        format!(
+                            "{id} made the update {} at {}: {}",
+                            tag(dot),
+                            step.when(),
+                            update.label()
+                        ),
+                        format!("there was one of that name: {}", before.update.label()),
                     ],
                     nodes: vec![id],
                 });
@@ -98,8 +106,8 @@ impl Monitor<Replica> for Meaning {
             rule: "Meaning",
             source: "strong eventual consistency: Shapiro et al. 2011, section 2.2",
             facts: vec![
-                format!("{id} shows {value:?} at {}", step.when()),
-                format!("the updates that it has, {:?}, mean {expected:?}", replica.known),
+                format!("{id} shows {} at {}", whole(value), step.when()),
+                format!("its updates ({}) mean {}", counts(&replica.known), whole(&expected)),
             ],
             nodes: vec![id],
         })
@@ -155,12 +163,17 @@ impl Monitor<Replica> for StatesOnlyGrow {
                 rule: "States Only Grow",
                 source: "monotonic semilattice: Shapiro et al. 2011, section 2.2",
                 facts: vec![
-                    format!("{:?} had {:?}, of {:?}", before.by, before.state, before.known),
                     format!(
-                        "at {} it has {:?}, of {:?}",
+                        "{} had the updates ({}), with the state {}",
+                        name(before.by),
+                        counts(&before.known),
+                        content(&before.state)
+                    ),
+                    format!(
+                        "at {} it has ({}), with the state {}, which does not include all of that",
                         step.when(),
-                        replica.state,
-                        replica.known
+                        counts(&replica.known),
+                        content(&replica.state)
                     ),
                 ],
                 nodes: vec![id],
@@ -237,7 +250,11 @@ impl Monitor<Replica> for Convergence {
             rule: "Convergence",
             source: "eventual delivery: Shapiro et al. 2011, section 2.2",
             facts: vec![
-                format!("{first} has {:?}, {id} has {:?}", one.known, other.known),
+                format!(
+                    "{first} has the updates ({}), and {id} has ({})",
+                    counts(&one.known),
+                    counts(&other.known)
+                ),
                 format!("nothing happened from {} to {}", self.disturbed, world.now()),
             ],
             nodes: vec![first, id],
@@ -247,4 +264,22 @@ impl Monitor<Replica> for Convergence {
     fn why_not_checked(&self, world: WorldRef<'_, Replica>) -> Option<String> {
         self.require_due(world).err()
     }
+}
+
+/// A value with all its parts, because any of them can be the wrong one.
+fn whole(value: &Value) -> String {
+    match value {
+        Value::Number(number) => number.to_string(),
+        Value::Elements(elements) if elements.is_empty() => "no element".into(),
+        Value::Elements(elements) => quoted_list(elements),
+        Value::Text(text) if text.is_empty() => "an empty text".into(),
+        Value::Text(text) => format!("`{text}`"),
+    }
+}
+
+/// How many updates of each replica are known: `2 of n1, 1 of n2`.
+fn counts(known: &Versions) -> String {
+    let each: Vec<String> =
+        known.entries().map(|(replica, count)| format!("{count} of {}", name(replica))).collect();
+    if each.is_empty() { "none".into() } else { each.join(", ") }
 }

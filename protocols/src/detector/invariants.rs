@@ -142,7 +142,11 @@ impl DueSuspicion {
     ) -> Result<(), Finding> {
         let (newest, before) = (peer.heard, heard.newest);
         if newest < before || (newest == before && peer.heard_at != heard.at) {
-            let fact = format!("had heard {before:?} and takes {newest:?} for news");
+            let [before, newest] = [before, newest].map(|stamp| match stamp {
+                Some(it) => format!("heartbeat {} of life {}", it.number, it.life),
+                None => String::from("no heartbeat"),
+            });
+            let fact = format!("had heard {before}, and takes {newest} for news");
             return Err(("Heartbeats In Order", fact));
         }
         let (Some(stamp), true) = (newest, newest != before) else { return Ok(()) };

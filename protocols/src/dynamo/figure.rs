@@ -36,7 +36,7 @@ fn versions(siblings: &Siblings) -> String {
     or(joined(each, " | "), "none")
 }
 
-fn tag(dot: Dot<Actor>) -> String {
+pub(super) fn tag(dot: Dot<Actor>) -> String {
     match dot.server {
         Actor::Node(node) => format!("{node}.{}", dot.number),
         Actor::Client(client) => format!("{client}.{}", dot.number),

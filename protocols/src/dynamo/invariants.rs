@@ -30,6 +30,7 @@ use crate::shared::clocks::Dot;
 use crate::shared::kit::FirstEvents;
 use crate::shared::undisturbed::{Quiet, by_any_clock, require, require_elapsed};
 
+use super::figure::tag;
 use super::registration::Parameters;
 use super::ring;
 use super::server::{Dynamo, Note, Server};
@@ -152,14 +153,20 @@ impl Versions {
             }
             let owner = self.given.entry((key.into(), *dot)).or_insert(*operation);
             if owner != operation {
-                let fact = format!("{dot:?} of {key} is a version of {owner}, and of {operation}");
+                let fact = format!(
+                    "the dot {} of {key} names a version of {owner}, and one of {operation}",
+                    tag(*dot)
+                );
                 return Some(("Names Are Unique", fact));
             }
         }
         for name in &now {
             if let Some(older) = self.causes.of(key, *name).find(|older| now.contains(older)) {
-                let fact =
-                    format!("{key} has {name:?} beside {older:?}, which its writer had seen");
+                let fact = format!(
+                    "{key} has {} beside {}, which its writer had seen",
+                    version(*name),
+                    version(older)
+                );
                 return Some(("Siblings Are Concurrent", fact));
             }
         }
@@ -170,7 +177,11 @@ impl Versions {
             before.difference(&now).copied().filter(|name| !is_collected(*name)).collect();
         self.causes.strike(key, now.iter().copied(), &mut lost);
         if let Some(lost) = lost.first() {
-            let fact = format!("{key} had {lost:?}, which nothing of {now:?} overwrites");
+            let fact = format!(
+                "{key} had {}, and has {}, of which none overwrites it",
+                version(*lost),
+                versions(&now)
+            );
             return Some(("Replicas Forget Nothing", fact));
         }
         let known = self.nodes.entry(id).or_default();
@@ -183,7 +194,8 @@ impl Versions {
             .iter()
             .find(|name| !before.contains(name) && known.dropped.contains(&(key.into(), **name)));
         if let Some(back) = back {
-            let fact = format!("{key} has {back:?} again, which had been overwritten there");
+            let fact =
+                format!("{key} has {} again, which had been overwritten there", version(*back));
             return Some(("Deleted Stays Deleted", fact));
         }
         known.dropped.extend(before.difference(&now).map(|name| (String::from(key), *name)));
@@ -322,14 +334,14 @@ impl Monitor<Server> for StrictQuorumsMeet {
                 Note::Collected { key, names } => self.forget(key, names),
                 Note::Read { id: read, found, .. } => {
                     let Some((key, missed)) = self.missed(id, *read, found) else { continue };
-                    let fact = format!("{missed:?} of {key} had been acknowledged");
+                    let fact = format!("{} of {key} had been acknowledged", version(missed));
                     let fact = self.acknowledgements.cite(&missed, fact);
                     return Err(Violation {
                         rule: "Strict Quorums Meet",
                         source: "Dynamo, §4.5",
                         facts: vec![
                             format!("{fact}, before {read} began"),
-                            format!("{read} finds {found:?} at {id} at {}", step.when()),
+                            format!("{read} finds {} at {id} at {}", versions(found), step.when()),
                         ],
                         nodes: vec![id],
                     });
@@ -406,8 +418,11 @@ impl Monitor<Server> for ReplicasConverge {
                     facts: vec![
                         format!("nothing has happened to {key} since {quiet}"),
                         format!(
-                            "{} has {:?}, {} has {:?}",
-                            pair[0].0, pair[0].1, pair[1].0, pair[1].1
+                            "{} has {}, {} has {}",
+                            pair[0].0,
+                            versions(pair[0].1.iter().flatten()),
+                            pair[1].0,
+                            versions(pair[1].1.iter().flatten())
                         ),
                     ],
                     nodes: vec![pair[0].0, pair[1].0],
@@ -420,4 +435,14 @@ impl Monitor<Server> for ReplicasConverge {
     fn why_not_checked(&self, world: WorldRef<'_, Server>) -> Option<String> {
         self.require_due(world).err()
     }
+}
+
+/// A version by its dot and by the operation that wrote it: `version n1.2 (by c3.1)`.
+fn version((operation, dot): Name) -> String {
+    format!("version {} (by {operation})", tag(dot))
+}
+
+fn versions<'a>(names: impl IntoIterator<Item = &'a Name>) -> String {
+    let all: Vec<String> = names.into_iter().copied().map(version).collect();
+    if all.is_empty() { "no version".into() } else { all.join(" and ") }
 }

@@ -62,8 +62,11 @@ impl ClocksTellOrder {
             let Some(known) = self.events.get(&earlier) else { continue };
             if stamps.lamport <= known.lamport || stamps.hybrid <= known.hybrid {
                 let fact = format!(
-                    "{earlier:?} has {:?} and {:?}, {event:?}, which it may have caused, {:?} and {:?}",
-                    known.lamport, known.hybrid, stamps.lamport, stamps.hybrid
+                    "{earlier:?} has the Lamport time {} and the hybrid time {}, and {event:?}, which it may have caused, has {} and {}",
+                    known.lamport.0,
+                    hybrid(known.hybrid),
+                    stamps.lamport.0,
+                    hybrid(stamps.hybrid)
                 );
                 return Err(("Clock Condition", fact));
             }
@@ -76,13 +79,16 @@ impl ClocksTellOrder {
         booked.causes.insert(event.node, event.number);
         let counted: BTreeMap<NodeId, u64> = stamps.vector.entries().collect();
         if counted != booked.causes {
-            let fact = format!("{event:?} says {counted:?}; in fact {:?}", booked.causes);
+            let fact = format!(
+                "{event:?} has the vector ({}), and its causes are ({})",
+                vector(&counted),
+                vector(&booked.causes)
+            );
             return Err(("Vectors Are Causes", fact));
         }
         if stamps.hybrid.time != booked.latest {
-            let (stamped, due) = (stamps.hybrid.time, booked.latest);
-            let fact =
-                format!("{event:?} says {stamped} ns; the latest it can know of is {due} ns");
+            let (stamped, due) = (milliseconds(stamps.hybrid.time), milliseconds(booked.latest));
+            let fact = format!("{event:?} says {stamped}; the latest it can know of is {due}");
             return Err(("Hybrid Time", fact));
         }
         self.events.insert(event, booked);
@@ -167,4 +173,20 @@ impl Monitor<Process> for SessionGuarantees {
         }
         Ok(())
     }
+}
+
+/// A time of a wall clock, with all its digits.
+fn milliseconds(nanos: i64) -> String {
+    let sign = if nanos < 0 { "-" } else { "" };
+    let nanos = nanos.unsigned_abs();
+    format!("{sign}{}.{:06} ms", nanos / 1_000_000, nanos % 1_000_000)
+}
+
+fn hybrid(stamp: Hybrid) -> String {
+    format!("{} (count {})", milliseconds(stamp.time), stamp.count)
+}
+
+fn vector(counts: &BTreeMap<NodeId, u64>) -> String {
+    let each: Vec<String> = counts.iter().map(|(node, count)| format!("{node}: {count}")).collect();
+    each.join(", ")
 }

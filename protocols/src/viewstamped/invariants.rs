@@ -117,9 +117,11 @@ impl Committed {
     fn lacks(&self, replica: &Replica, mut places: Range<usize>) -> Option<String> {
         let place = places.find(|place| replica.log().get(*place) != self.log.get(*place))?;
         let op = OpNumber(place as u64 + 1);
-        let committed = self.log.get(place);
+        let committed = self.log.get(place).map_or_else(|| "nothing".into(), Command::words);
         Some(match replica.log().get(place) {
-            Some(other) => format!("has {other:?} at {op}, where {committed:?} was committed"),
+            Some(other) => {
+                format!("has {} at {op}, where {committed} was committed", other.words())
+            }
             None => format!("has a log up to {}, and {op} was committed", replica.op_number()),
         })
     }

@@ -56,9 +56,11 @@ impl Monitor<Station> for LittlesLaw {
                     step.when(),
                     dispatcher.departed
                 ),
-                format!("the area under the number of jobs in the system was {} ns", self.area),
+                format!("the area under the number of jobs in the system was {}", exact(self.area)),
                 format!(
-                    "by {DISPATCHER}'s account the jobs were in it for {sojourn_of_all} ns together, and the area {area} ns"
+                    "by {DISPATCHER}'s account the jobs were in it for {} together, and the area was {}",
+                    exact(sojourn_of_all),
+                    exact(area)
                 ),
             ],
             nodes: vec![DISPATCHER],
@@ -122,4 +124,10 @@ impl Monitor<Station> for NoIdleServer {
             nodes: vec![DISPATCHER, server],
         })
     }
+}
+
+/// Nanoseconds as seconds, with all their digits.
+fn exact(nanos: u128) -> String {
+    let billion = u128::from(crate::shared::kit::BILLION);
+    format!("{}.{:09} s", nanos / billion, nanos % billion)
 }

@@ -321,10 +321,15 @@ impl Registration for RetryLayers {
         if top.done == 0 {
             return vec!["no request has ended".into()];
         }
-        let calls = of_mean(last.calls, top.done, "[call|calls]");
+        // The last layer does not know which of its calls belong to the request that is under way.
+        let calls = if top.done < top.config.parameters.requests {
+            format!("{} in all, with those of an unfinished request", counted(last.calls, "call"))
+        } else {
+            format!("{} per request on average", of_mean(last.calls, top.done, "[call|calls]"))
+        };
         let ended = counted(top.done, "finished request");
         vec![
-            format!("with the retries of all layers, the last one gets {calls} per request"),
+            format!("with the retries of all layers, the last one gets {calls}"),
             format!("of {ended}, {}", of_count(top.succeeded as usize, "[succeeds|succeed]")),
         ]
     }

@@ -12,16 +12,25 @@ use super::parameters::{Method, Parameters};
 use super::registration::Averaging;
 use super::site::{ONE, Site};
 
-/// A fixed-point number as a decimal. Ten places show a difference of a single unit.
-fn amount(units: impl Into<u128>) -> String {
-    let (units, one) = (units.into(), u128::from(ONE));
-    let places = units % one * 10_000_000_000 / one;
-    let text = format!("{}.{places:010}", units / one);
+/// The decimal places of the estimates in a result.
+const PLACES: u32 = 3;
+/// So many places show a difference of a single unit.
+const MAX_PLACES: u32 = 10;
+
+/// A fixed-point number as a decimal, cut after so many places.
+fn decimal(units: u128, places: u32) -> String {
+    let one = u128::from(ONE);
+    let fraction = units % one * 10_u128.pow(places) / one;
+    let text = format!("{}.{fraction:01$}", units / one, places as usize);
     text.trim_end_matches('0').trim_end_matches('.').into()
 }
 
-fn mass(mass: Mass) -> String {
-    format!("{} with the weight {}", amount(mass.sum), amount(mass.weight))
+/// Two different amounts, with as many places as it takes to tell them apart: `4502.909` and `4747.335`, but `8.0001` and `8.0002`.
+fn different_amounts(one: impl Into<u128>, other: impl Into<u128>) -> [String; 2] {
+    let amounts = [one.into(), other.into()];
+    let with = |places| amounts.map(|units| decimal(units, places));
+    let mut texts = (PLACES..MAX_PLACES).map(with);
+    texts.find(|[one, other]| one != other).unwrap_or_else(|| with(MAX_PLACES))
 }
 
 /// Mass Conservation: the masses of all sites and those in flight add up exactly to the initial sum.
@@ -45,13 +54,18 @@ impl MassConservation {
     fn books(id: NodeId, site: &Site) -> Result<(), Violation> {
         let Mass { sum, weight } = site.mass;
         let (came, went) = (site.received, site.sent);
-        let is_sum_right = sum + went.sum == site.initial + came.sum;
-        if is_sum_right && weight + went.weight == ONE + came.weight {
+        let accounts = [
+            ("sum", site.initial + came.sum, sum + went.sum),
+            ("weight", ONE + came.weight, weight + went.weight),
+        ];
+        let Some((part, due, found)) = accounts.into_iter().find(|(_, due, found)| due != found)
+        else {
             return Ok(());
-        }
+        };
+        let [due, found] = different_amounts(due, found);
         let facts = vec![
-            format!("{id} began with {} and the weight 1", amount(site.initial)),
-            format!("it has {}, got {} and sent {}", mass(site.mass), mass(came), mass(went)),
+            format!("the {part} that {id} began with and has received is {due}"),
+            format!("the {part} that it has and has sent is {found}"),
         ];
         Err(violation(facts, vec![id]))
     }
@@ -80,8 +94,8 @@ impl Monitor<Site> for MassConservation {
             return Self::books(id, site);
         }
         if site.mass.weight != ONE {
-            let fact =
-                format!("{id} began with the weight 1, and has {}", amount(site.mass.weight));
+            let [_, weight] = different_amounts(ONE, site.mass.weight);
+            let fact = format!("{id} began with the weight 1, and has {weight}");
             return Err(violation(vec![fact], vec![id]));
         }
         let (had, was_open) =
@@ -97,13 +111,10 @@ impl Monitor<Site> for MassConservation {
         if self.open != 0 || self.now == self.initial {
             return Ok(());
         }
+        let [initial, now] = different_amounts(self.initial, self.now);
         let facts = vec![
-            format!("all sites together began with {}", amount(self.initial)),
-            format!(
-                "no exchange was under way at {}, and they had {}",
-                step.when(),
-                amount(self.now)
-            ),
+            format!("the values of all sites added up to {initial} at the start"),
+            format!("they added up to {now} at {}, with no exchange under way", step.when()),
         ];
         Err(violation(facts, vec![id]))
     }
@@ -124,13 +135,10 @@ impl Monitor<Site> for MassConservation {
             if now == initial || (now < initial && world.in_flight() + world.kept_back() > 0) {
                 continue;
             }
+            let [initial, now] = different_amounts(initial, now);
             let facts = vec![
-                format!("all sites together began with the {part} {}", amount(initial)),
-                format!(
-                    "they have {} at {}, which no share in flight explains",
-                    amount(now),
-                    world.now()
-                ),
+                format!("all sites together began with the {part} {initial}"),
+                format!("they have {now} at {}, which no share in flight explains", world.now()),
             ];
             return Err(violation(facts, vec![]));
         }
@@ -213,12 +221,13 @@ impl Monitor<Site> for Agreement {
             if mean.abs_diff(estimate) * 1_000 <= mean.max(u128::from(ONE)) {
                 continue;
             }
+            let [mean, estimate] = different_amounts(mean, estimate);
             return Err(Violation {
                 rule: "Agreement",
                 source: SOURCE,
                 facts: vec![
-                    format!("the mean is {}", amount(mean)),
-                    format!("{id} estimates {} at {}", amount(estimate), world.now()),
+                    format!("the mean is {mean}"),
+                    format!("{id} estimates {estimate} at {}", world.now()),
                 ],
                 nodes: vec![id],
             });

@@ -115,7 +115,9 @@ impl Registration for Rumor {
         if tally.infective > 0 {
             results.add(of_count(tally.infective as usize, "[is|are] still spreading it"));
         }
-        results.fill("the update is sent <traffic> [time|times] per site");
+        let until =
+            if tally.is_simple && tally.reached == tally.sites { " until all know" } else { "" };
+        results.fill(&format!("the update is sent <traffic> [time|times] per site{until}"));
         results.finish()
     }
 
@@ -136,7 +138,10 @@ impl Registration for Rumor {
 
 const STATISTICS: &[Statistic] = &[
     decimal("residue", "share of the sites that the update never reached: s"),
-    decimal("traffic", "updates sent, needed or not, per site: m"),
+    decimal(
+        "traffic",
+        "updates sent, needed or not, per site: m. A simple epidemic counts them until all running sites know",
+    ),
     Statistic {
         name: "t_last",
         scale: 1,
@@ -188,6 +193,11 @@ impl Tally {
             tally.first_sum += learned;
             // All of them came in the cycle of the first.
             tally.useful_sum += learned * site.useful;
+        }
+        // A simple epidemic never ends by itself. What it sends after all know depends only on the length of the run.
+        if tally.is_simple && world.up().all(|(_, site)| site.learned.is_some()) {
+            let cycles = world.up().flat_map(|(_, site)| &site.sent_in_cycles);
+            tally.sent = cycles.filter(|cycle| **cycle <= tally.last).count() as u64;
         }
         tally
     }

@@ -44,6 +44,9 @@ pub struct Site {
     pub needed: u32,
     /// How often it has sent the update, including to sites that refused.
     pub sent: u64,
+    /// In a simple epidemic, the cycle of each update that it has sent and that was not refused. Only the statistics read it.
+    #[serde(skip)]
+    pub(super) sent_in_cycles: Vec<u64>,
     /// How often it was refused when it pushed.
     pub refused: u64,
     /// The number of needed updates that it got. It exceeds 1 only with `Knowledge::Start`.
@@ -115,6 +118,7 @@ impl Site {
             met: 0,
             needed: 0,
             sent: 0,
+            sent_in_cycles: vec![],
             refused: 0,
             useful: 0,
             contacts: 0,
@@ -186,6 +190,9 @@ impl Site {
         ctx: &mut Context<'_, Rumor>,
     ) {
         self.sent += 1;
+        if self.settings.removal == Removal::Never {
+            self.sent_in_cycles.push(self.cycle);
+        }
         self.met += u32::from(!self.settings.has_feedback());
         ctx.send(to, update);
     }
@@ -236,6 +243,7 @@ impl Site {
     fn on_rejected(&mut self, ctx: &mut Context<'_, Rumor>) {
         if self.spreads() && self.pushes() {
             self.refused += 1;
+            self.sent_in_cycles.pop();
             if !self.settings.has_feedback() {
                 self.met = self.met.saturating_sub(1);
             }

@@ -127,7 +127,7 @@ impl Registration for Voting {
     const PROBES: &'static [&'static str] = &[];
     const STATISTICS: &'static [Statistic] = &[
         decimal("accepted_wrong", "the share of accepted results that are wrong"),
-        decimal("copies", "copies that the server sent, per accepted unit"),
+        decimal("copies", "copies that the server sent per unit, once all units are accepted"),
     ];
 
     fn set_up(parameters: &Parameters, nodes: u32) -> Result<Vec<Arc<Parameters>>, String> {
@@ -159,7 +159,10 @@ impl Registration for Voting {
         let decisions = world.journal(SERVER).records();
         let units = decisions.len();
         let wrong = decisions.filter(|Decision(unit, value)| *value != square(*unit)).count();
-        let copies = sent(world, &["Compute"]).and_then(|copies| copies.try_into().ok());
+        // Until all units are accepted, some of the copies are those of the others.
+        let is_finished = units == world.config(SERVER).units as usize;
+        let copies = sent(world, &["Compute"]).filter(|_| is_finished);
+        let copies = copies.and_then(|copies| copies.try_into().ok());
         vec![
             ("accepted_wrong", ratio(wrong, units)),
             ("copies", copies.and_then(|copies| ratio(copies, units))),
@@ -176,7 +179,7 @@ impl Registration for Voting {
             "<accepted_wrong%> of the accepted results are wrong",
             "no accepted result is wrong",
         );
-        results.fill("the server sends <copies> [copy|copies] per accepted unit");
+        results.fill("on average, the server sends <copies> [copy|copies] per unit");
         results.finish()
     }
 }

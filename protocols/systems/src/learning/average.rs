@@ -351,8 +351,13 @@ fn exact_average(
     let right = Model::average(&updates);
     let error = model.0.iter().zip(&right.0).map(|(a, b)| a.abs_diff(*b)).max().unwrap_or(0);
     let fact = || {
+        // The models are printed with two decimals, which can hide their difference.
+        let digits = format!("{error:016}");
+        let (whole, fraction) = digits.split_at(digits.len() - 15);
+        let zeros = fraction.len() - fraction.trim_start_matches('0').len();
+        let fraction = &fraction[..fraction.len().min(zeros + 3)];
         format!(
-            "ends round {round} with {model}, {error}e-15 from the average {right}, at {}",
+            "ends round {round} with {model}, which is {whole}.{fraction} away from the average {right}, at {}",
             step.when()
         )
     };
